@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "net/tls/openssl.h"
+#include "net/tls/wire.h"
 
 namespace steno::tls {
 namespace {
@@ -85,29 +86,30 @@ int SelectProtocol(SSL* ssl, const unsigned char** out, unsigned char* out_size,
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-void SetOptions(SSL_CTX* context) {
-  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
-  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
+void SetCommonOptions(SSL_CTX* context) {
   SSL_CTX_set_num_tickets(context, 0);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  // Idle clients cost little memory.
-  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
-                                SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  SSL_CTX_set_read_ahead(context, 1);  // records come with their heads
-  SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
-  // A client is asked for a certificate, and may have none.
-  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  // Idle connections cost little memory.
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
+  SSL_CTX_set_keylog_callback(context, Wire::NoteSecret);
   SSL_CTX_set_default_passwd_cb(context, NoPassword);
 }
 
-// Both ends are of Steno, and always busy.
+void SetOptions(SSL_CTX* context) {
+  SetCommonOptions(context);
+  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
+  SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
+  // A client is asked for a certificate, and may have none.
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+}
+
+// Both ends are of Steno.
 void SetOptionsForNodes(SSL_CTX* context) {
+  SetCommonOptions(context);
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256");
-  SSL_CTX_set_num_tickets(context, 0);
-  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-  SSL_CTX_set_default_passwd_cb(context, NoPassword);
 }
 
 absl::Status UseFiles(const Files& paths, SSL_CTX* context) {

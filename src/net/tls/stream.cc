@@ -6,17 +6,15 @@
 
 #include "base/check.h"
 #include "net/tls/openssl.h"
+#include "net/tls/records.h"
+#include "net/tls/wire.h"
 
 namespace steno::tls {
 namespace {
 
-constexpr size_t kInputBytesMin = 2048;  // a short statement fits
-constexpr size_t kInputBytesMax = size_t{32} << 10;
 // Encrypted at a time: some records, for one system call.
 constexpr size_t kOutputBytesMax = size_t{64} << 10;
-constexpr size_t kRecordBytes = size_t{16} << 10;
-// AES-GCM wants another key after 2^24.5 (RFC 8446, 5.5).
-constexpr uint64_t kRecordsOfKey = uint64_t{1} << 23;
+constexpr size_t kRecordBytes = Records::kPlainBytesMax;
 
 // Whether the last call has failed for want of bytes of the client. Unlike SSL_get_error this needs
 // no queue of errors that was cleared before the call, which costs each record some hundred
@@ -27,70 +25,12 @@ bool WantsMore(const SSL* ssl) {
 
 }  // namespace
 
-struct Stream::Wire {
-  // Gives OpenSSL no more than what has arrived, and keeps what it says until Send.
-  static int Read(BIO* bio, char* data, int size) {
-    auto& wire = *static_cast<Wire*>(BIO_get_data(bio));
-    BIO_clear_retry_flags(bio);
-    if (wire.input.empty()) {
-      BIO_set_retry_read(bio);
-      return -1;
-    }
-    const size_t taken = std::min(static_cast<size_t>(size), wire.input.size());
-    std::memcpy(data, wire.input.data(), taken);
-    wire.input.remove_prefix(taken);
-    return static_cast<int>(taken);
-  }
-  static int Write(BIO* bio, const char* data, int size) {
-    static_cast<Wire*>(BIO_get_data(bio))->output.append(data, static_cast<size_t>(size));
-    return size;
-  }
-  static long Control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
-
-  static BIO* NewBio(Wire* wire) {
-    static BIO_METHOD* const method = [] {
-      BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "steno");
-      CHECK(made != nullptr);
-      BIO_meth_set_read(made, &Read);
-      BIO_meth_set_write(made, &Write);
-      BIO_meth_set_ctrl(made, &Control);
-      return made;
-    }();
-    BIO* const bio = BIO_new(method);
-    CHECK(bio != nullptr);
-    BIO_set_data(bio, wire);
-    BIO_set_init(bio, 1);
-    return bio;
-  }
-
-  // REQUIRES: `input` is empty.
-  void Reserve(size_t bytes) {
-    if (capacity >= bytes) return;
-    buffer.reset(new char[bytes]);
-    capacity = bytes;
-  }
-
-  // Room for what comes next. REQUIRES: `input` is empty.
-  void MakeRoom() { Reserve(filled ? std::min(2 * capacity, kInputBytesMax) : kInputBytesMin); }
-  void Filled(ssize_t bytes) {
-    filled = static_cast<size_t>(bytes) == capacity;
-    input = {buffer.get(), static_cast<size_t>(bytes)};
-  }
-
-  std::unique_ptr<char[]> buffer;
-  size_t capacity = 0;
-  bool filled = false;     // by the last read: there is more where that came from
-  std::string_view input;  // of `buffer`, not yet taken
-  std::string output;
-};
-
 Stream::Stream(std::shared_ptr<ssl_ctx_st> context, tcp::Socket* socket, Protocol protocol)
     : socket_(socket),
       wire_(std::make_unique<Wire>()),
       ssl_(SSL_new(context.get()), SSL_free) {  // keeps the context
   CHECK(ssl_ != nullptr);
-  BIO* const bio = Wire::NewBio(wire_.get());
-  SSL_set_bio(ssl_.get(), bio, bio);  // takes it
+  wire_->Connect(ssl_.get());
   if (protocol == Protocol::kPostgres || protocol == Protocol::kNodes) return;
   const bool calls = protocol == Protocol::kCalls;
   SSL_set_verify(ssl_.get(),
@@ -102,24 +42,24 @@ Stream::Stream(std::shared_ptr<ssl_ctx_st> context, tcp::Socket* socket, Protoco
 Stream::~Stream() = default;
 
 Task<bool> Stream::Send() {
-  if (wire_->output.empty()) co_return true;
-  const bool sent = co_await socket_->Write(wire_->output);
-  wire_->output.clear();
+  std::string& output = wire_->output();
+  if (output.empty()) co_return true;
+  const bool sent = co_await socket_->Write(output);
+  output.clear();
   co_return sent;
 }
 
 Task<ssize_t> Stream::Exchange() {
-  if (!wire_->output.empty() && !co_await Send()) co_return -1;
-  wire_->MakeRoom();
-  const ssize_t n = co_await socket_->Read(wire_->buffer.get(), wire_->capacity);
-  if (n > 0) wire_->Filled(n);
+  if (!co_await Send()) co_return -1;
+  const std::span<char> room = wire_->Room();
+  const ssize_t n = co_await socket_->Read(room.data(), room.size());
+  if (n > 0) wire_->Filled(static_cast<size_t>(n));
   co_return n;
 }
 
 Task<absl::Status> Stream::Accept(std::string received) {
-  wire_->Reserve(std::max(received.size(), kInputBytesMin));
-  std::memcpy(wire_->buffer.get(), received.data(), received.size());
-  wire_->input = {wire_->buffer.get(), received.size()};
+  std::ranges::copy(received, wire_->Room(received.size()).begin());
+  wire_->Filled(received.size());
   co_return co_await ShakeHands(SSL_accept);
 }
 
@@ -138,42 +78,73 @@ Task<absl::Status> Stream::ShakeHands(int (*step)(ssl_st*)) {
     }
     if (co_await Exchange() <= 0) co_return absl::UnavailableError("the client is gone");
   }
+  records_ = wire_->TakeOver(ssl_.get());
+  // Not before: what follows the handshake has to stay on the wire for whoever reads it.
+  if (records_ == nullptr) SSL_set_read_ahead(ssl_.get(), 1);
   if (!co_await Send()) co_return absl::UnavailableError("the client is gone");
   co_return absl::OkStatus();
 }
 
-Task<ssize_t> Stream::Read(char* data, size_t size) {
-  // Mostly the client has yet to say something, which OpenSSL need not be asked for.
-  bool waits = wire_->input.empty() && SSL_has_pending(ssl_.get()) == 0;
-  while (true) {
-    if (waits) {
-      // As Exchange, without a frame of its own: each statement comes this way.
-      if (!wire_->output.empty() && !co_await Send()) co_return -1;
-      wire_->MakeRoom();
-      const ssize_t got = co_await socket_->Read(wire_->buffer.get(), wire_->capacity);
-      if (got <= 0) co_return got;
-      wire_->Filled(got);
+std::optional<ssize_t> Stream::Decrypt(char* data, size_t size) {
+  if (records_ == nullptr) return DecryptByOpenSsl(data, size);
+  size_t given = 0;
+  for (;;) {
+    const size_t n = plain_.copy(data + given, size - given);
+    plain_.remove_prefix(n);
+    given += n;
+    if (given == size) return given;
+    const Records::Opened opened = records_->Open(wire_->input());
+    if (opened.kind != Records::Opened::kData) {
+      if (given > 0) return given;
+      if (opened.kind == Records::Opened::kIncomplete) return std::nullopt;
+      return opened.kind == Records::Opened::kEnd ? 0 : -1;
     }
-    size_t n = 0;
-    if (SSL_read_ex(ssl_.get(), data, size, &n) == 1) co_return static_cast<ssize_t>(n);
-    waits = WantsMore(ssl_.get());
-    if (waits) continue;
+    wire_->Take(opened.bytes);
+    plain_ = opened.data;
+  }
+}
+
+std::optional<ssize_t> Stream::DecryptByOpenSsl(char* data, size_t size) {
+  // Mostly the client has yet to say something, which OpenSSL need not be asked for.
+  if (wire_->input().empty() && SSL_has_pending(ssl_.get()) == 0) return std::nullopt;
+  size_t n = 0;
+  if (SSL_read_ex(ssl_.get(), data, size, &n) == 1) return n;
+  if (WantsMore(ssl_.get())) return std::nullopt;
+  ERR_clear_error();
+  return (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0 ? 0 : -1;
+}
+
+bool Stream::Encrypt(std::string_view record) {
+  if (records_ != nullptr) return records_->Seal(record, &wire_->output());
+  for (size_t n = 0; !record.empty(); record.remove_prefix(n)) {
+    if (SSL_write_ex(ssl_.get(), record.data(), record.size(), &n) == 1) continue;
     ERR_clear_error();
-    co_return (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0 ? 0 : -1;
+    return false;
+  }
+  return true;
+}
+
+Task<ssize_t> Stream::Read(char* data, size_t size) {
+  while (true) {
+    if (const std::optional<ssize_t> n = Decrypt(data, size)) co_return *n;
+    // As Exchange, without a frame of its own: each statement comes this way.
+    if (!wire_->output().empty() && !co_await Send()) co_return -1;
+    const std::span<char> room = wire_->Room();
+    const ssize_t got = co_await socket_->Read(room.data(), room.size());
+    if (got <= 0) co_return got;
+    wire_->Filled(static_cast<size_t>(got));
   }
 }
 
 Task<bool> Stream::Write(std::string_view bytes) {
+  std::string& output = wire_->output();
   while (!bytes.empty()) {
-    size_t n = 0;
-    if (SSL_write_ex(ssl_.get(), bytes.data(), bytes.size(), &n) != 1) {
-      ERR_clear_error();
-      co_return false;
-    }
-    bytes.remove_prefix(n);
-    if (wire_->output.size() < kOutputBytesMax && !bytes.empty()) continue;
-    const bool sent = co_await socket_->Write(wire_->output);
-    wire_->output.clear();
+    const std::string_view record = bytes.substr(0, kRecordBytes);
+    if (!Encrypt(record)) co_return false;
+    bytes.remove_prefix(record.size());
+    if (output.size() < kOutputBytesMax && !bytes.empty()) continue;
+    const bool sent = co_await socket_->Write(output);
+    output.clear();
     if (!sent) co_return false;
   }
   co_return true;
@@ -183,12 +154,8 @@ ssize_t Stream::EncryptSome(const iovec* parts, size_t count) {
   std::string record;
   size_t encrypted = 0;
   const auto encrypt = [this, &encrypted](std::string_view bytes) {
-    if (++records_ % kRecordsOfKey == 0) SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED);
-    size_t n = 0;
-    const bool done = SSL_write_ex(ssl_.get(), bytes.data(), bytes.size(), &n) == 1;
-    encrypted += n;
-    if (!done) ERR_clear_error();
-    return done && n == bytes.size();
+    encrypted += bytes.size();
+    return Encrypt(bytes);
   };
   for (size_t i = 0; i < count && encrypted < kOutputBytesMax; ++i) {
     std::string_view part(static_cast<const char*>(parts[i].iov_base), parts[i].iov_len);
@@ -211,7 +178,7 @@ ssize_t Stream::EncryptSome(const iovec* parts, size_t count) {
 }
 
 ssize_t Stream::SendSome(const iovec* parts, size_t count) {
-  std::string& output = wire_->output;
+  std::string& output = wire_->output();
   if (ahead_ == 0) {
     const ssize_t n = EncryptSome(parts, count);
     if (n <= 0) return n;
@@ -229,8 +196,12 @@ ssize_t Stream::SendSome(const iovec* parts, size_t count) {
 }
 
 Task<void> Stream::Close() {
-  SSL_shutdown(ssl_.get());
-  ERR_clear_error();
+  if (records_ != nullptr) {
+    records_->Close(&wire_->output());
+  } else {
+    SSL_shutdown(ssl_.get());
+    ERR_clear_error();
+  }
   co_await Send();
 }
 
@@ -301,12 +272,7 @@ int Stream::cipher_bits() const {
 }
 
 void Stream::Shrink() {
-  std::string& output = wire_->output;
-  if (output.empty() && output.capacity() > kInputBytesMin) std::string().swap(output);
-  if (!wire_->input.empty() || wire_->capacity <= kInputBytesMin) return;
-  wire_->buffer.reset();
-  wire_->capacity = 0;
-  wire_->filled = false;
+  if (plain_.empty()) wire_->Shrink();
 }
 
 }  // namespace steno::tls

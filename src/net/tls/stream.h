@@ -30,6 +30,9 @@ struct ssl_ctx_st;
 
 namespace steno::tls {
 
+class Records;
+class Wire;
+
 class Stream {
  public:
   // What clients are to mean, if they say so. Browsers are not asked for certificates; who calls
@@ -74,8 +77,12 @@ class Stream {
   void Shrink();
 
  private:
-  struct Wire;  // what OpenSSL reads and writes
   Task<absl::Status> ShakeHands(int (*step)(ssl_st*));
+  // What Read gives of that which has arrived. Nothing: more has to.
+  std::optional<ssize_t> Decrypt(char* data, size_t size);
+  std::optional<ssize_t> DecryptByOpenSsl(char* data, size_t size);
+  // Adds a record to what is due. False: nothing can be written any more.
+  bool Encrypt(std::string_view record);
   // Encrypts some of it: so many bytes. Negative: nothing can be written any more.
   ssize_t EncryptSome(const iovec* parts, size_t count);
   // Sends what is due. False if the client is gone.
@@ -86,10 +93,11 @@ class Stream {
   tcp::Socket* const socket_;
   const std::unique_ptr<Wire> wire_;
   const std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
+  std::unique_ptr<Records> records_;  // null: OpenSSL reads and writes them, as for TLS 1.2
+  std::string_view plain_;            // on the wire: decrypted, and not read yet
   // SendSome's: bytes that are encrypted and not yet sent; the beginning of what is given next.
   size_t ahead_ = 0;
   size_t sent_ = 0;  // of the wire's output
-  uint64_t records_ = 0;
 };
 
 }  // namespace steno::tls

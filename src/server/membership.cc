@@ -25,6 +25,9 @@ std::vector<std::string> AddressesOf(const std::string& join) {
 }
 
 constexpr int64_t kPatienceNs = 10'000'000'000;
+// A handshake with certificates takes both nodes milliseconds. But names and certificates change,
+// and are looked at for new connections only.
+constexpr int64_t kLineNs = 60'000'000'000;
 
 }  // namespace
 
@@ -84,6 +87,7 @@ void Membership::Loop() {
     const bool missing = !member || Known().size() < ExpectedNodes();
     interval_ms = missing && rounds++ < kFormingRounds ? kFormingIntervalMs : kIntervalMs;
   } while (!stop_.WaitMs(interval_ms));
+  lines_.clear();
 }
 
 void Membership::TryJoin() {
@@ -106,6 +110,8 @@ void Membership::TryJoin() {
 }
 
 void Membership::Gossip() {
+  const int64_t now_ns = SystemClock().MonotonicNs();
+  std::erase_if(lines_, [=](const auto& line) { return now_ns - line.second.since_ns > kLineNs; });
   std::set<std::string> peers;
   std::set<std::string> known;
   {
@@ -131,8 +137,14 @@ void Membership::Gossip() {
 
 bool Membership::GossipWith(const std::string& address) {
   if (stop_.WaitMs(0)) return false;
-  rpc::AdminClient client(address, kCallTimeoutMs, certificates_);
-  const absl::StatusOr<rpc::GossipReport> report = client.Gossip(Report());
+  Line& line = lines_[address];
+  if (line.client == nullptr) {
+    line = {std::make_unique<rpc::AdminClient>(address, kCallTimeoutMs, certificates_),
+            SystemClock().MonotonicNs()};
+  }
+  const absl::StatusOr<rpc::GossipReport> report = line.client->Gossip(Report());
+  // gRPC would wait longer and longer before it connects again.
+  if (!report.ok()) lines_.erase(address);
   LogAnswer(address, report.status());
   if (report.ok()) Merge(report->known);
   return report.ok();

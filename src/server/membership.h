@@ -15,6 +15,7 @@
 #include <atomic>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <thread>
@@ -71,6 +72,12 @@ class Membership {
     bool stranger = false;
   };
 
+  // A connection that is kept between rounds.
+  struct Line {
+    std::unique_ptr<rpc::AdminClient> client;
+    int64_t since_ns = 0;
+  };
+
   void Loop();
   void LogAnswer(const std::string& address, const absl::Status& status);
   void TryJoin();
@@ -92,6 +99,7 @@ class Membership {
   std::map<kv::NodeId, rpc::NodeAddress> known_ ABSL_GUARDED_BY(mu_);
   std::set<std::string> met_ ABSL_GUARDED_BY(mu_);  // of join_, by which a node was met
   std::map<std::string, Trouble> troubles_;         // by address; of thread_ alone
+  std::map<std::string, Line> lines_;               // likewise
   Event stop_;
   std::thread thread_;
 };

@@ -3,6 +3,7 @@ what he asks for, also after a renewal."""
 
 import os
 import pathlib
+import random
 import re
 import shutil
 import socket
@@ -143,6 +144,49 @@ class CertificatesTest(unittest.TestCase):
         for client in clients:
             client.close()
         self.assertLess(grown, IDLE * IDLE_BYTES_MAX)
+
+    def test_every_version_and_cipher_carries_much(self) -> None:
+        self.cluster.start()
+        node = self.cluster.nodes[0]
+        node.sql("CREATE TABLE t (id int PRIMARY KEY, body text)")
+        rng = random.Random(1)
+        rows = "".join(f"{i}\t{rng.randbytes(rng.choice((1, 300, 40_000))).hex()}\n"
+                       for i in range(200))
+        configuration = self.cluster.directory / "openssl.cnf"
+        for setting, agreed in (("Ciphersuites = TLS_AES_128_GCM_SHA256", "TLS_AES_128"),
+                                ("Ciphersuites = TLS_AES_256_GCM_SHA384", "TLS_AES_256"),
+                                ("Ciphersuites = TLS_CHACHA20_POLY1305_SHA256", "TLS_CHACHA20"),
+                                ("RecordPadding = 4096", "TLSv1.3"),
+                                ("MaxProtocol = TLSv1.2", "TLSv1.2")):
+            configuration.write_text("openssl_conf = a\n[a]\nssl_conf = b\n"
+                                     f"[b]\nsystem_default = c\n[c]\n{setting}\n")
+            said = subprocess.run(
+                [c.postgres_program("psql"), "-Xq", "-d", node.url, "-c", "\\conninfo",
+                 "-c", "DELETE FROM t", "-c", "COPY t FROM STDIN",
+                 "-c", "COPY (SELECT * FROM t ORDER BY id) TO STDOUT"],
+                input=rows, capture_output=True, text=True, timeout=60, check=True,
+                env={**os.environ, "OPENSSL_CONF": str(configuration)}).stdout
+            self.assertIn(agreed, said[:500])
+            self.assertTrue(said.endswith("\n" + rows), setting)
+
+    def test_idle_nodes_keep_their_connections(self) -> None:
+        self.cluster.start()
+        ports = [f":{node.rpc_port:04X}" for node in self.cluster.nodes]
+
+        def connections() -> set[tuple[str, ...]]:
+            """Those that have ended lately are listed, too."""
+            tables = (pathlib.Path("/proc/net", name) for name in ("tcp", "tcp6"))
+            lines = [line for table in tables if table.exists()
+                     for line in table.read_text().splitlines()]
+            ends = (tuple(line.split()[1:3]) for line in lines)
+            return {pair for pair in ends if pair[1][-5:] in ports}
+
+        def is_calm() -> bool:
+            before = connections()
+            time.sleep(3)
+            return bool(before) and connections() <= before
+
+        c.wait_until(is_calm, 30, "three seconds without a new handshake")
 
     def test_certificates_are_renewed_while_nodes_run(self) -> None:
         self.cluster.start()

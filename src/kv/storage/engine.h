@@ -110,8 +110,13 @@ class Engine : public Reader {
   // `spans` must not overlap. See SnapshotIngester.
   virtual absl::StatusOr<std::unique_ptr<SnapshotIngester>> NewIngester(
       std::span<const EngineSpan> spans) = 0;
-  // About what the keys of the span take.
+  // About what the keys of the span take. Of those that are in memory alone it is a guess, which
+  // may be a small part of the truth, or many times as much, and stays so until they are flushed.
   virtual uint64_t ApproximateBytes(const EngineSpan& span) const = 0;
+  // The same, with those in memory counted one by one: some tens of milliseconds at most.
+  virtual uint64_t CountBytes(const EngineSpan& span) const = 0;
+  // What all keys take that are in memory alone, at most.
+  virtual uint64_t UnflushedBytes() const = 0;
   // The first read that failed, of anybody's: what it needed may be lost. Never waits.
   virtual absl::Status ReadError() const = 0;
   // Reads everything. OK: nothing is lost, and ReadError() is forgotten, as what caused it passed.

@@ -54,6 +54,7 @@ struct RocksEngine::Rep {
   // Sums over the column families.
   uint64_t Property(const std::string& name) const;
   uint64_t Level0Files() const;
+  uint64_t ApproximateBytes(const EngineSpan& span, bool in_memory_too) const;
 };
 
 namespace {
@@ -180,6 +181,15 @@ uint64_t RocksEngine::Rep::Level0Files() const {
   return sum;
 }
 
+uint64_t RocksEngine::Rep::ApproximateBytes(const EngineSpan& span, bool in_memory_too) const {
+  rocksdb::SizeApproximationOptions what;
+  what.include_memtables = in_memory_too;
+  what.include_files = true;
+  const rocksdb::Range range(ToSlice(span.start), ToSlice(span.end));
+  uint64_t bytes = 0;
+  return db->GetApproximateSizes(what, handle(span.cf), &range, 1, &bytes).ok() ? bytes : 0;
+}
+
 RocksEngine::RocksEngine(std::unique_ptr<Rep> rep) : rep_(std::move(rep)) {}
 
 absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) {
@@ -287,7 +297,7 @@ absl::StatusOr<std::unique_ptr<SnapshotIngester>> RocksEngine::NewIngester(
 EngineStats RocksEngine::Stats() const {
   const rocksdb::Statistics& counters = *rep_->statistics;
   EngineStats stats;
-  stats.memtable_bytes = rep_->Property("rocksdb.cur-size-all-mem-tables");
+  stats.memtable_bytes = UnflushedBytes();
   stats.block_cache_bytes = rep_->cache->GetUsage();
   stats.block_cache_hits = counters.getTickerCount(rocksdb::BLOCK_CACHE_HIT);
   stats.block_cache_misses = counters.getTickerCount(rocksdb::BLOCK_CACHE_MISS);
@@ -306,15 +316,27 @@ EngineStats RocksEngine::Stats() const {
 }
 
 uint64_t RocksEngine::ApproximateBytes(const EngineSpan& span) const {
-  rocksdb::SizeApproximationOptions options;
-  // RocksDB estimates these by chance, and a simulated run has to repeat exactly.
-  options.include_memtables = !rep_->simulated();
-  options.include_files = true;
-  const rocksdb::Range range(ToSlice(span.start), ToSlice(span.end));
-  uint64_t bytes = 0;
-  const rocksdb::Status status =
-      rep_->db->GetApproximateSizes(options, rep_->handle(span.cf), &range, 1, &bytes);
-  return status.ok() ? bytes : 0;
+  // RocksDB guesses by chance, and a simulated run has to repeat exactly.
+  return rep_->ApproximateBytes(span, /*in_memory_too=*/!rep_->simulated());
+}
+
+uint64_t RocksEngine::CountBytes(const EngineSpan& span) const {
+  // In this order: what is flushed in between counts not at all, rather than twice.
+  uint64_t bytes = rep_->ApproximateBytes(span, /*in_memory_too=*/false);
+  const rocksdb::Slice end = ToSlice(span.end);
+  rocksdb::ReadOptions read;
+  read.read_tier = rocksdb::kMemtableTier;
+  read.total_order_seek = true;
+  if (!end.empty()) read.iterate_upper_bound = &end;
+  const std::unique_ptr<rocksdb::Iterator> it(rep_->db->NewIterator(read, rep_->handle(span.cf)));
+  for (it->Seek(ToSlice(span.start)); it->Valid(); it->Next()) {
+    bytes += it->key().size() + it->value().size();
+  }
+  return bytes;
+}
+
+uint64_t RocksEngine::UnflushedBytes() const {
+  return rep_->Property("rocksdb.cur-size-all-mem-tables");
 }
 
 absl::Status RocksEngine::ReadError() const {

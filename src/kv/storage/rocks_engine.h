@@ -78,6 +78,8 @@ class RocksEngine : public Engine {
   absl::StatusOr<std::unique_ptr<SnapshotIngester>> NewIngester(
       std::span<const EngineSpan> spans) override;
   uint64_t ApproximateBytes(const EngineSpan& span) const override;
+  uint64_t CountBytes(const EngineSpan& span) const override;
+  uint64_t UnflushedBytes() const override;
   absl::Status ReadError() const override;
   absl::Status VerifyChecksums() override;
   absl::Status Reclaim(const EngineSpan& span) override;

@@ -24,7 +24,7 @@ constexpr int64_t kAfterSplitNs = 1'000'000'000;
 constexpr int64_t kAfterLoadSplitNs = 60'000'000'000;
 // What was in the way, as a large commit, is mostly gone by then.
 constexpr int64_t kAfterFailureNs = 10'000'000'000;
-// What a range has in memory the engine can only guess the size of.
+// What a range may hold can change, and so can what it takes, as the engine merges its files.
 constexpr int64_t kLookAgainNs = 30'000'000'000;
 // Parts of what a range may hold: where it grows at its end, some of it is given away in time.
 constexpr double kFullAtEnd = 0.9;
@@ -32,9 +32,12 @@ constexpr double kKeptAtEnd = 0.9;
 
 constexpr int kStepsMax = 96;
 
-uint64_t BytesOf(const storage::Engine& engine, kv::KeyView start, kv::KeyView end) {
-  return engine.ApproximateBytes(
-      {storage::Cf::kData, storage::MvccBound(start), storage::MvccBound(end)});
+storage::EngineSpan VersionsOf(kv::KeyView start, kv::KeyView end) {
+  return {storage::Cf::kData, storage::MvccBound(start), storage::MvccBound(end)};
+}
+
+double BytesOf(const storage::Engine& engine, kv::KeyView start, kv::KeyView end) {
+  return static_cast<double>(engine.CountBytes(VersionsOf(start, end)));
 }
 
 }  // namespace
@@ -62,9 +65,13 @@ struct SplitQueue::Look {
   std::optional<kv::Key> key;
 
   void Find(const storage::Engine& engine) {
-    const auto bytes = static_cast<double>(BytesOf(engine, span.start, span.end));
     // Ranges that have grown at their ends stay nearly full: to search them is for those that grow.
-    if (bytes < (grows ? max_bytes * kFullAtEnd : max_bytes)) return;
+    const double full = grows ? max_bytes * kFullAtEnd : max_bytes;
+    const uint64_t at_most =
+        engine.ApproximateBytes(VersionsOf(span.start, span.end)) + engine.UnflushedBytes();
+    if (static_cast<double>(at_most) < full) return;
+    const double bytes = BytesOf(engine, span.start, span.end);
+    if (bytes < full) return;
     key = FindKeyAt(engine, span, kKeptAtEnd);
     if (key.has_value() && cluster::GrowsBehind(*key, uses)) return;
     key = bytes < max_bytes ? std::nullopt : FindKeyAt(engine, span, 0.5);
@@ -205,7 +212,7 @@ void SplitQueue::Split(kv::RangeId range, const kv::Key& key, const char* why) {
 }
 
 std::optional<kv::Key> FindKeyAt(const storage::Engine& engine, const kv::Span& span, double part) {
-  const auto total = static_cast<double>(BytesOf(engine, span.start, span.end));
+  const double total = BytesOf(engine, span.start, span.end);
   const auto it = engine.NewIterator(storage::Cf::kData, {.lower = storage::MvccBound(span.start),
                                                           .upper = storage::MvccBound(span.end)});
   it->Seek(storage::MvccBound(span.start));
@@ -224,7 +231,7 @@ std::optional<kv::Key> FindKeyAt(const storage::Engine& engine, const kv::Span& 
     it->Seek(storage::MvccBound(middle == low ? last : middle));
     if (!it->Valid()) break;
     kv::Key key(storage::MvccUserKey(it->key()));
-    const double over = static_cast<double>(BytesOf(engine, span.start, key)) - total * part;
+    const double over = BytesOf(engine, span.start, key) - total * part;
     if (std::abs(over) < best_miss) {
       best = key;
       best_miss = std::abs(over);

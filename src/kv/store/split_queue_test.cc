@@ -7,6 +7,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "kv/storage/mvcc_key.h"
 #include "kv/store/store_group_test_util.h"
 
 namespace steno::store {
@@ -76,15 +77,16 @@ TEST(SplitQueue, HalvesARangeThatHoldsTooMuch) {
   for (int i = 0; i < kRows; i += 10) EXPECT_TRUE(group.Get(Name(i)).has_value());
 }
 
-// What is in memory alone has a size by chance, and a simulated engine does not count it at all.
-TEST(SplitQueue, LooksAgainWhereNobodyWritesAnyMore) {
+// The engine's guess of what is in memory alone may be far too low; a simulated one's is nothing.
+TEST(SplitQueue, CountsRowsThatAreInNoFileYet) {
   StoreGroup group({.nodes = 1, .range_max_bytes = kRows * kRowBytes * 3 / 4});
-  ASSERT_TRUE(group.Split(Name(0), 2));
-  Write(&group, 0, kRows);
-  group.time().Run(300'000);
-  ASSERT_EQ(Borders(&group).size(), 1u);
-  ASSERT_TRUE(group.FlushEngine(1).ok());
-  EXPECT_TRUE(group.time().RunUntil(60'000, [&] { return Borders(&group).size() == 2; }));
+  for (int i = 0; i < kRows; ++i) Write(&group, i * 7 % kRows, i * 7 % kRows + 1);
+  ASSERT_EQ(group.engine(1).ApproximateBytes(
+                {storage::Cf::kData, storage::MvccBound(Name(0)), storage::MvccBound(Name(kRows))}),
+            0u);
+  ASSERT_TRUE(group.time().RunUntil(60'000, [&] { return !Borders(&group).empty(); }));
+  EXPECT_GE(Borders(&group)[0], Name(kRows / 3));
+  EXPECT_LE(Borders(&group)[0], Name(kRows * 2 / 3));
 }
 
 TEST(SplitQueue, ARangeThatGrowsAtItsEndKeepsMostOfItsRows) {

@@ -6,6 +6,10 @@ namespace steno::store {
 namespace {
 
 constexpr int64_t kWindowNs = 10'000'000'000;
+// Clients that pause come back, and for their first seconds a range would be led elsewhere.
+constexpr int64_t kPauseNs = 300'000'000'000;
+// Fewer requests in a window tell little of who uses the range.
+constexpr uint32_t kSignificant = 10;
 
 // Nine of ten.
 bool IsNearlyAll(uint64_t part, uint64_t all) {
@@ -23,7 +27,8 @@ void Gateways::Note(kv::RangeId range, kv::NodeId from, bool writes) {
 
 void Gateways::Tick(kv::RangeId range, int64_t now_ns) {
   Range& counted = ranges_[range];
-  if (now_ns - counted.began_ns < kWindowNs) return;
+  const bool pauses = counted.now.all < kSignificant && counted.before.all >= kSignificant;
+  if (now_ns - counted.began_ns < (pauses ? kPauseNs : kWindowNs)) return;
   counted.began_ns = now_ns;
   counted.before = std::exchange(counted.now, {});
 }

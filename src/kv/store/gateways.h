@@ -2,8 +2,8 @@
 // another node takes more than to answer a read, and a round trip more until a commit is
 // acknowledged; so what the clients of one node alone use had better be led there.
 //
-// It knows a part of all requests (SplitQueue::IsSampled), of the last ten to twenty seconds.
-// Thread-compatible.
+// It knows a part of all requests (SplitQueue::IsSampled), of the last ten to twenty seconds; where
+// these have all but ceased, of those before, for five minutes. Thread-compatible.
 #pragma once
 
 #include <cstdint>

@@ -45,9 +45,20 @@ TEST(Gateways, ForgetsWhatWasAskedLongAgo) {
   EXPECT_EQ(gateways.Main(kRange, 50), Gateway{kA});
   Read(&gateways, kB, 4);
   EXPECT_EQ(gateways.Main(kRange, 1), Gateway{kA});
+  Read(&gateways, kB, 6);
   gateways.Tick(kRange, 122 * kSecondNs);
   EXPECT_EQ(gateways.Main(kRange, 1), Gateway{kB});
   gateways.Forget(kRange);
+  EXPECT_EQ(gateways.Main(kRange, 1), std::nullopt);
+}
+
+TEST(Gateways, RemembersThroughAPause) {
+  Gateways gateways;
+  gateways.Tick(kRange, 100 * kSecondNs);
+  Read(&gateways, kA, 50);
+  for (int64_t second = 111; second < 400; ++second) gateways.Tick(kRange, second * kSecondNs);
+  EXPECT_EQ(gateways.Main(kRange, 50), Gateway{kA});
+  gateways.Tick(kRange, 412 * kSecondNs);
   EXPECT_EQ(gateways.Main(kRange, 1), std::nullopt);
 }
 

@@ -74,6 +74,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
   store.reads_ssts = [this] {
     return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSstsInLog);
   };
+  store.reads_traces = [this] {
+    return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kTraces);
+  };
   store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
     // By load, too: until the update is finalized there is a way back.
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);
@@ -82,9 +85,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
   store.on_left_behind = [this](std::vector<kv::IntentInWay> intents) {
     db_->SettleLeftBehind(std::move(intents));
   };
-  store.on_intent_met = [this](const kv::TxnId& txn, const kv::Key& key) {
-    db_->OnIntentMet(txn, key);
-  };
+  store.on_intent_met = [this](const kv::IntentMet& met) { db_->OnIntentMet(met); };
   store.write_down = [this](kv::RangeInfo range, absl::AnyInvocable<void(bool)> done) {
     range_map_.Spawn(seams_.executor,
                      txn::WriteRangeAndTell(db_.get(), std::move(range), std::move(done)));

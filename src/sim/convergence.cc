@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -97,6 +98,7 @@ bool Convergence::ReplicasAgree() {
     for (const store::RangeStatus& status : all) {
       const range::ReplicaDescriptor* self = status.descriptor.FindNode(SimCluster::id(n));
       if (self == nullptr || self->learner || status.applied != status.last_index) return false;
+      if (status.defers_writes) return false;
       const auto [known, added] = applied.try_emplace(status.range, status.applied);
       if ((added && n > 0) || known->second != status.applied) return false;
     }
@@ -164,6 +166,9 @@ std::vector<std::string> Convergence::WaitForCommits() {
                                                       {.lower = all.start, .upper = all.end});
       it->Seek(all.start);
       if (it->Valid()) left = fmt::format("n{} has {}", n + 1, kv::Printable(it->key()));
+      if (std::ranges::any_of(cluster_->Statuses(n), &store::RangeStatus::defers_writes)) {
+        left = fmt::format("n{} keeps writes from its engine", n + 1);
+      }
     }
     if (left.empty()) return {};
     scheduler_->RunUntil(scheduler_->now_ns() + kNsPerSecond);

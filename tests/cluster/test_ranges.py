@@ -117,11 +117,11 @@ class RangesTest(unittest.TestCase):
         finalized = subprocess.run(
             [c.binary(), "cluster", "finalize", "--insecure", f"--host={node.rpc}"],
             capture_output=True, text=True, timeout=60, check=True).stdout
-        self.assertIn("the cluster writes format 4 from now on", finalized)
+        self.assertIn("the cluster writes format 5 from now on", finalized)
         with self.assertRaisesRegex(c.SqlError, "can only be set to 4"):
             node.sql("ALTER SYSTEM SET steno.format = 1")
         node.sql("ALTER SYSTEM RESET ALL")
-        self.assertEqual("4", node.sql("SHOW steno.format"))
+        self.assertEqual("5", node.sql("SHOW steno.format"))
         for table in tables:
             node.sql(f"ALTER TABLE {table} SPLIT AT VALUES (2), (100)")
         self.assertEqual((STORES / "expected.txt").read_text(), dump(node))

@@ -191,6 +191,7 @@ const Mistake kMistakes[] = {
     {"reads pass intents below them", &Rules::reads_wait, "two writers"},
     {"reads pass uncertain intents", &Rules::uncertain_intents, "clocks"},
     {"reads look past what has not committed", &Rules::only_committed, "two writers"},
+    {"an intent settled in passing leaves no trace", &Rules::leaves_trace, "two writers"},
     {"one range's clock stands for others", &Rules::narrow_by_range, "clocks"},
 };
 

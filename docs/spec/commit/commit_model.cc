@@ -394,6 +394,26 @@ bool CommitModel::Stands(const State& state, int i, int at, int ts) const {
   return key.intent_ts == ts;
 }
 
+// For recovery.
+bool CommitModel::Counts(const State& state, int i, int at, int ts) const {
+  const KeyState& key = state.keys[at];
+  return Stands(state, i, at, ts) || (Has(key.traces, i) && WriterAt(key, ts) == i + 1);
+}
+
+// Another transaction is about to write the key. Really that is one step with its own write.
+void CommitModel::SettleInPassing(const State& state, int at, Successors* out) const {
+  const KeyState& now = state.keys[at];
+  const int i = now.intent_txn - 1;
+  // Once the record says so it is as any other way of resolving it.
+  if (!LooksPast(state, now) || state.txns[i].committed_at != 0) return;
+  State next = state;
+  KeyState& key = next.keys[at];
+  key.versions |= static_cast<uint64_t>(i + 1) << (4 * now.intent_ts);
+  if (rules.leaves_trace) key.traces |= Bit(i);
+  RemoveIntent(&key);
+  Emit({"intent settled in passing of", i, at, now.intent_ts}, next, out);
+}
+
 void CommitModel::Intent(const State& state, int i, int at, int ts, Successors* out) const {
   State next = state;
   TxnState& txn = next.txns[i];
@@ -407,6 +427,7 @@ void CommitModel::Intent(const State& state, int i, int at, int ts, Successors* 
     Emit({"refused: intent of", i, at, ts}, next, out);
   };
   if (key.intent_txn != 0 && key.intent_txn != i + 1) {
+    SettleInPassing(state, at, out);
     if (rules.yields && i + 1 > key.intent_txn && heard) {
       State failed = state;
       Fail(&failed, i, /*refused=*/false);
@@ -444,6 +465,7 @@ void CommitModel::Single(const State& state, int i, int ts, Successors* out) con
     if (!Has(PlanOf(i).writes, at)) continue;
     KeyState& key = next.keys[at];
     int floor = 0;
+    if (key.intent_txn != 0) SettleInPassing(state, at, out);
     if (key.intent_txn != 0 && key.intent_ts < ts) return;  // waits
     if (key.intent_txn != 0) {
       floor = key.intent_ts + 1;
@@ -486,7 +508,7 @@ void CommitModel::Decide(const State& state, int i, Successors* out) const {
   }
   if (now.committed_at == 0 && !now.aborted) return;
   for (int at = 0; at < kKeysMax; ++at) {
-    if (state.keys[at].intent_txn != i + 1) continue;
+    if (state.keys[at].intent_txn != i + 1 && !Has(state.keys[at].traces, i)) continue;
     State next = state;
     Resolve(&next, i, at);
     Emit({"intent resolved of", i, at, -1}, next, out);
@@ -495,6 +517,8 @@ void CommitModel::Decide(const State& state, int i, Successors* out) const {
 
 void CommitModel::Resolve(State* state, int i, int at) const {
   KeyState& key = state->keys[at];
+  key.traces &= ~Bit(i);
+  if (key.intent_txn != i + 1) return;
   const int ts = state->txns[i].committed_at;
   if (ts != 0 && Stands(*state, i, at, ts))
     key.versions |= static_cast<uint64_t>(i + 1) << (4 * ts);
@@ -609,7 +633,7 @@ void CommitModel::Recover(const State& state, Successors* out) const {
     for (int at = 0; at < kKeysMax; ++at) {
       if (!Has(PlanOf(i).writes & ~now.standing, at)) continue;
       State next = state;
-      if (Stands(state, i, at, now.ts)) {
+      if (Counts(state, i, at, now.ts)) {
         next.recoverers[r].standing |= Bit(at);
         Emit({"recovery finds the intent of", i, at, ts}, next, out);
       } else {
@@ -644,7 +668,7 @@ bool CommitModel::Settle(State* state) const {
         rests = false;
         bool all = true;
         for (int at = 0; at < kKeysMax; ++at) {
-          if (Has(PlanOf(i).writes, at)) all = all && Stands(*state, i, at, txn.record_ts);
+          if (Has(PlanOf(i).writes, at)) all = all && Counts(*state, i, at, txn.record_ts);
         }
         if (all) {
           SetCommitted(&txn, txn.record_ts);

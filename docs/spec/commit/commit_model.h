@@ -55,6 +55,7 @@ struct Rules {
   bool reads_wait = true;            // a read waits for intents at or below its time
   bool uncertain_intents = true;     // ... and for those in its uncertainty interval
   bool only_committed = true;        // ... but looks past those whose transactions have committed
+  bool leaves_trace = true;          // who settles an intent in passing leaves what recovery counts
   bool narrow_by_range = true;       // a range's clock narrows the uncertainty in that range alone
 };
 
@@ -93,7 +94,8 @@ struct KeyState {
   uint8_t intent_txn, intent_ts;
   uint8_t mark_txn, mark_ts;  // the highest read that was served, and whose it was
   uint8_t held_back;          // reads from this time on wait for who was refused; 0: none
-  uint8_t padding[3];
+  uint8_t traces;             // transactions whose intents were settled in passing
+  uint8_t padding[2];
 };
 
 struct TxnState {
@@ -178,6 +180,7 @@ struct CommitModel {
   // What arrives at ranges.
   void Stage(const State& state, int txn, int ts, Successors* out) const;
   void Intent(const State& state, int txn, int key, int ts, Successors* out) const;
+  void SettleInPassing(const State& state, int key, Successors* out) const;
   void Single(const State& state, int txn, int ts, Successors* out) const;
   void Decide(const State& state, int txn, Successors* out) const;
   void Resolve(State* state, int txn, int key) const;
@@ -194,6 +197,7 @@ struct CommitModel {
   bool Takes(const KeyState& key, int txn, int ts) const;
   int Floor(const KeyState& key, int txn) const;
   bool Stands(const State& state, int txn, int key, int ts) const;
+  bool Counts(const State& state, int txn, int key, int ts) const;
   void SetCommitted(TxnState* txn, int ts) const;
   int Clock(const State& state, int range) const;
   int TimeMax(const State& state) const;

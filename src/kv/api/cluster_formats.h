@@ -13,9 +13,10 @@ enum class ClusterFormat : int64_t {
   kSeveralRanges = 2,  // more than one range
   kTableLocks = 3,     // locks of tables in all modes
   kSstsInLog = 4,      // files of the engine in Raft's log
+  kTraces = 5,         // of intents that others have settled
 };
 static_assert(static_cast<int64_t>(ClusterFormat::kFirst) == kFormat.lowest);
-static_assert(static_cast<int64_t>(ClusterFormat::kSstsInLog) == kFormat.highest);
+static_assert(static_cast<int64_t>(ClusterFormat::kTraces) == kFormat.highest);
 
 // Whether a cluster whose setting is `value` has come to `format`.
 constexpr bool HasFormat(int64_t value, ClusterFormat format) {

@@ -54,15 +54,15 @@ inline constexpr ClusterSetting kRangeMaxSize = {
     .description = "How much a range may hold before it is split in two."};
 
 // 1: what the first release reads. 2: several ranges. 3: locks of tables in all modes. 4: SSTs
-// in the logs. New clusters begin with the newest; updated ones go on with theirs until `steno
-// cluster finalize`, so that there is a way back.
+// in the logs. 5: traces of intents. New clusters begin with the newest; updated ones go on with
+// theirs until `steno cluster finalize`, so that there is a way back.
 inline constexpr ClusterSetting kFormat = {
     .index = 3,
     .name = "steno.format",
     .unit = "",
     .default_value = 1,
     .lowest = 1,
-    .highest = 4,
+    .highest = 5,
     .description =
         "The newest format that nodes may begin to write; steno cluster finalize raises it."};
 

@@ -128,7 +128,7 @@ STENO_FIELDS(HoldRequest, m.guards)
 STENO_FIELDS(StageSpansRequest, m.owner, m.spans)
 STENO_FIELDS(Settlement, m.txn, m.at, m.request)
 STENO_FIELDS(SettleRequest, m.parts)
-STENO_FIELDS(CommittedRequest, m.spans, m.recorded)
+STENO_FIELDS(CommittedRequest, m.spans, m.unused)
 
 // What came to some messages later ends the batch, and is left out where it says nothing: nodes
 // that do not know it understand all others.

@@ -14,6 +14,7 @@ constexpr char kClearedTag = 'c';
 constexpr char kGcThresholdTag = 'g';
 constexpr char kIntentTag = 'i';
 constexpr char kStagedTag = 's';
+constexpr char kTraceTag = 't';
 constexpr char kNamespaceTag = 'n';
 constexpr char kDependentTag = 'p';
 constexpr char kAccessTag = 'b';
@@ -101,12 +102,20 @@ Key StagedRecord(KeyView anchor, const TxnId& id) {
   Key key = Tagged(WithName(Prefix(kLocalPrefix, kByKeyTag), anchor), kStagedTag);
   return WithId(WithId(std::move(key), id.high), id.low);
 }
-bool DecodeByKey(KeyView local, Key* key, bool* is_intent) {
-  if (!local.starts_with(Prefix(kLocalPrefix, kByKeyTag))) return false;
+Key Trace(KeyView key, const TxnId& id) {
+  Key local = Tagged(WithName(Prefix(kLocalPrefix, kByKeyTag), key), kTraceTag);
+  return WithId(WithId(std::move(local), id.high), id.low);
+}
+bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind) {
+  if (!IsByKey(local)) return false;
   local.remove_prefix(2);
   if (!DecodeBytes(&local, key) || local.empty()) return false;
-  *is_intent = local[0] == kIntentTag;
-  return *is_intent ? local.size() == 1 : local[0] == kStagedTag;
+  if (local[0] == kIntentTag) {
+    *kind = ByKeyKind::kIntent;
+    return local.size() == 1;
+  }
+  *kind = local[0] == kTraceTag ? ByKeyKind::kTrace : ByKeyKind::kRecord;
+  return (local[0] == kTraceTag || local[0] == kStagedTag) && local.size() == 1 + sizeof(TxnId);
 }
 
 Key Setting(std::string_view name) {

@@ -51,8 +51,13 @@ Span RangeLocal(RangeId range);
 Span ByKey(const Span& span);                       // all of it, of the keys of a range
 Key Intent(KeyView key);                            // a write that waits for its transaction's end
 Key StagedRecord(KeyView anchor, const TxnId& id);  // of a transaction that has such writes
-// Which key an intent or a record belongs to, and whether it is an intent.
-bool DecodeByKey(KeyView local, Key* key, bool* is_intent);
+Key Trace(KeyView key, const TxnId& id);            // of an intent that another has settled
+inline bool IsByKey(KeyView local) {
+  return local.size() > 1 && local[0] == kLocalPrefix && local[1] == kByKeyTag;
+}
+enum class ByKeyKind : uint8_t { kIntent, kRecord, kTrace };
+// Which key one of these belongs to, and which it is.
+bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind);
 
 // --- system ---
 Key Setting(std::string_view name);

@@ -145,6 +145,13 @@ struct DescribeRequest {
 
 // --- transactions that write in several ranges ---
 
+// Somebody waits for a transaction's intent.
+struct IntentMet {
+  TxnId txn;
+  Key key;                 // empty: not known
+  Timestamp committed_at;  // if its range knows that already: then only settling it helps
+};
+
 // Who has staged writes, for everybody who meets one of them.
 struct StagedTxn {
   Key anchor;            // the lowest key that it writes: its record is in that range
@@ -194,14 +201,14 @@ struct RecordRequest {
   std::vector<Span> resolve = {};
 };
 
-// How many intents of the transaction stand there at the timestamp. None is made there any more at
-// it, or below. Alone in its batch.
+// How many intents of the transaction stand there at the timestamp, or have left a trace. None is
+// made there any more at it, or below. Alone in its batch.
 struct ProbeRequest {
   std::vector<Span> spans;
 };
 
-// The transaction's record is final: its intents there become versions, or go, and so do its locks.
-// Answers how many are left for further requests. Alone in its batch.
+// The transaction's record is final: its intents there become versions, or go, and so do its traces
+// and its locks. Answers how many are left for further requests. Alone in its batch.
 struct ResolveRequest {
   std::vector<Span> spans;
   bool commit = false;  // what stands at the timestamp
@@ -222,8 +229,7 @@ struct SettleRequest {
 // written: the range need not keep others waiting for it. Alone in its batch.
 struct CommittedRequest {
   std::vector<Span> spans;
-  // Its record says so: who writes there next may settle it in passing.
-  bool recorded = false;
+  bool unused = false;  // keeps its place on the wire
 };
 
 // --- what gateways ask, rather than transactions ---
@@ -240,7 +246,8 @@ struct WaitsRequest {
   Key key;
 };
 // To the gateway of the transaction, not to a range: which locks it asks for now, and whether its
-// commit is under way.
+// commit is under way. The header's read_ts: where the asker knows it to have committed, and waits
+// for an intent of it all the same.
 struct WantsRequest {};
 
 using Request =

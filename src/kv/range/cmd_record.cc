@@ -66,52 +66,56 @@ absl::StatusOr<bool> ResolveSpan(const kv::Key& start, const IntentTable::Held& 
   return next.empty();
 }
 
-// Adds to `batch` what makes versions of the transaction's intents at `ts`, or takes them away.
+// Adds to `batch` what makes a version of an intent for one key, or takes it away.
+absl::Status ResolveKey(const kv::Key& key, const IntentTable::Held& held, bool commit,
+                        const EvalContext& context, storage::WriteBatch* batch) {
+  batch->Delete(storage::Cf::kLocal, kv::keys::Intent(key));
+  if (!commit) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::optional<std::string> value, ReadIntentValue(key, held, context));
+  if (value.has_value()) {
+    mvcc::Put(batch, key, held.ts, *value);
+  } else {
+    mvcc::Delete(batch, key, held.ts);
+  }
+  return absl::OkStatus();
+}
+
+// The same for all that the transaction has in the spans. What commits is what stands at `ts`.
 absl::StatusOr<Resolved> Resolve(const std::vector<kv::Span>& spans, bool commit, kv::Timestamp ts,
                                  const EvalContext& context, storage::WriteBatch* batch) {
+  const kv::TxnId& txn = context.txn->id;
   Resolved resolved;
   absl::Status failed;
-  const auto resolve = [&](const kv::Key& key, const IntentTable::Held& held) {
-    if (resolved.done == kResolveKeysMax || batch->bytes() >= kResolveBytesMax) {
-      resolved.all = false;
-      return false;
-    }
-    const kv::Key local = kv::keys::Intent(key);
-    ++resolved.done;
-    if (!commit || held.ts != ts) {
-      batch->Delete(storage::Cf::kLocal, local);
-      return true;
-    }
-    const absl::StatusOr<std::optional<std::string>> value = ReadIntentValue(key, held, context);
-    if (!value.ok()) {
-      failed = value.status();
-      return false;
-    }
-    batch->Delete(storage::Cf::kLocal, local);
-    if (value->has_value()) {
-      mvcc::Put(batch, key, ts, **value);
-    } else {
-      mvcc::Delete(batch, key, ts);
-    }
-    return true;
-  };
-  const auto resolve_span = [&](const kv::Key& start, const IntentTable::Held& held) {
-    if (batch->bytes() >= kResolveBytesMax) {
-      resolved.all = false;
-      return false;
-    }
-    const absl::StatusOr<bool> settled =
-        ResolveSpan(start, held, commit && held.ts == ts, context, batch);
-    if (!settled.ok()) failed = settled.status();
-    resolved.all = settled.ok() && *settled;
-    resolved.done += resolved.all;
+  const auto takes_more = [&] {
+    resolved.all = resolved.all && failed.ok() && resolved.done < kResolveKeysMax &&
+                   batch->bytes() < kResolveBytesMax;
     return resolved.all;
   };
+  const auto resolve_span = [&](const kv::Key& start, const IntentTable::Held& held) {
+    if (!takes_more()) return false;
+    const absl::StatusOr<bool> settled =
+        ResolveSpan(start, held, commit && held.ts == ts, context, batch);
+    failed = settled.status();
+    resolved.all = settled.ok() && *settled;
+    resolved.done += resolved.all;
+    return true;
+  };
+  const auto resolve_key = [&](const kv::Key& key, const IntentTable::Held& held) {
+    if (!takes_more()) return false;
+    failed = ResolveKey(key, held, commit && held.ts == ts, context, batch);
+    ++resolved.done;
+    return true;
+  };
+  const auto remove_trace = [&](const kv::Key& key, const IntentTable::Held&) {
+    if (!takes_more()) return false;
+    batch->Delete(storage::Cf::kLocal, kv::keys::Trace(key, txn));
+    ++resolved.done;
+    return true;
+  };
   for (const kv::Span& span : spans) {
-    if (resolved.all && failed.ok()) {
-      context.intents->VisitSpansOf(context.txn->id, span, resolve_span);
-    }
-    if (resolved.all && failed.ok()) context.intents->VisitOf(context.txn->id, span, resolve);
+    context.intents->VisitSpansOf(txn, span, resolve_span);
+    context.intents->VisitOf(txn, span, resolve_key);
+    context.intents->VisitTracesOf(txn, span, remove_trace);
   }
   RETURN_IF_ERROR(failed);
   return resolved;
@@ -128,7 +132,7 @@ absl::StatusOr<StagedRecord> ReadRecord(const kv::StagedTxn& owner, const EvalCo
                         .writes = {}};
   }
   const kv::Key key = kv::keys::StagedRecord(owner.anchor, context.txn->id);
-  ASSIGN_OR_RETURN(const auto stored, context.reader->Get(storage::Cf::kLocal, key));
+  ASSIGN_OR_RETURN(const auto stored, ReadByKey(key, context));
   if (!stored.has_value()) return StagedRecord();
   std::optional<StagedRecord> record = StagedRecord::Decode(*stored);
   if (!record.has_value()) return absl::DataLossError("a damaged record of a staged transaction");
@@ -172,6 +176,7 @@ EvalResult EvalProbe(const kv::ProbeRequest& request, const EvalContext& context
     };
     context.intents->VisitOf(txn.id, span, count);
     context.intents->VisitSpansOf(txn.id, span, count);
+    context.intents->VisitTracesOf(txn.id, span, count);
   }
   return kv::Reply(reply);
 }

@@ -54,11 +54,11 @@ class StageEvaluation : public Evaluation {
     return kv::Refusal(kv::Ambiguous{"the commit came too late to be told from a repetition"});
   }
 
-  // One of another transaction is recorded as committed, or this would wait for it.
+  // One of another transaction is known to have committed, or this would wait for it.
   static const IntentTable::Held* FindOwn(const kv::Key& key, const EvalContext& context) {
     const IntentTable::Held* const held = context.intents->Find(key);
     if (held == nullptr || held->txn == context.txn->id) return held;
-    CHECK(held->fate == IntentTable::Fate::kRecorded) << "another transaction's intent";
+    CHECK(held->committed) << "another transaction's intent";
     return nullptr;
   }
 

@@ -11,12 +11,19 @@
 
 namespace steno::range {
 
+absl::StatusOr<std::optional<std::string>> ReadByKey(kv::KeyView local,
+                                                     const EvalContext& context) {
+  const auto* const deferred =
+      context.deferred == nullptr ? nullptr : context.deferred->Find(local);
+  if (deferred != nullptr) return *deferred;
+  return context.reader->Get(storage::Cf::kLocal, local);
+}
+
 absl::StatusOr<std::optional<std::string>> ReadIntentValue(kv::KeyView key,
                                                            const IntentTable::Held& held,
                                                            const EvalContext& context) {
   if (!held.live || held.value.has_value()) return held.value;
-  ASSIGN_OR_RETURN(const auto stored,
-                   context.reader->Get(storage::Cf::kLocal, kv::keys::Intent(key)));
+  ASSIGN_OR_RETURN(const auto stored, ReadByKey(kv::keys::Intent(key), context));
   const std::optional<Intent> intent = stored.has_value() ? Intent::Decode(*stored) : std::nullopt;
   if (!intent.has_value() || !intent->value.has_value()) {
     return absl::DataLossError("an intent is damaged");
@@ -38,6 +45,9 @@ absl::Status SettleInPassing(kv::KeyView key, const EvalContext& context,
                              storage::WriteBatch* batch) {
   ASSIGN_OR_RETURN(const std::optional<kv::GetReply> version, ReadCommittedIntent(key, context));
   if (!version.has_value()) return absl::OkStatus();
+  const IntentTable::Held& held = *context.intents->Find(key);
+  const Intent trace{.txn = held.txn, .ts = held.ts, .owner = held.owner, .value = std::nullopt};
+  batch->Put(storage::Cf::kLocal, kv::keys::Trace(key, held.txn), trace.Encode());
   if (version->value.has_value()) {
     mvcc::Put(batch, key, version->version, *version->value);
   } else {

@@ -16,6 +16,7 @@
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/cleared_spans.h"
 #include "kv/range/committed_txns.h"
+#include "kv/range/deferred_writes.h"
 #include "kv/range/intent_table.h"
 #include "kv/range/known_rows.h"
 #include "kv/range/newest_versions.h"
@@ -28,6 +29,7 @@ namespace steno::range {
 
 struct EvalContext {
   const storage::Reader* reader = nullptr;
+  const DeferredWrites* deferred = nullptr;  // what `reader` lacks; null: nothing
   // Makes SSTs for bulk writes of at least so many bytes; null: these are written as others.
   const storage::Engine* ssts = nullptr;
   uint64_t sst_bytes_min = 0;
@@ -87,6 +89,8 @@ EvalResult EvalScan(const kv::ScanRequest& request, const EvalContext& context);
 EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& context);
 // `request` outlives the evaluation.
 std::unique_ptr<Evaluation> EvaluateRefresh(const kv::RefreshRequest* request);
+// What stands under a key of keys::ByKey.
+absl::StatusOr<std::optional<std::string>> ReadByKey(kv::KeyView local, const EvalContext& context);
 // The value of the intent at `key`. Nothing: it deletes the key.
 absl::StatusOr<std::optional<std::string>> ReadIntentValue(kv::KeyView key,
                                                            const IntentTable::Held& held,
@@ -95,8 +99,8 @@ absl::StatusOr<std::optional<std::string>> ReadIntentValue(kv::KeyView key,
 // there is none, or nobody has said that it has committed.
 absl::StatusOr<std::optional<kv::GetReply>> ReadCommittedIntent(kv::KeyView key,
                                                                 const EvalContext& context);
-// Makes a version of such an intent, as somebody else is about to write there, and `batch` takes
-// the intent away, or puts another in its place.
+// Makes a version and a trace of such an intent, as somebody else is about to write there, and
+// `batch` takes the intent away, or puts another in its place.
 absl::Status SettleInPassing(kv::KeyView key, const EvalContext& context,
                              storage::WriteBatch* batch);
 // The newest version of `key`, with its value or without. It is not kept, so that long lists of

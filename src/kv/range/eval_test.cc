@@ -220,11 +220,9 @@ class EvalRunner : public datadriven::Runner {
 
   // The range hears of a commit over several ranges.
   std::string Learn(const Command& command) {
-    const auto fate =
-        command.Flag("recorded") ? IntentTable::Fate::kRecorded : IntentTable::Fate::kCommitted;
     std::string learnt;
     for (const kv::Span& span : Spans(command, "spans")) {
-      intents_.Learn(txn_.id, txn_.read_ts, span, fate, [&learnt](const kv::Key& key) {
+      intents_.Learn(txn_.id, txn_.read_ts, span, [&learnt](const kv::Key& key) {
         absl::StrAppend(&learnt, learnt.empty() ? "" : " ", key);
       });
     }

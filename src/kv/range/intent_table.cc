@@ -25,6 +25,18 @@ IntentTable::Held HeldOf(const kv::Key& key, std::string_view bytes) {
   return held;
 }
 
+// What writing `bytes` under a key of keys::ByKey changes, or its removal. Nothing: a record.
+std::optional<IntentTable::Change> ChangeOf(kv::KeyView local,
+                                            std::optional<std::string_view> bytes) {
+  IntentTable::Change change;
+  kv::keys::ByKeyKind kind;
+  CHECK(kv::keys::DecodeByKey(local, &change.key, &kind)) << kv::Printable(local);
+  if (kind == kv::keys::ByKeyKind::kRecord) return std::nullopt;
+  if (kind == kv::keys::ByKeyKind::kTrace) change.trace_of = TxnOfKey(local);
+  if (bytes.has_value()) change.held = HeldOf(change.key, *bytes);
+  return change;
+}
+
 // Whether an intent for the span from `first` on is about some of what is asked for.
 bool Touches(const kv::Key& first, const IntentTable::Held& held, kv::KeyView start,
              kv::KeyView end) {
@@ -51,12 +63,13 @@ bool SeesNewest(const kv::Request& request) {
 
 // Whether it can do with an intent whose transaction has committed. A read sees what that stands
 // for. Who writes the key settles it first, if it stands where the writer has read, or below.
-bool LooksPast(const kv::Request& request, const IntentTable::Held& held, kv::Timestamp read_ts) {
-  using Fate = IntentTable::Fate;
-  if (std::holds_alternative<kv::GetRequest>(request)) return held.fate != Fate::kOpen;
+bool LooksPast(const kv::Request& request, const IntentTable::Held& held, kv::Timestamp read_ts,
+               IntentTable::Passing passing) {
+  if (!held.committed) return false;
+  if (std::holds_alternative<kv::GetRequest>(request)) return true;
   const bool writes = std::holds_alternative<kv::StageRequest>(request) ||
                       std::holds_alternative<kv::CommitRequest>(request);
-  return writes && held.fate == Fate::kRecorded && held.ts <= read_ts;
+  return writes && passing == IntentTable::Passing::kSettles && held.ts <= read_ts;
 }
 
 // What ends transactions looks for their intents, and a refresh fails over those of others.
@@ -70,18 +83,13 @@ bool Passes(const kv::Request& request) {
 void IntentTable::Load(const storage::Reader& reader, const kv::Span& span, int64_t now_ns) {
   held_.clear();
   spans_.clear();
+  traces_.clear();
   reserved_.clear();
   const kv::Span local = kv::keys::ByKey(span);
   const auto it =
       reader.NewIterator(storage::Cf::kLocal, {.lower = local.start, .upper = local.end});
   for (it->Seek(local.start); it->Valid(); it->Next()) {
-    kv::Key key;
-    bool is_intent = false;
-    CHECK(kv::keys::DecodeByKey(it->key(), &key, &is_intent)) << kv::Printable(it->key());
-    if (!is_intent) continue;
-    Held held = HeldOf(key, it->value());
-    held.since_ns = now_ns;
-    (held.end.empty() ? held_ : spans_).emplace(std::move(key), std::move(held));
+    if (const auto change = ChangeOf(it->key(), it->value())) Apply(*change, now_ns);
   }
   CHECK(it->status().ok()) << it->status();
 }
@@ -96,40 +104,50 @@ IntentTable IntentTable::CutFrom(const kv::Key& first) {
   move(&held_, &cut.held_);
   move(&spans_, &cut.spans_);
   move(&reserved_, &cut.reserved_);
+  const auto goes = [&first](const auto& trace) { return trace.first.second >= first; };
+  std::ranges::copy_if(traces_, std::inserter(cut.traces_, cut.traces_.end()), goes);
+  absl::erase_if(traces_, goes);
   return cut;
 }
 
 void IntentTable::AddChanges(const storage::WriteBatch& command, std::vector<Change>* changes) {
   // Commands that change intents begin with one, or with a record: others are not looked through.
   const std::optional<storage::WriteBatch::Op> first = command.First();
-  constexpr char kPrefix[] = {kv::keys::kLocalPrefix, kv::keys::kByKeyTag};
-  const std::string_view prefix(kPrefix, sizeof kPrefix);
-  if (!first.has_value() || first->cf != storage::Cf::kLocal || !first->key.starts_with(prefix)) {
-    return;
-  }
+  const auto is_by_key = [](const storage::WriteBatch::Op& op) {
+    return op.cf == storage::Cf::kLocal && kv::keys::IsByKey(op.key);
+  };
+  if (!first.has_value() || !is_by_key(*first)) return;
   command.ForEach([&](const storage::WriteBatch::Op& op) {
-    if (op.cf != storage::Cf::kLocal || !op.key.starts_with(prefix)) return;
-    kv::Key key;
-    bool is_intent = false;
-    CHECK(kv::keys::DecodeByKey(op.key, &key, &is_intent)) << kv::Printable(op.key);
-    if (!is_intent) return;
-    std::optional<Held> held;
-    if (op.kind == storage::WriteBatch::OpKind::kPut) held = HeldOf(key, op.value);
-    changes->emplace_back(std::move(key), std::move(held));
+    if (!is_by_key(op)) return;
+    const bool puts = op.kind == storage::WriteBatch::OpKind::kPut;
+    auto change = ChangeOf(op.key, puts ? std::optional(op.value) : std::nullopt);
+    if (change.has_value()) changes->push_back(*std::move(change));
   });
 }
 
 void IntentTable::Apply(const Change& change, int64_t now_ns) {
-  const auto& [key, held] = change;
-  if (!held.has_value()) {
+  const auto& [key, trace_of, held] = change;
+  const auto set = [&](Held* entry) {
+    *entry = *change.held;
+    entry->since_ns = now_ns;
+  };
+  if (trace_of.valid()) {
+    if (held.has_value()) return set(&traces_[{trace_of, key}]);
+    traces_.erase({trace_of, key});
+  } else if (held.has_value()) {
+    reserved_.erase(key);
+    set(&(held->end.empty() ? held_ : spans_)[key]);
+  } else {
     held_.erase(key);
     spans_.erase(key);
-    return;
   }
-  reserved_.erase(key);
-  Held& entry = (held->end.empty() ? held_ : spans_)[key];
-  entry = *held;
-  entry.since_ns = now_ns;
+}
+
+bool IntentTable::MayHave(kv::KeyView local) const {
+  const std::optional<Change> change = ChangeOf(local, std::nullopt);
+  if (!change.has_value()) return true;
+  if (change->trace_of.valid()) return traces_.contains({change->trace_of, change->key});
+  return held_.contains(change->key) || spans_.contains(change->key);
 }
 
 const IntentTable::Held* IntentTable::Find(kv::KeyView key) const {
@@ -140,16 +158,16 @@ const IntentTable::Held* IntentTable::Find(kv::KeyView key) const {
 
 const IntentTable::Held* IntentTable::FindCommitted(kv::KeyView key) const {
   const Held* const held = Find(key);
-  return held == nullptr || held->fate == Fate::kOpen ? nullptr : held;
+  return held != nullptr && held->committed ? held : nullptr;
 }
 
-void IntentTable::Learn(const kv::TxnId& txn, kv::Timestamp ts, const kv::Span& span, Fate fate,
+void IntentTable::Learn(const kv::TxnId& txn, kv::Timestamp ts, const kv::Span& span,
                         absl::FunctionRef<void(const kv::Key&)> changed) {
   for (auto it = held_.lower_bound(span.start); it != held_.end(); ++it) {
     if (!span.Contains(it->first)) return;
     Held& held = it->second;
-    if (held.txn != txn || held.ts != ts || held.fate >= fate) continue;
-    held.fate = fate;
+    if (held.txn != txn || held.ts != ts || held.committed) continue;
+    held.committed = true;
     changed(it->first);
   }
 }
@@ -164,6 +182,14 @@ void IntentTable::VisitOf(const kv::TxnId& txn, const kv::Span& span, Visit visi
 void IntentTable::VisitSpansOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const {
   for (const auto& [key, held] : spans_) {
     if (held.txn == txn && span.Contains(key) && !visit(key, held)) return;
+  }
+}
+
+void IntentTable::VisitTracesOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const {
+  if (traces_.empty()) return;
+  for (auto it = traces_.lower_bound({txn, span.start}); it != traces_.end(); ++it) {
+    const auto& [of, key] = it->first;
+    if (of != txn || !span.Contains(key) || !visit(key, it->second)) return;
   }
 }
 
@@ -200,6 +226,9 @@ void IntentTable::VisitAll(Visit visit) const {
   for (const auto& [key, held] : held_) {
     if (!visit(key, held)) return;
   }
+  for (const auto& [place, held] : traces_) {
+    if (!visit(place.second, held)) return;
+  }
 }
 
 std::optional<std::pair<kv::Key, kv::Timestamp>> IntentTable::FindOther(const kv::TxnId& txn,
@@ -230,14 +259,14 @@ void IntentTable::DropReserved(int64_t now_ns) {
 }
 
 const IntentTable::Entry* IntentTable::FindInWay(const kv::BatchRequest& batch,
-                                                 const kv::Request& request,
-                                                 kv::Timestamp limit) const {
+                                                 const kv::Request& request, kv::Timestamp limit,
+                                                 Passing passing) const {
   const Entry* found = nullptr;
   const bool newest = SeesNewest(request);
   const auto in_way = [&](const Entry& entry) {
     const Held& held = entry.second;
     return held.txn != batch.txn.id && (newest || held.ts <= limit) &&
-           !LooksPast(request, held, batch.txn.read_ts);
+           !LooksPast(request, held, batch.txn.read_ts, passing);
   };
   kv::VisitSpans(request, [&](kv::KeyView start, kv::KeyView end) {
     if (found != nullptr) return;
@@ -280,8 +309,8 @@ std::optional<IntentTable::Wait> IntentTable::WhyHeldBack(const kv::BatchRequest
 }
 
 std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& batch,
-                                                      kv::Timestamp limit, int64_t arrived_ns,
-                                                      int64_t now_ns) const {
+                                                      kv::Timestamp limit, Passing passing,
+                                                      int64_t arrived_ns, int64_t now_ns) const {
   if (Passes(batch.requests[0])) return std::nullopt;
   const Entry* found = nullptr;
   for (const kv::Guard& guard : batch.guards) {
@@ -289,15 +318,15 @@ std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& ba
     if (at != nullptr && at->second.txn != batch.txn.id) found = at;
   }
   for (const kv::Request& request : batch.requests) {
-    if (found == nullptr && size() > 0) found = FindInWay(batch, request, limit);
+    if (found == nullptr && size() > 0) found = FindInWay(batch, request, limit, passing);
   }
   if (found == nullptr) return WhyHeldBack(batch, now_ns);
   const auto& [key, held] = *found;
   Wait wait{.key = key, .until_ns = held.since_ns + kIntentPatienceNs, .refusal = std::nullopt};
   bool yields = false;
-  // One that has committed is only to be recorded: two commits never wait for that of each other.
+  // One that has committed is only to be settled: two commits never wait for that of each other.
   const kv::StagedTxn* const owner = OwnerOf(batch.requests[0]);
-  if (owner != nullptr && held.fate == Fate::kOpen) {
+  if (owner != nullptr && !held.committed) {
     const bool younger =
         std::pair(owner->began, batch.txn.id) > std::pair(held.owner.began, held.txn);
     if (younger) wait.until_ns = std::min(wait.until_ns, arrived_ns + kYieldNs);

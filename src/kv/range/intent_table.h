@@ -13,9 +13,9 @@
 // An intent for a span (staged.h) is in the way of all of its keys.
 //
 // A transaction has committed before its intents are settled. Where its gateway says so (Learn),
-// reads of single keys look past them, at what they stand for; and once its record says so, too,
-// who writes the key next settles them in passing. So rows that everybody writes are held up for no
-// longer than it takes to stage them.
+// reads of single keys look past them, at what they stand for, and who writes the key next settles
+// them in passing, which leaves a trace (staged.h). So rows that everybody writes are held up for
+// no longer than it takes to stage them. Traces are kept here, too, and are in nobody's way.
 //
 // A refresh does not wait, it fails (cmd_refresh.cc): among transactions that stage and refresh it
 // could wait in a circle. Two that stage the same key could, too: there the younger one gives up.
@@ -53,8 +53,6 @@ class IntentTable {
   // Longer values are left to the engine.
   static constexpr size_t kValueBytesMax = 1 << 10;
 
-  // What is known of an intent's transaction: from one to the next, never back.
-  enum class Fate : uint8_t { kOpen, kCommitted, kRecorded };
   struct Held {
     kv::TxnId txn;
     kv::Timestamp ts;
@@ -63,10 +61,16 @@ class IntentTable {
     kv::Key end = {};                       // see range::Intent
     bool live = true;                       // it has a value, and deletes nothing
     std::optional<std::string> value = {};  // of a live one, if it is short
-    Fate fate = Fate::kOpen;
+    bool committed = false;                 // as far as is known
   };
-  // An intent comes, or goes.
-  using Change = std::pair<kv::Key, std::optional<Held>>;
+  // An intent or a trace comes, or goes.
+  struct Change {
+    kv::Key key;
+    kv::TxnId trace_of;  // none: it is an intent
+    std::optional<Held> held;
+  };
+  // Whether a committed transaction's intent may be settled by who writes its key next.
+  enum class Passing : uint8_t { kWaits, kSettles };
   struct Wait {
     kv::Key key;                             // whose intent is in the way
     int64_t until_ns = 0;                    // when to look again at the latest
@@ -85,6 +89,8 @@ class IntentTable {
   static void AddChanges(const storage::WriteBatch& command, std::vector<Change>* changes);
   void Apply(const Change& change, int64_t now_ns);
 
+  // False: the range has nothing under that key of keys::ByKey.
+  bool MayHave(kv::KeyView local) const;
   // Whether an intent is for the key, or reads of it are held back.
   bool Concerns(kv::KeyView key) const;
   // An intent of the key alone.
@@ -92,20 +98,23 @@ class IntentTable {
   // The same if its transaction is known to have committed: it is the key's newest version.
   const Held* FindCommitted(kv::KeyView key) const;
   // The transaction has committed at `ts`, with what it has staged in the span. Calls changed(key)
-  // for intents of which that, or so much, was not known.
-  void Learn(const kv::TxnId& txn, kv::Timestamp ts, const kv::Span& span, Fate fate,
+  // for intents of which that was not known.
+  void Learn(const kv::TxnId& txn, kv::Timestamp ts, const kv::Span& span,
              absl::FunctionRef<void(const kv::Key&)> changed);
   // Calls visit(key, intent) for those of `txn` in the span, until it returns false.
   using Visit = absl::FunctionRef<bool(const kv::Key&, const Held&)>;
   void VisitOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const;
   // The same for those that are for spans, and begin there.
   void VisitSpansOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const;
+  // The same for its traces.
+  void VisitTracesOf(const kv::TxnId& txn, const kv::Span& span, Visit visit) const;
   // Whether `txn` may write the key at `ts`, as it has an intent for a span around it. That counts
   // as new then: its gateway lives.
   bool Renew(const kv::TxnId& txn, kv::Timestamp ts, kv::KeyView key, int64_t now_ns);
   bool has_spans() const { return !spans_.empty(); }
   // Whether one is for keys on both sides.
   bool HasSpanOver(kv::KeyView key) const;
+  // Intents of both kinds, and traces.
   void VisitAll(Visit visit) const;
   // An intent of another transaction in the span, at a timestamp in (from, to]; its key, and where.
   std::optional<std::pair<kv::Key, kv::Timestamp>> FindOther(const kv::TxnId& txn,
@@ -119,7 +128,7 @@ class IntentTable {
 
   // What the batch has to wait for. `limit`: up to where its reads are uncertain, not below its
   // read timestamp; `arrived_ns`: since when it is here.
-  std::optional<Wait> WhyWait(const kv::BatchRequest& batch, kv::Timestamp limit,
+  std::optional<Wait> WhyWait(const kv::BatchRequest& batch, kv::Timestamp limit, Passing passing,
                               int64_t arrived_ns, int64_t now_ns) const;
 
  private:
@@ -134,11 +143,12 @@ class IntentTable {
 
   const Entry* FindAt(kv::KeyView key) const;
   const Entry* FindInWay(const kv::BatchRequest& batch, const kv::Request& request,
-                         kv::Timestamp limit) const;
+                         kv::Timestamp limit, Passing passing) const;
   std::optional<Wait> WhyHeldBack(const kv::BatchRequest& batch, int64_t now_ns) const;
 
   HeldByKey held_;
   HeldByKey spans_;  // by their first keys; there are few
+  absl::btree_map<std::pair<kv::TxnId, kv::Key>, Held> traces_;
   absl::btree_map<kv::Key, Reserved> reserved_;
 };
 

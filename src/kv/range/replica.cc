@@ -246,6 +246,7 @@ void Replica::Tick() {
     raft_.Tick(now_ns);
   }
   concurrency_.Tick(now_ns);
+  if (deferred_.IsDue(now_ns)) WriteDeferred();
   if (!parked_.empty() || !intents_.empty()) WakeParked(now_ns);
   DrainResumed();
   options_.host->RaftHasWork(options_.range);
@@ -275,7 +276,10 @@ void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
 
 raft::Ready Replica::TakeReady() {
   raft::Ready ready = raft_.TakeReady();
+  // A snapshot replaces what the engine has, or is made of it.
+  if (ready.snapshot.has_value()) WriteDeferred();
   for (raft::Message& message : ready.messages) {
+    if (message.type == raft::MessageType::kSnapshot) WriteDeferred();
     // What a clock says that cannot be relied on is nothing to begin at.
     if (message.type == raft::MessageType::kTimeoutNow && options_.host->CheckServing().ok()) {
       message.lease_until = lease_.ServedUntil().raw();

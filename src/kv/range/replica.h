@@ -7,7 +7,8 @@
 //        answer ◄─ complete proposals ◄─ Apply ◄── committed ◄── raft::Core::Propose
 //
 // Evaluate, then replicate: the leaseholder evaluates a request once into a batch of bytes; every
-// replica applies the same bytes, together with the applied index, in one engine write.
+// replica applies the same bytes, together with the applied index, in one engine write; of commits
+// over several ranges some follow later, with the index (deferred_writes.h).
 //
 // Who may answer (lease.h has the argument): the Raft leader, while its lease lasts, up to the HLC
 // time that a quorum has agreed to, once it has applied everything of earlier leaders. The lease is
@@ -94,12 +95,14 @@ class ReplicaHost {
   virtual absl::Status CheckSplitting() = 0;
   // Whether every node reads commands that are SSTs (sst_command.h).
   virtual bool MayWriteSsts() { return false; }
+  // Whether every node reads traces of intents (staged.h).
+  virtual bool MayWriteTraces() { return true; }
   // The engine holds the state of a range that was split off, and nobody serves it yet.
   virtual void OnSplit(Split split) = 0;
   // These transactions over several ranges have ended without settling all that they staged.
   virtual void OnLeftBehind(std::vector<kv::IntentInWay> /*intents*/) {}
-  // A request begins to wait for the transaction's intent at `key`. It may have committed.
-  virtual void OnIntentMet(const kv::TxnId& /*txn*/, const kv::Key& /*key*/) {}
+  // A request begins to wait for an intent, whose transaction may have committed.
+  virtual void OnIntentMet(const kv::IntentMet& /*met*/) {}
   // The node is about to end: it serves on, hands leadership over, and does not ask for it again.
   virtual bool Leaves() = 0;
   // Whether `node` could serve at once if it led, as far as is known.
@@ -194,6 +197,8 @@ class Replica {
   // entry takes the place; nothing: it cannot be proposed now.
   std::optional<uint64_t> ProposeCommand(const storage::WriteBatch& command);
   kv::Timestamp gc_threshold() const { return gc_threshold_; }
+  // The engine lacks some of what is applied, for a second at most (deferred_writes.h).
+  bool defers_writes() const { return !deferred_.empty(); }
   // Versions may go again that stand now, and bare those below.
   bool has_staged_versions() const { return intents_.has_spans(); }
   // A split is on its way into the engine, on another thread: what the new range has there can be
@@ -299,6 +304,7 @@ class Replica {
   struct Application;
   void CutAtLoner(std::vector<raft::Entry>* entries);
   void ApplyElsewhere(std::shared_ptr<Application> application);
+  void WriteDeferred();
   void OnWritten(const Application& application);
   void ApplyConfChange(const raft::Entry& entry, storage::WriteBatch* batch);
   void CompleteProposals(uint64_t applied_index, std::span<const raft::Entry> entries);
@@ -318,6 +324,7 @@ class Replica {
   NewestWrites writes_;
   ClearedSpans cleared_;
   IntentTable intents_;
+  DeferredWrites deferred_{options_.range};
   QuietKeys quiet_;
   kv::Timestamp gc_threshold_;
   RangeDescriptor descriptor_;

@@ -14,7 +14,6 @@
 #include "kv/raft/codec.h"
 #include "kv/range/gc_threshold.h"
 #include "kv/range/key_bounds.h"
-#include "kv/range/overwritten.h"
 #include "kv/range/replica.h"
 #include "kv/range/split.h"
 #include "kv/range/sst_command.h"
@@ -145,8 +144,8 @@ void Replica::Apply(std::vector<raft::Entry> entries) {
   application->Decode();
   newest_.OnApplied(application->batch);
   rows_.OnApplied(application->batch);
-  if (raft_.role() == raft::Role::kFollower && !application->intents.empty()) {
-    LeaveOutOverwritten(intents_, &application->batch);
+  if (!application->intents.empty() || !deferred_.empty()) {
+    deferred_.Defer(intents_, options_.clock->clock().MonotonicNs(), &application->batch);
   }
   application->Write(options_.engine);
   OnWritten(*application);
@@ -166,7 +165,13 @@ void Replica::CutAtLoner(std::vector<raft::Entry>* entries) {
   entries->erase(end, entries->end());
 }
 
+void Replica::WriteDeferred() {
+  const absl::Status written = options_.engine->Write(deferred_.Take());
+  CHECK(written.ok()) << "apply: " << written;
+}
+
 void Replica::ApplyElsewhere(std::shared_ptr<Application> application) {
+  WriteDeferred();
   Work write = [application, engine = options_.engine] {
     application->Decode();
     application->WriteElsewhere(engine);

@@ -161,6 +161,7 @@ EvalContext Replica::Context(const Pending& pending) {
   // Nobody asks a range that has everything to promise anything.
   const bool promises = !HoldsAllKeys(descriptor_.span);
   return EvalContext{.reader = options_.engine,
+                     .deferred = &deferred_,
                      .ssts = options_.host->MayWriteSsts() ? options_.engine : nullptr,
                      .sst_bytes_min = options_.sst_bytes_min,
                      .range = options_.range,

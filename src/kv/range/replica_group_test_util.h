@@ -105,6 +105,7 @@ class TestMember : public ReplicaHost {
   std::vector<kv::RangeInfo> RangesWith(const KeyBounds&) override { return {}; }
   absl::Status CheckSplitting() override { return splitting; }
   void OnSplit(Split split) override { splits.push_back(std::move(split)); }
+  bool MayWriteTraces() override { return writes_traces; }
   bool Leaves() override { return leaves; }
   bool MayLead(kv::NodeId node) override { return !not_leading.contains(node); }
 
@@ -122,6 +123,7 @@ class TestMember : public ReplicaHost {
   absl::Status writing;
   absl::Status freeing;
   absl::Status splitting;
+  bool writes_traces = true;
   std::vector<Split> splits;  // that it has applied since it began
   std::vector<kv::Span> cleared;
   bool leaves = false;

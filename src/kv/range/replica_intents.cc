@@ -29,8 +29,10 @@ bool Replica::WaitsForIntent(Pending* pending) {
   }
   const kv::Timestamp limit =
       std::max(txn.read_ts, std::min(txn.uncertainty_limit, pending->clock_at_arrival));
+  const auto passing = options_.host->MayWriteTraces() ? IntentTable::Passing::kSettles
+                                                       : IntentTable::Passing::kWaits;
   std::optional<IntentTable::Wait> wait =
-      intents_.WhyWait(pending->request, limit, pending->arrived_ns, now_ns);
+      intents_.WhyWait(pending->request, limit, passing, pending->arrived_ns, now_ns);
   if (!wait.has_value()) return false;
   const concurrency::RequestId id = pending->id;
   concurrency_.Finish(id);
@@ -39,7 +41,8 @@ bool Replica::WaitsForIntent(Pending* pending) {
   } else {
     const IntentTable::Held* const intent = intents_.Find(wait->key);
     if (intent != nullptr && !parked_.contains(wait->key)) {
-      options_.host->OnIntentMet(intent->txn, wait->key);
+      options_.host->OnIntentMet(
+          {intent->txn, wait->key, intent->committed ? intent->ts : kv::Timestamp()});
     }
     auto node = requests_.extract(id);
     node.mapped()->look_again_ns = wait->until_ns;
@@ -53,11 +56,13 @@ void Replica::ApplyIntents(const std::vector<IntentTable::Change>& changes) {
   if (changes.empty()) return;
   const int64_t now_ns = options_.clock->clock().MonotonicNs();
   for (const IntentTable::Change& change : changes) {
-    const IntentTable::Held* const before = intents_.Find(change.first);
-    const bool stays =
-        before != nullptr && change.second.has_value() && change.second->txn == before->txn;
+    bool wakes = !change.trace_of.valid() && parked_.contains(change.key);
+    if (wakes && change.held.has_value()) {
+      const IntentTable::Held* const before = intents_.Find(change.key);
+      wakes = before == nullptr || before->txn != change.held->txn;
+    }
     intents_.Apply(change, now_ns);
-    if (!stays && !parked_.empty()) WakeParkedAt(change.first);
+    if (wakes) WakeParkedAt(change.key);
   }
 }
 
@@ -68,11 +73,8 @@ void Replica::WakeParkedAt(const kv::Key& key) {
 }
 
 void Replica::LearnCommitted(const kv::TxnMeta& txn, const kv::CommittedRequest& committed) {
-  const auto fate =
-      committed.recorded ? IntentTable::Fate::kRecorded : IntentTable::Fate::kCommitted;
   for (const kv::Span& span : committed.spans) {
-    intents_.Learn(txn.id, txn.read_ts, span, fate,
-                   [this](const kv::Key& key) { WakeParkedAt(key); });
+    intents_.Learn(txn.id, txn.read_ts, span, [this](const kv::Key& key) { WakeParkedAt(key); });
   }
 }
 
@@ -99,6 +101,7 @@ void Replica::SequenceWoken() {
 // whose gateway seems to have ended. A part of the records, as with the others; the next tick goes
 // on.
 void Replica::CollectStaged(kv::Timestamp safe, storage::WriteBatch* batch) {
+  WriteDeferred();
   std::vector<kv::IntentInWay> left;
   const kv::Span records = kv::keys::ByKey(descriptor_.span);
   const auto it = options_.engine->NewIterator(storage::Cf::kLocal,
@@ -106,9 +109,9 @@ void Replica::CollectStaged(kv::Timestamp safe, storage::WriteBatch* batch) {
   it->Seek(staged_from_.empty() ? records.start : staged_from_);
   for (int looked = 0; it->Valid() && looked < options_.collect_records_max; ++looked, it->Next()) {
     kv::Key anchor;
-    bool is_intent = false;
-    CHECK(kv::keys::DecodeByKey(it->key(), &anchor, &is_intent)) << kv::Printable(it->key());
-    if (is_intent) continue;
+    kv::keys::ByKeyKind kind;
+    CHECK(kv::keys::DecodeByKey(it->key(), &anchor, &kind)) << kv::Printable(it->key());
+    if (kind != kv::keys::ByKeyKind::kRecord) continue;
     const std::optional<StagedRecord> record = StagedRecord::Decode(it->value());
     CHECK(record.has_value()) << "a damaged record of a staged transaction";
     if (record->expires_at >= safe) continue;
@@ -118,7 +121,7 @@ void Replica::CollectStaged(kv::Timestamp safe, storage::WriteBatch* batch) {
       batch->Delete(storage::Cf::kLocal, it->key());
     } else if (left.size() < kLeftBehindMax) {
       const kv::StagedTxn owner{anchor, record->ts, record->expires_at};
-      left.push_back({anchor, TxnOfRecord(it->key()), record->ts, owner});
+      left.push_back({anchor, TxnOfKey(it->key()), record->ts, owner});
     }
   }
   staged_from_ = it->Valid() ? std::string(it->key()) : std::string();

@@ -3,6 +3,7 @@
 // `leader`: the one of the highest term.
 //   group N [steps=K] [here=BYTES] [keys=K-K] N replicas, nobody leads; pieces of K keys; what is
 //                                             larger is applied away from the strand
+//   no-traces N                               some node cannot read them, as far as N knows
 //   elect N                                   N campaigns
 //   tick [N] [times=K]                        100 ms pass; all replicas, or only N, notice
 //   pause MS                                  time passes, and nobody notices
@@ -166,6 +167,8 @@ class ReplicaRunner : public datadriven::Runner {
         member.not_leading.insert(kv::NodeId(static_cast<uint32_t>(Number(node))));
       }
       member.replica().GiveLeadershipAway();
+    } else if (name == "no-traces") {
+      member.writes_traces = false;
     } else if (name == "clock") {
       member.clock().JumpWall(command.IntArg("ms") * 1000);
     } else if (name == "disk") {
@@ -217,7 +220,7 @@ class ReplicaRunner : public datadriven::Runner {
       return kv::ResolveRequest{{kv::Span::Point(command.Arg("k"))}, command.Flag("commit")};
     }
     if (command.name == "told") {
-      return kv::CommittedRequest{{kv::Span::Point(command.Arg("k"))}, command.Flag("recorded")};
+      return kv::CommittedRequest{{kv::Span::Point(command.Arg("k"))}};
     }
     if (command.name == "stage") {
       kv::StageRequest stage{.owner = owner, .writes = WritesOf(command)};

@@ -102,7 +102,7 @@ std::optional<StagedRecord> StagedRecord::Decode(std::string_view bytes) {
   return out;
 }
 
-kv::TxnId TxnOfRecord(kv::KeyView key) {
+kv::TxnId TxnOfKey(kv::KeyView key) {
   kv::KeyView id = key.substr(key.size() - 2 * sizeof(uint64_t));
   kv::TxnId txn;
   CHECK(DecodeUint64(&id, &txn.high) && DecodeUint64(&id, &txn.low));

@@ -5,6 +5,10 @@
 // An intent has the value: where the transaction commits it becomes a version, at the timestamp
 // that it stands at, and otherwise it goes. So versions are never provisional.
 //
+// Who writes a key next may make that version itself, once the transaction is known to have
+// committed. The record need not say so yet, and recovery would take the intent for one that never
+// came: so it leaves a trace, which counts as the intent did, and goes when that would have.
+//
 // A transaction that writes very much has an intent for a whole span instead, and its writes are
 // versions at once. Nobody else sees them, as all wait who would: where it commits the intent goes,
 // and that is all. Otherwise its versions go first, piece by piece, from the span's beginning.
@@ -18,7 +22,7 @@
 
 namespace steno::range {
 
-// Under keys::Intent.
+// Under keys::Intent; without a value under keys::Trace.
 struct Intent {
   kv::TxnId txn;
   kv::Timestamp ts;
@@ -40,8 +44,8 @@ struct StagedRecord {
   static std::optional<StagedRecord> Decode(std::string_view bytes);
 };
 
-// Whose record stands under a keys::StagedRecord.
-kv::TxnId TxnOfRecord(kv::KeyView key);
+// Whose record stands under a keys::StagedRecord, or trace under a keys::Trace.
+kv::TxnId TxnOfKey(kv::KeyView key);
 
 // What a request makes of a record at the timestamp `ts`. It goes from none to staged, to staged
 // at a higher timestamp, to committed or aborted, and never back.

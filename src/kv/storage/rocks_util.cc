@@ -31,21 +31,19 @@ class UserKeyTransform final : public rocksdb::SliceTransform {
   bool InDomain(const rocksdb::Slice& key) const override { return key.size() >= kMvccSuffixBytes; }
 };
 
-// As kv/api/keys.h has them. What belongs to a range as a whole comes in its own order: the applied
-// index over and over, and a record behind the last one. What belongs to a key (its intent, and the
-// record of who wrote it) is written and removed within milliseconds, among those of all keys.
+// As kv/api/keys.h has them, local keys of one kind come in their own order: the applied index of a
+// range over and over, and a record behind the last one.
 // RocksDB takes these places for those of spans that are deleted, too, and ends the process: no
 // command may delete a span of local keys.
 class LocalPlaceTransform final : public rocksdb::SliceTransform {
  public:
   const char* Name() const override { return "steno.local.place"; }
   rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
-    return key[1] == kByKeyTag ? key : rocksdb::Slice(key.data(), kKindBytes);
+    return {key.data(), kKindBytes};
   }
   bool InDomain(const rocksdb::Slice& key) const override { return key.size() >= kKindBytes; }
 
  private:
-  static constexpr char kByKeyTag = 'k';
   // Two of the prefix, eight of the range's id, and the tag.
   static constexpr size_t kKindBytes = 11;
 };

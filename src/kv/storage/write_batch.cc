@@ -134,6 +134,17 @@ void WriteBatch::DeleteRange(Cf cf, std::string_view start, std::string_view end
   AppendString(end, &rep_);
 }
 
+void WriteBatch::Add(const Op& op) {
+  switch (op.kind) {
+    case OpKind::kPut:
+      return Put(op.cf, op.key, op.value);
+    case OpKind::kDelete:
+      return Delete(op.cf, op.key);
+    case OpKind::kDeleteRange:
+      return DeleteRange(op.cf, op.key, op.value);
+  }
+}
+
 void WriteBatch::Append(const WriteBatch& other) {
   const uint32_t total = count() + other.count();
   rep_.append(other.rep_, kHeaderBytes);

@@ -60,6 +60,8 @@ class WriteBatch {
   void Delete(Cf cf, std::string_view key);
   // Deletes [start, end). REQUIRES: start <= end in the order of `cf`.
   void DeleteRange(Cf cf, std::string_view start, std::string_view end);
+  // The same for an operation of another batch.
+  void Add(const Op& op);
   // Adds the operations of `other` behind those already here.
   void Append(const WriteBatch& other);
   void Clear();

@@ -5,10 +5,9 @@
 //                  │no
 //                  └─► waits, up to kLateNs ──all of that time──► Replica::Apply
 //
-// One write of the engine for many commands costs less than one for each, and much of what they
-// write need not come there at all (range/overwritten.h). Who comes to lead applies the rest first.
-// Changes of the range itself, and all before them, do not wait: its other half, or another
-// replica, can do nothing until then.
+// One write of the engine for many commands costs less than one for each. Who comes to lead applies
+// the rest first. Changes of the range itself, and all before them, do not wait: its other half, or
+// another replica, can do nothing until then.
 //
 // Thread-compatible: on the store's strand.
 #pragma once

@@ -53,6 +53,7 @@ constexpr uint8_t kReadsBundles = 128;
 constexpr uint8_t kSeveralRanges = 1;
 constexpr uint8_t kSortedRows = 2;  // SettleRequest, too
 constexpr uint8_t kCommitNews = 4;
+constexpr uint8_t kTraces = 8;
 // What a range counts for in the sum that stands there for what the sender leads.
 constexpr uint64_t kRangeBurden = 100;
 
@@ -392,6 +393,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
   peer.reads_commit_news = (abilities & kCommitNews) != 0;
+  peer.reads_traces = (abilities & kTraces) != 0;
   if (has_burden && burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
@@ -455,7 +457,7 @@ void Messenger::Heartbeat() {
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
-      reads.U8(kSeveralRanges | kSortedRows | kCommitNews);
+      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces);
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       frames.emplace_back(peer, reads.Take());

@@ -110,7 +110,8 @@ struct PeerStatus {
   bool reads_bundles = false;  // frames of Messenger::kVersionOfBundles
   bool has_several_ranges = false;      // it can take part in them
   bool reads_sorted_rows = false;       // and SettleRequest
-  bool reads_commit_news = false;       // CommittedRequest, and all other requests of this release
+  bool reads_commit_news = false;       // CommittedRequest
+  bool reads_traces = false;            // of intents, and all else that this release writes
   std::optional<cluster::Share> leads;  // as it said last
   // Whether to give it data.
   bool CanTakeWrites() const {

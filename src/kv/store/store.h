@@ -126,14 +126,16 @@ struct StoreOptions {
   std::function<void(kv::Key, absl::AnyInvocable<void(bool)> done)> split;
   // Whether every node reads SSTs in its log. May be empty: none does.
   std::function<bool()> reads_ssts;
+  // Whether every node reads traces of intents. May be empty: all do.
+  std::function<bool()> reads_traces;
   // How long a node is silent before its replica is given to another; 0: never.
   int64_t replace_after_ns = 0;
   // Transactions over several ranges have left these intents, and their gateways seem to have
   // ended: somebody has to settle them. Must not block. May be empty: who meets one does.
   std::function<void(std::vector<kv::IntentInWay>)> on_left_behind;
-  // Somebody waits for an intent of that transaction: its gateway is to know. Must not block. May
+  // Somebody waits for an intent: the gateway of its transaction is to know. Must not block. May
   // be empty: the gateway settles what it has committed all the same, some milliseconds later.
-  std::function<void(const kv::TxnId&, const kv::Key&)> on_intent_met;
+  std::function<void(const kv::IntentMet&)> on_intent_met;
 };
 
 struct RangeStatus {
@@ -141,6 +143,7 @@ struct RangeStatus {
   range::RangeDescriptor descriptor;  // empty: the replica waits for its state
   bool leader = false;
   bool serves = false;
+  bool defers_writes = false;  // see range::Replica
   uint64_t term = 0;
   uint64_t commit = 0;
   uint64_t applied = 0;
@@ -223,11 +226,12 @@ class Store : public range::ReplicaHost {
   void OnLeftBehind(std::vector<kv::IntentInWay> intents) override {
     if (options_.on_left_behind) options_.on_left_behind(std::move(intents));
   }
-  void OnIntentMet(const kv::TxnId& txn, const kv::Key& key) override {
-    if (options_.on_intent_met) options_.on_intent_met(txn, key);
+  void OnIntentMet(const kv::IntentMet& met) override {
+    if (options_.on_intent_met) options_.on_intent_met(met);
   }
   absl::Status CheckSplitting() override;
   bool MayWriteSsts() override { return options_.reads_ssts && options_.reads_ssts(); }
+  bool MayWriteTraces() override { return !options_.reads_traces || options_.reads_traces(); }
   void OnSplit(range::Split split) override;
   bool Leaves() override { return draining_; }
   bool MayLead(kv::NodeId node) override;

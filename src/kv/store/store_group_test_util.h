@@ -55,7 +55,7 @@ struct GroupOptions {
   // How old versions become before they are collected; 0: none is.
   int64_t gc_ttl_ms = 0;
   std::function<void(std::vector<kv::IntentInWay>)> on_left_behind = nullptr;
-  std::function<void(const kv::TxnId&, const kv::Key&)> on_intent_met = nullptr;
+  std::function<void(const kv::IntentMet&)> on_intent_met = nullptr;
   // How much a range may hold before it is split; 0: none is.
   int64_t range_max_bytes = 0;
 };
@@ -136,7 +136,7 @@ class StoreGroup {
   // "" where the replicas of both nodes hold the same bytes, else the first key that differs.
   std::string Difference(int a, int b) const;
   // The first intent or record of a staged transaction that some store has; "": there is none.
-  std::string LeftBehind() const;
+  std::string LeftBehind();
 
  private:
   class End;
@@ -443,9 +443,10 @@ inline bool StoreGroup::WaitForVoters(int n) {
   });
 }
 
-inline std::string StoreGroup::LeftBehind() const {
+inline std::string StoreGroup::LeftBehind() {
   const kv::Span all = kv::keys::ByKey({"", kv::keys::kGlobalMax});
   for (const auto& [n, node] : nodes_) {
+    if (std::ranges::any_of(Statuses(n), &RangeStatus::defers_writes)) return "deferred writes";
     const auto it =
         engine(n).NewIterator(storage::Cf::kLocal, {.lower = all.start, .upper = all.end});
     it->Seek(all.start);

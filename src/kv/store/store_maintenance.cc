@@ -382,6 +382,7 @@ RangeStatus Store::StatusOf(range::Replica* replica) {
   status.voters = cluster::CountVoters(status.descriptor);
   status.leader = raft.role() == raft::Role::kLeader;
   status.serves = status.leader && !replica->splits() && replica->ServesNow();
+  status.defers_writes = replica->defers_writes();
   status.term = raft.term();
   status.commit = raft.commit();
   status.applied = raft.applied();

@@ -16,66 +16,53 @@ CommitNews::Item::~Item() {
 }
 
 void CommitNews::Item::Committed(kv::Timestamp ts, const std::vector<kv::Span>& spans) {
-  news_->Advance(txn_, State::kCommitted, ts, spans);
-}
-
-void CommitNews::Item::Recorded() {
-  news_->Advance(txn_, State::kRecorded, {}, {});
-}
-
-void CommitNews::Advance(const kv::TxnId& txn, State state, kv::Timestamp ts,
-                         const std::vector<kv::Span>& spans) {
-  Entry now;
+  std::vector<kv::Span> met;
   {
     absl::MutexLock lock(&entries_->mu);
-    Entry& entry = entries_->by_txn[txn];
-    entry.state = state;
-    if (state == State::kCommitted) {
-      entry.ts = ts;
-      entry.spans = spans;
-    }
-    if (entry.met.empty()) return;
-    now = entry;
+    Entry& entry = entries_->by_txn[txn_];
+    entry.committed_at = ts;
+    entry.spans = spans;
+    met = SpansOf(entry, std::move(entry.met));
   }
-  Tell(txn, now, now.met);
+  if (!met.empty()) news_->Tell(txn_, ts, std::move(met));
 }
 
-bool CommitNews::OnMet(const kv::TxnId& txn, const kv::Key& key) {
-  if (quiet_.load(std::memory_order_relaxed)) return false;
-  Entry now;
+bool CommitNews::OnMet(const kv::IntentMet& met) {
+  if (!met.committed_at.empty() || quiet_.load(std::memory_order_relaxed)) return false;
+  kv::Timestamp ts;
+  std::vector<kv::Span> spans;
   {
     absl::MutexLock lock(&entries_->mu);
-    const auto it = entries_->by_txn.find(txn);
-    if (it == entries_->by_txn.end()) return false;
+    const auto it = entries_->by_txn.find(met.txn);
+    // It is settled, or waits for no turn.
+    if (it == entries_->by_txn.end()) return true;
     Entry& entry = it->second;
-    const bool is_new = std::ranges::find(entry.met, key) == entry.met.end();
-    if (is_new) entry.met.push_back(key);
-    // He knows already, and waits all the same.
-    if (!is_new && entry.state == State::kRecorded) return false;
-    // What comes next will be told in its turn.
-    if (!is_new || entry.state == State::kStages) return true;
-    now = entry;
+    if (entry.committed_at.empty()) {
+      if (std::ranges::find(entry.met, met.key) == entry.met.end()) entry.met.push_back(met.key);
+      return true;
+    }
+    ts = entry.committed_at;
+    spans = SpansOf(entry, {met.key});
   }
-  Tell(txn, now, {key});
+  Tell(met.txn, ts, std::move(spans));
   return true;
 }
 
-void CommitNews::Tell(const kv::TxnId& txn, const Entry& entry, const std::vector<kv::Key>& keys) {
-  const bool recorded = entry.state == State::kRecorded;
-  // Who reads what everybody writes is about to write it, too.
-  if (!recorded) turns_->Hurry(SettleStep::kRecord);
-  kv::CommittedRequest committed{.spans = {}, .recorded = recorded};
-  if (std::ranges::find(keys, kv::Key()) != keys.end()) {
-    committed.spans = entry.spans;
-  } else {
-    for (const kv::Key& key : keys) committed.spans.push_back(kv::Span::Point(key));
-  }
-  const auto tell = [](Router* router, kv::TxnId id, kv::Timestamp ts,
+std::vector<kv::Span> CommitNews::SpansOf(const Entry& entry, std::vector<kv::Key> keys) {
+  if (std::ranges::find(keys, kv::Key()) != keys.end()) return entry.spans;
+  std::vector<kv::Span> spans;
+  spans.reserve(keys.size());
+  for (kv::Key& key : keys) spans.push_back(kv::Span::Point(std::move(key)));
+  return spans;
+}
+
+void CommitNews::Tell(const kv::TxnId& txn, kv::Timestamp ts, std::vector<kv::Span> spans) {
+  const auto tell = [](Router* router, kv::TxnId id, kv::Timestamp at,
                        kv::CommittedRequest request) -> Task<void> {
     // Where it is lost, who waits has the transaction settled after a while.
-    (void)co_await router->Ask(id, ts, std::move(request));
+    (void)co_await router->Ask(id, at, std::move(request));
   };
-  scope_->Start(executor_, tell(router_, txn, entry.ts, std::move(committed)));
+  scope_->Start(executor_, tell(router_, txn, ts, {.spans = std::move(spans)}));
 }
 
 }  // namespace steno::txn

@@ -69,7 +69,6 @@
 #include "kv/txn/open_reads.h"
 #include "kv/txn/read_view.h"
 #include "kv/txn/router.h"
-#include "kv/txn/settle_turns.h"
 #include "kv/txn/write_buffer.h"
 
 namespace steno::kv {
@@ -90,7 +89,6 @@ struct TxnContext {
   GuardHolds* guard_holds = nullptr;
   OpenReads* open_reads = nullptr;
   OpenCommits* open_commits = nullptr;
-  SettleTurns* settle_turns = nullptr;
   CommitNews* commit_news = nullptr;
   SettleTogether* settle_together = nullptr;
   // Where writes go that have no place in memory; null: they have to.

@@ -36,9 +36,8 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       deadlocks_(router, clock, executor, &background_),
       guard_holds_(router, clock, executor, &background_),
       open_reads_(clock),
-      settle_turns_(&clock->clock(), executor, &background_),
-      commit_news_(router, &settle_turns_, executor, &background_),
-      settle_together_(router, executor, &background_),
+      commit_news_(router, executor, &background_),
+      settle_together_(router, &clock->clock(), executor, &background_),
       context_{.router = router,
                .clock = clock,
                .heartbeater = &heartbeater_,
@@ -46,7 +45,6 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .guard_holds = &guard_holds_,
                .open_reads = &open_reads_,
                .open_commits = &open_commits_,
-               .settle_turns = &settle_turns_,
                .commit_news = &commit_news_,
                .settle_together = &settle_together_,
                .overflow = overflow,
@@ -113,21 +111,21 @@ std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& reque
   const kv::TxnId& txn = request.txn.id;
   kv::WantsReply wants{deadlocks_.Wants(txn), open_commits_.Has(txn)};
   // It may have committed, and somebody has met what is left of that.
-  if (wants.keys.empty()) OnOwnIntentMet(txn, {});
+  if (wants.keys.empty()) OnOwnIntentMet({txn, {}, request.txn.read_ts});
   response.result = std::vector<kv::Reply>{std::move(wants)};
   return response;
 }
 
-void GatewayDb::OnOwnIntentMet(const kv::TxnId& txn, const kv::Key& key) {
-  if (!commit_news_.OnMet(txn, key)) settle_turns_.Hurry(SettleStep::kIntents);
+void GatewayDb::OnOwnIntentMet(const kv::IntentMet& met) {
+  if (!commit_news_.OnMet(met)) settle_together_.Hurry();
 }
 
-void GatewayDb::OnIntentMet(const kv::TxnId& txn, const kv::Key& key) {
-  if (GatewayOf(txn) == node_) return OnOwnIntentMet(txn, key);
-  const auto tell = [](Router* router, kv::TxnId id) -> Task<void> {
-    (void)co_await router->AskGateway(id);
+void GatewayDb::OnIntentMet(const kv::IntentMet& met) {
+  if (GatewayOf(met.txn) == node_) return OnOwnIntentMet(met);
+  const auto tell = [](Router* router, kv::TxnId id, kv::Timestamp committed_at) -> Task<void> {
+    (void)co_await router->AskGateway(id, committed_at);
   };
-  background_.Start(context_.executor, tell(context_.router, txn));
+  background_.Start(context_.executor, tell(context_.router, met.txn, met.committed_at));
 }
 
 void GatewayDb::SettleLeftBehind(std::vector<kv::IntentInWay> intents) {

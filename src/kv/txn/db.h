@@ -47,10 +47,10 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   kv::Timestamp Now() override { return clock_->Now(); }
   // Settles these transactions over several ranges, whose gateways have ended, in the background.
   void SettleLeftBehind(std::vector<kv::IntentInWay> intents);
-  // Somebody waits for that transaction's intent at `key`. It may be any gateway's. Does not block.
-  void OnIntentMet(const kv::TxnId& txn, const kv::Key& key);
+  // Somebody waits for an intent. It may be any gateway's. Does not block.
+  void OnIntentMet(const kv::IntentMet& met);
   // The node is about to end: what it commits is settled at once.
-  void Drain() { settle_turns_.HurryOnly(); }
+  void Drain() { settle_together_.HurryOnly(); }
   // The answer to what other gateways ask this one; nothing: the request is for a range.
   std::optional<kv::BatchResponse> Answer(const kv::BatchRequest& request);
   // Whether there is a node of an earlier release, which cannot read what the weaker isolation
@@ -67,7 +67,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
  private:
   kv::TxnId NewTxnId();
   // Somebody waits for the intent at `key`, or for any, if that is empty.
-  void OnOwnIntentMet(const kv::TxnId& txn, const kv::Key& key);
+  void OnOwnIntentMet(const kv::IntentMet& met);
   // The reply of the range that holds the request's key.
   Task<kv::KvResult<kv::Reply>> AskRange(kv::Request request);
   Task<kv::KvResult<int64_t>> TryAllocateIds(kv::Key key, int64_t count);
@@ -80,7 +80,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   GuardHolds guard_holds_;
   OpenReads open_reads_;
   OpenCommits open_commits_;
-  SettleTurns settle_turns_;
   CommitNews commit_news_;
   SettleTogether settle_together_;
   const TxnContext context_;

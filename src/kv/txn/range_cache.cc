@@ -34,13 +34,26 @@ bool RangeCache::InOneRange(const std::vector<kv::Write>& writes) {
                              [&](const kv::Write& write) { return piece.Holds(write.key, {}); });
 }
 
-std::vector<kv::Span> RangeCache::Apart(const kv::Key& key, std::vector<kv::Span> spans) {
-  kv::RangeId range;
-  {
-    absl::MutexLock lock(&mu_);
-    range = map_.Find(key).range;
+kv::RangeId RangeCache::RangeOf(kv::KeyView key) {
+  absl::MutexLock lock(&mu_);
+  return map_.Find(key).range;
+}
+
+RangeCache::SpansByRange RangeCache::ByRange(const std::vector<kv::Span>& spans) {
+  absl::MutexLock lock(&mu_);
+  SpansByRange all;
+  for (const kv::Span& span : spans) {
+    const RangeMap::Piece piece = map_.Find(span.start);
+    if (!piece.Holds(span.start, span.end)) return {};
+    auto it = std::ranges::find(all, piece.range, &SpansByRange::value_type::first);
+    if (it == all.end()) it = all.insert(it, {piece.range, {}});
+    it->second.push_back(span);
   }
-  return Outside(range, std::move(spans));
+  return all;
+}
+
+std::vector<kv::Span> RangeCache::Apart(const kv::Key& key, std::vector<kv::Span> spans) {
+  return Outside(RangeOf(key), std::move(spans));
 }
 
 std::vector<kv::Span> RangeCache::Outside(kv::RangeId range, std::vector<kv::Span> spans) {

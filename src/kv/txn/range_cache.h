@@ -33,6 +33,10 @@ class RangeCache {
   std::vector<kv::Span> Apart(const kv::Key& key, std::vector<kv::Span> spans);
   // The spans that are not all in `range`.
   std::vector<kv::Span> Outside(kv::RangeId range, std::vector<kv::Span> spans);
+  // The spans, in their order, by the ranges that they are in. Nothing if one is in several.
+  using SpansByRange = std::vector<std::pair<kv::RangeId, std::vector<kv::Span>>>;
+  SpansByRange ByRange(const std::vector<kv::Span>& spans);
+  kv::RangeId RangeOf(kv::KeyView key);
 
   // The range that has the key, if `node` served it last; and whether it is the only one.
   struct ServedRange {

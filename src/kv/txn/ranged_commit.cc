@@ -6,7 +6,6 @@
 
 #include "kv/txn/errors.h"
 #include "kv/txn/settle_together.h"
-#include "kv/txn/settle_turns.h"
 #include "kv/txn/txn_ids.h"
 
 namespace steno::txn {
@@ -41,50 +40,6 @@ Error AbortedByOthers() {
 
 const RecordReply* RecordIn(const std::optional<kv::Reply>& reply) {
   return reply.has_value() ? std::get_if<RecordReply>(&*reply) : nullptr;
-}
-
-// Needs nothing of the commit, which may have been told already.
-Task<void> Settle(const TxnContext* context, kv::TxnId txn, Timestamp ts, kv::StagedTxn owner,
-                  kv::WriteSet writes, RecordAction action,
-                  std::unique_ptr<CommitNews::Item> news) {
-  Router* const router = context->router;
-  SettleTurns* const turns = context->settle_turns;
-  SettleTogether* const together = context->settle_together;
-  // Borders may have made more intents of a large one than it has asked for. These are in the way
-  // of many.
-  const bool large = owner.began == kLargeBegan;
-  // What has failed is about to be tried again, and would meet its own intents.
-  const bool may_wait = action == RecordAction::kCommit && !large;
-  if (may_wait) co_await turns->Next(SettleStep::kRecord);
-  const bool has_company = may_wait && writes.keys <= SettleTogether::kKeysMax;
-  const kv::RecordRequest end{owner, action, writes.spans};
-  std::optional<RecordReply> record;
-  if (has_company) {
-    record = co_await together->Record(txn, ts, end);
-  } else {
-    const std::optional<kv::Reply> reply = co_await router->Ask(txn, ts, end);
-    if (const RecordReply* const told = RecordIn(reply)) record = *told;
-  }
-  // Where the record cannot be asked, whoever meets an intent will.
-  if (!record.has_value() || record->state == RecordState::kStaged) co_return;
-  const bool committed = record->state == RecordState::kCommitted;
-  if (committed && news != nullptr) news->Recorded();
-  if (large || record->resolved < writes.keys) {
-    // What is in the record's range went with it.
-    std::vector<kv::Span> left = router->ranges().Apart(owner.anchor, writes.spans);
-    if (large || record->resolved + left.size() < writes.keys) left = writes.spans;
-    if (may_wait) co_await turns->Next(SettleStep::kIntents);
-    const Timestamp at = committed ? record->ts : ts;
-    const bool resolved = has_company
-                              ? co_await together->Resolve(txn, at, std::move(left), committed)
-                              : co_await router->Resolve(txn, at, std::move(left), committed);
-    if (!resolved) co_return;
-  }
-  news.reset();
-  if (committed) {
-    co_await turns->Next(SettleStep::kForget);
-    (void)co_await together->Record(txn, ts, kv::RecordRequest{owner, RecordAction::kForget});
-  }
 }
 
 }  // namespace
@@ -304,8 +259,7 @@ Timestamp RangedCommit::LaterThan(Timestamp floor) const {
 
 void RangedCommit::SettleBehind(RecordAction action) {
   if (action != RecordAction::kCommit) news_.reset();
-  context_->background->Start(context_->executor, Settle(context_, batch_.txn.id, ts_, owner_,
-                                                         writes_, action, std::move(news_)));
+  context_->settle_together->Add({batch_.txn.id, ts_, owner_, writes_, action, std::move(news_)});
 }
 
 void RangedCommit::DropStaged(std::vector<kv::Span>* locks) const {

@@ -4,7 +4,7 @@
 //   writes in one range ─► commit at exactly T ───────────────────────────────► told
 //   else, at once in all ranges: intents at T, and with those of the lowest key
 //   the record, STAGED(T), which lists them ─► all stand ─────────────────────► told
-//                                                │ behind that, with others (settle_turns.h):
+//                                                │ behind that, together (settle_together.h):
 //                                                ▼ record COMMITTED(T), intents become versions,
 //                                                  record forgotten
 //   a key takes no version at T ─► the record, and whether the reads hold at a later T'

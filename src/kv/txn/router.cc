@@ -241,11 +241,12 @@ Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* tim
   }
 }
 
-Task<std::optional<kv::WantsReply>> Router::AskGateway(kv::TxnId txn) {
+Task<std::optional<kv::WantsReply>> Router::AskGateway(kv::TxnId txn, kv::Timestamp committed_at) {
   const NodeId gateway = GatewayOf(txn);
   if (!gateway.valid()) co_return std::nullopt;
   kv::BatchRequest batch;
   batch.txn.id = txn;
+  batch.txn.read_ts = committed_at;
   batch.requests.emplace_back(kv::WantsRequest{});
   std::optional<BatchResponse> response =
       co_await options_.nodes->SendTo(gateway, std::move(batch));

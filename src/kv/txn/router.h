@@ -130,7 +130,8 @@ class Router {
   }
 
   // What the transaction does now, by the word of its gateway; nothing: that does not answer.
-  Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn);
+  // `committed_at`: see kv::IntentMet.
+  Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn, kv::Timestamp committed_at = {});
 
   RangeCache& ranges() { return *options_.ranges; }
 

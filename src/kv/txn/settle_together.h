@@ -1,64 +1,92 @@
-// SettleTogether: what a gateway asks of ranges to settle transactions (ranged_commit.h), where
-// many come to that at one moment (settle_turns.h): one request to a range, and one command there.
+// SettleTogether: how a gateway settles its transactions over several ranges, behind their commits
+// (ranged_commit.h).
 //
-//   Record(txn 1) ──┐
-//   Record(txn 2) ──┼─► by range ─► SettleRequest ─► to each its own answer
-//   Resolve(txn 3) ─┘                    └── none, or there was only one: it asks by itself
+//   committed, committed ─► [a turn, 50 ms] ─► all records ─► all other intents ─► forget, later
+//                              ▲                  one request to each range, and one command there
+//          somebody waits for one: now, and others after it without waiting
 //
-// Most of what settling costs is not what it changes, but that somebody asks for it. Thread-safe.
+// Whoever commits does not wait for it. Most of what settling costs is not what it changes, but
+// that somebody asks for it: so together it costs a fraction of what it would one by one. What is
+// out of the ordinary, or was not answered, is settled alone. Thread-safe.
 #pragma once
 
 #include <atomic>
-#include <map>
+#include <cstdint>
+#include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/api/messages.h"
+#include "kv/txn/commit_news.h"
 #include "kv/txn/router.h"
+#include "runtime/clock.h"
 #include "runtime/task.h"
 
 namespace steno::txn {
 
+// A transaction whose client has been told, and what it has staged at `ts`.
+struct Unsettled {
+  kv::TxnId txn;
+  kv::Timestamp ts;
+  kv::StagedTxn owner;
+  kv::WriteSet writes;
+  kv::RecordAction action = kv::RecordAction::kCommit;  // or kAbort
+  std::unique_ptr<CommitNews::Item> news;               // may be null
+};
+
 class SettleTogether {
  public:
-  // Transactions that write more have requests of their own.
-  static constexpr uint64_t kKeysMax = 16;
+  static constexpr int64_t kTurnNs = 50'000'000;
+  // Who waits for one intent will meet others: of rows that everybody writes, or has just written.
+  // So long that those who wait for a turn are few.
+  static constexpr int64_t kHurryNs = 3 * kTurnNs;
 
   // All pointers outlive the tasks in `scope`.
-  SettleTogether(Router* router, Executor* executor, TaskScope* scope)
-      : router_(router), executor_(executor), scope_(scope) {}
+  SettleTogether(Router* router, const Clock* clock, Executor* executor, TaskScope* scope)
+      : router_(router), clock_(clock), executor_(executor), scope_(scope) {}
+
+  // Brings its record to its end, and then its intents.
+  void Add(Unsettled unsettled);
+  // Somebody waits for a transaction to be settled.
+  void Hurry() { HurryUntil(clock_->MonotonicNs() + kHurryNs); }
+  // The node is about to end: from now on nothing is put off that others may have to wait for.
+  void HurryOnly() { HurryUntil(INT64_MAX); }
 
   // See GatewayDb::KeepToPlainRows.
   void KeepToPlainRows(bool keep) { plain_rows_.store(keep, std::memory_order_relaxed); }
   bool plain_rows() const { return plain_rows_.load(std::memory_order_relaxed); }
 
-  // Asks the transaction's record, or changes it. Nothing: no answer came.
-  Task<std::optional<kv::RecordReply>> Record(kv::TxnId txn, kv::Timestamp at,
-                                              kv::RecordRequest request);
-  // See Router::Resolve.
-  Task<bool> Resolve(kv::TxnId txn, kv::Timestamp at, std::vector<kv::Span> spans, bool commit);
-
  private:
-  // What one command takes.
-  static constexpr size_t kPartsMax = 64;
-
-  struct Waiting {
-    kv::Settlement part;
-    Promise<std::optional<kv::SettledPart>> settled;
+  struct Part {
+    kv::RangeId range;
+    kv::Settlement settlement;
+    size_t commit = 0;                           // whose it is, among those of its turn
+    std::optional<kv::SettledPart> answer = {};  // none came
   };
-  // Nothing: it is to be asked for alone.
-  Task<std::optional<kv::SettledPart>> Ask(kv::Settlement part);
-  Task<void> SendAll();
-  Task<void> Send(std::vector<Waiting> group);
+
+  void HurryUntil(int64_t ns);
+  void KeepTurning();
+  Task<void> Turn();
+  Task<void> SettleWaiting();
+  Task<void> SettleAlone(Unsettled unsettled);
+  void ForgetLater(const Unsettled& settled);
+  Task<void> Forget(std::vector<kv::Settlement> records);
+  Task<void> AskAll(std::vector<Part>* parts);
+  Task<void> Ask(std::vector<Part*> parts, Promise<bool> done);
 
   Router* const router_;
+  const Clock* const clock_;
   Executor* const executor_;
   TaskScope* const scope_;
   std::atomic<bool> plain_rows_ = false;
   absl::Mutex mu_;
-  std::map<kv::RangeId, std::vector<Waiting>> waiting_ ABSL_GUARDED_BY(mu_);
+  std::vector<Unsettled> waiting_ ABSL_GUARDED_BY(mu_);
+  std::vector<kv::Settlement> to_forget_ ABSL_GUARDED_BY(mu_);
+  int64_t hurry_until_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  bool turning_ ABSL_GUARDED_BY(mu_) = false;
 };
 
 }  // namespace steno::txn

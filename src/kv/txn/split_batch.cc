@@ -141,8 +141,7 @@ class Cutter {
   void operator()(const kv::CommittedRequest& r) {
     for (const Span& span : r.spans) {
       CutSpan(span, [&](BatchPart* part, Span piece) {
-        Own<kv::CommittedRequest>(part, {.spans = {}, .recorded = r.recorded})
-            .spans.push_back(std::move(piece));
+        Own<kv::CommittedRequest>(part, {}).spans.push_back(std::move(piece));
       });
     }
   }

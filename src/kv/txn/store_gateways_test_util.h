@@ -24,8 +24,8 @@ class StoreGateways {
   explicit StoreGateways(kv::Key border)
       : group_({.nodes = 1,
                 .borders = {std::move(border)},
-                .on_intent_met = [this](auto& txn, auto& key) {
-                  if (tells_of_intents) db(kStoresGateway).OnIntentMet(txn, key);
+                .on_intent_met = [this](const kv::IntentMet& met) {
+                  if (tells_of_intents) db(kStoresGateway).OnIntentMet(met);
                 }}) {
     group_.time().Run(5'000);  // until it serves
   }

@@ -149,7 +149,7 @@ struct DescribeRequest {
     return out;
   }
   std::string operator()(const kv::CommittedRequest& r) const {
-    return (r.recorded ? "recorded as committed" : "committed") + Spans(r.spans);
+    return "committed" + Spans(r.spans);
   }
   std::string operator()(const kv::WaitsRequest& r) const { return "waits at " + r.key; }
   std::string operator()(const kv::WantsRequest&) const { return "wants"; }

@@ -42,21 +42,27 @@ done
 committed @22
 refused: RefreshFailed(c @20)
 
-# Once that is recorded, whoever writes the key next makes the version on the way.
-told txn=T ts=20 spans=(a-z) recorded
+# Whoever writes the key next makes the version on the way. Its trace counts for recovery as the
+# intent did, and goes when that would have.
 stage txn=U ts=20 put=a=3
 stage txn=U ts=25 put=a=3
 commit txn=V ts=20 put=(b=4 c=4)
 intents
 dump
-resolve txn=T ts=20 spans=(a-z) commit
-record txn=T ts=20 commit
+probe txn=T ts=20 spans=(a-z)
+probe txn=T ts=20 spans=(a b)
+probe txn=T ts=19 spans=(a-z)
+record txn=T ts=20 commit resolve=(a)
+resolve txn=T ts=20 spans=(b-z) commit
+intents
 ----
-a b c
 refused: NoPlace(a below @22,1)
 done
 committed @22,1
 a @25 of U
+a @20 of T
+b @20 of T
+c @20 of T
 a @20 = 1
 a @10 = old
 b @22,1 = 4
@@ -65,8 +71,12 @@ c @22,1 = 4
 c @20 deleted
 c @10 = old
 d @22 = 1
-0 (nothing to replicate)
-committed @20
+3
+2
+0
+committed @20, 1 resolved
+0
+a @25 of U
 
 # Nothing is known of another attempt of the same transaction.
 stage txn=U ts=30 put=a=5

@@ -17,17 +17,36 @@ plain: 1 @2100
 t2: done
 locking: 1 @2100
 
-# Who writes there waits until it is recorded, too, and takes the intent along.
+# Who writes there takes the intent along.
 stage next at=1 txn=V ts=2200 put=b=2
 commit blind at=1 txn=W ts=2200 put=a=2
-told t3 at=1 txn=T ts=2100 k=b recorded
-told t4 at=1 txn=T ts=2100 k=a recorded
 ----
-t3: done
 next: done
-t4: done
 blind: committed @2200
 all: a=1 b=1
+
+# While a node cannot read the trace that this leaves, he waits until it is settled.
+no-traces 1
+told t3 at=1 txn=V ts=2200 k=b
+stage third at=1 txn=X ts=2300 put=b=3
+resolve r1 at=1 txn=V ts=2200 k=b commit
+----
+t3: done
+r1: 0
+third: done
+
+# What the engine had not got yet is applied again after a restart.
+restart 1
+pause 1600
+elect 1
+tick times=20
+record staged at=1 txn=T ts=2100
+resolve r2 at=1 txn=X ts=2300 k=b commit
+scan again at=1 txn=U k=a end=c
+----
+staged: staged @2100
+r2: 0
+again: a=2 b=3
 
 # One who was told of nothing has to wait: a new leaseholder, too.
 group 3

@@ -195,7 +195,8 @@ Task<KvResult<bool>> Coordinator::ProveLocks() {
 Task<bool> Coordinator::LockAgain(kv::BatchRequest* batch) {
   const ReadViewPtr now = NewView();
   Timestamp since;
-  const auto& keys = held_.keys();
+  // A copy: reads add the guards that they prove.
+  const auto keys = held_.keys();
   for (auto it = keys.begin(); it != keys.end();) {
     std::vector<kv::Request> requests;
     std::vector<Timestamp> versions;

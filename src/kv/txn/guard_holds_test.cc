@@ -69,6 +69,50 @@ TEST(GuardHolds, KeepTransactionsAwayFromTheRangeOfTheCatalog) {
   EXPECT_LE(asked, 30);
 }
 
+// Its locks are lost with a split. While it takes them again it has to ask for the schema, and has
+// one key more to prove.
+Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {
+  const auto version = co_await Write(db, Schema(), "a table");
+  (void)co_await Write(db, Row(0), "");
+  co_await Sleep(kSettledNs);
+  for (int i = 0; i < 3; ++i) (void)co_await Use(db, *version, 0);
+  const std::unique_ptr<kv::Txn> txn =
+      db->Begin({.label = "user", .isolation = kv::Isolation::kReadCommitted});
+  txn->AddGuard({Schema(), *version});
+  for (int row = 0; row < rows; ++row) {
+    const auto got = co_await txn->Get(Row(row), {.lock = kv::LockStrength::kExclusive});
+    EXPECT_TRUE(got.has_value());
+    txn->Put(Row(row), "used");
+  }
+  // At some pause the schema is known to hold at the last statement's time, but not for all who
+  // begin then.
+  co_await Sleep(pause_ms * kNsPerMs);
+  txn->BeginView();
+  (void)co_await txn->Get(Row(rows), kv::GetOptions());
+  const auto split = co_await db->SplitAt(Row(1));
+  EXPECT_TRUE(split.has_value());
+  co_await Sleep(3'000 * kNsPerMs);
+  const auto committed = co_await txn->Commit();
+  EXPECT_TRUE(committed.has_value()) << committed.error().message;
+}
+
+TEST(GuardHolds, MayEndWhileLocksAreTakenAgain) {
+  constexpr int kRows = 3;
+  for (int64_t pause_ms = 0; pause_ms < 2'000; pause_ms += 200) {
+    StoreGateways all(kv::keys::TableSpan(52).start);
+    int locks_again = 0;
+    all.delay_ns = [&locks_again](const kv::BatchRequest& batch) {
+      for (const kv::Request& request : batch.requests) {
+        const auto* const get = std::get_if<kv::GetRequest>(&request);
+        locks_again += get != nullptr && get->wait == kv::WaitPolicy::kError;
+      }
+      return 0;
+    };
+    all.Run(CommitAfterLosingLocks(&all.db(11), kRows, pause_ms));
+    EXPECT_EQ(locks_again, kRows) << pause_ms;
+  }
+}
+
 // Relies on what has changed a moment ago as well.
 Task<void> UseBoth(kv::Db* db, kv::Guard settled, kv::Guard fresh, int row) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "user"});

@@ -9,8 +9,6 @@ namespace steno::tls {
 namespace {
 
 constexpr size_t kSealedBytesMax = Records::kPlainBytesMax + 256;
-// Who sends more in a row that say nothing only keeps a thread busy.
-constexpr int kIdleRecordsMax = 32;
 
 // Alerts.
 constexpr uint8_t kCloseNotify = 0;
@@ -58,10 +56,7 @@ Records::Opened Records::Open(std::span<char> input) {
   const size_t kind_at = padded.find_last_not_of('\0');
   if (kind_at == std::string_view::npos) return Break(kUnexpectedMessage);
   Opened opened = Take(padded[kind_at], padded.substr(0, kind_at));
-  if (opened.kind != Opened::kData) return opened;
-  idle_records_ = opened.data.empty() ? idle_records_ + 1 : 0;
-  if (idle_records_ > kIdleRecordsMax) return Break(kUnexpectedMessage);
-  opened.bytes = kHeadBytes + sealed;
+  if (opened.kind == Opened::kData) opened.bytes = kHeadBytes + sealed;
   return opened;
 }
 

@@ -69,7 +69,6 @@ class Records {
   Opened::Kind state_ = Opened::kData;
   uint8_t alert_ = 0;      // that Close sends
   std::string handshake_;  // the beginning of a message
-  int idle_records_ = 0;   // in a row, without data
   bool owes_update_ = false;
   bool closed_ = false;
 };

@@ -148,6 +148,22 @@ TEST(Records, ConverseWithOpenSslInEverySuiteAndRole) {
   }
 }
 
+// As a client does that only reads, and asks for a new key after so many bytes.
+TEST(Records, TakeAnyNumberOfUpdatesInARow) {
+  End own(/*serves=*/true);
+  End peer(/*serves=*/false);
+  const std::unique_ptr<Records> records = ShakeHands(&own, &peer);
+  for (int i = 0; i < 100; ++i) {
+    SSL_key_update(peer.ssl.get(), SSL_KEY_UPDATE_REQUESTED);
+    SSL_do_handshake(peer.ssl.get());
+  }
+  peer.Write("hello");
+  std::string input = peer.Said();
+  std::string data;
+  EXPECT_EQ(OpenAll(records.get(), &input, &data), Kind::kIncomplete);
+  EXPECT_EQ(data, "hello");
+}
+
 TEST(Records, LeaveToOpenSslWhatTheyDoNotKnow) {
   const std::vector<void (*)(SSL*, SSL*)> others = {
       [](SSL*, SSL* client) { SSL_set_max_proto_version(client, TLS1_2_VERSION); },
@@ -234,8 +250,7 @@ TEST(Records, JudgeWhatAPeerWithTheKeySays) {
     Kind kind;
   };
   const std::vector<Case> cases = {
-      {"no data", Said(32, {kApplicationData, ""}), Kind::kIncomplete},
-      {"no data, for ever", Said(33, {kApplicationData, ""}), Kind::kBroken},
+      {"no data", Said(100, {kApplicationData, ""}), Kind::kIncomplete},
       {"too much",
        {{kApplicationData, std::string(Records::kPlainBytesMax + 1, 'x')}},
        Kind::kBroken},

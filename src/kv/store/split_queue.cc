@@ -50,7 +50,8 @@ struct SplitQueue::Range {
   uint64_t generation = 0;
   uint64_t applied = 0;  // when its size was looked at last
   int64_t looked_ns = 0;
-  bool due = false;  // a window has ended, and nothing was decided by it
+  bool undecided = false;  // a window has ended, and nothing was decided by it
+  bool looked_at = false;  // just now
   uint32_t load = 0;
   int hot_windows = 0;
 };
@@ -131,7 +132,6 @@ bool SplitQueue::EndWindow(const range::Replica& replica, Range* range) {
 }
 
 bool SplitQueue::CanSplit(const range::Replica& replica) const {
-  if (busy_ || context_.clock->MonotonicNs() < next_split_ns_) return false;
   if (!context_.may_split() || (context_.max_bytes && context_.max_bytes() == 0)) return false;
   const raft::Core& raft = replica.raft();
   if (raft.conf().joint()) return false;
@@ -147,28 +147,33 @@ void SplitQueue::Tick(const range::Replica& replica) {
   if (!context_.split) return;
   std::unique_ptr<Range>& range = ranges_[replica.range()];
   if (range == nullptr) range = std::make_unique<Range>();
-  range->due = EndWindow(replica, range.get()) || range->due;
-  if (!range->due || !CanSplit(replica)) return;
-  range->due = false;
-  if (range->hot_windows >= kHotWindows && context_.has_others()) {
-    SplitByLoad(replica, range.get());
-  }
+  range->undecided = EndWindow(replica, range.get()) || range->undecided;
+  SplitIfNext(replica);
+  const bool waits = std::ranges::find(due_, replica.range(), &Due::range) != due_.end();
+  if (!range->undecided || range->looked_at || waits || !CanSplit(replica)) return;
+  range->undecided = false;
+  if (range->hot_windows >= kHotWindows && SplitByLoad(replica, range.get())) return;
   const bool has_changed = replica.raft().applied() != range->applied;
   const bool is_long_ago = context_.clock->MonotonicNs() - range->looked_ns >= kLookAgainNs;
-  if (!busy_ && (has_changed || is_long_ago)) LookAtSize(replica, range.get());
+  if (has_changed || is_long_ago) LookAtSize(replica, range.get());
 }
 
 void SplitQueue::Forget(kv::RangeId range) {
   ranges_.erase(range);
+  std::erase_if(due_, [range](const Due& due) { return due.range == range; });
 }
 
-void SplitQueue::SplitByLoad(const range::Replica& replica, Range* range) {
+// Whether that is due now.
+bool SplitQueue::SplitByLoad(const range::Replica& replica, Range* range) {
+  const int64_t now_ns = context_.clock->MonotonicNs();
+  if (now_ns < next_by_load_ns_ || !context_.has_others()) return false;
   range->hot_windows = 0;
-  const std::optional<kv::Key> key = cluster::HalveLoad(range->uses);
+  std::optional<kv::Key> key = cluster::HalveLoad(range->uses);
   const kv::Span& span = replica.descriptor().span;
-  if (!key.has_value() || *key <= span.start || *key >= span.end) return;
-  Split(replica.range(), *key, "load");
-  next_split_ns_ = context_.clock->MonotonicNs() + kAfterLoadSplitNs;
+  if (!key.has_value() || *key <= span.start || *key >= span.end) return false;
+  due_.push_back({replica.range(), range->generation, *std::move(key), "load"});
+  next_by_load_ns_ = now_ns + kAfterLoadSplitNs;
+  return true;
 }
 
 void SplitQueue::LookAtSize(const range::Replica& replica, Range* range) {
@@ -177,7 +182,7 @@ void SplitQueue::LookAtSize(const range::Replica& replica, Range* range) {
   const uint64_t applied = replica.raft().applied();
   const bool grows = std::exchange(range->applied, applied) != applied;
   range->looked_ns = context_.clock->MonotonicNs();
-  busy_ = true;
+  range->looked_at = true;
   const auto look = std::make_shared<Look>();
   look->range = replica.range();
   look->generation = range->generation;
@@ -191,22 +196,26 @@ void SplitQueue::LookAtSize(const range::Replica& replica, Range* range) {
 }
 
 void SplitQueue::OnLooked(const Look& look) {
-  busy_ = false;
   const auto it = ranges_.find(look.range);
-  if (!look.key.has_value() || it == ranges_.end()) return;
-  // Else it was split meanwhile.
-  if (it->second->generation == look.generation) Split(look.range, *look.key, "size");
+  if (it == ranges_.end()) return;
+  it->second->looked_at = false;
+  if (look.key.has_value()) due_.push_back({look.range, look.generation, *look.key, "size"});
 }
 
-void SplitQueue::Split(kv::RangeId range, const kv::Key& key, const char* why) {
-  busy_ = true;
-  LOG_INFO("store: a range is to be split range={} key={} by={}", range.value(),
-           kv::keys::PrettyKey(key), why);
-  context_.split(key, [this](bool done) {
+// One that cannot be split now comes again with a later look, behind the others.
+void SplitQueue::SplitIfNext(const range::Replica& replica) {
+  if (due_.empty() || due_.front().range != replica.range()) return;
+  if (splits_ || context_.clock->MonotonicNs() < next_split_ns_) return;
+  const Due due = std::move(due_.front());
+  due_.pop_front();
+  if (due.generation != replica.descriptor().generation || !CanSplit(replica)) return;
+  splits_ = true;
+  LOG_INFO("store: a range is to be split range={} key={} by={}", due.range.value(),
+           kv::keys::PrettyKey(due.key), due.why);
+  context_.split(due.key, [this](bool done) {
     context_.post([this, done] {
-      busy_ = false;
-      const int64_t pause_ns = done ? kAfterSplitNs : kAfterFailureNs;
-      next_split_ns_ = std::max(next_split_ns_, context_.clock->MonotonicNs() + pause_ns);
+      splits_ = false;
+      next_split_ns_ = context_.clock->MonotonicNs() + (done ? kAfterSplitNs : kAfterFailureNs);
     });
   });
 }

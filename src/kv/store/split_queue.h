@@ -7,12 +7,13 @@
 // once it has lasted, for ranges do not merge. Where rows come at the end alone, the new range
 // begins near the end and takes what comes.
 //
-// One split at a time, and none while a replica of the range is on its way to another node: it
-// would have to begin anew. Sizes are looked at on a thread of their own. Everything else runs on
-// the store's strand.
+// One split at a time, in the order in which they became due, and none while a replica of the range
+// is on its way to another node: it would have to begin anew. Sizes are looked at on a thread of
+// their own. Everything else runs on the store's strand.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -70,19 +71,27 @@ class SplitQueue {
 
   struct Range;
   struct Look;
+  struct Due {
+    kv::RangeId range;
+    uint64_t generation = 0;
+    kv::Key key;
+    const char* why = "";
+  };
 
   bool EndWindow(const range::Replica& replica, Range* range);
   bool CanSplit(const range::Replica& replica) const;
-  void SplitByLoad(const range::Replica& replica, Range* range);
+  bool SplitByLoad(const range::Replica& replica, Range* range);
   void LookAtSize(const range::Replica& replica, Range* range);
   void OnLooked(const Look& look);
-  void Split(kv::RangeId range, const kv::Key& key, const char* why);
+  void SplitIfNext(const range::Replica& replica);
 
   const Context context_;
   std::map<kv::RangeId, std::unique_ptr<Range>> ranges_;
   uint64_t requests_ = 0;
-  bool busy_ = false;  // a look, or a split, is under way
+  std::deque<Due> due_;
+  bool splits_ = false;
   int64_t next_split_ns_ = 0;
+  int64_t next_by_load_ns_ = 0;
 };
 
 // The first key of a row with about `part` of what the span holds before it. None: there is no row

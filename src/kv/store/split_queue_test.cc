@@ -89,6 +89,24 @@ TEST(SplitQueue, CountsRowsThatAreInNoFileYet) {
   EXPECT_LE(Borders(&group)[0], Name(kRows * 2 / 3));
 }
 
+TEST(SplitQueue, ManySmallRangesThatAreWrittenKeepNoneWaiting) {
+  constexpr int kSmall = 25;
+  StoreGroup group({.nodes = 1, .range_max_bytes = kRows * kRowBytes * 3 / 4});
+  const auto small = [](int i) { return absl::StrCat("a", 100 + i); };
+  for (int i = 0; i < kSmall; ++i) ASSERT_TRUE(group.Split(small(i), 100 + i));
+  ASSERT_TRUE(group.Split(Name(0), 200));
+  const auto write_for = [&](int seconds) {
+    for (int second = 0; second < seconds; ++second) {
+      for (int i = 0; i < kSmall; ++i) ASSERT_TRUE(group.Put(small(i), "x"));
+      group.time().Run(1'000);
+    }
+  };
+  write_for(15);
+  for (int i = 0; i < kRows; ++i) Write(&group, i * 7 % kRows, i * 7 % kRows + 1);
+  write_for(15);
+  EXPECT_GT(Borders(&group).size(), kSmall + 1u);
+}
+
 TEST(SplitQueue, ARangeThatGrowsAtItsEndKeepsMostOfItsRows) {
   StoreGroup group({.nodes = 1, .range_max_bytes = kRows * kRowBytes});
   Write(&group, 0, kRows);

@@ -110,7 +110,7 @@ class Engine : public Reader {
   // `spans` must not overlap. See SnapshotIngester.
   virtual absl::StatusOr<std::unique_ptr<SnapshotIngester>> NewIngester(
       std::span<const EngineSpan> spans) = 0;
-  // About what the keys of the span take. Of those that are in memory alone it is a guess, which
+  // About what the keys of the span take. Where very many are in memory alone it is a guess, which
   // may be a small part of the truth, or many times as much, and stays so until they are flushed.
   virtual uint64_t ApproximateBytes(const EngineSpan& span) const = 0;
   // The same, with those in memory counted one by one: some tens of milliseconds at most.

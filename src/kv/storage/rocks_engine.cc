@@ -55,6 +55,8 @@ struct RocksEngine::Rep {
   uint64_t Property(const std::string& name) const;
   uint64_t Level0Files() const;
   uint64_t ApproximateBytes(const EngineSpan& span, bool in_memory_too) const;
+  // What `keys_max` of those in memory take; and whether they were all.
+  std::pair<uint64_t, bool> CountInMemory(const EngineSpan& span, uint64_t keys_max) const;
 };
 
 namespace {
@@ -68,6 +70,8 @@ constexpr int kLevel0FilesMax = 8;
 constexpr uint64_t kSimulatedLevel0FilesMax = 8;
 // Less than this in a span is left to RocksDB's own compactions.
 constexpr uint64_t kReclaimBytesMin = 1 << 20;
+// So many keys in memory are counted within a millisecond or two.
+constexpr uint64_t kCountedKeysMax = 1 << 14;
 // Never reached: in a simulation only Flush() flushes.
 constexpr size_t kSimulatedMemtableBytes = size_t{1} << 30;
 
@@ -188,6 +192,21 @@ uint64_t RocksEngine::Rep::ApproximateBytes(const EngineSpan& span, bool in_memo
   const rocksdb::Range range(ToSlice(span.start), ToSlice(span.end));
   uint64_t bytes = 0;
   return db->GetApproximateSizes(what, handle(span.cf), &range, 1, &bytes).ok() ? bytes : 0;
+}
+
+std::pair<uint64_t, bool> RocksEngine::Rep::CountInMemory(const EngineSpan& span,
+                                                          uint64_t keys_max) const {
+  const rocksdb::Slice end = ToSlice(span.end);
+  rocksdb::ReadOptions read;
+  read.read_tier = rocksdb::kMemtableTier;
+  read.total_order_seek = true;
+  if (!end.empty()) read.iterate_upper_bound = &end;
+  const std::unique_ptr<rocksdb::Iterator> it(db->NewIterator(read, handle(span.cf)));
+  uint64_t bytes = 0;
+  for (it->Seek(ToSlice(span.start)); it->Valid() && keys_max > 0; it->Next(), --keys_max) {
+    bytes += it->key().size() + it->value().size();
+  }
+  return {bytes, !it->Valid()};
 }
 
 RocksEngine::RocksEngine(std::unique_ptr<Rep> rep) : rep_(std::move(rep)) {}
@@ -315,24 +334,19 @@ EngineStats RocksEngine::Stats() const {
   return stats;
 }
 
+// Files first: what is flushed in between counts not at all, rather than twice.
 uint64_t RocksEngine::ApproximateBytes(const EngineSpan& span) const {
+  const uint64_t in_files = rep_->ApproximateBytes(span, /*in_memory_too=*/false);
   // RocksDB guesses by chance, and a simulated run has to repeat exactly.
-  return rep_->ApproximateBytes(span, /*in_memory_too=*/!rep_->simulated());
+  if (rep_->simulated()) return in_files;
+  const auto [counted, all] = rep_->CountInMemory(span, kCountedKeysMax);
+  const uint64_t guessed = all ? 0 : rep_->ApproximateBytes(span, /*in_memory_too=*/true);
+  return std::max(in_files + counted, guessed);
 }
 
 uint64_t RocksEngine::CountBytes(const EngineSpan& span) const {
-  // In this order: what is flushed in between counts not at all, rather than twice.
-  uint64_t bytes = rep_->ApproximateBytes(span, /*in_memory_too=*/false);
-  const rocksdb::Slice end = ToSlice(span.end);
-  rocksdb::ReadOptions read;
-  read.read_tier = rocksdb::kMemtableTier;
-  read.total_order_seek = true;
-  if (!end.empty()) read.iterate_upper_bound = &end;
-  const std::unique_ptr<rocksdb::Iterator> it(rep_->db->NewIterator(read, rep_->handle(span.cf)));
-  for (it->Seek(ToSlice(span.start)); it->Valid(); it->Next()) {
-    bytes += it->key().size() + it->value().size();
-  }
-  return bytes;
+  const uint64_t in_files = rep_->ApproximateBytes(span, /*in_memory_too=*/false);
+  return in_files + rep_->CountInMemory(span, UINT64_MAX).first;
 }
 
 uint64_t RocksEngine::UnflushedBytes() const {

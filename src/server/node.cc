@@ -176,7 +176,11 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
-  txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &settings_watch_);
+  txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &settings_watch_,
+                     [this, told = !seams_.on_newest_format]() mutable {
+                       if (told || cluster_settings_.Get(kv::kFormat) < kv::kFormat.highest) return;
+                       told = seams_.on_newest_format().ok();
+                     });
   coordination_->Start();
 }
 

@@ -220,6 +220,12 @@ absl::StatusOr<NodeStore> Server::Impl::StandIn(const absl::Status& damage) {
   return StandInForStore(*replica);
 }
 
+// Programs that do not know of it must not open the store any more.
+absl::Status Server::Impl::RaiseStoreFormat(uint32_t version) {
+  absl::MutexLock lock(&format_mu_);
+  return storage::RaiseStoreFormat(storage::PosixFileSystem(), options_.store_dir, version);
+}
+
 absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
   identity_ = identity;
@@ -238,12 +244,10 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   seams.collector = collector_.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
+  seams.on_newest_format = [this] { return RaiseStoreFormat(storage::kStoreFormatNewest); };
   seams.on_replica = [this](raft::ReplicaId id) -> absl::Status {
-    // Programs that do not know of several ranges must not open the store any more.
-    if (id == store::kSeveralReplicas) {
-      RETURN_IF_ERROR(storage::RaiseStoreFormat(storage::PosixFileSystem(), options_.store_dir,
-                                                storage::kStoreFormatOfRanges));
-    }
+    if (id == store::kSeveralReplicas)
+      RETURN_IF_ERROR(RaiseStoreFormat(storage::kStoreFormatOfRanges));
     return ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Note(id);
   };
   seams.on_replaced = [this](const store::ReplicaIds& ids) {

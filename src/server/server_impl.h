@@ -78,6 +78,7 @@ class Server::Impl {
   NodeStoreOptions StoreOptionsOf(const rpc::Identity& identity) const;
   absl::StatusOr<NodeStore> StandIn(const absl::Status& damage);
   absl::Status Join(const rpc::Identity& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  absl::Status RaiseStoreFormat(uint32_t version);
   absl::Status RunNode(const rpc::Identity& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::StatusOr<rpc::Identity> InitLocked(const std::string& root_verifier)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -149,6 +150,7 @@ class Server::Impl {
   std::unique_ptr<pgwire::Server> sql_server_;
   std::unique_ptr<Membership> membership_;
 
+  absl::Mutex format_mu_;  // of the file IDENTITY
   mutable absl::Mutex mu_;
   rpc::Identity identity_ ABSL_GUARDED_BY(mu_);
   NodeStore store_ ABSL_GUARDED_BY(mu_);

@@ -97,6 +97,9 @@ class RangesTest(unittest.TestCase):
             self.fail("\n".join([str(ranges(node, "")), *told]))
         for _, start, _, _, _ in found[1:]:
             self.assertRegex(start, r"^/t/primary/\d+$")
+        sizes = sum(int(line.split("|")[3])
+                    for line in node.sql("SHOW RANGES FROM TABLE t").splitlines())
+        self.assertAlmostEqual(8000 * 1024, sizes, delta=1 << 20)
         self.assertEqual("8000|32004000", node.sql("SELECT count(*), sum(id) FROM t"))
 
     def test_a_store_of_the_first_release_can_be_split(self) -> None:
@@ -118,10 +121,12 @@ class RangesTest(unittest.TestCase):
             [c.binary(), "cluster", "finalize", "--insecure", f"--host={node.rpc}"],
             capture_output=True, text=True, timeout=60, check=True).stdout
         self.assertIn("the cluster writes format 5 from now on", finalized)
-        with self.assertRaisesRegex(c.SqlError, "can only be set to 4"):
+        with self.assertRaisesRegex(c.SqlError, "can only be set to 5"):
             node.sql("ALTER SYSTEM SET steno.format = 1")
         node.sql("ALTER SYSTEM RESET ALL")
         self.assertEqual("5", node.sql("SHOW steno.format"))
+        c.wait_until(lambda: (node.store / "IDENTITY").read_bytes()[8] == 3, 30,
+                     "a store that earlier programs refuse")
         for table in tables:
             node.sql(f"ALTER TABLE {table} SPLIT AT VALUES (2), (100)")
         self.assertEqual((STORES / "expected.txt").read_text(), dump(node))

@@ -42,7 +42,14 @@ class StoresTest(unittest.TestCase):
             archive.extractall(self.node.store)
 
     def test_format_1_opens_whole(self) -> None:
-        self.unpack("format1.tar.xz")
+        self.check_opens_whole("format1.tar.xz")
+
+    def test_format_3_opens_whole(self) -> None:
+        """Its tables are split, and its node was killed amid commits over several ranges."""
+        self.check_opens_whole("format3.tar.xz")
+
+    def check_opens_whole(self, name: str) -> None:
+        self.unpack(name)
         self.node.start()
         self.cluster.wait_serving(self.node)
         self.assertEqual((STORES / "expected.txt").read_text(), dump(self.node))

@@ -204,7 +204,8 @@ TEST(StoreIdentity, DamageAndOtherFormatsAreRefused) {
   MemFileSystem newer;
   ASSERT_TRUE(newer.CreateDir("s").ok());
   ASSERT_TRUE(
-      WriteStoreIdentity(&newer, "s", {.cluster_id = "c1", .node_id = 3, .format_version = 3})
+      WriteStoreIdentity(
+          &newer, "s", {.cluster_id = "c1", .node_id = 3, .format_version = kStoreFormatNewest + 1})
           .ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(ReadStoreIdentity(&newer, "s").status()));
 }

@@ -51,11 +51,11 @@ absl::StatusOr<StoreIdentity> Decode(std::string_view bytes, const std::string& 
     return damaged();
   }
   if (identity.format_version < kStoreFormatVersion ||
-      identity.format_version > kStoreFormatOfRanges) {
+      identity.format_version > kStoreFormatNewest) {
     return absl::FailedPreconditionError(fmt::format(
         "{} has store format {}, this program reads formats {} to {}: use the version of steno "
         "that wrote the store",
-        path, identity.format_version, kStoreFormatVersion, kStoreFormatOfRanges));
+        path, identity.format_version, kStoreFormatVersion, kStoreFormatNewest));
   }
   if (!in.String(&cluster_id) || !in.U64(&identity.node_id) || in.rest().size() != tail.size()) {
     return damaged();

@@ -32,18 +32,19 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
   settings->SetKnown();
 }
 
-Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings) {
+Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, std::function<void()> then) {
   for (;;) {
     co_await ReadSettings(db, settings);
+    if (then) then();
     co_await Sleep(kSettingsWatchNs);
   }
 }
 
 }  // namespace
 
-void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, Executor* executor,
-                   TaskScope* scope) {
-  scope->Spawn(executor, Watch(db, settings));
+void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, Executor* executor, TaskScope* scope,
+                   std::function<void()> then) {
+  scope->Spawn(executor, Watch(db, settings, std::move(then)));
 }
 
 }  // namespace steno::txn

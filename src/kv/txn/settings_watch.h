@@ -1,6 +1,8 @@
 // SettingsWatch: keeps a node's ClusterSettings as those of the cluster are.
 #pragma once
 
+#include <functional>
+
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "runtime/executor.h"
@@ -11,7 +13,8 @@ namespace steno::txn {
 inline constexpr int64_t kSettingsWatchNs = 1'000'000'000;
 
 // Reads them every kSettingsWatchNs until `scope` ends. All outlive that. What cannot be read now
-// stays as it was.
-void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, Executor* executor, TaskScope* scope);
+// stays as it was. `then`: after each time; may be empty.
+void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, Executor* executor, TaskScope* scope,
+                   std::function<void()> then = nullptr);
 
 }  // namespace steno::txn

@@ -124,8 +124,18 @@ TEST(SpreadLeaders, EachNodeLeadsItsShare) {
   const auto led = [&](int n) {
     return std::ranges::count_if(group.Statuses(n), &RangeStatus::serves);
   };
-  EXPECT_TRUE(
-      group.time().RunUntil(60'000, [&] { return led(1) == 2 && led(2) == 2 && led(3) == 2; }));
+  const auto is_even = [&] { return led(1) == 2 && led(2) == 2 && led(3) == 2; };
+  // Though somebody keeps looking at them there.
+  for (int ms = 0; ms < 60'000 && !is_even(); ms += 100) {
+    for (const RangeStatus& status : group.Statuses(1)) {
+      kv::BatchRequest batch{.range = status.range};
+      batch.txn.id = {9, 9};
+      batch.requests.emplace_back(kv::DescribeRequest{status.descriptor.span.start});
+      for (int i = 0; i < 16; ++i) group.store(1).Execute(batch, [](const kv::BatchResponse&) {});
+    }
+    group.time().Run(100);
+  }
+  EXPECT_TRUE(is_even());
   for (int i = 0; i < 60; ++i) EXPECT_TRUE(group.Get(Name(i)).has_value());
   const auto leaderships = [&] {
     uint64_t count = 0;

@@ -41,6 +41,11 @@ bool IsSplitting(const Replicas& replicas) {
                              [](const auto& entry) { return entry.second->writes_split(); });
 }
 
+// Who watches the ranges must not keep their leaders at his node.
+bool IsUse(const kv::BatchRequest& batch) {
+  return batch.requests.empty() || !std::holds_alternative<kv::DescribeRequest>(batch.requests[0]);
+}
+
 }  // namespace
 
 struct Store::NewRange {
@@ -353,7 +358,9 @@ void Store::Execute(kv::BatchRequest request, range::Replica::Done done,
   strand_.Dispatch([this, from, request = std::move(request), done = std::move(done)]() mutable {
     range::Replica* replica = Find(request.range);
     if (replica == nullptr) return done({.result = kv::Refusal(kv::NotLeaseholder{})});
-    if (!split_queue_->IsSampled()) return replica->Execute(std::move(request), std::move(done));
+    if (!IsUse(request) || !split_queue_->IsSampled()) {
+      return replica->Execute(std::move(request), std::move(done));
+    }
     split_queue_->Note(request);
     const bool writes =
         std::ranges::any_of(request.requests, [](const auto& r) { return kv::InfoOf(r).writes; });

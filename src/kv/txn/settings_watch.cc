@@ -13,6 +13,7 @@ namespace {
 
 Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
   std::vector<kv::Key> keys;
+  keys.reserve(std::size(kv::kClusterSettings));
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     keys.push_back(kv::keys::Setting(setting->name));
   }

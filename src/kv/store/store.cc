@@ -104,6 +104,9 @@ void Store::Start() {
     for (const kv::RangeId range : ranges) {
       if (!range.valid()) continue;  // the pseudo range of clock_bound.h
       RepairLogAfterSnapshot(range);
+      const auto applied = range::AppliedState::Read(*options_.engine, range);
+      // The disk has failed in that, and the node is about to end.
+      if (applied.has_value() && applied->index > options_.log->LastIndex(range.value())) return;
       const raft::ReplicaId replica = ReplicaIdOf(range);
       if (replica.valid()) Create(range, replica);
       const bool has_state = range::ReadDescriptor(*options_.engine, range).has_value();

@@ -1,11 +1,11 @@
-"""Documents: links lead somewhere, and docs/reliability.md counts its own rows."""
+"""Documents: links lead somewhere, and tests/MATRIX.md counts its own rows."""
 
 import posixpath
 import re
 
 from checks.tree import Finding
 
-RELIABILITY = "docs/reliability.md"
+RELIABILITY = "tests/MATRIX.md"
 _LINK = re.compile(r"\]\((?!https?://|#|mailto:)([^)#\s]+)(?:#[^)]*)?\)")
 _COUNTS = re.compile(r"Of (\d+) scenarios, (\d+) hold, (\d+) in part, and (\d+) are open")
 _ROW = re.compile(r"^\| [A-Z]\d+ \|.*\| ([^|]*) \|$", re.MULTILINE)

@@ -16,7 +16,7 @@ namespace {
 
 constexpr int64_t kDefaultAccounts = 1000;
 constexpr int64_t kBalance = 1000;  // of each account, at first
-constexpr int64_t kPart = 10'000;
+constexpr int64_t kAccountsPerLoad = 10'000;
 
 class BankTerminal : public Terminal {
  public:
@@ -84,8 +84,8 @@ class Bank : public Scenario {
   }
   std::vector<LoadPart> parts() const override {
     std::vector<LoadPart> parts;
-    for (int64_t first = 0; first < accounts_; first += kPart) {
-      const int64_t end = std::min(first + kPart, accounts_);
+    for (int64_t first = 0; first < accounts_; first += kAccountsPerLoad) {
+      const int64_t end = std::min(first + kAccountsPerLoad, accounts_);
       parts.push_back({"accounts", end - first, [first, end](std::string* out) {
                          for (int64_t id = first; id < end; ++id) AppendRow({id, kBalance}, out);
                        }});

@@ -16,8 +16,8 @@
 namespace steno::workload {
 namespace {
 
-constexpr int64_t kDefaultRows = 100'000;
-constexpr int64_t kPart = 5000;
+constexpr int64_t kDefaultRecords = 100'000;
+constexpr int64_t kRecordsPerLoad = 5000;
 constexpr int64_t kFieldLength = 100;
 constexpr int64_t kScanMost = 100;
 
@@ -128,7 +128,7 @@ class YcsbTerminal : public Terminal {
 class Ycsb : public Scenario {
  public:
   explicit Ycsb(const ScenarioOptions& options)
-      : rows_(options.size == 0 ? kDefaultRows : options.size),
+      : rows_(options.size == 0 ? kDefaultRecords : options.size),
         mix_(kMixes[static_cast<size_t>(options.mix - 'a')]),
         zipf_(rows_),
         next_(rows_) {}
@@ -176,8 +176,8 @@ class Ycsb : public Scenario {
 
 std::vector<LoadPart> Ycsb::parts() const {
   std::vector<LoadPart> parts;
-  for (int64_t first = 0; first < rows_; first += kPart) {
-    const int64_t end = std::min(first + kPart, rows_);
+  for (int64_t first = 0; first < rows_; first += kRecordsPerLoad) {
+    const int64_t end = std::min(first + kRecordsPerLoad, rows_);
     parts.push_back({"usertable", end - first, [first, end](std::string* out) {
                        Rng rng(static_cast<uint64_t>(first));
                        const auto field = [&] {

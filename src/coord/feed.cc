@@ -9,8 +9,8 @@
 namespace steno::coord {
 namespace {
 
-constexpr int64_t kWaitNs = 5'000'000'000;
-constexpr int64_t kBackoffNs = 50'000'000;
+constexpr int64_t kFeedWaitNs = 5'000'000'000;
+constexpr int64_t kFeedBackoffNs = 50'000'000;
 constexpr size_t kKeptMax = 1 << 12;
 constexpr size_t kKeptBytesMax = 4 << 20;
 
@@ -222,7 +222,7 @@ Task<void> Feed::Run() {
       query.wants_previous = want_previous_ > 0;
     }
     const bool has_previous = query.wants_previous;
-    if (!co_await hub_->WaitAbove(query.after, kWaitNs)) continue;
+    if (!co_await hub_->WaitAbove(query.after, kFeedWaitNs)) continue;
     KeysResult<Keys::Page> page = co_await keys_->History(std::move(query));
     if (page.has_value()) {
       Give(*std::move(page), has_previous);
@@ -232,7 +232,7 @@ Task<void> Feed::Run() {
       const KeysResult<Revisions> last = co_await keys_->Last();
       if (last.has_value()) MissAll(last->last);
     }
-    co_await Sleep(kBackoffNs);
+    co_await Sleep(kFeedBackoffNs);
   }
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 // Orders of one KV transaction.
 constexpr size_t kOrdersMax = 512;
-constexpr int64_t kBackoffNs = 500'000;
+constexpr int64_t kKeyBackoffNs = 500'000;
 constexpr int64_t kBackoffNsMax = 10'000'000;
 // How long others may have the lock of the revisions, which takes a commit; and how long nobody
 // asks for it once one had it for longer: until the range has ended him.
@@ -205,7 +205,7 @@ Task<int64_t> Keys::Work(Orders* orders) {
     ForgetKnown();
     // Where nobody waits for his turn, a node that is far from the record loses it again and again.
     if (MayTryAgain(done.error()) && db_->Now().wall_us() - began_us < kKeysPatienceUs) {
-      co_await Sleep(std::min(kBackoffNs * (attempt + 1), kBackoffNsMax));
+      co_await Sleep(std::min(kKeyBackoffNs * (attempt + 1), kBackoffNsMax));
       continue;
     }
     // Each for itself has room.

@@ -31,9 +31,9 @@ constexpr size_t kTtlsMax = 1 << 17;
 // More leases are looked through less often.
 constexpr int64_t kFewLeases = 1000;
 constexpr int64_t kLookEveryUs = 3'000'000;
-constexpr int64_t kBackoffNs = 500'000;
+constexpr int64_t kLeaseBackoffNs = 500'000;
 
-kv::Error Damaged() {
+kv::Error CorruptLease() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of leases"};
 }
 
@@ -41,7 +41,7 @@ Task<kv::KvResult<LeaseClock>> ReadClock(kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(const kv::GetResult record, co_await txn->Get(LeaseClockKey(), {}));
   if (!record.value.has_value()) co_return LeaseClock();
   const std::optional<LeaseClock> clock = DecodeLeaseClock(*record.value);
-  if (!clock.has_value()) co_return Damaged();
+  if (!clock.has_value()) co_return CorruptLease();
   co_return *clock;
 }
 
@@ -109,7 +109,7 @@ Task<KeysResult<LeaseRecord>> Leases::Grant(int64_t lease, int64_t ttl_ms) {
     if (!MayTryAgain(granted.error()) || attempt >= kTxnRetriesMax) {
       co_return FromKvError(granted.error());
     }
-    co_await Sleep(kBackoffNs * (attempt + 1));
+    co_await Sleep(kLeaseBackoffNs * (attempt + 1));
   }
 }
 
@@ -128,7 +128,7 @@ Task<kv::KvResult<std::vector<Leases::Renewed>>> Leases::RenewIn(kv::Txn* txn, i
     }
     std::optional<LeaseRecord> lease = DecodeLease(rows[i], *found[i].value);
     if (!lease.has_value()) {
-      answers.emplace_back(FromKvError(Damaged()));
+      answers.emplace_back(FromKvError(CorruptLease()));
       continue;
     }
     if (const auto before = renewed.find(lease->id); before != renewed.end()) {
@@ -166,7 +166,7 @@ Task<int64_t> Leases::RenewAll(Renewals* renewals) {
     // A renewal may be made twice.
     const bool again = MayTryAgain(done.error()) || done.error().kind == kv::ErrorKind::kAmbiguous;
     if (again && attempt < kTxnRetriesMax) {
-      co_await Sleep(kBackoffNs * (attempt + 1));
+      co_await Sleep(kLeaseBackoffNs * (attempt + 1));
       continue;
     }
     for (Renewal& renewal : *renewals) renewal.done(FromKvError(done.error()));
@@ -217,7 +217,7 @@ Task<KeysResult<std::optional<Leases::Shown>>> Leases::Show(int64_t lease, bool 
   if (!found.has_value()) co_return FromKvError(found.error());
   if (!found->value.has_value()) co_return std::optional<Shown>();
   const std::optional<LeaseRecord> record = DecodeLease(row, *found->value);
-  if (!record.has_value()) co_return FromKvError(Damaged());
+  if (!record.has_value()) co_return FromKvError(CorruptLease());
   Shown shown{.lease = *record};
   const int64_t left_ms = (record->deadline_us - kSlackUs - clock->time_us) / 1000;
   shown.left_ms = std::clamp<int64_t>(left_ms, 0, record->ttl_ms);

@@ -13,7 +13,7 @@
 namespace steno::coord {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kChangesVersion = 1;
 constexpr int64_t kCloseBackoffNs = 5'000'000;
 
 // The longest answer that is kept; that of a put is shorter, unless it gives the value of before.
@@ -23,7 +23,7 @@ kv::Key Prefix() {
   return kv::Key{kv::keys::kSystemPrefix, 'k', 'm'};
 }
 
-kv::Error Damaged() {
+kv::Error CorruptChanges() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of changes"};
 }
 
@@ -54,7 +54,7 @@ kv::Span AllMadeChanges() {
 
 std::string Encode(const MadeChanges& changes) {
   ByteWriter out;
-  out.U8(kVersion);
+  out.U8(kChangesVersion);
   out.Varint(changes.closed);
   out.SignedVarint(changes.written_at_us);
   out.Varint(changes.answers.size());
@@ -73,7 +73,7 @@ std::optional<MadeChanges> DecodeMadeChanges(std::string_view bytes) {
   MadeChanges changes;
   uint8_t version = 0;
   uint64_t count = 0;
-  bool good = in.U8(&version) && version == kVersion && in.Varint(&changes.closed) &&
+  bool good = in.U8(&version) && version == kChangesVersion && in.Varint(&changes.closed) &&
               in.SignedVarint(&changes.written_at_us) && in.Varint(&count);
   uint64_t message = 0;
   for (; good && count > 0; --count) {
@@ -103,7 +103,7 @@ Task<kv::KvResult<bool>> Keys::LoadMade(kv::Txn* txn, const Orders* orders) {
   for (size_t i = 0; i < processes.size(); ++i) {
     if (!found[i].value.has_value()) continue;
     std::optional<MadeChanges> changes = DecodeMadeChanges(*found[i].value);
-    if (!changes.has_value()) co_return Damaged();
+    if (!changes.has_value()) co_return CorruptChanges();
     made_[processes[i]] = *std::move(changes);
   }
   co_return true;
@@ -145,7 +145,7 @@ Task<kv::KvResult<MadeChanges>> Keys::TryClose(uint64_t process, uint64_t messag
   CO_ASSIGN_OR_RETURN(const kv::GetResult record, co_await txn->Get(MadeChangesKey(process), {}));
   std::optional<MadeChanges> made = MadeChanges();
   if (record.value.has_value()) made = DecodeMadeChanges(*record.value);
-  if (!made.has_value()) co_return Damaged();
+  if (!made.has_value()) co_return CorruptChanges();
   made->closed = std::max(made->closed, message);
   made->written_at_us = db_->Now().wall_us();
   txn->Put(MadeChangesKey(process), Encode(*made));

@@ -17,14 +17,14 @@ constexpr int64_t kLookEveryNs = 1'000'000'000;
 constexpr int64_t kPatienceNs = 10'000'000'000;
 // Others may come while a message is made.
 constexpr int64_t kPauseNs = 100'000;
-constexpr size_t kOrdersMax = 256;
+constexpr size_t kRelayedOrdersMax = 256;
 constexpr size_t kMessageBytes = 4 << 20;
 // Behind which a message does not come a second time.
 constexpr size_t kKnownMax = 1 << 13;
 
 // What a message begins with, behind kPeerMessage, and its answer.
 constexpr char kChanges = 'c';
-constexpr uint8_t kVersion = 2;
+constexpr uint8_t kRelayVersion = 2;
 // An answer: whether it was made nobody knows here.
 constexpr char kNotKnown[] = "?";
 
@@ -59,7 +59,8 @@ Relay::Relay(kv::Db* db, Hub* hub, Peers* peers, const Clock* clock, uint64_t se
       scope_(scope),
       make_(std::move(make)),
       settle_(std::move(settle)),
-      waiting_(executor, scope, kOrdersMax, [this](Orders* orders) { return Send(orders); }) {}
+      waiting_(executor, scope, kRelayedOrdersMax,
+               [this](Orders* orders) { return Send(orders); }) {}
 
 // --- Where changes come from ---
 
@@ -90,7 +91,7 @@ Task<void> Relay::LookForPlace() {
   if (ranges.has_value() && !ranges->empty()) place.node = ranges->front().leaseholder;
   if (place.node.valid() && place.node != peers_->self()) {
     // Without changes it only asks whether the node would take some.
-    std::string question = {kPeerMessage, kChanges, static_cast<char>(kVersion)};
+    std::string question = {kPeerMessage, kChanges, static_cast<char>(kRelayVersion)};
     const std::string answer =
         (co_await peers_->Ask(place.node, std::move(question), kLookEveryNs)).value_or("");
     ByteReader in(answer);
@@ -126,7 +127,7 @@ Task<void> Relay::SendTo(Place place, Orders orders) {
   for (auto first = orders.begin(); first != orders.end();) {
     ByteWriter out;
     out.Bytes(std::string{kPeerMessage, kChanges});
-    out.U8(kVersion);
+    out.U8(kRelayVersion);
     out.U64(place.process);
     out.U64(self_);
     uint64_t number = 0;
@@ -208,7 +209,7 @@ bool Relay::IsFor(std::string_view message) {
 void Relay::Answer(std::string_view message, std::function<void(std::string)> reply) {
   ByteReader in(message.substr(2));
   uint8_t version = 0;
-  if (!in.U8(&version) || version != kVersion) return reply("");
+  if (!in.U8(&version) || version != kRelayVersion) return reply("");
   if (in.empty()) {
     ByteWriter out;
     out.U8(static_cast<uint8_t>(kChanges));

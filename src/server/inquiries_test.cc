@@ -10,8 +10,8 @@
 namespace steno::server {
 namespace {
 
-constexpr kv::NodeId kThis(1);
-constexpr kv::NodeId kOther(2);
+constexpr kv::NodeId kAsker(1);
+constexpr kv::NodeId kAsked(2);
 
 // Runs what is posted when told to, and timers only then.
 class ManualExecutor final : public Executor {
@@ -81,7 +81,7 @@ struct Fixture {
   }
   // What the question is answered with; "none", or "still waiting".
   std::string Ask(const std::string& question) {
-    scope.Start(&executor, Wait(here.Ask(kOther, question)));
+    scope.Start(&executor, Wait(here.Ask(kAsked, question)));
     return std::exchange(answer, "still waiting");
   }
   Task<void> Wait(Future<Inquiries::Answer> future) {
@@ -90,8 +90,8 @@ struct Fixture {
   }
 
   ManualExecutor executor;
-  Wire here_wire{kThis};
-  Wire there_wire{kOther};
+  Wire here_wire{kAsker};
+  Wire there_wire{kAsked};
   Inquiries here{&here_wire, &executor, 100};
   Inquiries there{&there_wire, &executor, 7};
   std::vector<std::string> others;
@@ -110,7 +110,7 @@ TEST(Inquiries, AreAnswered) {
 TEST(Inquiries, LetOtherFramesThrough) {
   Fixture f;
   for (const std::string frame : {"", "\x03", "\x03\x01raft", "\x03\x40short"}) {
-    f.here.Send(kOther, kv::Urgency::kUrgent, frame);
+    f.here.Send(kAsked, kv::Urgency::kUrgent, frame);
   }
   EXPECT_EQ(f.others.size(), 4u);
 }
@@ -127,10 +127,10 @@ TEST(Inquiries, GiveUpLostNodes) {
   Fixture f;
   f.here_wire.set_drops(true);
   EXPECT_EQ(f.Ask("who?"), "still waiting");
-  f.here_wire.Lose(kThis);
+  f.here_wire.Lose(kAsker);
   f.executor.Run();
   EXPECT_EQ(f.answer, "still waiting");
-  f.here_wire.Lose(kOther);
+  f.here_wire.Lose(kAsked);
   f.executor.Run();
   EXPECT_EQ(f.answer, "none");
   EXPECT_EQ(f.lost, 2);

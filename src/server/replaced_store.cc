@@ -24,7 +24,7 @@ namespace {
 
 // The version that earlier releases read, and the one that tells of several ranges.
 constexpr uint8_t kVersionOfOneRange = 1;
-constexpr uint8_t kVersion = 2;
+constexpr uint8_t kRecordVersion = 2;
 constexpr size_t kFileBytesMax = 1 << 20;
 
 // So that the next program finds its ports and its store free.
@@ -46,7 +46,7 @@ absl::Status ReplacedStore::Write(const std::string& path, const store::ReplicaI
     out.U8(kVersionOfOneRange);
     out.U64(ids.begin()->second.value());
   } else {
-    out.U8(kVersion);
+    out.U8(kRecordVersion);
     for (const auto& [range, id] : ids) {
       out.U64(range.value());
       out.U64(id.value());
@@ -76,12 +76,12 @@ absl::StatusOr<std::optional<store::ReplicaIds>> ReplacedStore::Read(const std::
   uint8_t version;
   uint64_t checksum;
   if (!end.U64(&checksum) || Checksum(body) != checksum || !in.U8(&version)) return damaged;
-  if (version != kVersion && version != kVersionOfOneRange) return damaged;
+  if (version != kRecordVersion && version != kVersionOfOneRange) return damaged;
   store::ReplicaIds ids;
   do {
     uint64_t range = store::kFirstRange.value();
     uint64_t id;
-    if ((version == kVersion && !in.U64(&range)) || !in.U64(&id)) return damaged;
+    if ((version == kRecordVersion && !in.U64(&range)) || !in.U64(&id)) return damaged;
     ids[kv::RangeId(range)] = raft::ReplicaId(id);
   } while (!in.empty());
   return ids;

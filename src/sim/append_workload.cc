@@ -8,7 +8,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 104;
+constexpr uint64_t kAppendTable = 104;
 
 }  // namespace
 
@@ -27,7 +27,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
     const bool append = rng.Chance(1, 2);
     const kv::GetOptions options{.lock = append && rng.Chance(1, 2) ? kv::LockStrength::kExclusive
                                                                     : kv::LockStrength::kNone};
-    const auto read = co_await txn->Get(WorkloadKey(kTable, list), options);
+    const auto read = co_await txn->Get(WorkloadKey(kAppendTable, list), options);
     if (!read.has_value()) {
       Count(read.error());
       history_[at].outcome = Outcome::kFailed;
@@ -37,7 +37,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
     if (!append) continue;
     const int64_t value = next_value_++;
     history_[at].appends.push_back({list, value});
-    txn->Put(WorkloadKey(kTable, list),
+    txn->Put(WorkloadKey(kAppendTable, list),
              absl::StrCat(read->value.value_or(""), read->value.has_value() ? "," : "", value));
   }
   const auto committed = co_await txn->Commit();
@@ -52,7 +52,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
 Task<bool> AppendWorkload::ReadFinal(Gateway gateway) {
   const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "append end"});
   for (int64_t list = 0; list < lists_; ++list) {
-    const auto read = co_await txn->Get(WorkloadKey(kTable, list), {});
+    const auto read = co_await txn->Get(WorkloadKey(kAppendTable, list), {});
     if (!read.has_value()) co_return false;
     final_[list] = ParseList(read->value);
   }

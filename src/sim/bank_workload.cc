@@ -7,7 +7,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 101;
+constexpr uint64_t kBankTable = 101;
 constexpr int64_t kFirstBalance = 100;
 
 int64_t Balance(std::string_view value) {
@@ -17,7 +17,7 @@ int64_t Balance(std::string_view value) {
 }  // namespace
 
 Task<bool> BankWorkload::Setup(Gateway gateway) {
-  return WriteRows(gateway.db, kTable, accounts_,
+  return WriteRows(gateway.db, kBankTable, accounts_,
                    [](int) { return std::to_string(kFirstBalance); });
 }
 
@@ -37,7 +37,7 @@ Task<void> BankWorkload::Transfer(kv::Db* db, Rng rng) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "bank transfer"});
   int64_t balances[2];
   for (int i = 0; i < 2; ++i) {
-    kv::Key key = WorkloadKey(kTable, i == 0 ? from : to);
+    kv::Key key = WorkloadKey(kBankTable, i == 0 ? from : to);
     const auto read = co_await txn->Get(std::move(key), options);
     if (!read.has_value()) {
       Count(read.error());
@@ -55,8 +55,8 @@ Task<void> BankWorkload::Transfer(kv::Db* db, Rng rng) {
     co_await txn->Rollback();
     co_return;
   }
-  txn->Put(WorkloadKey(kTable, from), std::to_string(balances[0] - amount));
-  txn->Put(WorkloadKey(kTable, to), std::to_string(balances[1] + amount));
+  txn->Put(WorkloadKey(kBankTable, from), std::to_string(balances[0] - amount));
+  txn->Put(WorkloadKey(kBankTable, to), std::to_string(balances[1] + amount));
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     ++counters()["bank: transfers"];
@@ -67,7 +67,7 @@ Task<void> BankWorkload::Transfer(kv::Db* db, Rng rng) {
 
 Task<bool> BankWorkload::ReadTotal(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "bank read", .read_only = true});
-  kv::Span span = WorkloadSpan(kTable);
+  kv::Span span = WorkloadSpan(kBankTable);
   int64_t total = 0;
   int rows = 0;
   std::string balances;

@@ -15,7 +15,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 199;
+constexpr uint64_t kProbeTable = 199;
 // Who connects here is no client of a workload.
 constexpr int kOperator = -1;
 constexpr int64_t kPollNs = 50 * kNsPerMs;
@@ -28,7 +28,7 @@ Task<void> RunAttempt(Convergence::Attempt attempt, Gateway gateway,
 
 Task<bool> WriteOnce(kv::Db* db, int n) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "convergence"});
-  txn->Put(WorkloadKey(kTable, n), "converged");
+  txn->Put(WorkloadKey(kProbeTable, n), "converged");
   const auto committed = co_await txn->Commit();
   co_return committed.has_value();
 }

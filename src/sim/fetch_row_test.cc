@@ -16,7 +16,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr int kClient = 1;
+constexpr int kFetchingClient = 1;
 constexpr const char* kSelect = "SELECT a FROM t WHERE id = 1";
 
 class SilentSink final : public sql::ResultSink {
@@ -105,7 +105,7 @@ Task<void> FetchBesideAChange(SqlConnection* other, sql::SessionFactory* session
 
 TEST_F(FetchRow, IsNotForAPlanThatWasMadeMeanwhile) {
   const int n = Follower();
-  Run(n, FetchBesideAChange(cluster_.gateway(n, kClient).sql, cluster_.node(n).sessions()));
+  Run(n, FetchBesideAChange(cluster_.gateway(n, kFetchingClient).sql, cluster_.node(n).sessions()));
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr int kClient = 1;
+constexpr int kPlanningClient = 1;
 // Without statistics a condition on `a` promises few rows.
 constexpr const char* kExplain =
     "EXPLAIN SELECT count(*) FROM t JOIN u ON u.id = t.b WHERE t.a = 1";
@@ -45,7 +45,8 @@ class FirstPlan : public testing::Test {
       }
       *ended = true;
     };
-    cluster_.SpawnClient(n, run(cluster_.gateway(n, kClient).sql, std::move(text), out, done));
+    cluster_.SpawnClient(n,
+                         run(cluster_.gateway(n, kPlanningClient).sql, std::move(text), out, done));
     while (!*done) scheduler_.RunNext();
     return *out;
   }

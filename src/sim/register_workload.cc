@@ -8,9 +8,9 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 103;
+constexpr uint64_t kRegisterTable = 103;
 
-int64_t Parse(const std::optional<std::string>& value) {
+int64_t ParseRegister(const std::optional<std::string>& value) {
   return value.has_value() ? std::atoll(value->c_str()) : kAbsent;
 }
 
@@ -39,16 +39,16 @@ Task<void> RegisterWorkload::RunOp(OpContext context) {
     const kv::GetOptions options{.lock = type == RegisterOp::Type::kCas && context.rng.Chance(1, 2)
                                              ? kv::LockStrength::kExclusive
                                              : kv::LockStrength::kNone};
-    const auto read = co_await txn->Get(WorkloadKey(kTable, row), options);
+    const auto read = co_await txn->Get(WorkloadKey(kRegisterTable, row), options);
     if (!read.has_value()) {
       Count(read.error());
       end(Outcome::kFailed);
       co_return;
     }
-    history[at].read = Parse(read->value);
+    history[at].read = ParseRegister(read->value);
   }
   if (type != RegisterOp::Type::kRead)
-    txn->Put(WorkloadKey(kTable, row), std::to_string(op.written));
+    txn->Put(WorkloadKey(kRegisterTable, row), std::to_string(op.written));
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     ++counters()["register: operations"];
@@ -64,11 +64,11 @@ Task<bool> RegisterWorkload::ReadFinal(Gateway gateway) {
   }
   const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "register end"});
   for (int64_t row = 0; row < rows_; ++row) {
-    const auto read = co_await txn->Get(WorkloadKey(kTable, row), {});
+    const auto read = co_await txn->Get(WorkloadKey(kRegisterTable, row), {});
     if (!read.has_value()) co_return false;
     histories_[row].push_back({.type = RegisterOp::Type::kRead,
                                .outcome = Outcome::kOk,
-                               .read = Parse(read->value),
+                               .read = ParseRegister(read->value),
                                .call_ns = last_ns_ + 1,
                                .return_ns = last_ns_ + 2});
   }

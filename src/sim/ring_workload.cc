@@ -10,10 +10,10 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 102;
+constexpr uint64_t kRingTable = 102;
 
 int64_t RowOf(std::string_view key) {
-  key.remove_prefix(WorkloadKey(kTable, 0).size() - sizeof(int64_t));
+  key.remove_prefix(WorkloadKey(kRingTable, 0).size() - sizeof(int64_t));
   int64_t row = -1;
   return DecodeInt64(&key, &row) ? row : -1;
 }
@@ -39,7 +39,7 @@ std::string RingWorkload::WhyNoRing(const std::map<int64_t, int64_t>& next, int 
 }
 
 Task<bool> RingWorkload::Setup(Gateway gateway) {
-  return WriteRows(gateway.db, kTable, rows_,
+  return WriteRows(gateway.db, kRingTable, rows_,
                    [rows = rows_](int row) { return std::to_string((row + 1) % rows); });
 }
 
@@ -59,7 +59,7 @@ Task<void> RingWorkload::Move(kv::Db* db, Rng rng) {
   int64_t at[4];
   at[0] = rng.Between(0, rows_ - 1);
   for (int i = 0; i < 3; ++i) {
-    kv::Key key = WorkloadKey(kTable, at[i]);
+    kv::Key key = WorkloadKey(kRingTable, at[i]);
     const auto read = co_await txn->Get(std::move(key), options);
     if (!read.has_value()) {
       Count(read.error());
@@ -72,9 +72,9 @@ Task<void> RingWorkload::Move(kv::Db* db, Rng rng) {
     }
     at[i + 1] = Parse(*read->value);
   }
-  txn->Put(WorkloadKey(kTable, at[0]), std::to_string(at[2]));
-  txn->Put(WorkloadKey(kTable, at[2]), std::to_string(at[1]));
-  txn->Put(WorkloadKey(kTable, at[1]), std::to_string(at[3]));
+  txn->Put(WorkloadKey(kRingTable, at[0]), std::to_string(at[2]));
+  txn->Put(WorkloadKey(kRingTable, at[2]), std::to_string(at[1]));
+  txn->Put(WorkloadKey(kRingTable, at[1]), std::to_string(at[3]));
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     ++counters()["ring: moves"];
@@ -86,7 +86,7 @@ Task<void> RingWorkload::Move(kv::Db* db, Rng rng) {
 Task<bool> RingWorkload::ReadRing(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ring read", .read_only = true});
   std::map<int64_t, int64_t> next;
-  kv::Span rest = WorkloadSpan(kTable);
+  kv::Span rest = WorkloadSpan(kRingTable);
   for (bool more = true; more;) {
     const auto page = co_await txn->Scan(rest, {.reverse = true});
     if (!page.has_value()) {

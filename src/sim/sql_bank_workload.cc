@@ -9,7 +9,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr int64_t kFirstBalance = 100;
+constexpr int64_t kOpeningBalance = 100;
 
 void Append(const SqlRows& more, SqlRows* rows) {
   rows->rows.insert(rows->rows.end(), more.rows.begin(), more.rows.end());
@@ -18,7 +18,7 @@ void Append(const SqlRows& more, SqlRows* rows) {
 // Rows of (id, balance) as one of (count, sum of balances, least balance).
 SqlRows AddUp(const SqlRows& rows) {
   int64_t total = 0;
-  int64_t least = kFirstBalance;
+  int64_t least = kOpeningBalance;
   for (size_t row = 0; row < rows.rows.size(); ++row) {
     total += rows.Int(row, 1);
     least = std::min(least, rows.Int(row, 1));
@@ -35,7 +35,7 @@ Task<bool> SqlBankWorkload::Setup(Gateway gateway) {
       "CREATE TABLE IF NOT EXISTS bank (id bigint PRIMARY KEY,"
       " balance bigint NOT NULL CHECK (balance >= 0));"
       "INSERT INTO bank SELECT g, {} FROM generate_series(0, {}) g ON CONFLICT DO NOTHING",
-      kFirstBalance, accounts_ - 1);
+      kOpeningBalance, accounts_ - 1);
   return RunSetup(gateway.sql, std::move(text));
 }
 
@@ -200,9 +200,9 @@ Task<bool> SqlBankWorkload::ReadTotal(Task<SqlAnswer> read) {
   const int64_t rows = answer->Int(0, 0);
   const int64_t total = answer->Int(0, 1);
   const int64_t least = answer->Int(0, 2);
-  if (rows != accounts_ || total != accounts_ * kFirstBalance || least < 0) {
+  if (rows != accounts_ || total != accounts_ * kOpeningBalance || least < 0) {
     Violation(fmt::format("{} accounts hold {}, not {}, and one {}", rows, total,
-                          accounts_ * kFirstBalance, least));
+                          accounts_ * kOpeningBalance, least));
   }
   co_return true;
 }

@@ -5,7 +5,7 @@
 namespace steno::sim {
 namespace {
 
-constexpr uint64_t kTable = 105;
+constexpr uint64_t kUniqueTable = 105;
 
 }  // namespace
 
@@ -20,7 +20,7 @@ Task<void> UniqueWorkload::RunOp(OpContext context) {
   const kv::GetOptions options{.lock = context.rng.Chance(1, 2) ? kv::LockStrength::kExclusive
                                                                 : kv::LockStrength::kNone};
   const std::unique_ptr<kv::Txn> txn = context.gateway.db->Begin({.label = "unique"});
-  const auto read = co_await txn->Get(WorkloadKey(kTable, key), options);
+  const auto read = co_await txn->Get(WorkloadKey(kUniqueTable, key), options);
   if (!read.has_value()) {
     Count(read.error());
     co_return;
@@ -32,7 +32,7 @@ Task<void> UniqueWorkload::RunOp(OpContext context) {
     co_await txn->Rollback();
     co_return;
   }
-  txn->Put(WorkloadKey(kTable, key), std::to_string(owner));
+  txn->Put(WorkloadKey(kUniqueTable, key), std::to_string(owner));
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     ++counters()["unique: inserted"];
@@ -46,7 +46,7 @@ Task<bool> UniqueWorkload::ReadFinal(Gateway gateway) {
   history_.ForgetFinal();
   const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "unique end"});
   for (int64_t key = 0; key < first_ + kWindow; ++key) {
-    const auto read = co_await txn->Get(WorkloadKey(kTable, key), {});
+    const auto read = co_await txn->Get(WorkloadKey(kUniqueTable, key), {});
     if (!read.has_value()) co_return false;
     if (read->value.has_value()) history_.SetFinal(key, std::atoll(read->value->c_str()));
   }

@@ -10,7 +10,7 @@
 namespace steno::backup {
 namespace {
 
-constexpr size_t kChunkBytes = 64 << 10;
+constexpr size_t kCopyChunkBytes = 64 << 10;
 
 class TableRestorer {
  public:
@@ -35,7 +35,7 @@ class TableRestorer {
     ASSIGN_OR_RETURN(const std::string row, definition_->RowOf(version.key, *version.value));
     rows_ += row;
     ++result_.rows;
-    return rows_.size() < kChunkBytes ? absl::OkStatus() : SendRows();
+    return rows_.size() < kCopyChunkBytes ? absl::OkStatus() : SendRows();
   }
 
   absl::StatusOr<RestoredTable> Finish() {

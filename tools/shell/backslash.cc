@@ -1,25 +1,17 @@
 #include "shell/backslash.h"
 
+#include <absl/strings/ascii.h>
+
 #include <cctype>
 #include <utility>
 
 namespace steno::shell {
 namespace {
 
-bool IsBlank(char c) {
-  return std::isspace(static_cast<unsigned char>(c)) != 0;
-}
-
 std::string_view Trim(std::string_view text) {
-  while (!text.empty() && IsBlank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && IsBlank(text.back())) text.remove_suffix(1);
+  while (!text.empty() && absl::ascii_isspace(text.front())) text.remove_prefix(1);
+  while (!text.empty() && absl::ascii_isspace(text.back())) text.remove_suffix(1);
   return text;
-}
-
-std::string Lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
 }
 
 // Takes 'a string' off the front of *in, with escapes where `escapes`.
@@ -47,7 +39,7 @@ std::string TakeQuoted(std::string_view* in, bool escapes) {
 std::string TakeArgument(std::string_view* in, const VariableLookup& variables) {
   std::string out;
   bool in_identifier = false;
-  while (!in->empty() && (in_identifier || !IsBlank(in->front()))) {
+  while (!in->empty() && (in_identifier || !absl::ascii_isspace(in->front()))) {
     if (in->front() == '\'' && !in_identifier) {
       out += TakeQuoted(in, /*escapes=*/true);
       continue;
@@ -71,7 +63,7 @@ std::string TakeName(std::string_view* in) {
   while (!in->empty()) {
     const char c = in->front();
     if (c == '"') quoted = !quoted;
-    if (!quoted && (IsBlank(c) || c == '(')) break;
+    if (!quoted && (absl::ascii_isspace(c) || c == '(')) break;
     out.push_back(c);
     in->remove_prefix(1);
   }
@@ -103,7 +95,7 @@ std::string TakeParenthesized(std::string_view* in) {
 
 std::string TakeWord(std::string_view* in) {
   size_t end = 0;
-  while (end < in->size() && !IsBlank((*in)[end])) ++end;
+  while (end < in->size() && !absl::ascii_isspace((*in)[end])) ++end;
   const std::string out(in->substr(0, end));
   in->remove_prefix(end);
   return out;
@@ -114,7 +106,7 @@ std::string TakeWord(std::string_view* in) {
 BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables) {
   BackslashCommand command;
   size_t end = 0;
-  while (end < text.size() && !IsBlank(text[end])) {
+  while (end < text.size() && !absl::ascii_isspace(text[end])) {
     // \!ls and \?x: a sign is a whole name.
     ++end;
     if (end == 1 && std::isalpha(static_cast<unsigned char>(text[0])) == 0) break;
@@ -124,7 +116,7 @@ BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& var
   command.rest = rest;
   while (!rest.empty()) {
     command.arguments.push_back(TakeArgument(&rest, variables));
-    while (!rest.empty() && IsBlank(rest.front())) rest.remove_prefix(1);
+    while (!rest.empty() && absl::ascii_isspace(rest.front())) rest.remove_prefix(1);
   }
   return command;
 }
@@ -140,7 +132,7 @@ CopyCommand ParseCopy(std::string_view rest) {
     copy.target += " " + TakeParenthesized(&rest);
     rest = Trim(rest);
   }
-  const std::string direction = Lower(TakeWord(&rest));
+  const std::string direction = absl::AsciiStrToLower(TakeWord(&rest));
   rest = Trim(rest);
   if (copy.target.empty() || (direction != "from" && direction != "to")) {
     copy.error = "\\copy: expected a table or (query), then from or to";
@@ -152,8 +144,8 @@ CopyCommand ParseCopy(std::string_view rest) {
     return copy;
   }
   constexpr std::string_view kProgram = "program";
-  if (rest.size() > kProgram.size() && IsBlank(rest[kProgram.size()]) &&
-      Lower(rest.substr(0, kProgram.size())) == kProgram) {
+  if (rest.size() > kProgram.size() && absl::ascii_isspace(rest[kProgram.size()]) &&
+      absl::AsciiStrToLower(std::string(rest.substr(0, kProgram.size()))) == kProgram) {
     copy.program = true;
     rest = Trim(rest.substr(kProgram.size()));
     if (!rest.starts_with('\'')) {
@@ -165,7 +157,7 @@ CopyCommand ParseCopy(std::string_view rest) {
     copy.file = TakeQuoted(&rest, /*escapes=*/false);
   } else {
     copy.file = TakeWord(&rest);
-    const std::string lower = Lower(copy.file);
+    const std::string lower = absl::AsciiStrToLower(copy.file);
     if (lower == "stdin" || lower == "stdout" || lower == "pstdin" || lower == "pstdout") {
       copy.file.clear();
       copy.options = Trim(rest);

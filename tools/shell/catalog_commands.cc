@@ -149,7 +149,7 @@ bool ListDatabases(const CommandCall& call) {
                   "List of databases");
 }
 
-constexpr CommandEntry kCommands[] = {
+constexpr CommandEntry kCatalogCommands[] = {
     {"d", "\\d [PATTERN]", "relations; with a PATTERN their columns, indexes and constraints",
      DescribeOrList},
     {"dt dv di ds dm", "\\dt \\dv \\di \\ds [PATTERN]", "tables, views, indexes, sequences",
@@ -163,7 +163,7 @@ constexpr CommandEntry kCommands[] = {
 }  // namespace
 
 std::span<const CommandEntry> CatalogCommands() {
-  return kCommands;
+  return kCatalogCommands;
 }
 
 }  // namespace steno::shell

@@ -73,7 +73,7 @@ bool ChangeDirectory(const CommandCall& call) {
          call.session->Fail(fmt::format("\\cd: {}: {}", path, std::strerror(errno)));
 }
 
-constexpr CommandEntry kCommands[] = {
+constexpr CommandEntry kFileCommands[] = {
     {"i include", "\\i FILE", "run a file", RunFile},
     {"o out", "\\o [FILE]", "send results to FILE or |COMMAND, or back here", SendResultsTo},
     {"copy", "\\copy TABLE|(QUERY) from|to FILE [OPTIONS]",
@@ -88,7 +88,7 @@ constexpr CommandEntry kCommands[] = {
 }  // namespace
 
 std::span<const CommandEntry> FileCommands() {
-  return kCommands;
+  return kFileCommands;
 }
 
 }  // namespace steno::shell

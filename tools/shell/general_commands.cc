@@ -60,7 +60,7 @@ bool Quit(const CommandCall& call) {
   return true;
 }
 
-constexpr CommandEntry kCommands[] = {
+constexpr CommandEntry kGeneralCommands[] = {
     {"c connect", "\\c [DATABASE|URL [USER]]", "connect again", Connect},
     {"conninfo", "\\conninfo", "this connection", TellConnection},
     {"h", "\\h [STATEMENT]", "what SQL there is", ShowSqlHelp},
@@ -71,7 +71,7 @@ constexpr CommandEntry kCommands[] = {
 }  // namespace
 
 std::span<const CommandEntry> GeneralCommands() {
-  return kCommands;
+  return kGeneralCommands;
 }
 
 }  // namespace steno::shell

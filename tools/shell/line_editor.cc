@@ -15,7 +15,7 @@ constexpr int kHistoryEntriesMax = 2000;
 // Completions shown at once; beyond, only their number.
 constexpr size_t kCompletionsShown = 100;
 
-bool IsWordPart(char c) {
+bool IsCompletable(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '"' || c == '\\' ||
          (c & 0x80) != 0;
 }
@@ -58,7 +58,7 @@ struct LineEditor::Impl {
     const LineInfo* info = el_line(editor);
     const std::string_view before(info->buffer, static_cast<size_t>(info->cursor - info->buffer));
     size_t start = before.size();
-    while (start > 0 && IsWordPart(before[start - 1])) --start;
+    while (start > 0 && IsCompletable(before[start - 1])) --start;
     const std::string word(before.substr(start));
     const std::string_view after(info->cursor, static_cast<size_t>(info->lastchar - info->cursor));
     const auto found = Of(editor)->completer(before.substr(0, start), word, after);

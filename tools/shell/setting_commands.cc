@@ -27,7 +27,7 @@ bool SetAnyPrint(const CommandCall& call) {
   return true;
 }
 
-bool SetExpanded(const CommandCall& call) {
+bool ExpandedCommand(const CommandCall& call) {
   return SetAndTell(call, "expanded", OptionalArgument(call.command, 0));
 }
 
@@ -104,9 +104,9 @@ bool SetEncoding(const CommandCall& call) {
              fmt::format("{}: invalid encoding name or conversion procedure not found", name));
 }
 
-constexpr CommandEntry kCommands[] = {
+constexpr CommandEntry kSettingCommands[] = {
     {"x", "\\x [on|off|auto]", "expanded tables; auto: those too wide for the terminal",
-     SetExpanded},
+     ExpandedCommand},
     {"a", "\\a", "aligned or unaligned", ToggleAligned},
     {"t", "\\t [on|off]", "rows only", SetTuplesOnly},
     {"f", "\\f [TEXT]", "what separates unaligned fields", SetFieldSeparator},
@@ -124,7 +124,7 @@ constexpr CommandEntry kCommands[] = {
 }  // namespace
 
 std::span<const CommandEntry> SettingCommands() {
-  return kCommands;
+  return kSettingCommands;
 }
 
 }  // namespace steno::shell

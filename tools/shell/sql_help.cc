@@ -80,7 +80,7 @@ constexpr Entry kStatements[] = {
 constexpr std::string_view kDocument =
     "SQL is PostgreSQL 15's. docs/sql.md says what is missing, with examples of what is there.\n";
 
-std::string Upper(std::string_view text) {
+std::string TopicOf(std::string_view text) {
   std::string out;
   for (const char c : text) {
     if (c == ';' || c == '*') break;
@@ -94,7 +94,7 @@ std::string Upper(std::string_view text) {
 
 std::string SqlHelp(std::string_view statement) {
   std::string out;
-  const std::string wanted = Upper(statement);
+  const std::string wanted = TopicOf(statement);
   if (statement.empty()) {
     out = "\\h STATEMENT shows how it is written, \\h * all of them.\n";
     for (const Entry& entry : kStatements) out += fmt::format("  {}\n", entry.name);

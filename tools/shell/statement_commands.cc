@@ -223,7 +223,7 @@ bool Forget(const CommandCall& call) {
   return true;
 }
 
-constexpr CommandEntry kCommands[] = {
+constexpr CommandEntry kStatementCommands[] = {
     {"g", "\\g [(SETTING=VALUE)] [FILE]",
      "send what is typed, or the last again; FILE may be |COMMAND", Go},
     {"gx", "\\gx", "the same, expanded", Go},
@@ -239,7 +239,7 @@ constexpr CommandEntry kCommands[] = {
 }  // namespace
 
 std::span<const CommandEntry> StatementCommands() {
-  return kCommands;
+  return kStatementCommands;
 }
 
 }  // namespace steno::shell

@@ -20,7 +20,7 @@
 namespace steno::tool {
 namespace {
 
-constexpr int64_t kCallMsMax = 60'000;
+constexpr int64_t kBackupCallMsMax = 60'000;
 
 struct BackupFlags {
   HostFlags host;
@@ -62,7 +62,7 @@ std::string Describe(const backup::Manifest& manifest,
 
 int Take(const BackupFlags& flags) {
   constexpr char kCommand[] = "backup";
-  rpc::AdminClient client(flags.host.host, kCallMsMax, flags.host.certificates());
+  rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
   const auto report = client.Status();
   if (!report.ok()) return Fail(kCommand, report.status());
   if (report->cluster_id.empty()) {
@@ -161,7 +161,7 @@ int Restore(const BackupFlags& flags) {
   for (const backup::Manifest& manifest : chain->backups) total += BytesOf(manifest);
   shell::CopyProgress progress(total);
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
-  rpc::AdminClient client(flags.host.host, kCallMsMax, flags.host.certificates());
+  rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
       [&](std::string versions, bool last) { return client.Restore(std::move(versions), last); },

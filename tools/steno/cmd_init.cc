@@ -20,7 +20,7 @@ namespace {
 using SteadyClock = std::chrono::steady_clock;
 
 constexpr auto kReplicationTimeout = std::chrono::seconds(15);
-constexpr int kCallMsMax = 30'000;
+constexpr int kInitCallMsMax = 30'000;
 constexpr auto kPollInterval = std::chrono::milliseconds(50);
 constexpr uint32_t kReplicas = 3;
 
@@ -58,8 +58,8 @@ absl::StatusOr<rpc::InitResult> InitOnceNodesAnswer(const InitFlags& flags) {
   while (true) {
     // A client that was told of a missing name looks only while it is used, and would hardly notice
     // that there is one now: the first seconds of a Service in Kubernetes.
-    auto result =
-        rpc::AdminClient(flags.host.host, kCallMsMax, flags.host.certificates()).Init(flags.init);
+    auto result = rpc::AdminClient(flags.host.host, kInitCallMsMax, flags.host.certificates())
+                      .Init(flags.init);
     if (!absl::IsUnavailable(result.status()) || SteadyClock::now() > deadline) return result;
     if (reason.empty()) {
       reason = std::string(result.status().message());
@@ -128,7 +128,7 @@ int Init(InitFlags flags) {
         stderr);
   }
   std::fflush(stdout);
-  rpc::AdminClient client(flags.host.host, kCallMsMax, flags.host.certificates());
+  rpc::AdminClient client(flags.host.host, kInitCallMsMax, flags.host.certificates());
   WaitUntilReplicated(&client, flags.init.nodes);
   return 0;
 }

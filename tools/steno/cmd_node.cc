@@ -13,7 +13,7 @@
 namespace steno::tool {
 namespace {
 
-constexpr int64_t kTimeoutMs = 5000;
+constexpr int64_t kNodeTimeoutMs = 5000;
 
 void PrintRow(const std::vector<std::string>& cells) {
   static constexpr int kWidths[] = {4, 22, 22, 22, 8, 14, 10, 10, 40};
@@ -28,7 +28,7 @@ int Fail(const HostFlags& flags, const absl::Status& status) {
 }
 
 int List(const HostFlags& flags) {
-  const auto report = rpc::AdminClient(flags.host, kTimeoutMs, flags.certificates()).Status();
+  const auto report = rpc::AdminClient(flags.host, kNodeTimeoutMs, flags.certificates()).Status();
   if (!report.ok()) return Fail(flags, report.status());
   if (report->cluster_id.empty()) {
     std::printf("%s: %s\n", flags.host.c_str(), report->not_serving.c_str());
@@ -114,7 +114,7 @@ int Decommission(const HostFlags& flags, const std::vector<uint32_t>& numbers) {
       return Fail(flags, absl::FailedPreconditionError(why));
     }
     const absl::Status status =
-        rpc::AdminClient(flags.host, kTimeoutMs, flags.certificates()).Decommission(node);
+        rpc::AdminClient(flags.host, kNodeTimeoutMs, flags.certificates()).Decommission(node);
     if (!status.ok()) return Fail(flags, status);
     std::printf("node %u is decommissioned\n", number);
   }

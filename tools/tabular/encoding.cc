@@ -17,9 +17,9 @@ namespace {
 constexpr const char* kCodePages[] = {
     "windows-1252", "windows-1250", "windows-1251", "windows-1253", "windows-1254", "macintosh",
     "cp850",        "shift_jis",    "gb18030",      "big5",         "euc-kr"};
-constexpr size_t kLinesMax = 500;      // that code pages are tried on
-constexpr size_t kReadingsMax = 4;     // more help nobody
-constexpr size_t kSampleBytes = 4096;  // looked at for UTF-16 without a mark
+constexpr size_t kLinesMax = 500;              // that code pages are tried on
+constexpr size_t kReadingsMax = 4;             // more help nobody
+constexpr size_t kEncodingSampleBytes = 4096;  // looked at for UTF-16 without a mark
 constexpr size_t kShownCharacters = 60;
 
 enum class Script { kNone, kAscii, kLatin, kOther };
@@ -156,7 +156,7 @@ void FindReadings(std::string_view bytes, EncodingGuess* guess) {
 
 // UTF-16 without a mark: every other byte of what is mostly ASCII is zero.
 std::string GuessWide(std::string_view bytes) {
-  bytes = bytes.substr(0, kSampleBytes);
+  bytes = bytes.substr(0, kEncodingSampleBytes);
   size_t zeros[2] = {0, 0};
   for (size_t i = 0; i < bytes.size(); ++i) zeros[i % 2] += bytes[i] == '\0' ? 1 : 0;
   const size_t half = bytes.size() / 2;

@@ -20,7 +20,7 @@ struct ModelLatch {
   uint64_t ts;
 };
 
-class Model {
+class LatchModel {
  public:
   void Add(uint64_t id, std::vector<ModelLatch> latches) { requests_.push_back({id, latches}); }
   void Remove(uint64_t id) {
@@ -131,7 +131,7 @@ class History {
   }
 
   Rng rng_;
-  Model model_;
+  LatchModel model_;
   LatchManager manager_;
   std::vector<std::string> keys_, ends_;
   std::set<uint64_t> all_, held_, fixed_;

@@ -16,7 +16,7 @@
 namespace steno::raft::harness {
 namespace {
 
-constexpr int64_t kMs = 1'000'000;
+constexpr int64_t kMillisecond = 1'000'000;
 
 uint64_t g_seed = 0;
 
@@ -77,11 +77,11 @@ struct Swarm {
 
 Config DrawConfig(Rng* rng) {
   Config config;
-  config.tick_ns = 100 * kMs;
+  config.tick_ns = 100 * kMillisecond;
   config.election_ticks = 10;
   config.election_spread_ticks = 10;
   config.heartbeat_ticks = static_cast<int>(rng->Between(1, 3));
-  config.lease_duration_ns = 1000 * kMs;
+  config.lease_duration_ns = 1000 * kMillisecond;
   config.start_promise_ns = config.lease_duration_ns;
   config.eager_commit = rng->Chance(1, 2);
   config.inflight_messages_max = static_cast<int>(rng->Between(1, 8));
@@ -202,10 +202,11 @@ class History {
 
   // Each replica ticks by its own clock.
   void PassTime(int64_t ms) {
-    cluster_.AdvanceNs(ms * kMs);
+    cluster_.AdvanceNs(ms * kMillisecond);
     for (const ReplicaId id : cluster_.ids()) {
       if (!Works(id) || cluster_.NowNs(id) < next_tick_ns_[id]) continue;
-      next_tick_ns_[id] = cluster_.NowNs(id) + (swarm_.hasty ? rng_.Between(10, 100) : 100) * kMs;
+      next_tick_ns_[id] =
+          cluster_.NowNs(id) + (swarm_.hasty ? rng_.Between(10, 100) : 100) * kMillisecond;
       cluster_.Tick(id);
       const Core& node = cluster_.node(id);
       sometimes_->handed_over += node.ServedUntil() < node.InheritedLeaseUntil();

@@ -12,13 +12,13 @@
 namespace steno::range {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kClearedSpansVersion = 1;
 
 }  // namespace
 
 std::string ClearedSpan::Encode() const {
   ByteWriter w;
-  w.U8(kVersion);
+  w.U8(kClearedSpansVersion);
   w.U64(at.raw());
   w.String(end);
   return w.Take();
@@ -29,7 +29,8 @@ std::optional<ClearedSpan> ClearedSpan::Decode(std::string_view bytes) {
   uint8_t version;
   uint64_t at;
   std::string_view end;
-  if (!in.U8(&version) || version != kVersion || !in.U64(&at) || !in.String(&end) || !in.empty()) {
+  if (!in.U8(&version) || version != kClearedSpansVersion || !in.U64(&at) || !in.String(&end) ||
+      !in.empty()) {
     return std::nullopt;
   }
   return ClearedSpan{.end = kv::Key(end), .at = kv::Timestamp(at)};

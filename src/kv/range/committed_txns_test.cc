@@ -17,7 +17,7 @@ namespace {
 
 using storage::Cf;
 
-constexpr kv::RangeId kRange(3);
+constexpr kv::RangeId kCommitsRange(3);
 
 kv::TxnId Id(uint64_t n) {
   return {.high = n, .low = 1};
@@ -34,18 +34,18 @@ class CommittedTxnsTest : public ::testing::Test {
 
   void Commit(uint64_t txn, uint64_t expires_at) {
     storage::WriteBatch batch;
-    batch.Put(Cf::kLocal, kv::keys::TxnRecord(kRange, Id(txn)),
+    batch.Put(Cf::kLocal, kv::keys::TxnRecord(kCommitsRange, Id(txn)),
               TxnRecord{kv::Timestamp(1), kv::Timestamp(expires_at)}.Encode());
     Apply(std::move(batch));
   }
   // What is known is what a restart would find.
   void Apply(storage::WriteBatch batch) {
     std::vector<CommittedTxns::Change> changes;
-    CommittedTxns::AddChanges(batch, kRange, &changes);
+    CommittedTxns::AddChanges(batch, kCommitsRange, &changes);
     for (const CommittedTxns::Change& change : changes) committed_.Apply(change);
     ASSERT_TRUE(engine_->Write(std::move(batch)).ok());
     CommittedTxns loaded;
-    loaded.Load(*engine_, kRange);
+    loaded.Load(*engine_, kCommitsRange);
     ASSERT_EQ(Left(loaded), Left(committed_));
   }
   // Removes what has expired before 10.
@@ -53,7 +53,7 @@ class CommittedTxnsTest : public ::testing::Test {
     std::optional<kv::TxnId> from = kv::TxnId();
     while (from.has_value()) {
       storage::WriteBatch batch;
-      from = committed_.Collect(*from, looks_max, kv::Timestamp(10), kRange, &batch);
+      from = committed_.Collect(*from, looks_max, kv::Timestamp(10), kCommitsRange, &batch);
       EXPECT_LE(batch.count(), looks_max);
       Apply(std::move(batch));
     }

@@ -20,7 +20,7 @@ namespace {
 using storage::Cf;
 using storage::WriteBatch;
 
-constexpr kv::RangeId kRange(3);
+constexpr kv::RangeId kWritesRange(3);
 constexpr kv::TxnId kTxn{.high = 1, .low = 2};
 
 std::string IntentOf(const std::string& value) {
@@ -31,7 +31,7 @@ std::string VersionOf(const kv::Key& key) {
   return storage::EncodeMvccKey(key, kv::Timestamp(7));
 }
 
-WriteBatch RandomCommand(Rng* rng) {
+WriteBatch RandomStagingCommand(Rng* rng) {
   WriteBatch command;
   for (int64_t ops = rng->Between(1, 8); ops > 0; --ops) {
     const kv::Key key(1, static_cast<char>('a' + rng->Between(0, 5)));
@@ -39,7 +39,7 @@ WriteBatch RandomCommand(Rng* rng) {
         {Cf::kLocal, kv::keys::Intent(key)},
         {Cf::kLocal, kv::keys::Trace(key, kTxn)},
         {Cf::kLocal, kv::keys::StagedRecord(key, kTxn)},
-        {Cf::kLocal, kv::keys::TxnRecord(kRange, kTxn)},
+        {Cf::kLocal, kv::keys::TxnRecord(kWritesRange, kTxn)},
         {Cf::kData, VersionOf(key)}};
     const auto& [cf, place] = places[rng->Below(places.size())];
     if (rng->Chance(1, 50)) {
@@ -76,7 +76,7 @@ class DeferredWritesTest : public ::testing::Test {
 
   static WriteBatch WithIndex(const WriteBatch& command, size_t index) {
     WriteBatch batch;
-    batch.Put(Cf::kLocal, kv::keys::RangeApplied(kRange), absl::StrCat(index));
+    batch.Put(Cf::kLocal, kv::keys::RangeApplied(kWritesRange), absl::StrCat(index));
     batch.Append(command);
     return batch;
   }
@@ -95,15 +95,16 @@ class DeferredWritesTest : public ::testing::Test {
     return batch;
   }
   void Restart(const std::vector<WriteBatch>& log) {
-    deferred_ = std::make_unique<DeferredWrites>(kRange);
+    deferred_ = std::make_unique<DeferredWrites>(kWritesRange);
     intents_.Load(*engine_, {"a", "z"}, /*now_ns=*/0);
-    applied_ = std::stoul(engine_->Get(Cf::kLocal, kv::keys::RangeApplied(kRange))->value_or("0"));
+    applied_ =
+        std::stoul(engine_->Get(Cf::kLocal, kv::keys::RangeApplied(kWritesRange))->value_or("0"));
     while (applied_ < log.size()) Apply(log[applied_]);
   }
 
   storage::MemoryDisk disk_;
   std::unique_ptr<storage::RocksEngine> engine_ = Open(&disk_);
-  std::unique_ptr<DeferredWrites> deferred_ = std::make_unique<DeferredWrites>(kRange);
+  std::unique_ptr<DeferredWrites> deferred_ = std::make_unique<DeferredWrites>(kWritesRange);
   IntentTable intents_;
   size_t applied_ = 0;
 };
@@ -123,14 +124,14 @@ TEST_F(DeferredWritesTest, AnIntentThatCameAndWentIsNotWritten) {
   EXPECT_EQ(Apply(settle).data(), version.data());
   EXPECT_FALSE(deferred_->IsDue(DeferredWrites::kDeferNs - 1));
   EXPECT_TRUE(deferred_->IsDue(DeferredWrites::kDeferNs));
-  record.Put(Cf::kLocal, kv::keys::RangeApplied(kRange), "2");
+  record.Put(Cf::kLocal, kv::keys::RangeApplied(kWritesRange), "2");
   EXPECT_EQ(deferred_->Take().data(), record.data());
   EXPECT_TRUE(deferred_->empty());
 }
 
 TEST_F(DeferredWritesTest, NothingWaitsBehindAChangeOfTheRangeOrBeyondItsBounds) {
   WriteBatch descriptor;
-  descriptor.Put(Cf::kLocal, kv::keys::RangeDescriptor(kRange), "another");
+  descriptor.Put(Cf::kLocal, kv::keys::RangeDescriptor(kWritesRange), "another");
   WriteBatch many;
   for (size_t i = 0; i < DeferredWrites::kKeysMax; ++i) {
     many.Put(Cf::kLocal, kv::keys::Intent(absl::StrCat("b", i)), IntentOf("1"));
@@ -153,7 +154,7 @@ TEST_F(DeferredWritesTest, LeavesTheSameStateWhateverARestartLoses) {
   const std::unique_ptr<storage::RocksEngine> plain = Open(&plain_disk);
   std::vector<WriteBatch> log;
   while (log.size() < 2000) {
-    log.push_back(RandomCommand(&rng));
+    log.push_back(RandomStagingCommand(&rng));
     ASSERT_TRUE(plain->Write(WithIndex(log.back(), log.size())).ok());
     Apply(log.back());
     if (rng.Chance(1, 15)) Restart(log);

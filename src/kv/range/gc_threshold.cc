@@ -7,13 +7,13 @@
 namespace steno::range {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kGcThresholdVersion = 1;
 
 kv::Timestamp Decode(std::string_view bytes) {
   ByteReader in(bytes);
   uint8_t version = 0;
   uint64_t threshold = 0;
-  CHECK(in.U8(&version) && version == kVersion && in.U64(&threshold) && in.empty())
+  CHECK(in.U8(&version) && version == kGcThresholdVersion && in.U64(&threshold) && in.empty())
       << "a damaged GC threshold";
   return kv::Timestamp(threshold);
 }
@@ -22,7 +22,7 @@ kv::Timestamp Decode(std::string_view bytes) {
 
 storage::WriteBatch RaiseGcThreshold(kv::RangeId range, kv::Timestamp threshold) {
   ByteWriter w;
-  w.U8(kVersion);
+  w.U8(kGcThresholdVersion);
   w.U64(threshold.raw());
   storage::WriteBatch command;
   command.Put(storage::Cf::kLocal, kv::keys::GcThreshold(range), w.Take());

@@ -15,9 +15,9 @@ namespace steno::range {
 namespace {
 
 // An engine, and the rows that are known of it.
-class Known {
+class CachedRows {
  public:
-  explicit Known(size_t bytes_max) : memory_(bytes_max) {
+  explicit CachedRows(size_t bytes_max) : memory_(bytes_max) {
     auto engine =
         storage::RocksEngine::Open({.dir = "/s", .memory_disk = &disk_, .cache_bytes = 1 << 20});
     EXPECT_TRUE(engine.ok()) << engine.status();
@@ -68,7 +68,7 @@ TEST(KnownRows, AreWhatTheEngineHolds) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(seed);
     Rng rng(seed);
-    Known known(rng.Chance(1, 2) ? 3'000 : NewestVersions::kBytesMax);
+    CachedRows known(rng.Chance(1, 2) ? 3'000 : NewestVersions::kBytesMax);
     for (int64_t now = 100; now < 1'100; ++now) {
       known.Apply(RandomCommand(known.engine(), now, 60, &rng), rng.Chance(1, 10));
       for (int i = 0; i < 3; ++i) {
@@ -112,7 +112,7 @@ std::string RowKey(uint64_t i) {
 
 TEST(KnownRows, AreReadWithoutTheEngineWhateverIsWritten) {
   constexpr uint64_t kRows = 3'000;
-  Known known(NewestVersions::kBytesMax);
+  CachedRows known(NewestVersions::kBytesMax);
   storage::WriteBatch batch;
   for (uint64_t i = 0; i < kRows; ++i) mvcc::Put(&batch, RowKey(i), Timestamp(1), "value");
   known.Apply(std::move(batch), false);
@@ -143,7 +143,7 @@ TEST(KnownRows, AreReadWithoutTheEngineWhateverIsWritten) {
 // A part of what does not fit is known the next time.
 TEST(KnownRows, KeepToTheirBytes) {
   constexpr size_t kBytesMax = 200'000;
-  Known known(kBytesMax);
+  CachedRows known(kBytesMax);
   storage::WriteBatch batch;
   for (uint64_t i = 0; i < 8'000; ++i) mvcc::Put(&batch, RowKey(i), Timestamp(1), "value");
   known.Apply(std::move(batch), false);

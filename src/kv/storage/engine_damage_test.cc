@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string TemporaryDirectory() {
+std::string NewEngineDirectory() {
   std::string path = testing::TempDir() + "steno_damage_XXXXXX";
   EXPECT_NE(mkdtemp(path.data()), nullptr);
   return path;
@@ -49,7 +49,7 @@ constexpr int kRowsPerFile = 200;
 // Rows in several files of the lowest level, each with a range tombstone, as snapshots leave them;
 // and some above them.
 void WriteStore(const fs::path& dir) {
-  const fs::path source_dir = TemporaryDirectory();
+  const fs::path source_dir = NewEngineDirectory();
   auto source = Open(source_dir);
   ASSERT_TRUE(source.ok()) << source.status();
   PutRows(source->get(), 0, kFiles * kRowsPerFile);
@@ -135,8 +135,8 @@ class EngineDamage : public testing::Test {
     FlipBit(damaged_ / file.filename(), offset, bit);
   }
 
-  const fs::path whole_ = TemporaryDirectory();
-  const fs::path damaged_ = TemporaryDirectory();
+  const fs::path whole_ = NewEngineDirectory();
+  const fs::path damaged_ = NewEngineDirectory();
   std::string content_;
 };
 

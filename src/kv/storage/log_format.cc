@@ -10,7 +10,7 @@
 namespace steno::storage {
 namespace {
 
-constexpr uint32_t kMagic = 0x31474C53;  // "SLG1"
+constexpr uint32_t kFrameMagic = 0x31474C53;  // "SLG1"
 constexpr size_t kHeaderChecksumOffset = 28;
 
 uint64_t SeedOf(std::span<const uint64_t> words) {
@@ -63,7 +63,7 @@ void SealFrame(const FramePlace& place, uint64_t durable, std::string* bytes) {
   CHECK_LE(body.size(), kFrameBodyBytesMax);
   const uint64_t seed = SeedOf(place);
   ByteWriter header;
-  header.U32(kMagic);
+  header.U32(kFrameMagic);
   header.U32(static_cast<uint32_t>(body.size()));
   header.U64(durable);
   header.U64(Checksum(body, seed));
@@ -79,7 +79,7 @@ std::optional<Frame> ReadFrame(const FramePlace& place, std::string_view segment
   uint32_t magic, length, reserved, header_checksum;
   uint64_t durable, body_checksum;
   Frame frame;
-  if (!in.U32(&magic) || magic != kMagic || !in.U32(&length) || !in.U64(&durable) ||
+  if (!in.U32(&magic) || magic != kFrameMagic || !in.U32(&length) || !in.U64(&durable) ||
       !in.U64(&body_checksum) || !in.U32(&reserved) || !in.U32(&header_checksum)) {
     return std::nullopt;
   }

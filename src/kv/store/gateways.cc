@@ -5,7 +5,7 @@
 namespace steno::store {
 namespace {
 
-constexpr int64_t kWindowNs = 10'000'000'000;
+constexpr int64_t kGatewayWindowNs = 10'000'000'000;
 // Clients that pause come back, and for their first seconds a range would be led elsewhere.
 constexpr int64_t kPauseNs = 300'000'000'000;
 // Fewer requests in a window tell little of who uses the range.
@@ -28,7 +28,7 @@ void Gateways::Note(kv::RangeId range, kv::NodeId from, bool writes) {
 void Gateways::Tick(kv::RangeId range, int64_t now_ns) {
   Range& counted = ranges_[range];
   const bool pauses = counted.now.all < kSignificant && counted.before.all >= kSignificant;
-  if (now_ns - counted.began_ns < (pauses ? kPauseNs : kWindowNs)) return;
+  if (now_ns - counted.began_ns < (pauses ? kPauseNs : kGatewayWindowNs)) return;
   counted.began_ns = now_ns;
   counted.before = std::exchange(counted.now, {});
 }

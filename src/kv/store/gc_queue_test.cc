@@ -37,7 +37,7 @@ int Leaseholder(StoreGroup* group, int nodes) {
 }
 
 // `keys` keys, each of `versions` versions.
-void Write(StoreGroup* group, int keys, int versions) {
+void WriteVersions(StoreGroup* group, int keys, int versions) {
   for (int version = 0; version < versions; ++version) {
     for (int key = 0; key < keys; ++key) {
       ASSERT_TRUE(group->Put(absl::StrCat("key", key), absl::StrCat(version)));
@@ -65,10 +65,10 @@ std::optional<kv::BatchResponse> ReadAt(StoreGroup* group, int n, kv::Timestamp 
 TEST(GcQueue, RemovesWhatIsOldOnEveryReplica) {
   StoreGroup group(Collecting(3));
   ASSERT_TRUE(group.WaitForVoters(3));
-  Write(&group, 8, 1);
+  WriteVersions(&group, 8, 1);
   const int leader = Leaseholder(&group, 3);
   const kv::Timestamp before = group.Now(leader);
-  Write(&group, 8, 5);
+  WriteVersions(&group, 8, 5);
   const int64_t versions = Versions(group.engine(leader));
   group.time().Run(kTtlMs / 2);
   EXPECT_EQ(Versions(group.engine(leader)), versions);
@@ -94,12 +94,12 @@ TEST(GcQueue, RemovesWhatIsOldOnEveryReplica) {
 TEST(GcQueue, SparesWhatATransactionOfAnotherNodeReads) {
   StoreGroup group(Collecting(3));
   ASSERT_TRUE(group.WaitForVoters(3));
-  Write(&group, 8, 1);
+  WriteVersions(&group, 8, 1);
   const int leader = Leaseholder(&group, 3);
   const int reader = leader % 3 + 1;
   const kv::Timestamp ts = group.Now(reader);
   group.SetReadsFrom(reader, ts);
-  Write(&group, 8, 5);
+  WriteVersions(&group, 8, 5);
   group.time().Run(10 * kTtlMs);
   auto answer = ReadAt(&group, leader, ts);
   ASSERT_TRUE(answer.has_value() && answer->ok());
@@ -120,7 +120,7 @@ TEST(GcQueue, SparesWhatATransactionOfAnotherNodeReads) {
 TEST(GcQueue, GoesOnUnderANewLeaseholder) {
   StoreGroup group(Collecting(3));
   ASSERT_TRUE(group.WaitForVoters(3));
-  Write(&group, 8, 6);
+  WriteVersions(&group, 8, 6);
   const int first = Leaseholder(&group, 3);
   const int64_t versions = Versions(group.engine(first));
   ASSERT_TRUE(group.time().RunUntil(kTtlMs + kSoonMs,
@@ -137,7 +137,7 @@ TEST(GcQueue, GoesOnUnderANewLeaseholder) {
 // What was written before a restart is looked for once.
 TEST(GcQueue, RemovesWhatWasOldBeforeARestart) {
   StoreGroup group(Collecting(1));
-  Write(&group, 8, 6);
+  WriteVersions(&group, 8, 6);
   group.Kill(1);
   group.Start(1);
   group.time().Run(kTtlMs + kSoonMs);

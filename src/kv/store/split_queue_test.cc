@@ -16,13 +16,13 @@ namespace {
 constexpr int kRows = 300;
 constexpr int64_t kRowBytes = 4000;
 
-std::string Name(int i) {
+std::string LoadKey(int i) {
   return absl::StrCat("key", 1000 + i);
 }
 
 void Write(StoreGroup* group, int from, int to) {
   for (int i = from; i < to; ++i) {
-    ASSERT_TRUE(group->Put(Name(i), std::string(kRowBytes, static_cast<char>('a' + i % 20))));
+    ASSERT_TRUE(group->Put(LoadKey(i), std::string(kRowBytes, static_cast<char>('a' + i % 20))));
   }
 }
 
@@ -44,8 +44,8 @@ TEST(SplitQueue, FindsTheRowInTheMiddle) {
   for (const double part : {0.1, 0.5, 0.9}) {
     const auto key = FindKeyAt(group.engine(1), all, part);
     ASSERT_TRUE(key.has_value());
-    EXPECT_GE(*key, Name(static_cast<int>(kRows * (part - 0.1)))) << part;
-    EXPECT_LE(*key, Name(static_cast<int>(kRows * (part + 0.1)))) << part;
+    EXPECT_GE(*key, LoadKey(static_cast<int>(kRows * (part - 0.1)))) << part;
+    EXPECT_LE(*key, LoadKey(static_cast<int>(kRows * (part + 0.1)))) << part;
   }
   EXPECT_EQ(FindKeyAt(group.engine(1), {"x", "y"}, 0.5), std::nullopt);
 }
@@ -54,7 +54,7 @@ TEST(SplitQueue, FindsTheRowInTheMiddle) {
 TEST(SplitQueue, FindsTheRowInTheMiddleOfManyTables) {
   StoreGroup group({.nodes = 1});
   const auto name = [](int i) {
-    return kv::keys::IndexPrefix(16384 + static_cast<uint64_t>(i) / 50, 1) + Name(i);
+    return kv::keys::IndexPrefix(16384 + static_cast<uint64_t>(i) / 50, 1) + LoadKey(i);
   };
   for (int i = 0; i < kRows; ++i) ASSERT_TRUE(group.Put(name(i), std::string(kRowBytes, 'x')));
   ASSERT_TRUE(group.FlushEngine(1).ok());
@@ -72,21 +72,21 @@ TEST(SplitQueue, HalvesARangeThatHoldsTooMuch) {
   group.time().Run(60'000);
   const std::vector<kv::Key> borders = Borders(&group);
   ASSERT_EQ(borders.size(), 1u) << "each half has room";
-  EXPECT_GE(borders[0], Name(kRows / 3));
-  EXPECT_LE(borders[0], Name(kRows * 2 / 3));
-  for (int i = 0; i < kRows; i += 10) EXPECT_TRUE(group.Get(Name(i)).has_value());
+  EXPECT_GE(borders[0], LoadKey(kRows / 3));
+  EXPECT_LE(borders[0], LoadKey(kRows * 2 / 3));
+  for (int i = 0; i < kRows; i += 10) EXPECT_TRUE(group.Get(LoadKey(i)).has_value());
 }
 
 // The engine's guess of what is in memory alone may be far too low; a simulated one's is nothing.
 TEST(SplitQueue, CountsRowsThatAreInNoFileYet) {
   StoreGroup group({.nodes = 1, .range_max_bytes = kRows * kRowBytes * 3 / 4});
   for (int i = 0; i < kRows; ++i) Write(&group, i * 7 % kRows, i * 7 % kRows + 1);
-  ASSERT_EQ(group.engine(1).ApproximateBytes(
-                {storage::Cf::kData, storage::MvccBound(Name(0)), storage::MvccBound(Name(kRows))}),
+  ASSERT_EQ(group.engine(1).ApproximateBytes({storage::Cf::kData, storage::MvccBound(LoadKey(0)),
+                                              storage::MvccBound(LoadKey(kRows))}),
             0u);
   ASSERT_TRUE(group.time().RunUntil(60'000, [&] { return !Borders(&group).empty(); }));
-  EXPECT_GE(Borders(&group)[0], Name(kRows / 3));
-  EXPECT_LE(Borders(&group)[0], Name(kRows * 2 / 3));
+  EXPECT_GE(Borders(&group)[0], LoadKey(kRows / 3));
+  EXPECT_LE(Borders(&group)[0], LoadKey(kRows * 2 / 3));
 }
 
 TEST(SplitQueue, ManySmallRangesThatAreWrittenKeepNoneWaiting) {
@@ -94,7 +94,7 @@ TEST(SplitQueue, ManySmallRangesThatAreWrittenKeepNoneWaiting) {
   StoreGroup group({.nodes = 1, .range_max_bytes = kRows * kRowBytes * 3 / 4});
   const auto small = [](int i) { return absl::StrCat("a", 100 + i); };
   for (int i = 0; i < kSmall; ++i) ASSERT_TRUE(group.Split(small(i), 100 + i));
-  ASSERT_TRUE(group.Split(Name(0), 200));
+  ASSERT_TRUE(group.Split(LoadKey(0), 200));
   const auto write_for = [&](int seconds) {
     for (int second = 0; second < seconds; ++second) {
       for (int i = 0; i < kSmall; ++i) ASSERT_TRUE(group.Put(small(i), "x"));
@@ -113,14 +113,15 @@ TEST(SplitQueue, ARangeThatGrowsAtItsEndKeepsMostOfItsRows) {
   for (int i = 0; i < 2100; ++i) ASSERT_TRUE(group.Put(absl::StrCat("key9", 1000 + i), "x"));
   ASSERT_TRUE(group.FlushEngine(1).ok());
   ASSERT_TRUE(group.time().RunUntil(60'000, [&] { return !Borders(&group).empty(); }));
-  EXPECT_GE(Borders(&group)[0], Name(kRows * 3 / 4));
+  EXPECT_GE(Borders(&group)[0], LoadKey(kRows * 3 / 4));
 }
 
 TEST(SpreadLeaders, EachNodeLeadsItsShare) {
   StoreGroup group({.nodes = 3});
   Write(&group, 0, 60);
   ASSERT_TRUE(group.WaitForVoters(3));
-  for (int i = 1; i < 6; ++i) ASSERT_TRUE(group.Split(Name(i * 10), static_cast<uint64_t>(i) + 1));
+  for (int i = 1; i < 6; ++i)
+    ASSERT_TRUE(group.Split(LoadKey(i * 10), static_cast<uint64_t>(i) + 1));
   const auto led = [&](int n) {
     return std::ranges::count_if(group.Statuses(n), &RangeStatus::serves);
   };
@@ -136,7 +137,7 @@ TEST(SpreadLeaders, EachNodeLeadsItsShare) {
     group.time().Run(100);
   }
   EXPECT_TRUE(is_even());
-  for (int i = 0; i < 60; ++i) EXPECT_TRUE(group.Get(Name(i)).has_value());
+  for (int i = 0; i < 60; ++i) EXPECT_TRUE(group.Get(LoadKey(i)).has_value());
   const auto leaderships = [&] {
     uint64_t count = 0;
     for (const int n : {1, 2, 3}) {
@@ -154,7 +155,7 @@ TEST(SpreadLeaders, ARangeThatOneNodeReadsIsLedThere) {
   Write(&group, 0, 60);
   ASSERT_TRUE(group.WaitForVoters(3));
   constexpr kv::RangeId kRange(2);
-  ASSERT_TRUE(group.Split(Name(30), kRange.value()));
+  ASSERT_TRUE(group.Split(LoadKey(30), kRange.value()));
   const auto leader = [&] {
     for (const int n : {1, 2, 3}) {
       for (const RangeStatus& status : group.Statuses(n)) {
@@ -169,7 +170,7 @@ TEST(SpreadLeaders, ARangeThatOneNodeReadsIsLedThere) {
     for (int i = 0; i < ms / 10; ++i) {
       kv::BatchRequest batch{.range = kRange};
       batch.txn = {.id = {9, 9}, .read_ts = kv::Timestamp::FromWall(group.time().clock().WallUs())};
-      batch.requests.emplace_back(kv::GetRequest{.key = Name(40)});
+      batch.requests.emplace_back(kv::GetRequest{.key = LoadKey(40)});
       // None while it is handed over.
       const int n = leader();
       const auto answered = [](const kv::BatchResponse&) {};

@@ -10,20 +10,20 @@
 namespace steno::store {
 namespace {
 
-std::string Name(int i) {
+std::string RowKey(int i) {
   return absl::StrCat("key", 100 + i);
 }
 
-bool PutMany(StoreGroup* group, int from, int to) {
+bool PutRows(StoreGroup* group, int from, int to) {
   for (int i = from; i < to; ++i) {
-    if (!group->Put(Name(i), absl::StrCat(i, std::string(200, '.')))) return false;
+    if (!group->Put(RowKey(i), absl::StrCat(i, std::string(200, '.')))) return false;
   }
   return true;
 }
 
-void ExpectMany(StoreGroup* group, int from, int to) {
+void ExpectRows(StoreGroup* group, int from, int to) {
   for (int i = from; i < to; ++i) {
-    EXPECT_EQ(group->Get(Name(i)), absl::StrCat(i, std::string(200, '.'))) << Name(i);
+    EXPECT_EQ(group->Get(RowKey(i)), absl::StrCat(i, std::string(200, '.'))) << RowKey(i);
   }
 }
 
@@ -33,7 +33,7 @@ void ExpectEqualReplicas(StoreGroup* group) {
   EXPECT_EQ(group->Difference(1, 3), "");
 }
 
-GroupOptions ThreeThatKeepLittleLog() {
+GroupOptions ThreeWithShortLogs() {
   return {.nodes = 3,
           .tuning = {.keep_log_bytes = 2 << 10,
                      .flush_log_bytes = 4 << 10,
@@ -43,27 +43,27 @@ GroupOptions ThreeThatKeepLittleLog() {
 
 TEST(Split, BothHalvesServeWithinMoments) {
   StoreGroup group({.nodes = 3});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
-  ASSERT_TRUE(group.Split(Name(10), 2));
+  ASSERT_TRUE(group.Split(RowKey(10), 2));
   EXPECT_TRUE(group.time().RunUntil(250, [&] {
     const auto right = group.Status(1, kv::RangeId(2));
     return right.has_value() && right->serves;
   })) << "who led the left half leads the right one without waiting for a lease";
   EXPECT_EQ(group.Status(1, kv::RangeId(2))->stats.hand_overs, 1u);
-  ExpectMany(&group, 0, 20);
-  ASSERT_TRUE(PutMany(&group, 20, 30));
+  ExpectRows(&group, 0, 20);
+  ASSERT_TRUE(PutRows(&group, 20, 30));
   ExpectEqualReplicas(&group);
 }
 
 TEST(Split, IsRefusedWhereANodeHasNotSaidThatItCan) {
   StoreGroup group({.nodes = 2});
-  ASSERT_TRUE(PutMany(&group, 0, 2));
+  ASSERT_TRUE(PutRows(&group, 0, 2));
   group.Kill(2);
   group.AddNode();
   group.Cut(3, true);
   const auto refused =
-      group.Execute(1, {3, 3}, kv::SplitRequest{.key = Name(1), .right = kv::RangeId(2)});
+      group.Execute(1, {3, 3}, kv::SplitRequest{.key = RowKey(1), .right = kv::RangeId(2)});
   ASSERT_TRUE(refused.has_value() && !refused->ok());
   EXPECT_TRUE(std::holds_alternative<kv::CannotSplit>(refused->refusal()));
 }
@@ -71,14 +71,14 @@ TEST(Split, IsRefusedWhereANodeHasNotSaidThatItCan) {
 // The engine has flushed nothing of either half.
 TEST(Split, IsThereAfterAPowerCutOfAll) {
   StoreGroup group({.nodes = 3});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
-  ASSERT_TRUE(group.Split(Name(10), 2));
-  ASSERT_TRUE(group.Split(Name(15), 3));
-  ASSERT_TRUE(PutMany(&group, 20, 30));
+  ASSERT_TRUE(group.Split(RowKey(10), 2));
+  ASSERT_TRUE(group.Split(RowKey(15), 3));
+  ASSERT_TRUE(PutRows(&group, 20, 30));
   for (const int n : {1, 2, 3}) group.CutPower(n);
   for (const int n : {1, 2, 3}) group.Start(n);
-  ExpectMany(&group, 0, 30);
+  ExpectRows(&group, 0, 30);
   ExpectEqualReplicas(&group);
   EXPECT_EQ(group.Statuses(1).size(), 3u);
 }
@@ -86,8 +86,8 @@ TEST(Split, IsThereAfterAPowerCutOfAll) {
 // A crash where the state of the right half is durable, and its log has not heard of it.
 TEST(Split, IsThereWhereTheEngineWasFasterThanTheLog) {
   StoreGroup group({.nodes = 1, .tuning = {.flush_log_bytes = 0}});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
-  group.SplitLater(1, Name(10), 2);
+  ASSERT_TRUE(PutRows(&group, 0, 20));
+  group.SplitLater(1, RowKey(10), 2);
   ASSERT_TRUE(group.time().RunUntil(
       1'000, [&] { return range::ReadDescriptor(group.engine(1), kv::RangeId(2)).has_value(); }));
   group.HoldLog(1, true);
@@ -96,18 +96,18 @@ TEST(Split, IsThereWhereTheEngineWasFasterThanTheLog) {
   group.CutPower(1);
   group.HoldLog(1, false);
   group.Start(1);
-  ExpectMany(&group, 0, 20);
+  ExpectRows(&group, 0, 20);
   EXPECT_EQ(group.Statuses(1).size(), 2u);
 }
 
 // Its followers are led by one of their own in the right half before it knows of that.
 TEST(Split, ALeaderThatAppliesLateServesNobodyMeanwhile) {
   StoreGroup group({.nodes = 3});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
   ASSERT_TRUE(group.Status(1)->serves);
   group.HoldApplier(1, true);
-  group.SplitLater(1, Name(10), 2);
+  group.SplitLater(1, RowKey(10), 2);
   const auto right_serves = [&](int n) {
     const auto right = group.Status(n, kv::RangeId(2));
     return right.has_value() && right->serves;
@@ -117,32 +117,32 @@ TEST(Split, ALeaderThatAppliesLateServesNobodyMeanwhile) {
   EXPECT_FALSE(group.Status(1)->serves);
   group.HoldApplier(1, false);
   EXPECT_TRUE(group.time().RunUntil(1'000, [&] { return group.Status(1)->serves; }));
-  ExpectMany(&group, 0, 20);
+  ExpectRows(&group, 0, 20);
 }
 
 // The right half is led and written to before a follower has applied the split.
 TEST(Split, AFollowerThatAppliesLateBringsTheRightHalfByItself) {
   StoreGroup group({.nodes = 3});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
   group.HoldApplier(3, true);
-  ASSERT_TRUE(group.Split(Name(10), 2));
-  ASSERT_TRUE(PutMany(&group, 10, 15));
+  ASSERT_TRUE(group.Split(RowKey(10), 2));
+  ASSERT_TRUE(PutRows(&group, 10, 15));
   group.time().Run(5'000);
   EXPECT_FALSE(group.Status(3, kv::RangeId(2)).has_value());
   group.HoldApplier(3, false);
   ExpectEqualReplicas(&group);
   EXPECT_EQ(group.Status(3, kv::RangeId(2))->stats.snapshots_installed, 0u);
-  ExpectMany(&group, 0, 20);
+  ExpectRows(&group, 0, 20);
 }
 
 TEST(Split, AFollowerThatHasMissedItGetsBothHalvesBySnapshots) {
-  StoreGroup group(ThreeThatKeepLittleLog());
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  StoreGroup group(ThreeWithShortLogs());
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
   group.Cut(3, true);
-  ASSERT_TRUE(group.Split(Name(10), 2));
-  for (int round = 0; round < 5; ++round) ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(group.Split(RowKey(10), 2));
+  for (int round = 0; round < 5; ++round) ASSERT_TRUE(PutRows(&group, 0, 20));
   group.time().Run(5'000);
   group.Cut(3, false);
   ExpectEqualReplicas(&group);
@@ -150,18 +150,18 @@ TEST(Split, AFollowerThatHasMissedItGetsBothHalvesBySnapshots) {
   group.CutPower(3);
   group.Start(3);
   ExpectEqualReplicas(&group);
-  ExpectMany(&group, 0, 20);
+  ExpectRows(&group, 0, 20);
 }
 
 TEST(Split, TheOthersElectALeaderWhereTheOneOfTheLeftHalfIsGone) {
   StoreGroup group({.nodes = 3});
-  ASSERT_TRUE(PutMany(&group, 0, 20));
+  ASSERT_TRUE(PutRows(&group, 0, 20));
   ASSERT_TRUE(group.WaitForVoters(3));
-  group.SplitLater(1, Name(10), 2);
+  group.SplitLater(1, RowKey(10), 2);
   ASSERT_TRUE(group.time().RunUntil(
       1'000, [&] { return range::ReadDescriptor(group.engine(1), kv::RangeId(2)).has_value(); }));
   group.CutPower(1);
-  ExpectMany(&group, 0, 20);
+  ExpectRows(&group, 0, 20);
   group.Start(1);
   ExpectEqualReplicas(&group);
 }
@@ -171,12 +171,12 @@ void RunRandom(uint64_t seed) {
   SCOPED_TRACE(absl::StrCat("seed ", seed));
   constexpr int kKeys = 30;
   Rng rng(seed);
-  GroupOptions options = ThreeThatKeepLittleLog();
+  GroupOptions options = ThreeWithShortLogs();
   options.tuning.apply_here_bytes_max = rng.Below(400);
   options.gc_ttl_ms = 500;
   options.tuning.gc = {.trigger = {.versions = 5}, .piece_versions = 7, .piece_keys = 5};
   StoreGroup group(options);
-  ASSERT_TRUE(PutMany(&group, 0, 3));
+  ASSERT_TRUE(PutRows(&group, 0, 3));
   ASSERT_TRUE(group.WaitForVoters(3));
   std::map<std::string, std::string> written;
   uint64_t next_range = 2;
@@ -190,7 +190,7 @@ void RunRandom(uint64_t seed) {
     }
   };
   for (int step = 0; step < 120; ++step) {
-    const std::string key = Name(static_cast<int>(rng.Below(kKeys)));
+    const std::string key = RowKey(static_cast<int>(rng.Below(kKeys)));
     const int victim = 1 + static_cast<int>(rng.Below(3));
     switch (rng.Below(12)) {
       case 0:

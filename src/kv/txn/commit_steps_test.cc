@@ -12,12 +12,12 @@
 
 #include "kv/store/store_group_test_util.h"
 #include "kv/txn/db.h"
+#include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
 
 namespace steno::txn {
 namespace {
 
-constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int64_t kSilenceNs = 3'000 * kNsPerMs;
 constexpr VirtualTime::Life kGatewaysLife = 1'000'000;
 constexpr int kStores = 3;

@@ -8,11 +8,10 @@
 #include <vector>
 
 #include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
-
-constexpr int64_t kNsPerMs = 1'000'000;
 
 kv::LockWait Wait(uint64_t waiter, uint64_t blocker) {
   return {.waiter = {waiter, 1}, .blocker = {blocker, 1}, .key = "k"};
@@ -35,7 +34,7 @@ TEST(DeadlockWatch, FindsTheCircleThatATransactionIsPartOf) {
   EXPECT_EQ(Path(7, waits), "");
 }
 
-std::string Describe(const kv::Error& error) {
+std::string DescribeRefusal(const kv::Error& error) {
   return (error.kind == kv::ErrorKind::kDeadlock ? "deadlock: " : "failed: ") + error.message;
 }
 
@@ -47,7 +46,7 @@ Task<void> LockBoth(kv::Db* db, std::string label, std::vector<kv::Key> keys, st
   for (const kv::Key& key : keys) {
     const auto got = co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive});
     if (!got.has_value()) {
-      out = Describe(got.error());
+      out = DescribeRefusal(got.error());
       break;
     }
     co_await Sleep(pause_ms * kNsPerMs);
@@ -59,7 +58,7 @@ Task<void> LockBoth(kv::Db* db, std::string label, std::vector<kv::Key> keys, st
 Task<void> LockAtOnce(kv::Db* db, std::vector<kv::Key> keys, std::string* result) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "at once"});
   const auto got = co_await txn->MultiGet(std::move(keys), {.lock = kv::LockStrength::kExclusive});
-  const std::string out = got.has_value() ? "locked" : Describe(got.error());
+  const std::string out = got.has_value() ? "locked" : DescribeRefusal(got.error());
   co_await txn->Rollback();
   *result = out;
 }

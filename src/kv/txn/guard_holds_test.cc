@@ -12,11 +12,10 @@
 
 #include "kv/api/keys.h"
 #include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
-
-constexpr int64_t kNsPerMs = 1'000'000;
 
 // Longer than it takes until gateways may rely on a schema.
 constexpr int64_t kSettledNs = 11'000 * kNsPerMs;
@@ -24,7 +23,7 @@ constexpr int64_t kSettledNs = 11'000 * kNsPerMs;
 kv::Key Schema() {
   return kv::keys::Descriptor(52);
 }
-kv::Key Row(int i) {
+kv::Key GuardedRow(int i) {
   return kv::keys::IndexPrefix(52, 1) + std::to_string(i);
 }
 
@@ -39,9 +38,9 @@ Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, kv::Key key, std::string val
 Task<std::optional<kv::Error>> Use(kv::Db* db, kv::Timestamp version, int row) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "user"});
   txn->AddGuard({Schema(), version});
-  const auto got = co_await txn->Get(Row(row), {.lock = kv::LockStrength::kExclusive});
+  const auto got = co_await txn->Get(GuardedRow(row), {.lock = kv::LockStrength::kExclusive});
   if (!got.has_value()) co_return got.error();
-  txn->Put(Row(row), "used");
+  txn->Put(GuardedRow(row), "used");
   const auto committed = co_await txn->Commit();
   if (!committed.has_value()) co_return committed.error();
   co_return std::nullopt;
@@ -51,7 +50,7 @@ Task<void> UseOften(StoreGateways* all, kv::Db* db, int times, int* asked) {
   const auto version = co_await Write(db, Schema(), "a table");
   EXPECT_TRUE(version.has_value());
   // The way to the rows becomes known.
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   const int before = all->requests(1);
   for (int i = 0; i < times; ++i) {
@@ -73,23 +72,23 @@ TEST(GuardHolds, KeepTransactionsAwayFromTheRangeOfTheCatalog) {
 // one key more to prove.
 Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {
   const auto version = co_await Write(db, Schema(), "a table");
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   for (int i = 0; i < 3; ++i) (void)co_await Use(db, *version, 0);
   const std::unique_ptr<kv::Txn> txn =
       db->Begin({.label = "user", .isolation = kv::Isolation::kReadCommitted});
   txn->AddGuard({Schema(), *version});
   for (int row = 0; row < rows; ++row) {
-    const auto got = co_await txn->Get(Row(row), {.lock = kv::LockStrength::kExclusive});
+    const auto got = co_await txn->Get(GuardedRow(row), {.lock = kv::LockStrength::kExclusive});
     EXPECT_TRUE(got.has_value());
-    txn->Put(Row(row), "used");
+    txn->Put(GuardedRow(row), "used");
   }
   // At some pause the schema is known to hold at the last statement's time, but not for all who
   // begin then.
   co_await Sleep(pause_ms * kNsPerMs);
   txn->BeginView();
-  (void)co_await txn->Get(Row(rows), kv::GetOptions());
-  const auto split = co_await db->SplitAt(Row(1));
+  (void)co_await txn->Get(GuardedRow(rows), kv::GetOptions());
+  const auto split = co_await db->SplitAt(GuardedRow(1));
   EXPECT_TRUE(split.has_value());
   co_await Sleep(3'000 * kNsPerMs);
   const auto committed = co_await txn->Commit();
@@ -118,14 +117,14 @@ Task<void> UseBoth(kv::Db* db, kv::Guard settled, kv::Guard fresh, int row) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "user"});
   txn->AddGuard(std::move(settled));
   txn->AddGuard(std::move(fresh));
-  const auto got = co_await txn->Get(Row(row), kv::GetOptions());
+  const auto got = co_await txn->Get(GuardedRow(row), kv::GetOptions());
   EXPECT_TRUE(got.has_value());
 }
 
 Task<void> UseBesideAFreshOne(StoreGateways* all, kv::Db* db, int times, int* asked) {
   const auto version = co_await Write(db, Schema(), "a table");
   EXPECT_TRUE(version.has_value());
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   const kv::Key other = kv::keys::Descriptor(53);
   const auto fresh = co_await Write(db, other, "another table");
@@ -193,9 +192,9 @@ TEST(KnownGuards, EachVersionHoldsForItsOwnTime) {
 
 Task<void> ReadFromBeforeAChange(kv::Db* db) {
   (void)co_await Write(db, Schema(), "a table");
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "reader"});
-  const auto before = co_await txn->Get(Row(0), kv::GetOptions());
+  const auto before = co_await txn->Get(GuardedRow(0), kv::GetOptions());
   EXPECT_TRUE(before.has_value());
   const auto changed = co_await Write(db, Schema(), "another table");
   EXPECT_TRUE(changed.has_value());
@@ -204,7 +203,7 @@ Task<void> ReadFromBeforeAChange(kv::Db* db) {
   co_await Sleep(kSettledNs);
   for (int i = 1; i < 20; ++i) (void)co_await Use(db, *changed, i);
   txn->AddGuard({Schema(), *changed});
-  const auto after = co_await txn->Get(Row(0), kv::GetOptions());
+  const auto after = co_await txn->Get(GuardedRow(0), kv::GetOptions());
   EXPECT_TRUE(after.has_value());
   EXPECT_GE(txn->read_timestamp(), *changed);
 }
@@ -218,7 +217,7 @@ TEST(GuardHolds, AreNotForThoseWhoReadFromBeforeTheVersion) {
 Task<void> UseAfterAChange(kv::Db* user, kv::Db* changer, kv::Timestamp version) {
   const std::unique_ptr<kv::Txn> change = changer->Begin({.label = "writer"});
   change->Put(Schema(), "another table");
-  change->Put(Row(50), "");
+  change->Put(GuardedRow(50), "");
   const auto committed = co_await change->Commit();
   EXPECT_TRUE(committed.has_value());
   for (int i = 0; i < 5; ++i) {
@@ -229,14 +228,14 @@ Task<void> UseAfterAChange(kv::Db* user, kv::Db* changer, kv::Timestamp version)
 
 // The way to the rows.
 Task<void> Learn(kv::Db* db) {
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
 }
 
 Task<void> MakeSchema(kv::Db* db, kv::Timestamp* version) {
   const auto made = co_await Write(db, Schema(), "a table");
   EXPECT_TRUE(made.has_value());
   if (made.has_value()) *version = *made;
-  (void)co_await Write(db, Row(0), "");
+  (void)co_await Write(db, GuardedRow(0), "");
 }
 
 Task<void> MakeSettledSchema(kv::Db* db, kv::Timestamp* version) {

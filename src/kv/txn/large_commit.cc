@@ -26,7 +26,7 @@ using kv::Error;
 using kv::KvResult;
 using kv::Timestamp;
 
-constexpr int kMovesMax = 100;
+constexpr int kPartMovesMax = 100;
 // How far ahead of this clock the first attempt is: the intents have to stand before others reach
 // it.
 constexpr int64_t kAheadUs = 50'000;
@@ -49,7 +49,7 @@ Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError>
 
 Task<MaybeError> RangedCommit::StageSpans() {
   Timestamp at;
-  for (int moves = 0; moves <= kMovesMax; ++moves) {
+  for (int moves = 0; moves <= kPartMovesMax; ++moves) {
     at = std::max(at, context_->clock->Now().Plus(kAheadUs));
     kv::BatchRequest batch;
     batch.txn = batch_.txn;

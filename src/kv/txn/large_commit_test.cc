@@ -14,11 +14,11 @@
 #include "kv/api/sorted_rows.h"
 #include "kv/txn/overflow_test_util.h"
 #include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
 
-constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int kRows = 3'000;
 
 kv::Key Row(int i) {

@@ -5,11 +5,11 @@
 #include <variant>
 
 #include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
 
-constexpr int64_t kNsPerMs = 1'000'000;
 constexpr kv::GetOptions kLocking = {.lock = kv::LockStrength::kExclusive,
                                      .wait = kv::WaitPolicy::kError};
 

@@ -9,11 +9,10 @@
 #include <vector>
 
 #include "kv/txn/store_gateways_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
-
-constexpr int64_t kNsPerMs = 1'000'000;
 
 Task<void> Write(kv::Db* db, std::vector<kv::Key> keys, std::string value) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "writer"});

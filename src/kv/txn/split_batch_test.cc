@@ -22,7 +22,7 @@ namespace {
 
 using datadriven::Command;
 
-kv::Span ParseSpan(const std::string& text) {
+kv::Span ParseBatchSpan(const std::string& text) {
   const size_t dots = text.find("..");
   if (dots == std::string::npos) return kv::Span::Point(text);
   return kv::Span{text.substr(0, dots), text.substr(dots + 2)};
@@ -30,7 +30,7 @@ kv::Span ParseSpan(const std::string& text) {
 
 std::vector<kv::Span> ParseSpans(const std::vector<std::string>& texts) {
   std::vector<kv::Span> spans;
-  for (const std::string& text : texts) spans.push_back(ParseSpan(text));
+  for (const std::string& text : texts) spans.push_back(ParseBatchSpan(text));
   return spans;
 }
 
@@ -39,7 +39,7 @@ class SplitRunner : public datadriven::Runner {
   std::string Run(const Command& c) override {
     if (c.name == "learn") {
       kv::RangeInfo info{.id = kv::RangeId(std::stoull(c.Word(0))),
-                         .span = ParseSpan(c.Word(1)),
+                         .span = ParseBatchSpan(c.Word(1)),
                          .generation = static_cast<uint64_t>(c.IntArg("gen"))};
       if (info.span.end.empty()) info.span.end = kv::keys::kGlobalMax;
       return map_.Learn(info) ? "new\n" : "nothing new\n";
@@ -70,7 +70,8 @@ class SplitRunner : public datadriven::Runner {
     }
     const bool reverse = c.Flag("reverse");
     for (const std::string& span : c.ListArg("scan")) {
-      batch.requests.emplace_back(kv::ScanRequest{.span = ParseSpan(span), .reverse = reverse});
+      batch.requests.emplace_back(
+          kv::ScanRequest{.span = ParseBatchSpan(span), .reverse = reverse});
     }
     std::vector<kv::Write> writes;
     for (const std::string& key : c.ListArg("bulk")) writes.push_back({key, "v"});
@@ -89,7 +90,7 @@ class SplitRunner : public datadriven::Runner {
       batch.requests.emplace_back(kv::ProbeRequest{ParseSpans(c.ListArg("probe"))});
     }
     if (c.Has("clear")) {
-      batch.requests.emplace_back(kv::ClearSpanRequest{ParseSpan(c.Arg("clear"))});
+      batch.requests.emplace_back(kv::ClearSpanRequest{ParseBatchSpan(c.Arg("clear"))});
     }
     return batch;
   }

@@ -16,21 +16,21 @@
 #include "kv/store/store_group_test_util.h"
 #include "kv/txn/random_gateways_test_util.h"
 #include "kv/txn/random_txns_test_util.h"
+#include "kv/txn/time_test_util.h"
 
 namespace steno::txn {
 namespace {
 
-constexpr int64_t kNsPerMs = 1'000'000;
-constexpr int64_t kSilenceNs = 3'000 * kNsPerMs;
-constexpr int kStores = 3;
-constexpr int kClients = 4;
-constexpr int kTxnsPerClient = 60;
-constexpr VirtualTime::Life kGatewaysLife = 1'000'000;
+constexpr int64_t kGatewaySilenceNs = 3'000 * kNsPerMs;
+constexpr int kStoreCount = 3;
+constexpr int kStoreClients = 4;
+constexpr int kTxnsPerStoreClient = 60;
+constexpr VirtualTime::Life kLifeOfGateways = 1'000'000;
 
 class Stores {
  public:
   explicit Stores(uint64_t seed) : rng_(seed), faulty_(rng_.Chance(3, 4)), group_(Options()) {
-    EXPECT_TRUE(group_.WaitForVoters(kStores));
+    EXPECT_TRUE(group_.WaitForVoters(kStoreCount));
     gateways_.emplace(
         RandomGateways::Options{.txns = &txns_,
                                 .rng = &rng_,
@@ -43,8 +43,8 @@ class Stores {
   ~Stores() { executor_.Drop(); }
 
   void Run() {
-    int running = kClients;
-    for (int i = 0; i < kClients; ++i) scope_.Spawn(&executor_, Client(i, &running));
+    int running = kStoreClients;
+    for (int i = 0; i < kStoreClients; ++i) scope_.Spawn(&executor_, Client(i, &running));
     for (int i = 0; i < 1000 && running > 0; ++i) {
       group_.time().Run(rng_.Between(10, 400));
       if (faulty_) Strike();
@@ -56,8 +56,8 @@ class Stores {
     // Records are kept for as long as requests may come late.
     group_.time().RunUntil(120'000, [this] { return group_.LeftBehind().empty(); });
     EXPECT_EQ(group_.LeftBehind(), "");
-    ASSERT_TRUE(group_.WaitForVoters(kStores));
-    for (int n = 2; n <= kStores; ++n) EXPECT_EQ(group_.Difference(1, n), "");
+    ASSERT_TRUE(group_.WaitForVoters(kStoreCount));
+    for (int n = 2; n <= kStoreCount; ++n) EXPECT_EQ(group_.Difference(1, n), "");
     txns_.Check(AllVersions());
   }
 
@@ -65,7 +65,7 @@ class Stores {
 
  private:
   store::GroupOptions Options() {
-    store::GroupOptions options{.nodes = kStores};
+    store::GroupOptions options{.nodes = kStoreCount};
     for (char key = 'b'; key < 'a' + RandomTxns::kKeys; ++key) {
       if (rng_.Chance(1, 3)) options.borders.emplace_back(1, key);
     }
@@ -86,14 +86,14 @@ class Stores {
     group_.store(n).Execute(std::move(request), [answer](kv::BatchResponse response) {
       answer.Set(std::move(response));
     });
-    group_.time().At(kGatewaysLife, kSilenceNs, [answer] { answer.Set(std::nullopt); });
+    group_.time().At(kLifeOfGateways, kGatewaySilenceNs, [answer] { answer.Set(std::nullopt); });
     std::optional<kv::BatchResponse> response = co_await answer.GetFuture();
     if (loses) co_return std::nullopt;
     co_return response;
   }
 
   void Strike() {
-    const int n = static_cast<int>(rng_.Between(1, kStores));
+    const int n = static_cast<int>(rng_.Between(1, kStoreCount));
     switch (rng_.Below(6)) {
       case 0:
         Mend();
@@ -118,14 +118,14 @@ class Stores {
     }
   }
   void Mend() {
-    for (int n = 1; n <= kStores; ++n) {
+    for (int n = 1; n <= kStoreCount; ++n) {
       group_.Cut(n, false);
       if (!group_.running(n)) group_.Start(n);
     }
   }
 
   Task<void> Client(int client, int* running) {
-    for (int i = 0; i < kTxnsPerClient; ++i) {
+    for (int i = 0; i < kTxnsPerStoreClient; ++i) {
       co_await gateways_->End(gateways_->Begin(std::to_string(client)));
       co_await Sleep(rng_.Between(0, 20) * kNsPerMs);
     }
@@ -147,7 +147,7 @@ class Stores {
   bool faulty_;
   RandomTxns txns_{&rng_};
   store::StoreGroup group_;
-  VirtualExecutor executor_{&group_.time(), kGatewaysLife};
+  VirtualExecutor executor_{&group_.time(), kLifeOfGateways};
   std::optional<RandomGateways> gateways_;
   uint64_t next_range_ = 100;
   TaskScope scope_;

@@ -12,12 +12,12 @@
 
 #include "kv/txn/random_gateways_test_util.h"
 #include "kv/txn/random_txns_test_util.h"
+#include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
 
 namespace steno::txn {
 namespace {
 
-constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int kClients = 6;
 constexpr int kTxnsPerClient = 25;
 

@@ -26,6 +26,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "kv/txn/db.h"
+#include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
 #include "testing/datadriven.h"
 
@@ -34,7 +35,6 @@ namespace {
 
 using datadriven::Command;
 
-constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int64_t kMaxOffsetUs = 500'000;
 
 std::string Name(kv::ErrorKind kind) {

@@ -8,7 +8,7 @@
 namespace steno::link {
 namespace {
 
-constexpr size_t kReadBytes = 1024;
+constexpr size_t kEnvelopeReadBytes = 1024;
 
 Task<bool> HearsWord(tcp::Socket* socket) {
   std::string word(kEncryptionWord.size(), '\0');
@@ -60,10 +60,10 @@ Task<std::optional<std::string>> ReadBody(tcp::Socket* socket, tls::Stream* stre
     if (found == Found::kBody) co_return std::string(body);
     if (found == Found::kGarbage) co_return std::nullopt;
     const size_t held = input.size();
-    input.resize(held + kReadBytes);
+    input.resize(held + kEnvelopeReadBytes);
     char* const room = input.data() + held;
-    const ssize_t n = stream == nullptr ? co_await socket->Read(room, kReadBytes)
-                                        : co_await stream->Read(room, kReadBytes);
+    const ssize_t n = stream == nullptr ? co_await socket->Read(room, kEnvelopeReadBytes)
+                                        : co_await stream->Read(room, kEnvelopeReadBytes);
     if (n <= 0) co_return std::nullopt;
     input.resize(held + static_cast<size_t>(n));
   }

@@ -20,7 +20,7 @@ namespace {
 using Kind = Records::Opened::Kind;
 using std::string_literals::operator""s;
 
-constexpr int64_t kNowS = 1'700'000'000;
+constexpr int64_t kIssuedAtS = 1'700'000'000;
 
 // Opens all that is whole, and leaves the rest. Gives why it has stopped.
 Kind OpenAll(Records* records, std::string* input, std::string* data) {
@@ -42,8 +42,8 @@ std::string RandomBytes(Rng* rng, size_t size) {
 // One end of a connection in memory.
 struct End {
   explicit End(bool serves) : context(SSL_CTX_new(TLS_method())) {
-    static const auto& issued =
-        *new Issued(IssueForNode(IssueAuthority(kNowS).value(), {"localhost"}, kNowS).value());
+    static const auto& issued = *new Issued(
+        IssueForNode(IssueAuthority(kIssuedAtS).value(), {"localhost"}, kIssuedAtS).value());
     const OwnedCertificate certificate(
         PEM_read_bio_X509(BioOf(issued.certificate).get(), nullptr, nullptr, nullptr));
     const OwnedKey key(PEM_read_bio_PrivateKey(BioOf(issued.key).get(), nullptr, nullptr, nullptr));

@@ -168,7 +168,7 @@ struct RelationColumn {
   Type type;
 };
 
-std::vector<RelationColumn> ColumnsOf(const Relation& relation) {
+std::vector<RelationColumn> RelationColumns(const Relation& relation) {
   std::vector<RelationColumn> out;
   if (const TablePtr table = AsTable(relation)) {
     for (const ColumnDescriptor& column : table->columns) {
@@ -200,7 +200,7 @@ SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relatio
   context.settings = &settings;
   context.stored = true;
   context.parameters_allowed = false;
-  const std::vector<RelationColumn> columns = ColumnsOf(relation);
+  const std::vector<RelationColumn> columns = RelationColumns(relation);
   Scope scope;
   std::map<ColumnId, std::string> texts;
   std::set<ColumnId> old_ids;

@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr Type kBoolType{TypeId::kBool};
+constexpr Type kCheckType{TypeId::kBool};
 
 // What checks of a domain are over: VALUE is its only column.
 TableDescriptor ValueTable(Type base) {
@@ -36,7 +36,7 @@ ExprPtr Failure(const TypeDescriptor& domain, const std::string& check, Type res
 ExprPtr IsFalse(ExprPtr condition) {
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kIsBool;
-  out->type = kBoolType;
+  out->type = kCheckType;
   out->args = {std::move(condition)};
   return out;
 }
@@ -123,11 +123,11 @@ SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,
     const TypePtr domain = view == nullptr ? nullptr : view->KnownType(column.domain);
     if (domain == nullptr) return errors::UndefinedType(std::to_string(column.domain));
     const ExprPtr value = MakeColumn(static_cast<int>(i), column.type, column.name);
-    ASSIGN_OR_RETURN(ExprList branches, Branches(*domain, value, kBoolType, view));
+    ASSIGN_OR_RETURN(ExprList branches, Branches(*domain, value, kCheckType, view));
     if (branches.empty()) continue;
     branches.push_back(MakeBool(true));
     // It fails by itself, so that the constraint's name does not show.
-    checks->push_back({domain->name, Case(std::move(branches), kBoolType, /*has_operand=*/false)});
+    checks->push_back({domain->name, Case(std::move(branches), kCheckType, /*has_operand=*/false)});
   }
   return {};
 }

@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr Type kBoolType{TypeId::kBool};
+constexpr Type kPredicateType{TypeId::kBool};
 
 SqlStatus CheckSchema(const ast::OperatorName& op, int position) {
   if (op.schema.empty() || op.schema == "pg_catalog" || op.schema == "public") return {};
@@ -123,7 +123,7 @@ SqlResult<ExprPtr> ExprBinder::CompareRows(std::string_view op, const ExprList& 
   }
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kRowCompare;
-  out->type = kBoolType;
+  out->type = kPredicateType;
   out->position = position;
   for (size_t i = 0; i < a.size(); ++i) {
     ASSIGN_OR_RETURN(const ExprPtr pair, MakeOperator(op, a[i], b[i], position));
@@ -140,7 +140,7 @@ SqlResult<ExprPtr> ExprBinder::BindIsDistinct(const ast::IsDistinct& e) {
   ASSIGN_OR_RETURN(ExprPtr equal, MakeComparison(ExprKind::kIsDistinct, "=", std::move(left),
                                                  std::move(right), e.position));
   auto out = std::make_shared<Expr>(*equal);
-  out->type = kBoolType;
+  out->type = kPredicateType;
   out->negated = e.negated;
   return ExprPtr(std::move(out));
 }
@@ -266,7 +266,7 @@ SqlResult<ExprPtr> ExprBinder::MakeInList(const ExprPtr& operand, ExprList items
   auto out = std::make_shared<Expr>(*first);
   out->args = std::move(args);
   out->negated = e.negated;
-  out->type = kBoolType;
+  out->type = kPredicateType;
   return ExprPtr(std::move(out));
 }
 
@@ -310,7 +310,7 @@ SqlResult<ExprPtr> ExprBinder::MakeQuantified(std::string_view op, ExprPtr left,
   RETURN_IF_ERROR(ApplyRules(rules, &call, &sides));
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kArrayOp;
-  out->type = kBoolType;
+  out->type = kPredicateType;
   out->function = call.function;
   out->args = std::move(sides);
   out->flag = all;

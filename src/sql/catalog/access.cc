@@ -7,11 +7,11 @@
 namespace steno::sql {
 namespace {
 
-constexpr uint8_t kVersion = 1;  // of each of these records
+constexpr uint8_t kAccessVersion = 1;  // of each of these records
 
 class Writer : public RecordWriter {
  public:
-  Writer() { U8(kVersion); }
+  Writer() { U8(kAccessVersion); }
   void List(const Acl& acl) {
     Varint(acl.size());
     for (const AclItem& item : acl) {
@@ -26,9 +26,11 @@ class Writer : public RecordWriter {
   }
 };
 
-class Reader : public RecordReader {
+class AccessRecordReader : public RecordReader {
  public:
-  explicit Reader(std::string_view bytes) : RecordReader(bytes) { Require(U8() == kVersion); }
+  explicit AccessRecordReader(std::string_view bytes) : RecordReader(bytes) {
+    Require(U8() == kAccessVersion);
+  }
   Acl ReadAcl() {
     return List([&] {
       AclItem item;
@@ -46,7 +48,7 @@ class Reader : public RecordReader {
 };
 
 template <typename T>
-std::optional<T> Whole(const Reader& reader, T value) {
+std::optional<T> Whole(const AccessRecordReader& reader, T value) {
   if (!reader.AtEnd()) return std::nullopt;
   return value;
 }
@@ -152,7 +154,7 @@ std::string EncodeRole(const RoleDescriptor& role) {
 }
 
 std::optional<RoleDescriptor> DecodeRole(std::string_view bytes) {
-  Reader r(bytes);
+  AccessRecordReader r(bytes);
   RoleDescriptor role;
   role.id = r.Id();
   role.name = r.String();
@@ -182,7 +184,7 @@ std::string EncodePlace(const PlaceAccess& place) {
 }
 
 std::optional<PlaceAccess> DecodePlace(std::string_view bytes) {
-  Reader r(bytes);
+  AccessRecordReader r(bytes);
   PlaceAccess place;
   place.database = r.Id();
   place.owner = r.Id();
@@ -203,7 +205,7 @@ std::string EncodeDefaults(const std::vector<DefaultPrivileges>& defaults) {
 }
 
 std::optional<std::vector<DefaultPrivileges>> DecodeDefaults(std::string_view bytes) {
-  Reader r(bytes);
+  AccessRecordReader r(bytes);
   auto defaults = r.List([&] {
     DefaultPrivileges one;
     one.role = r.Id();
@@ -240,7 +242,7 @@ std::string EncodeRelationAccess(const RelationAccess& access) {
 }
 
 std::optional<RelationAccess> DecodeRelationAccess(std::string_view bytes) {
-  Reader r(bytes);
+  AccessRecordReader r(bytes);
   RelationAccess access;
   access.acl = r.OptionalAcl();
   for (auto& [column, acl] : r.List([&] {

@@ -11,7 +11,7 @@
 namespace steno::sql {
 namespace {
 
-TablePtr MakeTable() {
+TablePtr MakeSplitTable() {
   auto t = std::make_shared<TableDescriptor>();
   t->id = 20000;
   const std::pair<const char*, TypeId> columns[] = {{"id", TypeId::kInt4}, {"who", TypeId::kText}};
@@ -30,13 +30,13 @@ TablePtr MakeTable() {
 std::string Name(const kv::Key& key) {
   const NamedTableById tables = [](DescriptorId id) -> std::optional<NamedTable> {
     if (id != 20000) return std::nullopt;
-    return NamedTable{MakeTable(), "app.t"};
+    return NamedTable{MakeSplitTable(), "app.t"};
   };
   return BorderName(key, tables, FormatSettings::Default());
 }
 
 TEST(BorderName, SaysWhatTheKeyHolds) {
-  const TablePtr table = MakeTable();
+  const TablePtr table = MakeSplitTable();
   const auto entry = [&](const char* who) {
     return Name(
         IndexEntryOf(*table, table->indexes[1], {{Datum::Int(12), Datum::String(who)}}).key);

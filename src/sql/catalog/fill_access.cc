@@ -221,9 +221,9 @@ void FillPolicies(const VirtualContext& context, RowMaker& row) {
 // --- information_schema ---
 
 // Who reads it, and what he has by other roles.
-class Reader {
+class AccessReader {
  public:
-  explicit Reader(const VirtualContext& context) : roles_(*context.snapshot.roles) {
+  explicit AccessReader(const VirtualContext& context) : roles_(*context.snapshot.roles) {
     const RoleDescriptor* const role = roles_.Find(context.session.current_user());
     id_ = role == nullptr ? kPublicRole : role->id;
   }
@@ -238,7 +238,7 @@ class Reader {
 // Calls `fn` with each single privilege of the list that the reader may know of.
 void ForEachGrant(const VirtualContext& context, const Acl& acl, DescriptorId owner, bool publics,
                   const std::function<void(const AclItem&, Privileges, bool)>& fn) {
-  const Reader reader(context);
+  const AccessReader reader(context);
   for (const AclItem& item : acl) {
     const bool everybody = item.grantee == kPublicRole;
     const bool known = everybody ? publics : reader.Has(item.grantee) || reader.Has(item.grantor);
@@ -381,7 +381,7 @@ void FillTypeGrants(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillEnabledRoles(const VirtualContext& context, RowMaker& row) {
-  const Reader reader(context);
+  const AccessReader reader(context);
   ForEachRole(context, [&](const RoleDescriptor& role) {
     if (reader.Has(role.id)) row.Text("role_name", role.name).Emit();
   });
@@ -389,7 +389,7 @@ void FillEnabledRoles(const VirtualContext& context, RowMaker& row) {
 
 template <bool kAdministrable>
 void FillApplicableRoles(const VirtualContext& context, RowMaker& row) {
-  const Reader reader(context);
+  const AccessReader reader(context);
   ForEachRole(context, [&](const RoleDescriptor& role) {
     if (!reader.Has(role.id)) return;
     for (const Membership& membership : role.member_of) {
@@ -402,7 +402,7 @@ void FillApplicableRoles(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kAccessFillers[] = {
     {"pg_catalog", "pg_roles", FillRoles},
     {"pg_catalog", "pg_authid", FillAuthid},
     {"pg_catalog", "pg_db_role_setting", FillInitialSettings},
@@ -429,7 +429,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> AccessFillers() {
-  return kFillers;
+  return kAccessFillers;
 }
 
 Datum AclDatum(const CatalogSnapshot& snapshot, const std::optional<Acl>& acl) {

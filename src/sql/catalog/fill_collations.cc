@@ -71,20 +71,20 @@ void FillCollations(const VirtualContext& context, RowMaker& row) {
   FillNames(context, row, "pad_attribute", "NO PAD");
 }
 
-void FillCharacterSets(const VirtualContext& context, RowMaker& row) {
+void FillCollationCharacterSets(const VirtualContext& context, RowMaker& row) {
   FillNames(context, row, "character_set_name", "UTF8");
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kCollationFillers[] = {
     {"pg_catalog", "pg_collation", FillCollation},
     {"information_schema", "collations", FillCollations},
-    {"information_schema", "collation_character_set_applicability", FillCharacterSets},
+    {"information_schema", "collation_character_set_applicability", FillCollationCharacterSets},
 };
 
 }  // namespace
 
 std::span<const NamedFiller> CollationFillers() {
-  return kFillers;
+  return kCollationFillers;
 }
 
 DescriptorId CollationOidOf(const CatalogSnapshot& snapshot, TypeId type, DescriptorId declared) {

@@ -130,7 +130,7 @@ void FillDomains(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-void FillDomainConstraints(const VirtualContext& context, RowMaker& row) {
+void FillDomainConstraintsView(const VirtualContext& context, RowMaker& row) {
   Namer namer(context, &row);
   ForEachType(context, [&](const TypeDescriptor& type) {
     for (const TypeDescriptor::Check& check : type.checks) {
@@ -276,13 +276,13 @@ void FillViewColumns(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kDeclarationFillers[] = {
     {"information_schema", "character_sets", FillCharacterSets},
     {"information_schema", "check_constraints", FillCheckConstraints},
     {"information_schema", "column_domain_usage", FillColumnDomains},
     {"information_schema", "column_udt_usage", FillColumnTypes},
     {"information_schema", "constraint_table_usage", FillConstraintTableUsage},
-    {"information_schema", "domain_constraints", FillDomainConstraints},
+    {"information_schema", "domain_constraints", FillDomainConstraintsView},
     {"information_schema", "domain_udt_usage", FillDomainTypes},
     {"information_schema", "domains", FillDomains},
     {"information_schema", "element_types", FillElementTypes},
@@ -295,7 +295,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> DeclarationFillers() {
-  return kFillers;
+  return kDeclarationFillers;
 }
 
 }  // namespace steno::sql

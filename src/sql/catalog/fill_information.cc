@@ -29,7 +29,7 @@ void FillSchemata(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void FillTables(const VirtualContext& context, RowMaker& row) {
+void FillInformationTables(const VirtualContext& context, RowMaker& row) {
   const std::string database = DatabaseName(context.snapshot, context.database_id);
   ForEachView(context, [&](const ViewDescriptor& view) {
     row.Text("table_catalog", database)
@@ -277,10 +277,10 @@ void FillKeyColumnUsage(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kInformationFillers[] = {
     {"information_schema", "information_schema_catalog_name", FillCatalogName},
     {"information_schema", "schemata", FillSchemata},
-    {"information_schema", "tables", FillTables},
+    {"information_schema", "tables", FillInformationTables},
     {"information_schema", "columns", FillColumns},
     {"information_schema", "table_constraints", FillTableConstraints},
     {"information_schema", "key_column_usage", FillKeyColumnUsage},
@@ -291,7 +291,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> InformationFillers() {
-  return kFillers;
+  return kInformationFillers;
 }
 
 }  // namespace steno::sql

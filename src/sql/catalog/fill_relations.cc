@@ -450,7 +450,7 @@ void FillIndexes(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kRelationFillers[] = {
     {"pg_catalog", "pg_class", FillClass},           {"pg_catalog", "pg_namespace", FillNamespace},
     {"pg_catalog", "pg_init_privs", FillInitPrivs},  {"pg_catalog", "pg_attribute", FillAttribute},
     {"pg_catalog", "pg_attrdef", FillAttrdef},       {"pg_catalog", "pg_index", FillIndex},
@@ -461,7 +461,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> RelationFillers() {
-  return kFillers;
+  return kRelationFillers;
 }
 
 }  // namespace steno::sql

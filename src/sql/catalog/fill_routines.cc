@@ -221,7 +221,7 @@ void FillParameters(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kRoutineFillers[] = {
     {"pg_catalog", "pg_trigger", FillTrigger},
     {"information_schema", "triggers", FillTriggers},
     {"information_schema", "routines", FillStandardRoutines},
@@ -231,7 +231,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> RoutineFillers() {
-  return kFillers;
+  return kRoutineFillers;
 }
 
 void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {

@@ -243,7 +243,7 @@ void FillSharedDescription(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kSequenceFillers[] = {
     {"pg_catalog", "pg_sequence", FillSequence},
     {"pg_catalog", "pg_sequences", FillSequences},
     {"information_schema", "sequences", FillStandardSequences},
@@ -255,7 +255,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> SequenceFillers() {
-  return kFillers;
+  return kSequenceFillers;
 }
 
 void ForEachSequence(const VirtualContext& context,

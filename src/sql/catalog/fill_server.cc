@@ -243,7 +243,7 @@ void FillZoneNames(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kServerFillers[] = {
     {"pg_catalog", "pg_database", FillDatabase},
     {"pg_catalog", "pg_settings", FillSettings},
     {"pg_catalog", "pg_tablespace", FillTablespace},
@@ -259,7 +259,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> ServerFillers() {
-  return kFillers;
+  return kServerFillers;
 }
 
 }  // namespace steno::sql

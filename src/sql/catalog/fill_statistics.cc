@@ -30,9 +30,9 @@ void FillDatabaseStats(const VirtualContext& context, RowMaker& row) {
 }
 
 // Whether the reader may see what concerns the role alone.
-class Reader {
+class StatisticsReader {
  public:
-  explicit Reader(const VirtualContext& context)
+  explicit StatisticsReader(const VirtualContext& context)
       : roles_(*context.snapshot.roles), self_(roles_.Find(context.session.current_user())) {}
   bool Sees(DescriptorId role) const {
     return self_ != nullptr &&
@@ -45,7 +45,7 @@ class Reader {
 };
 
 void FillEncryption(const VirtualContext& context, RowMaker& row) {
-  const Reader reader(context);
+  const StatisticsReader reader(context);
   for (const BackendInfo& b : context.session.server().backends) {
     const RoleDescriptor* const role = context.snapshot.roles->Find(std::string_view(b.user));
     row.Int("pid", b.process_id);
@@ -105,7 +105,7 @@ void FillTableBlocks(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillStatements(const VirtualContext& context, RowMaker& row) {
-  const Reader reader(context);
+  const StatisticsReader reader(context);
   const auto number = [&row](std::string_view column, double value) {
     row.Set(column, Datum::Double(value));
   };
@@ -128,7 +128,7 @@ void FillStatements(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kStatisticsFillers[] = {
     {"pg_catalog", "pg_stat_database", FillDatabaseStats},
     {"pg_catalog", "pg_stat_ssl", FillEncryption},
     {"pg_catalog", "pg_stat_all_tables", FillTableStats},
@@ -145,7 +145,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> StatisticsFillers() {
-  return kFillers;
+  return kStatisticsFillers;
 }
 
 }  // namespace steno::sql

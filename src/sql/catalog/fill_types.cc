@@ -375,7 +375,7 @@ void FillSearchParser(const VirtualContext&, RowMaker& row) {
   row.Int("oid", kSearchParser).Text("prsname", "default").Int("prsnamespace", kPgCatalogId).Emit();
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kTypeFillers[] = {
     {"pg_catalog", "pg_type", FillType},
     {"pg_catalog", "pg_proc", FillProc},
     {"pg_catalog", "pg_operator", FillOperator},
@@ -397,7 +397,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> TypeFillers() {
-  return kFillers;
+  return kTypeFillers;
 }
 
 void ForEachType(const VirtualContext& context,

@@ -83,7 +83,7 @@ void FillStandardViews(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-constexpr NamedFiller kFillers[] = {
+constexpr NamedFiller kViewFillers[] = {
     {"pg_catalog", "pg_views", FillViews},
     {"pg_catalog", "pg_matviews", FillMatviews},
     {"pg_catalog", "pg_rewrite", FillRewrite},
@@ -93,7 +93,7 @@ constexpr NamedFiller kFillers[] = {
 }  // namespace
 
 std::span<const NamedFiller> ViewFillers() {
-  return kFillers;
+  return kViewFillers;
 }
 
 std::string RuleText(std::string_view schema, std::string_view view, std::string_view query) {

@@ -22,14 +22,14 @@ constexpr DescriptorId kLocksId = 16007;
 // From the OID of a table to that of its index.
 constexpr DescriptorId kToIndexOid = 100;
 
-struct Column {
+struct ColumnSpec {
   std::string_view name;
   TypeId type;
   std::string_view default_expr = {};
 };
 
 // The first `key_columns` are the primary key.
-TablePtr MakeTable(DescriptorId id, std::string name, const std::vector<Column>& columns,
+TablePtr MakeTable(DescriptorId id, std::string name, const std::vector<ColumnSpec>& columns,
                    size_t key_columns) {
   auto table = std::make_shared<TableDescriptor>();
   table->id = id;
@@ -40,7 +40,7 @@ TablePtr MakeTable(DescriptorId id, std::string name, const std::vector<Column>&
   primary.oid = id + kToIndexOid;
   primary.name = table->name + "_pkey";
   primary.unique = primary.primary = true;
-  for (const Column& column : columns) {
+  for (const ColumnSpec& column : columns) {
     ColumnDescriptor added;
     added.id = table->next_column_id++;
     added.name = std::string(column.name);

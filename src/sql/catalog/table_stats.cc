@@ -8,7 +8,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr uint8_t kFormatVersion = 1;
+constexpr uint8_t kStatsFormatVersion = 1;
 
 void PutDouble(double v, ByteWriter* out) {
   out->U64(std::bit_cast<uint64_t>(v));
@@ -114,7 +114,7 @@ std::optional<double> TableStats::Column::PartBelow(std::string_view key) const 
 
 std::string EncodeValueStats(const TableStats& stats) {
   ByteWriter out;
-  out.U8(kFormatVersion);
+  out.U8(kStatsFormatVersion);
   out.Varint(stats.columns.size());
   for (const TableStats::Column& column : stats.columns) {
     out.Varint(column.id);
@@ -133,7 +133,7 @@ bool DecodeValueStats(std::string_view bytes, TableStats* stats) {
   ByteReader in(bytes);
   uint8_t version = 0;
   uint64_t count = 0;
-  if (!in.U8(&version) || version != kFormatVersion || !in.Varint(&count)) return false;
+  if (!in.U8(&version) || version != kStatsFormatVersion || !in.Varint(&count)) return false;
   std::vector<TableStats::Column> columns;
   for (; count > 0; --count) {
     if (!ReadValues(&in, &columns.emplace_back())) return false;
@@ -150,7 +150,7 @@ bool DecodeValueStats(std::string_view bytes, TableStats* stats) {
 
 std::string EncodeTableStats(const TableStats& stats) {
   ByteWriter out;
-  out.U8(kFormatVersion);
+  out.U8(kStatsFormatVersion);
   PutDouble(stats.rows, &out);
   out.Varint(stats.indexes.size());
   for (const TableStats::Index& index : stats.indexes) {
@@ -172,7 +172,7 @@ std::optional<TableStats> DecodeTableStats(std::string_view bytes) {
   TableStats stats;
   uint8_t version = 0;
   uint64_t count = 0;
-  if (!in.U8(&version) || version != kFormatVersion) return std::nullopt;
+  if (!in.U8(&version) || version != kStatsFormatVersion) return std::nullopt;
   if (!GetDouble(&in, &stats.rows) || !in.Varint(&count)) return std::nullopt;
   for (; count > 0; --count) {
     if (!ReadIndex(&in, &stats.indexes.emplace_back())) return std::nullopt;

@@ -12,7 +12,7 @@ namespace steno::sql {
 namespace {
 
 // (k, a, b): primary key k, an index over (a, b).
-TablePtr MakeTable() {
+TablePtr MakeAnalyzedTable() {
   auto t = std::make_shared<TableDescriptor>();
   t->id = 20000;
   t->name = "t";
@@ -70,7 +70,7 @@ TEST(TableStats, ValuesAreReadBesideTheRest) {
 
 TEST(StatsBuilder, CountsWhatThereIs) {
   constexpr int kRows = 20'000;
-  const TablePtr table = MakeTable();
+  const TablePtr table = MakeAnalyzedTable();
   StatsBuilder builder(table);
   // a has 40 values, of which each comes with 50 of b; a fifth of b is NULL.
   const auto row_at = [](int i) {
@@ -101,7 +101,7 @@ TEST(StatsBuilder, CountsWhatThereIs) {
 // Nine rows in ten have 1, every thousandth has 2, the others differ.
 TEST(StatsBuilder, KnowsFrequentValuesAndRanges) {
   constexpr int kRows = 100'000;
-  const TablePtr table = MakeTable();
+  const TablePtr table = MakeAnalyzedTable();
   StatsBuilder builder(table);
   for (int i = 0; i < kRows; ++i) {
     const int a = i % 10 != 0 ? 1 : i % 1000 == 0 ? 2 : i;
@@ -130,7 +130,7 @@ TEST(StatsBuilder, TakesBoundedMemoryWithManyColumns) {
   constexpr int kRows = 10'000;
   constexpr int kColumns = 1500;
   constexpr int64_t kBytesMax = 64 << 20;
-  auto table = std::make_shared<TableDescriptor>(*MakeTable());
+  auto table = std::make_shared<TableDescriptor>(*MakeAnalyzedTable());
   for (int i = 3; i < kColumns; ++i) {
     ColumnDescriptor& column = table->columns.emplace_back();
     column.id = table->next_column_id++;

@@ -4,7 +4,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr VirtualColumns kTables[] = {
+constexpr VirtualColumns kInformationSchemaTables[] = {
     {"_pg_foreign_data_wrappers", 13507,
      "oid oid, fdwowner oid, fdwoptions _text, foreign_data_wrapper_catalog name, "
      "foreign_data_wrapper_name name, authorization_identifier name, "
@@ -301,7 +301,7 @@ constexpr VirtualColumns kTables[] = {
 }  // namespace
 
 std::span<const VirtualColumns> InformationSchemaColumns() {
-  return kTables;
+  return kInformationSchemaTables;
 }
 
 }  // namespace steno::sql

@@ -11,10 +11,10 @@ namespace {
 constexpr std::string_view kSignature("PGCOPY\n\377\r\n\0", 11);
 constexpr size_t kHeaderBytes = 19;  // with the flags and the extension's length
 constexpr uint32_t kCriticalFlags = 0xFFFF'0000;
-constexpr size_t kCompactBytes = 1 << 20;
-constexpr size_t kRowBytesMax = kMessageBytesMax;  // as of a line of text
+constexpr size_t kBinaryCompactBytes = 1 << 20;
+constexpr size_t kBinaryRowBytesMax = kMessageBytesMax;  // as of a line of text
 
-SqlError BadFormat(std::string message) {
+SqlError BadBinaryFormat(std::string message) {
   return errors::Make(sqlstate::kBadCopyFileFormat, std::move(message));
 }
 
@@ -31,7 +31,7 @@ void AppendNumber(uint32_t number, size_t size, std::string* out) {
 }  // namespace
 
 void CopyBinaryParser::Feed(std::string_view bytes) {
-  if (at_ > kCompactBytes) {
+  if (at_ > kBinaryCompactBytes) {
     buffer_.erase(0, at_);
     at_ = 0;
   }
@@ -39,10 +39,10 @@ void CopyBinaryParser::Feed(std::string_view bytes) {
 }
 
 SqlResult<bool> CopyBinaryParser::Wait() const {
-  if (finished_) return BadFormat("unexpected EOF in COPY data");
-  if (buffer_.size() - at_ > kRowBytesMax) {
+  if (finished_) return BadBinaryFormat("unexpected EOF in COPY data");
+  if (buffer_.size() - at_ > kBinaryRowBytesMax) {
     return errors::ProgramLimitExceeded("a row of COPY data is longer than " +
-                                        std::to_string(kRowBytesMax >> 20) + " MiB");
+                                        std::to_string(kBinaryRowBytesMax >> 20) + " MiB");
   }
   return false;
 }
@@ -50,12 +50,12 @@ SqlResult<bool> CopyBinaryParser::Wait() const {
 SqlResult<bool> CopyBinaryParser::ReadHeader() {
   const std::string_view seen = std::string_view(buffer_).substr(0, kSignature.size());
   if (seen != kSignature.substr(0, seen.size()) || (finished_ && seen != kSignature)) {
-    return BadFormat("COPY file signature not recognized");
+    return BadBinaryFormat("COPY file signature not recognized");
   }
   if (buffer_.size() < kHeaderBytes) return Wait();
   const std::string_view rest = std::string_view(buffer_).substr(kSignature.size());
   if ((ReadNumber(rest, 4) & kCriticalFlags) != 0) {
-    return BadFormat("unrecognized critical flags in COPY file header");
+    return BadBinaryFormat("unrecognized critical flags in COPY file header");
   }
   const size_t extension = ReadNumber(rest.substr(4), 4);
   if (buffer_.size() - kHeaderBytes < extension) return Wait();
@@ -72,7 +72,7 @@ SqlResult<bool> CopyBinaryParser::Next(CopyFields* fields) {
   std::string_view rest = std::string_view(buffer_).substr(at_);
   if (ended_) {
     if (rest.empty()) return false;
-    return BadFormat("received copy data after EOF marker");
+    return BadBinaryFormat("received copy data after EOF marker");
   }
   if (rest.empty()) return false;
   if (rest.size() < 2) return Wait();
@@ -93,7 +93,7 @@ SqlResult<bool> CopyBinaryParser::Next(CopyFields* fields) {
       found.emplace_back();
       continue;
     }
-    if (size < 0) return BadFormat("invalid field size");
+    if (size < 0) return BadBinaryFormat("invalid field size");
     if (rest.size() < static_cast<size_t>(size)) return Wait();
     found.emplace_back(rest.substr(0, static_cast<size_t>(size)));
     rest.remove_prefix(static_cast<size_t>(size));

@@ -16,7 +16,7 @@ namespace steno::sql {
 namespace {
 
 // As many as the first page has: the row itself, and one on each side.
-constexpr int64_t kFirstRows = 3;
+constexpr int64_t kFirstNeighbors = 3;
 
 // The index's columns in the order in which the constraint names them.
 KeyDescription Describe(const TableDescriptor& table, const ConstraintDescriptor& constraint,
@@ -137,7 +137,7 @@ Task<SqlResult<std::optional<Row>>> Exclusions::Find(const Exclusion* exclusion,
                                                      kv::Key primary) {
   CO_ASSIGN_OR_RETURN(kv::Span span, SpanFor(*exclusion, *row));
   kv::Txn* const txn = context_->txn;
-  for (int64_t max_rows = exclusion->in_line ? kFirstRows : 0; span.start < span.end;
+  for (int64_t max_rows = exclusion->in_line ? kFirstNeighbors : 0; span.start < span.end;
        max_rows = 0) {
     CO_RETURN_IF_ERROR(CheckCancel(*context_));
     const auto page =

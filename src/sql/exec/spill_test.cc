@@ -21,8 +21,8 @@
 namespace steno::sql {
 namespace {
 
-constexpr Type kInt{TypeId::kInt4};
-constexpr Type kText{TypeId::kText};
+constexpr Type kIntColumn{TypeId::kInt4};
+constexpr Type kTextColumn{TypeId::kText};
 constexpr int64_t kTightBytes = 300 << 10;
 
 // A disk that has `bytes_max` bytes.
@@ -60,8 +60,9 @@ class MemorySpill : public SpillSpace {
   int files_ = 0;
 };
 
-struct Statement {
-  explicit Statement(int64_t memory_bytes = kStatementMemoryBytesMax, SpillSpace* spill = nullptr)
+struct SpillingStatement {
+  explicit SpillingStatement(int64_t memory_bytes = kStatementMemoryBytesMax,
+                             SpillSpace* spill = nullptr)
       : context{.eval = &eval, .memory = MemoryAccount(memory_bytes)} {
     context.spill = spill;
     context.actuals = &actuals;
@@ -75,11 +76,11 @@ struct Statement {
 // Rows of integers; below 0: NULL.
 PhysicalPtr Table(int rows, const std::function<std::vector<int>(int)>& row) {
   auto out = std::make_unique<ValuesNode>();
-  out->types.assign(row(0).size(), kInt);
+  out->types.assign(row(0).size(), kIntColumn);
   for (int i = 0; i < rows; ++i) {
     ExprList& values = out->rows.emplace_back();
     for (int v : row(i))
-      values.push_back(v < 0 ? MakeNull(kInt) : MakeConstant(kInt, Datum::Int(v)));
+      values.push_back(v < 0 ? MakeNull(kIntColumn) : MakeConstant(kIntColumn, Datum::Int(v)));
   }
   return out;
 }
@@ -114,11 +115,11 @@ std::vector<std::string> Sorted(std::vector<std::string> lines) {
 
 // Expects the same rows with little memory and a disk, and nothing left behind.
 void ExpectTheSameOnDisk(const PhysicalNode& node, bool ordered) {
-  Statement enough;
+  SpillingStatement enough;
   std::vector<std::string> expected = Read(node, &enough.context);
   ASSERT_GT(expected.size(), 1U);
   MemorySpill disk;
-  Statement tight(kTightBytes, &disk);
+  SpillingStatement tight(kTightBytes, &disk);
   std::vector<std::string> lines = Read(node, &tight.context);
   if (!ordered) {
     expected = Sorted(std::move(expected));
@@ -130,10 +131,10 @@ void ExpectTheSameOnDisk(const PhysicalNode& node, bool ordered) {
   EXPECT_EQ(disk.files_open(), 0);
   EXPECT_EQ(tight.context.memory.used_bytes(), 0);
 
-  Statement no_disk(kTightBytes);
+  SpillingStatement no_disk(kTightBytes);
   EXPECT_THAT(Read(node, &no_disk.context), testing::ElementsAre("53200"));
   MemorySpill full(100'000);
-  Statement full_disk(kTightBytes, &full);
+  SpillingStatement full_disk(kTightBytes, &full);
   EXPECT_THAT(Read(node, &full_disk.context), testing::ElementsAre("53100"));
   EXPECT_EQ(full.files_open(), 0);
 }
@@ -146,7 +147,7 @@ int Scatter(int i, int n) {
 TEST(Spill, Sort) {
   SortNode sort;
   sort.keys = {{.slot = 0, .descending = true, .nulls_first = false}};
-  sort.types = {kInt, kInt};
+  sort.types = {kIntColumn, kIntColumn};
   // Equal keys keep the order of the second column.
   sort.inputs.push_back(
       Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 5000) - 1, i}; }));
@@ -156,10 +157,10 @@ TEST(Spill, Sort) {
 TEST(Spill, SortTakesOneFile) {
   SortNode sort;
   sort.keys = {{.slot = 0}};
-  sort.types = {kInt};
+  sort.types = {kIntColumn};
   sort.inputs.push_back(Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 59'999)}; }));
   MemorySpill disk;
-  Statement tight(kTightBytes, &disk);
+  SpillingStatement tight(kTightBytes, &disk);
   const CursorPtr cursor = OpenNode(sort, &tight.context);
   Batch batch;
   ASSERT_TRUE(*Await(cursor->Next(&batch)));
@@ -171,7 +172,7 @@ TEST(Spill, TopN) {
   top.keys = {{.slot = 0}};
   top.limit = MakeConstant(Type{TypeId::kInt8}, Datum::Int(20'000));
   top.offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(5));
-  top.types = {kInt};
+  top.types = {kIntColumn};
   top.inputs.push_back(Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 59'999)}; }));
   ExpectTheSameOnDisk(top, /*ordered=*/true);
 }
@@ -180,18 +181,18 @@ TEST(Spill, TopN) {
 TEST(Spill, RecursiveUnion) {
   RecursiveUnionNode recursion;
   recursion.all = true;
-  recursion.types = {kInt, kInt};
+  recursion.types = {kIntColumn, kIntColumn};
   recursion.inputs.push_back(
       Table(60'000, [](int i) { return std::vector<int>{i, i % 3 == 0 ? i : -1}; }));
   auto work = std::make_unique<WorkTableScanNode>();
   work->ordinals = {0, 1};
   work->types = recursion.types;
   auto filter = std::make_unique<FilterNode>();
-  filter->predicate = MakeIsNull(MakeColumn(1, kInt), /*negated=*/true);
+  filter->predicate = MakeIsNull(MakeColumn(1, kIntColumn), /*negated=*/true);
   filter->types = recursion.types;
   filter->inputs.push_back(std::move(work));
   auto project = std::make_unique<ProjectNode>();
-  project->exprs = {MakeColumn(0, kInt), MakeNull(kInt)};
+  project->exprs = {MakeColumn(0, kIntColumn), MakeNull(kIntColumn)};
   project->types = recursion.types;
   project->inputs.push_back(std::move(filter));
   recursion.inputs.push_back(std::move(project));
@@ -204,12 +205,12 @@ TEST(Spill, HashJoin) {
     for (const bool filtered : {false, true}) {
       HashJoinNode join;
       join.type = type;
-      join.left_keys = join.right_keys = {MakeColumn(0, kInt)};
+      join.left_keys = join.right_keys = {MakeColumn(0, kIntColumn)};
       const bool one_sided = type == JoinType::kSemi || type == JoinType::kAnti;
-      join.types.assign(one_sided ? 2 : 4, kInt);
+      join.types.assign(one_sided ? 2 : 4, kIntColumn);
       if (filtered) {
-        join.residual = MakeFunction(LessOf(kInt.id), Type{TypeId::kBool},
-                                     {MakeColumn(1, kInt), MakeColumn(3, kInt)});
+        join.residual = MakeFunction(LessOf(kIntColumn.id), Type{TypeId::kBool},
+                                     {MakeColumn(1, kIntColumn), MakeColumn(3, kIntColumn)});
       }
       for (int side = 0; side < 2; ++side) {
         join.inputs.push_back(Table(12'000, [&](int i) {
@@ -226,14 +227,14 @@ TEST(HashJoin, FindsTheOneMatchOfARowAmongMany) {
   for (const JoinType type : {JoinType::kSemi, JoinType::kAnti}) {
     HashJoinNode join;
     join.type = type;
-    join.left_keys = join.right_keys = {MakeColumn(0, kInt)};
-    join.residual = MakeFunction(LessOf(kInt.id), Type{TypeId::kBool},
-                                 {MakeColumn(1, kInt), MakeColumn(3, kInt)});
-    join.types = {kInt, kInt};
+    join.left_keys = join.right_keys = {MakeColumn(0, kIntColumn)};
+    join.residual = MakeFunction(LessOf(kIntColumn.id), Type{TypeId::kBool},
+                                 {MakeColumn(1, kIntColumn), MakeColumn(3, kIntColumn)});
+    join.types = {kIntColumn, kIntColumn};
     constexpr int kLeft[] = {0, 2999, 2000, 5000, 2998};
     join.inputs.push_back(Table(5, [&](int i) { return std::vector<int>{0, kLeft[i]}; }));
     join.inputs.push_back(Table(3000, [](int i) { return std::vector<int>{0, i}; }));
-    Statement statement;
+    SpillingStatement statement;
     const std::vector<std::string> lines = Read(join, &statement.context);
     if (type == JoinType::kSemi) {
       EXPECT_THAT(lines, testing::ElementsAre("0 0 ", "0 2000 ", "0 2998 "));
@@ -260,13 +261,13 @@ TEST(Spill, Aggregate) {
     node.group_slots = {0, 1};
     // The last one keeps a value on the heap for each group.
     const ExprPtr text = MakeConstant(Type{TypeId::kText}, Datum::String("a text"));
-    node.aggregates = {Call("sum", {MakeColumn(1, kInt)}), Call("max", {MakeColumn(0, kInt)}),
-                       Call("max", {text})};
-    node.types = {kInt, kInt};
+    node.aggregates = {Call("sum", {MakeColumn(1, kIntColumn)}),
+                       Call("max", {MakeColumn(0, kIntColumn)}), Call("max", {text})};
+    node.types = {kIntColumn, kIntColumn};
     for (const AggregateCall& call : node.aggregates) node.types.push_back(call.type);
     if (sets) {
       node.sets = {{0, 1}, {1}, {}};
-      node.types.push_back(kInt);
+      node.types.push_back(kIntColumn);
     }
     node.inputs.push_back(
         Table(30'000, [](int i) { return std::vector<int>{Scatter(i, 7000) - 1, i % 3}; }));
@@ -277,10 +278,10 @@ TEST(Spill, Aggregate) {
 TEST(Spill, Distinct) {
   DistinctNode node;
   node.slots = {1};
-  node.types = {kInt, kInt};
+  node.types = {kIntColumn, kIntColumn};
   node.inputs.push_back(Table(
       40'000, [](int i) { return std::vector<int>{Scatter(i, 20'000) / 7, Scatter(i, 20'000)}; }));
-  Statement enough;
+  SpillingStatement enough;
   EXPECT_EQ(Read(node, &enough.context).size(), 20'000U);
   ExpectTheSameOnDisk(node, /*ordered=*/false);
 }
@@ -288,12 +289,12 @@ TEST(Spill, Distinct) {
 // One huge group: its values are sorted on disk.
 TEST(Spill, DistinctValuesOfACall) {
   AggregateNode node;
-  node.aggregates = {Call("count", {MakeColumn(0, kInt)})};
+  node.aggregates = {Call("count", {MakeColumn(0, kIntColumn)})};
   node.aggregates[0].distinct = true;
   node.types = {node.aggregates[0].type};
   node.inputs.push_back(Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 50'000)}; }));
   MemorySpill disk;
-  Statement tight(kTightBytes, &disk);
+  SpillingStatement tight(kTightBytes, &disk);
   EXPECT_THAT(Read(node, &tight.context), testing::ElementsAre("50000 "));
   EXPECT_GT(tight.actuals.parts[&node].disk_bytes, 0);
 }
@@ -305,22 +306,23 @@ TEST(Spill, GroupsThatGatherValues) {
     for (const Order order : {Order::kNone, Order::kDistinct, Order::kBy}) {
       auto texts = std::make_unique<ProjectNode>();
       const ExprPtr text =
-          MakeFunction(FindFunctions("repeat")[0], kText,
-                       {MakeConstant(kText, Datum::String("ab")), MakeColumn(1, kInt)});
-      texts->exprs = {MakeColumn(0, kInt), text, MakeColumn(1, kInt)};
-      texts->types = {kInt, kText, kInt};
+          MakeFunction(FindFunctions("repeat")[0], kTextColumn,
+                       {MakeConstant(kTextColumn, Datum::String("ab")), MakeColumn(1, kIntColumn)});
+      texts->exprs = {MakeColumn(0, kIntColumn), text, MakeColumn(1, kIntColumn)};
+      texts->types = {kIntColumn, kTextColumn, kIntColumn};
       texts->inputs.push_back(Table(12'000, [&](int i) {
         return std::vector<int>{sorted ? i / 30 : Scatter(i, 400), 1 + i % 49};
       }));
       AggregateNode node;
       node.sorted = sorted;
       node.group_slots = {0};
-      node.aggregates = {Call("string_agg", {MakeColumn(1, kText), MakeColumn(1, kText)})};
+      node.aggregates = {
+          Call("string_agg", {MakeColumn(1, kTextColumn), MakeColumn(1, kTextColumn)})};
       node.aggregates[0].distinct = order == Order::kDistinct;
       if (order == Order::kBy) {
-        node.aggregates[0].order_by = {{.expr = MakeColumn(2, kInt), .descending = true}};
+        node.aggregates[0].order_by = {{.expr = MakeColumn(2, kIntColumn), .descending = true}};
       }
-      node.types = {kInt, kText};
+      node.types = {kIntColumn, kTextColumn};
       node.inputs.push_back(std::move(texts));
       SCOPED_TRACE(static_cast<int>(order) * 2 + sorted);
       if (!sorted) {
@@ -328,9 +330,9 @@ TEST(Spill, GroupsThatGatherValues) {
         continue;
       }
       // Only the groups of a batch are there at a time.
-      Statement enough;
+      SpillingStatement enough;
       MemorySpill disk;
-      Statement tight(kTightBytes, &disk);
+      SpillingStatement tight(kTightBytes, &disk);
       EXPECT_EQ(Read(node, &tight.context), Read(node, &enough.context));
     }
   }
@@ -339,9 +341,10 @@ TEST(Spill, GroupsThatGatherValues) {
 TEST(Spill, DistinctValuesOfManyGroups) {
   AggregateNode node;
   node.group_slots = {0};
-  node.aggregates = {Call("count", {MakeColumn(1, kInt)}), Call("sum", {MakeColumn(1, kInt)})};
+  node.aggregates = {Call("count", {MakeColumn(1, kIntColumn)}),
+                     Call("sum", {MakeColumn(1, kIntColumn)})};
   for (AggregateCall& call : node.aggregates) call.distinct = true;
-  node.types = {kInt, node.aggregates[0].type, node.aggregates[1].type};
+  node.types = {kIntColumn, node.aggregates[0].type, node.aggregates[1].type};
   node.inputs.push_back(
       Table(60'000, [](int i) { return std::vector<int>{i % 300, Scatter(i, 20'000)}; }));
   ExpectTheSameOnDisk(node, /*ordered=*/false);
@@ -353,14 +356,14 @@ TEST(Spill, SetOps) {
       SetOpNode node;
       node.op = op;
       node.all = all;
-      node.types = {kInt, kInt};
+      node.types = {kIntColumn, kIntColumn};
       // Three of a row against two.
       for (int side = 0; side < 2; ++side) {
         node.inputs.push_back(Table(30'000 - side * 10'000, [side](int i) {
           return std::vector<int>{Scatter(i, 10'000) - 1 + side * 3000, 7};
         }));
       }
-      Statement enough;
+      SpillingStatement enough;
       const size_t expected =
           op == SetOpNode::Op::kIntersect ? (all ? 14'000 : 7000) : (all ? 16'000 : 3000);
       EXPECT_EQ(Read(node, &enough.context).size(), expected);
@@ -375,7 +378,7 @@ WindowCall WindowCallOf(const char* function, ExprList args) {
     if (def.name == function && def.params.size() == args.size()) call.function = &def;
   }
   if (call.function == nullptr) call.call = Call(function, args);
-  call.call.type = kInt;
+  call.call.type = kIntColumn;
   call.call.args = std::move(args);
   return call;
 }
@@ -384,8 +387,9 @@ TEST(Spill, Window) {
   using Bound = WindowFrame::Bound;
   using Unit = WindowFrame::Unit;
   const auto number = [](int v) { return MakeConstant(Type{TypeId::kInt8}, Datum::Int(v)); };
-  const ExprPtr negative = MakeFunction(FindOperatorExact("-", kInt.id, kInt.id), kInt,
-                                        {MakeConstant(kInt, Datum::Int(0)), MakeColumn(1, kInt)});
+  const ExprPtr negative =
+      MakeFunction(FindOperatorExact("-", kIntColumn.id, kIntColumn.id), kIntColumn,
+                   {MakeConstant(kIntColumn, Datum::Int(0)), MakeColumn(1, kIntColumn)});
   for (const bool ordered : {false, true}) {
     for (const Unit unit : {Unit::kRows, Unit::kGroups}) {
       WindowNode node;
@@ -395,17 +399,17 @@ TEST(Spill, Window) {
       node.frame = {.unit = unit, .start = Bound::kPreceding, .end = Bound::kFollowing};
       node.frame.start_offset = number(2000);
       node.frame.end_offset = number(3);
-      node.calls = {
-          WindowCallOf("row_number", {}),
-          WindowCallOf("rank", {}),
-          WindowCallOf("lag", {MakeColumn(1, kInt), MakeConstant(kInt, Datum::Int(5000))}),
-          WindowCallOf("first_value", {negative}),
-          WindowCallOf("sum", {negative}),
-          WindowCallOf("max", {MakeColumn(1, kInt)})};
+      node.calls = {WindowCallOf("row_number", {}),
+                    WindowCallOf("rank", {}),
+                    WindowCallOf("lag", {MakeColumn(1, kIntColumn),
+                                         MakeConstant(kIntColumn, Datum::Int(5000))}),
+                    WindowCallOf("first_value", {negative}),
+                    WindowCallOf("sum", {negative}),
+                    WindowCallOf("max", {MakeColumn(1, kIntColumn)})};
       node.calls[4].call.filter =
-          MakeFunction(FindOperatorExact("<", kInt.id, kInt.id), Type{TypeId::kBool},
-                       {MakeColumn(1, kInt), MakeColumn(0, kInt)});
-      node.types.assign(2 + node.calls.size(), kInt);
+          MakeFunction(FindOperatorExact("<", kIntColumn.id, kIntColumn.id), Type{TypeId::kBool},
+                       {MakeColumn(1, kIntColumn), MakeColumn(0, kIntColumn)});
+      node.types.assign(2 + node.calls.size(), kIntColumn);
       node.inputs.push_back(Table(40'000, [](int i) {
         return std::vector<int>{i < 30'000 ? 9000 : 9001, i % 30'000 / 3};
       }));
@@ -417,13 +421,13 @@ TEST(Spill, Window) {
 
 TEST(Spill, RowValuesKeepTheNamesOfTheirFields) {
   RecordValue record;
-  record.types = {kInt};
+  record.types = {kIntColumn};
   record.values = {Datum::Int(7)};
   record.names = Datum::FromArray(ArrayValue::Of(TypeId::kText, {Datum::String("a")}));
   Batch batch(std::vector<Type>{Type{TypeId::kRecord}});
   batch.AppendRow(Row{Datum::FromRecord(std::move(record))});
   MemorySpill disk;
-  Statement statement(kTightBytes, &disk);
+  SpillingStatement statement(kTightBytes, &disk);
   ValuesNode node;
   SpilledBatches spilled(node, &statement.context);
   ASSERT_TRUE(spilled.Add(batch).has_value());
@@ -443,7 +447,7 @@ TEST(MergeJoin, IsAHashJoin) {
        {JoinType::kInner, JoinType::kLeft, JoinType::kSemi, JoinType::kAnti}) {
     const bool one_sided = type == JoinType::kSemi || type == JoinType::kAnti;
     const auto fill = [&](PhysicalNode* join) {
-      join->types.assign(one_sided ? 2 : 4, kInt);
+      join->types.assign(one_sided ? 2 : 4, kIntColumn);
       // Three rows of each key, NULLs last; every second key, once.
       join->inputs.push_back(
           Table(6000, [](int i) { return std::vector<int>{i < 5990 ? i / 3 : -1, i}; }));
@@ -456,9 +460,9 @@ TEST(MergeJoin, IsAHashJoin) {
     fill(&merge);
     HashJoinNode hash;
     hash.type = type;
-    hash.left_keys = hash.right_keys = {MakeColumn(0, kInt)};
+    hash.left_keys = hash.right_keys = {MakeColumn(0, kIntColumn)};
     fill(&hash);
-    Statement statement;
+    SpillingStatement statement;
     EXPECT_EQ(Read(merge, &statement.context), Read(hash, &statement.context));
   }
 }
@@ -466,16 +470,16 @@ TEST(MergeJoin, IsAHashJoin) {
 TEST(Aggregate, GivesGroupsOfSortedInputBeforeItsEnd) {
   AggregateNode node;
   node.group_slots = {0};
-  node.aggregates = {Call("count", {}), Call("sum", {MakeColumn(1, kInt)})};
-  node.types = {kInt, node.aggregates[0].type, node.aggregates[1].type};
+  node.aggregates = {Call("count", {}), Call("sum", {MakeColumn(1, kIntColumn)})};
+  node.types = {kIntColumn, node.aggregates[0].type, node.aggregates[1].type};
   node.inputs.push_back(Table(10'000, [](int i) { return std::vector<int>{i / 300, i}; }));
-  Statement hashed;
+  SpillingStatement hashed;
   const std::vector<std::string> expected = Read(node, &hashed.context);
   node.sorted = true;
-  Statement sorted;
+  SpillingStatement sorted;
   EXPECT_EQ(Read(node, &sorted.context), expected);
 
-  Statement first;
+  SpillingStatement first;
   const CursorPtr cursor = OpenNode(node, &first.context);
   Batch batch;
   ASSERT_TRUE(*Await(cursor->Next(&batch)));
@@ -485,16 +489,16 @@ TEST(Aggregate, GivesGroupsOfSortedInputBeforeItsEnd) {
 TEST(Sort, GivesSortedPartsBeforeTheEnd) {
   SortNode node;
   node.keys = {{.slot = 0}, {.slot = 1, .descending = true}};
-  node.types = {kInt, kInt};
+  node.types = {kIntColumn, kIntColumn};
   node.inputs.push_back(
       Table(10'000, [](int i) { return std::vector<int>{i / 300, Scatter(i, 10'000)}; }));
-  Statement whole;
+  SpillingStatement whole;
   const std::vector<std::string> expected = Read(node, &whole.context);
   node.sorted_keys = 1;
-  Statement parts;
+  SpillingStatement parts;
   EXPECT_EQ(Read(node, &parts.context), expected);
 
-  Statement first;
+  SpillingStatement first;
   const CursorPtr cursor = OpenNode(node, &first.context);
   Batch batch;
   ASSERT_TRUE(*Await(cursor->Next(&batch)));

@@ -31,7 +31,7 @@ class AccumulatorOf : public Accumulator {
   }
 };
 
-class Count final : public AccumulatorOf<Count> {
+class CountAggregate final : public AccumulatorOf<CountAggregate> {
  public:
   SqlStatus Add(std::span<const Datum> args, EvalContext&) override {
     if (args.empty() || !args[0].is_null()) ++count_;
@@ -310,7 +310,7 @@ class Bits final : public Accumulator {
 using Types = std::span<const Type>;
 
 AccumulatorPtr MakeCount(Types, Type) {
-  return std::make_unique<Count>();
+  return std::make_unique<CountAggregate>();
 }
 template <bool kAverage>
 AccumulatorPtr MakeSum(Types types, Type result) {

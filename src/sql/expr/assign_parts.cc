@@ -55,7 +55,7 @@ Datum AssignMember(CallFrame& f) {
   return Give(f, JsonbEdit(f.arg(0), f.arg(2), JsonEdit::kAssign, value));
 }
 
-const FunctionDef* Make(std::string_view name, Kernel kernel) {
+const FunctionDef* MakeAssignment(std::string_view name, Kernel kernel) {
   return new FunctionDef{.name = name,
                          .params = {TypeId::kAny},
                          .result = TypeId::kAny,
@@ -67,17 +67,17 @@ const FunctionDef* Make(std::string_view name, Kernel kernel) {
 }  // namespace
 
 const FunctionDef* AssignElementFunction() {
-  static const FunctionDef* const def = Make("assign_element", AssignElement);
+  static const FunctionDef* const def = MakeAssignment("assign_element", AssignElement);
   return def;
 }
 
 const FunctionDef* AssignSliceFunction() {
-  static const FunctionDef* const def = Make("assign_slice", AssignSlice);
+  static const FunctionDef* const def = MakeAssignment("assign_slice", AssignSlice);
   return def;
 }
 
 const FunctionDef* AssignMemberFunction() {
-  static const FunctionDef* const def = Make("assign_member", AssignMember);
+  static const FunctionDef* const def = MakeAssignment("assign_member", AssignMember);
   return def;
 }
 

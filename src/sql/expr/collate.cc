@@ -32,24 +32,24 @@ std::string NameOf(const Expr& collate) {
   return known == nullptr ? TypeMarker(TypeId{oid}) : known->name;
 }
 
-enum class Order { kEq, kNe, kLt, kLe, kGt, kGe };
+enum class CollatedOrder { kEq, kNe, kLt, kLe, kGt, kGe };
 
-template <Order O>
+template <CollatedOrder O>
 Datum CompareByRules(CallFrame& f) {
   const TypeId type = f.arg_type(0).id;
   const int order = Compare(type, f.arg(0), f.arg(1));
   switch (O) {
-    case Order::kEq:
+    case CollatedOrder::kEq:
       return Datum::Bool(order == 0);
-    case Order::kNe:
+    case CollatedOrder::kNe:
       return Datum::Bool(order != 0);
-    case Order::kLt:
+    case CollatedOrder::kLt:
       return Datum::Bool(order < 0);
-    case Order::kLe:
+    case CollatedOrder::kLe:
       return Datum::Bool(order <= 0);
-    case Order::kGt:
+    case CollatedOrder::kGt:
       return Datum::Bool(order > 0);
-    case Order::kGe:
+    case CollatedOrder::kGe:
       return Datum::Bool(order >= 0);
   }
 }
@@ -57,12 +57,12 @@ Datum CompareByRules(CallFrame& f) {
 FunctionList CollatedOperators() {
   const std::vector<TypeId> types = {kAnyCollatedText, kAnyCollatedText};
   constexpr TypeId kBool = TypeId::kBool;
-  return {Op("=", types, kBool, CompareByRules<Order::kEq>, "=", "<>"),
-          Op("<>", types, kBool, CompareByRules<Order::kNe>, "<>", "="),
-          Op("<", types, kBool, CompareByRules<Order::kLt>, ">", ">="),
-          Op("<=", types, kBool, CompareByRules<Order::kLe>, ">=", ">"),
-          Op(">", types, kBool, CompareByRules<Order::kGt>, "<", "<="),
-          Op(">=", types, kBool, CompareByRules<Order::kGe>, "<=", "<")};
+  return {Op("=", types, kBool, CompareByRules<CollatedOrder::kEq>, "=", "<>"),
+          Op("<>", types, kBool, CompareByRules<CollatedOrder::kNe>, "<>", "="),
+          Op("<", types, kBool, CompareByRules<CollatedOrder::kLt>, ">", ">="),
+          Op("<=", types, kBool, CompareByRules<CollatedOrder::kLe>, ">=", ">"),
+          Op(">", types, kBool, CompareByRules<CollatedOrder::kGt>, "<", "<="),
+          Op(">=", types, kBool, CompareByRules<CollatedOrder::kGe>, "<=", "<")};
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ Truth TruthOf(ArrayLookups::Found found) {
   return found == ArrayLookups::Found::kYes ? Truth::kTrue : Truth::kFalse;
 }
 
-Truth Not(Truth t) {
+Truth Negation(Truth t) {
   if (t == Truth::kUnknown) return t;
   return t == Truth::kTrue ? Truth::kFalse : Truth::kTrue;
 }
@@ -242,7 +242,7 @@ class RowEvaluator {
     if (lookups_ != nullptr && !operand.is_null()) {
       const auto in_list = lookups_->FindInList(e, operand);
       if (in_list.has_value()) {
-        return FromTruth(e.negated ? Not(TruthOf(*in_list)) : TruthOf(*in_list));
+        return FromTruth(e.negated ? Negation(TruthOf(*in_list)) : TruthOf(*in_list));
       }
     }
     Truth found = Truth::kFalse;
@@ -261,7 +261,7 @@ class RowEvaluator {
     if (context_.failed || array.is_null()) return Datum::Null();
     if (lookups_ != nullptr && !left.is_null()) {
       const auto found = lookups_->Find(e, array, left);
-      if (found.has_value()) return FromTruth(e.flag ? Not(TruthOf(*found)) : TruthOf(*found));
+      if (found.has_value()) return FromTruth(e.flag ? Negation(TruthOf(*found)) : TruthOf(*found));
     }
     const Truth decisive = e.flag ? Truth::kFalse : Truth::kTrue;
     Truth result = e.flag ? Truth::kTrue : Truth::kFalse;

@@ -31,13 +31,13 @@ std::string Quoted(std::string_view text) {
   return out + "'";
 }
 
-std::string Upper(std::string_view name) {
+std::string UpperCase(std::string_view name) {
   std::string out(name);
   for (char& c : out) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   return out;
 }
 
-const char* Not(const Expr& e) {
+const char* NotPrefix(const Expr& e) {
   return e.negated ? "NOT " : "";
 }
 
@@ -331,7 +331,7 @@ bool ExprPrinter::SqlSyntax(const Expr& e) {
     out_ += after;
   };
   if (e.args.empty()) {
-    Add(Upper(name));
+    Add(UpperCase(name));
   } else if (name == "extract" && IsConstant(*e.args[0]) && !e.args[0]->value.is_null()) {
     Add("EXTRACT(", QuoteIdentifier(e.args[0]->value.as_string()));
     write(" FROM ", 1, ")");
@@ -374,7 +374,7 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     return Close();
   }
   if (e.implicit && !implicit) return PrintIn(e, arg, false);
-  if (e.flag) return Add(Upper(arg.function->name), fmt::format("({})", e.type.typmod));
+  if (e.flag) return Add(UpperCase(arg.function->name), fmt::format("({})", e.type.typmod));
   if (!e.name.empty()) return Call(e.name, e);
   if (IsConstant(arg) && arg.type.id == e.type.id) {
     Constant(arg, false);
@@ -413,7 +413,7 @@ void ExprPrinter::Test(const Expr& e) {
   const char* const what = null ? (e.flag ? "UNKNOWN" : "NULL") : e.flag ? "TRUE" : "FALSE";
   Open();
   PrintIn(e, *e.args[0], null && !e.flag);
-  Add(" IS ", Not(e), what);
+  Add(" IS ", NotPrefix(e), what);
   Close();
 }
 

@@ -11,16 +11,16 @@ namespace steno::sql {
 namespace {
 
 using enum TypeId;
-using Kind = AdvisoryCall::Kind;
+using AdvisoryKind = AdvisoryCall::Kind;
 
 // Kernels are told apart by their names: pg_[try_]advisory_[xact_](lock|unlock)[_shared].
 AdvisoryCall AdvisoryCallOf(std::string_view name) {
   const auto has = [name](std::string_view word) { return name.find(word) != name.npos; };
   AdvisoryCall call;
-  call.kind = has("_unlock_all") ? Kind::kUnlockAll
-              : has("_unlock")   ? Kind::kUnlock
-              : has("_try_")     ? Kind::kTryLock
-                                 : Kind::kLock;
+  call.kind = has("_unlock_all") ? AdvisoryKind::kUnlockAll
+              : has("_unlock")   ? AdvisoryKind::kUnlock
+              : has("_try_")     ? AdvisoryKind::kTryLock
+                                 : AdvisoryKind::kLock;
   call.shared = has("_shared");
   call.of_transaction = has("_xact_");
   return call;

@@ -14,7 +14,7 @@ using enum TypeId;
 constexpr TypeId kCitext = kCitextType;
 
 template <auto kFunction>
-Datum Not(CallFrame& f) {
+Datum NegatedMatch(CallFrame& f) {
   const Datum v = Call<kFunction>(f);
   return v.is_null() ? v : Datum::Bool(!v.as_bool());
 }
@@ -23,7 +23,7 @@ template <auto kFunction>
 void AddPair(std::string_view name, std::string_view negated, FunctionList* out) {
   for (const TypeId right : {kCitext, kText}) {
     out->push_back(Op(name, {kCitext, right}, kBool, Call<kFunction>, {}, negated));
-    out->push_back(Op(negated, {kCitext, right}, kBool, Not<kFunction>, {}, name));
+    out->push_back(Op(negated, {kCitext, right}, kBool, NegatedMatch<kFunction>, {}, name));
   }
 }
 

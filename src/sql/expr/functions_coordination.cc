@@ -14,7 +14,7 @@ namespace steno::sql {
 namespace {
 
 using enum TypeId;
-using Kind = CoordinationCall::Kind;
+using CoordinationKind = CoordinationCall::Kind;
 
 constexpr int64_t kMsPerDay = 86'400'000;
 constexpr int64_t kRowsMax = 1000;
@@ -52,7 +52,7 @@ Datum Ask(CallFrame& f, CoordinationCall call) {
 Datum TokenOf(const Datum& answer) {
   return answer.is_null() || answer.as_int() == 0 ? Datum::Null() : answer;
 }
-Datum TruthOf(const Datum& answer) {
+Datum IsTrue(const Datum& answer) {
   return answer.is_null() ? answer : Datum::Bool(answer.as_int() != 0);
 }
 
@@ -64,32 +64,34 @@ void SetTimes(const CallFrame& f, size_t at, CoordinationCall* call) {
 // lock(name, ttl, wait)
 Datum TakeLock(CallFrame& f) {
   if (!Has(f, 0)) return Datum::Null();
-  CoordinationCall call{.kind = Kind::kLock, .name = TextAt(f, 0)};
+  CoordinationCall call{.kind = CoordinationKind::kLock, .name = TextAt(f, 0)};
   SetTimes(f, 1, &call);
   return TokenOf(Ask(f, std::move(call)));
 }
 // campaign(election, value, ttl, wait)
 Datum Campaign(CallFrame& f) {
   if (!Has(f, 0)) return Datum::Null();
-  CoordinationCall call{.kind = Kind::kLock, .name = TextAt(f, 0), .text = TextAt(f, 1)};
+  CoordinationCall call{
+      .kind = CoordinationKind::kLock, .name = TextAt(f, 0), .text = TextAt(f, 1)};
   SetTimes(f, 2, &call);
   return TokenOf(Ask(f, std::move(call)));
 }
 Datum Unlock(CallFrame& f) {
-  return TruthOf(Ask(f, {.kind = Kind::kUnlock, .name = TextAt(f, 0)}));
+  return IsTrue(Ask(f, {.kind = CoordinationKind::kUnlock, .name = TextAt(f, 0)}));
 }
 Datum BreakLock(CallFrame& f) {
-  return TruthOf(
-      Ask(f, {.kind = Kind::kBreakLock, .name = TextAt(f, 0), .number = NumberAt(f, 1)}));
+  return IsTrue(Ask(
+      f, {.kind = CoordinationKind::kBreakLock, .name = TextAt(f, 0), .number = NumberAt(f, 1)}));
 }
 Datum Append(CallFrame& f) {
-  return Ask(f, {.kind = Kind::kAppend, .name = TextAt(f, 0), .text = TextAt(f, 1)});
+  return Ask(f, {.kind = CoordinationKind::kAppend, .name = TextAt(f, 0), .text = TextAt(f, 1)});
 }
 Datum LastRevision(CallFrame& f) {
-  return Ask(f, {.kind = Kind::kRevision});
+  return Ask(f, {.kind = CoordinationKind::kRevision});
 }
 Datum Notify(CallFrame& f) {
-  const Datum sent = Ask(f, {.kind = Kind::kNotify, .name = TextAt(f, 0), .text = TextAt(f, 1)});
+  const Datum sent =
+      Ask(f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = TextAt(f, 1)});
   return sent.is_null() ? sent : Datum::String("");
 }
 
@@ -116,7 +118,7 @@ std::unique_ptr<SetGenerator> AskRows(CallFrame& f, CoordinationCall call) {
 }
 
 // (name, after, wait, max)
-template <Kind kind>
+template <CoordinationKind kind>
 std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
   CoordinationCall call{.kind = kind, .name = TextAt(f, 0), .number = NumberAt(f, 1)};
   call.wait_ms = Has(f, 2) ? std::max<int64_t>(MillisecondsOf(f.arg(2)), 0) : 0;
@@ -124,13 +126,14 @@ std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
   return AskRows(f, std::move(call));
 }
 std::unique_ptr<SetGenerator> Leader(CallFrame& f) {
-  return AskRows(f, {.kind = Kind::kLeader, .name = TextAt(f, 0)});
+  return AskRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
 }
 std::unique_ptr<SetGenerator> Channels(CallFrame& f) {
-  return AskRows(f, {.kind = Kind::kChannels});
+  return AskRows(f, {.kind = CoordinationKind::kChannels});
 }
 std::unique_ptr<SetGenerator> Share(CallFrame& f) {
-  return AskRows(f, {.kind = Kind::kShare, .name = TextAt(f, 0), .max = NumberAt(f, 1)});
+  return AskRows(f,
+                 {.kind = CoordinationKind::kShare, .name = TextAt(f, 0), .max = NumberAt(f, 1)});
 }
 
 }  // namespace
@@ -170,12 +173,13 @@ void AddCoordinationFunctions(FunctionList* out) {
     }
     add(std::move(def));
   };
-  add_set("steno.read", {kText, kInt8, kInterval, kInt4}, ReadBehind<Kind::kRead>,
+  add_set("steno.read", {kText, kInt8, kInterval, kInt4}, ReadBehind<CoordinationKind::kRead>,
           {"position", "payload", "appended_at"}, {kInt8, kText, kTimestampTz});
-  add_set("steno.watch", {kText, kInt8, kInterval, kInt4}, ReadBehind<Kind::kWatch>,
+  add_set("steno.watch", {kText, kInt8, kInterval, kInt4}, ReadBehind<CoordinationKind::kWatch>,
           {"revision", "op", "key", "value", "previous"}, {kInt8, kText, kBytea, kBytea, kBytea});
-  add_set("steno.notifications", {kText, kInt8, kInterval, kInt4}, ReadBehind<Kind::kNotifications>,
-          {"position", "payload", "pid", "sent_at"}, {kInt8, kText, kInt4, kTimestampTz});
+  add_set("steno.notifications", {kText, kInt8, kInterval, kInt4},
+          ReadBehind<CoordinationKind::kNotifications>, {"position", "payload", "pid", "sent_at"},
+          {kInt8, kText, kInt4, kTimestampTz});
   add_set("steno.leader", {kText}, Leader, {"value", "token"}, {kText, kInt8});
   add_set("pg_listening_channels", {}, Channels, {}, {kText});
   add_set("steno.share", {kText, kInt4}, Share, {"part"}, {kInt4});

@@ -126,7 +126,7 @@ bool IsHyperbolicCosine(double x) {
 
 // NaN gives NaN, and what `kTakes` refuses is out of range.
 template <double (*kFunction)(double), bool (*kTakes)(double)>
-Datum OfFloat(CallFrame& f) {
+Datum OfDegrees(CallFrame& f) {
   const double x = f.arg(0).as_double();
   if (std::isnan(x)) return f.arg(0);
   if (!kTakes(x)) {
@@ -145,17 +145,17 @@ void AddDegreeFunctions(FunctionList* out) {
   const auto one = [out](std::string_view name, Kernel kernel) {
     out->push_back(Fn(name, {kFloat8}, kFloat8, kernel));
   };
-  one("sind", OfFloat<SineOfDegrees, IsFiniteNumber>);
-  one("cosd", OfFloat<CosineOfDegrees, IsFiniteNumber>);
-  one("tand", OfFloat<TangentOfDegrees, IsFiniteNumber>);
-  one("cotd", OfFloat<CotangentOfDegrees, IsFiniteNumber>);
-  one("cot", OfFloat<Cotangent, IsFiniteNumber>);
-  one("asind", OfFloat<ArcSineInDegrees, IsSine>);
-  one("acosd", OfFloat<ArcCosineInDegrees, IsSine>);
-  one("atand", OfFloat<ArcTangentInDegrees, Always>);
-  one("asinh", OfFloat<std::asinh, Always>);
-  one("acosh", OfFloat<std::acosh, IsHyperbolicCosine>);
-  one("atanh", OfFloat<std::atanh, IsSine>);
+  one("sind", OfDegrees<SineOfDegrees, IsFiniteNumber>);
+  one("cosd", OfDegrees<CosineOfDegrees, IsFiniteNumber>);
+  one("tand", OfDegrees<TangentOfDegrees, IsFiniteNumber>);
+  one("cotd", OfDegrees<CotangentOfDegrees, IsFiniteNumber>);
+  one("cot", OfDegrees<Cotangent, IsFiniteNumber>);
+  one("asind", OfDegrees<ArcSineInDegrees, IsSine>);
+  one("acosd", OfDegrees<ArcCosineInDegrees, IsSine>);
+  one("atand", OfDegrees<ArcTangentInDegrees, Always>);
+  one("asinh", OfDegrees<std::asinh, Always>);
+  one("acosh", OfDegrees<std::acosh, IsHyperbolicCosine>);
+  one("atanh", OfDegrees<std::atanh, IsSine>);
   out->push_back(Fn("atan2d", {kFloat8, kFloat8}, kFloat8, ArcTangentOfTwo));
 }
 

@@ -46,8 +46,7 @@ Datum CountNulls(CallFrame& f) {
 
 // width_bucket(value, low, high, count): 0 and count + 1 are outside. `low` may be above `high`.
 template <typename Number, typename Compare, typename Bucket>
-Datum WidthBucket(CallFrame& f, const Number& low, const Number& high, Compare below,
-                  Bucket bucket) {
+Datum BucketOf(CallFrame& f, const Number& low, const Number& high, Compare below, Bucket bucket) {
   const int64_t count = f.arg(3).as_int();
   const auto error = [&](const char* message) {
     return f.Fail(errors::Make(sqlstate::kInvalidArgumentForWidthBucket, message));
@@ -69,7 +68,7 @@ Datum FloatWidthBucket(CallFrame& f) {
     return f.Fail(errors::Make(sqlstate::kInvalidArgumentForWidthBucket,
                                "lower and upper bounds must be finite"));
   }
-  return WidthBucket(f, low, high, std::less<double>(), [&](bool ascending, int64_t count) {
+  return BucketOf(f, low, high, std::less<double>(), [&](bool ascending, int64_t count) {
     if (ascending ? value < low : value > low) return Datum::Int(0);
     if (ascending ? value >= high : value <= high) return Datum::Int(count + 1);
     const double part = (value - low) / (high - low);
@@ -89,7 +88,7 @@ Datum NumericWidthBucket(CallFrame& f) {
                                "lower and upper bounds must be finite"));
   }
   const auto below = [](const Numeric& a, const Numeric& b) { return Numeric::Compare(a, b) < 0; };
-  return WidthBucket(f, low, high, below, [&](bool ascending, int64_t count) {
+  return BucketOf(f, low, high, below, [&](bool ascending, int64_t count) {
     if (ascending ? below(value, low) : below(low, value)) return Datum::Int(0);
     if (ascending ? !below(value, high) : !below(high, value)) return Datum::Int(count + 1);
     const auto bucket = [&]() -> SqlResult<Datum> {

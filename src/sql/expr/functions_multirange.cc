@@ -12,8 +12,8 @@ namespace {
 
 using enum TypeId;
 using SpanRelation = bool (*)(TypeId, const RangeValue&, const RangeValue&);
-using Relation = bool (*)(TypeId, const RangeList&, const RangeList&);
-using Operation = RangeList (*)(TypeId, const RangeList&, const RangeList&);
+using ListRelation = bool (*)(TypeId, const RangeList&, const RangeList&);
+using ListOperation = RangeList (*)(TypeId, const RangeList&, const RangeList&);
 
 // An argument of ANY and ALL has the array's type, and is an element.
 TypeId TypeAt(CallFrame& f, size_t i) {
@@ -32,12 +32,12 @@ TypeId SharedType(CallFrame& f) {
   return IsMultirange(type) ? type : MultirangeOf(type);
 }
 
-template <Relation kRelation>
-Datum Relates(CallFrame& f) {
+template <ListRelation kRelation>
+Datum ListsRelate(CallFrame& f) {
   return Datum::Bool(kRelation(SharedType(f), RangesAt(f, 0), RangesAt(f, 1)));
 }
-template <Relation kRelation>
-Datum RelatesExchanged(CallFrame& f) {
+template <ListRelation kRelation>
+Datum ListsRelateExchanged(CallFrame& f) {
   return Datum::Bool(kRelation(SharedType(f), RangesAt(f, 1), RangesAt(f, 0)));
 }
 template <SpanRelation kRelation>
@@ -52,12 +52,12 @@ Datum SpansRelateExchanged(CallFrame& f) {
 }
 
 template <size_t kRanges>
-Datum HasValue(CallFrame& f) {
+Datum MultirangeHasValue(CallFrame& f) {
   return Datum::Bool(ContainsValue(TypeAt(f, kRanges), RangesAt(f, kRanges), f.arg(1 - kRanges)));
 }
 
-template <Operation kOperation>
-Datum Combine(CallFrame& f) {
+template <ListOperation kOperation>
+Datum CombineLists(CallFrame& f) {
   const TypeId type = SharedType(f);
   return Give(f, MakeMultirange(type, kOperation(type, RangesAt(f, 0), RangesAt(f, 1))));
 }
@@ -68,26 +68,26 @@ RangeList Together(TypeId, const RangeList& a, const RangeList& b) {
   return both;
 }
 
-Datum Lower(CallFrame& f) {
+Datum MultirangeLower(CallFrame& f) {
   return SpanOf(RangesAt(f, 0)).lower.value;
 }
-Datum Upper(CallFrame& f) {
+Datum MultirangeUpper(CallFrame& f) {
   return SpanOf(RangesAt(f, 0)).upper.value;
 }
 Datum IsEmpty(CallFrame& f) {
   return Datum::Bool(RangesAt(f, 0).empty());
 }
-Datum LowerIn(CallFrame& f) {
+Datum MultirangeLowerIn(CallFrame& f) {
   return Datum::Bool(SpanOf(RangesAt(f, 0)).lower.inclusive);
 }
-Datum UpperIn(CallFrame& f) {
+Datum MultirangeUpperIn(CallFrame& f) {
   return Datum::Bool(SpanOf(RangesAt(f, 0)).upper.inclusive);
 }
-Datum LowerInfinite(CallFrame& f) {
+Datum MultirangeLowerInfinite(CallFrame& f) {
   const RangeValue span = SpanOf(RangesAt(f, 0));
   return Datum::Bool(!span.empty && span.lower.value.is_null());
 }
-Datum UpperInfinite(CallFrame& f) {
+Datum MultirangeUpperInfinite(CallFrame& f) {
   const RangeValue span = SpanOf(RangesAt(f, 0));
   return Datum::Bool(!span.empty && span.upper.value.is_null());
 }
@@ -96,7 +96,7 @@ Datum Merge(CallFrame& f) {
 }
 
 // int4multirange('[1,3)', '[5,8)') and its kin, and multirange(range).
-Datum Construct(CallFrame& f) {
+Datum ConstructMultirange(CallFrame& f) {
   std::vector<RangeValue> ranges;
   for (size_t i = 0; i < f.size; ++i) {
     if (f.arg(i).is_null()) {
@@ -122,35 +122,35 @@ class Ranges final : public SetGenerator {
   RangeList ranges_;
   size_t next_ = 0;
 };
-std::unique_ptr<SetGenerator> Unnest(CallFrame& f) {
+std::unique_ptr<SetGenerator> UnnestMultirange(CallFrame& f) {
   return std::make_unique<Ranges>(RangeIn(TypeAt(f, 0)), RangesAt(f, 0));
 }
 
 void AddFunctions(FunctionList* out) {
   for (const TypeId type : MultirangeTypes()) {
-    out->push_back(Fn(GetType(type).name, {}, type, Construct));
-    FunctionDef of_ranges = LaxFn(GetType(type).name, {RangeIn(type)}, type, Construct);
+    out->push_back(Fn(GetType(type).name, {}, type, ConstructMultirange));
+    FunctionDef of_ranges = LaxFn(GetType(type).name, {RangeIn(type)}, type, ConstructMultirange);
     of_ranges.variadic = true;
     out->push_back(std::move(of_ranges));
   }
-  out->push_back(Fn("multirange", {kAnyRange}, kAnyMultirange, Construct));
-  out->push_back(Fn("lower", {kAnyMultirange}, kAnyElement, Lower));
-  out->push_back(Fn("upper", {kAnyMultirange}, kAnyElement, Upper));
+  out->push_back(Fn("multirange", {kAnyRange}, kAnyMultirange, ConstructMultirange));
+  out->push_back(Fn("lower", {kAnyMultirange}, kAnyElement, MultirangeLower));
+  out->push_back(Fn("upper", {kAnyMultirange}, kAnyElement, MultirangeUpper));
   out->push_back(Fn("isempty", {kAnyMultirange}, kBool, IsEmpty));
-  out->push_back(Fn("lower_inc", {kAnyMultirange}, kBool, LowerIn));
-  out->push_back(Fn("upper_inc", {kAnyMultirange}, kBool, UpperIn));
-  out->push_back(Fn("lower_inf", {kAnyMultirange}, kBool, LowerInfinite));
-  out->push_back(Fn("upper_inf", {kAnyMultirange}, kBool, UpperInfinite));
+  out->push_back(Fn("lower_inc", {kAnyMultirange}, kBool, MultirangeLowerIn));
+  out->push_back(Fn("upper_inc", {kAnyMultirange}, kBool, MultirangeUpperIn));
+  out->push_back(Fn("lower_inf", {kAnyMultirange}, kBool, MultirangeLowerInfinite));
+  out->push_back(Fn("upper_inf", {kAnyMultirange}, kBool, MultirangeUpperInfinite));
   out->push_back(Fn("range_merge", {kAnyMultirange}, kAnyRange, Merge));
   FunctionDef unnest = Fn("unnest", {kAnyMultirange}, kAnyRange, nullptr);
-  unnest.set_kernel = Unnest;
+  unnest.set_kernel = UnnestMultirange;
   out->push_back(std::move(unnest));
 }
 
 void AddRelations(TypeId left, TypeId right, FunctionList* out) {
-  out->push_back(Op("@>", {left, right}, kBool, Relates<Contains>, "<@"));
-  out->push_back(Op("<@", {left, right}, kBool, RelatesExchanged<Contains>, "@>"));
-  out->push_back(Op("&&", {left, right}, kBool, Relates<Overlap>, "&&"));
+  out->push_back(Op("@>", {left, right}, kBool, ListsRelate<Contains>, "<@"));
+  out->push_back(Op("<@", {left, right}, kBool, ListsRelateExchanged<Contains>, "@>"));
+  out->push_back(Op("&&", {left, right}, kBool, ListsRelate<Overlap>, "&&"));
   out->push_back(Op("<<", {left, right}, kBool, SpansRelate<IsBefore>, ">>"));
   out->push_back(Op(">>", {left, right}, kBool, SpansRelateExchanged<IsBefore>, "<<"));
   out->push_back(Op("&<", {left, right}, kBool, SpansRelate<EndsNotAfter>));
@@ -165,14 +165,14 @@ void AddMultirangeFunctions(FunctionList* out) {
   AddRelations(kAnyMultirange, kAnyMultirange, out);
   AddRelations(kAnyMultirange, kAnyRange, out);
   AddRelations(kAnyRange, kAnyMultirange, out);
-  out->push_back(Op("@>", {kAnyMultirange, kAnyElement}, kBool, HasValue<0>, "<@"));
-  out->push_back(Op("<@", {kAnyElement, kAnyMultirange}, kBool, HasValue<1>, "@>"));
+  out->push_back(Op("@>", {kAnyMultirange, kAnyElement}, kBool, MultirangeHasValue<0>, "<@"));
+  out->push_back(Op("<@", {kAnyElement, kAnyMultirange}, kBool, MultirangeHasValue<1>, "@>"));
   const auto add = [out](std::string_view name, Kernel kernel, std::string_view commutator) {
     out->push_back(Op(name, {kAnyMultirange, kAnyMultirange}, kAnyMultirange, kernel, commutator));
   };
-  add("+", Combine<Together>, "+");
-  add("*", Combine<Intersect>, "*");
-  add("-", Combine<Subtract>, "");
+  add("+", CombineLists<Together>, "+");
+  add("*", CombineLists<Intersect>, "*");
+  add("-", CombineLists<Subtract>, "");
 }
 
 }  // namespace steno::sql

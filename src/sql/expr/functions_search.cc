@@ -273,7 +273,7 @@ std::unique_ptr<SetGenerator> Debug(CallFrame& f) {
   });
 }
 
-std::unique_ptr<SetGenerator> Unnest(CallFrame& f) {
+std::unique_ptr<SetGenerator> UnnestLexemes(CallFrame& f) {
   std::vector<Row> rows;
   for (const TsLexeme& lexeme : LexemesOf(f.arg(0))) {
     std::vector<Datum> positions;
@@ -396,7 +396,7 @@ void AddSearchFunctions(FunctionList* out) {
             {kInt4, kText, kText});
     AddRows(out, "ts_parse", {parser, kText}, Parse, {"tokid", "token"}, {kInt4, kText});
   }
-  AddRows(out, "unnest", {kVector}, Unnest, {"lexeme", "positions", "weights"},
+  AddRows(out, "unnest", {kVector}, UnnestLexemes, {"lexeme", "positions", "weights"},
           {kText, kInt2Array, kTextArray});
   const std::vector<std::string_view> columns = {"alias",        "description", "token",
                                                  "dictionaries", "dictionary",  "lexemes"};

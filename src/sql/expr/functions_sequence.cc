@@ -9,7 +9,7 @@ namespace steno::sql {
 namespace {
 
 using enum TypeId;
-using Kind = SequenceCall::Kind;
+using SequenceKind = SequenceCall::Kind;
 
 Datum Ask(CallFrame& f, const SequenceCall& call) {
   if (f.context.sequences == nullptr) {
@@ -26,22 +26,22 @@ uint32_t SequenceOf(const CallFrame& f) {
   return static_cast<uint32_t>(f.arg(0).as_int());
 }
 
-template <Kind kind>
+template <SequenceKind kind>
 Datum AskSequence(CallFrame& f) {
   return Ask(f, {.kind = kind, .sequence = SequenceOf(f)});
 }
 Datum LastValue(CallFrame& f) {
-  return Ask(f, {.kind = Kind::kLast});
+  return Ask(f, {.kind = SequenceKind::kLast});
 }
 Datum SetValue(CallFrame& f) {
   const bool is_called = f.size < 3 || f.arg(2).as_bool();
-  return Ask(f, {.kind = Kind::kSet,
+  return Ask(f, {.kind = SequenceKind::kSet,
                  .sequence = SequenceOf(f),
                  .value = f.arg(1).as_int(),
                  .is_called = is_called});
 }
 Datum IsCalled(CallFrame& f) {
-  const Datum called = AskSequence<Kind::kReadCalled>(f);
+  const Datum called = AskSequence<SequenceKind::kReadCalled>(f);
   return called.is_null() ? called : Datum::Bool(called.as_int() != 0);
 }
 
@@ -65,13 +65,13 @@ void AddSequenceFunctions(FunctionList* out) {
     def.asks_sequences = true;
     out->push_back(std::move(def));
   };
-  add("nextval", {kRegClass}, kInt8, AskSequence<Kind::kNext>);
-  add("currval", {kRegClass}, kInt8, AskSequence<Kind::kCurrent>);
+  add("nextval", {kRegClass}, kInt8, AskSequence<SequenceKind::kNext>);
+  add("currval", {kRegClass}, kInt8, AskSequence<SequenceKind::kCurrent>);
   add("lastval", {}, kInt8, LastValue);
   add("setval", {kRegClass, kInt8}, kInt8, SetValue);
   add("setval", {kRegClass, kInt8, kBool}, kInt8, SetValue);
   // The columns of SELECT .. FROM sequence.
-  add("steno_sequence_value", {kRegClass}, kInt8, AskSequence<Kind::kReadValue>);
+  add("steno_sequence_value", {kRegClass}, kInt8, AskSequence<SequenceKind::kReadValue>);
   add("steno_sequence_is_called", {kRegClass}, kBool, IsCalled);
 }
 

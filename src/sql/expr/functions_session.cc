@@ -20,7 +20,7 @@ namespace steno::sql {
 namespace {
 
 using enum TypeId;
-constexpr Volatility kStable = Volatility::kStable;
+constexpr Volatility kSessionStable = Volatility::kStable;
 
 // Drivers read the version out of this text, so it begins as PostgreSQL's does.
 Datum Version(CallFrame&) {
@@ -259,32 +259,33 @@ Datum TypeOf(CallFrame& f) {
 }  // namespace
 
 void AddSessionFunctions(FunctionList* out) {
-  out->push_back(Fn("version", {}, kText, Version, kStable));
-  out->push_back(Fn("current_database", {}, kName, CurrentDatabase, kStable));
-  out->push_back(Fn("current_catalog", {}, kName, CurrentDatabase, kStable));
-  out->push_back(Fn("current_user", {}, kName, CurrentUser, kStable));
-  out->push_back(Fn("current_role", {}, kName, CurrentUser, kStable));
-  out->push_back(Fn("user", {}, kName, CurrentUser, kStable));
-  out->push_back(Fn("session_user", {}, kName, SessionUser, kStable));
+  out->push_back(Fn("version", {}, kText, Version, kSessionStable));
+  out->push_back(Fn("current_database", {}, kName, CurrentDatabase, kSessionStable));
+  out->push_back(Fn("current_catalog", {}, kName, CurrentDatabase, kSessionStable));
+  out->push_back(Fn("current_user", {}, kName, CurrentUser, kSessionStable));
+  out->push_back(Fn("current_role", {}, kName, CurrentUser, kSessionStable));
+  out->push_back(Fn("user", {}, kName, CurrentUser, kSessionStable));
+  out->push_back(Fn("session_user", {}, kName, SessionUser, kSessionStable));
   // Which schemas exist, the catalog knows.
-  for (FunctionDef def : {Fn("current_schema", {}, kName, CurrentSchema, kStable),
-                          Fn("current_schemas", {kBool}, kNameArray, CurrentSchemas, kStable)}) {
+  for (FunctionDef def :
+       {Fn("current_schema", {}, kName, CurrentSchema, kSessionStable),
+        Fn("current_schemas", {kBool}, kNameArray, CurrentSchemas, kSessionStable)}) {
     def.needs_catalog = true;
     out->push_back(std::move(def));
   }
-  out->push_back(Fn("pg_backend_pid", {}, kInt4, BackendPid, kStable));
-  out->push_back(Fn("inet_client_addr", {}, kInetType, ClientAddress, kStable));
-  out->push_back(Fn("inet_client_port", {}, kInt4, ClientPort, kStable));
+  out->push_back(Fn("pg_backend_pid", {}, kInt4, BackendPid, kSessionStable));
+  out->push_back(Fn("inet_client_addr", {}, kInetType, ClientAddress, kSessionStable));
+  out->push_back(Fn("inet_client_port", {}, kInt4, ClientPort, kSessionStable));
   out->push_back(Fn("current_query", {}, kText, CurrentQuery, Volatility::kVolatile));
-  out->push_back(Fn("pg_trigger_depth", {}, kInt4, TriggerDepth, kStable));
-  out->push_back(Fn("current_setting", {kText}, kText, CurrentSetting, kStable));
-  out->push_back(Fn("current_setting", {kText, kBool}, kText, CurrentSetting, kStable));
+  out->push_back(Fn("pg_trigger_depth", {}, kInt4, TriggerDepth, kSessionStable));
+  out->push_back(Fn("current_setting", {kText}, kText, CurrentSetting, kSessionStable));
+  out->push_back(Fn("current_setting", {kText, kBool}, kText, CurrentSetting, kSessionStable));
   out->push_back(
       LaxFn("set_config", {kText, kText, kBool}, kText, SetConfig, Volatility::kVolatile));
-  out->push_back(Fn("pg_encoding_to_char", {kInt4}, kName, EncodingToChar, kStable));
-  out->push_back(Fn("pg_char_to_encoding", {kName}, kInt4, CharToEncoding, kStable));
-  out->push_back(Fn("pg_client_encoding", {}, kName, ClientEncoding, kStable));
-  out->push_back(Fn("getdatabaseencoding", {}, kName, ClientEncoding, kStable));
+  out->push_back(Fn("pg_encoding_to_char", {kInt4}, kName, EncodingToChar, kSessionStable));
+  out->push_back(Fn("pg_char_to_encoding", {kName}, kInt4, CharToEncoding, kSessionStable));
+  out->push_back(Fn("pg_client_encoding", {}, kName, ClientEncoding, kSessionStable));
+  out->push_back(Fn("getdatabaseencoding", {}, kName, ClientEncoding, kSessionStable));
   out->push_back(Fn("pg_is_in_recovery", {}, kBool, False, Volatility::kVolatile));
   out->push_back(Fn("unique_rowid", {}, kInt8, UniqueRowId, Volatility::kVolatile));
   out->push_back(Fn("steno_name_letter", {kName, kInt4}, kChar, NameLetter));
@@ -306,8 +307,8 @@ void AddSessionFunctions(FunctionList* out) {
     out->push_back(Fn("pg_size_pretty", {integer}, kText, SizePretty));
   }
   out->push_back(Fn("pg_size_pretty", {kNumeric}, kText, SizePrettyNumeric));
-  out->push_back(LaxFn("format_type", {kOid, kInt4}, kText, FormatTypeFunction, kStable));
-  out->push_back(LaxFn("pg_typeof", {kAny}, kRegType, TypeOf, kStable));
+  out->push_back(LaxFn("format_type", {kOid, kInt4}, kText, FormatTypeFunction, kSessionStable));
+  out->push_back(LaxFn("pg_typeof", {kAny}, kRegType, TypeOf, kSessionStable));
   out->push_back(Fn("pg_tablespace_size", {kOid}, kInt8, Zero, Volatility::kVolatile));
 }
 

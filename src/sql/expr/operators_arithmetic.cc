@@ -62,7 +62,7 @@ Datum IntNeg(CallFrame& f) {
   const bool overflow = __builtin_sub_overflow(int64_t{0}, f.arg(0).as_int(), &v);
   return IntResult<T>(f, overflow, v);
 }
-Datum Same(CallFrame& f) {
+Datum UnaryPlus(CallFrame& f) {
   return f.arg(0);
 }
 Datum BitAnd(CallFrame& f) {
@@ -158,7 +158,7 @@ void AddIntegerPair(FunctionList* out) {
   if constexpr (A == B) {
     out->push_back(Op("%", {A, B}, kR, IntMod<kR>));
     out->push_back(Op("-", {A}, A, IntNeg<A>));
-    out->push_back(Op("+", {A}, A, Same));
+    out->push_back(Op("+", {A}, A, UnaryPlus));
     out->push_back(Op("&", {A, A}, A, BitAnd, "&"));
     out->push_back(Op("|", {A, A}, A, BitOr, "|"));
     out->push_back(Op("#", {A, A}, A, BitXor, "#"));
@@ -177,7 +177,7 @@ void AddFloatPair(FunctionList* out) {
   out->push_back(Op("/", {A, B}, kR, FloatDiv<kR>));
   if constexpr (A == B) {
     out->push_back(Op("-", {A}, A, FloatNeg));
-    out->push_back(Op("+", {A}, A, Same));
+    out->push_back(Op("+", {A}, A, UnaryPlus));
   }
 }
 
@@ -203,7 +203,7 @@ void AddArithmeticOperators(FunctionList* out) {
   out->push_back(Op("/", {kNumeric, kNumeric}, kNumeric, NumericOp<Numeric::Divide>));
   out->push_back(Op("%", {kNumeric, kNumeric}, kNumeric, NumericOp<Numeric::Modulo>));
   out->push_back(Op("-", {kNumeric}, kNumeric, NumericNeg));
-  out->push_back(Op("+", {kNumeric}, kNumeric, Same));
+  out->push_back(Op("+", {kNumeric}, kNumeric, UnaryPlus));
   // The functions behind the operators that SQL also names.
   out->push_back(Fn("mod", {kInt2, kInt2}, kInt2, IntMod<kInt2>));
   out->push_back(Fn("mod", {kInt4, kInt4}, kInt4, IntMod<kInt4>));

@@ -61,9 +61,9 @@ std::unique_ptr<SetGenerator> OpenRecordRows(CallFrame& frame) {
   return std::make_unique<RecordRows>(frame.arg(0), width);
 }
 
-struct Definitions {
+struct RoutineDefinitions {
   std::array<FunctionDef, 4> all;
-  Definitions() {
+  RoutineDefinitions() {
     for (size_t i = 0; i < all.size(); ++i) {
       FunctionDef& def = all[i];
       def.name = "user-defined function";
@@ -78,8 +78,8 @@ struct Definitions {
   }
 };
 
-const Definitions& AllDefinitions() {
-  static const auto* const definitions = new Definitions();
+const RoutineDefinitions& AllDefinitions() {
+  static const auto* const definitions = new RoutineDefinitions();
   return *definitions;
 }
 

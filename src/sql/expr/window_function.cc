@@ -65,7 +65,7 @@ SqlResult<Datum> FirstValue(const WindowRow& row) {
   if (row.frame_rows == 0) return Datum();
   return row.argument(0, row.frame_row(0));
 }
-SqlResult<Datum> LastValue(const WindowRow& row) {
+SqlResult<Datum> LastInFrame(const WindowRow& row) {
   if (row.frame_rows == 0) return Datum();
   return row.argument(0, row.frame_row(row.frame_rows - 1));
 }
@@ -97,7 +97,7 @@ const std::vector<WindowFunctionDef>& Definitions() {
         {"lead", {kAnyElement, kInt4}, kAnyElement, Shifted<1, 2>},
         {"lead", {kAnyCompatible, kInt4, kAnyCompatible}, kAnyCompatible, Shifted<1, 3>},
         {"first_value", {kAnyElement}, kAnyElement, FirstValue, true},
-        {"last_value", {kAnyElement}, kAnyElement, LastValue, true},
+        {"last_value", {kAnyElement}, kAnyElement, LastInFrame, true},
         {"nth_value", {kAnyElement, kInt4}, kAnyElement, NthValue, true}};
     uint32_t oid = kFirstOid;
     for (WindowFunctionDef& def : *out) def.oid = oid++;

@@ -6,7 +6,7 @@ namespace steno::sql {
 namespace {
 
 // The constant number of rows that pass the limit; 0: not known.
-int64_t RowsWanted(const LogicalLimit& limit) {
+int64_t RowsNeeded(const LogicalLimit& limit) {
   const auto constant = [](const ExprPtr& e) -> int64_t {
     if (e == nullptr) return 0;
     return IsConstant(*e) && !e->value.is_null() ? e->value.as_int() : -1;
@@ -34,7 +34,7 @@ void Hint(LogicalNode& node, int64_t rows) {
 void PushInto(LogicalNode& node) {
   if (node.kind == LogicalKind::kLimit) {
     const auto& limit = As<LogicalLimit>(node);
-    const int64_t rows = limit.keys.empty() ? RowsWanted(limit) : 0;
+    const int64_t rows = limit.keys.empty() ? RowsNeeded(limit) : 0;
     if (rows > 0) Hint(*node.inputs[0], rows);
   }
   for (LogicalPtr& input : node.inputs) PushInto(*input);

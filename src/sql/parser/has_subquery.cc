@@ -5,7 +5,7 @@
 namespace steno::sql {
 namespace {
 
-struct Finder : TreeWalk<Finder> {
+struct SubqueryFinder : TreeWalk<SubqueryFinder> {
   using TreeWalk::Enter;
   bool Enter(const ast::SubqueryExpr&) {
     found = true;
@@ -18,7 +18,7 @@ struct Finder : TreeWalk<Finder> {
 }  // namespace
 
 bool HasSubquery(const ast::Expr& expr) {
-  Finder finder;
+  SubqueryFinder finder;
   finder.Look(expr);
   return finder.found;
 }

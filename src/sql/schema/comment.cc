@@ -9,7 +9,7 @@
 namespace steno::sql {
 namespace {
 
-using Part = CommentedObject::Part;
+using CommentedPart = CommentedObject::Part;
 
 Task<SqlResult<CommentedObject>> FindPart(const ast::CommentStatement* comment,
                                           SchemaContext* context) {
@@ -23,7 +23,7 @@ Task<SqlResult<CommentedObject>> FindPart(const ast::CommentStatement* comment,
       co_return errors::UndefinedColumnOfRelation(comment->sub_name, view->name);
     }
     const auto number = static_cast<uint32_t>(column - view->columns.begin() + 1);
-    co_return CommentedObject{view->id, Part::kColumn, number};
+    co_return CommentedObject{view->id, CommentedPart::kColumn, number};
   }
   const TablePtr table = AsTable(*relation);
   if (table == nullptr) co_return errors::WrongObjectType(comment->name.name, "a table");
@@ -32,7 +32,7 @@ Task<SqlResult<CommentedObject>> FindPart(const ast::CommentStatement* comment,
     if (column == nullptr) {
       co_return errors::UndefinedColumnOfRelation(comment->sub_name, table->name);
     }
-    co_return CommentedObject{table->id, Part::kColumn, column->id};
+    co_return CommentedObject{table->id, CommentedPart::kColumn, column->id};
   }
   const auto constraint = std::find_if(table->constraints.begin(), table->constraints.end(),
                                        [&](const auto& c) { return c.name == comment->sub_name; });
@@ -41,7 +41,7 @@ Task<SqlResult<CommentedObject>> FindPart(const ast::CommentStatement* comment,
                            fmt::format("constraint \"{}\" for table \"{}\" does not exist",
                                        comment->sub_name, table->name));
   }
-  co_return CommentedObject{table->id, Part::kConstraint, constraint->oid};
+  co_return CommentedObject{table->id, CommentedPart::kConstraint, constraint->oid};
 }
 
 Task<SqlResult<CommentedObject>> FindWhole(const ast::CommentStatement* comment,
@@ -74,7 +74,7 @@ Task<SqlResult<CommentedObject>> FindWhole(const ast::CommentStatement* comment,
       break;
     case ast::ObjectType::kIndex:
       CO_RETURN_IF_ERROR(check(NamespaceEntry::Kind::kIndex, "an index"));
-      co_return CommentedObject{entry.id, Part::kIndex, entry.index_oid};
+      co_return CommentedObject{entry.id, CommentedPart::kIndex, entry.index_oid};
     case ast::ObjectType::kMaterializedView: {
       CO_ASSIGN_OR_RETURN(const Relation view, co_await LockRelation(entry.id, context));
       if (KindOf(view) != "materialized view") {

@@ -15,7 +15,7 @@
 namespace steno::sql {
 namespace {
 
-using Constraint = ConstraintDescriptor;
+using KeyConstraint = ConstraintDescriptor;
 
 constexpr char kInvalidForeignKey[] = "42830";
 
@@ -61,7 +61,7 @@ bool SameKeys(TypeId a, TypeId b) {
 
 // The columns of the parent that the constraint names, or its primary key's.
 SqlStatus SetReferenced(const ast::References& references, const TableDescriptor& parent,
-                        Constraint* made) {
+                        KeyConstraint* made) {
   if (references.columns.empty()) {
     if (parent.HasHiddenKey()) {
       return errors::Make(
@@ -91,7 +91,7 @@ SqlStatus SetReferenced(const ast::References& references, const TableDescriptor
 }
 
 SqlStatus NameIt(const ast::Constraint& constraint, const ast::Names& columns,
-                 const TableDescriptor& table, Constraint* made) {
+                 const TableDescriptor& table, KeyConstraint* made) {
   const auto taken = [&](const std::string& name) {
     return std::ranges::any_of(table.constraints, [&](const auto& c) { return c.name == name; });
   };
@@ -110,8 +110,8 @@ SqlStatus NameIt(const ast::Constraint& constraint, const ast::Names& columns,
   return {};
 }
 
-bool IsForeign(const Constraint& constraint) {
-  return constraint.kind == Constraint::Kind::kForeignKey;
+bool IsForeign(const KeyConstraint& constraint) {
+  return constraint.kind == KeyConstraint::Kind::kForeignKey;
 }
 
 // Whether the schema has that name; empty: no name was given.
@@ -166,7 +166,7 @@ Task<SqlStatus> CheckMayReferTo(const TableDescriptor* parent, const std::vector
 
 }  // namespace
 
-SqlStatus CheckReferenceTypes(const Constraint& made, const TableDescriptor& child,
+SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& child,
                               const TableDescriptor& parent) {
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
     const ColumnDescriptor& own = ColumnOf(child, made.column_ids[i]);
@@ -202,8 +202,8 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
             ? "constraints on permanent tables may reference only permanent tables"
             : "constraints on temporary tables may reference only temporary tables");
   }
-  Constraint made;
-  made.kind = Constraint::Kind::kForeignKey;
+  KeyConstraint made;
+  made.kind = KeyConstraint::Kind::kForeignKey;
   CO_ASSIGN_OR_RETURN(made.column_ids, IdsOf(*table, columns));
   made.referenced_table = parent.id;
   CO_RETURN_IF_ERROR(SetReferenced(references, parent, &made));
@@ -247,7 +247,7 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
   }
   std::erase_if(table->indexes, [](const IndexDescriptor& index) { return index.hidden; });
   std::vector<uint32_t> added;
-  for (const Constraint& constraint : table->constraints) {
+  for (const KeyConstraint& constraint : table->constraints) {
     if (!IsForeign(constraint) || IndexBeginningWith(*table, constraint.column_ids) != 0) continue;
     const auto known = std::ranges::find_if(hidden, [&](const IndexDescriptor& index) {
       return index.columns.size() == constraint.column_ids.size() &&
@@ -279,8 +279,8 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
 Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId constraint_oid,
                                 SchemaContext* context) {
   const auto child = std::make_shared<const TableDescriptor>(*table);
-  const Constraint* constraint = nullptr;
-  for (const Constraint& one : child->constraints) {
+  const KeyConstraint* constraint = nullptr;
+  for (const KeyConstraint& one : child->constraints) {
     if (one.oid == constraint_oid) constraint = &one;
   }
   auto keys = std::make_shared<ForeignKeys>();
@@ -322,7 +322,7 @@ Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId const
 Task<SqlStatus> RemoveForeignKey(TableDescriptor* table, DescriptorId constraint_oid,
                                  TableDescriptor* parent, SchemaContext* context) {
   const auto found = std::ranges::find_if(
-      table->constraints, [&](const Constraint& c) { return c.oid == constraint_oid; });
+      table->constraints, [&](const KeyConstraint& c) { return c.oid == constraint_oid; });
   if (found == table->constraints.end()) co_return SqlStatus();
   const DescriptorId parent_id = found->referenced_table;
   PutComment(context->txn, {table->id, CommentedObject::Part::kConstraint, constraint_oid},
@@ -331,7 +331,7 @@ Task<SqlStatus> RemoveForeignKey(TableDescriptor* table, DescriptorId constraint
   // An index that nothing needs any more goes; none is made.
   SqlStatus kept = co_await KeepReferenceIndexes(nullptr, table, context);
   CO_RETURN_IF_ERROR(kept);
-  const bool still = std::ranges::any_of(table->constraints, [&](const Constraint& c) {
+  const bool still = std::ranges::any_of(table->constraints, [&](const KeyConstraint& c) {
     return IsForeign(c) && c.referenced_table == parent_id;
   });
   if (still) co_return SqlStatus();

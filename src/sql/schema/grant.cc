@@ -261,7 +261,7 @@ Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement
   co_return SqlStatus();
 }
 
-bool IsSystemSchema(const std::string& name) {
+bool IsCatalogSchema(const std::string& name) {
   return name == "pg_catalog" || name == "information_schema";
 }
 
@@ -278,7 +278,7 @@ Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* gran
   std::vector<Relation> targets;
   for (const ast::QualifiedName& name : grant->names) {
     if (grant->all_in_schema) {
-      if (IsSystemSchema(name.name)) continue;
+      if (IsCatalogSchema(name.name)) continue;
       CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await FindSchemaOf(name.name, context));
       CO_ASSIGN_OR_RETURN(const auto entries, co_await Catalog::ReadEntries(context->txn, schema));
       for (const NamespaceEntry& entry : entries) {
@@ -333,7 +333,7 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     for (const ast::QualifiedName& name : grant->names) {
       DescriptorId id = 0;
       if (object == ObjectClass::kSchema) {
-        if (IsSystemSchema(name.name)) continue;  // everybody may use them, and nobody else more
+        if (IsCatalogSchema(name.name)) continue;  // everybody may use them, and nobody else more
         CO_ASSIGN_OR_RETURN(id, co_await FindSchemaOf(name.name, context));
       } else {
         CO_ASSIGN_OR_RETURN(const auto found,

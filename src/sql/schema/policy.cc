@@ -14,7 +14,7 @@
 namespace steno::sql {
 namespace {
 
-using Op = ast::PolicyStatement::Op;
+using PolicyOp = ast::PolicyStatement::Op;
 
 char LetterOf(const std::string& command) {
   if (command.empty()) return '*';
@@ -27,7 +27,7 @@ SqlStatus CheckRows(char command, const ast::PolicyStatement& statement) {
   }
   if (statement.allowed != nullptr && (command == 'r' || command == 'd')) {
     return errors::Make(sqlstate::kSyntaxError,
-                        statement.op == Op::kCreate
+                        statement.op == PolicyOp::kCreate
                             ? "WITH CHECK cannot be applied to SELECT or DELETE"
                             : "only USING expression allowed for SELECT, DELETE");
   }
@@ -78,7 +78,7 @@ Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const Tabl
     return std::ranges::find(*policies, name, &Policy::name);
   };
   const auto found = named(statement->name);
-  if (statement->op == Op::kCreate) {
+  if (statement->op == PolicyOp::kCreate) {
     if (found != policies->end()) co_return Exists(statement->name, table->name);
     Policy policy;
     policy.name = statement->name;
@@ -91,15 +91,15 @@ Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const Tabl
     CO_ASSIGN_OR_RETURN(policy.oid, co_await AllocateDescriptorIds(context->db, 1));
     policies->push_back(std::move(policy));
   } else if (found == policies->end()) {
-    const bool skips = statement->op == Op::kDrop && statement->if_exists;
+    const bool skips = statement->op == PolicyOp::kDrop && statement->if_exists;
     co_return SkipOrFail(
         errors::Make(sqlstate::kUndefinedObject,
                      fmt::format("policy \"{}\" for {} \"{}\" does not exist", statement->name,
                                  skips ? "relation" : "table", table->name)),
         skips, context);
-  } else if (statement->op == Op::kDrop) {
+  } else if (statement->op == PolicyOp::kDrop) {
     policies->erase(found);
-  } else if (statement->op == Op::kRename) {
+  } else if (statement->op == PolicyOp::kRename) {
     if (named(statement->new_name) != policies->end()) {
       co_return Exists(statement->new_name, table->name);
     }

@@ -32,9 +32,10 @@ SqlStatus CheckName(const std::string& name) {
 }
 
 // The options of CREATE ROLE and ALTER ROLE, one after the other.
-class Options {
+class RoleOptionReader {
  public:
-  Options(RoleDescriptor* role, SchemaContext* context) : role_(*role), context_(*context) {}
+  RoleOptionReader(RoleDescriptor* role, SchemaContext* context)
+      : role_(*role), context_(*context) {}
 
   SqlStatus Read(const std::vector<ast::Option>& options) {
     for (const ast::Option& option : options) {
@@ -217,7 +218,7 @@ SqlStatus MayCreate(const Roles& roles, DescriptorId user, const RoleDescriptor&
 }
 
 SqlStatus MayAlter(const Roles& roles, DescriptorId user, const RoleDescriptor& role,
-                   const Options& options) {
+                   const RoleOptionReader& options) {
   if (roles.IsSuperuser(user)) return {};
   if (role.superuser || options.Says("superuser")) {
     return Refused("must be superuser to alter superuser roles or change superuser attribute");
@@ -244,7 +245,7 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   RoleDescriptor role;
   role.name = create->name;
   role.logs_in = create->user;
-  Options options(&role, context);
+  RoleOptionReader options(&role, context);
   CO_RETURN_IF_ERROR(options.Read(create->options));
   CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await RolesOf(context));
   CO_RETURN_IF_ERROR(MayCreate(*roles, context->scope.user, role));
@@ -281,7 +282,7 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
         .WithDetail("Cannot alter reserved roles.");
   }
   RoleDescriptor role = before;
-  Options options(&role, context);
+  RoleOptionReader options(&role, context);
   CO_RETURN_IF_ERROR(options.Read(alter->options));
   if (options.Says("in_role") || options.Says("role") || options.Says("admin")) {
     co_return errors::SyntaxError("ALTER ROLE has no list of roles", alter->position)

@@ -11,10 +11,10 @@
 namespace steno::sql {
 namespace {
 
-using Op = ast::TriggerStatement::Op;
+using TriggerOp = ast::TriggerStatement::Op;
 using Timing = ast::TriggerStatement::Timing;
 
-SqlError Wrong(std::string message) {
+SqlError InvalidTrigger(std::string message) {
   return errors::Make("42P17", std::move(message));
 }
 
@@ -45,19 +45,20 @@ SqlStatus CheckKind(const ast::TriggerStatement& create, const Relation& relatio
   if (std::ranges::count(create.events, "truncate") > 0)
     return Unsupported("a trigger on TRUNCATE");
   if (create.attributes.initially_deferred) return Unsupported("a trigger INITIALLY DEFERRED");
-  if (instead && !create.each_row) return Wrong("INSTEAD OF triggers must be FOR EACH ROW");
+  if (instead && !create.each_row)
+    return InvalidTrigger("INSTEAD OF triggers must be FOR EACH ROW");
   if (instead && create.when != nullptr) {
-    return Wrong("INSTEAD OF triggers cannot have WHEN conditions");
+    return InvalidTrigger("INSTEAD OF triggers cannot have WHEN conditions");
   }
   if (instead && !create.columns.empty()) {
-    return Wrong("INSTEAD OF triggers cannot have column lists");
+    return InvalidTrigger("INSTEAD OF triggers cannot have column lists");
   }
   if (create.constraint && (create.timing != Timing::kAfter || !create.each_row)) {
-    return Wrong("constraint triggers must be AFTER ROW triggers");
+    return InvalidTrigger("constraint triggers must be AFTER ROW triggers");
   }
   const bool transition = !create.old_table.empty() || !create.new_table.empty();
   if (transition && create.timing != Timing::kAfter) {
-    return Wrong("transition table name can only be specified for an AFTER trigger");
+    return InvalidTrigger("transition table name can only be specified for an AFTER trigger");
   }
   if (transition && create.each_row) return Unsupported("a transition table FOR EACH ROW");
   return {};
@@ -107,7 +108,8 @@ Task<SqlStatus> FindFunction(const ast::TriggerStatement* create, TriggerDescrip
                            fmt::format("function {}() does not exist", Dotted(create->function)));
   }
   if (found->routine().result.id != TypeId::kTrigger) {
-    co_return Wrong(fmt::format("function {} must return type trigger", Dotted(create->function)));
+    co_return InvalidTrigger(
+        fmt::format("function {} must return type trigger", Dotted(create->function)));
   }
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const RelationAccess access,
@@ -186,8 +188,8 @@ SqlStatus Switch(const ast::TriggerStatement& statement, const Relation& relatio
   return {};
 }
 
-SqlStatus Change(const ast::TriggerStatement& statement, const Relation& relation,
-                 SchemaContext* context) {
+SqlStatus ChangeTrigger(const ast::TriggerStatement& statement, const Relation& relation,
+                        SchemaContext* context) {
   std::vector<TriggerDescriptor> triggers = *TriggersOf(relation);
   const auto found = std::ranges::find(triggers, statement.name, &TriggerDescriptor::name);
   if (found == triggers.end()) {
@@ -195,12 +197,12 @@ SqlStatus Change(const ast::TriggerStatement& statement, const Relation& relatio
                       context);
   }
   const CommentedObject about{IdOf(relation), CommentedObject::Part::kTrigger, found->oid};
-  if (statement.op == Op::kComment) {
+  if (statement.op == TriggerOp::kComment) {
     const bool none = !statement.text.has_value() || statement.text->empty();
     PutComment(context->txn, about, none ? std::nullopt : statement.text);
     return {};
   }
-  if (statement.op == Op::kDrop) {
+  if (statement.op == TriggerOp::kDrop) {
     PutComment(context->txn, about, std::nullopt);
     triggers.erase(found);
   } else {
@@ -239,7 +241,7 @@ void PutTriggers(const Relation& relation, std::vector<TriggerDescriptor> trigge
 Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
                                         SchemaContext* context) {
   const std::string tag = SchemaStatementTag(*statement);
-  const Privileges enough = statement->op == Op::kCreate ? privilege::kTrigger : 0;
+  const Privileges enough = statement->op == TriggerOp::kCreate ? privilege::kTrigger : 0;
   CO_ASSIGN_OR_RETURN(const std::optional<Relation> relation,
                       co_await LockRelation(statement->table, context, enough));
   if (!relation.has_value()) {
@@ -255,12 +257,12 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
     CO_RETURN_IF_ERROR(CheckNotInUse(*table, tag, *context));
   }
   SqlStatus done;
-  if (statement->op == Op::kCreate) {
+  if (statement->op == TriggerOp::kCreate) {
     done = co_await Create(statement, *relation, context);
-  } else if (statement->op == Op::kEnable) {
+  } else if (statement->op == TriggerOp::kEnable) {
     done = Switch(*statement, *relation, context);
   } else {
-    done = Change(*statement, *relation, context);
+    done = ChangeTrigger(*statement, *relation, context);
   }
   CO_RETURN_IF_ERROR(done);
   co_return tag;

@@ -38,7 +38,7 @@ struct PlacesOfLexeme {
   bool known = true;  // false: a document without positions
 };
 
-PlacesOfLexeme PlacesOf(const TsLexeme& lexeme) {
+PlacesOfLexeme RankedPlacesOf(const TsLexeme& lexeme) {
   if (lexeme.size() == 0) return {{MakeTsPlace(kTsPositionMax, 0)}, false};
   Places places;
   for (size_t i = 0; i < lexeme.size(); ++i) places.push_back(lexeme[i]);
@@ -78,7 +78,7 @@ float RankOfAll(const RankWeights& weights, const std::vector<TsLexeme>& documen
     const TsLexemeRange range = FindLexemes(document, *word);
     std::optional<PlacesOfLexeme> places;
     for (size_t i = range.begin; i < range.end; ++i) {
-      places = PlacesOf(document[i]);
+      places = RankedPlacesOf(document[i]);
       for (const PlacesOfLexeme& other : before) AddPairs(weights, *places, other, &rank);
     }
     if (places.has_value()) before.push_back(*std::move(places));
@@ -92,7 +92,7 @@ float RankOfAny(const RankWeights& weights, const std::vector<TsLexeme>& documen
   for (const TsItem* const word : words) {
     const TsLexemeRange range = FindLexemes(document, *word);
     for (size_t i = range.begin; i < range.end; ++i) {
-      const Places places = PlacesOf(document[i]).places;
+      const Places places = RankedPlacesOf(document[i]).places;
       float sum = 0;
       float best = -1;
       size_t best_at = 0;

@@ -9,7 +9,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kAdvisoryRecordVersion = 1;
 constexpr char kLockTag = 'a';
 constexpr char kMemberTag = 'm';
 
@@ -31,7 +31,7 @@ kv::Key AdvisoryLockKey(const AdvisoryLock& lock) {
 
 std::string EncodeHolders(const AdvisoryHolders& holders) {
   ByteWriter w;
-  w.U8(kVersion);
+  w.U8(kAdvisoryRecordVersion);
   w.Varint(holders.size());
   for (const AdvisoryHolder& holder : holders) {
     w.U64(holder.member);
@@ -45,7 +45,8 @@ std::optional<AdvisoryHolders> DecodeHolders(std::string_view bytes) {
   ByteReader in(bytes);
   uint8_t version = 0;
   uint64_t count = 0;
-  if (!in.U8(&version) || version != kVersion || !in.Varint(&count)) return std::nullopt;
+  if (!in.U8(&version) || version != kAdvisoryRecordVersion || !in.Varint(&count))
+    return std::nullopt;
   AdvisoryHolders holders;
   for (; count > 0; --count) {
     AdvisoryHolder holder;
@@ -75,7 +76,7 @@ kv::Span Members() {
 
 std::string EncodeAliveUntil(int64_t micros) {
   ByteWriter w;
-  w.U8(kVersion);
+  w.U8(kAdvisoryRecordVersion);
   w.SignedVarint(micros);
   return w.Take();
 }
@@ -84,8 +85,8 @@ std::optional<int64_t> DecodeAliveUntil(std::string_view bytes) {
   ByteReader in(bytes);
   uint8_t version = 0;
   int64_t micros = 0;
-  const bool read =
-      in.U8(&version) && version == kVersion && in.SignedVarint(&micros) && in.empty();
+  const bool read = in.U8(&version) && version == kAdvisoryRecordVersion &&
+                    in.SignedVarint(&micros) && in.empty();
   return read ? std::optional(micros) : std::nullopt;
 }
 

@@ -24,7 +24,7 @@ namespace {
 constexpr int64_t kLocksMax = 10'000;
 
 // Questions and orders between nodes; docs/format.md.
-enum Kind : uint8_t {
+enum InquiryKind : uint8_t {
   kLook = 1,
   kSignal = 2,
   kResetStatements = 3,
@@ -32,7 +32,7 @@ enum Kind : uint8_t {
   kClaimTables = 5,
 };
 
-std::string Message(Kind kind, const std::vector<int64_t>& numbers) {
+std::string Message(InquiryKind kind, const std::vector<int64_t>& numbers) {
   ByteWriter w;
   w.U8(kind);
   for (const int64_t number : numbers) w.SignedVarint(number);
@@ -264,7 +264,7 @@ Task<std::string> ClusterView::Answer(std::string question) {
   if (!numbers.has_value() || numbers->empty()) co_return "";
   const std::vector<int64_t>& n = *numbers;
   const auto small = [&n](size_t i) { return static_cast<uint32_t>(n[i]); };
-  switch (static_cast<Kind>(question[0])) {
+  switch (static_cast<InquiryKind>(question[0])) {
     case kLook: {
       Question asked{.topics = static_cast<ServerTopics>(n[0])};
       for (size_t i = 1; i + 1 < n.size(); i += 2) {

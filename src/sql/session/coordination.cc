@@ -14,7 +14,7 @@
 namespace steno::sql {
 namespace {
 
-using Kind = CoordinationCall::Kind;
+using CoordinationKind = CoordinationCall::Kind;
 
 // ST001: a lock that the transaction relies on is lost. Trying again does not help.
 constexpr char kLockLost[] = "ST001";
@@ -171,11 +171,11 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
   if (host_.coordination == nullptr) co_return NotHere();
   coord::Coordination& all = *host_.coordination;
   switch (call.kind) {
-    case Kind::kLock:
+    case CoordinationKind::kLock:
       co_return co_await Lock(std::move(call));
-    case Kind::kUnlock:
+    case CoordinationKind::kUnlock:
       co_return co_await Unlock(std::move(call.name));
-    case Kind::kBreakLock: {
+    case CoordinationKind::kBreakLock: {
       std::string message = "only superusers may break locks";
       SqlStatus allowed = co_await host_.check_superuser(std::move(message));
       CO_RETURN_IF_ERROR(allowed);
@@ -183,34 +183,34 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
       if (!broken.has_value()) co_return FromKeysError(broken.error());
       co_return *broken ? 1 : 0;
     }
-    case Kind::kLeader:
+    case CoordinationKind::kLeader:
       co_return co_await Leader(std::move(call.name));
-    case Kind::kShare:
+    case CoordinationKind::kShare:
       co_return co_await Share(std::move(call));
-    case Kind::kAppend: {
+    case CoordinationKind::kAppend: {
       CO_RETURN_IF_ERROR(CheckName("log", call.name, kNameBytesMax));
       const auto position = co_await all.keys.Append(std::move(call.name), std::move(call.text));
       if (!position.has_value()) co_return FromKeysError(position.error());
       co_return *position;
     }
-    case Kind::kWatch: {
+    case CoordinationKind::kWatch: {
       // What it tells of is in steno.kv, which belongs to root.
       std::string message = "only superusers may watch keys";
       SqlStatus allowed = co_await host_.check_superuser(std::move(message));
       CO_RETURN_IF_ERROR(allowed);
       co_return co_await ReadBehind(std::move(call));
     }
-    case Kind::kRead:
-    case Kind::kNotifications:
+    case CoordinationKind::kRead:
+    case CoordinationKind::kNotifications:
       co_return co_await ReadBehind(std::move(call));
-    case Kind::kRevision: {
+    case CoordinationKind::kRevision: {
       const auto last = co_await all.keys.Last();
       if (!last.has_value()) co_return FromKeysError(last.error());
       co_return last->last;
     }
-    case Kind::kNotify:
+    case CoordinationKind::kNotify:
       co_return Notify(call);
-    case Kind::kChannels: {
+    case CoordinationKind::kChannels: {
       auto rows = std::make_shared<std::vector<Row>>();
       for (const std::string& channel : channels_) rows->push_back({Datum::String(channel)});
       rows_ = std::move(rows);
@@ -421,14 +421,14 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadRows(CoordinationCall
                                                                 int64_t* upto) {
   coord::Coordination& all = *host_.coordination;
   std::vector<Row> rows;
-  if (call.kind == Kind::kRead) {
+  if (call.kind == CoordinationKind::kRead) {
     // What comes while it is read wakes the next wait.
     const auto last = co_await all.keys.Last();
     if (!last.has_value()) co_return FromKeysError(last.error());
     *upto = last->last;
     co_return co_await ReadLog(std::move(call));
   }
-  if (call.kind == Kind::kNotifications) {
+  if (call.kind == CoordinationKind::kNotifications) {
     const auto page = co_await all.notifications.Read(call.number);
     if (!page.has_value()) co_return FromKeysError(page.error());
     *upto = page->upto;
@@ -486,9 +486,9 @@ Task<SqlResult<int64_t>> SessionCoordination::ReadBehind(CoordinationCall call) 
       co_return 1;
     }
     // What was looked through without finding anything need not be read again.
-    if (call.kind != Kind::kRead) call.number = std::max(call.number, upto);
+    if (call.kind != CoordinationKind::kRead) call.number = std::max(call.number, upto);
     const Promise<bool> woken;
-    if (call.kind == Kind::kWatch) {
+    if (call.kind == CoordinationKind::kWatch) {
       const auto changes = co_await all.feed.Await({coord::KeyRange::Prefix(call.name)}, upto,
                                                    /*ends=*/false, woken);
       CO_RETURN_IF_ERROR(co_await host_.wait(woken, left_us));

@@ -14,13 +14,13 @@
 namespace steno::sql {
 namespace {
 
-constexpr uint8_t kVersion = 1;
-constexpr int64_t kPageRows = 100;
+constexpr uint8_t kDroppedRowsVersion = 1;
+constexpr int64_t kDroppedPageRows = 100;
 constexpr int64_t kNsPerUs = 1'000;
 
 std::string EncodeRecord(const kv::Span& span, kv::Timestamp dropped_at) {
   ByteWriter w;
-  w.U8(kVersion);
+  w.U8(kDroppedRowsVersion);
   w.U64(dropped_at.raw());
   w.String(span.end);
   return w.Take();
@@ -36,8 +36,8 @@ std::optional<DroppedSpan> DecodeRecord(std::string_view key, std::string_view v
   uint8_t version;
   uint64_t dropped_at;
   std::string_view end;
-  if (!in.U8(&version) || version != kVersion || !in.U64(&dropped_at) || !in.String(&end) ||
-      !in.empty()) {
+  if (!in.U8(&version) || version != kDroppedRowsVersion || !in.U64(&dropped_at) ||
+      !in.String(&end) || !in.empty()) {
     return std::nullopt;
   }
   key.remove_prefix(kv::keys::DroppedSpans().start.size());
@@ -104,7 +104,7 @@ Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before) {
   std::vector<kv::Span> found;
   const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
   kv::Span records = kv::keys::DroppedSpans();
-  const auto page = co_await txn->Scan(std::move(records), {.max_rows = kPageRows});
+  const auto page = co_await txn->Scan(std::move(records), {.max_rows = kDroppedPageRows});
   co_await txn->Rollback();
   if (!page.has_value()) co_return found;
   for (size_t i = 0; i < page->rows.rows.size(); ++i) {

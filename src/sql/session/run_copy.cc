@@ -14,7 +14,7 @@ namespace {
 constexpr int64_t kCopyBatchRows = 1000;
 constexpr size_t kCopyOutBytes = 32 << 10;
 
-SqlError ClientGone() {
+SqlError CopyClientGone() {
   return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
 }
 
@@ -151,13 +151,14 @@ Task<SqlResult<int64_t>> SessionImpl::CopyTo(const StatementCall* run,
       CO_RETURN_IF_ERROR(writer.Append(batch, row, format_, &out));
       if (out.text.size() < kCopyOutBytes) continue;
       progress->Add(ProgressInfo::kBytesProcessed, static_cast<int64_t>(out.text.size()));
-      if (!co_await run->out->OnCopyRows(std::exchange(out, {}))) co_return ClientGone();
+      if (!co_await run->out->OnCopyRows(std::exchange(out, {}))) co_return CopyClientGone();
     }
     rows += static_cast<int64_t>(batch.rows());
     progress->Set(ProgressInfo::kTuplesProcessed, rows);
   }
   writer.AppendTrailer(&out);
-  if (!out.ends.empty() && !co_await run->out->OnCopyRows(std::move(out))) co_return ClientGone();
+  if (!out.ends.empty() && !co_await run->out->OnCopyRows(std::move(out)))
+    co_return CopyClientGone();
   run->out->OnCopyOutDone();
   co_return rows;
 }
@@ -248,7 +249,7 @@ Task<SqlResult<bool>> SessionImpl::ReadCopyData(ResultBuffer* out, CopyRowReader
     case CopyInput::Kind::kDisconnected:
       break;
   }
-  co_return ClientGone();
+  co_return CopyClientGone();
 }
 
 // Inserts the rows that are complete.

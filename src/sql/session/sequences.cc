@@ -11,7 +11,7 @@
 namespace steno::sql {
 namespace {
 
-using Kind = SequenceCall::Kind;
+using SequenceKind = SequenceCall::Kind;
 
 constexpr char kNotPrerequisite[] = "55000";
 
@@ -306,9 +306,9 @@ SqlResult<int64_t> SessionSequences::Next(DescriptorId id) {
 Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
   const DescriptorId id = call.sequence;
   switch (call.kind) {
-    case Kind::kNext:
+    case SequenceKind::kNext:
       co_return Next(id);
-    case Kind::kLast: {
+    case SequenceKind::kLast: {
       if (last_ == 0 || !held_[last_].current.has_value()) co_return NotDefined("lastval");
       auto exists = co_await find_(last_, {});
       const bool denied =
@@ -317,12 +317,12 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       if (!exists.has_value()) co_return NotDefined("lastval");
       co_return *held_[last_].current;
     }
-    case Kind::kCurrent: {
+    case SequenceKind::kCurrent: {
       CO_ASSIGN_OR_RETURN(const KnownSequence known, co_await find_(id, {}));
       if (held_[id].current.has_value()) co_return *held_[id].current;
       co_return NotDefined("currval of sequence \"" + known.sequence->name + "\"");
     }
-    case Kind::kSet: {
+    case SequenceKind::kSet: {
       std::function<Task<Sequences::Answer<SequenceValue>>(KnownSequence)> set =
           [&](KnownSequence known) -> Task<Sequences::Answer<SequenceValue>> {
         const SqlStatus fits = CheckValue(*known.sequence, call.value);
@@ -337,11 +337,11 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       if (call.is_called) held_[id].current = call.value;
       co_return call.value;
     }
-    case Kind::kAdvisory:
-    case Kind::kCoordination:
+    case SequenceKind::kAdvisory:
+    case SequenceKind::kCoordination:
       co_return errors::Internal("a lock is no sequence");
-    case Kind::kReadValue:
-    case Kind::kReadCalled:
+    case SequenceKind::kReadValue:
+    case SequenceKind::kReadCalled:
       break;
   }
   std::function<Task<Sequences::Answer<SequenceValue>>(KnownSequence)> read =
@@ -351,14 +351,15 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
   };
   CO_ASSIGN_OR_RETURN(const SequenceValue value,
                       co_await Ask<SequenceValue>(id, {}, std::move(read)));
-  co_return call.kind == Kind::kReadValue ? value.last : int64_t{value.is_called};
+  co_return call.kind == SequenceKind::kReadValue ? value.last : int64_t{value.is_called};
 }
 
 Task<SqlStatus> SessionSequences::Run(std::span<const SequenceCall> calls,
                                       std::vector<SqlResult<int64_t>>* answers) {
-  const auto moves_on = [](const SequenceCall& call) { return call.kind == Kind::kNext; };
+  const auto moves_on = [](const SequenceCall& call) { return call.kind == SequenceKind::kNext; };
   const auto looks = [](const SequenceCall& call) {
-    return call.kind != Kind::kNext && call.kind != Kind::kCurrent && call.kind != Kind::kLast;
+    return call.kind != SequenceKind::kNext && call.kind != SequenceKind::kCurrent &&
+           call.kind != SequenceKind::kLast;
   };
   for (size_t i = 0; i < calls.size();) {
     // All next values up to a call that reads or sets what is stored.

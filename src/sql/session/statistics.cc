@@ -24,7 +24,7 @@ constexpr int64_t kAskEveryUs = 60'000'000;
 constexpr int64_t kFirstLookNs = 100'000'000;
 // Changes come before their commit.
 constexpr int64_t kBeforeGatherNs = 3'000'000'000;
-constexpr int64_t kNsPerUs = 1'000;
+constexpr int64_t kNanosPerMicro = 1'000;
 // Rests between pages, as a multiple of the time that a page took.
 constexpr int64_t kRestFactor = 9;
 
@@ -164,7 +164,8 @@ Task<SqlStatus> Statistics::ReadIndex(TablePtr table, const IndexDescriptor* ind
       rest.reset();
     }
     const int64_t spent_us = db_.Now().wall_us() - began;
-    if (rest_factor > 0) co_await Sleep(std::max<int64_t>(spent_us, 1) * kNsPerUs * rest_factor);
+    if (rest_factor > 0)
+      co_await Sleep(std::max<int64_t>(spent_us, 1) * kNanosPerMicro * rest_factor);
   }
   co_return SqlStatus();
 }

@@ -1,5 +1,7 @@
 // Arrays, vectors and records from and to text. A nested value is printed in place and then quoted
 // in place, so that a value takes no more memory than its text.
+#include <absl/strings/ascii.h>
+
 #include <algorithm>
 
 #include "sql/types/errors.h"
@@ -12,10 +14,6 @@ namespace {
 
 bool IsVector(TypeId id) {
   return id == TypeId::kInt2Vector || id == TypeId::kOidVector;
-}
-
-bool IsBlank(char c) {
-  return absl::ascii_isspace(c);
 }
 
 // Recursive descent over '{...}', checking that every sub-array has the same shape. Elements are
@@ -43,7 +41,7 @@ class ArrayParser {
  private:
   char Peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   void SkipBlanks() {
-    while (at_ < text_.size() && IsBlank(text_[at_])) ++at_;
+    while (at_ < text_.size() && absl::ascii_isspace(text_[at_])) ++at_;
   }
   SqlError Malformed(std::string detail) const {
     SqlError error = errors::Make(sqlstate::kInvalidTextRepresentation,
@@ -165,10 +163,10 @@ class ArrayParser {
       } else if (c == '{') {
         return Malformed("Unexpected \"{\" character.");
       } else if (quoted) {
-        if (!IsBlank(c)) return Malformed("Unexpected array element.");
+        if (!absl::ascii_isspace(c)) return Malformed("Unexpected array element.");
       } else {
         element.push_back(c);
-        if (!IsBlank(c)) significant = element.size();
+        if (!absl::ascii_isspace(c)) significant = element.size();
       }
     }
     element.resize(significant);
@@ -232,7 +230,8 @@ class ArrayParser {
 bool NeedsArrayQuotes(std::string_view text) {
   if (text.empty() || EqualsIgnoringCase(text, "null")) return true;
   for (const char c : text) {
-    if (c == '"' || c == '\\' || c == '{' || c == '}' || c == ',' || IsBlank(c)) return true;
+    if (c == '"' || c == '\\' || c == '{' || c == '}' || c == ',' || absl::ascii_isspace(c))
+      return true;
   }
   return false;
 }
@@ -240,7 +239,8 @@ bool NeedsArrayQuotes(std::string_view text) {
 bool NeedsRecordQuotes(std::string_view text) {
   if (text.empty()) return true;
   for (const char c : text) {
-    if (c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || IsBlank(c)) return true;
+    if (c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || absl::ascii_isspace(c))
+      return true;
   }
   return false;
 }

@@ -26,7 +26,7 @@ std::vector<TypeId> ParseTypes(std::string_view text) {
   return types;
 }
 
-std::string ErrorText(const SqlError& e) {
+std::string CoercionErrorText(const SqlError& e) {
   return "ERROR " + e.sqlstate + ": " + e.message;
 }
 
@@ -84,7 +84,7 @@ class CoercionRunner : public datadriven::Runner {
     std::vector<Type> types;
     for (const TypeId id : ParseTypes(line)) types.push_back(Type{id});
     const SqlResult<Type> common = CommonType(types, "UNION");
-    if (!common.has_value()) return ErrorText(common.error()) + "\n";
+    if (!common.has_value()) return CoercionErrorText(common.error()) + "\n";
     return Quoted(FormatType(*common));
   }
 
@@ -102,15 +102,15 @@ class CoercionRunner : public datadriven::Runner {
     const std::string signature = OperatorSignature(name, arguments);
     switch (found.outcome) {
       case OverloadOutcome::kNone:
-        return ErrorText(errors::UndefinedOperator(signature)) + "\n";
+        return CoercionErrorText(errors::UndefinedOperator(signature)) + "\n";
       case OverloadOutcome::kAmbiguous:
-        return ErrorText(errors::AmbiguousOperator(signature)) + "\n";
+        return CoercionErrorText(errors::AmbiguousOperator(signature)) + "\n";
       case OverloadOutcome::kFound:
         break;
     }
     const auto bound = BindPolymorphic(operator_.parameters[found.index],
                                        operator_.results[found.index], arguments);
-    if (!bound.has_value()) return ErrorText(errors::UndefinedOperator(signature)) + "\n";
+    if (!bound.has_value()) return CoercionErrorText(errors::UndefinedOperator(signature)) + "\n";
     return Quoted(FormatType(bound->result));
   }
 

@@ -12,7 +12,7 @@
 namespace steno::sql::kernels {
 namespace {
 
-enum class Field {
+enum class ExtractField {
   kMicroseconds,
   kMilliseconds,
   kSecond,
@@ -37,71 +37,71 @@ enum class Field {
   kTimezoneMinute,
 };
 
-std::optional<Field> FieldByName(std::string_view text) {
-  static constexpr std::pair<std::string_view, Field> kFields[] = {
-      {"microseconds", Field::kMicroseconds},
-      {"microsecond", Field::kMicroseconds},
-      {"us", Field::kMicroseconds},
-      {"milliseconds", Field::kMilliseconds},
-      {"millisecond", Field::kMilliseconds},
-      {"ms", Field::kMilliseconds},
-      {"msec", Field::kMilliseconds},
-      {"second", Field::kSecond},
-      {"seconds", Field::kSecond},
-      {"sec", Field::kSecond},
-      {"secs", Field::kSecond},
-      {"s", Field::kSecond},
-      {"minute", Field::kMinute},
-      {"minutes", Field::kMinute},
-      {"min", Field::kMinute},
-      {"mins", Field::kMinute},
-      {"m", Field::kMinute},
-      {"hour", Field::kHour},
-      {"hours", Field::kHour},
-      {"h", Field::kHour},
-      {"hr", Field::kHour},
-      {"hrs", Field::kHour},
-      {"day", Field::kDay},
-      {"days", Field::kDay},
-      {"d", Field::kDay},
-      {"week", Field::kWeek},
-      {"weeks", Field::kWeek},
-      {"w", Field::kWeek},
-      {"month", Field::kMonth},
-      {"months", Field::kMonth},
-      {"mon", Field::kMonth},
-      {"mons", Field::kMonth},
-      {"quarter", Field::kQuarter},
-      {"qtr", Field::kQuarter},
-      {"year", Field::kYear},
-      {"years", Field::kYear},
-      {"y", Field::kYear},
-      {"yr", Field::kYear},
-      {"yrs", Field::kYear},
-      {"decade", Field::kDecade},
-      {"decades", Field::kDecade},
-      {"dec", Field::kDecade},
-      {"century", Field::kCentury},
-      {"centuries", Field::kCentury},
-      {"c", Field::kCentury},
-      {"cent", Field::kCentury},
-      {"millennium", Field::kMillennium},
-      {"millennia", Field::kMillennium},
-      {"mil", Field::kMillennium},
-      {"mils", Field::kMillennium},
-      {"epoch", Field::kEpoch},
-      {"dow", Field::kDow},
-      {"isodow", Field::kIsodow},
-      {"doy", Field::kDoy},
-      {"isoyear", Field::kIsoyear},
-      {"julian", Field::kJulian},
-      {"j", Field::kJulian},
-      {"jd", Field::kJulian},
-      {"timezone", Field::kTimezone},
-      {"timezone_h", Field::kTimezoneHour},
-      {"timezone_hour", Field::kTimezoneHour},
-      {"timezone_m", Field::kTimezoneMinute},
-      {"timezone_minute", Field::kTimezoneMinute}};
+std::optional<ExtractField> FieldByName(std::string_view text) {
+  static constexpr std::pair<std::string_view, ExtractField> kFields[] = {
+      {"microseconds", ExtractField::kMicroseconds},
+      {"microsecond", ExtractField::kMicroseconds},
+      {"us", ExtractField::kMicroseconds},
+      {"milliseconds", ExtractField::kMilliseconds},
+      {"millisecond", ExtractField::kMilliseconds},
+      {"ms", ExtractField::kMilliseconds},
+      {"msec", ExtractField::kMilliseconds},
+      {"second", ExtractField::kSecond},
+      {"seconds", ExtractField::kSecond},
+      {"sec", ExtractField::kSecond},
+      {"secs", ExtractField::kSecond},
+      {"s", ExtractField::kSecond},
+      {"minute", ExtractField::kMinute},
+      {"minutes", ExtractField::kMinute},
+      {"min", ExtractField::kMinute},
+      {"mins", ExtractField::kMinute},
+      {"m", ExtractField::kMinute},
+      {"hour", ExtractField::kHour},
+      {"hours", ExtractField::kHour},
+      {"h", ExtractField::kHour},
+      {"hr", ExtractField::kHour},
+      {"hrs", ExtractField::kHour},
+      {"day", ExtractField::kDay},
+      {"days", ExtractField::kDay},
+      {"d", ExtractField::kDay},
+      {"week", ExtractField::kWeek},
+      {"weeks", ExtractField::kWeek},
+      {"w", ExtractField::kWeek},
+      {"month", ExtractField::kMonth},
+      {"months", ExtractField::kMonth},
+      {"mon", ExtractField::kMonth},
+      {"mons", ExtractField::kMonth},
+      {"quarter", ExtractField::kQuarter},
+      {"qtr", ExtractField::kQuarter},
+      {"year", ExtractField::kYear},
+      {"years", ExtractField::kYear},
+      {"y", ExtractField::kYear},
+      {"yr", ExtractField::kYear},
+      {"yrs", ExtractField::kYear},
+      {"decade", ExtractField::kDecade},
+      {"decades", ExtractField::kDecade},
+      {"dec", ExtractField::kDecade},
+      {"century", ExtractField::kCentury},
+      {"centuries", ExtractField::kCentury},
+      {"c", ExtractField::kCentury},
+      {"cent", ExtractField::kCentury},
+      {"millennium", ExtractField::kMillennium},
+      {"millennia", ExtractField::kMillennium},
+      {"mil", ExtractField::kMillennium},
+      {"mils", ExtractField::kMillennium},
+      {"epoch", ExtractField::kEpoch},
+      {"dow", ExtractField::kDow},
+      {"isodow", ExtractField::kIsodow},
+      {"doy", ExtractField::kDoy},
+      {"isoyear", ExtractField::kIsoyear},
+      {"julian", ExtractField::kJulian},
+      {"j", ExtractField::kJulian},
+      {"jd", ExtractField::kJulian},
+      {"timezone", ExtractField::kTimezone},
+      {"timezone_h", ExtractField::kTimezoneHour},
+      {"timezone_hour", ExtractField::kTimezoneHour},
+      {"timezone_m", ExtractField::kTimezoneMinute},
+      {"timezone_minute", ExtractField::kTimezoneMinute}};
   const std::string lower = AsciiLower(text);
   for (const auto& [name, field] : kFields) {
     if (name == lower) return field;
@@ -110,9 +110,9 @@ std::optional<Field> FieldByName(std::string_view text) {
 }
 
 // A moment such as the epoch is no unit to cut to.
-std::optional<Field> TruncUnit(std::string_view text) {
-  const std::optional<Field> field = FieldByName(text);
-  return field == Field::kEpoch ? std::nullopt : field;
+std::optional<ExtractField> TruncUnit(std::string_view text) {
+  const std::optional<ExtractField> field = FieldByName(text);
+  return field == ExtractField::kEpoch ? std::nullopt : field;
 }
 
 SqlError NotRecognized(TypeId type, std::string_view unit) {
@@ -124,7 +124,7 @@ SqlError NotSupported(TypeId type, std::string_view unit) {
       StrCat("unit \"", AsciiLower(unit), "\" not supported for type ", FormatType(type)));
 }
 
-int64_t FloorDivide(int64_t a, int64_t b) {
+int64_t FloorOfQuotient(int64_t a, int64_t b) {
   return a / b - ((a % b != 0) && ((a < 0) != (b < 0)));
 }
 
@@ -144,64 +144,64 @@ Datum SecondsValue(int64_t micros) {
 }
 
 // Fields of the time of day, shared by all types that have one.
-std::optional<Datum> TimeField(Field field, int64_t micros) {
+std::optional<Datum> TimeField(ExtractField field, int64_t micros) {
   const int64_t second_micros = micros % kMicrosPerMinute;
   switch (field) {
-    case Field::kMicroseconds:
+    case ExtractField::kMicroseconds:
       return IntValue(second_micros);
-    case Field::kMilliseconds:
+    case ExtractField::kMilliseconds:
       return Datum::FromNumeric(Numeric(second_micros, 3));
-    case Field::kSecond:
+    case ExtractField::kSecond:
       return SecondsValue(second_micros);
-    case Field::kMinute:
+    case ExtractField::kMinute:
       return IntValue(micros / kMicrosPerMinute % 60);
-    case Field::kHour:
+    case ExtractField::kHour:
       return IntValue(micros / kMicrosPerHour);
     default:
       return std::nullopt;
   }
 }
 
-std::optional<Datum> ZoneField(Field field, int32_t east_s) {
+std::optional<Datum> ZoneField(ExtractField field, int32_t east_s) {
   switch (field) {
-    case Field::kTimezone:
+    case ExtractField::kTimezone:
       return IntValue(east_s);
-    case Field::kTimezoneHour:
+    case ExtractField::kTimezoneHour:
       return IntValue(east_s / 3600);
-    case Field::kTimezoneMinute:
+    case ExtractField::kTimezoneMinute:
       return IntValue(east_s / 60 % 60);
     default:
       return std::nullopt;
   }
 }
 
-std::optional<Datum> DateField(Field field, int64_t days) {
+std::optional<Datum> DateField(ExtractField field, int64_t days) {
   CivilTime t;
   CivilFromDays(days, &t);
   switch (field) {
-    case Field::kDay:
+    case ExtractField::kDay:
       return IntValue(t.day);
-    case Field::kWeek:
+    case ExtractField::kWeek:
       return IntValue(IsoWeekOf(days).week);
-    case Field::kMonth:
+    case ExtractField::kMonth:
       return IntValue(t.month);
-    case Field::kQuarter:
+    case ExtractField::kQuarter:
       return IntValue((t.month - 1) / 3 + 1);
-    case Field::kYear:
+    case ExtractField::kYear:
       return IntValue(ShownYear(t.year));
-    case Field::kDecade:
-      return IntValue(FloorDivide(t.year, 10));
-    case Field::kCentury:
+    case ExtractField::kDecade:
+      return IntValue(FloorOfQuotient(t.year, 10));
+    case ExtractField::kCentury:
       return IntValue(CenturyOf(t.year, 100));
-    case Field::kMillennium:
+    case ExtractField::kMillennium:
       return IntValue(CenturyOf(t.year, 1000));
-    case Field::kDow:
+    case ExtractField::kDow:
       return IntValue(DayOfWeek(days));
-    case Field::kIsodow:
+    case ExtractField::kIsodow:
       return IntValue((DayOfWeek(days) + 6) % 7 + 1);
-    case Field::kDoy:
+    case ExtractField::kDoy:
       return IntValue(days - DaysFromCivil(t.year, 1, 1) + 1);
-    case Field::kIsoyear:
+    case ExtractField::kIsoyear:
       return IntValue(ShownYear(IsoWeekOf(days).year));
     default:
       return std::nullopt;
@@ -211,22 +211,22 @@ std::optional<Datum> DateField(Field field, int64_t days) {
 constexpr int64_t kJulianOfEpoch = 2451545;
 
 SqlResult<Datum> JulianOf(int64_t local) {
-  const int64_t days = FloorDivide(local, kMicrosPerDay);
+  const int64_t days = FloorOfQuotient(local, kMicrosPerDay);
   ASSIGN_OR_RETURN(const Numeric fraction,
                    Numeric::Divide(Numeric(local - days * kMicrosPerDay), Numeric(kMicrosPerDay)));
   ASSIGN_OR_RETURN(Numeric julian, Numeric::Add(Numeric(days + kJulianOfEpoch), fraction));
   return Datum::FromNumeric(std::move(julian));
 }
 
-bool IsMonotonic(Field field) {
+bool IsMonotonic(ExtractField field) {
   switch (field) {
-    case Field::kYear:
-    case Field::kDecade:
-    case Field::kCentury:
-    case Field::kMillennium:
-    case Field::kJulian:
-    case Field::kIsoyear:
-    case Field::kEpoch:
+    case ExtractField::kYear:
+    case ExtractField::kDecade:
+    case ExtractField::kCentury:
+    case ExtractField::kMillennium:
+    case ExtractField::kJulian:
+    case ExtractField::kIsoyear:
+    case ExtractField::kEpoch:
       return true;
     default:
       return false;
@@ -234,33 +234,33 @@ bool IsMonotonic(Field field) {
 }
 
 // The field of an infinite value: infinite where it grows with time, else NULL.
-Datum InfiniteField(Field field, bool negative) {
+Datum InfiniteField(ExtractField field, bool negative) {
   return IsMonotonic(field) ? Datum::FromNumeric(Numeric::Infinity(negative)) : Datum();
 }
 
-bool IsTimeUnit(Field field) {
-  return field <= Field::kHour;
+bool IsTimeUnit(ExtractField field) {
+  return field <= ExtractField::kHour;
 }
-bool IsZoneUnit(Field field) {
-  return field >= Field::kTimezone;
+bool IsZoneUnit(ExtractField field) {
+  return field >= ExtractField::kTimezone;
 }
 
-SqlResult<Datum> FromDate(Field field, int64_t days, std::string_view name) {
+SqlResult<Datum> FromDate(ExtractField field, int64_t days, std::string_view name) {
   if (IsTimeUnit(field) || IsZoneUnit(field)) return NotSupported(TypeId::kDate, name);
   if (!IsFiniteDate(days)) return InfiniteField(field, days == kDateNegInfinity);
-  if (field == Field::kEpoch) {
+  if (field == ExtractField::kEpoch) {
     return IntValue(days * 86400 + kPostgresEpochUnixSeconds);
   }
-  if (field == Field::kJulian) return IntValue(days + kJulianOfEpoch);
+  if (field == ExtractField::kJulian) return IntValue(days + kJulianOfEpoch);
   return *DateField(field, days);
 }
 
-SqlResult<Datum> FromTimestamp(TypeId type, Field field, int64_t value, std::string_view name,
-                               const FormatSettings& settings) {
+SqlResult<Datum> FromTimestamp(TypeId type, ExtractField field, int64_t value,
+                               std::string_view name, const FormatSettings& settings) {
   const bool zoned = type == TypeId::kTimestampTz;
   if (IsZoneUnit(field) && !zoned) return NotSupported(type, name);
   if (!IsFiniteTimestamp(value)) return InfiniteField(field, value == kTimestampNegInfinity);
-  if (field == Field::kEpoch) {
+  if (field == ExtractField::kEpoch) {
     ASSIGN_OR_RETURN(Numeric epoch,
                      Numeric::Add(Numeric(value, 6), Numeric(kPostgresEpochUnixSeconds)));
     return Datum::FromNumeric(std::move(epoch));
@@ -268,30 +268,30 @@ SqlResult<Datum> FromTimestamp(TypeId type, Field field, int64_t value, std::str
   const int32_t offset = zoned ? ZoneOffsetAt(value, settings.time_zone) : 0;
   const int64_t local = value + offset * kMicrosPerSecond;
   if (std::optional<Datum> zone = ZoneField(field, offset)) return *zone;
-  if (field == Field::kJulian) return JulianOf(local);
-  const int64_t days = FloorDivide(local, kMicrosPerDay);
+  if (field == ExtractField::kJulian) return JulianOf(local);
+  const int64_t days = FloorOfQuotient(local, kMicrosPerDay);
   if (std::optional<Datum> time = TimeField(field, local - days * kMicrosPerDay)) return *time;
   return *DateField(field, days);
 }
 
-SqlResult<Datum> FromInterval(Field field, const Interval& v, std::string_view name) {
+SqlResult<Datum> FromInterval(ExtractField field, const Interval& v, std::string_view name) {
   const int64_t years = v.months / 12;
   switch (field) {
-    case Field::kDay:
+    case ExtractField::kDay:
       return IntValue(v.days);
-    case Field::kMonth:
+    case ExtractField::kMonth:
       return IntValue(v.months % 12);
-    case Field::kQuarter:
+    case ExtractField::kQuarter:
       return IntValue(v.months % 12 / 3 + 1);
-    case Field::kYear:
+    case ExtractField::kYear:
       return IntValue(years);
-    case Field::kDecade:
+    case ExtractField::kDecade:
       return IntValue(years / 10);
-    case Field::kCentury:
+    case ExtractField::kCentury:
       return IntValue(years / 100);
-    case Field::kMillennium:
+    case ExtractField::kMillennium:
       return IntValue(years / 1000);
-    case Field::kEpoch: {
+    case ExtractField::kEpoch: {
       // A year has 365.25 days here, a month 30.
       const int64_t seconds =
           years * 31557600 + (v.months % 12) * int64_t{30 * 86400} + v.days * int64_t{86400};
@@ -305,10 +305,11 @@ SqlResult<Datum> FromInterval(Field field, const Interval& v, std::string_view n
   return NotSupported(TypeId::kInterval, name);
 }
 
-SqlResult<Datum> FromTime(TypeId type, Field field, const Datum& value, std::string_view name) {
+SqlResult<Datum> FromTime(TypeId type, ExtractField field, const Datum& value,
+                          std::string_view name) {
   const bool zoned = type == TypeId::kTimeTz;
   const int64_t micros = zoned ? value.timetz_micros() : value.as_int();
-  if (field == Field::kEpoch) {
+  if (field == ExtractField::kEpoch) {
     return SecondsValue(micros + (zoned ? value.timetz_zone_west_s() * kMicrosPerSecond : 0));
   }
   if (std::optional<Datum> time = TimeField(field, micros)) return *time;
@@ -319,39 +320,39 @@ SqlResult<Datum> FromTime(TypeId type, Field field, const Datum& value, std::str
 }
 
 // The start of the unit that holds `local`; nullopt where the unit cannot be cut to.
-std::optional<int64_t> TruncateLocal(Field unit, int64_t local) {
-  const auto floor_to = [&](int64_t size) { return FloorDivide(local, size) * size; };
-  const int64_t days = FloorDivide(local, kMicrosPerDay);
+std::optional<int64_t> TruncateLocal(ExtractField unit, int64_t local) {
+  const auto floor_to = [&](int64_t size) { return FloorOfQuotient(local, size) * size; };
+  const int64_t days = FloorOfQuotient(local, kMicrosPerDay);
   CivilTime t;
   CivilFromDays(days, &t);
   const auto year_start = [](int64_t year) { return DaysFromCivil(year, 1, 1) * kMicrosPerDay; };
   switch (unit) {
-    case Field::kMicroseconds:
+    case ExtractField::kMicroseconds:
       return local;
-    case Field::kMilliseconds:
+    case ExtractField::kMilliseconds:
       return floor_to(1000);
-    case Field::kSecond:
+    case ExtractField::kSecond:
       return floor_to(kMicrosPerSecond);
-    case Field::kMinute:
+    case ExtractField::kMinute:
       return floor_to(kMicrosPerMinute);
-    case Field::kHour:
+    case ExtractField::kHour:
       return floor_to(kMicrosPerHour);
-    case Field::kDay:
+    case ExtractField::kDay:
       return days * kMicrosPerDay;
-    case Field::kWeek:
+    case ExtractField::kWeek:
       return WeekStart(days) * kMicrosPerDay;
-    case Field::kMonth:
+    case ExtractField::kMonth:
       return DaysFromCivil(t.year, t.month, 1) * kMicrosPerDay;
-    case Field::kQuarter:
+    case ExtractField::kQuarter:
       return DaysFromCivil(t.year, (t.month - 1) / 3 * 3 + 1, 1) * kMicrosPerDay;
-    case Field::kYear:
+    case ExtractField::kYear:
       return year_start(t.year);
-    case Field::kDecade:
-      return year_start(FloorDivide(t.year, 10) * 10);
-    case Field::kCentury:
-      return year_start(FloorDivide(t.year - 1, 100) * 100 + 1);
-    case Field::kMillennium:
-      return year_start(FloorDivide(t.year - 1, 1000) * 1000 + 1);
+    case ExtractField::kDecade:
+      return year_start(FloorOfQuotient(t.year, 10) * 10);
+    case ExtractField::kCentury:
+      return year_start(FloorOfQuotient(t.year - 1, 100) * 100 + 1);
+    case ExtractField::kMillennium:
+      return year_start(FloorOfQuotient(t.year - 1, 1000) * 1000 + 1);
     default:
       return std::nullopt;
   }
@@ -362,7 +363,7 @@ std::optional<int64_t> TruncateLocal(Field unit, int64_t local) {
 SqlResult<Datum> Extract(TypeId type, const Datum& field, const Datum& value,
                          const FormatSettings& settings) {
   const std::string_view name = field.as_string();
-  const std::optional<Field> unit = FieldByName(name);
+  const std::optional<ExtractField> unit = FieldByName(name);
   if (!unit.has_value()) return NotRecognized(type, name);
   switch (type) {
     case TypeId::kDate:
@@ -380,7 +381,7 @@ SqlResult<Datum> Extract(TypeId type, const Datum& field, const Datum& value,
 SqlResult<Datum> DateTrunc(const Datum& unit, const Datum& timestamp) {
   constexpr TypeId kType = TypeId::kTimestamp;
   if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;  // whatever the unit
-  const std::optional<Field> field = TruncUnit(unit.as_string());
+  const std::optional<ExtractField> field = TruncUnit(unit.as_string());
   if (!field.has_value()) return NotRecognized(kType, unit.as_string());
   const std::optional<int64_t> cut = TruncateLocal(*field, timestamp.as_int());
   if (!cut.has_value()) return NotSupported(kType, unit.as_string());
@@ -392,7 +393,7 @@ SqlResult<Datum> DateTruncTz(const Datum& unit, const Datum& timestamp,
   constexpr TypeId kType = TypeId::kTimestampTz;
   const int64_t value = timestamp.as_int();
   if (!IsFiniteTimestamp(value)) return timestamp;
-  const std::optional<Field> field = TruncUnit(unit.as_string());
+  const std::optional<ExtractField> field = TruncUnit(unit.as_string());
   if (!field.has_value()) return NotRecognized(kType, unit.as_string());
   const int32_t offset = ZoneOffsetAt(value, settings.time_zone);
   const std::optional<int64_t> cut = TruncateLocal(*field, value + offset * kMicrosPerSecond);
@@ -404,7 +405,7 @@ SqlResult<Datum> DateTruncTz(const Datum& unit, const Datum& timestamp,
 
 SqlResult<Datum> DateTruncInterval(const Datum& unit, const Datum& interval) {
   constexpr TypeId kType = TypeId::kInterval;
-  const std::optional<Field> field = TruncUnit(unit.as_string());
+  const std::optional<ExtractField> field = TruncUnit(unit.as_string());
   if (!field.has_value()) return NotRecognized(kType, unit.as_string());
   Interval v = interval.as_interval();
   const auto cut_months = [&](int32_t months) {
@@ -414,42 +415,42 @@ SqlResult<Datum> DateTruncInterval(const Datum& unit, const Datum& interval) {
   };
   const auto cut_micros = [&](int64_t micros) { v.micros = v.micros / micros * micros; };
   switch (*field) {
-    case Field::kMillennium:
+    case ExtractField::kMillennium:
       cut_months(12000);
       break;
-    case Field::kCentury:
+    case ExtractField::kCentury:
       cut_months(1200);
       break;
-    case Field::kDecade:
+    case ExtractField::kDecade:
       cut_months(120);
       break;
-    case Field::kYear:
+    case ExtractField::kYear:
       cut_months(12);
       break;
-    case Field::kQuarter:
+    case ExtractField::kQuarter:
       cut_months(3);
       break;
-    case Field::kMonth:
+    case ExtractField::kMonth:
       cut_months(1);
       break;
-    case Field::kDay:
+    case ExtractField::kDay:
       v.micros = 0;
       break;
-    case Field::kHour:
+    case ExtractField::kHour:
       cut_micros(kMicrosPerHour);
       break;
-    case Field::kMinute:
+    case ExtractField::kMinute:
       cut_micros(kMicrosPerMinute);
       break;
-    case Field::kSecond:
+    case ExtractField::kSecond:
       cut_micros(kMicrosPerSecond);
       break;
-    case Field::kMilliseconds:
+    case ExtractField::kMilliseconds:
       cut_micros(1000);
       break;
-    case Field::kMicroseconds:
+    case ExtractField::kMicroseconds:
       break;
-    case Field::kWeek:
+    case ExtractField::kWeek:
       return NotSupported(kType, unit.as_string())
           .WithDetail("Months usually have fractional weeks.");
     default:

@@ -15,17 +15,14 @@ namespace {
 
 constexpr int kZoneHoursMax = 15;
 
-bool IsDigit(char c) {
-  return absl::ascii_isdigit(c);
-}
 bool IsAlpha(char c) {
   return absl::ascii_isalpha(c);
 }
 
 // Cursor over the text that is split.
-class Splitter {
+class FieldSplitter {
  public:
-  Splitter(std::string_view text, std::vector<DatetimeField>* fields)
+  FieldSplitter(std::string_view text, std::vector<DatetimeField>* fields)
       : text_(text), fields_(fields) {}
 
   bool Run() {
@@ -33,15 +30,15 @@ class Splitter {
       const char c = text_[at_];
       if (absl::ascii_isspace(c)) {
         ++at_;
-      } else if (IsDigit(c)) {
+      } else if (absl::ascii_isdigit(c)) {
         TakeNumeric();
       } else if (IsAlpha(c)) {
         TakeWord();
       } else if (c == '+' || c == '-') {
         if (!TakeSigned()) return false;
-      } else if (c == '.' && IsDigit(Peek(1))) {
+      } else if (c == '.' && absl::ascii_isdigit(Peek(1))) {
         std::string fraction;
-        Take(&fraction, [](char d) { return IsDigit(d) || d == '.'; });
+        Take(&fraction, [](char d) { return absl::ascii_isdigit(d) || d == '.'; });
         Push(DatetimeField::Kind::kNumber, std::move(fraction));
       } else if (absl::ascii_ispunct(c)) {
         ++at_;
@@ -66,9 +63,9 @@ class Splitter {
 
   void TakeNumeric() {
     std::string out;
-    Take(&out, IsDigit);
+    Take(&out, absl::ascii_isdigit);
     if (Peek() == ':') {
-      Take(&out, [](char c) { return IsDigit(c) || c == ':' || c == '.'; });
+      Take(&out, [](char c) { return absl::ascii_isdigit(c) || c == ':' || c == '.'; });
       Push(DatetimeField::Kind::kTime, std::move(out));
       return;
     }
@@ -82,10 +79,10 @@ class Splitter {
   // The rest of a date behind its first number and before `delimiter`; or of a decimal number.
   bool TakeDate(char delimiter, std::string* out) {
     out->push_back(text_[at_++]);
-    if (IsDigit(Peek())) {
-      Take(out, IsDigit);
+    if (absl::ascii_isdigit(Peek())) {
+      Take(out, absl::ascii_isdigit);
       if (Peek() == delimiter) {
-        Take(out, [delimiter](char c) { return IsDigit(c) || c == delimiter; });
+        Take(out, [delimiter](char c) { return absl::ascii_isdigit(c) || c == delimiter; });
         Push(DatetimeField::Kind::kDate, std::move(*out));
         return true;
       }
@@ -130,9 +127,9 @@ class Splitter {
   bool TakeSigned() {
     std::string out(1, text_[at_++]);
     while (absl::ascii_isspace(Peek())) ++at_;
-    if (IsDigit(Peek())) {
+    if (absl::ascii_isdigit(Peek())) {
       // "-1-2" are years and months of an interval.
-      Take(&out, [](char c) { return IsDigit(c) || c == ':' || c == '.' || c == '-'; });
+      Take(&out, [](char c) { return absl::ascii_isdigit(c) || c == ':' || c == '.' || c == '-'; });
       Push(DatetimeField::Kind::kZone, std::move(out));
       return true;
     }
@@ -150,7 +147,7 @@ class Splitter {
 }  // namespace
 
 bool SplitDatetime(std::string_view text, std::vector<DatetimeField>* fields) {
-  return Splitter(text, fields).Run();
+  return FieldSplitter(text, fields).Run();
 }
 
 int MonthByName(std::string_view lower_case) {

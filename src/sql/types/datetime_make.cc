@@ -43,7 +43,7 @@ SqlResult<int64_t> TimeOf(const Datum& hour, const Datum& minute, const Datum& s
          static_cast<int64_t>(std::rint(s * static_cast<double>(kMicrosPerSecond)));
 }
 
-SqlError IntervalOutOfRange() {
+SqlError IntervalFieldOverflow() {
   return errors::Make(sqlstate::kDatetimeFieldOverflow, "interval out of range");
 }
 
@@ -76,14 +76,14 @@ SqlResult<Datum> MakeInterval(const MakeIntervalArgs& args) {
   const double micros = std::rint(seconds * static_cast<double>(kMicrosPerSecond));
   if (months != static_cast<int32_t>(months) || days != static_cast<int32_t>(days) ||
       !(std::fabs(micros) < 0x1p62)) {
-    return IntervalOutOfRange();
+    return IntervalFieldOverflow();
   }
   Interval out;
   out.months = static_cast<int32_t>(months);
   out.days = static_cast<int32_t>(days);
   out.micros = args.hours.as_int() * kMicrosPerHour + args.minutes.as_int() * kMicrosPerMinute;
   if (__builtin_add_overflow(out.micros, static_cast<int64_t>(micros), &out.micros)) {
-    return IntervalOutOfRange();
+    return IntervalFieldOverflow();
   }
   return Datum::FromInterval(out);
 }

@@ -7,19 +7,19 @@
 namespace steno::sql {
 namespace {
 
-constexpr int kMonthsPerYear = 12;
+constexpr int kYearMonths = 12;
 
 // The fields that styles show: each has the interval's sign of its kind.
-struct Fields {
+struct IntervalFields {
   int32_t year, month, day;
   bool clock_negative;
   // These are magnitudes.
   uint64_t hour;
   int32_t minute, second, micros;
 
-  explicit Fields(const Interval& v)
-      : year(v.months / kMonthsPerYear),
-        month(v.months % kMonthsPerYear),
+  explicit IntervalFields(const Interval& v)
+      : year(v.months / kYearMonths),
+        month(v.months % kYearMonths),
         day(v.days),
         clock_negative(v.micros < 0) {
     // The magnitude of the least int64 needs the unsigned type.
@@ -36,17 +36,17 @@ struct Fields {
   bool has_seconds() const { return second != 0 || micros != 0; }
 };
 
-uint32_t Magnitude(int32_t n) {
+uint32_t FieldMagnitude(int32_t n) {
   return n < 0 ? uint32_t{0} - static_cast<uint32_t>(n) : static_cast<uint32_t>(n);
 }
 
-void AppendTwoDigits(int32_t n, std::string* out) {
+void AppendPaddedField(int32_t n, std::string* out) {
   if (n < 10) out->push_back('0');
   StrAppend(out, n);
 }
 
 // ".5", or nothing.
-void AppendFraction(int32_t micros, std::string* out) {
+void AppendSecondsFraction(int32_t micros, std::string* out) {
   if (micros == 0) return;
   std::string digits = std::to_string(micros);
   digits.insert(0, 6 - digits.size(), '0');
@@ -55,12 +55,12 @@ void AppendFraction(int32_t micros, std::string* out) {
 }
 
 // "4:05:06.5", the hours as they are.
-void AppendClock(const Fields& f, std::string* out) {
+void AppendClock(const IntervalFields& f, std::string* out) {
   StrAppend(out, f.hour, ':');
-  AppendTwoDigits(f.minute, out);
+  AppendPaddedField(f.minute, out);
   out->push_back(':');
-  AppendTwoDigits(f.second, out);
-  AppendFraction(f.micros, out);
+  AppendPaddedField(f.second, out);
+  AppendSecondsFraction(f.micros, out);
 }
 
 // "1 year 2 mons 3 days 04:05:06"
@@ -75,7 +75,7 @@ void AppendPostgres(const Interval& v, std::string* out) {
     StrAppend(out, n, ' ', unit, n == 1 ? "" : "s");
     previous_negative = n < 0;
   };
-  const Fields f(v);
+  const IntervalFields f(v);
   append(f.year, "year");
   append(f.month, "mon");
   append(f.day, "day");
@@ -92,7 +92,7 @@ void AppendPostgres(const Interval& v, std::string* out) {
 
 // "@ 1 year 2 mons 3 days 4 hours 5 mins 6 secs ago". The first field's sign is that of "ago".
 void AppendVerbose(const Interval& v, std::string* out) {
-  const Fields f(v);
+  const IntervalFields f(v);
   bool any = false;
   bool ago = false;
   out->push_back('@');
@@ -107,14 +107,14 @@ void AppendVerbose(const Interval& v, std::string* out) {
     const std::string_view shown = sign(negative);
     StrAppend(out, ' ', shown, n, ' ', unit, n == 1 && shown.empty() ? "" : "s");
   };
-  append(Magnitude(f.year), f.year < 0, "year");
-  append(Magnitude(f.month), f.month < 0, "mon");
-  append(Magnitude(f.day), f.day < 0, "day");
+  append(FieldMagnitude(f.year), f.year < 0, "year");
+  append(FieldMagnitude(f.month), f.month < 0, "mon");
+  append(FieldMagnitude(f.day), f.day < 0, "day");
   append(f.hour, f.clock_negative, "hour");
   append(static_cast<uint64_t>(f.minute), f.clock_negative, "min");
   if (f.has_seconds()) {
     StrAppend(out, ' ', sign(f.clock_negative), f.second);
-    AppendFraction(f.micros, out);
+    AppendSecondsFraction(f.micros, out);
     StrAppend(out, " sec", f.second == 1 && f.micros == 0 ? "" : "s");
   }
   if (!any) *out += " 0";
@@ -123,7 +123,7 @@ void AppendVerbose(const Interval& v, std::string* out) {
 
 // "1-2", "3 4:05:06", and where the standard has no form, each with its sign: "+1-2 -3 +4:05:06".
 void AppendStandard(const Interval& v, std::string* out) {
-  const Fields f(v);
+  const IntervalFields f(v);
   const bool negative = v.months < 0 || v.days < 0 || v.micros < 0;
   const bool positive = v.months > 0 || v.days > 0 || v.micros > 0;
   if (!negative && !positive) {
@@ -133,23 +133,23 @@ void AppendStandard(const Interval& v, std::string* out) {
   const bool has_time = v.days != 0 || v.micros != 0;
   const auto sign = [](bool minus) { return minus ? '-' : '+'; };
   if ((negative && positive) || (v.months != 0 && has_time)) {
-    StrAppend(out, sign(v.months < 0), Magnitude(f.year), '-', Magnitude(f.month), ' ',
-              sign(v.days < 0), Magnitude(f.day), ' ', sign(v.micros < 0));
+    StrAppend(out, sign(v.months < 0), FieldMagnitude(f.year), '-', FieldMagnitude(f.month), ' ',
+              sign(v.days < 0), FieldMagnitude(f.day), ' ', sign(v.micros < 0));
     AppendClock(f, out);
     return;
   }
   if (negative) out->push_back('-');
   if (v.months != 0) {
-    StrAppend(out, Magnitude(f.year), '-', Magnitude(f.month));
+    StrAppend(out, FieldMagnitude(f.year), '-', FieldMagnitude(f.month));
     return;
   }
-  if (v.days != 0) StrAppend(out, Magnitude(f.day), ' ');
+  if (v.days != 0) StrAppend(out, FieldMagnitude(f.day), ' ');
   AppendClock(f, out);
 }
 
 // "P1Y2M3DT4H5M6.5S"
 void AppendIso(const Interval& v, std::string* out) {
-  const Fields f(v);
+  const IntervalFields f(v);
   if (v.months == 0 && v.days == 0 && v.micros == 0) {
     *out += "PT0S";
     return;
@@ -165,7 +165,7 @@ void AppendIso(const Interval& v, std::string* out) {
   if (f.minute != 0) StrAppend(out, sign, f.minute, 'M');
   if (!f.has_seconds()) return;
   StrAppend(out, sign, f.second);
-  AppendFraction(f.micros, out);
+  AppendSecondsFraction(f.micros, out);
   out->push_back('S');
 }
 

@@ -15,8 +15,8 @@ namespace {
 using internal::DatetimeError;
 using internal::DatetimeField;
 
-constexpr int kMonthsPerYear = 12;
-constexpr int kDaysPerMonth = 30;
+constexpr int kMonthsInYear = 12;
+constexpr int kDaysInMonth = 30;
 
 enum class Unit {
   kMicrosecond,
@@ -120,7 +120,7 @@ class Accumulator {
       case Unit::kWeek:
         return AddDaysScaled(whole, 7, fraction);
       case Unit::kMonth:
-        return Add32(whole, &months_) && AddDaysScaled(0, kDaysPerMonth, fraction);
+        return Add32(whole, &months_) && AddDaysScaled(0, kDaysInMonth, fraction);
       case Unit::kYear:
         return AddYears(whole, 1, fraction);
       case Unit::kDecade:
@@ -147,7 +147,7 @@ class Accumulator {
   }
 
   SqlResult<Interval> value() const {
-    const int64_t months = int64_t{years_} * kMonthsPerYear + months_;
+    const int64_t months = int64_t{years_} * kMonthsInYear + months_;
     if (months != static_cast<int32_t>(months)) {
       return errors::Make(sqlstate::kDatetimeFieldOverflow, "interval out of range");
     }
@@ -172,7 +172,7 @@ class Accumulator {
   bool AddYears(int64_t whole, int64_t unit, double fraction) {
     int64_t years;
     return !__builtin_mul_overflow(whole, unit, &years) && Add32(years, &years_) &&
-           Add32(std::llrint(fraction * static_cast<double>(unit) * kMonthsPerYear), &months_);
+           Add32(std::llrint(fraction * static_cast<double>(unit) * kMonthsInYear), &months_);
   }
 
   int64_t micros_ = 0;
@@ -288,10 +288,10 @@ class VerboseParser {
         !ParseInteger(parts[1], &months)) {
       return Error::kSyntax;
     }
-    if (months >= kMonthsPerYear) return Error::kFieldOverflow;
+    if (months >= kMonthsInYear) return Error::kFieldOverflow;
     any_ = true;
     int64_t total;
-    if (__builtin_mul_overflow(years, int64_t{kMonthsPerYear}, &total) ||
+    if (__builtin_mul_overflow(years, int64_t{kMonthsInYear}, &total) ||
         __builtin_add_overflow(total, months, &total)) {
       return Error::kFieldOverflow;
     }
@@ -450,7 +450,7 @@ SqlResult<Interval> ApplyIntervalTypmod(const Interval& v, int32_t typmod) {
   const int32_t mask = (typmod >> 16) & 0x7FFF;
   if (mask != kIntervalFullRange) {
     // Fields finer than the last one are cut.
-    if (mask == kIntervalYear) out.months = out.months / kMonthsPerYear * kMonthsPerYear;
+    if (mask == kIntervalYear) out.months = out.months / kMonthsInYear * kMonthsInYear;
     if (!(mask & (kIntervalDay | kIntervalHour | kIntervalMinute | kIntervalSecond))) {
       out.days = 0;
       out.micros = 0;

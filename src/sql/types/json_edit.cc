@@ -12,9 +12,9 @@
 namespace steno::sql {
 namespace {
 
-using Kind = JsonValue::Kind;
+using JsonKind = JsonValue::Kind;
 
-Datum JsonbDatum(JsonValue value) {
+Datum EditedJsonb(JsonValue value) {
   NormalizeTree(&value);
   std::string out;
   AppendJsonb(value, &out);
@@ -22,7 +22,7 @@ Datum JsonbDatum(JsonValue value) {
 }
 
 bool IsScalar(const JsonValue& value) {
-  return value.kind != Kind::kArray && value.kind != Kind::kObject;
+  return value.kind != JsonKind::kArray && value.kind != JsonKind::kObject;
 }
 
 SqlError NotComposite() {
@@ -40,8 +40,8 @@ class Editor {
       return errors::NullNotAllowed(StrCat("path element at position ", level + 1, " is null"));
     }
     const std::string_view step = path_[level].as_string();
-    if (at->kind == Kind::kObject) return EditMember(at, step, level);
-    if (at->kind == Kind::kArray) return EditElement(at, step, level);
+    if (at->kind == JsonKind::kObject) return EditMember(at, step, level);
+    if (at->kind == JsonKind::kArray) return EditElement(at, step, level);
     if (edit_ == JsonEdit::kAssign) {
       return NotComposite();
     }
@@ -58,7 +58,7 @@ class Editor {
     JsonValue made;
     int64_t index = 0;
     const bool array = ParseInteger(path_[level + 1].as_string(), &index);
-    made.kind = array ? Kind::kArray : Kind::kObject;
+    made.kind = array ? JsonKind::kArray : JsonKind::kObject;
     if (array) {
       made.items.resize(static_cast<size_t>(std::max<int64_t>(index, 0)));
       made.items.push_back(New(level + 1));
@@ -139,7 +139,7 @@ class Editor {
 void StripNulls(JsonValue* value) {
   for (JsonValue& item : value->items) StripNulls(&item);
   std::erase_if(value->members,
-                [](const JsonMember& member) { return member.second.kind == Kind::kNull; });
+                [](const JsonMember& member) { return member.second.kind == JsonKind::kNull; });
   for (JsonMember& member : value->members) StripNulls(&member.second);
 }
 
@@ -149,7 +149,7 @@ void AppendCompact(const JsonValue& value, std::string* out) {
     out->append(value.source);
     return;
   }
-  const bool array = value.kind == Kind::kArray;
+  const bool array = value.kind == JsonKind::kArray;
   out->push_back(array ? '[' : '{');
   for (const JsonValue& item : value.items) {
     if (&item != &value.items[0]) out->push_back(',');
@@ -167,7 +167,7 @@ void AppendCompact(const JsonValue& value, std::string* out) {
 void AppendPretty(const JsonValue& value, size_t indent, std::string* out) {
   if (IsScalar(value)) return AppendJsonb(value, out);
   constexpr size_t kIndent = 4;
-  const bool array = value.kind == Kind::kArray;
+  const bool array = value.kind == JsonKind::kArray;
   bool first = true;
   const auto new_line = [&](size_t width) {
     out->push_back('\n');
@@ -219,7 +219,7 @@ class ObjectText {
   std::string text_;
 };
 
-SqlError SubscriptError(std::string message) {
+SqlError JsonSubscriptError(std::string message) {
   return errors::Make(sqlstate::kArraySubscriptError, std::move(message));
 }
 
@@ -228,7 +228,7 @@ SqlError SubscriptError(std::string message) {
 SqlResult<Datum> JsonbEdit(const Datum& json, const Datum& path, JsonEdit edit,
                            const Datum& value) {
   const ArrayValue& steps = path.as_array();
-  if (steps.dimensions.size() > 1) return SubscriptError("wrong number of array subscripts");
+  if (steps.dimensions.size() > 1) return JsonSubscriptError("wrong number of array subscripts");
   ASSIGN_OR_RETURN(JsonValue document, ParseJson(json.as_string()));
   if (IsScalar(document) && edit == JsonEdit::kAssign) return NotComposite();
   if (IsScalar(document)) {
@@ -241,20 +241,20 @@ SqlResult<Datum> JsonbEdit(const Datum& json, const Datum& path, JsonEdit edit,
     ASSIGN_OR_RETURN(parsed, ParseJson(value.as_string()));
   }
   RETURN_IF_ERROR(Editor(steps.elements, edit, std::move(parsed)).EditAt(&document, 0));
-  return JsonbDatum(std::move(document));
+  return EditedJsonb(std::move(document));
 }
 
 SqlResult<Datum> JsonbDeleteElement(const Datum& json, const Datum& index) {
   ASSIGN_OR_RETURN(JsonValue value, ParseJson(json.as_string()));
   if (IsScalar(value)) return errors::InvalidParameterValue("cannot delete from scalar");
-  if (value.kind == Kind::kObject) {
+  if (value.kind == JsonKind::kObject) {
     return errors::InvalidParameterValue("cannot delete from object using integer index");
   }
   const auto size = static_cast<int64_t>(value.items.size());
   const int64_t at = index.as_int() < 0 ? index.as_int() + size : index.as_int();
   if (at < 0 || at >= size) return json;
   value.items.erase(value.items.begin() + at);
-  return JsonbDatum(std::move(value));
+  return EditedJsonb(std::move(value));
 }
 
 SqlResult<Datum> JsonbDeleteKeys(const Datum& json, const Datum& keys) {
@@ -267,15 +267,15 @@ SqlResult<Datum> JsonbDeleteKeys(const Datum& json, const Datum& keys) {
   };
   std::erase_if(value.members, [&](const JsonMember& member) { return listed(member.first); });
   std::erase_if(value.items, [&](const JsonValue& item) {
-    return item.kind == Kind::kString && listed(item.string);
+    return item.kind == JsonKind::kString && listed(item.string);
   });
-  return JsonbDatum(std::move(value));
+  return EditedJsonb(std::move(value));
 }
 
 SqlResult<Datum> JsonStripNulls(const Datum& json, bool is_jsonb) {
   ASSIGN_OR_RETURN(JsonValue value, ParseJson(json.as_string()));
   StripNulls(&value);
-  if (is_jsonb) return JsonbDatum(std::move(value));
+  if (is_jsonb) return EditedJsonb(std::move(value));
   std::string out;
   AppendCompact(value, &out);
   return Datum::String(out);
@@ -290,12 +290,12 @@ SqlResult<Datum> JsonbPretty(const Datum& json) {
 
 SqlResult<Datum> JsonObjectOfPairs(const Datum& pairs, bool is_jsonb) {
   const ArrayValue& array = pairs.as_array();
-  if (array.dimensions.size() > 2) return SubscriptError("wrong number of array subscripts");
+  if (array.dimensions.size() > 2) return JsonSubscriptError("wrong number of array subscripts");
   if (array.dimensions.size() == 2 && array.dimensions[1].length != 2) {
-    return SubscriptError("array must have two columns");
+    return JsonSubscriptError("array must have two columns");
   }
   if (array.elements.size() % 2 != 0) {
-    return SubscriptError("array must have even number of elements");
+    return JsonSubscriptError("array must have even number of elements");
   }
   ObjectText object;
   for (size_t i = 0; i < array.elements.size(); i += 2) {
@@ -308,10 +308,10 @@ SqlResult<Datum> JsonObjectOfArrays(const Datum& keys, const Datum& values, bool
   const ArrayValue& names = keys.as_array();
   const ArrayValue& members = values.as_array();
   if (names.dimensions.size() > 1 || members.dimensions.size() > 1) {
-    return SubscriptError("wrong number of array subscripts");
+    return JsonSubscriptError("wrong number of array subscripts");
   }
   if (names.elements.size() != members.elements.size()) {
-    return SubscriptError("mismatched array dimensions");
+    return JsonSubscriptError("mismatched array dimensions");
   }
   ObjectText object;
   for (size_t i = 0; i < names.elements.size(); ++i) {

@@ -132,9 +132,9 @@ Node Unary(Kind kind, std::string op, Node arg) {
   return node;
 }
 
-class Parser {
+class PathParser {
  public:
-  explicit Parser(std::string_view text) : lexer_(text) {}
+  explicit PathParser(std::string_view text) : lexer_(text) {}
 
   SqlResult<JsonPath> Run() {
     JsonPath path;
@@ -264,10 +264,10 @@ class Parser {
     return node;
   }
 
-  SqlResult<Node> Sum() { return Operators("+-", &Parser::Product); }
-  SqlResult<Node> Product() { return Operators("*/%", &Parser::Signed); }
+  SqlResult<Node> Sum() { return Operators("+-", &PathParser::Product); }
+  SqlResult<Node> Product() { return Operators("*/%", &PathParser::Signed); }
 
-  SqlResult<Node> Operators(std::string_view symbols, SqlResult<Node> (Parser::*operand)()) {
+  SqlResult<Node> Operators(std::string_view symbols, SqlResult<Node> (PathParser::*operand)()) {
     ASSIGN_OR_RETURN(Node left, (this->*operand)());
     while (token_.type == Token::Type::kSymbol && token_.text.size() == 1 &&
            symbols.find(token_.text[0]) != std::string_view::npos) {
@@ -475,7 +475,7 @@ SqlResult<JsonPath> ParseJsonPath(std::string_view text) {
     return errors::Make(sqlstate::kInvalidTextRepresentation,
                         StrCat("invalid input syntax for type jsonpath: \"", text, "\""));
   }
-  return Parser(text).Run();
+  return PathParser(text).Run();
 }
 
 }  // namespace steno::sql

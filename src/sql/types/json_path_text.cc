@@ -30,7 +30,7 @@ int PriorityOf(const Node& node) {
   }
 }
 
-class Printer {
+class PathPrinter {
  public:
   std::string Run(const JsonPath& path) {
     if (path.strict) out_ += "strict ";
@@ -170,7 +170,7 @@ class Printer {
 }  // namespace
 
 std::string JsonPathText(const JsonPath& path) {
-  return Printer().Run(path);
+  return PathPrinter().Run(path);
 }
 
 }  // namespace steno::sql

@@ -13,7 +13,7 @@ constexpr std::pair<TypeId, TypeId> kMultiranges[] = {
     {kTstzMultirange, kTstzRange}, {kDateMultirange, kDateRange}, {kInt8Multirange, kInt8Range},
 };
 
-constexpr size_t kZerosBytes = 4;
+constexpr size_t kMultirangeZerosBytes = 4;
 constexpr size_t kCountBytes = 4;
 
 // Encoded, in order, without those that are empty.
@@ -32,7 +32,7 @@ SqlResult<std::vector<std::string>> Sorted(TypeId range_type,
 size_t TailBytes(TypeId type, std::string_view value) {
   if (type != kNumMultirange || value.size() < kCountBytes) return 0;
   WireReader count(value.substr(value.size() - kCountBytes));
-  const auto bytes = static_cast<uint32_t>(count.Int32()) * kZerosBytes + kCountBytes;
+  const auto bytes = static_cast<uint32_t>(count.Int32()) * kMultirangeZerosBytes + kCountBytes;
   return std::min(bytes, value.size());
 }
 
@@ -99,7 +99,7 @@ std::string MultirangeOfKey(TypeId type, std::string key) {
   int32_t count = 0;
   while (!in.empty() && TakeRangeKey(RangeIn(type), &in, &range)) ++count;
   if (count == 0) return key;
-  key.append(static_cast<size_t>(count) * kZerosBytes, '\0');
+  key.append(static_cast<size_t>(count) * kMultirangeZerosBytes, '\0');
   AppendInt32(count, &key);
   return key;
 }
@@ -115,9 +115,9 @@ RangeList ToRanges(TypeId type, const Datum& value) {
   RangeList ranges;
   RangeValue range;
   while (!in.empty() && TakeRangeKey(RangeIn(type), &in, &range)) {
-    if (zeros.size() >= kZerosBytes) {
-      RestoreZeros(zeros.substr(0, kZerosBytes), &range);
-      zeros.remove_prefix(kZerosBytes);
+    if (zeros.size() >= kMultirangeZerosBytes) {
+      RestoreZeros(zeros.substr(0, kMultirangeZerosBytes), &range);
+      zeros.remove_prefix(kMultirangeZerosBytes);
     }
     ranges.push_back(range);
   }

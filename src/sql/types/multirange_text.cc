@@ -15,9 +15,9 @@ namespace {
 constexpr std::string_view kEmptyWord = "empty";
 
 // {[1,3), (5,8]}: the texts of the ranges, which are read as such.
-class Splitter {
+class MultirangeSplitter {
  public:
-  explicit Splitter(std::string_view text) : text_(text) {}
+  explicit MultirangeSplitter(std::string_view text) : text_(text) {}
 
   SqlResult<std::vector<std::string_view>> Run() {
     std::vector<std::string_view> ranges;
@@ -80,7 +80,7 @@ class Splitter {
 
 SqlResult<Datum> ParseMultirange(std::string_view text, TypeId type,
                                  const FormatSettings& settings) {
-  ASSIGN_OR_RETURN(const std::vector<std::string_view> parts, Splitter(text).Run());
+  ASSIGN_OR_RETURN(const std::vector<std::string_view> parts, MultirangeSplitter(text).Run());
   const TypeId range_type = RangeIn(type);
   std::vector<RangeValue> ranges;
   for (const std::string_view part : parts) {

@@ -74,7 +74,7 @@ void AppendOctets(const uint8_t* octets, int count, std::string* out) {
   }
 }
 
-struct Run {
+struct ZeroRun {
   int begin = 0;
   int length = 0;
   bool Contains(int i) const { return i >= begin && i < begin + length; }
@@ -86,12 +86,12 @@ int WordAt(const Network& network, int i) {
 }
 
 // The first of the longest runs of zeros.
-Run LongestZeros(const Network& network, int words) {
-  Run best;
-  Run now;
+ZeroRun LongestZeros(const Network& network, int words) {
+  ZeroRun best;
+  ZeroRun now;
   for (int i = 0; i < words; ++i) {
     if (WordAt(network, i) != 0) {
-      now = Run();
+      now = ZeroRun();
       continue;
     }
     if (now.length++ == 0) now.begin = i;
@@ -102,8 +102,8 @@ Run LongestZeros(const Network& network, int words) {
 
 void AppendV6(const Network& network, std::string* out) {
   constexpr int kWords = 8;
-  Run zeros = LongestZeros(network, kWords);
-  if (zeros.length < 2) zeros = Run();
+  ZeroRun zeros = LongestZeros(network, kWords);
+  if (zeros.length < 2) zeros = ZeroRun();
   const bool has_v4 = zeros.begin == 0 &&
                       (zeros.length == 6 || (zeros.length == 5 && WordAt(network, 5) == 0xFFFF));
   for (int i = 0; i < kWords; ++i) {
@@ -140,7 +140,7 @@ void AppendV6Prefix(const Network& network, std::string* out) {
     return;
   }
   const int words = std::max((network.bits + 15) / 16, 2);
-  const Run zeros = LongestZeros(network, words);
+  const ZeroRun zeros = LongestZeros(network, words);
   for (int i = 0; i < words; ++i) {
     if (zeros.Contains(i)) {
       if (i == zeros.begin) out->push_back(':');

@@ -61,9 +61,9 @@ struct NumberTemplate {
   bool roman = false;
 };
 
-class Splitter {
+class PatternSplitter {
  public:
-  explicit Splitter(std::string_view text) : rest_(text) {}
+  explicit PatternSplitter(std::string_view text) : rest_(text) {}
 
   SqlResult<NumberTemplate> Split() {
     while (!rest_.empty()) {
@@ -238,9 +238,9 @@ struct Digits {
   }
 };
 
-class Printer {
+class NumberPrinter {
  public:
-  Printer(const NumberTemplate& pattern, Digits digits)
+  NumberPrinter(const NumberTemplate& pattern, Digits digits)
       : pattern_(pattern), digits_(std::move(digits)), places_(pattern.whole + pattern.shift) {
     too_long_ = !pattern.roman && static_cast<int>(digits_.whole.size()) > places_;
     if (too_long_) {
@@ -416,7 +416,7 @@ Numeric Known(std::string_view text) {
   CHECK(number.has_value()) << text;
   return *number;
 }
-Numeric PowerOfTen(int exponent) {
+Numeric ShiftFactor(int exponent) {
   return Known("1e" + std::to_string(exponent));
 }
 
@@ -455,7 +455,7 @@ std::string FloatText(double value, int digits, const NumberTemplate& pattern) {
 }  // namespace
 
 SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Datum& pattern) {
-  ASSIGN_OR_RETURN(const NumberTemplate parsed, Splitter(pattern.as_string()).Split());
+  ASSIGN_OR_RETURN(const NumberTemplate parsed, PatternSplitter(pattern.as_string()).Split());
   if (parsed.items.empty()) return Datum::String("");
   const bool is_float = type == TypeId::kFloat8 || type == TypeId::kFloat4;
   Numeric number;
@@ -478,17 +478,17 @@ SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Da
     constexpr int kFloatDigits = 6;
     const int digits = type == TypeId::kFloat8 ? kDoubleDigits : kFloatDigits;
     return Datum::String(
-        Printer(parsed, Digits(FloatText(value.as_double(), digits, parsed))).Print());
+        NumberPrinter(parsed, Digits(FloatText(value.as_double(), digits, parsed))).Print());
   }
   if (parsed.shift > 0 && number.is_finite()) {
-    ASSIGN_OR_RETURN(number, Numeric::Multiply(number, PowerOfTen(parsed.shift)));
+    ASSIGN_OR_RETURN(number, Numeric::Multiply(number, ShiftFactor(parsed.shift)));
   }
   if (number.is_finite()) number = number.Round(parsed.fraction);
-  return Datum::String(Printer(parsed, Digits(number.ToString())).Print());
+  return Datum::String(NumberPrinter(parsed, Digits(number.ToString())).Print());
 }
 
 SqlResult<Datum> kernels::TextToNumber(const Datum& text, const Datum& pattern) {
-  ASSIGN_OR_RETURN(const NumberTemplate parsed, Splitter(pattern.as_string()).Split());
+  ASSIGN_OR_RETURN(const NumberTemplate parsed, PatternSplitter(pattern.as_string()).Split());
   if (parsed.scientific) return errors::FeatureNotSupported("\"EEEE\" not supported for input");
   if (parsed.roman) return errors::FeatureNotSupported("\"RN\" not supported for input");
   if (pattern.as_string().empty()) return Datum::Null();
@@ -553,7 +553,7 @@ SqlResult<Datum> kernels::TextToNumber(const Datum& text, const Datum& pattern) 
   ASSIGN_OR_RETURN(value, value.ApplyTypmod(NumericTypmod(
                               std::max(parsed.whole + parsed.fraction, 1), parsed.fraction)));
   if (parsed.shift > 0) {
-    ASSIGN_OR_RETURN(value, Numeric::Divide(value, PowerOfTen(parsed.shift)));
+    ASSIGN_OR_RETURN(value, Numeric::Divide(value, ShiftFactor(parsed.shift)));
   }
   return Datum::FromNumeric(value);
 }

@@ -24,11 +24,11 @@ bool BothSmall(const Numeric& a, const Numeric& b) {
   return A::IsSmall(a) && A::IsSmall(b);
 }
 
-uint64_t Magnitude(int64_t v) {
+uint64_t AbsoluteValue(int64_t v) {
   return v < 0 ? uint64_t{0} - static_cast<uint64_t>(v) : static_cast<uint64_t>(v);
 }
 
-int FloorDivide(int a, int b) {
+int FloorQuotient(int a, int b) {
   return a >= 0 ? a / b : -((-a + b - 1) / b);
 }
 
@@ -131,7 +131,7 @@ int CountDigits(const BigInt& v) {
 }
 
 int CountDigits(const Numeric& n) {
-  return A::IsSmall(n) ? CountDigits(Magnitude(A::Small(n))) : CountDigits(A::Big(n));
+  return A::IsSmall(n) ? CountDigits(AbsoluteValue(A::Small(n))) : CountDigits(A::Big(n));
 }
 
 BigInt DivideRounded(const BigInt& v, const BigInt& divisor) {
@@ -168,10 +168,10 @@ SqlResult<Numeric> CheckedNumeric(Numeric n) {
 LeadingGroup LeadingGroupOf(const Numeric& n) {
   if (n.is_zero()) return {0, 0};
   const int exponent = CountDigits(n) - n.scale() - 1;
-  const int weight = FloorDivide(exponent, kGroupDigits);
+  const int weight = FloorQuotient(exponent, kGroupDigits);
   const int shift = n.scale() + weight * kGroupDigits;
   if (A::IsSmall(n) && shift <= 18) {
-    const uint64_t m = Magnitude(A::Small(n));
+    const uint64_t m = AbsoluteValue(A::Small(n));
     const Int128 group = shift >= 0 ? Int128{m} / PowerOfTen128(shift)
                                     : Int128{m} * PowerOfTen128(std::min(-shift, 18));
     return {weight, static_cast<int>(group)};

@@ -12,7 +12,7 @@ namespace {
 
 using A = NumericAccess;
 
-constexpr int kGroupDigits = 4;
+constexpr int kWireGroupDigits = 4;
 constexpr uint16_t kPositive = 0x0000;
 constexpr uint16_t kNegative = 0x4000;
 constexpr uint16_t kNaN = 0xC000;
@@ -39,14 +39,14 @@ void NumericToWire(const Numeric& v, std::string* out) {
   // Both sides of the point are filled up to whole groups of four.
   if (digits.size() < scale) digits.insert(0, scale - digits.size(), '0');
   const size_t integer_digits = digits.size() - scale;
-  digits.insert(0, (kGroupDigits - integer_digits % kGroupDigits) % kGroupDigits, '0');
-  digits.append((kGroupDigits - scale % kGroupDigits) % kGroupDigits, '0');
+  digits.insert(0, (kWireGroupDigits - integer_digits % kWireGroupDigits) % kWireGroupDigits, '0');
+  digits.append((kWireGroupDigits - scale % kWireGroupDigits) % kWireGroupDigits, '0');
   std::vector<int16_t> groups;
-  for (size_t i = 0; i < digits.size(); i += kGroupDigits) {
+  for (size_t i = 0; i < digits.size(); i += kWireGroupDigits) {
     groups.push_back(static_cast<int16_t>((digits[i] - '0') * 1000 + (digits[i + 1] - '0') * 100 +
                                           (digits[i + 2] - '0') * 10 + (digits[i + 3] - '0')));
   }
-  int weight = static_cast<int>((integer_digits + kGroupDigits - 1) / kGroupDigits) - 1;
+  int weight = static_cast<int>((integer_digits + kWireGroupDigits - 1) / kWireGroupDigits) - 1;
   const auto first = std::find_if(groups.begin(), groups.end(), [](int16_t g) { return g != 0; });
   weight -= static_cast<int>(first - groups.begin());
   groups.erase(groups.begin(), first);
@@ -81,7 +81,7 @@ SqlResult<Numeric> NumericFromWire(std::string_view bytes) {
       return errors::InvalidBinary("invalid digit in external \"numeric\" value");
     }
     const std::string text = std::to_string(group);
-    digits.append(kGroupDigits - text.size(), '0').append(text);
+    digits.append(kWireGroupDigits - text.size(), '0').append(text);
   }
   if (in.failed()) return incomplete();
   if (!in.Done()) return errors::InvalidBinary("incorrect binary data format");
@@ -91,7 +91,7 @@ SqlResult<Numeric> NumericFromWire(std::string_view bytes) {
   if (sign == kNegative) mantissa = -mantissa;
   // The last group counts units of 10^(4 * (weight - count + 1)). Digits beyond the display scale
   // are cut, as numeric_recv does.
-  const int exponent = kGroupDigits * (weight - count + 1);
+  const int exponent = kWireGroupDigits * (weight - count + 1);
   if (exponent >= 0) {
     return CheckedNumeric(A::Make(BigInt(mantissa * PowerOfTen(exponent)), 0).Round(scale));
   }

@@ -11,12 +11,12 @@ namespace {
 
 using A = NumericAccess;
 
-constexpr char kNegInfinity = '\x10';
-constexpr char kNegative = '\x20';
+constexpr char kNegInfinityTag = '\x10';
+constexpr char kNegativeTag = '\x20';
 constexpr char kZero = '\x30';
-constexpr char kPositive = '\x40';
-constexpr char kInfinity = '\x50';
-constexpr char kNaN = '\x60';
+constexpr char kPositiveTag = '\x40';
+constexpr char kInfinityTag = '\x50';
+constexpr char kNaNTag = '\x60';
 
 // The exponent to base 100 takes one byte around zero, else an escape and three bytes.
 constexpr int kExponentBias = 0x80;
@@ -70,11 +70,11 @@ int FloorHalf(int v) {
 
 void EncodeNumericKey(const Numeric& v, std::string* out) {
   if (v.is_nan()) {
-    out->push_back(kNaN);
+    out->push_back(kNaNTag);
     return;
   }
   if (v.is_infinite()) {
-    out->push_back(v.sign() < 0 ? kNegInfinity : kInfinity);
+    out->push_back(v.sign() < 0 ? kNegInfinityTag : kInfinityTag);
     return;
   }
   if (v.is_zero()) {
@@ -82,7 +82,7 @@ void EncodeNumericKey(const Numeric& v, std::string* out) {
     return;
   }
   const bool negative = v.sign() < 0;
-  out->push_back(negative ? kNegative : kPositive);
+  out->push_back(negative ? kNegativeTag : kPositiveTag);
   const size_t from = out->size();
   std::string digits = A::IsSmall(v) ? std::to_string(A::Small(v)) : A::Big(v).str();
   if (negative) digits.erase(0, 1);
@@ -108,23 +108,23 @@ bool DecodeNumericKey(std::string_view* in, Numeric* v) {
   const char kind = in->front();
   in->remove_prefix(1);
   switch (kind) {
-    case kNaN:
+    case kNaNTag:
       *v = Numeric::NaN();
       return true;
-    case kInfinity:
-    case kNegInfinity:
-      *v = Numeric::Infinity(kind == kNegInfinity);
+    case kInfinityTag:
+    case kNegInfinityTag:
+      *v = Numeric::Infinity(kind == kNegInfinityTag);
       return true;
     case kZero:
       *v = Numeric(0);
       return true;
-    case kNegative:
-    case kPositive:
+    case kNegativeTag:
+    case kPositiveTag:
       break;
     default:
       return false;
   }
-  const uint8_t flip = kind == kNegative ? 0xFF : 0;
+  const uint8_t flip = kind == kNegativeTag ? 0xFF : 0;
   int exponent;
   if (!DecodeExponent(in, flip, &exponent)) return false;
   std::string digits;
@@ -146,7 +146,7 @@ bool DecodeNumericKey(std::string_view* in, Numeric* v) {
   if (scale < 0) digits.append(static_cast<size_t>(-scale), '0');
   if (digits.size() > kDigitsMax) return false;
   BigInt mantissa(digits);
-  if (kind == kNegative) mantissa = -mantissa;
+  if (kind == kNegativeTag) mantissa = -mantissa;
   *v = A::Make(std::move(mantissa), std::max(scale, 0));
   return true;
 }

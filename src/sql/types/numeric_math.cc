@@ -17,8 +17,8 @@ namespace {
 using A = NumericAccess;
 
 constexpr int kGuardDigits = 20;
-constexpr int kSignificantDigitsMin = 16;
-constexpr int kGroupDigits = 4;
+constexpr int kResultDigitsMin = 16;
+constexpr int kDigitsPerWeight = 4;
 constexpr int64_t kSmallFraction = int64_t{1} << 31;
 constexpr double kLog10OfE = 0.434294481903252;
 // exp() beyond this has more digits than a result may have.
@@ -26,7 +26,7 @@ constexpr double kExpArgumentMax = 6000;
 // Integer powers with up to this many digits are computed exactly.
 constexpr int64_t kExactPowerDigitsMax = 20000;
 
-SqlError Overflow() {
+SqlError NumericOverflow() {
   return errors::NumericOutOfRange("value overflows numeric format");
 }
 
@@ -130,7 +130,7 @@ int LnWeight(const Numeric& v) {
     const Numeric x = *Numeric::Subtract(v, Numeric(1));
     if (x.is_zero()) return 0;
     const LeadingGroup group = LeadingGroupOf(x);
-    return group.weight * kGroupDigits + static_cast<int>(std::log10(group.digit));
+    return group.weight * kDigitsPerWeight + static_cast<int>(std::log10(group.digit));
   }
   if (v.is_zero()) return 0;
   const int exponent = CountDigits(v) - v.scale() - 1;
@@ -163,8 +163,8 @@ SqlStatus CheckLogArgument(const Numeric& v) {
 }
 
 int PowerScale(double decimal_weight, const Numeric& base, const Numeric& exponent) {
-  return ClampScale(std::max(
-      {kSignificantDigitsMin - SaturatingInt(decimal_weight), base.scale(), exponent.scale()}));
+  return ClampScale(
+      std::max({kResultDigitsMin - SaturatingInt(decimal_weight), base.scale(), exponent.scale()}));
 }
 
 // exponent * ln(base) as a double; an infinity where it is beyond a million or so. The base may be
@@ -250,7 +250,7 @@ Numeric RoundedIntegerPower(const Numeric& base, int64_t exponent, double decima
 SqlResult<Numeric> IntegerPower(const Numeric& base, int64_t exponent, const Numeric& exp_value) {
   const double weight =
       base.is_zero() ? 0 : static_cast<double>(exponent) * Log10Estimate(base.Abs());
-  if (weight > Numeric::kIntegerDigitsMax) return Overflow();
+  if (weight > Numeric::kIntegerDigitsMax) return NumericOverflow();
   // Integer powers show 16 digits after the point whatever their size.
   const int scale = PowerScale(0, base, exp_value);
   if (weight + 1 < -Numeric::kResultScaleMax) return Numeric(0, scale);
@@ -328,9 +328,8 @@ SqlResult<Numeric> NumericSqrt(const Numeric& v) {
   }
   if (v.is_infinite()) return v;
   const int weight = LeadingGroupOf(v).weight;
-  const int root_weight = (weight + 1) * kGroupDigits / 2 - 1;
-  return NumericSqrtAtScale(v,
-                            ClampScale(std::max(kSignificantDigitsMin - root_weight, v.scale())));
+  const int root_weight = (weight + 1) * kDigitsPerWeight / 2 - 1;
+  return NumericSqrtAtScale(v, ClampScale(std::max(kResultDigitsMin - root_weight, v.scale())));
 }
 
 Numeric NumericSqrtAtScale(const Numeric& v, int scale) {
@@ -347,9 +346,8 @@ SqlResult<Numeric> NumericExp(const Numeric& v) {
   if (v.is_infinite()) return v.sign() > 0 ? v : Numeric(0);
   const double estimate = v.ToDouble();
   const double weight = std::clamp(estimate * kLog10OfE, -2000.0, 2000.0);
-  const int scale =
-      ClampScale(std::max(kSignificantDigitsMin - static_cast<int>(weight), v.scale()));
-  if (estimate >= kExpArgumentMax) return Overflow();
+  const int scale = ClampScale(std::max(kResultDigitsMin - static_cast<int>(weight), v.scale()));
+  if (estimate >= kExpArgumentMax) return NumericOverflow();
   if (estimate <= -kExpArgumentMax) return Numeric(0, scale);
   const int digits = scale + std::max(SaturatingInt(estimate * kLog10OfE), 0) + kGuardDigits;
   return FromFixed(FixedExp(MantissaAtScale(v, digits), digits), digits, scale);
@@ -358,7 +356,7 @@ SqlResult<Numeric> NumericExp(const Numeric& v) {
 SqlResult<Numeric> NumericLn(const Numeric& v) {
   RETURN_IF_ERROR(CheckLogArgument(v));
   if (!v.is_finite()) return v;
-  const int scale = ClampScale(std::max(kSignificantDigitsMin - LnWeight(v), v.scale()));
+  const int scale = ClampScale(std::max(kResultDigitsMin - LnWeight(v), v.scale()));
   const int digits = scale + kGuardDigits;
   return FromFixed(FixedLn(v, digits), digits, scale);
 }
@@ -374,7 +372,7 @@ SqlResult<Numeric> NumericLog(const Numeric& base, const Numeric& v) {
   if (base.is_infinite()) return v.is_infinite() ? Numeric::NaN() : Numeric(0);
   if (v.is_infinite()) return v;
   const int weight = LnWeight(v) - LnWeight(base);
-  const int scale = ClampScale(std::max({kSignificantDigitsMin - weight, base.scale(), v.scale()}));
+  const int scale = ClampScale(std::max({kResultDigitsMin - weight, base.scale(), v.scale()}));
   const int digits = scale + kGuardDigits + std::abs(LnWeight(v)) + std::abs(LnWeight(base));
   const BigInt denominator = FixedLn(base, digits);
   if (denominator == 0) return errors::DivisionByZero();
@@ -397,9 +395,9 @@ SqlResult<Numeric> NumericPower(const Numeric& base, const Numeric& exponent) {
     const std::optional<int64_t> n = exponent.ToInt64();
     if (n.has_value() && *n == static_cast<int32_t>(*n)) return IntegerPower(base, *n, exponent);
   }
-  if (base.is_zero()) return Numeric(0, kSignificantDigitsMin);
+  if (base.is_zero()) return Numeric(0, kResultDigitsMin);
   const double ln = LnOfPower(base.Abs(), exponent);
-  if (ln >= kExpArgumentMax) return Overflow();
+  if (ln >= kExpArgumentMax) return NumericOverflow();
   if (ln <= -kExpArgumentMax) return Numeric(0, Numeric::kResultScaleMax);
   const double weight = ln * kLog10OfE;
   const int scale = PowerScale(weight, base, exponent);
@@ -411,7 +409,7 @@ SqlResult<Numeric> NumericPower(const Numeric& base, const Numeric& exponent) {
 
 SqlResult<Numeric> NumericFactorial(int64_t n) {
   if (n < 0) return errors::NumericOutOfRange("factorial of a negative number is undefined");
-  if (n > 32177) return Overflow();
+  if (n > 32177) return NumericOverflow();
   BigInt product = 1;
   for (int64_t i = 2; i <= n; ++i) product *= i;
   return A::Make(std::move(product), 0);

@@ -1,5 +1,7 @@
 #include "sql/types/record_in.h"
 
+#include <absl/strings/ascii.h>
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -15,9 +17,9 @@
 namespace steno::sql {
 namespace {
 
-using Fields = std::vector<TypeField>;
+using RecordFields = std::vector<TypeField>;
 
-const Fields* FieldsOf(Type type, const FormatSettings& settings) {
+const RecordFields* FieldsOf(Type type, const FormatSettings& settings) {
   return settings.own_types == nullptr ? nullptr : settings.own_types->FieldsOf(type.id);
 }
 
@@ -25,14 +27,10 @@ SqlError Unknown(Type type) {
   return errors::Internal("the fields of type " + FormatType(type) + " are not known here");
 }
 
-bool IsBlank(char c) {
-  return c == ' ' || (c >= '\t' && c <= '\r');
-}
-
 // Cuts the text of a row into those of its fields; none: NULL.
-class Splitter {
+class RecordSplitter {
  public:
-  explicit Splitter(std::string_view text) : text_(text) {}
+  explicit RecordSplitter(std::string_view text) : text_(text) {}
 
   SqlResult<std::vector<std::optional<std::string>>> Run() {
     SkipBlanks();
@@ -59,7 +57,7 @@ class Splitter {
  private:
   char Peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   void SkipBlanks() {
-    while (at_ < text_.size() && IsBlank(text_[at_])) ++at_;
+    while (at_ < text_.size() && absl::ascii_isspace(text_[at_])) ++at_;
   }
 
   SqlResult<std::optional<std::string>> Field() {
@@ -85,7 +83,7 @@ class Splitter {
   size_t at_ = 0;
 };
 
-RecordValue NewRecord(const Fields& fields) {
+RecordValue NewRecord(const RecordFields& fields) {
   RecordValue record;
   for (const TypeField& field : fields) record.types.push_back(field.type);
   return record;
@@ -94,9 +92,9 @@ RecordValue NewRecord(const Fields& fields) {
 }  // namespace
 
 SqlResult<Datum> CompositeIn(Type type, std::string_view text, const FormatSettings& settings) {
-  const Fields* const fields = FieldsOf(type, settings);
+  const RecordFields* const fields = FieldsOf(type, settings);
   if (fields == nullptr) return Unknown(type);
-  Splitter splitter(text);
+  RecordSplitter splitter(text);
   ASSIGN_OR_RETURN(auto texts, splitter.Run());
   // () is the text of no field and of one that is NULL.
   if (fields->empty() && texts.size() == 1 && !texts[0].has_value()) texts.clear();
@@ -117,7 +115,7 @@ SqlResult<Datum> CompositeIn(Type type, std::string_view text, const FormatSetti
 
 SqlResult<Datum> CompositeFromWire(Type type, std::string_view bytes,
                                    const FormatSettings& settings) {
-  const Fields* const fields = FieldsOf(type, settings);
+  const RecordFields* const fields = FieldsOf(type, settings);
   if (fields == nullptr) return Unknown(type);
   WireReader in(bytes);
   const int32_t count = in.Int32();
@@ -146,7 +144,7 @@ SqlResult<Datum> CompositeFromWire(Type type, std::string_view bytes,
 }
 
 SqlResult<Datum> ToComposite(const Datum& row, const CastArgs& args) {
-  const Fields* const fields = FieldsOf(args.to, args.settings);
+  const RecordFields* const fields = FieldsOf(args.to, args.settings);
   if (fields == nullptr) return Unknown(args.to);
   const RecordValue& given = row.as_record();
   if (given.values.size() != fields->size()) {
@@ -167,7 +165,7 @@ SqlResult<Datum> ToComposite(const Datum& row, const CastArgs& args) {
 }
 
 Datum WithFieldNames(const Datum& row, Type type, const FormatSettings& settings) {
-  const Fields* const fields = FieldsOf(type, settings);
+  const RecordFields* const fields = FieldsOf(type, settings);
   if (fields == nullptr || row.is_null()) return row;
   RecordValue record = row.as_record();
   std::vector<Datum> names;

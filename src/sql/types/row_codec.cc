@@ -104,7 +104,7 @@ std::string ValueOfKeyBytes(TypeId type, std::string key) {
                                 : RangeOfKey(type, std::move(key));
 }
 
-__int128 IntervalSpan(const Interval& v) {
+__int128 IntervalKeySpan(const Interval& v) {
   return (static_cast<__int128>(v.months) * 30 + v.days) * kMicrosPerDay + v.micros;
 }
 
@@ -127,12 +127,12 @@ void EncodeCollated(TypeId type, std::string_view text, std::string* out) {
 }
 
 // Values do not know of the collation of their type.
-TypeId ElementIn(TypeId type, const ArrayValue& v) {
+TypeId StoredElementType(TypeId type, const ArrayValue& v) {
   return IsCollated(type) ? ElementOf(type) : v.element;
 }
 
 void EncodeArray(TypeId type, const ArrayValue& v, std::string* out) {
-  const TypeId inner = ElementIn(type, v);
+  const TypeId inner = StoredElementType(type, v);
   for (const Datum& element : v.elements) {
     out->push_back(element.is_null() ? kArrayNull : kArrayElement);
     if (!element.is_null()) EncodePayload(inner, element, out);
@@ -175,7 +175,7 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
       return;
     }
     case Form::kInterval: {
-      const __int128 span = IntervalSpan(value.as_interval());
+      const __int128 span = IntervalKeySpan(value.as_interval());
       EncodeInt64(static_cast<int64_t>(span >> 64), out);
       EncodeUint64(static_cast<uint64_t>(span), out);
       return;
@@ -366,7 +366,7 @@ bool DecodePayload(Type type, std::string_view* in, Datum* value) {
 }
 
 bool SameArray(Type type, const ArrayValue& v) {
-  const Type inner{ElementIn(type.id, v), type.typmod};
+  const Type inner{StoredElementType(type.id, v), type.typmod};
   for (const Datum& element : v.elements) {
     if (!element.is_null() && KeyLosesDatum(inner, element)) return false;
   }

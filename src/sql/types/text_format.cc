@@ -311,7 +311,7 @@ SqlStatus AppendConversion(const Conversion& c, const Datum& value, std::string*
   return {};
 }
 
-std::string Digest(const EVP_MD* algorithm, std::string_view bytes) {
+std::string HashBytes(const EVP_MD* algorithm, std::string_view bytes) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned int size = 0;
   CHECK(EVP_Digest(bytes.data(), bytes.size(), digest, &size, algorithm, nullptr) == 1);
@@ -468,14 +468,14 @@ SqlResult<Datum> Decode(const Datum& text, const Datum& format) {
 
 SqlResult<Datum> Md5(const Datum& text) {
   std::string out;
-  AppendHex(Digest(EVP_md5(), text.as_string()), &out);
+  AppendHex(HashBytes(EVP_md5(), text.as_string()), &out);
   return Datum::String(out);
 }
 SqlResult<Datum> Sha256(const Datum& bytes) {
-  return Datum::String(Digest(EVP_sha256(), bytes.as_string()));
+  return Datum::String(HashBytes(EVP_sha256(), bytes.as_string()));
 }
 SqlResult<Datum> Sha512(const Datum& bytes) {
-  return Datum::String(Digest(EVP_sha512(), bytes.as_string()));
+  return Datum::String(HashBytes(EVP_sha512(), bytes.as_string()));
 }
 
 }  // namespace steno::sql::kernels

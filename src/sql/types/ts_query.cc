@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-using Kind = TsItem::Kind;
+using ItemKind = TsItem::Kind;
 
 constexpr size_t kHeaderBytes = 4;
 constexpr char kOperand = 1;
@@ -24,9 +24,9 @@ void AppendItem(const TsItem& item, std::string* out) {
     out->append(item.text).push_back('\0');
     return;
   }
-  const int code = static_cast<int>(item.kind) - static_cast<int>(Kind::kNot) + 1;
+  const int code = static_cast<int>(item.kind) - static_cast<int>(ItemKind::kNot) + 1;
   *out += {kOperator, static_cast<char>(code)};
-  if (item.kind != Kind::kPhrase) return;
+  if (item.kind != ItemKind::kPhrase) return;
   *out += {static_cast<char>(item.distance >> 8), static_cast<char>(item.distance)};
 }
 
@@ -45,9 +45,9 @@ bool TakeItem(std::string_view* in, TsItem* item) {
   }
   const int code = (*in)[1];
   if (type != kOperator || code < 1 || code > 4) return false;
-  item->kind = static_cast<Kind>(static_cast<int>(Kind::kNot) + code - 1);
+  item->kind = static_cast<ItemKind>(static_cast<int>(ItemKind::kNot) + code - 1);
   in->remove_prefix(2);
-  if (item->kind != Kind::kPhrase) return true;
+  if (item->kind != ItemKind::kPhrase) return true;
   if (in->size() < 2) return false;
   item->distance = static_cast<uint8_t>((*in)[0]) << 8 | static_cast<uint8_t>((*in)[1]);
   in->remove_prefix(2);

@@ -11,20 +11,20 @@
 namespace steno::sql {
 namespace {
 
-using Kind = TsItem::Kind;
+using ItemKind = TsItem::Kind;
 
-int PriorityOf(Kind kind) {
+int PriorityOf(ItemKind kind) {
   switch (kind) {
-    case Kind::kOr:
+    case ItemKind::kOr:
       return 1;
-    case Kind::kAnd:
+    case ItemKind::kAnd:
       return 2;
-    case Kind::kPhrase:
+    case ItemKind::kPhrase:
       return 3;
-    case Kind::kNot:
+    case ItemKind::kNot:
       return 4;
-    case Kind::kLexeme:
-    case Kind::kStop:
+    case ItemKind::kLexeme:
+    case ItemKind::kStop:
       break;
   }
   return 5;
@@ -35,8 +35,8 @@ class Operators {
  public:
   explicit Operators(TsItems* out) : out_(*out) {}
 
-  void Push(Kind kind, int distance = 0) {
-    if (kind != Kind::kNot) PopFrom(PriorityOf(kind));
+  void Push(ItemKind kind, int distance = 0) {
+    if (kind != ItemKind::kNot) PopFrom(PriorityOf(kind));
     open_.push_back({.kind = kind, .distance = distance});
   }
   // A parenthesis is kept as an operand, which an operator cannot be.
@@ -107,7 +107,7 @@ class QueryReader {
     const char c = rest_.empty() ? '\0' : rest_.front();
     if (c == '!' || c == '(') {
       rest_.remove_prefix(1);
-      c == '!' ? operators_.Push(Kind::kNot) : operators_.Open();
+      c == '!' ? operators_.Push(ItemKind::kNot) : operators_.Open();
       return false;
     }
     if (c == ':') return words->SyntaxError();
@@ -139,7 +139,7 @@ class QueryReader {
   SqlResult<bool> ReadOperator() {
     const char c = rest_.front();
     if (c == '&' || c == '|') {
-      operators_.Push(c == '&' ? Kind::kAnd : Kind::kOr);
+      operators_.Push(c == '&' ? ItemKind::kAnd : ItemKind::kOr);
       rest_.remove_prefix(1);
       return true;
     }
@@ -156,7 +156,7 @@ class QueryReader {
       }
     }
     if (end + 1 == rest_.size()) return false;  // PostgreSQL sees no operator there
-    operators_.Push(Kind::kPhrase, number);
+    operators_.Push(ItemKind::kPhrase, number);
     rest_.remove_prefix(end + 1);
     return true;
   }
@@ -184,12 +184,12 @@ bool BeginsWithOr(std::string_view text) {
 bool ReadWebOperator(std::string_view* rest, Operators* operators) {
   for (; !rest->empty(); rest->remove_prefix(1)) {
     if (BeginsWithOr(*rest)) {
-      operators->Push(Kind::kOr);
+      operators->Push(ItemKind::kOr);
       rest->remove_prefix(2);
       return true;
     }
     if (!absl::ascii_isspace(rest->front()) && !IsQuerySign(rest->front())) {
-      operators->Push(Kind::kAnd);
+      operators->Push(ItemKind::kAnd);
       return true;
     }
   }
@@ -206,22 +206,22 @@ void AppendWord(const TsItem& item, std::string* out) {
 }
 
 std::string SignOf(const TsItem& item) {
-  if (item.kind == Kind::kAnd) return " & ";
-  if (item.kind == Kind::kOr) return " | ";
+  if (item.kind == ItemKind::kAnd) return " & ";
+  if (item.kind == ItemKind::kOr) return " | ";
   return item.distance == 1 ? " <-> " : StrCat(" <", item.distance, "> ");
 }
 
 // What remains of an operand without its stop words, and how many places wider the phrases in front
 // of it and behind it become. One of which nothing remains has the same in both.
-struct Remains {
+struct PrunedQuery {
   bool any = false;
   int before = 0;
   int behind = 0;
 };
 
-Remains Join(const Remains& left, const Remains& right, bool phrase, int distance) {
+PrunedQuery Join(const PrunedQuery& left, const PrunedQuery& right, bool phrase, int distance) {
   if (left.any && right.any)
-    return phrase ? Remains{true, left.before, right.behind} : Remains{true};
+    return phrase ? PrunedQuery{true, left.before, right.behind} : PrunedQuery{true};
   if (!phrase) {
     if (left.any || right.any) return left.any ? left : right;
     const int width = std::max(left.before, right.before);
@@ -258,12 +258,12 @@ SqlResult<TsItems> ReadWebQuery(std::string_view text, const TsOperand& operand)
   for (bool began = false;; began = true) {
     SkipBlanks(&rest);
     if (rest.empty()) {
-      if (began) items.push_back({.kind = Kind::kStop});
+      if (began) items.push_back({.kind = ItemKind::kStop});
       break;
     }
     const char c = rest.front();
     if (c == '-' || IsQuerySign(c)) {
-      if (c == '-') operators.Push(Kind::kNot);
+      if (c == '-') operators.Push(ItemKind::kNot);
       rest.remove_prefix(1);
       continue;
     }
@@ -285,21 +285,21 @@ SqlResult<TsItems> ReadWebQuery(std::string_view text, const TsOperand& operand)
 
 TsItems RemoveStops(const TsItems& items) {
   TsItems out;
-  std::vector<Remains> open;
+  std::vector<PrunedQuery> open;
   for (const TsItem& item : items) {
     if (item.is_operand()) {
-      open.push_back({.any = item.kind == Kind::kLexeme});
+      open.push_back({.any = item.kind == ItemKind::kLexeme});
       if (open.back().any) out.push_back(item);
       continue;
     }
-    if (item.kind == Kind::kNot) {
+    if (item.kind == ItemKind::kNot) {
       if (open.back().any) out.push_back(item);
       continue;
     }
-    const Remains right = open.back();
+    const PrunedQuery right = open.back();
     open.pop_back();
-    const Remains left = open.back();
-    const bool phrase = item.kind == Kind::kPhrase;
+    const PrunedQuery left = open.back();
+    const bool phrase = item.kind == ItemKind::kPhrase;
     open.back() = Join(left, right, phrase, item.distance);
     if (!left.any || !right.any) continue;
     out.push_back(item);
@@ -338,14 +338,15 @@ void AppendTsQuery(const Datum& value, std::string* out) {
     if (item.is_operand()) continue;
     const size_t right = i - 1;
     enclosed[right] = PriorityOf(items[right].kind) < PriorityOf(item.kind);
-    if (item.kind == Kind::kNot) {
+    if (item.kind == ItemKind::kNot) {
       before[beginnings[i]] += '!';
       continue;
     }
     const size_t left = beginnings[right] - 1;
     enclosed[left] = PriorityOf(items[left].kind) < PriorityOf(item.kind);
     // Which of two phrases is within the other matters.
-    if (item.kind == Kind::kPhrase && items[right].kind == Kind::kPhrase) enclosed[right] = true;
+    if (item.kind == ItemKind::kPhrase && items[right].kind == ItemKind::kPhrase)
+      enclosed[right] = true;
     before[beginnings[right]] += SignOf(item);
   }
   for (size_t i = 0; i < items.size(); ++i) {

@@ -10,7 +10,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr size_t kHeaderBytes = 4;
+constexpr size_t kVectorHeaderBytes = 4;
 // What PostgreSQL's own form of the lexemes may take.
 constexpr size_t kPackedBytesMax = (1 << 20) - 1;
 
@@ -71,17 +71,17 @@ SqlStatus TakePlaces(const TsWordReader& reader, std::string_view whole, std::st
 }
 
 template <typename T>
-int ThreeWay(const T& a, const T& b) {
+int OrderOf(const T& a, const T& b) {
   return (a > b) - (a < b);
 }
 
 int CompareLexemes(const TsLexeme& a, const TsLexeme& b) {
   if (a.places.empty() != b.places.empty()) return a.places.empty() ? 1 : -1;
-  if (const int order = ThreeWay(a.text.compare(b.text), 0); order != 0) return order;
-  if (a.size() != b.size()) return ThreeWay(b.size(), a.size());
+  if (const int order = OrderOf(a.text.compare(b.text), 0); order != 0) return order;
+  if (a.size() != b.size()) return OrderOf(b.size(), a.size());
   for (size_t i = 0; i < a.size(); ++i) {
-    if (const int c = ThreeWay(PositionOf(b[i]), PositionOf(a[i])); c != 0) return c;
-    if (const int c = ThreeWay(WeightOf(b[i]), WeightOf(a[i])); c != 0) return c;
+    if (const int c = OrderOf(PositionOf(b[i]), PositionOf(a[i])); c != 0) return c;
+    if (const int c = OrderOf(WeightOf(b[i]), WeightOf(a[i])); c != 0) return c;
   }
   return 0;
 }
@@ -102,8 +102,8 @@ int WeightOfLetter(char letter) {
 std::vector<TsLexeme> LexemesOf(const Datum& vector) {
   std::string_view rest = vector.as_string();
   std::vector<TsLexeme> lexemes;
-  if (rest.size() <= kHeaderBytes) return lexemes;
-  rest.remove_prefix(kHeaderBytes);
+  if (rest.size() <= kVectorHeaderBytes) return lexemes;
+  rest.remove_prefix(kVectorHeaderBytes);
   while (!rest.empty()) {
     const size_t end = rest.find('\0');
     if (end == std::string_view::npos || rest.size() < end + 3) break;
@@ -134,8 +134,8 @@ void TsVectorWriter::Add(const TsLexeme& lexeme) {
 
 SqlResult<Datum> TsVectorWriter::Finish() {
   if (packed_bytes_ > kPackedBytesMax) return TooLong(packed_bytes_);
-  for (size_t i = 0; i < kHeaderBytes; ++i) {
-    out_[i] = static_cast<char>(count_ >> (8 * (kHeaderBytes - 1 - i)));
+  for (size_t i = 0; i < kVectorHeaderBytes; ++i) {
+    out_[i] = static_cast<char>(count_ >> (8 * (kVectorHeaderBytes - 1 - i)));
   }
   return Datum::String(out_);
 }
@@ -199,12 +199,13 @@ void AppendTsVector(const Datum& value, std::string* out) {
 
 SqlResult<Datum> TsVectorFromWire(std::string_view bytes) {
   const SqlError broken = errors::InvalidBinary("invalid binary representation of tsvector");
-  if (bytes.size() < kHeaderBytes) return broken;
+  if (bytes.size() < kVectorHeaderBytes) return broken;
   uint32_t count = 0;
-  for (const char c : bytes.substr(0, kHeaderBytes)) count = count << 8 | static_cast<uint8_t>(c);
+  for (const char c : bytes.substr(0, kVectorHeaderBytes))
+    count = count << 8 | static_cast<uint8_t>(c);
   const Datum given = Datum::String(bytes);
   std::vector<TsWord> words;
-  size_t read = kHeaderBytes;
+  size_t read = kVectorHeaderBytes;
   for (const TsLexeme& lexeme : LexemesOf(given)) {
     RETURN_IF_ERROR(ValidateUtf8(lexeme.text));
     if (lexeme.text.size() >= kLexemeBytesEnd || lexeme.size() > kTsPlacesMax) return broken;
@@ -223,8 +224,8 @@ SqlResult<Datum> TsVectorFromWire(std::string_view bytes) {
 int CompareTsVectors(const Datum& a, const Datum& b) {
   const std::vector<TsLexeme> x = LexemesOf(a);
   const std::vector<TsLexeme> y = LexemesOf(b);
-  if (const int order = ThreeWay(PackedBytes(x), PackedBytes(y)); order != 0) return order;
-  if (x.size() != y.size()) return ThreeWay(x.size(), y.size());
+  if (const int order = OrderOf(PackedBytes(x), PackedBytes(y)); order != 0) return order;
+  if (x.size() != y.size()) return OrderOf(x.size(), y.size());
   for (size_t i = 0; i < x.size(); ++i) {
     if (const int order = CompareLexemes(x[i], y[i]); order != 0) return order;
   }

@@ -9,10 +9,11 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 
 include(StenoOptions)
 include(StenoDependencies)
+include(StenoPrecompile)
 include(StenoModule)
 
 enable_testing()
-foreach(part proto src tools bench tests docs/spec)
+foreach(part proto src bench tools tests docs/spec)
   if(EXISTS ${CMAKE_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -1,5 +1,5 @@
 # steno_module(NAME name [DEPS target...] [TEST_DEPS target...] [TESTONLY] [LABEL label] [PURE]
-#              [PRECOMPILE header...] [TEST_PRECOMPILE header...])
+#              [UNOPTIMIZED] [FLAGS compiler-flag...])
 #
 # One directory is one library: every *.cc beside the CMakeLists.txt that is no *_test.cc or *_test_util.cc goes
 # into library `steno_<name>` (an interface library if there is none), every *_test.cc into the one
@@ -9,31 +9,37 @@
 # owns no thread and no lock, so the thread sanitizer has nothing to say about it; the tests of all
 # others carry the label `threaded` too and are built by `threaded_tests`.
 #
-# PRECOMPILE names headers of Steno that most sources of the module include. Where these take seconds to parse,
-# the module builds in a quarter of the time.
+# UNOPTIMIZED compiles the library with -O0, which shortens its build. Use it for code that is on no
+# hot path. Test sources are always compiled that way.
 function(steno_module)
-  cmake_parse_arguments(ARG "TESTONLY;PURE" "NAME;LABEL" "DEPS;TEST_DEPS;PRECOMPILE;TEST_PRECOMPILE"
-                        ${ARGN})
+  cmake_parse_arguments(ARG "TESTONLY;PURE;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS *.cc)
   set(test_sources ${sources})
   list(FILTER test_sources INCLUDE REGEX "_test(_util)?\\.cc$")
   list(FILTER sources EXCLUDE REGEX "_test(_util)?\\.cc$")
   set(library steno_${ARG_NAME})
   if(sources)
-    add_library(${library} STATIC ${sources})
+    add_library(${library} STATIC)
+    steno_sources(${library} ${sources})
     target_include_directories(${library} PUBLIC ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(${library} PUBLIC ${ARG_DEPS})
-    steno_precompile(${library} steno_pch ${ARG_PRECOMPILE})
+    if(ARG_UNOPTIMIZED)
+      list(APPEND ARG_FLAGS -O0)
+    elseif(NOT ARG_TESTONLY)
+      set_property(GLOBAL APPEND PROPERTY STENO_OPTIMIZED_LIBRARIES ${library})
+    endif()
+    steno_precompile(${library} FLAGS ${ARG_FLAGS})
   else()
     add_library(${library} INTERFACE)
     target_include_directories(${library} INTERFACE ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(${library} INTERFACE ${ARG_DEPS})
   endif()
   if(test_sources)
-    add_executable(${ARG_NAME}_test ${test_sources})
+    add_executable(${ARG_NAME}_test)
+    steno_sources(${ARG_NAME}_test ${test_sources})
+    steno_precompile(${ARG_NAME}_test FLAGS -O0 -DGTEST_HAS_PTHREAD=1 HEADERS gmock/gmock.h)
     target_link_libraries(${ARG_NAME}_test PRIVATE ${library} ${ARG_TEST_DEPS} GTest::gmock
                                                    GTest::gtest_main)
-    steno_precompile(${ARG_NAME}_test steno_test_pch ${ARG_TEST_PRECOMPILE})
     if(TARGET steno_tsan)
       target_link_libraries(${ARG_NAME}_test PRIVATE steno_tsan)
     endif()
@@ -53,6 +59,40 @@ function(steno_module)
   endif()
 endfunction()
 
+# steno_sources(TARGET SOURCE...) adds sources to a target as a unity build: STENO_UNITY_SIZE files
+# form one translation unit, so they share parsed headers and template instantiations. Therefore
+# names in anonymous namespaces must be unique within a directory.
+#
+# CMake's UNITY_BUILD is not used because it includes the sources by absolute path, which would keep
+# two checkouts from sharing ccache entries.
+function(steno_sources target)
+  list(LENGTH ARGN count)
+  math(EXPR units "(${count} + ${STENO_UNITY_SIZE} - 1) / ${STENO_UNITY_SIZE}")
+  set(index 0)
+  foreach(source ${ARGN})
+    math(EXPR unit "${index} * ${units} / ${count}")
+    math(EXPR index "${index} + 1")
+    file(RELATIVE_PATH path ${CMAKE_SOURCE_DIR} ${source})
+    string(APPEND includes_${unit} "#include \"${path}\"\n")
+  endforeach()
+  target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
+  math(EXPR last "${units} - 1")
+  foreach(unit RANGE ${last})
+    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_unity_${unit}.cc)
+    file(CONFIGURE OUTPUT ${file} CONTENT "${includes_${unit}}")
+    target_sources(${target} PRIVATE ${file})
+  endforeach()
+
+  # Not built by default. It gives each source its own entry in compile_commands.json, which
+  # clang-tidy, clangd and the pre-commit check need.
+  add_library(${target}_files OBJECT EXCLUDE_FROM_ALL ${ARGN})
+  foreach(property INCLUDE_DIRECTORIES COMPILE_DEFINITIONS COMPILE_OPTIONS)
+    set_property(TARGET ${target}_files PROPERTY ${property}
+                 $<TARGET_PROPERTY:${target},${property}>)
+  endforeach()
+  add_dependencies(${target}_files ${target})
+endfunction()
+
 foreach(group unit sim threaded fuzz)
   add_custom_target(${group}_tests)
 endforeach()
@@ -60,40 +100,4 @@ endforeach()
 if(STENO_SANITIZE STREQUAL "thread")
   add_library(steno_tsan OBJECT ${CMAKE_SOURCE_DIR}/cmake/tsan/absl_mutex.cc)
   target_link_libraries(steno_tsan PUBLIC ${CMAKE_DL_LIBS})
-endif()
-
-# With STENO_PRECOMPILE, two precompiled headers are shared by all modules: one for libraries, one for
-# test programs. They hold what most files include anyway and nothing of Steno's own. A target with `headers`
-# of Steno gets one for itself.
-function(steno_precompile target donor) # headers...
-  if(NOT STENO_PRECOMPILE)
-    return()
-  elseif(NOT ARGN)
-    target_precompile_headers(${target} REUSE_FROM ${donor})
-    return()
-  endif()
-  list(TRANSFORM ARGN REPLACE "(.+)" "<\\1>")
-  if(donor STREQUAL steno_test_pch)
-    list(PREPEND ARGN <gmock/gmock.h> <gtest/gtest.h>)
-  endif()
-  target_precompile_headers(${target} PRIVATE ${common_headers} ${ARGN})
-  # By itself CMake makes system headers of them, whose warnings nobody sees.
-  cmake_language(DEFER CALL set CMAKE_PCH_PROLOGUE "")
-endfunction()
-
-if(STENO_PRECOMPILE)
-  set(common_headers <algorithm> <cstdint> <functional> <map> <memory> <optional> <ostream> <set>
-      <string> <string_view> <utility> <variant> <vector> <fmt/format.h>
-      <boost/system/result.hpp> <absl/container/flat_hash_map.h>
-      <absl/functional/any_invocable.h> <absl/status/statusor.h> <absl/strings/str_cat.h>
-      <absl/synchronization/mutex.h>)
-  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/pch.cc CONTENT "")
-  foreach(donor steno_pch steno_test_pch)
-    add_library(${donor} STATIC ${CMAKE_BINARY_DIR}/pch.cc)
-    target_link_libraries(${donor} PRIVATE absl::flat_hash_map absl::any_invocable absl::statusor
-                                           absl::strings absl::synchronization fmt::fmt)
-  endforeach()
-  target_link_libraries(steno_test_pch PRIVATE GTest::gmock GTest::gtest)
-  target_precompile_headers(steno_pch PRIVATE ${common_headers})
-  target_precompile_headers(steno_test_pch PRIVATE ${common_headers} <gmock/gmock.h> <gtest/gtest.h>)
 endif()

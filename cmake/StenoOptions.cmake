@@ -2,7 +2,7 @@
 # STENO_SANITIZE (empty, "address,undefined", "thread") and STENO_FUZZ (libFuzzer targets).
 set(STENO_SANITIZE "" CACHE STRING "Sanitizers to build with: empty, address,undefined or thread")
 option(STENO_FUZZ "Build the libFuzzer targets" OFF)
-option(STENO_PRECOMPILE "Share a precompiled header: less compiling, but hides missing includes" OFF)
+set(STENO_UNITY_SIZE 12 CACHE STRING "Sources per translation unit; 1 compiles each on its own")
 
 add_compile_options(-Wall -Wextra -Werror -Wno-unused-parameter -Werror=switch
                     -Wno-missing-field-initializers -fno-omit-frame-pointer
@@ -26,18 +26,15 @@ find_program(MOLD mold)
 if(MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
-if(STENO_PRECOMPILE)
-  # Everywhere, since a precompiled header fits only where the language options are the same.
-  add_compile_options(-pthread)
-endif()
+# Paths in messages and debug information are relative to the checkout.
+add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# Everywhere, since a precompiled header fits only if the language options are the same.
+add_compile_options(-pthread)
 find_program(CCACHE ccache)
-if(CCACHE AND STENO_PRECOMPILE)
-  # Without these ccache does not dare to reuse what was compiled with a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
-      CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
-  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
-elseif(CCACHE)
-  # Two checkouts share what they compile: paths below the source directory do not count.
+if(CCACHE)
+  # Two checkouts share what they compile: paths below the source directory do not count. Without
+  # the sloppiness ccache does not reuse what was compiled with a precompiled header.
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
-      CCACHE_NOHASHDIR=1 ${CCACHE})
+      CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+      CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()

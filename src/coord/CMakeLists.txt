@@ -1,3 +1,2 @@
 steno_module(NAME coord DEPS steno_kv_api steno_runtime steno_catalog absl::synchronization
-             TEST_DEPS steno_testing steno_txn
-  PRECOMPILE coord/evaluate.h coord/hub.h coord/peers.h)
+             TEST_DEPS steno_testing steno_txn)

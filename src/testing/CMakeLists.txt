@@ -1,2 +1,2 @@
-steno_module(NAME testing TESTONLY DEPS steno_base absl::status absl::statusor absl::strings
+steno_module(NAME testing TESTONLY UNOPTIMIZED DEPS steno_base absl::status absl::statusor absl::strings
              GTest::gmock GTest::gtest)

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "sql/parser/ast_print.h"
+#include "sql/parser/debug/debug_string.h"
 #include "sql/parser/parser.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -1,4 +1,4 @@
-steno_module(NAME manual
+steno_module(NAME manual UNOPTIMIZED
   DEPS absl::strings
   TEST_DEPS steno_testing
   PURE)

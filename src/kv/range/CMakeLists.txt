@@ -1,3 +1,2 @@
 steno_module(NAME range PURE DEPS steno_kv_api steno_raft steno_storage steno_mvcc steno_concurrency
-             TEST_DEPS steno_testing
-  PRECOMPILE kv/range/eval.h)
+             TEST_DEPS steno_testing)

@@ -1,3 +1,2 @@
 steno_module(NAME store DEPS steno_kv_api steno_range steno_cluster steno_raft steno_storage
-             TEST_DEPS steno_testing
-  TEST_PRECOMPILE kv/store/store_group_test_util.h)
+             TEST_DEPS steno_testing)

@@ -1,4 +1,3 @@
 steno_module(NAME catalog
   DEPS steno_types steno_parser steno_expr steno_auth steno_kv_api steno_runtime absl::synchronization fmt::fmt
-  TEST_DEPS steno_testing
-  PRECOMPILE sql/catalog/catalog_view.h)
+  TEST_DEPS steno_testing)

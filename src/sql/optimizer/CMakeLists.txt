@@ -1,4 +1,3 @@
 steno_module(NAME optimizer PURE
   DEPS steno_types steno_expr steno_catalog steno_plan steno_binder
-  TEST_DEPS steno_testing steno_sql_testing
-  PRECOMPILE sql/plan/logical.h sql/plan/physical.h)
+  TEST_DEPS steno_testing steno_sql_testing)

@@ -20,9 +20,8 @@ target_include_directories(steno_sql_grammar SYSTEM PUBLIC ${generated_directory
 target_compile_options(steno_sql_grammar PRIVATE -w -O2 PUBLIC -fno-char8_t)
 target_link_libraries(steno_sql_grammar PUBLIC antlr4-runtime)
 
-steno_module(NAME parser
+steno_module(NAME parser FLAGS -fno-char8_t
   DEPS steno_base steno_types
-  TEST_DEPS steno_testing
-  PRECOMPILE SqlParser.h sql/parser/ast.h)
+  TEST_DEPS steno_testing steno_parser_debug)
 # Only the sources of this directory see ANTLR; who links the parser sees ast.h and parser.h.
 target_link_libraries(steno_parser PRIVATE steno_sql_grammar)

@@ -19,6 +19,7 @@
 #include "base/limits.h"
 #include "base/rng.h"
 #include "sql/parser/ast_print.h"
+#include "sql/parser/debug/debug_string.h"
 #include "sql/parser/lexer.h"
 #include "testing/datadriven.h"
 

@@ -1,5 +1,4 @@
 steno_module(NAME schema
   DEPS steno_base steno_runtime steno_kv_api steno_types steno_parser steno_expr steno_catalog
        steno_binder steno_exec steno_plpgsql fmt::fmt
-  TEST_DEPS steno_testing steno_txn
-  PRECOMPILE sql/schema/schema_change.h sql/schema/statements.h)
+  TEST_DEPS steno_testing steno_txn)

@@ -2,5 +2,4 @@ steno_module(NAME session
   DEPS steno_base steno_runtime steno_kv_api steno_types steno_parser steno_expr steno_catalog
        steno_plan steno_binder steno_deparse steno_optimizer steno_exec steno_schema steno_plpgsql steno_coord fmt::fmt
        absl::synchronization absl::strings
-  TEST_DEPS steno_testing
-  PRECOMPILE sql/session/session_impl.h sql/schema/schema_change.h)
+  TEST_DEPS steno_testing)

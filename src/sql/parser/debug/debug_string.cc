@@ -1,5 +1,7 @@
 // DebugString: the tree by the fields of its nodes. What is short (names, flags, types) stands on
 // the node's line, what has a tree of its own below it.
+#include "sql/parser/debug/debug_string.h"
+
 #include <string>
 #include <string_view>
 #include <type_traits>

@@ -20,6 +20,7 @@
 #include "net/pgwire/fake_session.h"
 #include "net/pgwire/raw_client.h"
 #include "net/pgwire/wire_notation.h"
+#include "runtime/clock.h"
 #include "testing/datadriven.h"
 
 namespace steno::pgwire {
@@ -60,10 +61,15 @@ class TestServer {
   Server server_;
 };
 
-// Waits, without a limit of its own, until a fact that must come true is.
+// Waits until `fact` returns true, and fails the test if that takes more than a minute.
 template <typename Fact>
 void Eventually(Fact fact) {
-  while (!fact()) std::this_thread::yield();
+  SystemClock clock;
+  const int64_t deadline_ns = clock.MonotonicNs() + 60'000'000'000;
+  while (!fact()) {
+    if (clock.MonotonicNs() > deadline_ns) FAIL() << "the condition did not come true";
+    std::this_thread::yield();
+  }
 }
 
 class ServerRunner : public datadriven::Runner {

@@ -1,46 +1,88 @@
-"""Which C++ sources a change touches."""
+"""Which lines of which C++ files a change touches, according to git."""
 
+import dataclasses
+import os
 import pathlib
+import re
 import subprocess
 
 _SOURCES = ("*.cc", "*.h")
+_HUNK = re.compile(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@")
+# On the main branch nothing records where the last push began, so the commit times decide.
+RECENT_HOURS = 12
 
 
 class Repository:
     def __init__(self, root: pathlib.Path):
         self.root = root
 
+    def _run(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run(["git", "-c", "safe.directory=*", "-c", "core.quotePath=false", *arguments],
+                              cwd=self.root, capture_output=True, text=True, errors="replace")
+
     def git(self, *arguments: str) -> list[str]:
-        """The lines that git prints; none where it fails."""
-        result = subprocess.run(["git", "-c", "safe.directory=*", *arguments], cwd=self.root,
-                                capture_output=True, text=True)
-        return result.stdout.splitlines() if result.returncode == 0 else []
+        """Returns the lines that git prints. Exits if git fails."""
+        result = self._run(*arguments)
+        if result.returncode != 0:
+            raise SystemExit(f"git {' '.join(arguments)}: {result.stderr.strip()}")
+        return result.stdout.split("\n")[:-1]
 
-    def changed(self) -> list[str]:
-        """Paths of C++ files, the latest change first; some may be gone."""
-        head = self.git("rev-parse", "HEAD")
-        for branch in ("origin/main", "main"):
-            base = self.git("merge-base", "HEAD", branch)
-            if base and base != head:
-                return self.git("diff", "--name-only", base[0], "--", *_SOURCES)
-        return [*self.git("diff", "--name-only", "HEAD", "--", *_SOURCES),
-                *filter(None, self.git("log", "--format=", "--name-only", "--", *_SOURCES))]
+    def has(self, revision: str) -> bool:
+        return self._run("cat-file", "-e", f"{revision}^{{commit}}").returncode == 0
 
-    def includers(self, header: str) -> list[str]:
-        return self.git("grep", "-lF", f'#include "{header.removeprefix("src/")}"', "--", "*.cc")
+    def untracked(self) -> list[str]:
+        return self.git("ls-files", "--others", "--exclude-standard", "--", *_SOURCES)
+
+    def added_since(self, revision: str) -> set[str]:
+        """The C++ files of the work tree that `revision` does not have. A moved file is not new."""
+        return {*self.untracked(), *self.git("diff", "--name-only", "--find-renames", "-l0",
+                                             "--diff-filter=A", revision, "--", *_SOURCES)}
+
+    def changed_lines(self, base: str) -> dict[str, set[int]]:
+        """The work tree's added or edited lines by file, with the most recently changed file first."""
+        lines: dict[str, set[int]] = {}
+        path = ""
+        for line in self.git("diff", "--unified=0", "--find-renames", "-l0", "--no-color", "--no-ext-diff",
+                             "--dst-prefix=b/", "--output-indicator-new=>", base, "--", *_SOURCES):
+            if line.startswith("+++ b/"):
+                path = line.removeprefix("+++ b/").rstrip("\t")
+            elif (hunk := _HUNK.match(line)) and hunk[2] != "0":
+                first = int(hunk[1])
+                lines.setdefault(path, set()).update(range(first, first + int(hunk[2] or 1)))
+        untracked = self.untracked()
+        lines.update({path: all_lines(self.root / path) for path in untracked})
+        order = [*untracked, *self.git("diff", "--name-only", "HEAD"),
+                 *self.git("log", "--format=", "--name-only", f"{base}..HEAD"), *lines]
+        return {path: lines[path] for path in order if path in lines}
 
 
-def to_check(repository: Repository, compiled: set[str], paths: list[str], files_max: int) -> list[str]:
-    """Sources that are compiled and hold what has changed, each once."""
-    chosen: dict[str, None] = {}
-    for path in dict.fromkeys(paths):
-        if len(chosen) == files_max:
+def all_lines(file: pathlib.Path) -> set[int]:
+    return set(range(1, file.read_bytes().count(b"\n") + 2))
+
+
+def relative(path: str | pathlib.Path, root: pathlib.Path) -> str:
+    return os.path.relpath(os.path.realpath(path), root.resolve())
+
+
+@dataclasses.dataclass(frozen=True)
+class Base:
+    """The commit that a change starts from, and why it is that one."""
+    revision: str
+    reason: str
+
+
+def find_base(repository: Repository, oldest: str) -> Base:
+    """The merge base on a branch. On main, the start of the recent commits, but not before `oldest`."""
+    (head,) = repository.git("rev-parse", "HEAD")
+    for branch in filter(repository.has, ("origin/main", "main")):
+        (base,) = repository.git("merge-base", "HEAD", branch)
+        if base != head:
+            return Base(base, f"what {branch} does not have")
+    (head_time,) = repository.git("log", "-1", "--format=%ct")
+    base = head
+    for line in repository.git("log", "--first-parent", "--format=%ct %P", f"{oldest}..HEAD"):
+        time, *parents = line.split()
+        if not parents or int(time) < int(head_time) - RECENT_HOURS * 3600:
             break
-        if not (repository.root / path).is_file():
-            continue
-        twin = path.removesuffix(".h") + ".cc"
-        candidates = [path] if path.endswith(".cc") else [twin, *repository.includers(path)]
-        source = next((c for c in candidates if c in compiled), None)
-        if source is not None:
-            chosen[source] = None
-    return list(chosen)
+        base = parents[0]
+    return Base(base, f"the commits of the {RECENT_HOURS} hours up to HEAD")

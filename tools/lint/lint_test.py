@@ -5,7 +5,6 @@ import tempfile
 import textwrap
 import unittest
 
-import changes
 from checks import banned, comments, cxx, documents, formatting, layers, python, sizes, structure, words
 from checks.exceptions import Exceptions
 from checks.tree import Tree
@@ -258,41 +257,6 @@ class FormattingTest(LintTest):
         tree = self.tree(files)
         formatting.fix_formatting(tree)
         self.assertEqual("int a;\n", (tree.root / "src/a.cc").read_text())
-
-
-class ChangesTest(LintTest):
-    def repository(self):
-        root = self.tree({}).root
-        repository = changes.Repository(root)
-        repository.git("init", "-q", "-b", "main")
-        for name, value in (("user.name", "t"), ("user.email", "t@t")):
-            repository.git("config", name, value)
-        return repository
-
-    def commit(self, repository, **files):
-        for name, text in files.items():
-            (repository.root / name.replace("_", ".")).write_text(text)
-        repository.git("add", ".")
-        repository.git("commit", "-q", "-m", "x")
-
-    def test_on_the_main_branch_the_last_commits_count(self):
-        repository = self.repository()
-        self.commit(repository, old_cc="", read_md="")
-        self.commit(repository, new_cc='#include "new.h"\n', new_h="", gone_cc="")
-        (repository.root / "gone.cc").unlink()
-        compiled = {"old.cc", "new.cc", "gone.cc"}
-        chosen = [changes.to_check(repository, compiled, repository.changed(), n) for n in (1, 9)]
-        self.assertEqual([["new.cc"], ["new.cc", "old.cc"]], chosen)
-
-    def test_on_another_branch_what_main_has_not(self):
-        repository = self.repository()
-        self.commit(repository, old_cc='#include "a.h"\n', a_h="")
-        repository.git("checkout", "-q", "-b", "change")
-        self.commit(repository, a_h="int a;\n")
-        self.commit(repository, new_cc="")
-        self.assertEqual(["a.h", "new.cc"], repository.changed())
-        self.assertEqual(["old.cc", "new.cc"],
-                         changes.to_check(repository, {"old.cc", "new.cc"}, repository.changed(), 9))
 
 
 class TreeTest(LintTest):

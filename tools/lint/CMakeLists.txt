@@ -2,6 +2,7 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint)
 add_test(NAME lint_test COMMAND ${Python3_EXECUTABLE} -B -m unittest -q lint_test tidy_test
+                                pre_commit_test
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(lint lint_test PROPERTIES LABELS lint TIMEOUT 120
                      ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)

@@ -22,6 +22,7 @@ import signal
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 import typing
 import urllib.error
@@ -30,6 +31,7 @@ import urllib.request
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 30
+_PORT_BLOCKS = range(11000, 32000, 100)
 _PR_SET_PDEATHSIG = 1
 _LIBC = ctypes.CDLL(None)
 
@@ -43,16 +45,36 @@ def postgres_program(name: str) -> str:
     return shutil.which(name) or f"/usr/lib/postgresql/15/bin/{name}"
 
 
+def _unused_ports() -> typing.Iterator[int]:
+    """Ports from blocks that this process reserves, each by binding an abstract Unix socket.
+
+    They lie below the kernel's ephemeral range. So neither another test nor an outgoing connection
+    takes the port of a node while that node is down.
+    """
+    for first in _PORT_BLOCKS:
+        with socket.socket(socket.AF_UNIX) as reservation:
+            try:
+                reservation.bind(f"\0steno-test-ports-{first}")
+            except OSError:
+                continue
+            reservation.detach()  # stays open until the process exits
+        for port in range(first, first + _PORT_BLOCKS.step):
+            with socket.socket() as probe:
+                try:
+                    probe.bind(("", port))
+                except OSError:
+                    continue
+            yield port
+
+
+_PORTS = _unused_ports()
+_PORTS_LOCK = threading.Lock()
+
+
 def free_ports(count: int):
     """Ports that nobody listens on, all different."""
-    sockets = [socket.socket() for _ in range(count)]
-    try:
-        for s in sockets:
-            s.bind(("127.0.0.1", 0))
-        return [s.getsockname()[1] for s in sockets]
-    finally:
-        for s in sockets:
-            s.close()
+    with _PORTS_LOCK:
+        return [next(_PORTS) for _ in range(count)]
 
 
 def wait_until(condition, timeout_s: float, what: str, interval_s: float = 0.1):

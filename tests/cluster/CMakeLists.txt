@@ -1,4 +1,4 @@
-# Clusters of real processes. Each file is one ctest, alone on the machine while it runs.
+# Clusters of real processes. Each file is one ctest, by default alone on the machine.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(TARGET steno)
   file(GLOB cluster_tests CONFIGURE_DEPENDS test_*.py)
@@ -14,4 +14,7 @@ if(TARGET steno)
   set_tests_properties(cluster_certificates cluster_damage cluster_garbage_collection
                        cluster_index_builds cluster_vanished_client
                        PROPERTIES RUN_SERIAL OFF COST 100)
+  # These assert no duration, rate, memory use or stable leader, so another test may run beside them.
+  set_tests_properties(cluster_addresses cluster_backup cluster_disk_hang cluster_init
+                       cluster_privileges cluster_stores PROPERTIES RUN_SERIAL OFF)
 endif()

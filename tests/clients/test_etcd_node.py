@@ -7,6 +7,7 @@ import unittest
 
 import clients  # (finds cluster)
 import cluster as c
+from prerequisites import requires
 
 assert clients
 
@@ -15,7 +16,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 MODULES = HERE.parents[1] / "build/node/node_modules"
 
 
-@unittest.skipUnless((MODULES / "etcd3").exists(), "there is no npm to install it with")
+@requires((MODULES / "etcd3").exists(), "npm's etcd3")
 class EtcdNodeTest(unittest.TestCase):
     def test_all(self):
         port, = c.free_ports(1)

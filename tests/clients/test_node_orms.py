@@ -3,9 +3,10 @@
 import unittest
 
 import node_tests
+from prerequisites import requires
 
 
-@unittest.skipUnless(node_tests.INSTALLED.exists(), "they come by npm, which is not there")
+@requires(node_tests.INSTALLED.exists(), "npm's ORMs")
 class NodeOrmsTest(unittest.TestCase):
     def test_knex(self) -> None:
         self.assertEqual("", node_tests.run("knex"))

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 
 import cluster as c
+from prerequisites import requires
 
 # 20 s of hanging (server/disk_watch.h), and some to spare.
 END_TIMEOUT_S = 60
@@ -25,7 +26,7 @@ int fdatasync(int fd) {
 COMPILER = shutil.which("cc") or shutil.which("clang-19")
 
 
-@unittest.skipUnless(COMPILER, "needs a C compiler")
+@requires(COMPILER, "a C compiler")
 class DiskHangTest(unittest.TestCase):
     def test_the_node_ends_and_others_serve(self):
         cluster = self.enterContext(c.Cluster(nodes=3))

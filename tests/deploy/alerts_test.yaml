@@ -150,16 +150,17 @@ tests:
           - exp_labels: {severity: info}
             exp_annotations:
               summary: One transaction in five has to begin anew; pg_stat_statements says which
-  - name: a slow disk, and a backup that was forgotten
-    interval: 1h
+  - name: a healthy cluster does not hide one that is gone
+    interval: 1m
     input_series:
-      - {series: 'steno_backup_last_success_timestamp_seconds{instance="a"}', values: 3600x60}
-      - {series: 'steno_backup_last_success_timestamp_seconds{instance="b"}', values: 0x60}
+      - {series: 'steno_serving{namespace="a",job="steno"}', values: 1x30}
+      - {series: 'steno_serving{namespace="b",job="steno"}', values: 1x5 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 4m}
     alert_rule_test:
-      - {eval_time: 40h, alertname: StenoBackupOld}
-      - eval_time: 50h
-        alertname: StenoBackupOld
+      - eval_time: 10m
+        alertname: StenoGone
         exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: critical, namespace: b, job: steno}
             exp_annotations:
-              summary: The last backup is older than two days
+              summary: No node can be scraped

@@ -24,6 +24,7 @@ import programs
 ROOT = manifests.ROOT
 CHART = manifests.CHART
 MONITORING = CHART / "monitoring"
+ALERT_TESTS = sorted((ROOT / "tests/deploy").glob("alerts*_test.yaml"))
 NODE = ROOT / "build/deploy/node"
 PLAIN_HEAD = """\
 # Three nodes, as deploy/chart renders them with its defaults: for clusters without helm.
@@ -138,8 +139,7 @@ def check_types(rendered: list[str]) -> int:
 
 def check_monitoring() -> None:
     """Alerts over made-up series, and each query of the dashboard as a rule."""
-    subprocess.run(["promtool", "test", "rules", "alerts_test.yaml"], check=True,
-                   cwd=pathlib.Path(__file__).parent, stdout=subprocess.DEVNULL)
+    subprocess.run(["promtool", "test", "rules", *ALERT_TESTS], check=True, stdout=subprocess.DEVNULL)
     dashboard = json.loads((MONITORING / "dashboard.json").read_text())
     rules = [{"record": "query", "expr": target["expr"].replace("$__rate_interval", "1m"),
               "labels": {"number": f"{panel['id']}{target['refId']}"}}

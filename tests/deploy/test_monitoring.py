@@ -9,10 +9,14 @@ import sys
 import unittest
 import urllib.request
 
+import chart
+import manifests
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cluster"))
 
 from cluster import Cluster  # noqa: E402
+from prerequisites import requires  # noqa: E402
 
 MONITORING = ROOT / "deploy/chart/monitoring"
 
@@ -35,15 +39,16 @@ class Monitoring(unittest.TestCase):
         cls.exported = set(re.findall(r"^(?:# TYPE )?(steno_\w+)[{ ]", text, re.MULTILINE))
 
     def test_alerts(self) -> None:
-        rules = re.findall(r"^ +expr: (.*)$", (MONITORING / "alerts.yaml").read_text(), re.MULTILINE)
+        (group,) = manifests.load(MONITORING / "alerts.yaml")[0]["groups"]
+        rules = [rule["expr"] for rule in group["rules"]]
         self.assertGreater(len(rules), 5)
         self.assertEqual(names(rules) - self.exported, set())
 
-    @unittest.skipUnless(shutil.which("promtool"), "promtool comes with Debian's prometheus")
+    @requires(shutil.which("promtool"), "promtool")
     def test_alerts_go_off(self) -> None:
         """Each when it should, over made-up time."""
-        result = subprocess.run(["promtool", "test", "rules", "alerts_test.yaml"], capture_output=True,
-                                text=True, cwd=pathlib.Path(__file__).parent, timeout=60)
+        result = subprocess.run(["promtool", "test", "rules", *chart.ALERT_TESTS], capture_output=True,
+                                text=True, timeout=120)
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 
     def test_manual(self) -> None:

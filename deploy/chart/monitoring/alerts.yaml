@@ -1,16 +1,21 @@
 # Alert rules for Prometheus: as they are in rule_files, or through the chart (monitoring=true).
 # Every metric is one of a node's /metrics; docs/operations.md says what to do about what is wrong.
+# The labels namespace and job identify a cluster: give each cluster its own scrape job.
 groups:
   - name: steno
     rules:
       - alert: StenoRangeUnavailable
-        expr: max(steno_ranges_unavailable) > 0
+        expr: max by (namespace, job) (steno_ranges_unavailable) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: Some data can neither be read nor written, as most of its replicas are away
       - alert: StenoGone
-        expr: absent(steno_serving)
+        # A cluster that was scraped in the last week and is not now; failing that, no cluster at all.
+        expr: >-
+          (group by (namespace, job) (last_over_time(steno_serving[7d]))
+           unless group by (namespace, job) (steno_serving))
+          or on () absent(steno_serving)
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -22,13 +27,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} takes no statements; its /health says why"
       - alert: StenoReplicaMissing
-        expr: sum(steno_range_replicas_missing) > 0
+        expr: sum by (namespace, job) (steno_range_replicas_missing) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Some data has fewer up-to-date replicas than it should have
       - alert: StenoNodeSilent
-        expr: max(steno_nodes_silent) > 0
+        expr: max by (namespace, job) (steno_nodes_silent) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -98,7 +103,7 @@ groups:
         annotations:
           summary: "The clocks of {{ $labels.instance }} and another node are {{ $value }} s apart"
       - alert: StenoVersionsDiffer
-        expr: count(count by (version) (steno_build_info)) > 1
+        expr: count by (namespace, job) (count by (namespace, job, version) (steno_build_info)) > 1
         for: 1d
         labels: {severity: info}
         annotations:
@@ -110,30 +115,34 @@ groups:
         annotations:
           summary: "Somebody tries passwords at {{ $labels.instance }}; its log says from where"
       - alert: StenoBackupOld
-        expr: time() - max(steno_backup_last_success_timestamp_seconds > 0) > 172800
+        # The metric is 0 until the first backup; a new cluster has two days to take one.
+        expr: >-
+          time() - max by (namespace, job) (steno_backup_last_success_timestamp_seconds > 0) > 172800
+          or (max by (namespace, job) (steno_backup_last_success_timestamp_seconds) == 0
+              and group by (namespace, job) (last_over_time(steno_serving[1d] offset 2d)))
         labels: {severity: warning}
         annotations:
-          summary: The last backup is older than two days
+          summary: No backup has succeeded for two days
       - alert: StenoStatementsFail
-        expr: sum by (instance) (rate(steno_sql_errors_by_class_total{class=~"53|57|58|XX"}[5m])) > 0.1
+        expr: sum by (namespace, job, instance) (rate(steno_sql_errors_by_class_total{class=~"53|57|58|XX"}[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Statements fail at {{ $labels.instance }} for reasons of the server's"
       - alert: StenoStatementsSlow
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(steno_sql_latency_seconds_bucket[5m]))) > 5
+        expr: histogram_quantile(0.99, sum by (namespace, job, instance, le) (rate(steno_sql_latency_seconds_bucket[5m]))) > 5
         for: 10m
         labels: {severity: info}
         annotations:
           summary: "One statement in a hundred takes more than 5 s at {{ $labels.instance }}"
       - alert: StenoCollisions
-        expr: sum(rate(steno_txn_restarts_total[5m])) > 0.2 * sum(rate(steno_txn_commits_total[5m]))
+        expr: sum by (namespace, job) (rate(steno_txn_restarts_total[5m])) > 0.2 * sum by (namespace, job) (rate(steno_txn_commits_total[5m]))
         for: 10m
         labels: {severity: info}
         annotations:
           summary: One transaction in five has to begin anew; pg_stat_statements says which
       - alert: StenoOldVersions
-        expr: max(steno_gc_garbage_versions) > 1e7
+        expr: max by (namespace, job) (steno_gc_garbage_versions) > 1e7
         for: 2h
         labels: {severity: info}
         annotations:

@@ -5,8 +5,9 @@
 #
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
+# The admission policy that guards updates is cluster-scoped and needs Kubernetes 1.30.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: d19c320c84907e65
+# Digest: 2468e9d2c7a025fb
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -35,7 +36,7 @@ spec:
               app.kubernetes.io/name: steno
               app.kubernetes.io/instance: steno
 ---
-# Source: steno/templates/nodes.yaml
+# Source: steno/templates/disruptions.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -43,13 +44,17 @@ metadata:
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
+    steno/guards-updates: "true"
 spec:
   maxUnavailable: 1
+  # A node that is down also fails the check. Without this, neither pod could be evicted.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: steno
       app.kubernetes.io/instance: steno
-      app.kubernetes.io/component: node
+    matchExpressions:
+      - {key: app.kubernetes.io/component, operator: In, values: [node, replication-check]}
 ---
 # Source: steno/templates/services.yaml
 # Names of the nodes for each other. They need them before they are ready, above all when all of
@@ -89,6 +94,65 @@ spec:
   ports:
     - {name: sql, port: 5432, targetPort: sql}
 ---
+# Source: steno/templates/disruptions.yaml
+# A node is ready as soon as it serves SQL, which says nothing about its replicas. This pod is ready
+# only while every node is up and every range is fully replicated. It counts against the disruption
+# budget, so the budget allows no disruption until a restarted node has caught up.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: steno-replication-check
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  replicas: 1
+  # A second ready pod would add to the budget.
+  strategy: {type: Recreate}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: steno
+      app.kubernetes.io/instance: steno
+      app.kubernetes.io/component: replication-check
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: steno
+        app.kubernetes.io/instance: steno
+        app.kubernetes.io/component: replication-check
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 1
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: steno:0.2.0
+          command: [sleep, infinity]
+          env:
+            - {name: STENO_INSECURE, value: "true"}
+          readinessProbe:
+            exec:
+              command: [steno, node, status, "--host=steno:26257"]
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 1
+          resources:
+            requests: {cpu: 20m, memory: 64Mi}
+            limits: {memory: 256Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+---
 # Source: steno/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
@@ -103,6 +167,8 @@ spec:
   replicas: 3
   # All start at once, since each needs others to be ready; updates go one by one all the same.
   podManagementPolicy: Parallel
+  # Longer than a period of the replication check (disruptions.yaml), so that its result is current.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app.kubernetes.io/name: steno
@@ -178,8 +244,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # /ready would take healthy nodes out of the Service while another node is missing.
           readinessProbe:
-            httpGet: {path: /ready, port: http}
+            httpGet: {path: /health, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -249,3 +316,60 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+---
+# Source: steno/templates/disruptions.yaml
+# The StatefulSet controller ignores disruption budgets: it replaces the highest outdated pod even if
+# a lower one is down. This policy denies that deletion, and the controller retries it later.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: steno.default.steno-updates
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE]}
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: steno
+        app.kubernetes.io/instance: steno
+        app.kubernetes.io/component: node
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in
+        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    # A pod that is already down may always be replaced: the update may be its repair.
+    - name: pod-is-ready
+      expression: >-
+        has(oldObject.status.conditions) &&
+        oldObject.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+  validations:
+    - expression: params.status.disruptionsAllowed > 0
+      reason: Forbidden
+      message: >-
+        the update waits until all Steno nodes are up and all ranges are fully replicated
+        (see steno node status); to update a pod that is down, delete it
+---
+# Source: steno/templates/disruptions.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: steno.default.steno-updates
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  policyName: steno.default.steno-updates
+  validationActions: [Deny]
+  # Looked up in the pod's namespace.
+  paramRef:
+    parameterNotFoundAction: Allow
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: steno
+        app.kubernetes.io/instance: steno
+        steno/guards-updates: "true"

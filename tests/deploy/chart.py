@@ -34,6 +34,7 @@ PLAIN_HEAD = """\
 #
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
+# The admission policy that guards updates is cluster-scoped and needs Kubernetes 1.30.
 # Do not edit: tests/deploy/chart.py --update writes this file.
 """
 
@@ -49,6 +50,7 @@ OTHER_VALUES = {
     "drain": {"wait": 3, "timeout": 4},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
                "incremental": "*/2 * * * *"},
+    "updateGuard": False,
     "networkPolicy": False,
     "monitoring": True,
     "settings": {"log-level": "debug", "cache": 512},
@@ -86,14 +88,15 @@ def install_types() -> None:
 
 
 class Chart:
-    def __init__(self, helm: str) -> None:
+    def __init__(self, helm: str, kubernetes: str = "1.34.0") -> None:
         self.helm = helm
+        self.kubernetes = kubernetes
 
     def run(self, command: str, values: manifests.Object) -> "subprocess.CompletedProcess[str]":
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump(values, file)
             file.flush()
-            name = ["steno"] if command == "template" else []
+            name = ["steno", f"--kube-version={self.kubernetes}"] if command == "template" else []
             return subprocess.run([self.helm, command, *name, CHART, "--values", file.name],
                                   capture_output=True, text=True)
 

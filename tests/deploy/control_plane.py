@@ -4,7 +4,7 @@
         plane.type("kubectl get pods")
         plane.get("/api/v1/pods")
 
-They listen at their usual ports of 127.0.0.1, so run this in a network of its own.
+They listen on free ports of 127.0.0.1.
 """
 
 import json
@@ -12,6 +12,7 @@ import os
 import pathlib
 import ssl
 import subprocess
+import sys
 import time
 import types
 import typing
@@ -21,11 +22,14 @@ import urllib.request
 import manifests
 import programs
 
+sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
+
+from cluster import free_ports  # noqa: E402
+
 PROGRAMS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "helm")
-START_S_MAX = 60
+START_S_MAX = 120
 COMMAND_S_MAX = 300
 TOKEN = "operator"
-SERVER = "https://127.0.0.1:6443"
 
 
 class ControlPlane:
@@ -38,23 +42,36 @@ class ControlPlane:
                             "KUBECONFIG": str(directory / "config")}
 
     def __enter__(self) -> "ControlPlane":
+        try:
+            self._start_servers()
+        except BaseException:
+            self.__exit__(None, None, None)
+            raise
+        return self
+
+    def _start_servers(self) -> None:
+        api_port, etcd_port, peer_port = free_ports(3)
+        self.server = f"https://127.0.0.1:{api_port}"
+        etcd = f"http://127.0.0.1:{etcd_port}"
         (self.directory / "tokens.csv").write_text(f"{TOKEN},operator,operator,system:masters\n")
         subprocess.run(["openssl", "genrsa", "-out", "accounts.key"], cwd=self.directory, check=True,
                        capture_output=True)
-        self._start("etcd", "--data-dir=etcd", "--unsafe-no-fsync=true")
-        self._start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--bind-address=127.0.0.1",
+        self._start("etcd", "--data-dir=etcd", "--unsafe-no-fsync=true", f"--listen-client-urls={etcd}",
+                    f"--advertise-client-urls={etcd}", f"--listen-peer-urls=http://127.0.0.1:{peer_port}")
+        self._start("kube-apiserver", f"--etcd-servers={etcd}", "--bind-address=127.0.0.1",
+                    f"--secure-port={api_port}",
                     "--advertise-address=127.0.0.1", "--cert-dir=certificates",
                     "--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
                     "--service-cluster-ip-range=10.96.0.0/16", "--service-account-issuer=https://kubernetes",
                     "--service-account-key-file=accounts.key",
                     "--service-account-signing-key-file=accounts.key")
         self._wait_until_ready()
-        self._start("kube-controller-manager", "--kubeconfig=config", "--bind-address=127.0.0.1",
+        self._start("kube-controller-manager", "--kubeconfig=config", "--secure-port=0",
+                    "--leader-elect=false", "--use-service-account-credentials",
                     "--service-account-private-key-file=accounts.key",
                     # Nobody renews the machines' leases.
                     "--node-monitor-grace-period=24h")
-        self._start("kube-scheduler", "--kubeconfig=config", "--bind-address=127.0.0.1")
-        return self
+        self._start("kube-scheduler", "--kubeconfig=config", "--secure-port=0", "--leader-elect=false")
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: types.TracebackType | None) -> None:
@@ -83,14 +100,16 @@ class ControlPlane:
             "apiVersion": "v1", "kind": "Config", "current-context": "test",
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "operator"}}],
             "users": [{"name": "operator", "user": {"token": TOKEN}}],
-            "clusters": [{"name": "test", "cluster": {"server": SERVER,
+            "clusters": [{"name": "test", "cluster": {"server": self.server,
                                                       "certificate-authority": str(certificate)}}]}))
 
     def request(self, method: str, path: str, body: manifests.Object | None = None,
-                form: str = "application/json") -> bytes:
+                form: str = "application/json", user: str = "") -> bytes:
+        """`user`: the one to impersonate, if any."""
+        impersonate = {"Impersonate-User": user} if user else {}
         request = urllib.request.Request(
-            SERVER + path, method=method, data=None if body is None else json.dumps(body).encode(),
-            headers={"Authorization": f"Bearer {TOKEN}", "Content-Type": form})
+            self.server + path, method=method, data=None if body is None else json.dumps(body).encode(),
+            headers={"Authorization": f"Bearer {TOKEN}", "Content-Type": form, **impersonate})
         with urllib.request.urlopen(request, timeout=10, context=self.tls) as answer:
             return typing.cast(bytes, answer.read())
 

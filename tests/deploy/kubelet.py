@@ -117,7 +117,8 @@ class Pod(threading.Thread):
             self.before.join()
         self.address = self.kubelet.network.add(self.name, self.scope)
         while True:
-            process = self._launch()
+            process = self._launch([*self.container.get("command", ["steno"]),
+                                    *self.container.get("args", [])])
             code = self._watch(process)
             if self.grace_s is not None or (code == 0 and self.spec["restartPolicy"] != "Always"):
                 break
@@ -129,7 +130,9 @@ class Pod(threading.Thread):
         elif not self.forgotten:
             self.kubelet.plane.delete_now(self.path, self.uid)
 
-    def _launch(self) -> "subprocess.Popen[bytes]":
+    def _launch(self, command: list[str]) -> "subprocess.Popen[bytes]":
+        """Starts a command in the container."""
+        program = str(self.kubelet.program) if command[0] == "steno" else command[0]
         user = self.spec["securityContext"]["runAsUser"]
         volume = self.kubelet.volume(self.scope, self.spec)
         os.chown(volume, user, user)
@@ -140,7 +143,7 @@ class Pod(threading.Thread):
             return subprocess.Popen(
                 ["ip", "netns", "exec", self.name, "unshare", "--mount", "--uts", "sh", "-c", inside,
                  self.name, str(volume), "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
-                 "--no-new-privs", str(self.kubelet.program), *self.container["args"]],
+                 "--no-new-privs", program, *command[1:]],
                 env=environment, stdout=log, stderr=log)
 
     def _watch(self, process: "subprocess.Popen[bytes]") -> int:
@@ -170,6 +173,14 @@ class Pod(threading.Thread):
         probe = self.container.get("readinessProbe")
         if probe is None:
             return True
+        if "exec" in probe:
+            process = self._launch(probe["exec"]["command"])
+            try:
+                return process.wait(probe["timeoutSeconds"]) == 0
+            except subprocess.TimeoutExpired:
+                process.kill()
+                process.wait()
+                return False
         (port,) = [port["containerPort"] for port in self.container["ports"]
                    if port["name"] == probe["httpGet"]["port"]]
         url = f"http://{self.address}:{port}{probe['httpGet']['path']}"

@@ -4,9 +4,14 @@ import json
 import os
 import re
 import subprocess
+import sys
 import unittest
 
 import manifests
+
+sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
+
+import cluster as c  # noqa: E402
 
 STENO = os.environ["STENO_BINARY"]
 
@@ -17,7 +22,7 @@ def steno(*arguments: str) -> str:
 
 class Manifests(unittest.TestCase):
     def test_plain_file_is_the_rendered_chart(self) -> None:
-        """Without helm, which CI does not have: chart.py compares the text."""
+        """Needs no helm; chart.py compares the text."""
         plain = manifests.PLAIN.read_text()
         said = manifests.DIGEST.search(plain)
         assert said is not None
@@ -45,6 +50,36 @@ class Manifests(unittest.TestCase):
         draining = (int(environment["STENO_DRAIN_WAIT"])
                     + int(environment["STENO_DRAIN_TIMEOUT"]) / 1000)
         self.assertGreater(template["spec"]["terminationGracePeriodSeconds"], draining)
+
+    def test_probes_while_a_node_is_missing(self) -> None:
+        """The nodes that commit stay in the Service, and the replication check holds updates back."""
+        objects = manifests.load()
+        node_probe = manifests.container(manifests.only(objects, "StatefulSet"))["readinessProbe"]
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        first, restarted, missing = cluster.nodes
+        missing.kill()
+        c.wait_until(lambda: any(n.metric("steno_range_replicas_missing") for n in cluster.alive()), 60,
+                     "the replica is reported missing")
+        restarted.stop()
+        restarted.start()
+        cluster.wait_serving(restarted)
+        restarted.sql("CREATE TABLE committed (id int PRIMARY KEY)")
+        for node in (first, restarted):
+            c.wait_until(lambda: node.health(node_probe["httpGet"]["path"]) == 200, 30,
+                         f"{node.name} is an endpoint")
+
+        check = manifests.container(manifests.only(objects, "Deployment"))
+        _, *arguments = check["readinessProbe"]["exec"]["command"]
+        command = [STENO, *(argument.replace("steno:26257", first.rpc) for argument in arguments)]
+
+        def check_passes() -> bool:
+            return subprocess.run(command, env=manifests.environment(check, {}), capture_output=True,
+                                  timeout=60).returncode == 0
+
+        self.assertFalse(check_passes())
+        missing.start()
+        c.wait_until(check_passes, 60, "the replication check passes")
 
     def test_versions(self) -> None:
         version = json.loads(steno("version", "--json"))["version"]

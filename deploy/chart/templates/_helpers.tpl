@@ -9,6 +9,11 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: node
 {{- end }}
 
+{{/* Not empty if the release gets the admission policy in disruptions.yaml. */}}
+{{- define "steno.guardsUpdates" -}}
+{{- if and (gt (int .Values.nodes) 1) (ne (toString .Values.updateGuard) "false") (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
+{{- end }}
+
 {{- define "steno.check" -}}
 {{- $secrets := or .Values.tls.nodeSecret .Values.tls.rootSecret .Values.rootPasswordSecret }}
 {{- if and .Values.insecure $secrets }}
@@ -117,8 +122,9 @@ containers:
       periodSeconds: 10
       timeoutSeconds: 5
       failureThreshold: 6
+    # /ready would take healthy nodes out of the Service while another node is missing.
     readinessProbe:
-      httpGet: {path: /ready, port: http}
+      httpGet: {path: /health, port: http}
       periodSeconds: 2
       timeoutSeconds: 2
       failureThreshold: 2

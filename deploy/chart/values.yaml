@@ -64,6 +64,8 @@ networkPolicy: true
 monitoring: false
 
 # Further flags of `steno start`: {cache: 512, log-level: debug}. `steno help start` lists them.
+# {etcd: ":2379"} also creates the Service RELEASE-etcd and opens the port in the NetworkPolicy.
 settings: {}
 # Merged into the pods' specification: {nodeSelector: {disk: fast}, priorityClassName: database}
+# Its containers and volumes are added to the chart's; one with the same name replaces the chart's.
 pod: {}

@@ -7,7 +7,7 @@
 # change all data. Put the image where the cluster finds it, and its name below.
 # The admission policy that guards updates is cluster-scoped and needs Kubernetes 1.30.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 2468e9d2c7a025fb
+# Digest: 24b424a36140a907
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1

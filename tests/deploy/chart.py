@@ -53,7 +53,7 @@ OTHER_VALUES = {
     "updateGuard": False,
     "networkPolicy": False,
     "monitoring": True,
-    "settings": {"log-level": "debug", "cache": 512},
+    "settings": {"log-level": "debug", "cache": 512, "etcd": ":2379"},
     "pod": {"priorityClassName": "database", "nodeSelector": {"disk": "fast"}},
 }
 # The same with certificates.

@@ -14,6 +14,40 @@ app.kubernetes.io/component: node
 {{- if and (gt (int .Values.nodes) 1) (ne (toString .Values.updateGuard) "false") (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
 {{- end }}
 
+{{/* Numbers from a values file are floats, and toString would print a million as 1e+06. */}}
+{{- define "steno.setting" -}}
+{{- if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ toString . }}{{ end }}
+{{- end }}
+
+{{/* The port of settings.etcd; empty if that is not set, or is reachable only from within the pod. */}}
+{{- define "steno.etcdPort" -}}
+{{- $address := .Values.settings.etcd | default "" | toString }}
+{{- if not (regexMatch "^(localhost:|127[.]|.::1.:)" $address) }}
+{{- regexFind ":[0-9]+$" $address | trimPrefix ":" }}
+{{- end }}
+{{- end }}
+
+{{/*
+The nodes' pod specification with .Values.pod merged in. mergeOverwrite replaces lists, so the
+chart's containers and volumes are added back unless .Values.pod has one of the same name.
+*/}}
+{{- define "steno.mergedPodSpec" -}}
+{{- $own := include "steno.podSpec" . | fromYaml }}
+{{- $merged := mergeOverwrite (deepCopy $own) (deepCopy .Values.pod) }}
+{{- range $list := list "containers" "volumes" }}
+{{- with get $.Values.pod $list }}
+{{- $names := list }}
+{{- range . }}{{ $names = append $names .name }}{{ end }}
+{{- $kept := list }}
+{{- range get $own $list | default list }}
+{{- if not (has .name $names) }}{{ $kept = append $kept . }}{{ end }}
+{{- end }}
+{{- $_ := set $merged $list (concat $kept .) }}
+{{- end }}
+{{- end }}
+{{- toYaml $merged }}
+{{- end }}
+
 {{- define "steno.check" -}}
 {{- $secrets := or .Values.tls.nodeSecret .Values.tls.rootSecret .Values.rootPasswordSecret }}
 {{- if and .Values.insecure $secrets }}
@@ -94,6 +128,9 @@ containers:
       - {name: sql, containerPort: 5432}
       - {name: http, containerPort: 8080}
       - {name: nodes, containerPort: 26257}
+      {{- with include "steno.etcdPort" . }}
+      - {name: etcd, containerPort: {{ . }}}
+      {{- end }}
     env:
       - name: POD_NAME
         valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -110,7 +147,7 @@ containers:
       - {name: STENO_DRAIN_WAIT, value: {{ .Values.drain.wait | quote }}}
       - {name: STENO_DRAIN_TIMEOUT, value: {{ mul .Values.drain.timeout 1000 | quote }}}
       {{- range $flag, $value := .Values.settings }}
-      - {name: STENO_{{ $flag | replace "-" "_" | upper }}, value: {{ $value | toString | quote }}}
+      - {name: STENO_{{ $flag | replace "-" "_" | upper }}, value: {{ include "steno.setting" $value | quote }}}
       {{- end }}
     # A node that waits for its cluster, or has no quorum, is alive: restarts would not help it.
     startupProbe:

@@ -22,7 +22,7 @@ spec:
     spec:
       {{- $spec := include "steno.podSpec" . }}
       {{- if .Values.pod }}
-      {{- $spec = mergeOverwrite (fromYaml $spec) .Values.pod | toYaml }}
+      {{- $spec = include "steno.mergedPodSpec" . }}
       {{- end }}
       {{- $spec | nindent 6 }}
   volumeClaimTemplates:

@@ -31,6 +31,21 @@ spec:
     {{- include "steno.nodeLabels" . | nindent 4 }}
   ports:
     - {name: sql, port: 5432, targetPort: sql}
+{{- with include "steno.etcdPort" . }}
+---
+# For etcd clients. It is separate so that service.type does not expose it outside the cluster.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $.Release.Name }}-etcd
+  labels:
+    {{- include "steno.labels" $ | nindent 4 }}
+spec:
+  selector:
+    {{- include "steno.nodeLabels" $ | nindent 4 }}
+  ports:
+    - {name: etcd, port: {{ . }}, targetPort: etcd}
+{{- end }}
 {{- if .Values.networkPolicy }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -48,6 +63,9 @@ spec:
     - ports:
         - {port: sql}
         - {port: http}
+        {{- if include "steno.etcdPort" . }}
+        - {port: etcd}
+        {{- end }}
     - ports:
         - {port: nodes}
       from:

@@ -1,0 +1,87 @@
+"""What the chart renders from values other than its defaults."""
+
+import sys
+import unittest
+
+import yaml
+
+import chart
+import manifests
+import programs
+
+sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
+
+from prerequisites import requires  # noqa: E402
+
+INSECURE = {"insecure": True}
+SECURE = {"tls": {"nodeSecret": "node", "rootSecret": "root"}}
+
+
+def render(values, **options):
+    text = chart.Chart(programs.find("helm"), **options).render(values)
+    return [item for item in yaml.safe_load_all(text) if item]
+
+
+def pod_spec(objects, kind="StatefulSet"):
+    return manifests.only(objects, kind)["spec"]["template"]["spec"]
+
+
+def names(items):
+    return [item["name"] for item in items]
+
+
+def named(objects, kind):
+    return {item["metadata"]["name"]: item for item in objects if item["kind"] == kind}
+
+
+@requires(programs.installed("helm"), "helm")
+class Values(unittest.TestCase):
+    def test_settings_keep_their_notation(self):
+        settings = {"cache": 1000000, "huge": 10**15, "share": 0.25, "on": False, "text": "1e+06"}
+        found = pod_spec(render({**INSECURE, "settings": settings}))["containers"][0]["env"]
+        for name, value in [("CACHE", "1000000"), ("HUGE", "1000000000000000"), ("SHARE", "0.25"),
+                            ("ON", "false"), ("TEXT", "1e+06")]:
+            self.assertIn({"name": f"STENO_{name}", "value": value}, found)
+
+    def test_volumes_and_containers_are_added(self):
+        pod = {"volumes": [{"name": "scratch", "emptyDir": {}}],
+               "containers": [{"name": "sidecar", "image": "proxy"}]}
+        spec = pod_spec(render({**SECURE, "pod": pod}))
+        self.assertEqual(["certs", "scratch"], names(spec["volumes"]))
+        self.assertEqual(["steno", "sidecar"], names(spec["containers"]))
+        self.assertEqual(["scratch"], names(pod_spec(render({**INSECURE, "pod": pod}))["volumes"]))
+
+    def test_a_volume_of_the_same_name_replaces_the_charts(self):
+        volumes = [{"name": "certs", "csi": {"driver": "issuer"}}]
+        self.assertEqual(volumes, pod_spec(render({**SECURE, "pod": {"volumes": volumes}}))["volumes"])
+
+    def test_the_etcd_port_is_reachable(self):
+        objects = render({**INSECURE, "settings": {"etcd": ":2380"}})
+        self.assertIn({"name": "etcd", "containerPort": 2380}, pod_spec(objects)["containers"][0]["ports"])
+        self.assertEqual([{"name": "etcd", "port": 2380, "targetPort": "etcd"}],
+                         named(objects, "Service")["steno-etcd"]["spec"]["ports"])
+        self.assertIn({"port": "etcd"},
+                      manifests.only(objects, "NetworkPolicy")["spec"]["ingress"][0]["ports"])
+
+    def test_an_etcd_port_on_loopback_gets_no_service(self):
+        for address in ("127.0.0.1:2379", "localhost:2379", "[::1]:2379"):
+            self.assertNotIn("steno-etcd",
+                             named(render({**INSECURE, "settings": {"etcd": address}}), "Service"))
+
+    def test_the_replication_check_can_pull_its_image_and_connect(self):
+        secrets = [{"name": "registry"}]
+        spec = pod_spec(render({**SECURE, "pod": {"imagePullSecrets": secrets}}), "Deployment")
+        self.assertEqual(secrets, spec["imagePullSecrets"])
+        self.assertEqual("root", spec["volumes"][0]["secret"]["secretName"])
+
+    def test_when_updates_are_guarded(self):
+        for values, kubernetes, expected in [({}, "1.30.0", 1), ({}, "1.29.9", 0),
+                                             ({"updateGuard": False}, "1.34.0", 0),
+                                             ({"nodes": 1}, "1.34.0", 0)]:
+            with self.subTest(values=values, kubernetes=kubernetes):
+                objects = render({**INSECURE, **values}, kubernetes=kubernetes)
+                self.assertEqual(expected, len(named(objects, "ValidatingAdmissionPolicy")))
+
+
+if __name__ == "__main__":
+    unittest.main()

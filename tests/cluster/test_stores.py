@@ -48,6 +48,11 @@ class StoresTest(unittest.TestCase):
         """Its tables are split, and its node was killed amid commits over several ranges."""
         self.check_opens_whole("format3.tar.xz")
 
+    def test_format_5_opens_whole(self) -> None:
+        """Written by release 0.2: four ranges, and the node was killed during distributed commits."""
+        self.check_opens_whole("format5.tar.xz")
+        self.assertEqual("5", self.node.sql("SHOW steno.format"))
+
     def check_opens_whole(self, name: str) -> None:
         self.unpack(name)
         self.node.start()

@@ -5,7 +5,8 @@ import tempfile
 import textwrap
 import unittest
 
-from checks import banned, comments, cxx, documents, formatting, layers, python, sizes, structure, words
+from checks import (banned, comments, cxx, documents, formatting, layers, members, python, sizes, structure,
+                    words)
 from checks.exceptions import Exceptions
 from checks.tree import Tree
 
@@ -187,6 +188,41 @@ class DocumentsTest(LintTest):
                          self.found(documents.check, {documents.RELIABILITY: rows}))
         self.assertEqual(2, len(self.found(documents.check,
                                            {documents.RELIABILITY: right + "\n| A1 | x | maybe |\n"})))
+
+
+class MembersTest(LintTest):
+    HEADER = textwrap.dedent("""\
+        class Store;
+        class StoreView {
+          int other_;
+        };
+        class Store final : public Host {
+         public:
+          Store(int a) : a_(a), b_{a} { c_ = a_; }
+          int a() const { return a_; }  // not_this_;
+          void Run() ABSL_LOCKS_EXCLUDED(mu_);
+         private:
+          struct Nested { int nested_; };
+          int a_ = 0, b_{1};
+          std::function<void(int)> c_;
+          std::map<int, int> d_ ABSL_GUARDED_BY(mu_);
+          char e_[8];
+          bool f_ : 1;
+        };
+        """)
+
+    def found_with(self, limit, name="Store"):
+        return self.found(lambda *arguments: members.check(*arguments, {("a.h", name): limit}),
+                          {"a.h": self.HEADER})
+
+    def test_data_members_are_counted(self):
+        self.assertEqual([], self.found_with(6))
+        (finding,) = self.found_with(5)
+        self.assertIn("a.h:5 Store has 6 data members, 5 at most", finding)
+
+    def test_a_class_that_moved_is_a_finding(self):
+        (finding,) = self.found_with(6, "Replica")
+        self.assertIn("class Replica is not here", finding)
 
 
 class PythonTest(LintTest):

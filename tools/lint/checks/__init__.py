@@ -2,7 +2,7 @@
 
 
 def all_checks():
-    from checks import banned, comments, documents, formatting, layers, python, sizes,\
+    from checks import banned, comments, documents, formatting, layers, members, python, sizes,\
         structure, words
     return {
         "banned": banned.check,
@@ -10,6 +10,7 @@ def all_checks():
         "documents": documents.check,
         "format": formatting.check,
         "layers": layers.check,
+        "members": members.check,
         "python": python.check,
         "size": sizes.check,
         "structure": structure.check,

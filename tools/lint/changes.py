@@ -33,10 +33,17 @@ class Repository:
     def untracked(self) -> list[str]:
         return self.git("ls-files", "--others", "--exclude-standard", "--", *_SOURCES)
 
-    def added_since(self, revision: str) -> set[str]:
-        """The C++ files of the work tree that `revision` does not have. A moved file is not new."""
-        return {*self.untracked(), *self.git("diff", "--name-only", "--find-renames", "-l0",
-                                             "--diff-filter=A", revision, "--", *_SOURCES)}
+    def files_of(self, revision: str) -> set[str]:
+        """The paths of the files of `revision`, and the paths that they were moved to since."""
+        paths = set(self.git("ls-tree", "-r", "--name-only", revision))
+        # Commit by commit, because a file that has grown since does not resemble its first version.
+        moves = ("--name-status", "--find-renames", "-l0", "--diff-filter=R")
+        for line in [*self.git("log", "--reverse", "--format=", *moves, f"{revision}..HEAD", "--", *_SOURCES),
+                     *self.git("diff", *moves, "HEAD", "--", *_SOURCES)]:
+            _, old, new = line.split("\t")
+            if old in paths:
+                paths.add(new)
+        return paths
 
     def changed_lines(self, base: str) -> dict[str, set[int]]:
         """The work tree's added or edited lines by file, with the most recently changed file first."""

@@ -49,6 +49,13 @@ class TidyTest(RepositoryTest):
                      "src/b.cc": '#include "old.h"\n'})
         self.expect(0, "2 are exempt", "1 of 1 sources: src/b.cc", "0 findings; 2 more")
 
+    def test_a_file_of_the_first_release_that_grew_and_then_moved_is_exempt(self):
+        self.commit({"src/old.cc": OLD + "BAD line\n" * 100})
+        self.git("mv", "src/old.cc", "src/moved.cc")
+        self.expect(0, "1 are exempt", "0 of 0 sources")
+        self.commit({})
+        self.expect(0, "1 are exempt", "0 of 0 sources")
+
     def test_moving_a_file_touches_no_line(self):
         self.git("mv", "src/a.cc", "src/b.cc")
         self.commit({})

@@ -176,23 +176,26 @@ int Restore(const BackupFlags& flags) {
 void AddBackupCommands(CLI::App& app, int* exit_code) {
   auto flags = std::make_shared<BackupFlags>();
   CLI::App* backup = app.add_subcommand(
-      "backup", "Copy a cluster's data, as of one time, to a directory or an S3 store");
+      "backup", "Take a consistent online backup to a directory or an S3 bucket");
   backup->require_subcommand(0, 1);
   flags->host.AddTo(backup);
-  auto* to = AddFlag(backup, "to", flags->place,
-                     "A directory, or s3://BUCKET/PREFIX; earlier backups may be there");
+  auto* to =
+      AddFlag(backup, "to", flags->place,
+              "Destination: a directory or s3://BUCKET/PREFIX, which may hold earlier backups");
   AddSwitch(backup, "incremental", flags->incremental,
-            "Copy what has changed since the newest backup that is there: any time since then can "
-            "be restored. At least once in each steno.gc_ttl, else it is a full one again");
+            "Back up only the changes since the latest backup, for point-in-time recovery. Takes a "
+            "full backup if the latest one is older than steno.gc_ttl");
   const auto add_for_place = [&](const char* name, const char* help,
                                  int (*run)(const BackupFlags&)) {
     CLI::App* command = backup->add_subcommand(name, help);
-    command->add_option("directory", flags->place, "Where the backups are, as for --to")
+    command
+        ->add_option("directory", flags->place,
+                     "Backup location: a directory or s3://BUCKET/PREFIX")
         ->required();
     command->callback([flags, exit_code, run] { *exit_code = run(*flags); });
   };
-  add_for_place("ls", "The backups of a directory, and which times can be restored", List);
-  add_for_place("verify", "Read all backups of a directory, and check them", Verify);
+  add_for_place("ls", "List the backups and the times that can be restored", List);
+  add_for_place("verify", "Read all backups and verify their checksums", Verify);
   backup->callback([flags, exit_code, backup, to] {
     if (!backup->get_subcommands().empty()) return;
     if (to->count() == 0 && flags->place.empty()) throw CLI::RequiredError("--to");
@@ -201,17 +204,17 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   });
 
   auto from = std::make_shared<BackupFlags>();
-  CLI::App* restore = app.add_subcommand("restore",
-                                         "Fill a new cluster with what a backup holds, or one "
-                                         "that lives with one of its tables");
+  CLI::App* restore = app.add_subcommand(
+      "restore", "Restore a backup into a new cluster, or one table into a running cluster");
   from->host.AddTo(restore);
-  AddFlag(restore, "from", from->place, "Where the backups are, as for backup --to")->required();
+  AddFlag(restore, "from", from->place, "Backup location: a directory or s3://BUCKET/PREFIX")
+      ->required();
   AddFlag(restore, "at", from->at,
-          "The time to restore, such as \"2001-02-03 04:05Z\" (default: the newest)");
-  auto* table = AddFlag(restore, "table", from->table,
-                        "Restore this table alone, into a cluster that has none of its name")
-                    ->type_name("[[DATABASE.]SCHEMA.]TABLE");
-  AddFlag(restore, "as", from->as, "Give the table another name")
+          "Point in time to restore, such as \"2001-02-03 04:05:06Z\" (default: the latest)");
+  auto* table =
+      AddFlag(restore, "table", from->table, "Restore only this table; its name must not be in use")
+          ->type_name("[[DATABASE.]SCHEMA.]TABLE");
+  AddFlag(restore, "as", from->as, "Restore the table under this name")
       ->type_name("[SCHEMA.]TABLE")
       ->needs(table);
   restore->callback([from, exit_code] {

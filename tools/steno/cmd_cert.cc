@@ -105,12 +105,12 @@ absl::Status CreateForClient(const CertFlags& flags) {
 }  // namespace
 
 void AddCertCommand(CLI::App& app, int* exit_code) {
-  CLI::App* cert = app.add_subcommand("cert", "Make the certificates of a cluster");
+  CLI::App* cert = app.add_subcommand("cert", "Create TLS certificates");
   cert->require_subcommand(1);
   auto flags = std::make_shared<CertFlags>();
   const auto add = [&](const char* name, const char* help, absl::Status (*run)(const CertFlags&)) {
     CLI::App* command = cert->add_subcommand(name, help);
-    AddFlag(command, "certs-dir", flags->dir, "Directory of the certificates and their keys")
+    AddFlag(command, "certs-dir", flags->dir, "Directory for certificates and keys")
         ->type_name("DIR");
     command->callback([flags, exit_code, run] {
       const absl::Status status = run(*flags);
@@ -120,13 +120,15 @@ void AddCertCommand(CLI::App& app, int* exit_code) {
     });
     return command;
   };
-  add("create-ca", "Make an authority, for ten years; who has its key can make certificates",
+  add("create-ca", "Create a certificate authority (CA), valid for ten years; keep its key secret",
       CreateAuthority);
-  add("create-node", "Make a node's certificate, for a year", CreateForNode)
-      ->add_option("names", flags->names, "What clients call the node: host names and addresses")
+  add("create-node", "Create a node certificate, valid for one year", CreateForNode)
+      ->add_option("names", flags->names,
+                   "Host names and IP addresses that clients use for the node")
       ->required();
-  add("create-client", "Make the certificate of a role, for a year", CreateForClient)
-      ->add_option("role", flags->role, "Whoever has the certificate may log in as this role")
+  add("create-client", "Create a client certificate for a role, valid for one year",
+      CreateForClient)
+      ->add_option("role", flags->role, "Role that the certificate logs in as")
       ->required();
 }
 

@@ -29,8 +29,8 @@ std::string WhyNotFinalize(const ClusterView& cluster) {
     }
     if (version == nullptr) version = &node.report->version;
     if (*version == node.report->version) continue;
-    return fmt::format("the nodes run different releases ({} and {}): update them first", *version,
-                       node.report->version);
+    return fmt::format("the nodes run different releases ({} and {}): upgrade all of them first",
+                       *version, node.report->version);
   }
   return "";
 }
@@ -62,13 +62,13 @@ int Finalize(const HostFlags& flags) {
 }  // namespace
 
 void AddClusterCommand(CLI::App& app, int* exit_code) {
-  CLI::App* cluster = app.add_subcommand("cluster", "What is decided once for all nodes");
+  CLI::App* cluster = app.add_subcommand("cluster", "Cluster-wide operations");
   cluster->require_subcommand(1);
   auto flags = std::make_shared<HostFlags>();
-  CLI::App* finalize = cluster->add_subcommand(
-      "finalize",
-      "End an update: let the nodes write what only their new release can read, such as several "
-      "ranges. There is no way back to the one before");
+  CLI::App* finalize =
+      cluster->add_subcommand("finalize",
+                              "Finalize an upgrade: enable the new release's storage format. The "
+                              "cluster cannot be downgraded afterwards");
   flags->AddTo(finalize);
   finalize->callback([flags, exit_code] {
     *exit_code = flags->Check();

@@ -101,10 +101,10 @@ int Demo(const DemoFlags& flags) {
 
 void AddDemoCommand(CLI::App& app, int* exit_code) {
   CLI::App* command =
-      app.add_subcommand("demo", "A throw-away cluster in this process, and a shell on it");
+      app.add_subcommand("demo", "Start a temporary cluster in this process and open a SQL shell");
   auto flags = std::make_shared<DemoFlags>();
   AddFlag(command, "nodes", flags->nodes, "Number of nodes")->check(CLI::Range(1, 9));
-  command->add_option("-c,--command", flags->commands, "Run this SQL and end; may be repeated")
+  command->add_option("-c,--command", flags->commands, "Run this SQL and exit; may be repeated")
       ->expected(1)
       ->take_all();
   command->callback([flags, exit_code] { *exit_code = Demo(*flags); });

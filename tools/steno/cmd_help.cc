@@ -13,23 +13,23 @@ namespace steno::tool {
 namespace {
 
 constexpr char kDescription[] =
-    "Steno is a distributed SQL database that speaks the PostgreSQL protocol. A cluster is made of "
-    "nodes, each one a process that `steno start` runs; any of them takes clients.\n"
+    "Steno is a PostgreSQL-compatible distributed SQL database. A cluster consists of nodes, each "
+    "a process started by `steno start`. Clients can connect to any node.\n"
     "\n"
-    "Flags can come from the environment, too, where an entry names the variable. --help explains "
-    "those of one command.";
+    "A flag can also be set by an environment variable if its entry names one. --help describes "
+    "the flags of one command.";
 
 const std::vector<std::pair<std::string, std::string>>& Sections() {
   static const std::vector<std::pair<std::string, std::string>> sections = {
       {"exit status",
        "0\tSuccess.\n"
-       "1\tThe command failed, or, for a script of SQL, could not be read.\n"
-       "2\tWrong use of the command line, or no connection to the server.\n"
-       "3\tA statement of a script failed.\n"
-       "4\tA node ended because its disk failed or hung."},
+       "1\tThe command failed, or a SQL script could not be read.\n"
+       "2\tInvalid command line, or no connection to the server.\n"
+       "3\tA statement in a script failed.\n"
+       "4\tA node exited because its disk failed or hung."},
       {"files",
-       "/etc/steno/steno.env\tSettings of the node that steno.service runs.\n"
-       "/var/lib/steno\tIts data."},
+       "/etc/steno/steno.env\tConfiguration of the node that steno.service runs.\n"
+       "/var/lib/steno\tData directory of that node."},
       {"see also", "psql(1), systemctl(1)"},
   };
   return sections;
@@ -89,23 +89,22 @@ int Complete(const CLI::App& app, const std::string& shell) {
 }  // namespace
 
 void AddHelpCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command = app.add_subcommand("help", "Explain a command and its flags");
+  CLI::App* command = app.add_subcommand("help", "Show help for a command");
   auto flags = std::make_shared<HelpFlags>();
-  command->add_option("COMMAND", flags->words, "The command, as `start` or `node ls`");
+  command->add_option("COMMAND", flags->words, "Command name, such as `start` or `node ls`");
   command
-      ->add_option("--format", flags->format,
-                   "For people, as the man page of all commands, or as an example of an "
-                   "environment file")
+      ->add_option(
+          "--format", flags->format,
+          "Output format: plain text, the man page of all commands, or an example environment file")
       ->check(CLI::IsMember(std::vector<std::string>{"text", "man", "settings"}))
       ->capture_default_str();
   command->callback([&app, flags, exit_code] { *exit_code = Help(&app, *flags); });
 }
 
 void AddCompletionCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command =
-      app.add_subcommand("completion", "Print a script with which a shell completes commands");
+  CLI::App* command = app.add_subcommand("completion", "Print a shell completion script");
   auto shell = std::make_shared<std::string>();
-  command->add_option("SHELL", *shell, "The shell that reads the script")
+  command->add_option("SHELL", *shell, "Shell to print the script for")
       ->required()
       ->check(CLI::IsMember(std::vector<std::string>{"bash", "zsh", "fish"}));
   command->callback([&app, shell, exit_code] { *exit_code = Complete(app, *shell); });

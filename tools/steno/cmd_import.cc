@@ -39,36 +39,42 @@ std::string CheckSeparator(const std::string& text) {
 
 void AddFileFlags(CLI::App* command, ImportFlags* flags) {
   command
-      ->add_option("file", flags->options.file, "CSV, TSV, JSON or JSON lines; - is standard input")
+      ->add_option("file", flags->options.file,
+                   "CSV, TSV, JSON or JSON lines file; - reads standard input")
       ->required();
   command->add_option("--encoding", flags->options.source.encoding,
-                      "Of a file that is not Unicode, such as windows-1252");
-  command->add_option("--separator", flags->separator, "Between fields: a character, or tab")
+                      "Character encoding of a non-Unicode file, such as windows-1252");
+  command
+      ->add_option("--separator", flags->separator,
+                   "Field delimiter: one character, or tab, comma or semicolon")
       ->check(CheckSeparator, "");
-  command->add_option("--header", flags->header, "Whether a row has the columns' names")
+  command->add_option("--header", flags->header, "Whether the file has a header row")
       ->check(CLI::IsMember({"on", "off"}));
-  command->add_option("--decimal", flags->decimal, "How 1,234 is read")
+  command
+      ->add_option("--decimal", flags->decimal,
+                   "Decimal separator, for ambiguous numbers such as 1,234")
       ->check(CLI::IsMember({"point", "comma"}));
-  command->add_option("--dates", flags->dates, "How 03/04/2024 is read")
+  command->add_option("--dates", flags->dates, "Date order, for ambiguous dates such as 03/04/2024")
       ->check(CLI::IsMember({"day-first", "month-first"}));
-  command->add_option("--total", flags->total, "Whether the last row is a sum, and is left out")
+  command
+      ->add_option("--total", flags->total,
+                   "Whether the last row is a totals row, which is skipped")
       ->check(CLI::IsMember({"on", "off"}));
 }
 
 void AddTableFlags(CLI::App* command, ImportFlags* flags) {
-  command->add_option("--table", flags->options.table, "Its name (default: the file's)");
-  command->add_flag("--append", flags->options.append, "Add the rows to a table that is there");
-  command->add_option("--key", flags->key, "Columns of the primary key, with commas between them")
-      ->delimiter(',');
-  command->add_flag("--no-key", flags->no_key, "Make no primary key")->excludes("--key");
+  command->add_option("--table", flags->options.table, "Table name (default: the file name)");
+  command->add_flag("--append", flags->options.append, "Append the rows to an existing table");
+  command->add_option("--key", flags->key, "Primary key columns, comma-separated")->delimiter(',');
+  command->add_flag("--no-key", flags->no_key, "Create no primary key")->excludes("--key");
   command
       ->add_option("--text", flags->options.proposal.text,
-                   "Columns that are text, whatever they look like, with commas between them")
+                   "Columns to load as text without type detection, comma-separated")
       ->delimiter(',');
   command->add_flag("--dry-run", flags->options.dry_run,
-                    "Print the table and what is wrong with the rows, and change nothing");
+                    "Print the table definition and any invalid rows, and change nothing");
   command->add_option("--skip-errors", flags->options.skip_errors,
-                      "Load what can be loaded, and write the other rows to this file");
+                      "Load the valid rows, and write the invalid ones to this file");
 }
 
 import::ImportOptions OptionsOf(const ImportFlags& flags) {
@@ -86,7 +92,7 @@ import::ImportOptions OptionsOf(const ImportFlags& flags) {
 }  // namespace
 
 void AddImportCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command = app.add_subcommand("import", "Make a table of a CSV, TSV or JSON file");
+  CLI::App* command = app.add_subcommand("import", "Import a CSV, TSV or JSON file into a table");
   auto flags = std::make_shared<ImportFlags>();
   AddFileFlags(command, flags.get());
   AddTableFlags(command, flags.get());

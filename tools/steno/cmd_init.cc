@@ -136,24 +136,19 @@ int Init(InitFlags flags) {
 }  // namespace
 
 void AddInitCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command =
-      app.add_subcommand("init",
-                         "Make a new cluster of which the node at --host is the first, if none of "
-                         "those that it joins has one");
+  CLI::App* command = app.add_subcommand(
+      "init", "Initialize a new cluster, with the node at --host as its first node");
   auto flags = std::make_shared<InitFlags>();
   flags->host.AddTo(command);
   AddSwitch(command, "if-needed", flags->init.if_needed,
-            "Succeed if there is a cluster already: for scripts and jobs that run again");
+            "Succeed if the cluster is already initialized; for scripts and repeated jobs");
   AddFlag(command, "nodes", flags->init.nodes,
-          "Nodes that the cluster begins with, where --join does not tell as it is one name for "
-          "all: a majority of them must answer; 0: those at --join")
+          "Initial number of nodes, of which a majority must respond; needed if --join is one DNS "
+          "name; 0: the number of --join addresses")
       ->check(CLI::Range(0, 1000));
   AddFlag(command, "password-file", flags->password_file,
-          "File whose first line is to be root's password, in place of one that is made up and "
-          "shown");
-  AddFlag(
-      command, "wait", flags->wait_s,
-      "Seconds that nodes have to answer, as those that were just started are not there at once")
+          "Read root's password from the first line of this file instead of generating one");
+  AddFlag(command, "wait", flags->wait_s, "How long to wait for the nodes to start, in seconds")
       ->check(CLI::Range(0, 86'400));
   command->callback([flags, exit_code] {
     *exit_code = flags->host.Check();

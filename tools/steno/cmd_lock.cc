@@ -232,11 +232,13 @@ int Hold(LockFlags flags) {
 
 void AddLockFlags(CLI::App* command, LockFlags* flags) {
   AddSqlAddress(command, &flags->connection);
-  AddDuration(command, "ttl", &flags->ttl_ms,
-              "How long the lock lasts if this process is stopped, or cut off (1s at least)")
+  AddDuration(
+      command, "ttl", &flags->ttl_ms,
+      "Time to live: how long the lock lasts if this process hangs or is partitioned (at least 1s)")
       ->default_str("10s");
-  AddDuration(command, "wait", &flags->wait_ms, "How long to wait for it (default: for ever)");
-  command->add_option("command", flags->command, "What to run, behind --")->required();
+  AddDuration(command, "wait", &flags->wait_ms,
+              "How long to wait for the lock (default: no limit)");
+  command->add_option("command", flags->command, "Command to run, after --")->required();
 }
 
 int Run(const LockFlags& flags) {
@@ -249,15 +251,16 @@ int Run(const LockFlags& flags) {
 
 void AddLockCommands(CLI::App& app, int* exit_code) {
   auto lock = std::make_shared<LockFlags>();
-  CLI::App* command = app.add_subcommand("lock", "Run a command while holding a lock");
-  command->add_option("name", lock->name, "Of the lock")->required();
+  CLI::App* command = app.add_subcommand("lock", "Run a command while holding a distributed lock");
+  command->add_option("name", lock->name, "Lock name")->required();
   AddLockFlags(command, lock.get());
   command->callback([lock, exit_code] { *exit_code = Run(*lock); });
 
   auto elect = std::make_shared<LockFlags>();
-  command = app.add_subcommand("elect", "Run a command as the leader of an election");
-  command->add_option("name", elect->name, "Of the election")->required();
-  command->add_option("value", elect->value, "What others are told of the leader")->required();
+  command = app.add_subcommand("elect", "Wait to be elected leader, then run a command");
+  command->add_option("name", elect->name, "Election name")->required();
+  command->add_option("value", elect->value, "Value to publish while leading, such as a host name")
+      ->required();
   AddLockFlags(command, elect.get());
   command->callback([elect, exit_code] { *exit_code = Run(*elect); });
 }

@@ -124,27 +124,28 @@ int Decommission(const HostFlags& flags, const std::vector<uint32_t>& numbers) {
 }  // namespace
 
 void AddNodeCommand(CLI::App& app, int* exit_code) {
-  CLI::App* node = app.add_subcommand("node", "The nodes of a cluster");
+  CLI::App* node = app.add_subcommand("node", "List, inspect and decommission nodes");
   node->require_subcommand(1);
   auto flags = std::make_shared<HostFlags>();
-  CLI::App* list = node->add_subcommand("ls", "Addresses, liveness and clock offsets");
+  CLI::App* list =
+      node->add_subcommand("ls", "List the nodes with their addresses, liveness and clock offsets");
   flags->AddTo(list);
   list->callback([flags, exit_code] {
     *exit_code = flags->Check();
     if (*exit_code == 0) *exit_code = List(*flags);
   });
   CLI::App* status = node->add_subcommand(
-      "status", "What each node serves, and what is wrong; exit code 1 if anything is");
+      "status", "Show each node's replicas and any problems; exits with 1 if there is a problem");
   flags->AddTo(status);
   status->callback([flags, exit_code] {
     *exit_code = flags->Check();
     if (*exit_code == 0) *exit_code = Status(*flags);
   });
   CLI::App* decommission = node->add_subcommand(
-      "decommission", "Forget nodes that are lost for good and have no data any more");
+      "decommission", "Remove permanently lost nodes that no longer hold replicas");
   flags->AddTo(decommission);
   auto numbers = std::make_shared<std::vector<uint32_t>>();
-  decommission->add_option("node", *numbers, "Their numbers, see steno node ls")
+  decommission->add_option("node", *numbers, "Node ids, as listed by steno node ls")
       ->required()
       ->check(CLI::PositiveNumber);
   decommission->callback([flags, numbers, exit_code] {

@@ -12,20 +12,23 @@ namespace steno::tool {
 void AddSimCommand(CLI::App& app, int* exit_code) {
   CLI::App* command = app.add_subcommand(
       "sim",
-      "Run a three-node cluster in a simulation: virtual time, failing network, disks and clocks");
+      "Run a deterministic simulation of a three-node cluster with network, disk and clock faults");
   auto options = std::make_shared<sim::SimOptions>();
-  AddFlag(command, "seed", options->seed, "Decides everything; the same seed is the same run");
-  AddFlag(command, "seeds", options->seeds, "How many seeds to run, from --seed on")
+  AddFlag(command, "seed", options->seed, "Random seed; the same seed reproduces the same run");
+  AddFlag(command, "seeds", options->seeds,
+          "Number of consecutive seeds to run, starting at --seed")
       ->check(CLI::Range(1, 1'000'000'000));
-  AddFlag(command, "ops", options->ops, "Operations of all clients in a run")
+  AddFlag(command, "ops", options->ops, "Total number of client operations per run")
       ->check(CLI::Range(1, 1'000'000));
   AddFlag(command, "faults", options->faults,
-          "all (each run draws some), none, or some of: " + absl::StrJoin(sim::FaultNames(), ","))
+          "Faults to inject: all (a random subset per run), none, or any of: " +
+              absl::StrJoin(sim::FaultNames(), ","))
       ->delimiter(',');
   AddFlag(command, "workload", options->workloads,
-          "all (each run draws some), or some of: " + absl::StrJoin(sim::WorkloadNames(), ","))
+          "Workloads to run: all (a random subset per run), or any of: " +
+              absl::StrJoin(sim::WorkloadNames(), ","))
       ->delimiter(',');
-  AddSwitch(command, "trace", options->trace, "Print faults as they strike, and the nodes' logs");
+  AddSwitch(command, "trace", options->trace, "Print the injected faults and the nodes' logs");
   command->callback([options, exit_code] { *exit_code = sim::RunSim(*options); });
 }
 

@@ -34,33 +34,39 @@ std::pair<std::string, std::optional<std::string>> SplitSetting(const std::strin
 
 void AddConnectionFlags(CLI::App* command, SqlFlags* flags) {
   AddSqlAddress(command, &flags->options.connection);
-  command->add_option("target", flags->target, "The database, or a URL");
+  command->add_option("target", flags->target, "Database name or connection URL");
 }
 
 void AddInputFlags(CLI::App* command, SqlFlags* flags) {
-  command->add_option("-c,--command", flags->commands, "Run this SQL and end; may be repeated")
+  command->add_option("-c,--command", flags->commands, "Run this SQL and exit; may be repeated")
       ->expected(1)
       ->take_all();
-  command->add_option("-f,--file", flags->files, "Run this file and end; may be repeated")
+  command->add_option("-f,--file", flags->files, "Run this file and exit; may be repeated")
       ->expected(1)
       ->take_all();
-  command->add_option("-v,--set", flags->variables, "NAME=VALUE as \\set takes it; may be repeated")
+  command
+      ->add_option("-v,--set", flags->variables,
+                   "Set a variable as \\set does, NAME=VALUE; may be repeated")
       ->expected(1)
       ->take_all();
 }
 
 void AddOutputFlags(CLI::App* command, SqlFlags* flags) {
-  command->add_flag("-t,--tuples-only", flags->tuples_only, "Rows only");
-  command->add_flag("-A,--no-align", flags->unaligned, "Unaligned rows");
+  command->add_flag("-t,--tuples-only", flags->tuples_only,
+                    "Print only rows, without headers or footers");
+  command->add_flag("-A,--no-align", flags->unaligned, "Print unaligned output");
   command->add_option("-F,--field-separator", flags->separator,
-                      "What separates unaligned fields (default: |)");
-  command->add_flag("--csv", flags->csv, "Rows as CSV");
-  command->add_option("--format", flags->format, "aligned, unaligned or csv");
-  command->add_flag("-x,--expanded", flags->expanded, "A line for each value");
-  command->add_option("-P,--pset", flags->print, "NAME=VALUE as \\pset takes it; may be repeated")
+                      "Field separator for unaligned output (default: |)");
+  command->add_flag("--csv", flags->csv, "Print CSV output");
+  command->add_option("--format", flags->format, "Output format: aligned, unaligned or csv");
+  command->add_flag("-x,--expanded", flags->expanded, "Print one column per line");
+  command
+      ->add_option("-P,--pset", flags->print,
+                   "Set an output option as \\pset does, NAME=VALUE; may be repeated")
       ->expected(1)
       ->take_all();
-  command->add_flag("-q,--quiet", flags->options.quiet, "No greeting, remarks or command tags");
+  command->add_flag("-q,--quiet", flags->options.quiet,
+                    "Print no banner, informational messages or command tags");
 }
 
 shell::ShellOptions OptionsOf(const SqlFlags& flags) {
@@ -94,7 +100,7 @@ shell::ShellOptions OptionsOf(const SqlFlags& flags) {
 }  // namespace
 
 void AddSqlCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command = app.add_subcommand("sql", "SQL shell; also `steno sql -c 'SELECT 1'`");
+  CLI::App* command = app.add_subcommand("sql", "Open a SQL shell, or run SQL with -c or -f");
   auto flags = std::make_shared<SqlFlags>();
   AddConnectionFlags(command, flags.get());
   AddInputFlags(command, flags.get());

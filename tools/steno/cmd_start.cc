@@ -56,65 +56,68 @@ std::string CheckLocality(const std::string& text) {
 
 void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   server::ServerOptions& server = flags->server;
-  AddFlag(command, "store", server.store_dir, "Directory of the node's data")
+  AddFlag(command, "store", server.store_dir, "Data directory of this node")
       ->type_name("DIR")
       ->required();
   AddFlag(command, "listen", server.listen,
-          "Address for other nodes, HOST:PORT; :PORT is every address of the machine");
+          "Address for other nodes and administrative commands, HOST:PORT; :PORT listens on all "
+          "interfaces");
   AddFlag(command, "sql", server.sql, "Address for SQL clients, HOST:PORT");
-  AddFlag(command, "http", server.http, "Address for /health and /metrics, HOST:PORT");
+  AddFlag(command, "http", server.http,
+          "Address for the web console, health checks and /metrics, HOST:PORT");
   AddFlag(command, "etcd", server.etcd,
-          "Address for clients of etcd, such as etcdctl, HOST:PORT (default: none are served)");
-  AddFlag(
-      command, "advertise", server.advertise,
-      "Name that others call the node by, if they cannot by those addresses, HOST or HOST:PORT");
+          "Address for etcd clients such as etcdctl, HOST:PORT (default: disabled)");
+  AddFlag(command, "advertise", server.advertise,
+          "Address that other nodes and clients use to reach this node, if it differs from the "
+          "listen addresses, HOST or HOST:PORT");
   if (!single) {
-    AddFlag(command, "join", flags->join, "Addresses of other nodes, HOST:PORT,HOST:PORT,...")
+    AddFlag(command, "join", flags->join,
+            "Addresses of the cluster's nodes, HOST:PORT,HOST:PORT,...")
         ->check(CheckJoin);
   }
   AddFlag(command, "locality", flags->locality,
-          "Where the node is, region=a,zone=b (kept for placement; has no effect yet)")
+          "Location of the node, such as region=a,zone=b (reserved for replica placement; has no "
+          "effect yet)")
       ->check(CheckLocality);
   AddFlag(command, "certs-dir", server.certs_dir,
-          "Directory with ca.crt, node.crt and node.key (see steno cert): what clients and nodes "
-          "send is encrypted, and each shows a certificate")
+          "Directory with ca.crt, node.crt and node.key (see steno cert); enables TLS and "
+          "authentication")
       ->type_name("DIR");
   AddSwitch(command, "insecure", server.insecure,
-            "No encryption, no passwords: only on a network that you trust");
+            "Disable TLS and authentication; use only on a trusted network");
   AddFlag(command, "max-offset", server.max_offset_ms,
-          "Largest difference between two nodes' clocks, in milliseconds")
+          "Maximum clock offset between any two nodes, in milliseconds")
       ->check(CLI::Range(1, 60'000));
-  AddFlag(
-      command, "cache", server.cache_mb,
-      "Block cache, in MiB; 0: a 16th of the machine's memory, and at least 128 if that is no more "
-      "than a quarter")
+  AddFlag(command, "cache", server.cache_mb,
+          "Block cache size, in MiB; 0: 1/16 of memory, but at least 128 MiB or 1/4 of memory, "
+          "whichever is less")
       ->check(CLI::Range(0, 1 << 20));
   AddFlag(command, "sql-memory", server.sql_memory_mb,
-          "What statements and open transactions may keep in memory together, in MiB; 0: a quarter "
-          "of the machine's")
+          "Memory limit for all statements and open transactions, in MiB; 0: 1/4 of memory")
       ->check(CLI::Range(0, 1 << 24));
   AddFlag(command, "disk-reserve", server.disk_reserve_mb,
-          "Free disk space below which writes are refused, in MiB")
+          "Free disk space below which writes are rejected, in MiB")
       ->check(CLI::Range(0, 1 << 20));
   AddFlag(command, "drain-timeout", server.drain_timeout_ms,
-          "How long SIGTERM waits for clients, in milliseconds")
+          "How long a graceful shutdown (SIGTERM) waits for busy clients, in milliseconds")
       ->check(CLI::Range(0, 3'600'000));
   AddFlag(command, "drain-wait", server.drain_wait_s,
-          "How long SIGTERM first goes on to take clients while /health says 503, in seconds: for "
-          "load balancers to notice")
+          "How long to keep accepting clients after SIGTERM while /health returns 503, so that "
+          "load balancers notice, in seconds")
       ->check(CLI::Range(0, 3600));
   if (!single) {
     AddFlag(command, "replace-after", server.replace_after_s,
-            "How long a node is silent before another one, if there is one to spare, takes its "
-            "data, in seconds; 0: never")
+            "How long a node must be unreachable before its data is re-replicated to a spare node, "
+            "in seconds; 0: never")
         ->check(CLI::Range(0, 1 << 30));
   }
   AddFlag(command, "threads", server.worker_threads,
-          "Worker threads; 0: one for each processor that the node may use")
+          "Number of worker threads; 0: one per available CPU")
       ->check(CLI::Range(0, 256));
-  AddFlag(command, "log-file", flags->log_file, "Log to this file, rotated, not to stderr")
+  AddFlag(command, "log-file", flags->log_file,
+          "Log to this file, with rotation, instead of stderr")
       ->type_name("FILE");
-  AddFlag(command, "log-level", flags->log_level, "The least that is logged")
+  AddFlag(command, "log-level", flags->log_level, "Minimum severity to log")
       ->check(CLI::IsMember(LogLevels()));
 }
 
@@ -159,10 +162,10 @@ int Run(const CLI::App& app, StartFlags* flags) {
 
 void AddStartCommands(CLI::App& app, int* exit_code) {
   for (const bool single : {false, true}) {
-    CLI::App* command =
-        app.add_subcommand(single ? "start-single-node" : "start",
-                           single ? "Run a node that is a cluster of its own"
-                                  : "Run a node; it waits for `steno init` or joins a cluster");
+    CLI::App* command = app.add_subcommand(
+        single ? "start-single-node" : "start",
+        single ? "Start a single-node cluster; needs no `steno init`"
+               : "Start a node, which joins a cluster or waits for `steno init`");
     auto flags = std::make_shared<StartFlags>();
     flags->server.init_if_empty = single;
     AddFlags(command, flags.get(), single);

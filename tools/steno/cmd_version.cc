@@ -46,9 +46,9 @@ std::string VersionLine() {
 }
 
 void AddVersionCommand(CLI::App& app, int* exit_code) {
-  CLI::App* command = app.add_subcommand("version", "Print the version, its commit and its date");
+  CLI::App* command = app.add_subcommand("version", "Print the version, commit and commit date");
   auto json = std::make_shared<bool>(false);
-  command->add_flag("--json", *json, "Print them as a JSON object");
+  command->add_flag("--json", *json, "Print a JSON object");
   command->callback([json, exit_code] {
     std::printf("%s\n", (*json ? VersionJson() : VersionLine()).c_str());
     *exit_code = 0;

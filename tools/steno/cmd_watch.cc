@@ -185,15 +185,18 @@ class Watcher {
 
 void AddWatchCommand(CLI::App& app, int* exit_code) {
   auto flags = std::make_shared<WatchFlags>();
-  CLI::App* command = app.add_subcommand("watch", "Run a command for each change of some keys");
-  command->add_option("prefix", flags->prefix, "What the keys begin with")->required();
+  CLI::App* command =
+      app.add_subcommand("watch", "Watch keys with a prefix, and run a command on each change");
+  command->add_option("prefix", flags->prefix, "Key prefix to watch")->required();
   AddSqlAddress(command, &flags->connection);
-  command->add_option("--after", flags->after, "Begin behind this revision (default: now)");
-  command->add_option("--state", flags->state, "Keep the place in this file, and begin there")
+  command->add_option("--after", flags->after,
+                      "Start after this revision (default: the current one)");
+  command
+      ->add_option("--state", flags->state,
+                   "Save the last processed revision in this file, and resume from it")
       ->type_name("FILE");
-  command->add_option(
-      "command", flags->command,
-      "What to run for each revision, behind --; without it the changes are printed");
+  command->add_option("command", flags->command,
+                      "Command to run for each revision, after -- (default: print the changes)");
   command->callback([flags, exit_code] { *exit_code = Watcher(*flags).Run(); });
 }
 

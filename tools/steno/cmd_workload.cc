@@ -28,8 +28,9 @@ std::string CheckOutput(const std::string& file) {
 
 void AddCommonFlags(CLI::App* command, WorkloadFlags* flags, workload::CommonOptions* options) {
   command
-      ->add_option("workload", options->scenario,
-                   "tpcc: orders of a wholesaler; kv: single rows; bank: transfers; ycsb: A to F")
+      ->add_option(
+          "workload", options->scenario,
+          "tpcc: TPC-C; kv: single-row reads and writes; bank: transfers; ycsb: YCSB A to F")
       ->required()
       ->check(CLI::IsMember(workload::ScenarioNames()));
   constexpr int64_t kWarehousesMost = 100'000;
@@ -37,11 +38,12 @@ void AddCommonFlags(CLI::App* command, WorkloadFlags* flags, workload::CommonOpt
   CLI::Option* const warehouses =
       command
           ->add_option("--warehouses", flags->warehouses,
-                       "Warehouses of tpcc, each 600,000 rows and some 100 MB (default: 1)")
+                       "Number of tpcc warehouses, each 600,000 rows and about 100 MB (default: 1)")
           ->check(CLI::Range(int64_t{1}, kWarehousesMost));
   command
       ->add_option("--rows", flags->rows,
-                   "Rows of kv and ycsb (default: 100,000), accounts of bank (default: 1,000)")
+                   "Number of rows for kv and ycsb (default: 100,000), or of accounts for bank "
+                   "(default: 1,000)")
       ->check(CLI::Range(int64_t{2}, kRowsMost))
       ->excludes(warehouses);
   AddSqlAddress(command, &options->connection);
@@ -52,35 +54,34 @@ void AddRunFlags(CLI::App* command, WorkloadFlags* flags) {
   command
       ->add_option(
           "--clients", run.clients,
-          "Connections, each with one transaction at a time (default: 8; with --think-time "
-          "ten for each warehouse)")
+          "Number of concurrent clients (default: 8, or ten per warehouse with --think-time)")
       ->check(CLI::Range(1, 10'000));
   command->add_option("--duration", run.seconds, "How long to measure, in seconds")
       ->check(CLI::Range(1, 1'000'000))
       ->capture_default_str();
-  command->add_option("--warmup", run.warmup_seconds, "How long to run before that, in seconds")
+  command
+      ->add_option("--warmup", run.warmup_seconds, "How long to run before measuring, in seconds")
       ->check(CLI::Range(0, 1'000'000))
       ->capture_default_str();
   command->add_flag("--think-time", run.think_time,
-                    "Let tpcc's clients type and think as long as the standard says");
+                    "Add the keying and think times of the TPC-C standard (tpcc only)");
   command->add_option("--isolation", run.isolation, "Isolation level of the transactions")
       ->check(CLI::IsMember(
           std::vector<std::string>{"serializable", "repeatable-read", "read-committed"}))
       ->capture_default_str();
-  command->add_option("--reads", run.choices.reads_percent, "Reads of kv, in per cent")
+  command->add_option("--reads", run.choices.reads_percent, "Percentage of reads (kv only)")
       ->check(CLI::Range(0, 100))
       ->capture_default_str();
   command
-      ->add_option(
-          "--mix", flags->mix,
-          "ycsb's: a, half reads and half updates; b, 95 % reads; c, reads; d, reads of the "
-          "newest; e, scans; f, reads and changes of what was read")
+      ->add_option("--mix", flags->mix,
+                   "YCSB workload: a, half reads and half updates; b, 95 % reads; c, read-only; d, "
+                   "read latest; e, scans; f, read-modify-write")
       ->check(CLI::IsMember(std::vector<std::string>{"a", "b", "c", "d", "e", "f"}))
       ->capture_default_str();
   command
       ->add_option("--output", run.outputs,
-                   "Files for the report, with commas between them; .txt, .csv, .json or .svg at "
-                   "their end says in which form")
+                   "Report files, comma-separated; the extension (.txt, .csv, .json or .svg) "
+                   "selects the format")
       ->delimiter(',')
       ->check(CheckOutput, "FILE");
 }
@@ -114,17 +115,16 @@ int Run(const WorkloadFlags& flags) {
 
 void AddWorkloadCommand(CLI::App& app, int* exit_code) {
   CLI::App* command = app.add_subcommand(
-      "workload",
-      "Measure a database, this one or any PostgreSQL: tpcc (orders of a wholesaler), kv (single "
-      "rows), bank (transfers), ycsb (A to F)");
+      "workload", "Benchmark Steno or PostgreSQL with the tpcc, kv, bank or ycsb workload");
   command->require_subcommand(1);
   auto flags = std::make_shared<WorkloadFlags>();
 
   CLI::App* init =
-      command->add_subcommand("init", "Make and fill the tables, in a schema of their own");
+      command->add_subcommand("init", "Create and load the workload's tables, in their own schema");
   AddCommonFlags(init, flags.get(), &flags->init);
-  init->add_flag("--drop", flags->init.drop, "Drop the workload's tables first, if there are any");
-  init->add_option("--connections", flags->init.connections, "How many load at the same time")
+  init->add_flag("--drop", flags->init.drop, "Drop the workload's tables first if they exist");
+  init->add_option("--connections", flags->init.connections,
+                   "Number of parallel connections for loading")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
   init->callback([flags, exit_code] {
@@ -132,12 +132,14 @@ void AddWorkloadCommand(CLI::App& app, int* exit_code) {
     if (*exit_code == 0) *exit_code = workload::RunInit(flags->init);
   });
 
-  CLI::App* run = command->add_subcommand("run", "Run it, and report throughput and latencies");
+  CLI::App* run =
+      command->add_subcommand("run", "Run the workload, and report throughput and latency");
   AddCommonFlags(run, flags.get(), &flags->run);
   AddRunFlags(run, flags.get());
   run->callback([flags, exit_code] { *exit_code = Run(*flags); });
 
-  CLI::App* check = command->add_subcommand("check", "Check what must be true of the tables' rows");
+  CLI::App* check =
+      command->add_subcommand("check", "Check the consistency of the workload's data");
   AddCommonFlags(check, flags.get(), &flags->check);
   check->callback([flags, exit_code] {
     *exit_code = Complete(*flags, &flags->check);

@@ -20,10 +20,11 @@ std::string EnvironmentName(const std::string& flag) {
 }
 
 void HostFlags::AddTo(CLI::App* command) {
-  AddFlag(command, "host", host, "Address of any node, HOST:PORT");
-  AddFlag(command, "certs-dir", certs_dir, "Directory with ca.crt and root's certificate")
+  AddFlag(command, "host", host, "Inter-node (--listen) address of any node, HOST:PORT");
+  AddFlag(command, "certs-dir", certs_dir, "Directory with ca.crt and root's client certificate")
       ->type_name("DIR");
-  AddSwitch(command, "insecure", insecure, "Talk to a node that was started with --insecure");
+  AddSwitch(command, "insecure", insecure,
+            "Connect without TLS, to a node started with --insecure");
 }
 
 rpc::Certificates HostFlags::certificates() const {

@@ -42,7 +42,7 @@ int main(int argc, char** argv) {
   // Debian builds Abseil with its search for lock cycles, which costs time at every lock and ends
   // the process for a cycle that may never be taken. The thread sanitizer looks for them instead.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-  CLI::App app("A distributed SQL database that speaks PostgreSQL", "steno");
+  CLI::App app("A PostgreSQL-compatible distributed SQL database", "steno");
   app.set_version_flag("--version", steno::tool::VersionLine());
   app.require_subcommand(1);
   app.failure_message(CLI::FailureMessage::simple);

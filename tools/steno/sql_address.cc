@@ -17,21 +17,23 @@ std::string CheckUrl(const std::string& url) {
 
 void AddSqlAddress(CLI::App* command, shell::ConnectionOptions* connection) {
   command
-      ->add_option("--url", connection->url,
-                   "postgresql://USER@HOST:PORT/DATABASE (default: $STENO_URL, else "
-                   "postgresql://root@127.0.0.1:5433/defaultdb); the next four replace its parts")
+      ->add_option(
+          "--url", connection->url,
+          "postgresql://USER@HOST:PORT/DATABASE (default: $STENO_URL, or "
+          "postgresql://root@127.0.0.1:5433/defaultdb); the next four flags override its parts")
       ->check(CheckUrl, "URL");
-  command->add_option("--host", connection->host, "Node to connect to");
-  command->add_option("-p,--port", connection->port, "Its port for SQL");
-  command->add_option("-U,--user,--username", connection->user, "User");
-  command->add_option("-d,--database,--dbname", connection->database, "Database");
-  AddFlag(
-      command, "certs-dir", connection->certs_dir,
-      "Directory with ca.crt and the user's certificate (see steno cert): checks the node's name")
+  command->add_option("--host", connection->host, "Host name of the node");
+  command->add_option("-p,--port", connection->port, "SQL port of the node");
+  command->add_option("-U,--user,--username", connection->user, "Role to log in as");
+  command->add_option("-d,--database,--dbname", connection->database, "Database to connect to");
+  AddFlag(command, "certs-dir", connection->certs_dir,
+          "Directory with ca.crt and the role's client certificate (see steno cert); the node's "
+          "host name is verified")
       ->type_name("DIR");
   // Accepted because every command that talks to a node takes it.
   command->add_flag_callback(
-      "--insecure", [] {}, "Talk to a node that was started with --insecure");
+      "--insecure", [] {},
+      "Connect to a node started with --insecure (optional for SQL connections)");
 }
 
 absl::StatusOr<shell::ConnectionOptions> SqlOf(const HostFlags& host, const std::string& program) {

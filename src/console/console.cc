@@ -111,13 +111,12 @@ Task<http::Response> Console::Answer(http::Request request) {
   }
   const bool foreign = request.posts && !IsOwnOrigin(request);
   if (!options_.is_own_host(HostOf(request.host))) {
-    response = Refuse(421,
-                      "this node is not called so: use one of the names of its certificate, "
-                      "or its address");
+    response =
+        Refuse(421, "unknown host name: use a name from the node's certificate, or its IP address");
   } else if (!IsKnown(request.path)) {
     response = Refuse(404, "Not Found");
   } else if (foreign) {
-    response = Refuse(403, "the form comes from another site");
+    response = Refuse(403, "cross-site form submission rejected");
   } else if (request.path == "/style.css") {
     response = {.content_type = "text/css; charset=utf-8", .body = kStyleSheet};
   } else if (request.path == "/login" && request.posts) {
@@ -127,7 +126,7 @@ Task<http::Response> Console::Answer(http::Request request) {
   } else if (!login.has_value()) {
     response = Redirect("/login");
   } else if (request.posts && !auth::SameSecret(FieldOf(request.body, "token"), login->token)) {
-    response = Refuse(403, "the form is not of this login");
+    response = Refuse(403, "invalid form token: reload the page and try again");
   } else if (request.path == "/logout" && request.posts) {
     logins_.End(id);
     response = Redirect("/login");
@@ -144,7 +143,7 @@ http::Response Console::LoginPage(const std::string& complaint) const {
   Page page("Log in", "");
   if (!complaint.empty()) page.Paragraph(complaint, "bad");
   if (options_.insecure) {
-    page.Paragraph("The node runs with --insecure, and asks for no password.");
+    page.Paragraph("This node runs with --insecure, so no password is required.");
   }
   page.LoginForm(!options_.insecure);
   return {.status = complaint.empty() ? 200 : 403,
@@ -241,7 +240,7 @@ Task<http::Response> Console::LogIn(http::Request request) {
   Login login{.user = FieldOf(request.body, "user"), .database = {}, .verifier = {}};
   const std::string password = FieldOf(request.body, "password");
   const std::string shown = absl::CEscape(login.user.substr(0, 64));
-  std::string why = "The role or its password is wrong.";
+  std::string why = "Wrong role name or password.";
   bool right = options_.insecure;
   if (!right) {
     const auto verifier = co_await CheckPassword(login.user, password, request.peer, &why);

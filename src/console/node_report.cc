@@ -46,46 +46,47 @@ void FindNodeProblems(const NodeReport& node, int64_t now_s, std::vector<Problem
     out->push_back({name + " " + what, std::move(remedy)});
   };
   if (!node.answers) {
-    return add("does not answer",
-               "Look at its machine and its log. If it is gone for good: steno node decommission");
+    return add(
+        "is unreachable",
+        "Check its machine and its log. If it is permanently lost, run steno node decommission");
   }
   if (!node.not_serving.empty()) {
-    add("takes no statements: " + node.not_serving, "It comes back by itself once that has ended");
+    add("is not serving SQL: " + node.not_serving,
+        "It recovers automatically once the cause is resolved");
   }
   if (node.Get("steno_store_damaged") > 0) {
-    add("has lost data on its disk",
-        "It gets it back from the others. Replace the disk if it "
-        "happens again");
+    add("has corrupt data on its disk",
+        "It is rebuilt from the other replicas. Replace the disk if this happens again");
   }
   constexpr double kFreePart = 0.15;
   const double free = PartOf(node, "steno_disk_free_bytes", "steno_disk_size_bytes");
   if (node.Get("steno_disk_size_bytes") > 0 && free < kFreePart) {
     add(fmt::format("has {:.0f}% of its disk left", free * 100),
-        "Make room: DROP and TRUNCATE give it back a minute later. Or enlarge the disk");
+        "Enlarge the disk, or free space with DROP or TRUNCATE, which takes a minute");
   }
   constexpr double kMemoryPart = 0.9;
   if (PartOf(node, "steno_process_resident_bytes", "steno_memory_limit_bytes") > kMemoryPart) {
-    add("uses more than 90% of its memory", "Lower --cache or --sql-memory, or give it more");
+    add("uses more than 90% of its memory", "Lower --cache or --sql-memory, or add memory");
   }
   constexpr double kClientsPart = 0.8;
   if (PartOf(node, "steno_sql_connections", "steno_sql_connections_max") > kClientsPart) {
-    add("has nearly as many clients as it takes", "Let applications share connections (a pool)");
+    add("is close to its connection limit", "Use a connection pool");
   }
   if (PartOf(node, "steno_clock_offset_seconds", "steno_clock_offset_max_seconds") > 0.5) {
-    add(fmt::format("has a clock that is {:.3f} s off", node.Get("steno_clock_offset_seconds")),
-        "Repair time synchronisation before it stops serving");
+    add(fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
+        "Fix time synchronization before the node stops serving");
   }
   constexpr int64_t kCertificateDays = 14;
   const double expiry = node.Get("steno_certificate_expiry_timestamp_seconds");
   const double days = (expiry - static_cast<double>(now_s)) / static_cast<double>(kDayS);
   if (expiry > 0 && days < kCertificateDays) {
-    add(days < 0 ? "has a certificate that has expired"
+    add(days < 0 ? "has an expired certificate"
                  : fmt::format("has a certificate that expires in {:.0f} days", days),
-        "steno cert create-node makes another one, which is used without a restart");
+        "Create a new one with steno cert create-node; the node reloads it without a restart");
   }
   if (expiry == 0) {
-    add("runs with --insecure: whoever reaches it can read and change all data",
-        "Keep its ports on a network that you trust, or give it certificates");
+    add("runs with --insecure: anyone who can reach it can read and change all data",
+        "Restrict its ports to a trusted network, or enable TLS with --certs-dir");
   }
 }
 
@@ -132,8 +133,8 @@ std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t 
     return most;
   };
   if (most("steno_ranges_unavailable") > 0) {
-    problems.push_back({"Some data can neither be read nor written",
-                        "Most of its replicas are away: bring one of their nodes back"});
+    problems.push_back({"Some ranges are unavailable",
+                        "They have lost their quorum. Bring one of the failed nodes back"});
   }
   double missing = 0;
   std::set<std::string> versions;
@@ -143,19 +144,20 @@ std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t 
   }
   if (missing > 0) {
     problems.push_back({fmt::format("{:.0f} replicas are missing or behind", missing),
-                        "They are made up for once a node is there to take them. The next loss "
-                        "could stop a part of the data"});
+                        "They recover when their node returns or a spare replaces it. Until then, "
+                        "another failure could make data unavailable"});
   }
   for (const NodeReport& node : nodes) FindNodeProblems(node, now_s, &problems);
   if (versions.size() > 1) {
-    problems.push_back({"Nodes run different versions", "Upgrade the others, one after the other"});
+    problems.push_back(
+        {"Nodes run different versions", "Finish the rolling upgrade, one node at a time"});
   }
   const double backup = most("steno_backup_last_success_timestamp_seconds");
   if (backup == 0) {
-    problems.push_back({"No backup was taken yet", "steno backup --to=DIRECTORY"});
+    problems.push_back({"No backup has been taken", "steno backup --to=DIRECTORY"});
   } else if (static_cast<double>(now_s) - backup > 2 * static_cast<double>(kDayS)) {
     problems.push_back({"The last backup is older than two days",
-                        "See whether the timer that runs steno backup works"});
+                        "Check the scheduled job that runs steno backup"});
   }
   return problems;
 }

@@ -51,11 +51,11 @@ TEST(FindProblems, IsQuietWhereAllIsWell) {
 
 TEST(FindProblems, NamesEach) {
   EXPECT_EQ(Problems({Node("steno_ranges_unavailable 1\nsteno_range_replicas_missing 2\n")}),
-            "Some data can neither be read nor written\n2 replicas are missing or behind\n");
+            "Some ranges are unavailable\n2 replicas are missing or behind\n");
   EXPECT_EQ(Problems({Node("", "the clock is off")}),
-            "Node 1 (a:5433) takes no statements: the clock is off\n");
+            "Node 1 (a:5433) is not serving SQL: the clock is off\n");
   EXPECT_EQ(Problems({Node(), NodeReport{.node = 2, .address = "b:5433"}}),
-            "Node 2 (b:5433) does not answer\n");
+            "Node 2 (b:5433) is unreachable\n");
   NodeReport full = Node();
   full.metrics["steno_disk_free_bytes"] = 1e10;
   full.metrics["steno_certificate_expiry_timestamp_seconds"] = kNow + int64_t{86'400} * 3;
@@ -63,7 +63,7 @@ TEST(FindProblems, NamesEach) {
   EXPECT_EQ(Problems({full}),
             "Node 1 (a:5433) has 10% of its disk left\n"
             "Node 1 (a:5433) has a certificate that expires in 3 days\n"
-            "No backup was taken yet\n");
+            "No backup has been taken\n");
   NodeReport newer = Node();
   newer.version = "1.3";
   EXPECT_EQ(Problems({Node(), newer}), "Nodes run different versions\n");

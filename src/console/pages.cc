@@ -66,7 +66,7 @@ Task<std::vector<NodeReport>> Console::AskNodes(Visit* visit) {
     allowed = result.Get(0, 0) == "t";
   }
   if (allowed) co_return co_await options_.ask_nodes();
-  visit->page->Paragraph("What the nodes say is for members of pg_monitor.");
+  visit->page->Paragraph("Node status is visible only to members of pg_monitor.");
   co_return std::vector<NodeReport>();
 }
 
@@ -75,14 +75,14 @@ Task<void> Console::ShowOverview(Visit* visit) {
   const std::vector<NodeReport> nodes = co_await AskNodes(visit);
   if (nodes.empty()) co_return;
   const std::vector<Problem> problems = FindProblems(nodes, options_.clock->WallUs() / 1'000'000);
-  page.Heading("What is wrong");
-  if (problems.empty()) page.Paragraph("Nothing that the nodes know of.", "good");
+  page.Heading("Problems");
+  if (problems.empty()) page.Paragraph("No problems detected.", "good");
   std::vector<Row> rows;
   rows.reserve(problems.size());
   for (const Problem& problem : problems) {
     rows.push_back({{.text = problem.what, .kind = "bad"}, {.text = problem.remedy}});
   }
-  if (!rows.empty()) page.AddTable({"What", "What to do"}, rows);
+  if (!rows.empty()) page.AddTable({"Problem", "Suggested action"}, rows);
   page.Heading("Nodes");
   rows.clear();
   for (const NodeReport& node : nodes) {
@@ -90,9 +90,9 @@ Task<void> Console::ShowOverview(Visit* visit) {
     rows.push_back(
         {Figure(std::to_string(node.node)),
          {.text = node.address},
-         {.text = good           ? "serves"
+         {.text = good           ? "serving"
                   : node.answers ? node.not_serving
-                                 : "silent",
+                                 : "unreachable",
           .kind = good ? "good" : "bad"},
          {.text = node.version},
          {.text = node.answers ? Time(node.Get("steno_process_start_time_seconds")) : ""},
@@ -102,8 +102,8 @@ Task<void> Console::ShowOverview(Visit* visit) {
          Figure(Bytes(node.Get("steno_process_resident_bytes"))),
          Figure(Bytes(node.Get("steno_disk_free_bytes")))});
   }
-  page.AddTable({"Node", "Address", "State", "Version", "Since", "Clients", "Replicas", "Leads",
-                 "Memory", "Disk free"},
+  page.AddTable({"Node", "Address", "State", "Version", "Started", "Connections", "Replicas",
+                 "Leaders", "Memory", "Disk free"},
                 rows);
 }
 
@@ -115,7 +115,7 @@ Task<void> Console::ShowStatements(Visit* visit) {
         fmt::format("SELECT query FROM pg_stat_statements WHERE queryid = {} LIMIT 1", query));
     const std::string sql = text.Get(0, 0);
     page.Code(sql);
-    if (!HasPlan(sql)) co_return page.Paragraph("It has no plan.");
+    if (!HasPlan(sql)) co_return page.Paragraph("This statement has no query plan.");
     const Result plan = co_await visit->queries->Explain(sql);
     if (!plan.error.empty()) co_return page.Paragraph(plan.error, "bad");
     std::string lines;
@@ -125,9 +125,9 @@ Task<void> Console::ShowStatements(Visit* visit) {
   }
   const std::vector<std::pair<std::string, std::string>> orders = {
       {"by total time", "/statements"},
-      {"by time of one", "/statements?order=mean_exec_time"},
+      {"by mean time", "/statements?order=mean_exec_time"},
       {"by calls", "/statements?order=calls"},
-      {"by restarts", "/statements?order=restarts"}};
+      {"by retries", "/statements?order=restarts"}};
   std::string order = FieldOf(visit->request.query, "order");
   if (order != "mean_exec_time" && order != "calls" && order != "restarts") order.clear();
   page.Links(orders, order.empty() ? "/statements" : "/statements?order=" + order);
@@ -151,7 +151,7 @@ Task<void> Console::ShowStatements(Visit* visit) {
     for (size_t column = 1; column <= 6; ++column) row.push_back(Figure(result.Get(i, column)));
     row.push_back({.text = result.Get(i, 7)});
   }
-  page.AddTable({"Statement", "Calls", "Rows", "Restarts", "Total ms", "Mean ms", "Max ms", "Role"},
+  page.AddTable({"Statement", "Calls", "Rows", "Retries", "Total ms", "Mean ms", "Max ms", "Role"},
                 rows);
 }
 
@@ -167,8 +167,8 @@ Task<void> Console::ShowSessions(Visit* visit) {
       for (const std::string& notice : done.notices) page.Paragraph(notice, "bad");
       if (!done.error.empty()) page.Paragraph(done.error, "bad");
       if (done.Get(0, 0) == "t") {
-        page.Paragraph(fmt::format("{} was told to end {}.", process,
-                                   action == "cancel" ? "what it runs" : "its session"),
+        page.Paragraph(fmt::format("Session {} was asked to {}.", process,
+                                   action == "cancel" ? "cancel its statement" : "disconnect"),
                        "good");
       }
     }
@@ -182,13 +182,13 @@ Task<void> Console::ShowSessions(Visit* visit) {
       "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
   if (!result.error.empty()) co_return page.Paragraph(result.error, "bad");
   for (const std::string& notice : result.notices) page.Paragraph(notice, "bad");
-  if (result.rows.empty()) co_return page.Paragraph("Nobody else is connected.");
+  if (result.rows.empty()) co_return page.Paragraph("There are no other sessions.");
   std::vector<Row> rows;
   for (size_t i = 0; i < result.rows.size(); ++i) {
     Row& row = rows.emplace_back();
     row.push_back(Figure(result.Get(i, 0)));
     const std::string blockers = result.Get(i, 7);
-    row.push_back({.text = blockers.empty() ? result.Get(i, 6) : "for " + blockers,
+    row.push_back({.text = blockers.empty() ? result.Get(i, 6) : "session " + blockers,
                    .kind = blockers.empty() ? "" : "bad"});
     row.push_back({.text = result.Get(i, 9), .kind = "code"});
     for (const size_t column : {5, 8, 1, 2, 3, 4}) row.push_back({.text = result.Get(i, column)});
@@ -196,8 +196,8 @@ Task<void> Console::ShowSessions(Visit* visit) {
                    .actions = {{"Cancel", "cancel"}, {"Disconnect", "terminate"}},
                    .subject = result.Get(i, 0)});
   }
-  page.AddTable({"Session", "Waits", "Runs, or has run", "State", "For", "Role", "Database",
-                 "Application", "Address", ""},
+  page.AddTable({"Session", "Waiting for", "Current or last statement", "State", "Duration", "Role",
+                 "Database", "Application", "Address", ""},
                 rows, "/sessions");
 }
 
@@ -225,8 +225,8 @@ Task<void> Console::ShowData(Visit* visit) {
   AddResult(tables, {"", "", "", "number", "number", "number"}, &page);
   page.Heading("Ranges");
   page.Paragraph(
-      "Data is split in ranges by its keys. Each is on several nodes, and one of these "
-      "answers for it.");
+      "Data is divided into ranges by key. Each range is replicated on several nodes, and its "
+      "leaseholder serves its reads and writes.");
   AddResult(co_await visit->queries->Run("SHOW RANGES"),
             {"number", "code", "code", "number", "number", ""}, &page);
   const std::vector<NodeReport> nodes = co_await AskNodes(visit);
@@ -242,7 +242,7 @@ Task<void> Console::ShowData(Visit* visit) {
                     Figure(Bytes(node.Get("steno_disk_size_bytes"))),
                     Figure(Number(node.Get("steno_gc_garbage_versions")))});
   }
-  page.AddTable({"Node", "Address", "Data", "Free", "Disk", "Old versions"}, rows);
+  page.AddTable({"Node", "Address", "Data", "Free", "Capacity", "Dead row versions"}, rows);
 }
 
 Task<void> Console::ShowOperations(Visit* visit) {
@@ -266,19 +266,19 @@ Task<void> Console::ShowOperations(Visit* visit) {
       }
     }
     page.Heading("Backups");
-    page.Paragraph("The last one ended: " + Time(backup));
+    page.Paragraph("Last successful backup: " + Time(backup));
     page.Code(
         "steno backup --to=DIRECTORY [--incremental]\nsteno restore --from=DIRECTORY "
         "[--at=TIME] [--table=TABLE --as=NAME]");
     page.Heading("Certificates");
-    page.AddTable({"Node", "Address", "Good until"}, certificates);
-    page.Heading("Last warnings");
-    if (events.empty()) page.Paragraph("None since the nodes' start.", "good");
+    page.AddTable({"Node", "Address", "Expires"}, certificates);
+    page.Heading("Recent warnings");
+    if (events.empty()) page.Paragraph("No warnings since the nodes started.", "good");
     std::ranges::stable_sort(events, std::greater(),
                              [](const Row& row) { return row[1].text.substr(0, 24); });
     if (!events.empty()) page.AddTable({"Node", "Event"}, events);
   }
-  page.Heading("Settings of the cluster");
+  page.Heading("Cluster settings");
   AddResult(co_await visit->queries->Run(
                 "SELECT name AS \"Setting\", current_setting(name) AS \"Value\" FROM pg_settings "
                 "WHERE (name LIKE 'steno.%' AND context <> 'user') OR name = "

@@ -79,7 +79,7 @@ def main() -> None:
         browser = open_browser()
         try:
             log_in(browser, cluster.nodes[0], "wrong")
-            assert "wrong" in browser.find_element(By.CLASS_NAME, "bad").text
+            assert "Wrong" in browser.find_element(By.CLASS_NAME, "bad").text
             browser.get_log("browser")  # tells of the refusal's status
             log_in(browser, cluster.nodes[0], "open sesame")
             assert browser.title.startswith("Overview"), browser.title
@@ -96,9 +96,9 @@ def main() -> None:
                 browser.find_element(By.PARTIAL_LINK_TEXT, "SELECT count(*) FROM customer").click()
                 check_page(browser, "plan")
                 browser.find_element(By.LINK_TEXT, "Sessions").click()
-                row = browser.find_element(By.XPATH, "//tr[td[starts-with(text(), 'for ')]]")
+                row = browser.find_element(By.XPATH, "//tr[td[starts-with(text(), 'session ')]]")
                 row.find_element(By.XPATH, ".//button[text()='Cancel']").click()
-                assert "was told to end what it runs" in browser.page_source
+                assert "was asked to cancel its statement" in browser.page_source
                 assert "57014" in waiter.process.stdout.readline()
             browser.find_element(By.XPATH, "//button[text()='Log out']").click()
             assert browser.title.startswith("Log in"), browser.title

@@ -87,19 +87,19 @@ class Console(unittest.TestCase):
                 assert plan is not None, statements
                 self.assertIn("Scan", browser.ask(html.unescape(plan.group(1)))[1])
                 overview = browser.ask("/")[1]
-                self.assertIn("No backup was taken yet", overview)
-                self.assertEqual(2, overview.count(">serves<"))
+                self.assertIn("No backup has been taken", overview)
+                self.assertEqual(2, overview.count(">serving<"))
                 # Only a form of this login, from this site, ends anything.
                 end = {"subject": pid, "action": "terminate"}
                 self.assertEqual(403, browser.ask("/sessions", end)[0])
                 end["token"] = browser.token()
                 self.assertEqual(403, browser.ask("/sessions", end, Origin="http://evil.example")[0])
-                self.assertIn("was told to end its session", browser.ask("/sessions", end)[1])
+                self.assertIn("was asked to disconnect", browser.ask("/sessions", end)[1])
             self.assertEqual(421, browser.ask("/", Host="evil.example")[0])
             self.assertEqual(413, browser.ask("/sessions", {"x": "y" * 20_000})[0])
             ann = Browser(cluster.nodes[0])
             self.assertEqual(303, ann.log_in("ann"))
-            self.assertIn("for members of pg_monitor", ann.ask("/")[1])
+            self.assertIn("to members of pg_monitor", ann.ask("/")[1])
             # Her own statements, and nothing of those of others.
             statements = ann.ask("/statements")[1]
             self.assertIn("<td>ann</td>", statements)

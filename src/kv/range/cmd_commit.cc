@@ -54,7 +54,7 @@ class CommitEvaluation : public Evaluation {
     if (auto refusal = WhyQuiet(request_.writes, context)) return *std::move(refusal);
     if (context.now <= request_.expires_at) return std::nullopt;
     // The record of an earlier copy may have been collected: whether it committed is not known.
-    return kv::Refusal(kv::Ambiguous{"the commit came too late to be told from a repetition"});
+    return kv::Refusal(kv::Ambiguous{"commit expired; an earlier attempt may have committed"});
   }
 
   // The timestamp is above every read that was served of the keys, and above every version of them,

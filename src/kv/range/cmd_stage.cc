@@ -51,7 +51,7 @@ class StageEvaluation : public Evaluation {
     if (auto refusal = WhyQuiet(request_.writes, context)) return *std::move(refusal);
     if (context.now <= request_.owner.expires_at) return std::nullopt;
     // The record of an earlier copy may have been collected.
-    return kv::Refusal(kv::Ambiguous{"the commit came too late to be told from a repetition"});
+    return kv::Refusal(kv::Ambiguous{"commit expired; an earlier attempt may have committed"});
   }
 
   // One of another transaction is known to have committed, or this would wait for it.
@@ -122,7 +122,7 @@ EvalResult EvalStageSpans(const kv::StageSpansRequest& request, const EvalContex
                           storage::WriteBatch* batch) {
   const kv::Timestamp ts = context.txn->read_ts;
   if (context.now > request.owner.expires_at) {
-    return kv::Refusal(kv::Ambiguous{"the commit came too late to be told from a repetition"});
+    return kv::Refusal(kv::Ambiguous{"commit expired; an earlier attempt may have committed"});
   }
   for (const kv::Span& span : request.spans) {
     if (span.point()) return kv::Refusal(kv::Unavailable{"an intent for a span without an end"});

@@ -72,7 +72,7 @@ now 901
 commit txn=A ts=80 put=(h=1) expires=900
 records
 ----
-refused: Ambiguous(the commit came too late to be told from a repetition)
+refused: Ambiguous(commit expired; an earlier attempt may have committed)
 committed @80
 committed @80 (nothing to replicate)
 committed @80 until 900

@@ -130,7 +130,7 @@ stage txn=O ts=80 put=a=1 record expires=99
 record txn=O ts=80 ask expires=99
 record txn=O ts=80 abort-if-none expires=99
 ----
-refused: Ambiguous(the commit came too late to be told from a repetition)
+refused: Ambiguous(commit expired; an earlier attempt may have committed)
 expired (nothing to replicate)
 expired (nothing to replicate)
 

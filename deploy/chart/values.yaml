@@ -40,11 +40,9 @@ spread: machine
 drain:
   wait: 10
   timeout: 30
-
-# Makes a rolling update wait while a node is down or catching up. It installs a
-# ValidatingAdmissionPolicy, which is cluster-scoped: set it to false if you may create objects only
-# in the namespace. Kubernetes before 1.30 has no such policies, and gets none.
-updateGuard: true
+  # Before both: how long a deleted pod keeps running while another node is down or catching up, so
+  # that an update does not cost the quorum. After that it stops regardless. 0 turns the wait off.
+  replicaWait: 3600
 
 # Copies of all data in an S3 store, by CronJobs: no backups unless `to` says s3://BUCKET/PREFIX.
 backup:

@@ -5,9 +5,8 @@
 #
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
-# The admission policy that guards updates is cluster-scoped and needs Kubernetes 1.30.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 24b424a36140a907
+# Digest: ff28b9aa4c8499c0
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -36,7 +35,7 @@ spec:
               app.kubernetes.io/name: steno
               app.kubernetes.io/instance: steno
 ---
-# Source: steno/templates/disruptions.yaml
+# Source: steno/templates/nodes.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -44,17 +43,13 @@ metadata:
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
-    steno/guards-updates: "true"
 spec:
   maxUnavailable: 1
-  # A node that is down also fails the check. Without this, neither pod could be evicted.
-  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: steno
       app.kubernetes.io/instance: steno
-    matchExpressions:
-      - {key: app.kubernetes.io/component, operator: In, values: [node, replication-check]}
+      app.kubernetes.io/component: node
 ---
 # Source: steno/templates/services.yaml
 # Names of the nodes for each other. They need them before they are ready, above all when all of
@@ -69,6 +64,24 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+    app.kubernetes.io/component: node
+  ports:
+    - {name: nodes, port: 26257, targetPort: nodes}
+---
+# Source: steno/templates/services.yaml
+# For the preStop hook: this name resolves only while some pod is ready and not terminating.
+apiVersion: v1
+kind: Service
+metadata:
+  name: steno-ready
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  clusterIP: None
   selector:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
@@ -94,65 +107,6 @@ spec:
   ports:
     - {name: sql, port: 5432, targetPort: sql}
 ---
-# Source: steno/templates/disruptions.yaml
-# A node is ready as soon as it serves SQL, which says nothing about its replicas. This pod is ready
-# only while every node is up and every range is fully replicated. It counts against the disruption
-# budget, so the budget allows no disruption until a restarted node has caught up.
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: steno-replication-check
-  labels:
-    app.kubernetes.io/name: steno
-    app.kubernetes.io/instance: steno
-spec:
-  replicas: 1
-  # A second ready pod would add to the budget.
-  strategy: {type: Recreate}
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: steno
-      app.kubernetes.io/instance: steno
-      app.kubernetes.io/component: replication-check
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/name: steno
-        app.kubernetes.io/instance: steno
-        app.kubernetes.io/component: replication-check
-    spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: 1
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
-      containers:
-        - name: check
-          image: steno:0.2.0
-          command: [sleep, infinity]
-          env:
-            - {name: STENO_INSECURE, value: "true"}
-          readinessProbe:
-            exec:
-              command: [steno, node, status, "--host=steno:26257"]
-            periodSeconds: 3
-            timeoutSeconds: 3
-            failureThreshold: 1
-          resources:
-            requests: {cpu: 20m, memory: 64Mi}
-            limits: {memory: 256Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
----
 # Source: steno/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
@@ -167,8 +121,6 @@ spec:
   replicas: 3
   # All start at once, since each needs others to be ready; updates go one by one all the same.
   podManagementPolicy: Parallel
-  # Longer than a period of the replication check (disruptions.yaml), so that its result is current.
-  minReadySeconds: 5
   selector:
     matchLabels:
       app.kubernetes.io/name: steno
@@ -184,7 +136,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes would set STENO_PORT and others like it, which are no settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 3660
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -234,16 +186,70 @@ spec:
             - {name: STENO_JOIN, value: "steno:26257"}
             - {name: STENO_DRAIN_WAIT, value: "10"}
             - {name: STENO_DRAIN_TIMEOUT, value: "30000"}
+          # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
+          # even if a lower one is down or catching up.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - bash
+                  - -c
+                  - |
+                    #!/bin/bash
+                    # The preStop hook: delays SIGTERM while the cluster cannot spare this node, which keeps voting.
+                    set -u
+                    ready_service=$1 # resolves to the pods that are ready and not terminating
+                    limit_s=$2
+                    patience_s=$3 # outlasts an election or a slow answer, which briefly hide a reason to wait
+                    port=${STENO_LISTEN##*:}
+                    holds_replica() { grep -q "^    r[0-9].* n$1:[0-9]" <<<"$status"; }
+                    # Only a healthy voter helps. Restarting an unhealthy node may be its repair.
+                    this_node_helps() {
+                      local id
+                      id=$(steno node ls --host="127.0.0.1:$port" |
+                        awk -v address="$STENO_ADVERTISE:$port" '$2 == address && / yes / { print $1 }')
+                      grep -q "^node $id .*  serving$" <<<"$status" && holds_replica "$id"
+                    }
+                    # A spare that is down, or a lost node that has been replaced, does not count.
+                    a_replica_is_missing() {
+                      local id
+                      while read -r _ _ id _; do
+                        holds_replica "$id" && return 0
+                      done < <(grep '^! node ' <<<"$status")
+                      grep -q '^! range ' <<<"$status"
+                    }
+                    # False after an uninstall or a scale to 0, where the nodes would wait for each other.
+                    another_pod_stays() { getent hosts "$ready_service.$POD_NAMESPACE.svc" >/dev/null; }
+                    last_needed=0
+                    until status=$(steno node status --host="127.0.0.1:$port"); do
+                      if a_replica_is_missing && this_node_helps && another_pod_stays; then
+                        last_needed=$SECONDS
+                      elif ((SECONDS - last_needed >= patience_s)); then
+                        exit 0
+                      fi
+                      if ((SECONDS >= limit_s)); then
+                        echo "stopping after $limit_s s although the cluster is not fully replicated" >&2
+                        exit 1
+                      fi
+                      sleep 1
+                    done
+                  - wait-for-replicas
+                  - steno-ready
+                  - "3600"
+                  - "15"
           # A node that waits for its cluster, or has no quorum, is alive: restarts would not help it.
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 1
             failureThreshold: 600
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A node that hangs must not get the pod's long grace period.
+            terminationGracePeriodSeconds: 60
           # /ready would take healthy nodes out of the Service while another node is missing.
           readinessProbe:
             httpGet: {path: /health, port: http}
@@ -316,60 +322,3 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
----
-# Source: steno/templates/disruptions.yaml
-# The StatefulSet controller ignores disruption budgets: it replaces the highest outdated pod even if
-# a lower one is down. This policy denies that deletion, and the controller retries it later.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: steno.default.steno-updates
-  labels:
-    app.kubernetes.io/name: steno
-    app.kubernetes.io/instance: steno
-spec:
-  paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
-  matchConstraints:
-    resourceRules:
-      - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE]}
-    objectSelector:
-      matchLabels:
-        app.kubernetes.io/name: steno
-        app.kubernetes.io/instance: steno
-        app.kubernetes.io/component: node
-  matchConditions:
-    - name: by-the-controller
-      expression: >-
-        request.userInfo.username in
-        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
-    # A pod that is already down may always be replaced: the update may be its repair.
-    - name: pod-is-ready
-      expression: >-
-        has(oldObject.status.conditions) &&
-        oldObject.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
-  validations:
-    - expression: params.status.disruptionsAllowed > 0
-      reason: Forbidden
-      message: >-
-        the update waits until all Steno nodes are up and all ranges are fully replicated
-        (see steno node status); to update a pod that is down, delete it
----
-# Source: steno/templates/disruptions.yaml
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: steno.default.steno-updates
-  labels:
-    app.kubernetes.io/name: steno
-    app.kubernetes.io/instance: steno
-spec:
-  policyName: steno.default.steno-updates
-  validationActions: [Deny]
-  # Looked up in the pod's namespace.
-  paramRef:
-    parameterNotFoundAction: Allow
-    selector:
-      matchLabels:
-        app.kubernetes.io/name: steno
-        app.kubernetes.io/instance: steno
-        steno/guards-updates: "true"

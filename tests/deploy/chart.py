@@ -26,6 +26,7 @@ CHART = manifests.CHART
 MONITORING = CHART / "monitoring"
 ALERT_TESTS = sorted((ROOT / "tests/deploy").glob("alerts*_test.yaml"))
 NODE = ROOT / "build/deploy/node"
+OLDEST_KUBERNETES = "1.27.0"
 PLAIN_HEAD = """\
 # Three nodes, as deploy/chart renders them with its defaults: for clusters without helm.
 #
@@ -34,7 +35,6 @@ PLAIN_HEAD = """\
 #
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
-# The admission policy that guards updates is cluster-scoped and needs Kubernetes 1.30.
 # Do not edit: tests/deploy/chart.py --update writes this file.
 """
 
@@ -47,10 +47,9 @@ OTHER_VALUES = {
     "storage": {"size": "1Ti", "className": "fast"},
     "service": {"type": "LoadBalancer", "annotations": {"example.com/internal": "true"}},
     "spread": "preferred",
-    "drain": {"wait": 3, "timeout": 4},
+    "drain": {"wait": 3, "timeout": 4, "replicaWait": 5},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
                "incremental": "*/2 * * * *"},
-    "updateGuard": False,
     "networkPolicy": False,
     "monitoring": True,
     "settings": {"log-level": "debug", "cache": 512, "etcd": ":2379"},
@@ -88,15 +87,14 @@ def install_types() -> None:
 
 
 class Chart:
-    def __init__(self, helm: str, kubernetes: str = "1.34.0") -> None:
+    def __init__(self, helm: str) -> None:
         self.helm = helm
-        self.kubernetes = kubernetes
 
     def run(self, command: str, values: manifests.Object) -> "subprocess.CompletedProcess[str]":
         with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
             json.dump(values, file)
             file.flush()
-            name = ["steno", f"--kube-version={self.kubernetes}"] if command == "template" else []
+            name = ["steno", f"--kube-version={OLDEST_KUBERNETES}"] if command == "template" else []
             return subprocess.run([self.helm, command, *name, CHART, "--values", file.name],
                                   capture_output=True, text=True)
 

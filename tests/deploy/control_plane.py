@@ -104,12 +104,10 @@ class ControlPlane:
                                                       "certificate-authority": str(certificate)}}]}))
 
     def request(self, method: str, path: str, body: manifests.Object | None = None,
-                form: str = "application/json", user: str = "") -> bytes:
-        """`user`: the one to impersonate, if any."""
-        impersonate = {"Impersonate-User": user} if user else {}
+                form: str = "application/json") -> bytes:
         request = urllib.request.Request(
             self.server + path, method=method, data=None if body is None else json.dumps(body).encode(),
-            headers={"Authorization": f"Bearer {TOKEN}", "Content-Type": form, **impersonate})
+            headers={"Authorization": f"Bearer {TOKEN}", "Content-Type": form})
         with urllib.request.urlopen(request, timeout=10, context=self.tls) as answer:
             return typing.cast(bytes, answer.read())
 

@@ -132,18 +132,18 @@ class Pod(threading.Thread):
 
     def _launch(self, command: list[str]) -> "subprocess.Popen[bytes]":
         """Starts a command in the container."""
-        program = str(self.kubelet.program) if command[0] == "steno" else command[0]
         user = self.spec["securityContext"]["runAsUser"]
         volume = self.kubelet.volume(self.scope, self.spec)
         os.chown(volume, user, user)
         fields = {"metadata.name": self.name, "metadata.namespace": self.scope}
-        environment = {"PATH": os.environ["PATH"], **manifests.environment(self.container, fields)}
+        environment = {"PATH": f"{self.kubelet.bin}:{os.environ['PATH']}",
+                       **manifests.environment(self.container, fields)}
         inside = 'hostname "$0" && mount --bind "$1" /var/lib/steno && shift && exec "$@"'
         with open(self.kubelet.directory / f"{self.name}.log", "ab") as log:
             return subprocess.Popen(
                 ["ip", "netns", "exec", self.name, "unshare", "--mount", "--uts", "sh", "-c", inside,
                  self.name, str(volume), "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
-                 "--no-new-privs", program, *command[1:]],
+                 "--no-new-privs", *command],
                 env=environment, stdout=log, stderr=log)
 
     def _watch(self, process: "subprocess.Popen[bytes]") -> int:
@@ -157,6 +157,7 @@ class Pod(threading.Thread):
             now = time.monotonic()
             if self.grace_s is not None and end is None:
                 end = now + self.grace_s
+                self._run_pre_stop_hook(end)
                 if self.grace_s > 0:
                     process.terminate()
             if end is not None and now >= end:
@@ -169,18 +170,20 @@ class Pod(threading.Thread):
             time.sleep(LOOK_S / 2)
         return process.returncode
 
+    def _run_pre_stop_hook(self, end: float) -> None:
+        hook = self.container.get("lifecycle", {}).get("preStop")
+        if hook is None or self.grace_s == 0:
+            return
+        process = self._launch(hook["exec"]["command"])
+        while process.poll() is None:
+            if self.grace_s == 0 or time.monotonic() >= end:
+                process.kill()
+            time.sleep(LOOK_S / 2)
+
     def _probe(self) -> bool:
         probe = self.container.get("readinessProbe")
         if probe is None:
             return True
-        if "exec" in probe:
-            process = self._launch(probe["exec"]["command"])
-            try:
-                return process.wait(probe["timeoutSeconds"]) == 0
-            except subprocess.TimeoutExpired:
-                process.kill()
-                process.wait()
-                return False
         (port,) = [port["containerPort"] for port in self.container["ports"]
                    if port["name"] == probe["httpGet"]["port"]]
         url = f"http://{self.address}:{port}{probe['httpGet']['path']}"
@@ -212,7 +215,9 @@ class Kubelet(threading.Thread):
         super().__init__(daemon=True)
         self.plane = plane
         self.directory = directory
-        self.program = program
+        self.bin = directory / "bin"
+        self.bin.mkdir()
+        (self.bin / "steno").symlink_to(program)
         self.network = Network(directory)
         self.pods: dict[str, Pod] = {}
         self.stopped = threading.Event()

@@ -19,7 +19,7 @@ Object = dict[str, typing.Any]
 def digest(plain: str) -> str:
     """What `plain` has to say, below its own line, so that nobody edits it or forgets to render it."""
     found = hashlib.sha256(DIGEST.sub("", plain).encode())
-    for path in sorted([CHART / "Chart.yaml", CHART / "values.yaml", *CHART.glob("templates/*.*")]):
+    for path in sorted([*CHART.glob("*.yaml"), *CHART.glob("files/*.*"), *CHART.glob("templates/*.*")]):
         found.update(path.name.encode() + path.read_bytes())
     return found.hexdigest()[:16]
 

@@ -17,13 +17,13 @@ INSECURE = {"insecure": True}
 SECURE = {"tls": {"nodeSecret": "node", "rootSecret": "root"}}
 
 
-def render(values, **options):
-    text = chart.Chart(programs.find("helm"), **options).render(values)
+def render(values):
+    text = chart.Chart(programs.find("helm")).render(values)
     return [item for item in yaml.safe_load_all(text) if item]
 
 
-def pod_spec(objects, kind="StatefulSet"):
-    return manifests.only(objects, kind)["spec"]["template"]["spec"]
+def pod_spec(objects):
+    return manifests.only(objects, "StatefulSet")["spec"]["template"]["spec"]
 
 
 def names(items):
@@ -68,19 +68,19 @@ class Values(unittest.TestCase):
             self.assertNotIn("steno-etcd",
                              named(render({**INSECURE, "settings": {"etcd": address}}), "Service"))
 
-    def test_the_replication_check_can_pull_its_image_and_connect(self):
-        secrets = [{"name": "registry"}]
-        spec = pod_spec(render({**SECURE, "pod": {"imagePullSecrets": secrets}}), "Deployment")
-        self.assertEqual(secrets, spec["imagePullSecrets"])
-        self.assertEqual("root", spec["volumes"][0]["secret"]["secretName"])
-
-    def test_when_updates_are_guarded(self):
-        for values, kubernetes, expected in [({}, "1.30.0", 1), ({}, "1.29.9", 0),
-                                             ({"updateGuard": False}, "1.34.0", 0),
-                                             ({"nodes": 1}, "1.34.0", 0)]:
-            with self.subTest(values=values, kubernetes=kubernetes):
-                objects = render({**INSECURE, **values}, kubernetes=kubernetes)
-                self.assertEqual(expected, len(named(objects, "ValidatingAdmissionPolicy")))
+    def test_only_the_hook_extends_the_grace_period(self):
+        # None removes the default, as `helm upgrade --reuse-values` from an older chart does.
+        for value, seconds in [(None, 3600), (1000000, 1000000), (0, 0)]:
+            with self.subTest(value=value):
+                spec = pod_spec(render({**INSECURE, "drain": {"replicaWait": value}}))
+                (node,) = spec["containers"]
+                self.assertEqual(seconds + 60, spec["terminationGracePeriodSeconds"])
+                for probe in ("startupProbe", "livenessProbe"):
+                    self.assertEqual(60, node[probe]["terminationGracePeriodSeconds"])
+                if seconds:
+                    self.assertIn(str(seconds), node["lifecycle"]["preStop"]["exec"]["command"])
+                else:
+                    self.assertNotIn("lifecycle", node)
 
 
 if __name__ == "__main__":

@@ -4,14 +4,9 @@ import json
 import os
 import re
 import subprocess
-import sys
 import unittest
 
 import manifests
-
-sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
-
-import cluster as c  # noqa: E402
 
 STENO = os.environ["STENO_BINARY"]
 
@@ -51,35 +46,10 @@ class Manifests(unittest.TestCase):
                     + int(environment["STENO_DRAIN_TIMEOUT"]) / 1000)
         self.assertGreater(template["spec"]["terminationGracePeriodSeconds"], draining)
 
-    def test_probes_while_a_node_is_missing(self) -> None:
-        """The nodes that commit stay in the Service, and the replication check holds updates back."""
-        objects = manifests.load()
-        node_probe = manifests.container(manifests.only(objects, "StatefulSet"))["readinessProbe"]
-        cluster = self.enterContext(c.Cluster(nodes=3))
-        cluster.start()
-        first, restarted, missing = cluster.nodes
-        missing.kill()
-        c.wait_until(lambda: any(n.metric("steno_range_replicas_missing") for n in cluster.alive()), 60,
-                     "the replica is reported missing")
-        restarted.stop()
-        restarted.start()
-        cluster.wait_serving(restarted)
-        restarted.sql("CREATE TABLE committed (id int PRIMARY KEY)")
-        for node in (first, restarted):
-            c.wait_until(lambda: node.health(node_probe["httpGet"]["path"]) == 200, 30,
-                         f"{node.name} is an endpoint")
-
-        check = manifests.container(manifests.only(objects, "Deployment"))
-        _, *arguments = check["readinessProbe"]["exec"]["command"]
-        command = [STENO, *(argument.replace("steno:26257", first.rpc) for argument in arguments)]
-
-        def check_passes() -> bool:
-            return subprocess.run(command, env=manifests.environment(check, {}), capture_output=True,
-                                  timeout=60).returncode == 0
-
-        self.assertFalse(check_passes())
-        missing.start()
-        c.wait_until(check_passes, 60, "the replication check passes")
+    def test_needs_only_namespaced_objects_of_kubernetes_1_27(self) -> None:
+        self.assertEqual({("v1", "Service"), ("apps/v1", "StatefulSet"), ("batch/v1", "Job"),
+                          ("policy/v1", "PodDisruptionBudget"), ("networking.k8s.io/v1", "NetworkPolicy")},
+                         {(item["apiVersion"], item["kind"]) for item in manifests.load()})
 
     def test_versions(self) -> None:
         version = json.loads(steno("version", "--json"))["version"]

@@ -1,113 +1,116 @@
-"""Rolling updates of deploy/kubernetes/steno.yaml under Kubernetes' own controllers.
+"""The readiness probe and the preStop hook of deploy/kubernetes/steno.yaml, against real nodes.
 
-There are no machines, so no pod runs: the test sets each pod's readiness. test_manifests.py checks
-the probes against real nodes.
+A script stands in for getent, and so for the cluster's DNS. pods.py runs whole updates.
 """
 
-import datetime
+import os
 import pathlib
+import subprocess
 import sys
-import tempfile
 import unittest
-import urllib.error
 
-import control_plane
 import manifests
-import programs
 
 sys.path.insert(0, str(manifests.ROOT / "tests/cluster"))
 
-from cluster import wait_until  # noqa: E402
-from prerequisites import requires  # noqa: E402
+import cluster as c  # noqa: E402
 
-TIMEOUT_S = 120
-PODS = "/api/v1/namespaces/default/pods"
-NODES = ["steno-0", "steno-1", "steno-2"]
-CHECK = "replication-check"
-CONTROLLER = "system:serviceaccount:kube-system:statefulset-controller"
+STENO = pathlib.Path(c.binary()).resolve()
+TIMEOUT_S = 60
+NEVER_S = 3600
+GETENT = """\
+#!/bin/sh
+cd "$(dirname "$0")" && echo "$2" >>lookups && grep -qxF "$2" names
+"""
 
 
-@requires(all(map(programs.installed, control_plane.PROGRAMS)), "Kubernetes' servers")
 class Updates(unittest.TestCase):
     def setUp(self):
-        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.plane = self.enterContext(control_plane.ControlPlane(directory))
-        self.kubectl(f"apply -f {manifests.PLAIN}")
+        objects = manifests.load()
+        self.container = manifests.container(manifests.only(objects, "StatefulSet"))
+        self.cluster = self.enterContext(c.Cluster(nodes=3))
+        self.bin = self.cluster.directory / "bin"
+        self.bin.mkdir()
+        self.write_script("steno", f"#!/bin/sh\nexec '{STENO}' \"$@\"\n")
+        self.write_script("getent", GETENT)
+        self.services = [item for item in objects if item["kind"] == "Service"]
+        self.publish_names(any_pod_ready=True)
+        self.cluster.start()
+        c.wait_until(self.cluster.whole, TIMEOUT_S, "all ranges are replicated")
 
-    def kubectl(self, arguments):
-        return self.plane.type(f"kubectl {arguments}")
+    def write_script(self, name, text):
+        (self.bin / name).write_text(text)
+        (self.bin / name).chmod(0o755)
 
-    def pods(self):
-        """The nodes by name, and the replication check."""
-        found = {}
-        for pod in self.plane.get(PODS)["items"]:
-            component = pod["metadata"]["labels"].get("app.kubernetes.io/component")
-            if component is not None:
-                found[pod["metadata"]["name"] if component == "node" else component] = pod
-        return found
+    def publish_names(self, any_pod_ready):
+        """Only a headless Service that omits unready pods can lose its DNS name."""
+        (self.bin / "names").write_text("".join(
+            f"{service['metadata']['name']}.default.svc\n" for service in self.services
+            if any_pod_ready or service["spec"].get("clusterIP") != "None"
+            or service["spec"].get("publishNotReadyAddresses")))
 
-    def image(self, name):
-        pod = self.pods().get(name)
-        return pod and pod["spec"]["containers"][0]["image"]
+    def start_hook(self, node, limit_s, patience_s):
+        command = self.container["lifecycle"]["preStop"]["exec"]["command"]
+        environment = {**manifests.environment(self.container, {"metadata.name": node.name,
+                                                                "metadata.namespace": "default"}),
+                       "STENO_ADVERTISE": "127.0.0.1", "STENO_LISTEN": f":{node.rpc_port}",
+                       "PATH": f"{self.bin}:{os.environ['PATH']}"}
+        (self.bin / "lookups").write_text("")
+        hook = self.enterContext(subprocess.Popen([*command[:-2], str(limit_s), str(patience_s)],
+                                                  env=environment, stdin=subprocess.DEVNULL))
+        self.addCleanup(hook.kill)
+        return hook
 
-    def set_ready(self, ready, *names):
-        # Longer ago than minReadySeconds.
-        since = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(hours=1)
-        condition = {"type": "Ready", "status": str(ready), "lastTransitionTime": f"{since:%FT%TZ}"}
-        for name in names:
-            pod = wait_until(lambda: self.pods().get(name), TIMEOUT_S, f"pod {name}")
-            self.plane.set_status(f"{PODS}/{pod['metadata']['name']}",
-                                  {"phase": "Running", "conditions": [condition]})
+    def would_wait(self, node):
+        """With a limit of 0 the hook checks once, and exits with 1 if it had a reason to wait."""
+        return {0: False, 1: True}[self.start_hook(node, limit_s=0, patience_s=0).wait(TIMEOUT_S)]
 
-    def is_protected(self, name):
-        """Whether the API server would deny the controller's deletion of this pod."""
-        try:
-            self.plane.request("DELETE", f"{PODS}/{name}?dryRun=All", user=CONTROLLER)
-            return False
-        except urllib.error.HTTPError as error:
-            return "the update waits" in error.read().decode()
+    def lookups(self):
+        return len((self.bin / "lookups").read_text().split())
 
-    def was_denied(self, name):
-        log = (self.plane.directory / "kube-controller-manager.log").read_text()
-        return any(name in line and "the update waits" in line for line in log.splitlines())
+    def test_while_a_node_is_missing(self):
+        first, restarted, missing = self.cluster.nodes
+        missing.kill()
+        c.wait_until(lambda: any(n.metric("steno_range_replicas_missing") for n in self.cluster.alive()),
+                     TIMEOUT_S, "the replica is reported missing")
+        restarted.kill()
+        restarted.start()
+        self.cluster.wait_serving(restarted)
+        path = self.container["readinessProbe"]["httpGet"]["path"]
+        for node in (first, restarted):
+            c.wait_until(lambda: node.health(path) == 200, TIMEOUT_S, f"{node.name} is an endpoint")
 
-    def assert_update_waits_at(self, name):
-        wait_until(lambda: self.was_denied(name) or self.image(name) == "steno:next", TIMEOUT_S,
-                   f"the controller reaches {name}")
-        self.assertNotEqual("steno:next", self.image(name))
+        c.wait_until(lambda: self.would_wait(first), TIMEOUT_S, "the hook waits")
+        self.assertFalse(self.would_wait(missing))
+        self.publish_names(any_pod_ready=False)
+        self.assertFalse(self.would_wait(first), "all pods are terminating")
+        self.publish_names(any_pod_ready=True)
 
-    def wait_for_image(self, name, image):
-        wait_until(lambda: self.image(name) == image, TIMEOUT_S, f"{name} has {image}")
+        hook = self.start_hook(restarted, limit_s=NEVER_S, patience_s=NEVER_S)
+        c.wait_until(lambda: self.lookups() >= 2, TIMEOUT_S, "the hook checks again")
+        self.assertIsNone(hook.poll())
+        missing.start()
+        self.assertEqual(0, hook.wait(TIMEOUT_S))
 
-    def test_an_update_takes_no_second_pod_down(self):
-        self.set_ready(True, "steno-1", "steno-2", CHECK)
-        self.set_ready(False, "steno-0")
-        wait_until(lambda: self.is_protected("steno-2"), TIMEOUT_S, "the policy is in effect")
-        self.kubectl("set image statefulset/steno steno=steno:next")
-        self.assert_update_waits_at("steno-2")
+    def test_only_replicas_count(self):
+        first, _, third = self.cluster.nodes
+        spare = c.Node(self.cluster.directory, "spare", c.free_ports(3))
+        spare.join = first.join
+        self.cluster.nodes.append(spare)
+        spare.start()
+        self.cluster.wait_serving(spare)
+        spare.kill()
+        c.wait_until(lambda: not self.cluster.whole() and not self.would_wait(first), TIMEOUT_S,
+                     "the hook ignores a spare that is down")
 
-        self.set_ready(True, "steno-0")
-        self.wait_for_image("steno-2", "steno:next")
-
-        # The new pod serves, but has not caught up.
-        self.set_ready(False, CHECK)
-        wait_until(lambda: self.is_protected("steno-1"), TIMEOUT_S, "the budget is used up")
-        self.set_ready(True, "steno-2")
-        self.assert_update_waits_at("steno-1")
-        self.set_ready(True, CHECK)
-        self.wait_for_image("steno-1", "steno:next")
-
-        # A pod that is down is replaced although the budget is used up.
-        self.set_ready(False, CHECK, "steno-2")
-        self.kubectl("set image statefulset/steno steno=steno:fixed")
-        self.wait_for_image("steno-2", "steno:fixed")
-        self.set_ready(True, CHECK)
-        for name in reversed(NODES):
-            self.wait_for_image(name, "steno:fixed")
-            self.set_ready(True, name)
-
-        self.kubectl("scale statefulset/steno --replicas=0")
-        wait_until(lambda: list(self.pods()) == [CHECK], TIMEOUT_S, "all nodes are deleted")
+        spare.start()
+        self.cluster.wait_serving(spare)
+        third.kill()
+        # A node that answers but is behind shows only in the ranges; a draining one only in the nodes.
+        for hidden in ("node", "range"):
+            self.write_script("steno", f"#!/bin/sh\n'{STENO}' \"$@\" | grep -v '^! {hidden} '\nexit 1\n")
+            c.wait_until(lambda: self.would_wait(first), TIMEOUT_S, f"the hook waits without {hidden} lines")
+        self.assertFalse(self.would_wait(spare))
 
 
 if __name__ == "__main__":

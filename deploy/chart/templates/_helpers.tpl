@@ -9,9 +9,9 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: node
 {{- end }}
 
-{{/* Not empty if the release gets the admission policy in disruptions.yaml. */}}
-{{- define "steno.guardsUpdates" -}}
-{{- if and (gt (int .Values.nodes) 1) (ne (toString .Values.updateGuard) "false") (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}true{{ end }}
+{{/* `helm upgrade --reuse-values` from an older chart leaves this value unset. */}}
+{{- define "steno.replicaWait" -}}
+{{- dig "replicaWait" 3600 .Values.drain | int }}
 {{- end }}
 
 {{/* Numbers from a values file are floats, and toString would print a million as 1e+06. */}}
@@ -90,10 +90,12 @@ capabilities:
 {{- end }}
 
 {{- define "steno.podSpec" -}}
+{{- $replicaWait := include "steno.replicaWait" . | int }}
+{{- $stopSeconds := add .Values.drain.wait .Values.drain.timeout 20 -}}
 automountServiceAccountToken: false
 # Kubernetes would set STENO_PORT and others like it, which are no settings.
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ add .Values.drain.wait .Values.drain.timeout 20 }}
+terminationGracePeriodSeconds: {{ add $replicaWait $stopSeconds }}
 securityContext:
   {{- include "steno.podSecurity" . | nindent 2 }}
 affinity:
@@ -149,16 +151,35 @@ containers:
       {{- range $flag, $value := .Values.settings }}
       - {name: STENO_{{ $flag | replace "-" "_" | upper }}, value: {{ include "steno.setting" $value | quote }}}
       {{- end }}
+    {{- if $replicaWait }}
+    # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
+    # even if a lower one is down or catching up.
+    lifecycle:
+      preStop:
+        exec:
+          command:
+            - bash
+            - -c
+            - |
+              {{- .Files.Get "files/wait-for-replicas.sh" | trim | replace "\n\n" "\n" | nindent 14 }}
+            - wait-for-replicas
+            - {{ .Release.Name }}-ready
+            - {{ quote $replicaWait }}
+            - "15"
+    {{- end }}
     # A node that waits for its cluster, or has no quorum, is alive: restarts would not help it.
     startupProbe:
       httpGet: {path: /livez, port: http}
       periodSeconds: 1
       failureThreshold: 600
+      terminationGracePeriodSeconds: {{ $stopSeconds }}
     livenessProbe:
       httpGet: {path: /livez, port: http}
       periodSeconds: 10
       timeoutSeconds: 5
       failureThreshold: 6
+      # A node that hangs must not get the pod's long grace period.
+      terminationGracePeriodSeconds: {{ $stopSeconds }}
     # /ready would take healthy nodes out of the Service while another node is missing.
     readinessProbe:
       httpGet: {path: /health, port: http}

@@ -10,8 +10,6 @@ spec:
   replicas: {{ .Values.nodes }}
   # All start at once, since each needs others to be ready; updates go one by one all the same.
   podManagementPolicy: Parallel
-  # Longer than a period of the replication check (disruptions.yaml), so that its result is current.
-  minReadySeconds: 5
   selector:
     matchLabels:
       {{- include "steno.nodeLabels" . | nindent 6 }}
@@ -36,3 +34,17 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- if gt (int .Values.nodes) 1 }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{- include "steno.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{- include "steno.nodeLabels" . | nindent 6 }}
+{{- end }}

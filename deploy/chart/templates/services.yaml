@@ -14,6 +14,20 @@ spec:
   ports:
     - {name: nodes, port: 26257, targetPort: nodes}
 ---
+# For the preStop hook: this name resolves only while some pod is ready and not terminating.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-ready
+  labels:
+    {{- include "steno.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "steno.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: nodes, port: 26257, targetPort: nodes}
+---
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service

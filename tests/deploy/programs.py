@@ -11,14 +11,14 @@ import sys
 
 FETCHED = pathlib.Path(__file__).resolve().parents[2] / "build/deploy"
 PACKAGES = {
-    "kubernetes": ["kubernetes-helm=4.2.0", "kubernetes-server=1.34.3", "kubernetes-client=1.34.3",
-                   "etcd=3.4.16"],
+    "helm": ["kubernetes-helm=4.2.0"],
+    "kubernetes": ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16"],
     "s3": ["seaweedfs=4.18"],
 }
 
 
 def _group(name: str) -> str:
-    return "s3" if name == "weed" else "kubernetes"
+    return {"helm": "helm", "weed": "s3"}.get(name, "kubernetes")
 
 
 def installed(name: str) -> str | None:

@@ -78,15 +78,11 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
   from->scope = std::move(scope);
 }
 
-// Whether triggers of the view take such a change.
-bool HasInsteadOf(const ViewDescriptor& view, std::string_view what) {
-  return std::ranges::any_of(view.triggers, [&](const TriggerDescriptor& trigger) {
-    const bool meant = what == "insert into"   ? trigger.inserts
-                       : what == "update"      ? trigger.updates
-                       : what == "delete from" ? trigger.deletes
-                                               : false;
-    return trigger.timing == 'i' && meant;
-  });
+// The rows of a view with INSTEAD OF triggers, as those of a table.
+TableInstance InstanceOfView(TablePtr table, std::string alias, const Scope& scope) {
+  TableInstance instance{std::move(alias), std::move(table), {}};
+  for (const ScopeColumn& column : scope.columns()) instance.columns.push_back(column.id);
+  return instance;
 }
 
 // A view with such triggers: they see its rows, and nothing else is written.
@@ -106,25 +102,8 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
     use.updates = what == "update";
     use.deletes = what == "delete from";
   }
-  auto table = std::make_shared<TableDescriptor>();
-  table->id = view.id;
-  table->schema_id = view.schema_id;
-  table->database_id = view.database_id;
-  table->name = view.name;
-  table->owner = view.owner;
-  table->triggers = view.triggers;
-  table->is_view = true;
-  for (const ViewDescriptor::Column& column : view.columns) {
-    ColumnDescriptor& out = table->columns.emplace_back();
-    out.id = static_cast<uint32_t>(table->columns.size());
-    out.name = column.name;
-    out.type = column.type;
-  }
-  target.instance.alias = alias.empty() ? view.name : alias;
-  target.instance.table = std::move(table);
-  for (const ScopeColumn& column : target.from.scope.columns()) {
-    target.instance.columns.push_back(column.id);
-  }
+  target.instance =
+      InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);
   return target;
 }
 
@@ -163,12 +142,17 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   } else {
     RETURN_IF_ERROR(CheckWritable(*AsTable(*relation)));
   }
+  // What a view with triggers reads is not written.
+  const size_t own_uses = context->uses.size() + (context->user == kRootRoleId ? 0 : 1);
   SqlResult<BoundFrom> from =
       queries->BindTable(table, {.name = shown, .columns = {}}, name.position);
   target.user = std::exchange(context->user, user);
   ASSIGN_OR_RETURN(target.from, std::move(from));
+  const bool triggered = target.view.has_value() && target.view->table->is_view;
+  if (triggered)
+    target.from.tables = {InstanceOfView(target.view->table, shown, target.from.scope)};
   target.instance = target.from.tables[0];
-  target.end_use = context->uses.size();
+  target.end_use = triggered ? own_uses : context->uses.size();
   for (size_t i = target.first_use; i < target.end_use; ++i) {
     RelationUse& use = context->uses[i];
     use.queried = false;
@@ -181,7 +165,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
     target.NoteColumns(context, target.from.scope);
   }
   // MERGE asks about the rows that it changes when it knows what becomes of them.
-  if (what == "update" || what == "delete from") {
+  if (!triggered && (what == "update" || what == "delete from")) {
     const char command = what == "update" ? 'w' : 'd';
     LogicalNode* scan = target.from.plan.get();
     while (scan->kind != LogicalKind::kScan) scan = scan->inputs[0].get();

@@ -74,9 +74,10 @@ class Reader {
 
  private:
   SqlResult<ViewTarget> ReadBelow(const Relation& relation, const ViewDescriptor& view) {
-    if (const ViewPtr below = AsView(relation)) return Read(*below);
+    const ViewPtr below = AsView(relation);
+    if (below != nullptr && !HasInsteadOf(*below, what_)) return Read(*below);
     ViewTarget target;
-    target.table = AsTable(relation);
+    target.table = below != nullptr ? TableOfView(*below) : AsTable(relation);
     const bool plain = target.table != nullptr && !target.table->is_virtual &&
                        !target.table->is_materialized_view();
     if (!plain) {
@@ -177,6 +178,34 @@ SqlResult<int> ViewTarget::OrdinalOf(std::string_view column, std::string_view w
   return errors::FeatureNotSupported("cannot " + std::string(what) + " column \"" +
                                      std::string(column) + "\" of view \"" + name + "\"")
       .WithDetail("View columns that are not columns of their base relation are not updatable.");
+}
+
+bool HasInsteadOf(const ViewDescriptor& view, std::string_view what) {
+  return std::ranges::any_of(view.triggers, [&](const TriggerDescriptor& trigger) {
+    const bool meant = what == "insert into"   ? trigger.inserts
+                       : what == "update"      ? trigger.updates
+                       : what == "delete from" ? trigger.deletes
+                                               : false;
+    return trigger.timing == 'i' && meant;
+  });
+}
+
+TablePtr TableOfView(const ViewDescriptor& view) {
+  auto table = std::make_shared<TableDescriptor>();
+  table->id = view.id;
+  table->schema_id = view.schema_id;
+  table->database_id = view.database_id;
+  table->name = view.name;
+  table->owner = view.owner;
+  table->triggers = view.triggers;
+  table->is_view = true;
+  for (const ViewDescriptor::Column& column : view.columns) {
+    ColumnDescriptor& out = table->columns.emplace_back();
+    out.id = static_cast<uint32_t>(table->columns.size());
+    out.name = column.name;
+    out.type = column.type;
+  }
+  return table;
 }
 
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,

@@ -30,7 +30,7 @@ struct ViewTarget {
     bool checked = false;  // by WITH CHECK OPTION
   };
   std::string name;
-  TablePtr table;
+  TablePtr table;  // or TableOfView of a view that has INSTEAD OF triggers
   std::vector<Column> columns;
   std::vector<Level> levels;   // innermost first
   std::vector<ViewPtr> views;  // that it is seen through, outermost first
@@ -40,6 +40,11 @@ struct ViewTarget {
   // 42703; 0A000 for one that is computed: `what` is "insert into" or "update".
   SqlResult<int> OrdinalOf(std::string_view column, std::string_view what, int position) const;
 };
+
+// Returns whether triggers of the view take such a change: `what` as below.
+bool HasInsteadOf(const ViewDescriptor& view, std::string_view what);
+// Returns a table that stands for such a view in a plan.
+TablePtr TableOfView(const ViewDescriptor& view);
 
 // 55000, with the reason, for a view that nothing can be written through: `what` is "insert into",
 // "update" or "delete from".

@@ -5,11 +5,17 @@
 // writing here; once the whole statement has read to its end the changes are written, part by part,
 // and then what rests on all of them is checked (foreign keys).
 //
+// A row is changed by one part only: the first one to claim it.
+//
 // Thread-compatible.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "runtime/task.h"
@@ -28,6 +34,20 @@ class ChangeQueue {
     finishes_.push_back(std::move(finish));
   }
 
+  enum class Change { kUpdate, kDelete };
+  // Claims the row with this primary key. If another part has it, returns what that one does to it.
+  std::optional<Change> Claim(kv::Key row, Change change) {
+    const auto [claim, is_new] = claims_.emplace(std::move(row), change);
+    return is_new ? std::nullopt : std::optional(claim->second);
+  }
+  void Release(const kv::Key& row) { claims_.erase(row); }
+  // For ON CONFLICT, which finds its rows only when it writes: later parts leave the row alone.
+  void Overrule(const kv::Key& row) {
+    if (claims_.contains(row)) overruled_.insert(row);
+  }
+  bool has_overruled() const { return !overruled_.empty(); }
+  bool IsOverruled(const kv::Key& row) const { return overruled_.contains(row); }
+
   Task<SqlStatus> Run() {
     for (std::vector<Step>* steps : {&writes_, &finishes_}) {
       for (const Step& step : *steps) {
@@ -42,6 +62,8 @@ class ChangeQueue {
  private:
   std::vector<Step> writes_;
   std::vector<Step> finishes_;
+  std::map<kv::Key, Change> claims_;
+  std::set<kv::Key> overruled_;
 };
 
 // Runs both steps now, or leaves them to the statement's queue, if it has one.

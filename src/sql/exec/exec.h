@@ -21,6 +21,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "kv/api/txn.h"
@@ -37,12 +38,14 @@ namespace steno::sql {
 
 class ChangeQueue;  // change_queue.h
 class CteBuffer;
+class OpenWriters;  // open_writers.h
 class RoutineHost;  // routines.h
 class SequenceSource;
 class SpillSpace;    // spill.h
 struct PlanActuals;  // sql/plan/actuals.h
 struct ReferenceCheck;
-class RowSieve;  // row_sieve.h
+class RowSieve;          // row_sieve.h
+struct TriggeredChange;  // row_triggers.h
 struct WorkTable;
 
 // What one execution of a statement runs with. Outlives its cursors.
@@ -77,6 +80,10 @@ struct ExecContext {
   SequenceSource* sequences = nullptr;
   // Runs functions that users made, and triggers; null: there are none.
   RoutineHost* routines = nullptr;
+  // The session's statements that are changing tables; null if no function can run any.
+  OpenWriters* writers = nullptr;
+  // What the statement's parts and cascades share for statement triggers, by table and event.
+  std::map<std::pair<DescriptorId, char>, std::shared_ptr<TriggeredChange>> triggered;
   // Whether checks of a foreign key wait for the commit, and who keeps them until then. Empty: none
   // does.
   std::function<bool(const ConstraintDescriptor&)> is_deferred;

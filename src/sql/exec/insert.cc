@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
@@ -24,6 +25,12 @@ bool MayRead(const PhysicalNode& node, DescriptorId table) {
       break;
     case PhysicalKind::kCteScan:  // what it reads stands elsewhere
       return true;
+    case PhysicalKind::kProject: {
+      // It reads all of its input before its first row: see OpenBefore.
+      const auto gathers = [](const ExprPtr& e) { return CallsVolatileRoutine(*e); };
+      if (std::ranges::any_of(As<ProjectNode>(node).exprs, gathers)) return false;
+      break;
+    }
     default:
       break;
   }
@@ -40,7 +47,9 @@ class InsertCursor : public Cursor {
         writer_(node, context),
         returning_(node, context),
         triggers_(node.table, 'i', {}, context),
-        update_triggers_(node.table, 'u', OrdinalsOf(node.on_conflict.assignments), context),
+        update_triggers_(node.table, 'u',
+                         WithGenerated(OrdinalsOf(node.on_conflict.assignments), node.rules),
+                         context),
         reads_target_(MayRead(*node.inputs[0], node.table->id)) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
@@ -49,11 +58,13 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
-    SqlStatus begun = co_await triggers_.Begin();
-    CO_RETURN_IF_ERROR(begun);
-    if (node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
-      begun = co_await update_triggers_.Begin();
+    if (!std::exchange(begun_, true)) {
+      SqlStatus begun = co_await triggers_.Begin();
       CO_RETURN_IF_ERROR(begun);
+      if (node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
+        begun = co_await update_triggers_.Begin();
+        CO_RETURN_IF_ERROR(begun);
+      }
     }
     while (returning_.empty() && !done_) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
@@ -65,8 +76,7 @@ class InsertCursor : public Cursor {
         CO_RETURN_IF_ERROR(flushed);
         break;
       }
-      SqlStatus written = co_await (context_->changes == nullptr ? Write(*std::move(rows))
-                                                                 : Keep(*std::move(rows)));
+      SqlStatus written = co_await FireAndStore(*std::move(rows));
       CO_RETURN_IF_ERROR(written);
     }
     co_return co_await returning_.Next(out);
@@ -96,6 +106,22 @@ class InsertCursor : public Cursor {
     co_return rows;
   }
 
+  Task<SqlStatus> FireAndStore(std::vector<Row> rows) {
+    if (!triggers_.fires_before()) co_return co_await Store(std::move(rows));
+    std::vector<Row> accepted;
+    const OpenWriters::Buffer buffer(context_->writers,
+                                     [&] { return Store(std::exchange(accepted, {})); });
+    for (Row& row : rows) {
+      CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(nullptr, &row));
+      if (wanted) accepted.push_back(std::move(row));
+    }
+    co_return co_await Store(std::exchange(accepted, {}));
+  }
+
+  Task<SqlStatus> Store(std::vector<Row> rows) {
+    return context_->changes == nullptr ? Write(std::move(rows)) : Keep(std::move(rows));
+  }
+
   Task<SqlStatus> Flush() {
     if (context_->changes == nullptr) co_return co_await Finish();
     context_->changes->Add(
@@ -118,8 +144,6 @@ class InsertCursor : public Cursor {
 
   // For when all parts of the statement have read; what is returned is wanted now.
   Task<SqlStatus> Keep(std::vector<Row> rows) {
-    SqlStatus fired = co_await triggers_.Before(nullptr, &rows);
-    CO_RETURN_IF_ERROR(fired);
     if (returning_.wanted()) {
       SqlStatus computed = co_await writer_.ComputeWithCalls(&rows);
       CO_RETURN_IF_ERROR(computed);
@@ -163,21 +187,19 @@ class InsertCursor : public Cursor {
 
   Task<SqlStatus> WriteSettled() {
     if (!kept_.empty()) {
-      CO_RETURN_IF_ERROR(triggers_.Note(nullptr, &kept_));
+      CO_RETURN_IF_ERROR(triggers_.NoteInserted(kept_));
       SqlStatus written = co_await writer_.Insert(std::move(kept_));
       CO_RETURN_IF_ERROR(written);
     }
     if (changed_.empty()) co_return SqlStatus();
-    CO_RETURN_IF_ERROR(update_triggers_.Note(&met_, &changed_));
     co_return co_await writer_.Update(met_, std::move(changed_));
   }
 
   Task<SqlStatus> Write(std::vector<Row> rows) {
-    SqlStatus fired;
-    // What was kept has had its turn.
-    if (!writes_) fired = co_await triggers_.Before(nullptr, &rows);
-    CO_RETURN_IF_ERROR(fired);
+    if (rows.empty()) co_return SqlStatus();
     if (triggers_.is_view()) {
+      SqlStatus checked = co_await writer_.CheckRows(rows, 'a');
+      CO_RETURN_IF_ERROR(checked);
       through_view_ += static_cast<int64_t>(rows.size());
       co_return Return(rows);
     }
@@ -187,7 +209,7 @@ class InsertCursor : public Cursor {
     switch (node_.on_conflict.action) {
       case InsertNode::OnConflict::Action::kNone: {
         CO_RETURN_IF_ERROR(Return(rows));
-        CO_RETURN_IF_ERROR(triggers_.Note(nullptr, &rows));
+        CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
         co_return co_await writer_.Insert(std::move(rows));
       }
       case InsertNode::OnConflict::Action::kNothing: {
@@ -199,7 +221,7 @@ class InsertCursor : public Cursor {
         for (size_t i = 0; i < rows.size(); ++i) {
           if (inserted[i]) kept.push_back(std::move(rows[i]));
         }
-        CO_RETURN_IF_ERROR(triggers_.Note(nullptr, &kept));
+        CO_RETURN_IF_ERROR(triggers_.NoteInserted(kept));
         co_return Return(kept);
       }
       case InsertNode::OnConflict::Action::kUpdate: {
@@ -228,15 +250,33 @@ class InsertCursor : public Cursor {
         CO_RETURN_IF_ERROR(found);
         if (!free[0]) co_return AffectedTwice();
       }
-      touched_.insert(PrimaryKeyOf(*node_.table, proposed));
-      CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*updated=*/false));
-      std::vector<Row> rows(1, std::move(proposed));
-      if (settled_) co_return KeepRows(std::move(rows), &kept_);
-      CO_RETURN_IF_ERROR(triggers_.Note(nullptr, &rows));
-      co_return co_await writer_.Insert(std::move(rows));
+      co_return co_await InsertProposed(std::move(proposed));
     }
     const Row& old_row = **existing;
-    if (touched_.contains(PrimaryKeyOf(*node_.table, old_row))) co_return AffectedTwice();
+    const kv::Key key = PrimaryKeyOf(*node_.table, old_row);
+    if (touched_.contains(key)) co_return AffectedTwice();
+    if (settled_) {
+      const auto other = context_->changes->Claim(key, ChangeQueue::Change::kUpdate);
+      if (other == ChangeQueue::Change::kUpdate) co_return AffectedTwice();
+      if (other.has_value()) co_return co_await InsertProposed(std::move(proposed));
+    }
+    CO_ASSIGN_OR_RETURN(const bool updated, co_await UpdateExisting(old_row, std::move(proposed)));
+    if (settled_ && !updated) context_->changes->Release(key);
+    if (writes_ && updated) context_->changes->Overrule(key);
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> InsertProposed(Row proposed) {
+    touched_.insert(PrimaryKeyOf(*node_.table, proposed));
+    CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*updated=*/false));
+    std::vector<Row> rows(1, std::move(proposed));
+    if (settled_) co_return KeepRows(std::move(rows), &kept_);
+    CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
+    co_return co_await writer_.Insert(std::move(rows));
+  }
+
+  // Returns false if the condition or a trigger leaves the row alone.
+  Task<SqlResult<bool>> UpdateExisting(Row old_row, Row proposed) {
     Row both = old_row;
     both.insert(both.end(), proposed.begin(), proposed.end());
     if (const ExprPtr& where = node_.on_conflict.where) {
@@ -248,9 +288,9 @@ class InsertCursor : public Cursor {
       SqlStatus tested =
           co_await ComputeAwaited(context_, Awaited::By({where}), 1, std::move(test));
       CO_RETURN_IF_ERROR(tested);
-      if (wanted.is_null() || !wanted.as_bool()) co_return SqlStatus();
+      if (wanted.is_null() || !wanted.as_bool()) co_return false;
     }
-    checked = co_await writer_.CheckRows(std::span(&old_row, 1), 'u');
+    SqlStatus checked = co_await writer_.CheckRows(std::span(&old_row, 1), 'u');
     CO_RETURN_IF_ERROR(checked);
     Row changed = old_row;
     std::function<SqlStatus()> compute = [&]() -> SqlStatus {
@@ -263,23 +303,25 @@ class InsertCursor : public Cursor {
     SqlStatus computed = co_await ComputeAwaited(context_, awaited_, 1, std::move(compute));
     CO_RETURN_IF_ERROR(computed);
     std::vector<Row> rows(1, std::move(changed));
-    if (!update_triggers_.idle()) {
-      std::vector<Row> before(1, old_row);
-      SqlStatus fired = co_await update_triggers_.Before(&before, &rows);
-      CO_RETURN_IF_ERROR(fired);
-      if (rows.empty()) co_return SqlStatus();
+    if (update_triggers_.fires_before()) {
+      CO_ASSIGN_OR_RETURN(const bool wanted,
+                          co_await update_triggers_.Before(&old_row, rows.data()));
+      if (!wanted) co_return false;
       computed = co_await writer_.ComputeWithCalls(&rows);
       CO_RETURN_IF_ERROR(computed);
-      if (!settled_) CO_RETURN_IF_ERROR(update_triggers_.Note(&before, &rows));
     }
+    CO_RETURN_IF_ERROR(update_triggers_.Note(&old_row, rows.data()));
     touched_.insert(PrimaryKeyOf(*node_.table, rows[0]));
     ++updated_;
     CO_RETURN_IF_ERROR(ReturnUpserted(rows[0], /*updated=*/true));
     if (settled_) {
       CO_RETURN_IF_ERROR(KeepRows({old_row}, &met_));
-      co_return KeepRows(std::move(rows), &changed_);
+      CO_RETURN_IF_ERROR(KeepRows(std::move(rows), &changed_));
+      co_return true;
     }
-    co_return co_await writer_.Update(std::span(&old_row, 1), std::move(rows));
+    SqlStatus written = co_await writer_.Update(std::span(&old_row, 1), std::move(rows));
+    CO_RETURN_IF_ERROR(written);
+    co_return true;
   }
 
   static SqlError AffectedTwice() {
@@ -324,6 +366,7 @@ class InsertCursor : public Cursor {
   std::vector<Row> met_;
   std::vector<Row> changed_;
   bool writes_ = false;  // what was kept, and has been returned
+  bool begun_ = false;
   bool done_ = false;
   int64_t updated_ = 0;
   // Primary keys of the rows that ON CONFLICT DO UPDATE has put or changed.

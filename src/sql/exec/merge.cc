@@ -7,6 +7,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pending_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/types/errors.h"
@@ -25,14 +26,17 @@ class MergeCursor : public Cursor {
         width_(node.table->columns.size()),
         key_(
             static_cast<size_t>(node.table->OrdinalOf(node.table->primary().columns[0].column_id))),
-        writer_(node.table, &node.rules, node.foreign_keys, context) {
+        writer_(node.table, &node.rules, node.foreign_keys, context),
+        pending_(&writer_, context) {
     std::vector<int> assigned;
     for (const MergeNode::When& when : node.whens) {
       if (when.action != Action::kUpdate) continue;
       for (const int ordinal : OrdinalsOf(when.values)) assigned.push_back(ordinal);
     }
+    assigned = WithGenerated(std::move(assigned), node.rules);
     for (const char event : {'i', 'u', 'd'}) {
       triggers_[event] = std::make_unique<RowTriggers>(node.table, event, assigned, context);
+      one_by_one_ = one_by_one_ || triggers_[event]->fires_before();
     }
     ExprList conditions;
     for (const MergeNode::When& when : node.whens) {
@@ -41,6 +45,7 @@ class MergeCursor : public Cursor {
       for (const Assignment& a : when.values) values.push_back(a.value);
       awaited_.push_back(Awaited::By(values));
       awaited_.back().routines = awaited_.back().routines || writer_.calls();
+      one_by_one_ = one_by_one_ || awaited_.back().routines;
     }
     conditions_ = Awaited::By(conditions);
   }
@@ -55,8 +60,8 @@ class MergeCursor : public Cursor {
   int64_t affected_rows() const override { return affected_; }
 
  private:
-  // The rows that each WHEN gets.
-  using Chosen = std::vector<std::vector<Row>>;
+  // Rows of the input in their order, each with the number of its WHEN.
+  using Chosen = std::vector<std::pair<size_t, Row>>;
 
   static char EventOf(Action action) {
     return action == Action::kInsert ? 'i' : action == Action::kUpdate ? 'u' : 'd';
@@ -81,30 +86,16 @@ class MergeCursor : public Cursor {
     co_return SqlStatus();
   }
 
-  // Fires what comes before each row: `rows` are cut to those of the table.
-  Task<SqlStatus> Fire(Action action, std::vector<Row>* rows, std::vector<Row>* written) {
-    RowTriggers* const triggers = triggers_.at(EventOf(action)).get();
-    if (triggers->idle()) co_return SqlStatus();
-    for (Row& row : *rows) row.resize(width_);
-    std::vector<Row>* const old_rows = action == Action::kInsert ? nullptr : rows;
-    std::vector<Row>* const new_rows = action == Action::kDelete ? nullptr : written;
-    SqlStatus fired = co_await triggers->Before(old_rows, new_rows);
-    CO_RETURN_IF_ERROR(fired);
-    SqlStatus computed = co_await writer_.ComputeWithCalls(written);
-    CO_RETURN_IF_ERROR(computed);
-    co_return triggers->Note(old_rows, new_rows);
-  }
-
   Task<SqlStatus> Run() {
     SqlStatus begun = co_await Begin();
     CO_RETURN_IF_ERROR(begun);
     Batch batch;
+    Chosen chosen;
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       SqlResult<bool> more = co_await input_->Next(&batch);
       CO_RETURN_IF_ERROR(more);
       if (!*more) break;
-      Chosen chosen(node_.whens.size());
       std::vector<kv::Key> changed;
       SqlStatus given = co_await Choose(&batch, &chosen, &changed);
       CO_RETURN_IF_ERROR(given);
@@ -114,13 +105,17 @@ class MergeCursor : public Cursor {
         auto got = co_await context_->txn->MultiGet(std::move(changed), options);
         if (!got.has_value()) co_return FromKvError(got.error());
       }
-      for (size_t i = 0; i < chosen.size(); ++i) {
-        SqlStatus kept = co_await Keep(i, std::move(chosen[i]));
-        CO_RETURN_IF_ERROR(kept);
-      }
+      if (one_by_one_) continue;
+      SqlStatus kept = co_await KeepTogether(std::exchange(chosen, {}));
+      CO_RETURN_IF_ERROR(kept);
     }
-    affected_ = static_cast<int64_t>(removed_.size() + new_rows_.size() + added_.size());
-    ChangeQueue::Step write = [this] { return Write(); };
+    for (auto& [number, row] : chosen) {
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      std::vector<Row> one(1, std::move(row));
+      SqlStatus kept = co_await Keep(number, std::move(one));
+      CO_RETURN_IF_ERROR(kept);
+    }
+    ChangeQueue::Step write = [this] { return pending_.Write(); };
     ChangeQueue::Step finish = [this] { return Finish(); };
     co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
   }
@@ -143,16 +138,26 @@ class MergeCursor : public Cursor {
       const Action action = node_.whens[number].action;
       if (action == Action::kUpdate || action == Action::kDelete) {
         kv::Key key = PrimaryKeyOf(*node_.table, std::span(row).first(width_));
-        if (!seen_.insert(key).second) {
+        if (!Claim(key, action)) {
           co_return errors::Make(sqlstate::kCardinalityViolation,
                                  "MERGE command cannot affect row a second time")
               .WithHint("Ensure that not more than one source row matches any one target row.");
         }
         changed->push_back(std::move(key));
       }
-      (*chosen)[number].push_back(std::move(row));
+      if (action == Action::kNothing) continue;
+      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
+      chosen->emplace_back(number, std::move(row));
     }
     co_return SqlStatus();
+  }
+
+  // Returns false if the statement changes the row already.
+  bool Claim(const kv::Key& key, Action action) {
+    if (context_->changes == nullptr) return seen_.insert(key).second;
+    using Change = ChangeQueue::Change;
+    const Change change = action == Action::kDelete ? Change::kDelete : Change::kUpdate;
+    return !context_->changes->Claim(key, change).has_value();
   }
 
   // The number of the first WHEN that wants the row; that of all: none does.
@@ -168,9 +173,20 @@ class MergeCursor : public Cursor {
     return {};
   }
 
+  Task<SqlStatus> KeepTogether(Chosen chosen) {
+    std::map<size_t, std::vector<Row>> by_when;
+    for (auto& [number, row] : chosen) by_when[number].push_back(std::move(row));
+    for (auto& [number, rows] : by_when) {
+      SqlStatus kept = co_await Keep(number, std::move(rows));
+      CO_RETURN_IF_ERROR(kept);
+    }
+    co_return SqlStatus();
+  }
+
+  // REQUIRES: a single row if one_by_one_.
   Task<SqlStatus> Keep(size_t number, std::vector<Row> rows) {
     const MergeNode::When& when = node_.whens[number];
-    if (rows.empty() || when.action == Action::kNothing) co_return SqlStatus();
+    for (const Row& row : rows) context_->memory.Release(BytesOf(row));
     if (when.action != Action::kInsert) {
       SqlStatus checked =
           co_await writer_.CheckRows(rows, when.action == Action::kUpdate ? 'u' : 'd');
@@ -178,30 +194,45 @@ class MergeCursor : public Cursor {
     }
     std::vector<Row> written;
     if (when.action != Action::kDelete) {
-      const size_t step = awaited_[number].routines ? 1 : rows.size();
-      for (size_t first = 0; first < rows.size(); first += step) {
-        std::function<SqlStatus()> compute = [&] {
-          written.resize(first);
-          return Compute(when, std::span(rows).subspan(first, step), &written);
-        };
-        SqlStatus computed =
-            co_await ComputeAwaited(context_, awaited_[number], step, std::move(compute));
+      std::function<SqlStatus()> compute = [&] {
+        written.clear();
+        return Compute(when, rows, &written);
+      };
+      SqlStatus computed =
+          co_await ComputeAwaited(context_, awaited_[number], rows.size(), std::move(compute));
+      CO_RETURN_IF_ERROR(computed);
+    }
+    RowTriggers* const triggers = triggers_.at(EventOf(when.action)).get();
+    for (size_t i = 0; i < rows.size(); ++i) {
+      rows[i].resize(width_);
+      Row* const old_row = when.action == Action::kInsert ? nullptr : &rows[i];
+      Row* const new_row = when.action == Action::kDelete ? nullptr : &written[i];
+      if (triggers->fires_before()) {
+        CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(old_row, new_row));
+        if (!wanted) continue;
+        SqlStatus computed = co_await writer_.ComputeWithCalls(&written);
         CO_RETURN_IF_ERROR(computed);
       }
-    }
-    SqlStatus fired = co_await Fire(when.action, &rows, &written);
-    CO_RETURN_IF_ERROR(fired);
-    for (Row& row : written) {
-      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
-      (when.action == Action::kInsert ? added_ : new_rows_).push_back(std::move(row));
-    }
-    if (when.action == Action::kInsert) co_return SqlStatus();
-    for (Row& row : rows) {
-      row.resize(width_);
-      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
-      (when.action == Action::kDelete ? removed_ : old_rows_).push_back(std::move(row));
+      CO_RETURN_IF_ERROR(triggers->Note(old_row, new_row));
+      CO_RETURN_IF_ERROR(AddPending(old_row, new_row));
     }
     co_return SqlStatus();
+  }
+
+  // Moves from the rows. Either may be null.
+  SqlStatus AddPending(Row* old_row, Row* new_row) {
+    ++affected_;
+    for (const Row* const row : {old_row, new_row}) {
+      if (row != nullptr) RETURN_IF_ERROR(context_->memory.Charge(BytesOf(*row)));
+    }
+    if (old_row == nullptr) {
+      pending_.Insert(std::move(*new_row));
+    } else if (new_row == nullptr) {
+      pending_.Delete(std::move(*old_row));
+    } else {
+      pending_.Update(std::move(*old_row), std::move(*new_row));
+    }
+    return {};
   }
 
   // Adds the rows of the table that come of these of the input.
@@ -219,32 +250,18 @@ class MergeCursor : public Cursor {
     return {};
   }
 
-  // What goes makes room for what comes.
-  Task<SqlStatus> Write() {
-    SqlStatus deleted = co_await writer_.Delete(removed_);
-    CO_RETURN_IF_ERROR(deleted);
-    if (!new_rows_.empty()) {
-      SqlStatus updated = co_await writer_.Update(old_rows_, std::move(new_rows_));
-      CO_RETURN_IF_ERROR(updated);
-    }
-    if (added_.empty()) co_return SqlStatus();
-    co_return co_await writer_.Insert(std::move(added_));
-  }
-
   const MergeNode& node_;
   ExecContext* const context_;
   const CursorPtr input_;
   const size_t width_;  // of the table's rows
   const size_t key_;    // a column of the table that is NULL only where no row matched
   RowWriter writer_;
+  PendingRows pending_;
   std::map<char, std::unique_ptr<RowTriggers>> triggers_;  // by event
   std::vector<Awaited> awaited_;                           // by the values of each WHEN
   Awaited conditions_;                                     // by the conditions of all
   std::set<kv::Key> seen_;                                 // of rows that are changed or removed
-  std::vector<Row> removed_;
-  std::vector<Row> old_rows_;
-  std::vector<Row> new_rows_;
-  std::vector<Row> added_;
+  bool one_by_one_ = false;                                // triggers or functions run for the rows
   bool done_ = false;
   int64_t affected_ = 0;
 };

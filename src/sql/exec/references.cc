@@ -7,6 +7,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pending_rows.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
@@ -259,7 +260,9 @@ SqlStatus ReferenceKeeper::Removed(const TableDescriptor* table, std::span<const
 
 RowTriggers* ReferenceKeeper::TriggersOf(const ForeignKey& key, char event) {
   std::vector<int> assigned;
-  if (event == 'u') assigned = key.child_ordinals;
+  if (event == 'u') {
+    assigned = WithGenerated(key.child_ordinals, keys_->tables.at(key.child->id).rules);
+  }
   triggers_.push_back(
       std::make_shared<RowTriggers>(key.child, event, std::move(assigned), &context_));
   return triggers_.back().get();
@@ -271,59 +274,77 @@ Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, std::vect
   RowTriggers* const triggers = TriggersOf(*key, 'd');
   SqlStatus fired = co_await triggers->Begin();
   CO_RETURN_IF_ERROR(fired);
-  fired = co_await triggers->Before(&children, nullptr);
-  CO_RETURN_IF_ERROR(fired);
-  CO_RETURN_IF_ERROR(triggers->Note(&children, nullptr));
-  SqlStatus deleted = co_await writer.Delete(children);
+  PendingRows pending(&writer, &context_);
+  std::vector<Row> removed;
+  for (Row& child : children) {
+    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&child, nullptr));
+    if (!wanted) continue;
+    CO_RETURN_IF_ERROR(triggers->Note(&child, nullptr));
+    pending.Delete(child);
+    removed.push_back(std::move(child));
+  }
+  SqlStatus deleted = co_await pending.Write();
   CO_RETURN_IF_ERROR(deleted);
-  co_return Removed(key->child.get(), children);
+  co_return Removed(key->child.get(), removed);
 }
 
 // The child's columns get the parent's new values, NULL or their defaults.
-Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char action, bool removed,
-                                                std::vector<Row> children,
-                                                std::vector<Row> values) {
-  const ChangedTable& changed = keys_->tables.at(key->child->id);
+Task<SqlResult<Row>> ReferenceKeeper::ChildAfter(const ForeignKey* key, char action, Row child,
+                                                 const Row* now) {
   const std::vector<uint32_t>& only = key->constraint.on_delete_columns;
-  std::vector<Row> new_rows = children;
-  for (size_t row = 0; row < new_rows.size(); ++row) {
-    for (size_t i = 0; i < key->child_ordinals.size(); ++i) {
-      const auto ordinal = static_cast<size_t>(key->child_ordinals[i]);
-      const ColumnDescriptor& column = key->child->columns[ordinal];
-      const bool left_alone =
-          removed && !only.empty() && std::ranges::find(only, column.id) == only.end();
-      if (left_alone) continue;
-      Datum& value = new_rows[row][ordinal];
-      if (action == 'c') {
-        const auto parent = static_cast<size_t>(key->parent_ordinals[i]);
-        CO_ASSIGN_OR_RETURN(value, CastDatum(values[row][i], key->parent->columns[parent].type,
-                                             column.type, CastContext::kAssignment));
-      } else if (action == 'n') {
-        value = Datum::Null();
-      } else {
-        const ExprPtr& expr = changed.defaults[ordinal];
-        std::function<SqlStatus()> compute = [&]() -> SqlStatus {
-          ASSIGN_OR_RETURN(value, EvaluateConstant(*expr, *context_.eval));
-          return {};
-        };
-        SqlStatus computed =
-            co_await ComputeAwaited(&context_, Awaited::By({expr}), 1, std::move(compute));
-        CO_RETURN_IF_ERROR(computed);
-      }
+  for (size_t i = 0; i < key->child_ordinals.size(); ++i) {
+    const auto ordinal = static_cast<size_t>(key->child_ordinals[i]);
+    const ColumnDescriptor& column = key->child->columns[ordinal];
+    const bool left_alone =
+        now == nullptr && !only.empty() && std::ranges::find(only, column.id) == only.end();
+    if (left_alone) continue;
+    Datum& value = child[ordinal];
+    if (action == 'c') {
+      const auto parent = static_cast<size_t>(key->parent_ordinals[i]);
+      CO_ASSIGN_OR_RETURN(value, CastDatum((*now)[i], key->parent->columns[parent].type,
+                                           column.type, CastContext::kAssignment));
+    } else if (action == 'n') {
+      value = Datum::Null();
+    } else {
+      const ExprPtr& expr = keys_->tables.at(key->child->id).defaults[ordinal];
+      std::function<SqlStatus()> compute = [&]() -> SqlStatus {
+        ASSIGN_OR_RETURN(value, EvaluateConstant(*expr, *context_.eval));
+        return {};
+      };
+      SqlStatus computed =
+          co_await ComputeAwaited(&context_, Awaited::By({expr}), 1, std::move(compute));
+      CO_RETURN_IF_ERROR(computed);
     }
   }
-  RowWriter writer(key->child, &changed.rules, nullptr, &context_);
+  co_return child;
+}
+
+// `now` has the new key of each child's parent, and is empty if the parents were removed.
+Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char action,
+                                                std::vector<Row> children, std::vector<Row> now) {
+  RowWriter writer(key->child, &keys_->tables.at(key->child->id).rules, nullptr, &context_);
   RowTriggers* const triggers = TriggersOf(*key, 'u');
-  SqlStatus fired = co_await triggers->Begin();
-  CO_RETURN_IF_ERROR(fired);
-  fired = co_await triggers->Before(&children, &new_rows);
-  CO_RETURN_IF_ERROR(fired);
-  SqlStatus computed = co_await writer.ComputeWithCalls(&new_rows);
-  CO_RETURN_IF_ERROR(computed);
-  CO_RETURN_IF_ERROR(triggers->Note(&children, &new_rows));
-  SqlStatus written = co_await writer.Update(children, new_rows);
-  CO_RETURN_IF_ERROR(written);
-  co_return co_await Replaced(key->child.get(), children, new_rows);
+  SqlStatus status = co_await triggers->Begin();
+  CO_RETURN_IF_ERROR(status);
+  PendingRows pending(&writer, &context_);
+  std::vector<Row> old_rows;
+  std::vector<Row> new_rows;
+  for (size_t i = 0; i < children.size(); ++i) {
+    const Row* const parent_key = now.empty() ? nullptr : &now[i];
+    std::vector<Row> changed(1);
+    CO_ASSIGN_OR_RETURN(changed[0], co_await ChildAfter(key, action, children[i], parent_key));
+    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&children[i], changed.data()));
+    if (!wanted) continue;
+    status = co_await writer.ComputeWithCalls(&changed);
+    CO_RETURN_IF_ERROR(status);
+    CO_RETURN_IF_ERROR(triggers->Note(&children[i], changed.data()));
+    pending.Update(children[i], changed[0]);
+    old_rows.push_back(std::move(children[i]));
+    new_rows.push_back(std::move(changed[0]));
+  }
+  status = co_await pending.Write();
+  CO_RETURN_IF_ERROR(status);
+  co_return co_await Replaced(key->child.get(), old_rows, new_rows);
 }
 
 Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
@@ -348,6 +369,10 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
     }
     CO_ASSIGN_OR_RETURN(std::vector<Row> found,
                         co_await ReadChildren(key, left.values[i], &context_));
+    // The default may be the very key that has left.
+    if (action == 'd' && !found.empty()) {
+      checks_.push_back({keys_, left.key, left.values[i], /*parent_left=*/true});
+    }
     for (Row& row : found) {
       children.push_back(std::move(row));
       if (!removed) now.push_back(left.now[i]);
@@ -355,7 +380,7 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
   }
   if (children.empty()) co_return SqlStatus();
   if (action == 'c' && removed) co_return co_await RemoveChildren(key, std::move(children));
-  co_return co_await ChangeChildren(key, action, removed, std::move(children), std::move(now));
+  co_return co_await ChangeChildren(key, action, std::move(children), std::move(now));
 }
 
 Task<SqlStatus> ReferenceKeeper::Finish() {

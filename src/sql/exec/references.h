@@ -68,8 +68,10 @@ class ReferenceKeeper {
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
   Task<SqlStatus> Follow(Left left);
   Task<SqlStatus> RemoveChildren(const ForeignKey* key, std::vector<Row> children);
-  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, bool removed,
-                                 std::vector<Row> children, std::vector<Row> values);
+  // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.
+  Task<SqlResult<Row>> ChildAfter(const ForeignKey* key, char action, Row child, const Row* now);
+  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, std::vector<Row> children,
+                                 std::vector<Row> now);
 
   const std::shared_ptr<const ForeignKeys> keys_;
   ExecContext& context_;

@@ -62,9 +62,13 @@ class GatheredCursor final : public Cursor {
 
 }  // namespace
 
+bool CallsVolatileRoutine(const Expr& expr) {
+  return AnyNode(expr, MayChange);
+}
+
 CursorPtr OpenBefore(const ExprList& exprs, const PhysicalNode& input, ExecContext* context) {
   const bool changes =
-      std::ranges::any_of(exprs, [](const ExprPtr& e) { return AnyNode(*e, MayChange); });
+      std::ranges::any_of(exprs, [](const ExprPtr& e) { return CallsVolatileRoutine(*e); });
   if (!changes || !ReadsTables(input)) return OpenNode(input, context);
   return std::make_unique<GatheredCursor>(input, context);
 }

@@ -77,6 +77,8 @@ class RoutineTape final : public RoutineCalls {
   std::optional<Pending> pending_;
 };
 
+bool CallsVolatileRoutine(const Expr& expr);
+
 // The input of an operator whose expressions call functions: where these may change something, all
 // of it is read before the first call, as it was before.
 CursorPtr OpenBefore(const ExprList& exprs, const PhysicalNode& input, ExecContext* context);

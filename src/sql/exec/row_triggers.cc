@@ -1,6 +1,8 @@
 #include "sql/exec/row_triggers.h"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include "sql/exec/operators.h"
@@ -21,6 +23,17 @@ std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments) {
   std::vector<int> ordinals;
   for (const Assignment& assignment : assignments) ordinals.push_back(assignment.ordinal);
   return ordinals;
+}
+
+std::vector<int> WithGenerated(std::vector<int> assigned, const RowRules& rules) {
+  for (const Assignment& generated : rules.computed) {
+    std::set<int> sources;
+    CollectColumns(*generated.value, &sources);
+    const bool follows =
+        std::ranges::any_of(assigned, [&](int ordinal) { return sources.contains(ordinal); });
+    if (follows) assigned.push_back(generated.ordinal);
+  }
+  return assigned;
 }
 
 RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
@@ -48,48 +61,43 @@ bool RowTriggers::SeesWritten() const {
 }
 
 Task<SqlStatus> RowTriggers::Begin() {
-  if (idle_ || std::exchange(begun_, true) || !Has('b', false)) co_return SqlStatus();
+  if (idle_ || shared_ != nullptr) co_return SqlStatus();
+  std::shared_ptr<TriggeredChange>& shared = context_.triggered[{table_->id, event_}];
+  if (shared == nullptr) shared = std::make_shared<TriggeredChange>();
+  shared_ = shared;
+  shared_->assigned.insert(shared_->assigned.end(), assigned_.begin(), assigned_.end());
+  if (shared_->open++ > 0 || !Has('b', false)) co_return SqlStatus();
   co_return co_await context_.routines->FireStatement(Change(), 'b', nullptr, nullptr);
 }
 
-Task<SqlStatus> RowTriggers::Before(std::vector<Row>* old_rows, std::vector<Row>* new_rows) {
-  if (idle_ || !(Has('b', true) || Has('i', true))) co_return SqlStatus();
-  const size_t count = new_rows != nullptr ? new_rows->size() : old_rows->size();
-  size_t kept = 0;
-  for (size_t i = 0; i < count; ++i) {
-    CO_RETURN_IF_ERROR(CheckCancel(context_));
-    const Row* const old_row = old_rows == nullptr ? nullptr : &(*old_rows)[i];
-    Row* const new_row = new_rows == nullptr ? nullptr : &(*new_rows)[i];
-    CO_ASSIGN_OR_RETURN(const bool wanted,
-                        co_await context_.routines->FireBefore(Change(), old_row, new_row));
-    if (!wanted) continue;
-    if (kept != i && old_rows != nullptr) (*old_rows)[kept] = std::move((*old_rows)[i]);
-    if (kept != i && new_rows != nullptr) (*new_rows)[kept] = std::move((*new_rows)[i]);
-    ++kept;
-  }
-  if (old_rows != nullptr) old_rows->resize(kept);
-  if (new_rows != nullptr) new_rows->resize(kept);
-  co_return SqlStatus();
+Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row) {
+  if (!fires_before()) co_return true;
+  CO_RETURN_IF_ERROR(CheckCancel(context_));
+  co_return co_await context_.routines->FireBefore(Change(), old_row, new_row);
 }
 
-SqlStatus RowTriggers::Note(const std::vector<Row>* old_rows, const std::vector<Row>* new_rows) {
+SqlStatus RowTriggers::Note(const Row* old_row, const Row* new_row) {
   if (idle_ || !SeesWritten()) return {};
-  for (const auto& [from, to] :
-       {std::pair(old_rows, &old_rows_), std::pair(new_rows, &new_rows_)}) {
-    if (from == nullptr) continue;
-    for (const Row& row : *from) {
-      RETURN_IF_ERROR(context_.memory.Charge(BytesOf(row)));
-      to->push_back(row);
-    }
+  for (const auto& [row, rows] : {std::pair(old_row, &old_rows_), std::pair(new_row, &new_rows_)}) {
+    if (row == nullptr) continue;
+    RETURN_IF_ERROR(context_.memory.Charge(BytesOf(*row)));
+    rows->push_back(*row);
   }
   return {};
 }
 
+SqlStatus RowTriggers::NoteInserted(const std::vector<Row>& rows) {
+  if (idle_) return {};
+  for (const Row& row : rows) RETURN_IF_ERROR(Note(nullptr, &row));
+  return {};
+}
+
 Task<SqlStatus> RowTriggers::Finish() {
-  if (idle_ || !begun_) co_return SqlStatus();
+  if (shared_ == nullptr) co_return SqlStatus();
+  const std::shared_ptr<TriggeredChange> shared = std::exchange(shared_, nullptr);
   // What the triggers' own changes fire has its own turn.
-  const std::vector<Row> old_rows = std::exchange(old_rows_, {});
-  const std::vector<Row> new_rows = std::exchange(new_rows_, {});
+  std::vector<Row> old_rows = std::exchange(old_rows_, {});
+  std::vector<Row> new_rows = std::exchange(new_rows_, {});
   for (size_t i = 0; Has('a', true) && i < std::max(old_rows.size(), new_rows.size()); ++i) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
     const Row* const old_row = i < old_rows.size() ? &old_rows[i] : nullptr;
@@ -97,8 +105,15 @@ Task<SqlStatus> RowTriggers::Finish() {
     SqlStatus fired = co_await context_.routines->FireAfter(Change(), old_row, new_row);
     CO_RETURN_IF_ERROR(fired);
   }
+  const bool last = --shared->open == 0;
+  if (last) context_.triggered.erase({table_->id, event_});
   if (!Has('a', false)) co_return SqlStatus();
-  co_return co_await context_.routines->FireStatement(Change(), 'a', &old_rows, &new_rows);
+  std::ranges::move(old_rows, std::back_inserter(shared->old_rows));
+  std::ranges::move(new_rows, std::back_inserter(shared->new_rows));
+  if (!last) co_return SqlStatus();
+  ChangedRows all = {table_, event_, &shared->assigned};
+  co_return co_await context_.routines->FireStatement(std::move(all), 'a', &shared->old_rows,
+                                                      &shared->new_rows);
 }
 
 }  // namespace steno::sql

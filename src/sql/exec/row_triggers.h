@@ -5,14 +5,26 @@
 //   Note ───► remembers the row for
 //   Finish ─► AFTER .. FOR EACH ROW, then AFTER .. FOR EACH STATEMENT
 //
+// Statement triggers fire once for a table and event, however many parts and cascades of the
+// statement change the table.
+//
 // Without triggers nothing costs more than a test. Thread-compatible.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "sql/exec/routines.h"
 
 namespace steno::sql {
+
+// What the RowTriggers of one statement share for a table and event.
+struct TriggeredChange {
+  int open = 0;  // begun and not finished
+  std::vector<int> assigned;
+  std::vector<Row> old_rows;
+  std::vector<Row> new_rows;
+};
 
 class RowTriggers {
  public:
@@ -23,11 +35,13 @@ class RowTriggers {
   bool idle() const { return idle_; }
   bool is_view() const { return table_->is_view; }
   Task<SqlStatus> Begin();
-  // Leaves only the rows that may be written; old_rows[i] belongs to new_rows[i], either may be
-  // null.
-  Task<SqlStatus> Before(std::vector<Row>* old_rows, std::vector<Row>* new_rows);
-  // What was written. 53200.
-  SqlStatus Note(const std::vector<Row>* old_rows, const std::vector<Row>* new_rows);
+  // Returns whether there are BEFORE ROW or INSTEAD OF triggers.
+  bool fires_before() const { return !idle_ && (Has('b', true) || Has('i', true)); }
+  // Returns whether the row may be written. Either row may be null.
+  Task<SqlResult<bool>> Before(const Row* old_row, Row* new_row);
+  // Remembers a row that is written. 53200.
+  SqlStatus Note(const Row* old_row, const Row* new_row);
+  SqlStatus NoteInserted(const std::vector<Row>& rows);
   Task<SqlStatus> Finish();
 
  private:
@@ -41,12 +55,14 @@ class RowTriggers {
   const std::vector<int> assigned_;
   ExecContext& context_;
   const bool idle_;
-  bool begun_ = false;
+  std::shared_ptr<TriggeredChange> shared_;  // between Begin and Finish
   std::vector<Row> old_rows_;
   std::vector<Row> new_rows_;
 };
 
 // The ordinals that assignments write.
 std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments);
+// Adds the generated columns that are computed from the assigned ones.
+std::vector<int> WithGenerated(std::vector<int> assigned, const RowRules& rules);
 
 }  // namespace steno::sql

@@ -11,6 +11,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/routines.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/told_columns.h"
@@ -39,6 +40,21 @@ bool Call(const RowRules& rules) {
          });
 }
 
+bool HasVolatileCheck(const RowRules& rules) {
+  return std::ranges::any_of(rules.checks, [](const CheckConstraint& check) {
+    return CallsVolatileRoutine(*check.predicate);
+  });
+}
+
+SqlError AlreadyModified(bool deletes) {
+  return errors::Make("27000", std::string("tuple to be ") + (deletes ? "deleted" : "updated") +
+                                   " was already modified by an operation triggered by the "
+                                   "current command")
+      .WithHint(
+          "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to "
+          "other rows.");
+}
+
 }  // namespace
 
 RowWriter::RowWriter(const InsertNode& node, ExecContext* context)
@@ -53,7 +69,8 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
       context_(context),
       references_(std::move(keys), context),
       exclusions_(table_, rules, context),
-      calls_(context->routines != nullptr && Call(*rules)) {}
+      calls_(context->routines != nullptr && Call(*rules)),
+      registration_(context->writers, table_->id, [this] { return EndBulk(); }) {}
 
 namespace {
 
@@ -228,7 +245,7 @@ Task<SqlStatus> RowWriter::CheckAbsent(std::span<const Row> rows) {
 bool RowWriter::WritesInBulk() const {
   // What a trigger reads has to be there.
   if (reads_own_rows_ || !context_->is_private || !table_->triggers.empty()) return false;
-  if (!exclusions_.idle()) return false;
+  if (!exclusions_.idle() || bulk_end_.has_value()) return false;
   for (const IndexDescriptor& index : table_->indexes) {
     if (!context_->is_private(table_->id, index.id)) return false;
   }
@@ -236,6 +253,15 @@ bool RowWriter::WritesInBulk() const {
 }
 
 Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
+  if (calls_ && rows.size() > 1 && !WritesInBulk() && HasVolatileCheck(*rules_)) {
+    // The function may read the rows before.
+    for (Row& row : rows) {
+      std::vector<Row> one(1, std::move(row));
+      SqlStatus written = co_await Insert(std::move(one));
+      CO_RETURN_IF_ERROR(written);
+    }
+    co_return SqlStatus();
+  }
   SqlStatus checked = co_await CheckRows(rows, 'a');
   CO_RETURN_IF_ERROR(checked);
   inserted_ += static_cast<int64_t>(rows.size());
@@ -357,14 +383,49 @@ void RowWriter::PutRow(const Row& row) {
   }
 }
 
+// Returns the rows that are still stored as they were read. A deletion skips those that are gone;
+// any other difference is 27000.
+Task<SqlResult<std::vector<Row>>> RowWriter::Revalidate(std::span<const Row> rows, bool deletes) {
+  std::vector<kv::Key> keys;
+  for (const Row& row : rows) keys.push_back(PrimaryKeyOf(*table_, row));
+  const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
+  const auto got = co_await context_->txn->MultiGet(keys, options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  std::vector<int> ordinals(table_->columns.size());
+  std::iota(ordinals.begin(), ordinals.end(), 0);
+  const RowReader reader(table_.get(), &table_->primary(), std::move(ordinals));
+  std::vector<Row> unchanged;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    const std::optional<std::string>& value = (*got)[i].value;
+    if (!value.has_value() && deletes) continue;
+    if (!value.has_value()) co_return AlreadyModified(deletes);
+    // Encoded again, because the stored bytes may hold dropped columns.
+    Row stored;
+    if (!reader.Decode(keys[i], *value, &stored)) co_return DamagedRow();
+    if (PrimaryValueOf(*table_, stored) != PrimaryValueOf(*table_, rows[i])) {
+      co_return AlreadyModified(deletes);
+    }
+    unchanged.push_back(std::move(stored));
+  }
+  co_return unchanged;
+}
+
+// Returns the rows to derive old index entries from.
+Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows, bool deletes) {
+  if (!registration_.disturbed()) co_return co_await WithIndexed(rows);
+  CO_ASSIGN_OR_RETURN(const std::vector<Row> unchanged, co_await Revalidate(rows, deletes));
+  co_return co_await WithIndexed(unchanged);
+}
+
 Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
   SqlStatus checked = co_await CheckRows(new_rows, 'w');
   CO_RETURN_IF_ERROR(checked);
   std::vector<Row> completed;
-  if (!rules_->indexed.empty()) {
-    CO_ASSIGN_OR_RETURN(completed, co_await WithIndexed(old_rows));
+  if (!rules_->indexed.empty() || registration_.disturbed()) {
+    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, /*deletes=*/false));
     old_rows = completed;
   }
+  registration_.NoteChange();
   for (size_t i = 0; i < new_rows.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, new_rows[i], old_rows[i]));
   }
@@ -420,10 +481,9 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
   co_return co_await references_.Replaced(table_.get(), old_rows, new_rows);
 }
 
-// After the old entries are gone: the new unique keys that differ from the row's old ones must be
-// free.
-Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
-                                      std::span<const Row> new_rows) {
+// Returns the new unique keys that differ from their row's old ones.
+std::vector<RowWriter::UniqueEntry> RowWriter::MovedEntriesOf(std::span<const Row> old_rows,
+                                                              std::span<const Row> new_rows) const {
   std::vector<UniqueEntry> entries = UniqueEntriesOf(new_rows);
   const std::vector<UniqueEntry> old_entries = UniqueEntriesOf(old_rows);
   std::map<std::pair<size_t, const IndexDescriptor*>, std::string_view> old_keys;
@@ -432,6 +492,22 @@ Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
     const auto it = old_keys.find({entry.row, entry.index});
     return it != old_keys.end() && it->second == entry.key;
   });
+  return entries;
+}
+
+Task<SqlResult<bool>> RowWriter::NeedsTakenKey(std::span<const Row> old_rows,
+                                               std::span<const Row> new_rows) {
+  if (new_rows.empty()) co_return false;
+  CO_ASSIGN_OR_RETURN(const std::vector<Row> indexed, co_await WithIndexed(old_rows));
+  const std::vector<UniqueEntry> entries = MovedEntriesOf(indexed, new_rows);
+  CO_ASSIGN_OR_RETURN(const std::vector<bool> exist, co_await Exist(entries, /*newest=*/true));
+  co_return std::find(exist.begin(), exist.end(), true) != exist.end();
+}
+
+// After the old entries are gone, the moved keys must be free.
+Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
+                                      std::span<const Row> new_rows) {
+  const std::vector<UniqueEntry> entries = MovedEntriesOf(old_rows, new_rows);
   std::vector<kv::Key> keys;
   std::map<std::string_view, size_t> seen;
   for (const UniqueEntry& entry : entries) {
@@ -472,10 +548,11 @@ Task<SqlStatus> RowWriter::RemoveOpen(std::vector<OpenEntry> entries, std::span<
 
 Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
   std::vector<Row> completed;
-  if (!rules_->indexed.empty()) {
-    CO_ASSIGN_OR_RETURN(completed, co_await WithIndexed(rows));
+  if (!rules_->indexed.empty() || registration_.disturbed()) {
+    CO_ASSIGN_OR_RETURN(completed, co_await AsStored(rows, /*deletes=*/true));
     rows = completed;
   }
+  registration_.NoteChange();
   std::vector<OpenEntry> open;
   for (size_t i = 0; i < rows.size(); ++i) {
     context_->txn->Delete(PrimaryKeyOf(*table_, rows[i]));
@@ -516,9 +593,19 @@ Task<SqlStatus> RowWriter::AddBulk(std::span<const Row> rows) {
   co_return SqlStatus();
 }
 
+// Later rows are buffered. The outcome is kept, because the function that asks for the rows may
+// catch the error.
+Task<SqlStatus> RowWriter::EndBulk() {
+  if (bulk_end_.has_value()) co_return *bulk_end_;
+  SqlStatus sent;
+  if (bulk_.has_value()) sent = co_await bulk_->Finish();
+  bulk_end_.emplace(sent);
+  co_return sent;
+}
+
 Task<SqlStatus> RowWriter::Finish() {
   if (bulk_.has_value()) {
-    SqlStatus sent = co_await bulk_->Finish();
+    SqlStatus sent = co_await EndBulk();
     CO_RETURN_IF_ERROR(sent);
   }
   if (references_.idle()) co_return SqlStatus();

@@ -12,6 +12,9 @@
 // INSERT with ON CONFLICT reads what its earlier rows have written, and so never writes in bulk:
 // the rows of a chunk that waits cannot be read.
 //
+// Old index entries are derived from the row as the statement has read it. If a trigger or function
+// has changed the table since, the stored rows are compared with these first.
+//
 // Thread-compatible.
 #pragma once
 
@@ -26,6 +29,7 @@
 #include "sql/exec/bulk_writer.h"
 #include "sql/exec/exclusions.h"
 #include "sql/exec/exec.h"
+#include "sql/exec/open_writers.h"
 #include "sql/exec/references.h"
 
 namespace steno::sql {
@@ -62,14 +66,17 @@ class RowWriter {
   // where it meets no row there.
   Task<SqlResult<std::optional<Row>>> FindExisting(const Row& row,
                                                    const std::vector<uint32_t>& index_ids);
-  // Replaces locked rows, old[i] by new[i].
+  // Returns whether a new row needs a unique key that is taken now. No old rows: they are inserted.
+  Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  // Replaces locked rows, old[i] by new[i]. 27000 if another statement has changed one.
   Task<SqlStatus> Update(std::span<const Row> old_rows, std::vector<Row> new_rows);
-  // Removes locked rows.
+  // Removes locked rows. 27000 if another statement has updated one.
   Task<SqlStatus> Delete(std::span<const Row> rows);
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask
   // for. 23503.
   Task<SqlStatus> Finish();
 
+  const TableDescriptor& table() const { return *table_; }
   int64_t inserted() const { return inserted_; }
 
  private:
@@ -96,6 +103,10 @@ class RowWriter {
   std::vector<UniqueEntry> UniqueEntriesOf(std::span<const Row> rows) const;
   Task<SqlResult<std::vector<bool>>> Exist(const std::vector<UniqueEntry>& entries, bool newest);
   Task<SqlStatus> CheckAbsent(std::span<const Row> rows);
+  Task<SqlResult<std::vector<Row>>> Revalidate(std::span<const Row> rows, bool deletes);
+  Task<SqlResult<std::vector<Row>>> AsStored(std::span<const Row> rows, bool deletes);
+  std::vector<UniqueEntry> MovedEntriesOf(std::span<const Row> old_rows,
+                                          std::span<const Row> new_rows) const;
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);
   SqlError DuplicateError(const IndexDescriptor& index, const Row& row) const;
   Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
@@ -103,6 +114,7 @@ class RowWriter {
   bool WritesInBulk() const;
   void PutRow(const Row& row);
   Task<SqlStatus> AddBulk(std::span<const Row> rows);
+  Task<SqlStatus> EndBulk();
 
   const TablePtr table_;
   const RowRules* const rules_;
@@ -114,6 +126,8 @@ class RowWriter {
   int64_t inserted_ = 0;
   std::set<kv::Key> planned_;       // unique keys of rows that FindUnlessConflict has let through
   std::optional<BulkWriter> bulk_;  // once something was written so
+  std::optional<SqlStatus> bulk_end_;  // the outcome of EndBulk
+  OpenWriters::Writer registration_;
 };
 
 }  // namespace steno::sql

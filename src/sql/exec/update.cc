@@ -1,10 +1,12 @@
 // Update and Delete: change and remove the input's rows, which are locked first where the plan
 // below has not done it.
 #include <set>
+#include <utility>
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pending_rows.h"
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
@@ -12,26 +14,73 @@
 namespace steno::sql {
 namespace {
 
-// What both do: drop rows that came before, lock the others. A locked value is the one that was
-// read, or the transaction fails, so the row needs no second look.
-class TargetRows {
+// What UPDATE and DELETE share. All rows are read before the first is written, and before the first
+// trigger or function runs: the statement must not meet rows that it has moved or caused.
+class ChangeCursor : public Cursor {
  public:
-  TargetRows(const TableDescriptor* table, bool locked, ExecContext* context)
-      : table_(table), locked_(locked), context_(context) {}
+  template <typename Node>
+  ChangeCursor(const Node& node, char event, std::vector<int> assigned, ExecContext* context)
+      : table_(*node.table),
+        context_(context),
+        writer_(node.table, &node.rules, node.foreign_keys, context),
+        pending_(&writer_, context),
+        returning_(node, context),
+        triggers_(node.table, event, WithGenerated(std::move(assigned), node.rules), context),
+        input_(OpenNode(*node.inputs[0], context)),
+        change_(event == 'd' ? ChangeQueue::Change::kDelete : ChangeQueue::Change::kUpdate),
+        locked_(node.rows_locked) {}
 
-  // Full input rows of the batch, each target row once in the statement.
-  Task<SqlResult<std::vector<Row>>> Take(const Batch& batch) {
-    std::vector<Row> rows;
-    if (table_->is_view) {
-      for (size_t i = 0; i < batch.rows(); ++i) rows.push_back(batch.GetRow(i));
-      co_return rows;
+  Task<SqlResult<bool>> Next(Batch* out) final {
+    if (!std::exchange(done_, true)) {
+      SqlStatus status = co_await Run();
+      CO_RETURN_IF_ERROR(status);
     }
+    co_return co_await returning_.Next(out);
+  }
+  int64_t affected_rows() const final { return affected_; }
+
+ protected:
+  // Returns whether Apply may call functions, and so has to get one row at a time.
+  virtual bool CallsFunctions() const = 0;
+  // Takes rows of the input, which begin with the table's columns.
+  virtual Task<SqlStatus> Apply(std::vector<Row> rows) = 0;
+
+  // Fires the BEFORE triggers. Returns false if they skip the row.
+  Task<SqlResult<bool>> Fire(const Row* old_row, Row* new_row) {
+    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(old_row, new_row));
+    if (!wanted && !table_.is_view && context_->changes != nullptr) {
+      context_->changes->Release(KeyOf(*old_row));
+    }
+    co_return wanted;
+  }
+
+  const TableDescriptor& table_;
+  ExecContext* const context_;
+  RowWriter writer_;
+  PendingRows pending_;
+  ReturningRows returning_;
+  RowTriggers triggers_;
+  int64_t affected_ = 0;
+
+ private:
+  kv::Key KeyOf(const Row& row) const {
+    return PrimaryKeyOf(table_, std::span(row).first(table_.columns.size()));
+  }
+
+  // Returns the rows of the batch that the statement has not met before, locked. A locked value is
+  // the one that was read, or the transaction fails, so the row needs no second look.
+  Task<SqlResult<std::vector<Row>>> Take(const Batch* batch) {
+    std::vector<Row> rows;
     std::vector<kv::Key> keys;
-    for (size_t i = 0; i < batch.rows(); ++i) {
-      Row row = batch.GetRow(i);
-      kv::Key key = PrimaryKeyOf(*table_, std::span(row).first(table_->columns.size()));
-      if (!seen_.insert(key).second) continue;
-      keys.push_back(std::move(key));
+    for (size_t i = 0; i < batch->rows(); ++i) {
+      Row row = batch->GetRow(i);
+      if (!table_.is_view) {
+        kv::Key key = KeyOf(row);
+        if (!seen_.insert(key).second) continue;
+        ChangeQueue* const parts = context_->changes;
+        if (parts != nullptr && parts->Claim(key, change_).has_value()) continue;
+        keys.push_back(std::move(key));
+      }
       rows.push_back(std::move(row));
     }
     if (!locked_ && !keys.empty()) {
@@ -42,108 +91,92 @@ class TargetRows {
     co_return rows;
   }
 
- private:
-  const TableDescriptor* const table_;
+  Task<SqlStatus> Run() {
+    SqlStatus status = co_await triggers_.Begin();
+    CO_RETURN_IF_ERROR(status);
+    const bool one_by_one = CallsFunctions();
+    std::vector<Row> gathered;
+    for (Batch batch;;) {
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      CO_ASSIGN_OR_RETURN(const bool more, co_await input_->Next(&batch));
+      if (!more) break;
+      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await Take(&batch));
+      if (!one_by_one) {
+        status = co_await Apply(std::move(rows));
+        CO_RETURN_IF_ERROR(status);
+        continue;
+      }
+      for (Row& row : rows) {
+        CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
+        gathered.push_back(std::move(row));
+      }
+    }
+    for (Row& row : gathered) {
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      context_->memory.Release(BytesOf(row));
+      std::vector<Row> one;
+      one.push_back(std::move(row));
+      status = co_await Apply(std::move(one));
+      CO_RETURN_IF_ERROR(status);
+    }
+    if (table_.is_view) co_return co_await triggers_.Finish();
+    ChangeQueue::Step write = [this] { return pending_.Write(); };
+    ChangeQueue::Step finish = [this] { return Finish(); };
+    co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
+  }
+
+  Task<SqlStatus> Finish() {
+    SqlStatus finished = co_await writer_.Finish();
+    CO_RETURN_IF_ERROR(finished);
+    co_return co_await triggers_.Finish();
+  }
+
+  const CursorPtr input_;
+  const ChangeQueue::Change change_;
   const bool locked_;
-  ExecContext* const context_;
   std::set<kv::Key> seen_;
+  bool done_ = false;
 };
 
-Task<SqlStatus> FinishWith(RowWriter* writer, RowTriggers* triggers) {
-  SqlStatus finished = co_await writer->Finish();
-  CO_RETURN_IF_ERROR(finished);
-  co_return co_await triggers->Finish();
-}
-
-// All rows are read before the first is changed: an UPDATE must not meet the rows that it moved.
-class UpdateCursor : public Cursor {
+class UpdateCursor final : public ChangeCursor {
  public:
   UpdateCursor(const UpdateNode& node, ExecContext* context)
-      : node_(node),
-        context_(context),
-        input_(OpenNode(*node.inputs[0], context)),
-        targets_(node.table.get(), node.rows_locked, context),
-        writer_(node.table, &node.rules, node.foreign_keys, context),
-        returning_(node, context),
-        triggers_(node.table, 'u', OrdinalsOf(node.assignments), context) {
+      : ChangeCursor(node, 'u', OrdinalsOf(node.assignments), context), node_(node) {
     ExprList values;
     for (const Assignment& a : node.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
     awaited_.routines = awaited_.routines || writer_.calls();
   }
 
-  Task<SqlResult<bool>> Next(Batch* out) override {
-    if (!done_) {
-      done_ = true;
-      SqlStatus status = co_await Run();
-      CO_RETURN_IF_ERROR(status);
-    }
-    co_return co_await returning_.Next(out);
-  }
-  int64_t affected_rows() const override { return affected_; }
-
  private:
-  Task<SqlStatus> Run() {
-    SqlStatus begun = co_await triggers_.Begin();
-    CO_RETURN_IF_ERROR(begun);
-    Batch batch;
-    for (;;) {
-      CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      SqlResult<bool> more = co_await input_->Next(&batch);
-      CO_RETURN_IF_ERROR(more);
-      if (!*more) break;
-      SqlResult<std::vector<Row>> rows = co_await targets_.Take(batch);
-      CO_RETURN_IF_ERROR(rows);
-      std::vector<Row> changed;
-      SqlStatus computed;
-      if (awaited_.nothing()) {
-        computed = Compute(*rows, &changed);
-      } else if (awaited_.routines) {
-        computed = co_await ComputeOneByOne(&*rows, &changed);
-      } else {
-        std::function<SqlStatus()> compute = [&] { return Compute(*rows, &changed); };
-        computed = co_await ComputeAwaited(context_, awaited_, rows->size(), std::move(compute));
-      }
-      CO_RETURN_IF_ERROR(computed);
-      if (!triggers_.idle()) {
-        SqlStatus fired = co_await Fire(&*rows, &changed);
-        CO_RETURN_IF_ERROR(fired);
-      }
-      for (size_t i = 0; i < rows->size(); ++i) {
-        CO_RETURN_IF_ERROR(Keep((*rows)[i], std::move(changed[i])));
-      }
-    }
-    affected_ = static_cast<int64_t>(new_rows_.size());
-    if (triggers_.is_view()) co_return co_await triggers_.Finish();
-    CO_RETURN_IF_ERROR(triggers_.Note(&old_rows_, &new_rows_));
-    ChangeQueue::Step write = [this] { return writer_.Update(old_rows_, std::move(new_rows_)); };
-    ChangeQueue::Step finish = [this] { return FinishWith(&writer_, &triggers_); };
-    co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
-  }
+  bool CallsFunctions() const override { return awaited_.routines || triggers_.fires_before(); }
 
-  Task<SqlStatus> ComputeOneByOne(const std::vector<Row>* rows, std::vector<Row>* changed) {
-    for (const Row& row : *rows) {
-      const std::vector<Row> one = {row};
-      std::vector<Row> out;
-      std::function<SqlStatus()> compute = [&] { return Compute(one, &out); };
-      SqlStatus computed = co_await ComputeAwaited(context_, awaited_, 1, std::move(compute));
+  Task<SqlStatus> Apply(std::vector<Row> rows) override {
+    std::vector<Row> changed;
+    SqlStatus computed;
+    if (awaited_.nothing()) {
+      computed = Compute(rows, &changed);
+    } else {
+      std::function<SqlStatus()> compute = [&] { return Compute(rows, &changed); };
+      computed = co_await ComputeAwaited(context_, awaited_, rows.size(), std::move(compute));
+    }
+    CO_RETURN_IF_ERROR(computed);
+    if (triggers_.fires_before()) {
+      CO_ASSIGN_OR_RETURN(const bool wanted, co_await Fire(rows.data(), changed.data()));
+      if (!wanted) co_return SqlStatus();
+      computed = co_await (table_.is_view ? writer_.CheckRows(changed, 'w')
+                                          : writer_.ComputeWithCalls(&changed));
       CO_RETURN_IF_ERROR(computed);
-      changed->push_back(std::move(out[0]));
+    }
+    for (size_t i = 0; i < rows.size(); ++i) {
+      CO_RETURN_IF_ERROR(Keep(std::move(rows[i]), std::move(changed[i])));
     }
     co_return SqlStatus();
   }
 
-  // BEFORE triggers see rows of the table; `rows` have more columns.
-  Task<SqlStatus> Fire(std::vector<Row>* rows, std::vector<Row>* changed) {
-    SqlStatus fired = co_await triggers_.Before(rows, changed);
-    CO_RETURN_IF_ERROR(fired);
-    if (triggers_.is_view()) co_return SqlStatus();
-    co_return co_await writer_.ComputeWithCalls(changed);
-  }
-
   // The new rows of the table for these of the input.
   SqlStatus Compute(const std::vector<Row>& rows, std::vector<Row>* changed) {
-    const auto width = static_cast<ptrdiff_t>(node_.table->columns.size());
+    const auto width = static_cast<ptrdiff_t>(table_.columns.size());
     changed->clear();
     for (const Row& input : rows) {
       Row& row = changed->emplace_back(input.begin(), input.begin() + width);
@@ -156,93 +189,50 @@ class UpdateCursor : public Cursor {
     return {};
   }
 
-  SqlStatus Keep(const Row& input, Row changed) {
-    const auto width = static_cast<ptrdiff_t>(node_.table->columns.size());
-    old_rows_.emplace_back(input.begin(), input.begin() + width);
-    RETURN_IF_ERROR(context_->memory.Charge(2 * BytesOf(changed)));
+  SqlStatus Keep(Row input, Row changed) {
+    const size_t width = table_.columns.size();
+    ++affected_;
     if (returning_.wanted()) {
       Row seen = changed;
-      seen.insert(seen.end(), input.begin() + width, input.end());
+      seen.insert(seen.end(), input.begin() + static_cast<ptrdiff_t>(width), input.end());
       RETURN_IF_ERROR(returning_.Add(std::move(seen)));
     }
-    new_rows_.push_back(std::move(changed));
+    if (table_.is_view) return {};
+    input.resize(width);
+    RETURN_IF_ERROR(context_->memory.Charge(2 * BytesOf(changed)));
+    RETURN_IF_ERROR(triggers_.Note(&input, &changed));
+    pending_.Update(std::move(input), std::move(changed));
     return {};
   }
 
   const UpdateNode& node_;
-  ExecContext* const context_;
-  const CursorPtr input_;
-  TargetRows targets_;
-  RowWriter writer_;
-  ReturningRows returning_;
-  RowTriggers triggers_;
   Awaited awaited_;  // by the assignments
-  std::vector<Row> old_rows_;
-  std::vector<Row> new_rows_;
-  bool done_ = false;
-  int64_t affected_ = 0;
 };
 
-class DeleteCursor : public Cursor {
+class DeleteCursor final : public ChangeCursor {
  public:
   DeleteCursor(const DeleteNode& node, ExecContext* context)
-      : node_(node),
-        context_(context),
-        input_(OpenNode(*node.inputs[0], context)),
-        targets_(node.table.get(), node.rows_locked, context),
-        writer_(node.table, &node.rules, node.foreign_keys, context),
-        returning_(node, context),
-        triggers_(node.table, 'd', {}, context) {}
-
-  Task<SqlResult<bool>> Next(Batch* out) override {
-    if (!done_) {
-      done_ = true;
-      SqlStatus status = co_await Run();
-      CO_RETURN_IF_ERROR(status);
-    }
-    co_return co_await returning_.Next(out);
-  }
-  int64_t affected_rows() const override { return affected_; }
+      : ChangeCursor(node, 'd', {}, context) {}
 
  private:
-  Task<SqlStatus> Run() {
-    SqlStatus begun = co_await triggers_.Begin();
-    CO_RETURN_IF_ERROR(begun);
-    Batch batch;
-    for (;;) {
-      CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      SqlResult<bool> more = co_await input_->Next(&batch);
-      CO_RETURN_IF_ERROR(more);
-      if (!*more) break;
-      SqlResult<std::vector<Row>> rows = co_await targets_.Take(batch);
-      CO_RETURN_IF_ERROR(rows);
-      SqlStatus fired = co_await triggers_.Before(&*rows, nullptr);
-      CO_RETURN_IF_ERROR(fired);
-      for (Row& row : *rows) {
-        if (returning_.wanted()) CO_RETURN_IF_ERROR(returning_.Add(row));
-        CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
-        row.resize(node_.table->columns.size());
-        removed_.push_back(std::move(row));
-      }
-    }
-    affected_ = static_cast<int64_t>(removed_.size());
-    if (triggers_.is_view()) co_return co_await triggers_.Finish();
-    CO_RETURN_IF_ERROR(triggers_.Note(&removed_, nullptr));
-    ChangeQueue::Step write = [this] { return writer_.Delete(removed_); };
-    ChangeQueue::Step finish = [this] { return FinishWith(&writer_, &triggers_); };
-    co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
-  }
+  bool CallsFunctions() const override { return triggers_.fires_before(); }
 
-  const DeleteNode& node_;
-  ExecContext* const context_;
-  const CursorPtr input_;
-  TargetRows targets_;
-  RowWriter writer_;
-  ReturningRows returning_;
-  RowTriggers triggers_;
-  std::vector<Row> removed_;
-  bool done_ = false;
-  int64_t affected_ = 0;
+  Task<SqlStatus> Apply(std::vector<Row> rows) override {
+    if (triggers_.fires_before()) {
+      CO_ASSIGN_OR_RETURN(const bool wanted, co_await Fire(rows.data(), nullptr));
+      if (!wanted) co_return SqlStatus();
+    }
+    for (Row& row : rows) {
+      ++affected_;
+      if (returning_.wanted()) CO_RETURN_IF_ERROR(returning_.Add(row));
+      if (table_.is_view) continue;
+      row.resize(table_.columns.size());
+      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
+      CO_RETURN_IF_ERROR(triggers_.Note(&row, nullptr));
+      pending_.Delete(std::move(row));
+    }
+    co_return SqlStatus();
+  }
 };
 
 }  // namespace

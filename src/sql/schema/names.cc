@@ -9,6 +9,7 @@
 #include "sql/catalog/steno_tables.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual_table.h"
+#include "sql/exec/open_writers.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -203,6 +204,17 @@ Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, Schema
 
 SqlStatus CheckNotInUse(const TableDescriptor& table, std::string_view statement,
                         const SchemaContext& context) {
+  // The outer statement would go on with the indexes and constraints that the table had before.
+  if (context.writers != nullptr && context.writers->IsChanging(table.id)) {
+    return errors::Make("55006", fmt::format("cannot {} \"{}\" because it is being used by active "
+                                             "queries in this session",
+                                             statement, table.name));
+  }
+  return CheckNoPendingEvents(table, statement, context);
+}
+
+SqlStatus CheckNoPendingEvents(const TableDescriptor& table, std::string_view statement,
+                               const SchemaContext& context) {
   if (!context.has_deferred_checks || !context.has_deferred_checks(table.id)) return {};
   return errors::Make("55006", fmt::format("cannot {} \"{}\" because it has pending trigger events",
                                            statement, table.name));

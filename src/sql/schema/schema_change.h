@@ -90,6 +90,8 @@ struct SchemaContext {
   RolesPtr roles;
   // Whether checks of the table's foreign keys wait for the commit. May be empty: none does.
   std::function<bool(DescriptorId)> has_deferred_checks;
+  // The statements around this one that are changing rows; null if there are none.
+  const OpenWriters* writers = nullptr;
   // severity, notice
   std::function<void(std::string_view, const SqlError&)> notice;
   std::function<SqlStatus()> check_cancel;

@@ -207,6 +207,9 @@ Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, Schema
 Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context);
 
 // 55006 for a table whose rows are still to be checked: `statement` cannot change it.
+SqlStatus CheckNoPendingEvents(const TableDescriptor& table, std::string_view statement,
+                               const SchemaContext& context);
+// The same, also if `statement` runs inside another one that is changing the table's rows.
 SqlStatus CheckNotInUse(const TableDescriptor& table, std::string_view statement,
                         const SchemaContext& context);
 // `message, skipping`, as a notice; or the error.

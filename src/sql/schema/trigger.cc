@@ -254,7 +254,7 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
     co_return errors::WrongObjectType(NameOf(*relation), "a table or view");
   }
   if (const TablePtr table = AsTable(*relation)) {
-    CO_RETURN_IF_ERROR(CheckNotInUse(*table, tag, *context));
+    CO_RETURN_IF_ERROR(CheckNoPendingEvents(*table, tag, *context));
   }
   SqlStatus done;
   if (statement->op == TriggerOp::kCreate) {

@@ -5,6 +5,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/routine_body.h"
 #include "sql/session/routine_runner.h"
+#include "sql/session/table_use.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -182,6 +183,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
   const Routine& routine = out->routine;
   const std::string name(RoutineName(*all));
   out->name = SignatureOf(QuoteIdentifier(name), InputTypes(routine), ",");
+  out->uses_tables = MayUseTables(routine);
   if (routine.plpgsql) {
     SqlResult<plpgsql::Function> parsed =
         plpgsql::Parse(routine.source, SignatureOfBody(routine, name));

@@ -160,6 +160,15 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
   const Routine& routine = compiled->routine;
+  // A volatile function sees the rows that its caller has changed so far.
+  OpenWriters& writers = session_.txn_.writers();
+  const bool is_volatile = routine.volatility == 'v';
+  if (is_volatile && compiled->uses_tables) {
+    SqlStatus flushed = co_await writers.Flush();
+    CO_RETURN_IF_ERROR(flushed);
+  }
+  std::optional<OpenWriters::Seal> seal;
+  if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
   const auto acting_for = session_.acting_for_;
   const auto acting_path = session_.acting_path_;
   const auto catalog = session_.catalog_;

@@ -37,6 +37,7 @@ struct CompiledRoutine {
   std::string name;  // "f(integer)"
   plpgsql::Function function;
   std::vector<plpgsql::Sql> statements;  // of a function in SQL, whose `function` has no body
+  bool uses_tables = true;               // see MayUseTables
   plpgsql::ResultSpec result;
   RoutineResult gives;
   std::vector<plpgsql::Slot> parameters;  // empty

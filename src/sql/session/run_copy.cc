@@ -1,6 +1,9 @@
 // COPY: table or query to the client, and from the client into a table, in text, CSV and binary.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 #include "sql/binder/standalone.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
@@ -68,6 +71,34 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
 void NoteCopied(const TablePtr& table, int64_t rows, Statistics* statistics) {
   if (IsTemporary(table->id)) return;
   statistics->NoteChanges(table, Statistics::Change::kInsert, rows);
+}
+
+// Completes the rows, fires their triggers and inserts them.
+Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWriter* writer,
+                             RowTriggers* triggers, ExecContext* context) {
+  std::vector<Row> accepted;
+  const OpenWriters::Step write = [&] { return writer->Insert(std::exchange(accepted, {})); };
+  const OpenWriters::Buffer buffer(context->writers, write);
+  const bool one_by_one = reader->awaited().routines || triggers->fires_before();
+  const size_t step = one_by_one ? 1 : rows.size();
+  for (size_t first = 0; first < rows.size(); first += step) {
+    const auto begin = std::make_move_iterator(rows.begin() + static_cast<ptrdiff_t>(first));
+    std::vector<Row> some(begin, begin + static_cast<ptrdiff_t>(step));
+    std::function<SqlStatus()> compute = [&] { return reader->SetDefaults(some); };
+    SqlStatus status =
+        co_await ComputeAwaited(context, reader->awaited(), step, std::move(compute));
+    CO_RETURN_IF_ERROR(status);
+    CO_RETURN_IF_ERROR(reader->Filter(&some));
+    if (one_by_one && !some.empty()) {
+      CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(nullptr, some.data()));
+      if (!wanted) continue;
+    }
+    status = co_await writer->ComputeWithCalls(&some);
+    CO_RETURN_IF_ERROR(status);
+    CO_RETURN_IF_ERROR(triggers->NoteInserted(some));
+    std::ranges::move(some, std::back_inserter(accepted));
+  }
+  co_return co_await write();
 }
 
 }  // namespace
@@ -260,22 +291,8 @@ Task<SqlStatus> SessionImpl::WriteCopyRows(CopyRowReader* reader, RowWriter* wri
     CO_ASSIGN_OR_RETURN(more, reader->Next(&rows));
     const bool full = rows.size() >= static_cast<size_t>(kCopyBatchRows);
     if (!full && (more || rows.empty())) continue;
-    // Where functions are called, no more than a row is done again.
-    const size_t step = reader->awaited().routines ? 1 : rows.size();
-    SqlStatus computed;
-    for (size_t first = 0; first < rows.size(); first += step) {
-      const std::span<Row> some = std::span(rows).subspan(first, step);
-      std::function<SqlStatus()> compute = [&] { return reader->SetDefaults(some); };
-      computed = co_await ComputeAwaited(context, reader->awaited(), step, std::move(compute));
-      CO_RETURN_IF_ERROR(computed);
-    }
-    CO_RETURN_IF_ERROR(reader->Filter(&rows));
-    SqlStatus fired = co_await triggers->Before(nullptr, &rows);
-    CO_RETURN_IF_ERROR(fired);
-    computed = writer->calls() ? co_await writer->ComputeWithCalls(&rows) : writer->Compute(&rows);
-    CO_RETURN_IF_ERROR(computed);
-    CO_RETURN_IF_ERROR(triggers->Note(nullptr, &rows));
-    SqlStatus written = co_await writer->Insert(std::exchange(rows, {}));
+    SqlStatus written =
+        co_await InsertCopied(std::exchange(rows, {}), reader, writer, triggers, context);
     CO_RETURN_IF_ERROR(written);
   }
   co_return SqlStatus();

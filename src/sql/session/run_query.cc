@@ -96,6 +96,7 @@ void SessionImpl::PrepareWriting(ExecContext* context) {
   context->reserve_row_ids = [this](int64_t calls) { return row_ids_.Reserve(calls); };
   context->sequences = &calls_;
   context->routines = routines_.get();
+  context->writers = &txn_.writers();
   context->is_deferred = [this](const ConstraintDescriptor& constraint) {
     return txn_.deferred().IsDeferred(constraint);
   };
@@ -114,6 +115,10 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   AddGuards(plan->dependencies);
   SqlStatus free = co_await UseTables(plan);
   CO_RETURN_IF_ERROR(free);
+  if (!txn_.writers().empty()) {
+    SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);
+    CO_RETURN_IF_ERROR(readable);
+  }
   std::shared_ptr<const LoadedCatalog> catalog;
   if (plan->needs_system_catalog) {
     CO_ASSIGN_OR_RETURN(catalog, co_await UseCatalog());

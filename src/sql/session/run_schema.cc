@@ -151,6 +151,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
   view.ReadAnew();
   context.view = &view;
   const SessionTypes::Following following(&types_, &context.view);
+  context.writers = &txn_.writers();
   context.has_deferred_checks = [this](DescriptorId id) { return txn_.deferred().Concern(id); };
   context.notice = [this, run](std::string_view severity, const SqlError& notice) {
     Notice(run->out, severity, types_.WithNames(notice));

@@ -19,6 +19,7 @@
 
 #include "kv/api/cluster_settings.h"
 #include "runtime/executor.h"
+#include "sql/exec/open_writers.h"
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
 #include "sql/session/deferred_checks.h"
@@ -152,6 +153,7 @@ class Transaction {
   SqlStatus ChargeBuffer() { return kv_ == nullptr ? SqlStatus() : kv_->ChargeBuffer(); }
   SchemaChanges& changes() { return changes_; }
   DeferredChecks& deferred() { return deferred_; }
+  OpenWriters& writers() { return writers_; }
   // Statements that have used the KV transaction and have answered.
   int data_statements() const { return data_statements_; }
   // All that have answered.
@@ -232,6 +234,7 @@ class Transaction {
   kv::ViewPtr view_;                                        // of the statement that runs
   SchemaChanges changes_;
   DeferredChecks deferred_;
+  OpenWriters writers_;
   // What was made and undone by ROLLBACK TO: garbage, whatever becomes of the transaction.
   std::vector<kv::Span> garbage_;
   int data_statements_ = 0;

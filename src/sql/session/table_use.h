@@ -1,0 +1,12 @@
+// Decides from a function's source whether it may run statements on tables.
+#pragma once
+
+#include "sql/catalog/descriptor.h"
+
+namespace steno::sql {
+
+// Returns false only if the function itself does no more than compute, as its caller and within its
+// caller's savepoint. The functions that it calls are judged when they are called.
+bool MayUseTables(const Routine& routine);
+
+}  // namespace steno::sql

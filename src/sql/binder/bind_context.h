@@ -29,8 +29,8 @@ struct RowField {
 // What a statement does with a relation, by one mention of it.
 struct RelationUse {
   Relation relation;
-  DescriptorId user = kRootRoleId;  // whose privileges count: in a view, its owner's
-  bool queried = true;              // it stands in FROM, and is read even where no column is named
+  DescriptorId user = kNoRole;  // whose privileges count: in a view, its owner's
+  bool queried = true;          // it stands in FROM, and is read even where no column is named
   bool deletes = false;
   bool inserts = false;
   bool updates = false;
@@ -53,7 +53,11 @@ struct SubqueryPlace {
 };
 
 struct BindContext {
-  CatalogView* view = nullptr;  // null where no relation can be named (defaults, checks)
+  // Binds with the privileges of the view's role.
+  explicit BindContext(CatalogView* view)
+      : view(view), user(view == nullptr ? kNoRole : view->scope().user), invoker(user) {}
+
+  CatalogView* view;  // null where no relation can be named (defaults, checks)
   const FormatSettings* settings = &FormatSettings::Default();
   ColumnTable columns;
   std::vector<LogicalInitPlan> init_plans;
@@ -88,8 +92,8 @@ struct BindContext {
   QueryLog* log = nullptr;   // likewise; what is bound with one is only written out, never run
   int views = 0;             // that are being bound, one in the other
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
-  DescriptorId user = kRootRoleId;
-  DescriptorId invoker = kRootRoleId;  // that of the statement: for views with security_invoker
+  DescriptorId user;
+  DescriptorId invoker;  // that of the statement: for views with security_invoker
   std::vector<RelationUse> uses;
   std::vector<ColumnId> named;  // columns that a name stands for
   // Policies with subqueries, by whom they are for and their text; what these subqueries use; and
@@ -126,10 +130,8 @@ class Unnoted {
 // For an expression that the catalog stores, which the session's user has computed. `view` may be
 // null where it names nothing.
 inline BindContext ContextOfStored(CatalogView* view) {
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.from_catalog = true;
-  if (view != nullptr) context.invoker = view->scope().user;
   return context;
 }
 

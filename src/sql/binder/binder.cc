@@ -19,14 +19,13 @@ namespace {
 
 BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   view->BeginAttempt();
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = options.settings;
   context.parameters_allowed = options.parameters_allowed;
   context.names = options.names;
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
-  if (options.checks_access) context.user = context.invoker = view->scope().user;
+  if (!options.checks_access) context.user = context.invoker = kRootRoleId;
   for (TypeId type : options.parameter_types) {
     // What clients declare as unknown is to be inferred.
     context.parameters.push_back(Type{type == TypeId::kUnknown ? TypeId::kInvalid : type});

@@ -86,7 +86,7 @@ class BinderRunner final : public datadriven::Runner {
   std::string Bind(const std::string& sql) {
     const auto parsed = Parse(sql);
     if (!parsed.has_value()) return DescribeError(parsed.error(), sql);
-    CatalogView view{CatalogScope()};
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
     SqlResult<LogicalStatement> bound = catalog_.WithView(
         &view, [&] { return BindStatement(*(*parsed)[0].statement, BindOptions(), &view); });
     if (!bound.has_value()) return DescribeError(bound.error(), sql);

@@ -57,7 +57,7 @@ struct ChangeTarget {
   void NoteWrites(BindContext* context, std::string_view what, const std::set<int>& ordinals) const;
 
   // Whose privileges count for the table: those of the last view's owner, or the user's.
-  DescriptorId user = kRootRoleId;
+  DescriptorId user = kNoRole;
   // Places in BindContext::uses: the relations that are written through, the table last.
   size_t first_use = 0;
   size_t end_use = 0;

@@ -195,8 +195,7 @@ SqlError CannotReference(std::string_view event, std::string_view row, int posit
 SqlResult<std::string> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
                                             const TriggerDescriptor& trigger,
                                             const FormatSettings& settings, CatalogView* view) {
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = &settings;
   context.stored = true;
   context.parameters_allowed = false;

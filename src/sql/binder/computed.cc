@@ -72,7 +72,7 @@ SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
 }
 
 SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {
-  BindContext context;
+  BindContext context(nullptr);
   context.settings = given.settings;
   const Type from = value->type;
   ASSIGN_OR_RETURN(
@@ -130,8 +130,7 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   ASSIGN_OR_RETURN(bool immutable, IsImmutable(value, view));
   if (!immutable) {
     // A function in SQL may do less than it says: what it is replaced by counts.
-    BindContext inlined;
-    inlined.view = view;
+    BindContext inlined(view);
     inlined.settings = &settings;
     ASSIGN_OR_RETURN(const ExprPtr replaced, BindOn(&inlined, expr, words.construct, table));
     ASSIGN_OR_RETURN(immutable, IsImmutable(replaced, view));

@@ -44,7 +44,9 @@ class Gatherer {
     tables_[table->id] = table;
     changes_[table->id] = change;
     RETURN_IF_ERROR(FollowCascades(table->id));
-    for (const auto& [id, what] : changes_) RETURN_IF_ERROR(AddKeys(tables_.at(id), what));
+    for (const auto& [id, what] : changes_) {
+      RETURN_IF_ERROR(AddKeys(tables_.at(id), what, /*is_target=*/id == table->id));
+    }
     // All that is missing was asked for, to be loaded at once.
     if (missing_) return NeedsLoading();
     if (out_->keys.empty()) return std::shared_ptr<const ForeignKeys>();
@@ -120,20 +122,31 @@ class Gatherer {
     return {};
   }
 
-  SqlStatus AddKeys(const TablePtr& table, const TableChange& change) {
+  // Binds what actions evaluate for the table's rows, with the privileges of `role`.
+  SqlStatus BindRules(DescriptorId role, ChangedTable* changed) {
+    const CatalogView::ActingAs acting(&view_, role);
+    const TableDescriptor& table = *changed->table;
+    ASSIGN_OR_RETURN(changed->rules, RulesOf(table, &view_));
+    const bool sets_default = std::ranges::any_of(table.constraints, [](const Constraint& c) {
+      return IsForeign(c) && (c.on_delete == 'd' || c.on_update == 'd');
+    });
+    if (!sets_default) return {};
+    for (const ColumnDescriptor& column : table.columns) {
+      ASSIGN_OR_RETURN(changed->defaults.emplace_back(),
+                       DefaultOf(WithDomainDefault(column, &view_), &view_));
+    }
+    return {};
+  }
+
+  SqlStatus AddKeys(const TablePtr& table, const TableChange& change, bool is_target) {
     ChangedTable changed;
     changed.table = table;
-    ASSIGN_OR_RETURN(changed.rules, RulesOf(*table, &view_));
+    if (is_target || change.deletes || !change.assigned.empty()) {
+      RETURN_IF_ERROR(BindRules(is_target ? view_.scope().user : table->owner, &changed));
+    }
     RETURN_IF_ERROR(LimitErrors(&view_, table, {}, &changed.rules));
     for (const Constraint& constraint : table->constraints) {
       if (!IsForeign(constraint)) continue;
-      const bool sets_default = constraint.on_delete == 'd' || constraint.on_update == 'd';
-      if (sets_default && changed.defaults.empty()) {
-        for (const ColumnDescriptor& column : table->columns) {
-          ASSIGN_OR_RETURN(changed.defaults.emplace_back(),
-                           DefaultOf(WithDomainDefault(column, &view_), &view_));
-        }
-      }
       const bool concerned =
           change.inserts || Meet(change.assigned, OrdinalsOf(*table, constraint.column_ids));
       if (!concerned) continue;

@@ -71,8 +71,7 @@ SqlError CannotStore(const std::string& text, const SqlResult<ExprPtr>& read) {
 SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& column,
                                const FormatSettings& settings, CatalogView* view,
                                std::string* text) {
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = &settings;
   context.stored = true;
   ASSIGN_OR_RETURN(ExprPtr bound, BindDefaultWith(&context, expr, column));
@@ -103,8 +102,7 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
 SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table,
                              const FormatSettings& settings, std::string* text,
                              std::vector<uint32_t>* column_ids, CatalogView* view) {
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = &settings;
   context.stored = true;
   ASSIGN_OR_RETURN(ExprPtr bound, BindCheckWith(&context, expr, table));
@@ -162,8 +160,7 @@ ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table) {
 SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& table, int ordinal,
                                   Type type, const FormatSettings& settings, CatalogView* view) {
   const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = &settings;
   ExprPtr bound = MakeColumn(ordinal, column.type, QuoteIdentifier(column.name));
   if (expr != nullptr) {
@@ -186,8 +183,7 @@ SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& 
 
 SqlResult<ExprPtr> BindConstantExpr(const ast::Expr& expr, Type type,
                                     const FormatSettings& settings, CatalogView* view) {
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   context.settings = &settings;
   const Scope nothing;
   ASSIGN_OR_RETURN(ExprPtr bound, BindAlone(&context, expr, &nothing, "EXECUTE parameters"));

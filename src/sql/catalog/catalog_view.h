@@ -20,13 +20,16 @@
 
 namespace steno::sql {
 
+// In place of a role that nobody has set. It is not the id of any role, and is no superuser.
+inline constexpr DescriptorId kNoRole = UINT32_MAX;
+
 struct CatalogScope {
   DescriptorId database_id = kDefaultDatabaseId;
   std::string database = kDefaultDatabase;
   // search_path with "$user" resolved, without the implicit pg_catalog.
   std::vector<std::string> search_path = {"public"};
   // The role whose privileges count.
-  DescriptorId user = kRootRoleId;
+  DescriptorId user = kNoRole;
   bool row_security = true;  // the setting: off refuses what policies would change
 };
 
@@ -81,6 +84,18 @@ class CatalogView {
   explicit CatalogView(CatalogScope scope) : scope_(std::move(scope)) {}
 
   const CatalogScope& scope() const { return scope_; }
+  // While it lives, names are bound with the privileges of `role`.
+  class ActingAs {
+   public:
+    ActingAs(CatalogView* view, DescriptorId role)
+        : scope_(view->scope_), outer_(std::exchange(scope_.user, role)) {}
+    ~ActingAs() { scope_.user = outer_; }
+    ActingAs(const ActingAs&) = delete;
+
+   private:
+    CatalogScope& scope_;
+    const DescriptorId outer_;
+  };
 
   // The relation that `name` stands for; an empty schema means the search path (pg_catalog first).
   // Errors: 42P01, 3F000 (schema), 0A000 (another database), or NeedsLoading().

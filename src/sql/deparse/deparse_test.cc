@@ -51,7 +51,7 @@ class DeparseRunner final : public datadriven::Runner {
 
  private:
   std::string Texts(const std::string& sql) const {
-    CatalogView view{CatalogScope()};
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
     const auto parsed = Parse(sql);
     if (!parsed.has_value()) return DescribeError(parsed.error(), sql);
     const ast::Query& query = *ast::As<ast::SelectStatement>(*(*parsed)[0].statement).query;

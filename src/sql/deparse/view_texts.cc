@@ -48,7 +48,7 @@ class SnapshotTexts final : public QueryTexts {
   std::optional<std::string> TextOf(const StoredQuery& query,
                                     const std::vector<std::string>& columns, bool pretty,
                                     const RegNames& names) override {
-    CatalogView view{CatalogScope()};
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
     for (;;) {
       view.BeginAttempt();
       SqlResult<std::string> text = ViewTextOf(query, columns, pretty, names, &view);

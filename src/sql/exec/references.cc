@@ -347,6 +347,13 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
   co_return co_await Replaced(key->child.get(), old_rows, new_rows);
 }
 
+Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
+                                              std::function<Task<SqlStatus>()> work) {
+  if (context_.routines == nullptr) co_return co_await work();
+  co_return co_await context_.routines->RunAs(table->owner, RoutineHost::Purpose::kCascade,
+                                              std::move(work));
+}
+
 Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
   const ForeignKey* const key = &keys_->keys[left.key];
   const bool removed = left.now.empty();
@@ -379,8 +386,12 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
     }
   }
   if (children.empty()) co_return SqlStatus();
-  if (action == 'c' && removed) co_return co_await RemoveChildren(key, std::move(children));
-  co_return co_await ChangeChildren(key, action, std::move(children), std::move(now));
+  std::function<Task<SqlStatus>()> act = [&] {
+    return action == 'c' && removed
+               ? RemoveChildren(key, std::move(children))
+               : ChangeChildren(key, action, std::move(children), std::move(now));
+  };
+  co_return co_await RunAsOwnerOf(key->child.get(), std::move(act));
 }
 
 Task<SqlStatus> ReferenceKeeper::Finish() {
@@ -404,7 +415,8 @@ Task<SqlStatus> ReferenceKeeper::Finish() {
   SqlStatus checked = co_await CheckReferences(std::move(now), &context_);
   CO_RETURN_IF_ERROR(checked);
   for (const std::shared_ptr<RowTriggers>& triggers : std::exchange(triggers_, {})) {
-    SqlStatus fired = co_await triggers->Finish();
+    std::function<Task<SqlStatus>()> fire = [&] { return triggers->Finish(); };
+    SqlStatus fired = co_await RunAsOwnerOf(&triggers->table(), std::move(fire));
     CO_RETURN_IF_ERROR(fired);
   }
   co_return SqlStatus();

@@ -8,6 +8,8 @@
 // What is DEFERRED waits for the commit instead (ExecContext::defer_check). A check is always the
 // same question: the key is not in the parent, and yet some row of the child has it.
 //
+// Actions, and the triggers that they fire, run as the owner of the referencing table.
+//
 // A parent's row is read for its presence alone (kv::GetOptions): others may update it meanwhile,
 // and only who deletes it is in the way. Who deletes it reads the part of the child's index where
 // rows with its key would be.
@@ -66,6 +68,7 @@ class ReferenceKeeper {
   // Makes those of a table whose rows go along or change with others.
   RowTriggers* TriggersOf(const ForeignKey& key, char event);
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
+  Task<SqlStatus> RunAsOwnerOf(const TableDescriptor* table, std::function<Task<SqlStatus>()> work);
   Task<SqlStatus> Follow(Left left);
   Task<SqlStatus> RemoveChildren(const ForeignKey* key, std::vector<Row> children);
   // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -37,6 +38,12 @@ class RoutineHost {
   // their fields for columns; else each is one value.
   virtual Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
                                                      bool as_columns) = 0;
+
+  // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
+  // build, the functions cannot leave anything behind in another role's session.
+  enum class Purpose { kCascade, kMaintenance };
+  virtual Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
+                                std::function<Task<SqlStatus>()> work) = 0;
 
   // --- Triggers: see row_triggers.h ---
   virtual Task<SqlStatus> FireStatement(ChangedRows change, char timing,

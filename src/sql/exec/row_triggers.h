@@ -33,6 +33,7 @@ class RowTriggers {
   RowTriggers(const RowTriggers&) = delete;
 
   bool idle() const { return idle_; }
+  const TableDescriptor& table() const { return *table_; }
   bool is_view() const { return table_->is_view; }
   Task<SqlStatus> Begin();
   // Returns whether there are BEFORE ROW or INSTEAD OF triggers.

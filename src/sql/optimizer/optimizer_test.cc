@@ -58,7 +58,7 @@ class OptimizerRunner final : public datadriven::Runner {
     const auto parsed = Parse(command.input);
     if (!parsed.has_value()) return DescribeError(parsed.error(), command.input);
     const std::vector<std::string> disabled = command.ListArg("disable");
-    CatalogView view{CatalogScope()};
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
     SqlResult<LogicalStatement> bound = catalog_.WithView(
         &view, [&] { return BindStatement(*(*parsed)[0].statement, BindOptions(), &view); });
     if (!bound.has_value()) return DescribeError(bound.error(), command.input);
@@ -90,7 +90,7 @@ class OptimizerRunner final : public datadriven::Runner {
       values.parameters.push_back(Datum::Int(std::stoll(value)));
     }
     options.values = &values;
-    CatalogView view{CatalogScope()};
+    CatalogView view{CatalogScope{.user = kRootRoleId}};
     SqlResult<PlanPtr> planned = catalog_.WithView(
         &view, [&] { return PlanStatement(*(*parsed)[0].statement, options, &view); });
     if (!planned.has_value()) return DescribeError(planned.error(), command.input);
@@ -164,7 +164,7 @@ std::string StateOf(const std::string& sql) {
   EXPECT_TRUE(catalog.Run("CREATE TABLE w (a int PRIMARY KEY, b int)").has_value());
   const auto parsed = Parse(sql);
   if (!parsed.has_value()) return std::string(parsed.error().sqlstate);
-  CatalogView view{CatalogScope()};
+  CatalogView view{CatalogScope{.user = kRootRoleId}};
   SqlResult<PlanPtr> planned = catalog.WithView(
       &view, [&] { return PlanStatement(*(*parsed)[0].statement, PlanOptions(), &view); });
   return planned.has_value() ? "ok" : std::string(planned.error().sqlstate);

@@ -152,8 +152,7 @@ SqlStatus CheckCopyFrom(const TablePtr& table, const std::vector<int>& ordinals,
     use.inserted.insert(table->columns[static_cast<size_t>(ordinal)].id);
   }
   RETURN_IF_ERROR(CheckUse(view, use));
-  BindContext context;
-  context.view = view;
+  BindContext context(view);
   return RefusePolicies(context, use.user, *table, "COPY FROM");
 }
 

@@ -271,6 +271,8 @@ Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId 
 
 Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
                                            SchemaContext* context) {
+  SqlStatus may_set = co_await CheckMaySetOptions(&create->options, context);
+  CO_RETURN_IF_ERROR(may_set);
   const std::string tag = create->procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
   Routine routine;
   std::function<SqlStatus()> define = [&] { return Definer(*create, context, &routine).Run(); };

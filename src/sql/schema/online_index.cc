@@ -9,11 +9,10 @@
 
 #include "base/bytes.h"
 #include "kv/api/keys.h"
-#include "sql/binder/change_binder.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
-#include "sql/expr/routine_calls.h"
+#include "sql/schema/index_expressions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
@@ -198,15 +197,6 @@ class Filler {
 
   // The rows of the page, with what indexes compute of them.
   Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
-    RowRules rules;
-    std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-      ASSIGN_OR_RETURN(rules, IndexRulesOf(*table, context_.view));
-      return {};
-    };
-    SqlStatus bound = co_await BindNames(std::move(bind), &context_);
-    CO_RETURN_IF_ERROR(bound);
-    const bool calls = std::ranges::any_of(
-        rules.indexed, [](const Assignment& a) { return CallsRoutines(*a.value); });
     std::vector<int> ordinals(table->columns.size());
     std::iota(ordinals.begin(), ordinals.end(), 0);
     const RowReader reader(table, &table->primary(), std::move(ordinals));
@@ -216,22 +206,10 @@ class Filler {
       if (!reader.Decode(page->rows.key(i), page->rows.value(i), &row)) {
         co_return errors::DataCorrupted("a row of table \"" + table->name + "\" cannot be read");
       }
-      std::function<SqlStatus()> compute = [&]() -> SqlStatus {
-        for (const Assignment& indexed : rules.indexed) {
-          ASSIGN_OR_RETURN(row[static_cast<size_t>(indexed.ordinal)],
-                           EvaluateOn(*indexed.value, row, *context_.eval));
-        }
-        return {};
-      };
-      SqlStatus computed;
-      if (calls) {
-        computed = co_await EvaluateWithSequences(nullptr, context_.eval, nullptr,
-                                                  std::move(compute), context_.routines);
-      } else {
-        computed = compute();
-      }
-      CO_RETURN_IF_ERROR(computed);
     }
+    IndexExpressions expressions(table, &context_);
+    SqlStatus computed = co_await expressions.Compute(rows);
+    CO_RETURN_IF_ERROR(computed);
     co_return rows;
   }
 

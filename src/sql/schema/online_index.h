@@ -26,7 +26,7 @@ struct IndexBuild {
   DescriptorId database = 0;
   DescriptorId table = 0;
   DescriptorId index = 0;  // its OID; 0: there was one of that name
-  DescriptorId user = kRootRoleId;
+  DescriptorId user = kNoRole;
   bool concurrently = true;
   // Who builds it, and when that was said last, in microseconds since 1970.
   int32_t process_id = 0;

@@ -57,6 +57,14 @@ SqlResult<std::vector<DescriptorId>> FindRoles(const Roles& roles, const ast::Na
   return out;
 }
 
+Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> work,
+                           SchemaContext* context) {
+  if (context->routines == nullptr) co_return co_await work();
+  const CatalogView::ActingAs binding(context->view, owner);
+  co_return co_await context->routines->RunAs(owner, RoutineHost::Purpose::kMaintenance,
+                                              std::move(work));
+}
+
 Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* context) {
   if (context->scope.user == kRootRoleId) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));

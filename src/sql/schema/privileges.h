@@ -20,6 +20,10 @@ SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
 SqlResult<std::vector<DescriptorId>> FindRoles(const Roles& roles, const ast::Names& names,
                                                const SchemaContext& context);
 
+// Runs `work` as the table's owner: it binds and evaluates code that the owner has chosen.
+Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> work,
+                           SchemaContext* context);
+
 // 42501 unless the user owns the relation or, where `enough` is not zero, has that privilege on it.
 Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context);
 // The same for what goes with a relation; `what`: "index i".

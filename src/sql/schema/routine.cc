@@ -261,6 +261,8 @@ Task<SqlStatus> Alter(const ast::RoutineStatement* alter, FoundRoutine found,
     SqlStatus given = co_await GiveRoutine(all.id, &*routine, owner, context);
     CO_RETURN_IF_ERROR(given);
   }
+  SqlStatus may_set = co_await CheckMaySetOptions(&alter->options, context);
+  CO_RETURN_IF_ERROR(may_set);
   for (const ast::Option& option : alter->options) {
     CO_RETURN_IF_ERROR(SetRoutineOption(option, &*routine));
   }

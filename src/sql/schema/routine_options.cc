@@ -1,9 +1,21 @@
 // What CREATE and ALTER FUNCTION set.
+#include "sql/schema/privileges.h"
 #include "sql/schema/routine_body.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+
+Task<SqlStatus> CheckMaySetOptions(const std::vector<ast::Option>* options,
+                                   SchemaContext* context) {
+  for (const ast::Option& option : *options) {
+    if (option.name != "leakproof" || option.text != "true") continue;
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+    if (roles->IsSuperuser(context->scope.user)) break;
+    co_return errors::InsufficientPrivilege("only superuser can define a leakproof function");
+  }
+  co_return SqlStatus();
+}
 
 SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine) {
   if (option.name == "volatility") {

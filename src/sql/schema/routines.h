@@ -66,6 +66,8 @@ Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all
 Task<SqlStatus> GrantOn(const ast::RoutineStatement* grant, FoundRoutine found,
                         SchemaContext* context);
 
+// 42501 if the options include LEAKPROOF and the role is no superuser.
+Task<SqlStatus> CheckMaySetOptions(const std::vector<ast::Option>* options, SchemaContext* context);
 // One option of CREATE or ALTER FUNCTION.
 SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine);
 

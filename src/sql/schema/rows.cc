@@ -6,11 +6,11 @@
 #include <numeric>
 
 #include "kv/api/keys.h"
-#include "sql/binder/change_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/bulk_writer.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/schema/index_expressions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
@@ -96,14 +96,7 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
       to, indexes, context->txn,
       [to](const IndexDescriptor& index, const Row& row) { return CannotCreate(*to, index, row); },
       &memory);
-  RowRules rules;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(rules, IndexRulesOf(*to, context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
-  for (const Assignment& indexed : rules.indexed) calls = calls || CallsRoutines(*indexed.value);
+  IndexExpressions expressions(to, context);
   // Where functions are called, no more than a row is done again.
   const size_t step = calls ? 1 : kRowsTogether;
   std::vector<Row> mapped;
@@ -125,16 +118,14 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
           RETURN_IF_ERROR(Decode(*from, reader, *page, first + i, &row));
           RETURN_IF_ERROR(map(&row));
           row.resize(to->columns.size());
-          for (const Assignment& indexed : rules.indexed) {
-            ASSIGN_OR_RETURN(row[static_cast<size_t>(indexed.ordinal)],
-                             EvaluateOn(*indexed.value, row, *context->eval));
-          }
         }
         return {};
       };
       SqlStatus computed =
           co_await EvaluateWithSequences(context->sequences, context->eval, nullptr,
                                          std::move(compute), calls ? context->routines : nullptr);
+      CO_RETURN_IF_ERROR(computed);
+      computed = co_await expressions.Compute(mapped);
       CO_RETURN_IF_ERROR(computed);
       for (const Row& row : mapped) {
         CO_RETURN_IF_ERROR(filler.Add(row));

@@ -57,7 +57,7 @@ struct SchemaContext {
   Catalog* catalog = nullptr;
   MemoryPool* memory = nullptr;  // of the node, for rows that are written anew; null: no bound
   CatalogScope scope;
-  DescriptorId session_user = kRootRoleId;  // SESSION_USER; scope.user is CURRENT_USER
+  DescriptorId session_user = kNoRole;  // SESSION_USER; scope.user is CURRENT_USER
   // Whether no statement of the same transaction can come after it.
   bool last = true;
   bool alone = true;  // the statement is all that its transaction does
@@ -74,9 +74,7 @@ struct SchemaContext {
   // cleared: their number. For CREATE TABLE AS and its kin.
   std::function<Task<SqlResult<std::vector<ViewDescriptor::Column>>>(const ast::Statement*)>
       describe_query;
-  // `user`: by whose rights they are read.
-  std::function<Task<SqlResult<int64_t>>(const ast::Statement*, DescriptorId, DescriptorId user)>
-      insert_query;
+  std::function<Task<SqlResult<int64_t>>(const ast::Statement*, DescriptorId table)> insert_query;
   SchemaChanges* changes = nullptr;
   // Sets the next one, and a `db` that gives ids: the statement makes a temporary relation.
   std::function<void()> make_temporary;

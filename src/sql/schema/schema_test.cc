@@ -79,6 +79,7 @@ class SchemaRunner final : public datadriven::Runner {
     context.catalog = &catalog_;
     context.eval = &eval;
     context.changes = &changes;
+    context.scope.user = context.session_user = kRootRoleId;
     CatalogView view(context.scope);
     view.ReadAnew();
     context.view = &view;

@@ -209,6 +209,19 @@ SqlStatus AddColumns(const std::vector<ViewColumn>& columns, const ast::Names& n
   return {};
 }
 
+// Runs the query into the table. Returns the number of rows.
+Task<SqlResult<int64_t>> Populate(const ast::Statement* source, DescriptorId table,
+                                  DescriptorId owner, SchemaContext* context) {
+  int64_t rows = 0;
+  std::function<Task<SqlStatus>()> insert = [&]() -> Task<SqlStatus> {
+    CO_ASSIGN_OR_RETURN(rows, co_await context->insert_query(source, table));
+    co_return SqlStatus();
+  };
+  SqlStatus inserted = co_await RunAsOwner(owner, std::move(insert), context);
+  CO_RETURN_IF_ERROR(inserted);
+  co_return rows;
+}
+
 std::string TagOf(const ast::CreateTableAsStatement& create, std::optional<int64_t> rows) {
   if (rows.has_value()) return fmt::format("SELECT {}", *rows);
   return create.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
@@ -258,7 +271,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
       co_await PutNewAccess(std::make_shared<const TableDescriptor>(std::move(table)), context);
   CO_RETURN_IF_ERROR(given);
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
-  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await context->insert_query(source, id, owner));
+  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await Populate(source, id, owner, context));
   co_return TagOf(*create, rows);
 }
 
@@ -305,7 +318,7 @@ Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, Schem
   CO_RETURN_IF_ERROR(bound);
   CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   const ast::Statement* const source = parsed[0].statement.get();
-  auto rows = co_await context->insert_query(source, id, owner);
+  auto rows = co_await Populate(source, id, owner, context);
   CO_RETURN_IF_ERROR(rows);
   co_return std::string("REFRESH MATERIALIZED VIEW");
 }

@@ -154,7 +154,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
   if (!loaded.version.empty() && guarded_.emplace(id, loaded.version).second) {
     session_.AddGuards({{id, loaded.version}});
   }
-  const DescriptorId caller = session_.acting_for_.value_or(session_.settings_.user().id);
+  const DescriptorId caller = session_.settings_.user().id;
   const DescriptorId user = routine->security_definer ? routine->owner : caller;
   const Key key(oid, of_trigger == nullptr ? 0 : of_trigger->id, user,
                 session_.acting_path_.value_or(std::vector<std::string>()));

@@ -1,4 +1,6 @@
 // Who the session acts as, and what he may do where no statement is planned.
+#include "sql/session/acting_role.h"
+#include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
 
@@ -9,8 +11,24 @@ RolesPtr SessionImpl::KnownRoles() const {
   return roles != nullptr ? roles : std::make_shared<const Roles>(StoredRoles());
 }
 
-std::string SessionImpl::current_user() const {
-  return acting_for_.has_value() ? KnownRoles()->NameOf(*acting_for_) : settings_.user_name();
+Task<SqlResult<Settings::Actor>> RoutineRunner::FindActor(DescriptorId role) {
+  RolesPtr roles = session_.KnownRoles();
+  // The cached roles may lack a new one.
+  if (roles->Find(role) == nullptr) {
+    SqlStatus loaded = co_await session_.LoadRoles();
+    CO_RETURN_IF_ERROR(loaded);
+    roles = std::exchange(session_.roles_, nullptr);
+  }
+  co_return Settings::Actor{{role, roles->IsSuperuser(role)}, roles->NameOf(role)};
+}
+
+Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
+                                     std::function<Task<SqlStatus>()> work) {
+  if (owner == session_.settings_.user().id) co_return co_await work();
+  CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await FindActor(owner));
+  actor.restricted = purpose == Purpose::kMaintenance;
+  const ActingRole acting(&session_.settings_, std::move(actor));
+  co_return co_await work();
 }
 
 Task<SqlStatus> SessionImpl::LoadRoles() {

@@ -82,7 +82,7 @@ CatalogScope SessionImpl::Scope() const {
   const auto named = std::ranges::find(path, kTemporarySchema);
   if (!temporary_.is_open() && named != path.end()) path.erase(named);
   if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
-  scope.user = acting_for_.value_or(settings_.user().id);
+  scope.user = settings_.user().id;
   scope.row_security = settings_.row_security();
   return scope;
 }
@@ -203,6 +203,7 @@ bool SessionImpl::HasPlan(const PreparedStatement& statement) {
   const bool fresh = txn_.has_kv() && txn_.changes().changed;
   return statement.plan != nullptr && statement.plan->cacheable && !fresh &&
          statement.plan_epoch == settings_.plan_epoch() &&
+         statement.planned_for == settings_.user().id &&
          statement.stats_epoch == services_->statistics->epoch() &&
          statement.temporary_version == temporary_.version();
 }
@@ -237,6 +238,7 @@ Task<SqlStatus> SessionImpl::EnsurePlan(PreparedStatement* statement, bool tells
   // Nor one for the row that a cursor is on its next move.
   const bool once = fresh || CursorOf(*statement->statement()) != nullptr;
   statement->plan_epoch = once ? 0 : settings_.plan_epoch();
+  statement->planned_for = settings_.user().id;
   statement->stats_epoch = stats_epoch;
   statement->temporary_version = temporary_.version();
   co_return SqlStatus();

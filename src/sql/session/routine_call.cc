@@ -128,6 +128,22 @@ const Expr* ProcedureCall(const PhysicalNode& node) {
   return node.inputs.empty() ? nullptr : ProcedureCall(*node.inputs[0]);
 }
 
+// 42501 for a statement that would change what the session's own user runs or hears later.
+SqlStatus CheckUnrestricted(const ast::Statement& statement) {
+  using Kind = ast::StatementKind;
+  constexpr std::pair<Kind, std::string_view> kRefused[] = {
+      {Kind::kPrepare, "PREPARE"},   {Kind::kDeallocate, "DEALLOCATE"},
+      {Kind::kDiscard, "DISCARD"},   {Kind::kDeclareCursor, "DECLARE CURSOR"},
+      {Kind::kCloseCursor, "CLOSE"}, {Kind::kListen, "LISTEN"},
+      {Kind::kUnlisten, "UNLISTEN"}};
+  for (const auto& [kind, name] : kRefused) {
+    if (statement.kind != kind) continue;
+    return errors::InsufficientPrivilege("cannot execute " + std::string(name) +
+                                         " within security-restricted operation");
+  }
+  return {};
+}
+
 constexpr std::string_view kSelect = "SELECT ";
 
 // The variables of a statement belong to another call again when this one is done with it.
@@ -213,6 +229,8 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
 
 Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
                                                 std::vector<Datum> parameters, int64_t most) {
+  // A statement that is run again would undo its caller's rows along with its own.
+  const OpenWriters::Seal seal(&session_.txn_.writers());
   RowCollector collector(session_.services_->memory, session_.notices_);
   ResultBuffer out(&collector, /*simple=*/true);
   Portal portal;
@@ -221,6 +239,8 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   call.parameters = std::move(parameters);
   call.out = &out;
   call.alone = false;
+  if (session_.settings_.restricted())
+    CO_RETURN_IF_ERROR(CheckUnrestricted(*statement->statement()));
   const bool planned = SessionImpl::IsPlanned(*statement->statement());
   using Kind = ast::StatementKind;
   const Kind kind = statement->statement()->kind;

@@ -5,6 +5,7 @@
 
 #include "sql/expr/collate.h"
 #include "sql/schema/routine_body.h"
+#include "sql/session/acting_role.h"
 #include "sql/session/routine_call.h"
 #include "sql/types/errors.h"
 
@@ -169,10 +170,13 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   }
   std::optional<OpenWriters::Seal> seal;
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
-  const auto acting_for = session_.acting_for_;
+  std::optional<ActingRole> definer;
+  if (routine.security_definer) {
+    CO_ASSIGN_OR_RETURN(Settings::Actor owner, co_await FindActor(routine.owner));
+    definer.emplace(&session_.settings_, std::move(owner));
+  }
   const auto acting_path = session_.acting_path_;
   const auto catalog = session_.catalog_;
-  if (routine.security_definer) session_.acting_for_ = routine.owner;
   std::vector<std::pair<std::string, std::string>> before;
   SqlStatus set;
   for (const auto& [name, value] : routine.settings) {
@@ -197,7 +201,6 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   const bool other_path = session_.acting_path_ != acting_path;
   if (other_path) session_.catalog_ = catalog;
   if (!before.empty() || other_path) session_.TakeFormat();
-  session_.acting_for_ = acting_for;
   session_.acting_path_ = acting_path;
   co_return run;
 }

@@ -55,6 +55,8 @@ class RoutineRunner final : public RoutineHost {
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
   Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
                                              bool as_columns) override;
+  Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
+                        std::function<Task<SqlStatus>()> work) override;
   Task<SqlStatus> FireStatement(ChangedRows change, char timing, const std::vector<Row>* old_rows,
                                 const std::vector<Row>* new_rows) override;
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
@@ -78,6 +80,7 @@ class RoutineRunner final : public RoutineHost {
 
   Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
+  Task<SqlResult<Settings::Actor>> FindActor(DescriptorId role);
   Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
   std::vector<std::string> PathOf(const std::string& text) const;
   // Runs it over the parameters in the frame.

@@ -53,6 +53,7 @@ PreparedPtr SessionImpl::FindKnown(std::shared_ptr<const std::string> source) {
     statement->plan = std::move(entry->plan);
     statement->quick = std::move(entry->quick);
     statement->plan_epoch = settings_.plan_epoch();
+    statement->planned_for = settings_.user().id;
     statement->stats_epoch = entry->stats_epoch;
     statement->for_values = entry->for_values;
     statement->temporary_version = temporary_.version();

@@ -203,7 +203,7 @@ Task<SqlStatus> SessionImpl::LockOne(const TableDescriptor* table, LockStrength 
 
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunLock(const StatementCall* run) {
   const auto& lock = ast::As<ast::LockTableStatement>(*run->statement->statement());
-  if (!txn_.is_explicit()) {
+  if (!txn_.is_explicit() && run->alone) {
     co_return errors::Make("25P01", "LOCK TABLE can only be used in transaction blocks");
   }
   const LockStrength mode = ModeOf(lock.mode);

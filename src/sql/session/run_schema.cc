@@ -79,7 +79,6 @@ int64_t SessionImpl::EstimateRows(DescriptorId table) const {
 }
 
 Task<SqlStatus> SessionImpl::ContinueIndexBuild(IndexBuild build) {
-  acting_for_ = build.user;
   EvalContext eval;
   const FormatSettings settings = format_;
   eval.settings = &settings;
@@ -124,26 +123,16 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
       temporary_.SetOnCommit(table, ActionOf(on_commit));
     };
   };
-  if (MakesTemporary(*statement)) context.make_temporary();
-  context.txn = txn_.BeginKvIfNeeded();
-  context.catalog = services_->catalog;
-  context.memory = services_->memory;
-  context.scope = Scope();
-  context.session_user = settings_.session_user().id;
+  if (MakesTemporary(*statement)) {
+    // It would hide the relations that the session's later statements name.
+    if (settings_.restricted()) {
+      co_return errors::InsufficientPrivilege(
+          "cannot create temporary table within security-restricted operation");
+    }
+    context.make_temporary();
+  }
+  PrepareSchemaChange(run, &context);
   context.eval = &eval;
-  context.sequences = &sequences_;
-  context.routines = routines_.get();
-  context.reserve_row_ids = [this](int64_t count) { return row_ids_.Reserve(count); };
-  context.describe_query = [this, run](const ast::Statement* source) {
-    return DescribeSource(run, source);
-  };
-  context.insert_query = [this, run](const ast::Statement* source, DescriptorId table,
-                                     DescriptorId user) {
-    return InsertSource(run, source, table, user);
-  };
-  context.alone = run->alone && !txn_.is_explicit();
-  context.last = run->simple || run->out->IsBeforeSync();
-  context.estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
   BuildProgress progress(activity_.get());
   context.tell_progress = [&](const IndexBuild& build) { progress.Tell(build); };
   context.changes = &txn_.changes();

@@ -86,11 +86,8 @@ Task<SqlResult<std::vector<ViewDescriptor::Column>>> SessionImpl::DescribeSource
 
 Task<SqlResult<int64_t>> SessionImpl::InsertSource(const StatementCall* run,
                                                    const ast::Statement* statement,
-                                                   DescriptorId table, DescriptorId user) {
-  const std::optional<DescriptorId> before = std::exchange(acting_for_, user);
-  SqlResult<Source> planned = co_await PlanSource(run, statement);
-  acting_for_ = before;
-  CO_ASSIGN_OR_RETURN(Source source, std::move(planned));
+                                                   DescriptorId table) {
+  CO_ASSIGN_OR_RETURN(Source source, co_await PlanSource(run, statement));
   PlannedCopy target;
   ast::QualifiedName name;
   name.schema = kByIdSchema;

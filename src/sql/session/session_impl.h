@@ -74,7 +74,8 @@ struct PreparedStatement {
   PlanPtr plan;
   std::shared_ptr<const QuickPoint> quick;  // what the plan comes to; null: no such thing
   uint64_t plan_epoch = 0;
-  uint64_t stats_epoch = 0;  // of the statistics that the plan rests on
+  DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
+  uint64_t stats_epoch = 0;            // of the statistics that the plan rests on
   ForValues for_values;
   uint64_t temporary_version = 0;  // of the session's temporary relations
   // As the client was told; a later plan must agree.
@@ -189,7 +190,7 @@ class SessionImpl final : public Session, public FunctionHost {
   // --- FunctionHost ---
   std::string database() const override { return database_.name; }
   uint32_t database_id() const override { return database_.id; }
-  std::string current_user() const override;
+  std::string current_user() const override { return settings_.user_name(); }
   std::string session_user() const override { return settings_.session_user_name(); }
   std::vector<std::string> search_path() const override;
   int32_t process_id() const override { return options_.process_id; }
@@ -484,9 +485,8 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<SqlResult<Source>> PlanSource(const StatementCall* run, const ast::Statement* statement);
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeSource(
       const StatementCall* run, const ast::Statement* statement);
-  // `user`: by whose rights the source is read.
   Task<SqlResult<int64_t>> InsertSource(const StatementCall* run, const ast::Statement* statement,
-                                        DescriptorId table, DescriptorId user);
+                                        DescriptorId table);
   // run_ranges.cc
   static std::vector<ResultColumn> RangeColumns();
   Task<SqlResult<kv::Key>> SplitKey(const ast::ExprList* point, const IndexDescriptor* of,
@@ -523,10 +523,8 @@ class SessionImpl final : public Session, public FunctionHost {
   SessionCalls calls_;
   std::vector<SqlError> warnings_;
   size_t warnings_left_out_ = 0;
-  RolesPtr roles_;         // for the SET that runs
-  bool is_proven_ = true;  // who the session is
-  // In place of the user: while something is planned, or a function runs by its owner's rights.
-  std::optional<DescriptorId> acting_for_;
+  RolesPtr roles_;                                       // for the SET that runs
+  bool is_proven_ = true;                                // who the session is
   std::optional<std::vector<std::string>> acting_path_;  // a function's own search_path
   ResultBuffer* notices_ = nullptr;                      // of the statement that runs
   const std::unique_ptr<RoutineRunner> routines_;

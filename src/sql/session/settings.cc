@@ -232,6 +232,13 @@ void Settings::TakeIdentity() {
   Apply("search_path");  // for "$user"
 }
 
+SqlStatus Settings::CheckMayChangeRole(const std::string& name) const {
+  if (actor_ == nullptr || !IsIdentity(name)) return {};
+  return errors::InsufficientPrivilege(fmt::format(
+      "cannot set parameter \"{}\" within {}", name,
+      actor_->restricted ? "security-restricted operation" : "security-definer function"));
+}
+
 // With another session user goes the role that the last one has taken on.
 void Settings::ForgetRole(bool local) {
   Put(true, "role", std::nullopt);
@@ -267,7 +274,8 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
       setting->cluster != nullptr) {
     RETURN_IF_ERROR(CheckChangeable(*setting));
   }
-  if (setting->context == SettingDefinition::Context::kSuperuser && !user_.superuser) {
+  RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
+  if (setting->context == SettingDefinition::Context::kSuperuser && !user().superuser) {
     return errors::InsufficientPrivilege("permission denied to set parameter \"" + setting->name +
                                          "\"");
   }
@@ -327,6 +335,7 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
     return {};
   }
   RETURN_IF_ERROR(CheckChangeable(*setting));
+  RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
   if (local) {
     const auto startup = startup_.find(setting->name);
     return Set(name, startup == startup_.end() ? setting->default_value : startup->second, true);

@@ -44,6 +44,13 @@ class Settings {
     DescriptorId id = kRootRoleId;
     bool superuser = true;
   };
+  // A role that stands in for the session's own: see acting_role.h.
+  struct Actor {
+    Role role;
+    std::string name;
+    // The session's user has not asked for this code to run, so it must leave the session as it is.
+    bool restricted = false;
+  };
   // Finds whom SET ROLE or SET SESSION AUTHORIZATION (`setting`) names. 22023, 42501.
   using FindRole =
       std::function<SqlResult<Role>(std::string_view setting, const std::string& name)>;
@@ -93,9 +100,10 @@ class Settings {
   kv::Isolation isolation() const { return isolation_; }
   // search_path with "$user" resolved; without pg_catalog.
   const std::vector<std::string>& search_path() const { return search_path_; }
-  // CURRENT_USER, whose privileges count, and SESSION_USER.
-  const Role& user() const { return user_; }
-  const std::string& user_name() const { return user_name_; }
+  // CURRENT_USER, the acting role that every privilege check reads, and SESSION_USER.
+  const Role& user() const { return actor_ == nullptr ? user_ : actor_->role; }
+  const std::string& user_name() const { return actor_ == nullptr ? user_name_ : actor_->name; }
+  bool restricted() const { return actor_ != nullptr && actor_->restricted; }
   const Role& session_user() const { return session_user_; }
   const std::string& session_user_name() const { return session_user_name_; }
   // row_security: off refuses what policies would change.
@@ -107,6 +115,7 @@ class Settings {
   bool ShowsNotice(std::string_view severity) const;
 
  private:
+  friend class ActingRole;
   using Values = std::map<std::string, std::string>;  // by canonical name
   struct Change {
     bool local;
@@ -118,6 +127,7 @@ class Settings {
   // The name and value as they are kept.
   SqlResult<std::pair<std::string, std::string>> Canonical(std::string_view name,
                                                            std::string_view value, bool startup);
+  SqlStatus CheckMayChangeRole(const std::string& name) const;
   void TakeIdentity();
   void ForgetRole(bool local);
   std::string ValueOf(const SettingDefinition& setting) const;
@@ -132,6 +142,7 @@ class Settings {
   std::map<std::string, Role> roles_;  // that were named
   Role user_;
   std::string user_name_;
+  const Actor* actor_ = nullptr;
   Role session_user_;
   std::string session_user_name_;
   bool row_security_ = true;

@@ -329,6 +329,7 @@ class InsertBinder {
     node_->excluded_columns = AddRowColumns(&context_, *table_, "excluded");
     Scope scope;
     target_.AddToScope(&context_, node_->existing_columns, &scope);
+    target_.NoteReadable(&context_, node_->excluded_columns);
     Scope excluded;
     AddRowToScope(*table_, "excluded", node_->excluded_columns, &excluded);
     scope.AddTable({.alias = "excluded"});

@@ -13,6 +13,15 @@ namespace {
 // Views of views, as deep as their queries can be bound in each other.
 constexpr int kViewsMax = 100;
 
+LogicalPtr WithBarrier(LogicalPtr rows) {
+  auto barrier = std::make_unique<LogicalLimit>();
+  barrier->columns = rows->columns;
+  barrier->offset = MakeConstant(Type{TypeId::kInt8}, Datum::Int(0));
+  barrier->barrier = true;
+  barrier->inputs.push_back(std::move(rows));
+  return barrier;
+}
+
 }  // namespace
 
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
@@ -49,6 +58,7 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
   ASSIGN_OR_RETURN(BoundFrom derived, Derived(*std::move(bound), name, alias.columns, position));
   BoundFrom out;
   out.plan = std::move(derived.plan);
+  if (context_.view->AccessOf(view.id).is_barrier()) out.plan = WithBarrier(std::move(out.plan));
   ScopeTable entry{.alias = name, .relation = view.name};
   if (alias.name.empty()) entry.schema = context_.view->SchemaName(view.schema_id);
   out.scope.AddTable(std::move(entry));

@@ -48,8 +48,18 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
     return RemapColumns(e, [&](int ordinal) { return row[static_cast<size_t>(ordinal)]; });
   };
   ExprList conditions;
-  for (const ViewTarget::Level& level : view.levels)
-    conditions.push_back(over_scan(level.condition));
+  // A barrier's conditions guard the scan as policies do. If there are policies, those come first,
+  // and the filter above them keeps the order of the rest.
+  LogicalScan* const scan = view.table->is_view ? nullptr : &As<LogicalScan>(*from->plan);
+  const bool guards = scan != nullptr && !scan->secured;
+  for (const ViewTarget::Level& level : view.levels) {
+    if (guards && level.guarded) {
+      SplitConjuncts(over_scan(level.condition), &scan->filters);
+      scan->secured = true;
+    } else {
+      conditions.push_back(over_scan(level.condition));
+    }
+  }
   if (!conditions.empty()) {
     auto filter = std::make_unique<LogicalFilter>();
     filter->columns = from->plan->columns;
@@ -217,8 +227,7 @@ SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
   return ordinal;
 }
 
-void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids,
-                              Scope* scope) {
+void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const {
   // The last use is the table's, unless its user may do everything.
   if (first_use != end_use && AsTable(context->uses[end_use - 1].relation) != nullptr) {
     RelationUse& use = context->uses[end_use - 1];
@@ -226,6 +235,11 @@ void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>&
       use.columns.emplace(ids[i], instance.table->columns[i].id);
     }
   }
+}
+
+void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids,
+                              Scope* scope) {
+  NoteReadable(context, ids);
   if (!view.has_value()) {
     return AddRowToScope(*instance.table, instance.alias, ids, scope,
                          context->view->SchemaName(instance.table->schema_id));

@@ -51,6 +51,8 @@ struct ChangeTarget {
   SqlResult<int> OrdinalOf(const ast::TargetColumn& column, std::string_view what) const;
   // Makes the columns of a row of the table known, `ids` by ordinal, as statements see them.
   void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope);
+  // Notes that naming one of `ids`, by ordinal, needs SELECT on that column of the table.
+  void NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const;
   // Expressions over that scope, over the row's columns alone.
   void ResolveComputed(ExprList* exprs) const;
   // Notes which columns are written, by their ordinals: `what` as in BindTarget.

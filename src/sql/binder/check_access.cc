@@ -116,10 +116,9 @@ SqlResult<std::vector<std::pair<std::string, ExprPtr>>> ConditionsFor(
     if (!HoldsFor(policy, *context->view->FindRoles(), user, command)) continue;
     const bool check = written && !policy.allowed.empty();
     const std::string& stored = check ? policy.allowed : policy.visible;
-    ExprPtr condition = MakeConstant(Type{TypeId::kBool}, Datum::Bool(true));
-    if (!stored.empty()) {
-      ASSIGN_OR_RETURN(condition, ConditionOf(context, user, stored, table));
-    }
+    // Without a condition for these rows, a policy neither admits nor restricts any.
+    if (stored.empty()) continue;
+    ASSIGN_OR_RETURN(ExprPtr condition, ConditionOf(context, user, stored, table));
     if (policy.permissive) {
       any.push_back(std::move(condition));
     } else {

@@ -138,6 +138,10 @@ class Reader {
     below.views.insert(below.views.begin(), std::make_shared<const ViewDescriptor>(view));
     below.columns = std::move(columns);
     if (level.condition != nullptr) below.levels.push_back(std::move(level));
+    const bool has_barrier = std::ranges::any_of(below.levels, &ViewTarget::Level::guarded);
+    if (!has_barrier && catalog_.AccessOf(view.id).is_barrier()) {
+      for (ViewTarget::Level& one : below.levels) one.guarded = true;
+    }
     return below;
   }
 

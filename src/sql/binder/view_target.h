@@ -28,6 +28,7 @@ struct ViewTarget {
     std::string view;
     ExprPtr condition;
     bool checked = false;  // by WITH CHECK OPTION
+    bool guarded = false;  // of the innermost security barrier, or of a view below it
   };
   std::string name;
   TablePtr table;  // or TableOfView of a view that has INSTEAD OF triggers

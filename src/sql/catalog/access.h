@@ -37,6 +37,12 @@ struct RelationAccess {
   bool row_security = false;
   bool forced_row_security = false;  // for the owner, too
   std::vector<Policy> policies;      // by name
+
+  // A view WITH (security_barrier). It shares the flag that only tables use, so that nodes of
+  // release 0.2 can read and rewrite the record.
+  bool is_barrier() const { return forced_row_security; }
+  void set_barrier(bool barrier) { forced_row_security = barrier; }
+
   friend bool operator==(const RelationAccess&, const RelationAccess&) = default;
 };
 

@@ -42,6 +42,7 @@ Datum OptionsOf(const TableDescriptor& table) {
 // What WITH says before the query, and WITH CHECK OPTION behind it.
 Datum OptionsOf(const ViewDescriptor& view, const RelationAccess& access) {
   std::vector<Datum> options;
+  if (access.is_barrier()) options.push_back(Datum::String("security_barrier=true"));
   if (access.as_invoker) options.push_back(Datum::String("security_invoker=true"));
   if (view.check != ViewDescriptor::Check::kNone) {
     const bool local = view.check == ViewDescriptor::Check::kLocal;

@@ -232,6 +232,37 @@ void PushIntoScan(LogicalPtr& node, ExprList conjuncts) {
   if (!telling.empty()) FilterHere(node, std::move(telling));
 }
 
+// Adds the columns below `node` that are stored values of tables, and not computed from them.
+void CollectStored(const LogicalNode& node, IdSet* stored) {
+  for (const LogicalPtr& input : node.inputs) CollectStored(*input, stored);
+  if (node.kind == LogicalKind::kScan) stored->insert(node.columns.begin(), node.columns.end());
+  for (size_t i = 0; i < node.columns.size(); ++i) {
+    bool passes = false;
+    if (node.kind == LogicalKind::kProject) {
+      const Expr& value = *As<LogicalProject>(node).exprs[i];
+      passes = value.kind == ExprKind::kColumn && stored->contains(value.index);
+    } else if (node.kind == LogicalKind::kSetOp) {
+      passes = std::ranges::all_of(node.inputs, [&](const LogicalPtr& input) {
+        return stored->contains(input->columns[i]);
+      });
+    }
+    if (passes) stored->insert(node.columns[i]);
+  }
+}
+
+void PushThroughBarrier(LogicalPtr& node, ExprList conjuncts) {
+  const IdSet own = SetOf(node->columns);
+  IdSet stored;
+  CollectStored(*node, &stored);
+  // Their expressions would move down with the condition, and may fail on hidden rows.
+  const IdSet computed = Without(node->columns, {stored.begin(), stored.end()});
+  const IsValueFn is_value = [&](const Expr& e) { return Avoids(e, own); };
+  ExprList below = TakeIf(
+      &conjuncts, [&](const Expr& e) { return Avoids(e, computed) && TellsNothing(e, is_value); });
+  Push(node->inputs[0], std::move(below));
+  FilterHere(node, std::move(conjuncts));
+}
+
 // Puts the conjuncts as far below `node` as they can go.
 void Push(LogicalPtr& node, ExprList conjuncts) {
   // A volatile condition stays where it was written.
@@ -284,6 +315,8 @@ void Push(LogicalPtr& node, ExprList conjuncts) {
       return PushPast(node, std::move(conjuncts), Without(node->columns, on));
     }
     case LogicalKind::kLimit:
+      if (As<LogicalLimit>(*node).barrier) return PushThroughBarrier(node, std::move(conjuncts));
+      break;
     case LogicalKind::kValues:
     case LogicalKind::kFunctionScan:
     case LogicalKind::kCteScan:

@@ -209,6 +209,9 @@ struct LogicalLimit final : LogicalNodeOf<LogicalKind::kLimit> {
   ExprPtr limit;
   ExprPtr offset;
   std::vector<LogicalSortKey> keys;
+  // OFFSET 0 around a view WITH (security_barrier): only conditions that cannot reveal a row may
+  // move below it.
+  bool barrier = false;
 };
 
 // New ids; by position from the inputs' columns.

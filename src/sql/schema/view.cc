@@ -25,7 +25,6 @@ SqlResult<ViewDescriptor::Check> CheckOptionOf(const ast::CreateViewStatement& c
                 : create.check == Written::kLocal ? Check::kLocal
                                                   : Check::kCascaded;
   for (const ast::Option& option : create.options) {
-    // A function that tells of its arguments is none of the system's: each view is such a barrier.
     if (option.name == "security_barrier" || option.name == "security_invoker") continue;
     if (option.name != "check_option") {
       return errors::InvalidParameterValue(
@@ -40,11 +39,10 @@ SqlResult<ViewDescriptor::Check> CheckOptionOf(const ast::CreateViewStatement& c
   return check;
 }
 
-// Whether what the view shows depends on who looks, and not on its owner.
-bool ShowsAsInvoker(const ast::CreateViewStatement& create) {
-  return std::ranges::any_of(create.options, [](const ast::Option& option) {
-    const bool off = option.text == "false" || option.text == "off" || option.text == "0";
-    return option.name == "security_invoker" && !off;
+bool HasOption(const ast::CreateViewStatement& create, std::string_view name) {
+  return std::ranges::any_of(create.options, [name](const ast::Option& option) {
+    constexpr std::string_view kOff[] = {"false", "f", "off", "no", "n", "0"};
+    return option.name == name && std::ranges::count(kOff, option.text) == 0;
   });
 }
 
@@ -111,12 +109,13 @@ Task<SqlResult<ViewDefinition>> Define(const ast::Query* query, ast::Names names
   co_return definition;
 }
 
-Task<SqlStatus> NoteInvoker(DescriptorId view, bool as_invoker, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, view));
-  if (access.as_invoker != as_invoker) {
-    access.as_invoker = as_invoker;
-    PutRelationAccess(context->txn, view, access);
-  }
+Task<SqlStatus> StoreSecurityOptions(DescriptorId view, const ast::CreateViewStatement* create,
+                                     SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RelationAccess before, co_await ReadRelationAccess(context->txn, view));
+  RelationAccess access = before;
+  access.as_invoker = HasOption(*create, "security_invoker");
+  access.set_barrier(HasOption(*create, "security_barrier"));
+  if (access != before) PutRelationAccess(context->txn, view, access);
   co_return SqlStatus();
 }
 
@@ -182,7 +181,7 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
   SqlStatus given = co_await (taken.has_value() ? CheckMayUse(AskedTypesOf(made), context)
                                                 : PutNewAccess(made, context));
   CO_RETURN_IF_ERROR(given);
-  SqlStatus noted = co_await NoteInvoker(made->id, ShowsAsInvoker(*create), context);
+  SqlStatus noted = co_await StoreSecurityOptions(made->id, create, context);
   CO_RETURN_IF_ERROR(noted);
   co_return std::string("CREATE VIEW");
 }

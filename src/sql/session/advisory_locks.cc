@@ -290,6 +290,7 @@ Task<SqlResult<int64_t>> SessionLocks::Take(AdvisoryCall call, AdvisoryLock lock
   }
   Counts& counts = held_[{lock, call.shared}];
   ++(call.of_transaction ? counts.transaction : counts.session);
+  if (!call.of_transaction) log_.emplace_back(std::pair(lock, call.shared));
   co_return 1;
 }
 
@@ -309,8 +310,24 @@ Task<SqlResult<int64_t>> SessionLocks::Run(AdvisoryCall call) {
   const auto held = held_.find({lock, call.shared});
   if (held == held_.end() || held->second.session == 0) co_return 0;
   --held->second.session;
+  log_.emplace_back();
   co_await ReleaseUncounted();
   co_return 1;
+}
+
+bool SessionLocks::CanRewind(size_t mark) const {
+  for (size_t i = mark; i < log_.size(); ++i) {
+    if (!log_[i].has_value()) return false;
+  }
+  return true;
+}
+
+void SessionLocks::Rewind(size_t mark) {
+  for (; log_.size() > mark; log_.pop_back()) {
+    Counts& counts = held_.at(*log_.back());
+    --counts.session;
+    ++counts.transaction;
+  }
 }
 
 Task<void> SessionLocks::EndTransaction() {
@@ -319,6 +336,7 @@ Task<void> SessionLocks::EndTransaction() {
 }
 
 Task<void> SessionLocks::UnlockAll() {
+  log_.emplace_back();
   for (auto& [key, counts] : held_) counts.session = 0;
   co_await ReleaseUncounted();
 }

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -106,6 +107,13 @@ class SessionLocks {
   // Gives up the locks of the session.
   Task<void> UnlockAll();
 
+  // For a statement that is run again. Rewind gives up the session's locks that were taken since
+  // the mark, so that none is counted twice; they stay with the transaction, as row locks do.
+  // REQUIRES: CanRewind, which is false if a lock was released since.
+  size_t Mark() const { return log_.size(); }
+  bool CanRewind(size_t mark) const;
+  void Rewind(size_t mark);
+
   bool empty() const { return held_.empty(); }
   // What it was waiting for last, and whether it is to be shared.
   const std::pair<AdvisoryLock, bool>& wanted() const { return wanted_; }
@@ -114,7 +122,10 @@ class SessionLocks {
   // Whether Run was called since ForgetCalls(): what has called it cannot be run again unnoticed.
   bool called() const { return called_; }
   void NoteCall() { called_ = true; }
-  void ForgetCalls() { called_ = false; }
+  void ForgetCalls() {
+    called_ = false;
+    log_.clear();
+  }
 
  private:
   // How often, by the session and by its transaction.
@@ -136,6 +147,8 @@ class SessionLocks {
   Held held_;            // by lock and whether it is shared
   uint64_t member_ = 0;  // that holds them, the first if there were several
   bool called_ = false;
+  // The session-level locks that were taken since ForgetCalls(); nullopt for a release.
+  std::vector<std::optional<Held::key_type>> log_;
   std::pair<AdvisoryLock, bool> wanted_;
 };
 

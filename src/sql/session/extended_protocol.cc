@@ -93,6 +93,7 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
     (*prepared)->made_micros = clock_time();
     const ast::Statement& statement = *(*prepared)->statement();
     if (IsPlanned(statement) || statement.kind == ast::StatementKind::kDeclareCursor) {
+      if (txn_.data_statements() == 0) sequences_.Settle();
       txn_.MarkRestart();
       for (int attempt = 0;; ++attempt) {
         status = co_await EnsurePlan(prepared->get(), /*tells=*/true);
@@ -261,8 +262,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunWithRetries(StatementCall run) {
       continue;
     }
     if (!co_await Backoff(attempt)) co_return interrupt_->Check().error();
-    co_await txn_.Restart();
-    TakeBack(out);
+    co_await TakeBack(out);
   }
 }
 
@@ -337,14 +337,6 @@ Task<SqlStatus> SessionImpl::EndSequence() {
     GiveTag();
     co_return SqlStatus();
   }
-  SqlStatus held;
-  if (!txn_.failed()) held = co_await PrepareCommit();
-  if (!held.has_value()) {
-    pending_sink_ = nullptr;
-    co_await txn_.Rollback();
-    SettleHeld(/*committed=*/false);
-    co_return held;
-  }
   if (txn_.failed()) {
     GiveTag();
     co_await txn_.Rollback();
@@ -355,44 +347,40 @@ Task<SqlStatus> SessionImpl::EndSequence() {
     co_return SqlStatus();
   }
   for (int attempt = 0;; ++attempt) {
-    SqlStatus status;
-    {
-      const WaitScope wait(activity_.get(), Activity::Wait::kCommit);
-      status = co_await txn_.Commit();
-    }
-    SettleHeld(status.has_value());
+    SqlStatus status = co_await CommitTransaction();
     if (status.has_value()) {
       GiveTag();
       co_return status;
     }
     const bool again = status.error().sqlstate == sqlstate::kSerializationFailure &&
                        replay_.has_value() && attempt < kTxnRetriesMax;
-    if (!again || !co_await Backoff(attempt)) {
-      pending_sink_ = nullptr;
-      replay_.reset();
-      co_return Interrupted(status.error());
-    }
-    ResultBuffer out(pending_sink_, /*simple=*/false);
-    sequences_.Rewind();
-    CountRestart(replay_->statement.get());
-    StatementCall run = *replay_;
-    run.out = &out;
-    run.simple = false;
-    Outcome outcome = co_await RunWithRetries(std::move(run));
-    if (outcome.has_value()) {
-      SqlStatus checked = co_await CheckDeferred(txn_.deferred().all());
-      if (!checked.has_value()) outcome = checked.error();
-    }
-    const auto tag = out.TakeLastTag();
-    if (outcome.has_value() && tag.has_value() && out.unused()) {
-      pending_tag_ = *tag;
-    } else {
-      pending_sink_ = nullptr;
-      replay_.reset();
-      co_await txn_.Rollback();
-      co_return outcome.has_value() ? status : SqlStatus(outcome.error());
-    }
+    if (again && co_await Backoff(attempt) && co_await ReplayPending(&status)) continue;
+    pending_sink_ = nullptr;
+    replay_.reset();
+    co_return Interrupted(status.error());
   }
+}
+
+// Runs the statement again whose commit has failed. Returns false if the client has to be told of
+// *failure, which becomes the statement's own error if it has one.
+Task<bool> SessionImpl::ReplayPending(SqlStatus* failure) {
+  ResultBuffer out(pending_sink_, /*simple=*/false);
+  co_await TakeBack(&out);
+  CountRestart(replay_->statement.get());
+  StatementCall run = *replay_;
+  run.out = &out;
+  run.simple = false;
+  const Outcome outcome = co_await RunWithRetries(std::move(run));
+  const auto tag = out.TakeLastTag();
+  if (outcome.has_value() && tag.has_value() && out.unused()) {
+    pending_tag_ = *tag;
+    // This time it may have taken a lock, which a further run would take again.
+    if (locks_.called()) replay_.reset();
+    co_return true;
+  }
+  co_await txn_.Rollback();
+  if (!outcome.has_value()) *failure = outcome.error();
+  co_return false;
 }
 
 }  // namespace steno::sql

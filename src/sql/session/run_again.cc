@@ -70,10 +70,10 @@ Task<bool> SessionImpl::RunAgain(std::optional<SqlError>* violation) {
     return interrupt_->reason() == Interrupt::Reason::kNone && !locks_.called();
   };
   if (!txn_.is_explicit() || txn_.savepoints() > 0 || !script_.has_lines()) co_return false;
+  const SessionSequences::Current seen = sequences_.current();
   while (may() && script_.CountAttempt()) {
-    if (!co_await Backoff(script_.attempts())) co_return false;
+    if (!co_await Backoff(script_.attempts())) break;
     co_await txn_.Restart();
-    sequences_.Rewind();
     bool fails = false;
     runs_again_ = true;
     const bool same = co_await RepeatLines(&fails, violation);
@@ -81,6 +81,7 @@ Task<bool> SessionImpl::RunAgain(std::optional<SqlError>* violation) {
     if (same) co_return true;
     if (!fails) break;
   }
+  sequences_.set_current(seen);
   script_.GiveUp();
   co_return false;
 }

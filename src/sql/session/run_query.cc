@@ -235,11 +235,12 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     // The rows and writes of an attempt that has to be made again are taken back.
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     const bool changes = ChangesRows(*plan);
-    const bool takes_back = WritesUnread(*plan) || (changes && txn_.looks_again());
+    // A failed attempt's writes are taken back, also those of the functions that a SELECT calls.
+    const bool takes_back = WritesUnread(*plan) || txn_.looks_again();
     const kv::SavepointToken before = takes_back ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = run->out->mark();
-    const size_t settings_before = settings_.Mark();
-    const DeferredChecks::Mark deferred_before = txn_.deferred().mark();
+    const Transaction::Checkpoint checkpoint = txn_.Save();
+    const int64_t inner_before = txn_.inner_statements();
     const bool logs = settings_.log_min_duration_ms() >= 0;
     const kv::TxnCosts costs_before = kv->costs();
     std::vector<Datum> parameters =
@@ -278,10 +279,10 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     }
     if (!outdated && !changed) co_return outcome;
     // What was written past the transaction, or is with the client, cannot be taken back.
-    const bool final = (changes && txn_.changes().changed) || !run->out->CutBack(output);
+    const bool may_have_written = changes || txn_.inner_statements() != inner_before;
+    const bool final = (may_have_written && txn_.changes().changed) || !run->out->CutBack(output);
     if (final || ++attempt >= (changed ? kLooksMax : kReplansMax)) co_return outcome;
-    settings_.RollbackTo(settings_before);
-    txn_.deferred().CutBack(deferred_before);
+    if (!txn_.Restore(checkpoint)) co_return outcome;
     if (outdated) ForgetPlan(statement, services_->catalog);
     ForgetLoadedCatalog();
     kv->ForgetError();

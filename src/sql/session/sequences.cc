@@ -254,7 +254,11 @@ Task<SqlResult<T>> SessionSequences::Ask(
     Held& held = held_[id];
     // Numbers that were taken by other rules, or of a value that has begun
     // anew.
-    if (held.sequence != nullptr && *held.sequence != *known.sequence) held.ready.clear();
+    if (held.sequence != nullptr && *held.sequence != *known.sequence) {
+      held.ready.clear();
+      held.again.clear();
+      held.set_before.clear();
+    }
     held.sequence = known.sequence;
     CO_ASSIGN_OR_RETURN(std::optional<T> answer, co_await ask(std::move(known)));
     if (answer.has_value()) co_return *std::move(answer);
@@ -271,7 +275,7 @@ SequenceValue& SessionSequences::OwnValue(const SequenceDescriptor& sequence) {
 Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count) {
   std::function<Task<Sequences::Answer<Sequences::Runs>>(KnownSequence)> take =
       [&](KnownSequence known) -> Task<Sequences::Answer<Sequences::Runs>> {
-    const int64_t missing = count - CountOf(held_[id].ready);
+    const int64_t missing = count - CountOf(held_[id].ready) - CountOf(held_[id].again);
     if (missing <= 0) return Given<Sequences::Runs>(Sequences::Runs());
     const int64_t wanted = std::max(missing, known.sequence->cache);
     if (IsTemporary(id)) {
@@ -288,19 +292,49 @@ Task<SqlStatus> SessionSequences::Reserve(DescriptorId id, int64_t count) {
 
 SqlResult<int64_t> SessionSequences::Next(DescriptorId id) {
   Held& held = held_[id];
-  const std::vector<SequenceRun> taken = Cut(&held.ready, 1);
+  const std::vector<SequenceRun> taken = Cut(held.again.empty() ? &held.ready : &held.again, 1);
   if (taken.empty()) return SequenceEnds(*held.sequence);
   const SequenceRun& one = taken[0];
-  const bool goes_on = !held.given.empty() && held.given.back().increment == one.increment &&
-                       one.next == held.given.back().At(held.given.back().count);
-  if (goes_on) {
-    ++held.given.back().count;
+  SequenceRun* const run =
+      held.logged.has_value() && *held.logged >= sealed_ ? &log_[*held.logged].given : nullptr;
+  if (run != nullptr && run->increment == one.increment && one.next == run->At(run->count)) {
+    ++run->count;
   } else {
-    held.given.push_back(one);
+    held.logged = log_.size();
+    log_.push_back({id, one, std::nullopt, held.current, last_});
   }
   held.current = one.next;
   last_ = id;
   return one.next;
+}
+
+Task<SqlResult<int64_t>> SessionSequences::Set(SequenceCall call) {
+  const DescriptorId id = call.sequence;
+  bool done = false;
+  std::function<Task<Sequences::Answer<SequenceValue>>(KnownSequence)> set =
+      [&](KnownSequence known) -> Task<Sequences::Answer<SequenceValue>> {
+    const SequenceValue value = {call.value, call.is_called};
+    const SqlStatus fits = CheckValue(*known.sequence, call.value);
+    if (!fits.has_value()) return Given<SequenceValue>(fits.error());
+    // Setting it a second time would give out the numbers again that others have got since.
+    done = !held_[id].set_before.empty() && held_[id].set_before.front() == call;
+    if (done) return Given<SequenceValue>(value);
+    if (IsTemporary(id)) return Given<SequenceValue>(OwnValue(*known.sequence) = value);
+    return sequences_.Set(std::move(known), value);
+  };
+  CO_RETURN_IF_ERROR(co_await Ask<SequenceValue>(id, "setval()", std::move(set)));
+  Held& held = held_[id];
+  if (done) {
+    held.set_before.pop_front();
+  } else {
+    held.ready.clear();
+    held.again.clear();
+    held.set_before.clear();
+  }
+  held.logged.reset();
+  log_.push_back({id, {}, call, held.current, last_});
+  if (call.is_called) held.current = call.value;
+  co_return call.value;
 }
 
 Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
@@ -322,21 +356,8 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       if (held_[id].current.has_value()) co_return *held_[id].current;
       co_return NotDefined("currval of sequence \"" + known.sequence->name + "\"");
     }
-    case SequenceKind::kSet: {
-      std::function<Task<Sequences::Answer<SequenceValue>>(KnownSequence)> set =
-          [&](KnownSequence known) -> Task<Sequences::Answer<SequenceValue>> {
-        const SqlStatus fits = CheckValue(*known.sequence, call.value);
-        if (!fits.has_value()) return Given<SequenceValue>(fits.error());
-        if (IsTemporary(id)) {
-          return Given<SequenceValue>(OwnValue(*known.sequence) = {call.value, call.is_called});
-        }
-        return sequences_.Set(std::move(known), {call.value, call.is_called});
-      };
-      CO_RETURN_IF_ERROR(co_await Ask<SequenceValue>(id, "setval()", std::move(set)));
-      held_[id].ready.clear();
-      if (call.is_called) held_[id].current = call.value;
-      co_return call.value;
-    }
+    case SequenceKind::kSet:
+      co_return co_await Set(call);
     case SequenceKind::kAdvisory:
     case SequenceKind::kCoordination:
       co_return errors::Internal("a lock is no sequence");
@@ -381,23 +402,48 @@ Task<SqlStatus> SessionSequences::Run(std::span<const SequenceCall> calls,
 }
 
 void SessionSequences::Settle() {
+  log_.clear();
+  sealed_ = 0;
   for (auto& [id, held] : held_) {
-    held.given.clear();
+    held.again.clear();
+    held.set_before.clear();
+    held.logged.reset();
     // What a statement did not take when it was run again is not kept for later
     // ones: their numbers would be older than what others have got since.
     if (held.sequence != nullptr && held.sequence->cache == 1) held.ready.clear();
   }
 }
 
-void SessionSequences::Rewind() {
-  for (auto& [id, held] : held_) {
-    held.ready.insert(held.ready.begin(), held.given.begin(), held.given.end());
-    held.given.clear();
+void SessionSequences::Rewind(size_t mark) {
+  for (; log_.size() > mark; log_.pop_back()) {
+    const Step& step = log_.back();
+    Held& held = held_[step.sequence];
+    if (step.set.has_value()) {
+      held.set_before.push_front(*step.set);
+    } else {
+      held.again.push_front(step.given);
+    }
+    held.current = step.current_before;
+    held.logged.reset();
+    last_ = step.last_before;
   }
+  sealed_ = log_.size();
+}
+
+SessionSequences::Current SessionSequences::current() const {
+  Current current{.values = {}, .last = last_};
+  for (const auto& [id, held] : held_) current.values[id] = held.current;
+  return current;
+}
+
+void SessionSequences::set_current(const Current& current) {
+  for (const auto& [id, value] : current.values) held_[id].current = value;
+  last_ = current.last;
 }
 
 void SessionSequences::Forget() {
   held_.clear();
+  Settle();
   last_ = 0;
 }
 

@@ -129,19 +129,39 @@ class SessionSequences final : public SequenceSource {
   Task<SqlStatus> Run(std::span<const SequenceCall> calls,
                       std::vector<SqlResult<int64_t>>* answers) override;
 
-  // What was given so far has been seen: it will not be given again.
+  // The client may have seen what was given so far: it will not be given again. Ends all marks.
   void Settle();
-  // The server runs again what it ran since Settle(): it gets the same numbers.
-  void Rewind();
+  // Returns a mark for Rewind. The last Settle() is mark 0.
+  size_t Mark() { return sealed_ = log_.size(); }
+  // The server runs again what it ran since the mark. currval() and lastval() go back, nextval()
+  // returns the same numbers, and a setval() that has been done is not repeated.
+  void Rewind(size_t mark);
+  // What currval() and lastval() return, to go back to if a replay is abandoned.
+  struct Current {
+    std::map<DescriptorId, std::optional<int64_t>> values;
+    DescriptorId last = 0;
+  };
+  Current current() const;
+  void set_current(const Current& current);
   // DISCARD SEQUENCES.
   void Forget();
 
  private:
   struct Held {
     SequencePtr sequence;
-    std::deque<SequenceRun> ready;   // taken, and not given yet
-    std::vector<SequenceRun> given;  // since Settle()
+    std::deque<SequenceRun> ready;        // taken, and not given yet
+    std::deque<SequenceRun> again;        // given before a Rewind; they come before `ready`
+    std::deque<SequenceCall> set_before;  // calls of setval() that were made before a Rewind
     std::optional<int64_t> current;
+    std::optional<size_t> logged;  // its last entry in log_
+  };
+  // A setval(), or consecutive results of nextval().
+  struct Step {
+    DescriptorId sequence = 0;
+    SequenceRun given;
+    std::optional<SequenceCall> set;
+    std::optional<int64_t> current_before;
+    DescriptorId last_before = 0;
   };
 
   // The value of a temporary sequence, which is the session's alone.
@@ -153,6 +173,7 @@ class SessionSequences final : public SequenceSource {
                          std::function<Task<Sequences::Answer<T>>(KnownSequence)> ask);
   Task<SqlResult<int64_t>> Answer(SequenceCall call);
   SqlResult<int64_t> Next(DescriptorId id);
+  Task<SqlResult<int64_t>> Set(SequenceCall call);
 
   Sequences& sequences_;
   Catalog& catalog_;
@@ -161,6 +182,8 @@ class SessionSequences final : public SequenceSource {
   std::map<std::pair<DescriptorId, uint32_t>, SequenceValue>
       own_;                // by SequenceDescriptor::value_id
   DescriptorId last_ = 0;  // of the last nextval()
+  std::vector<Step> log_;  // since Settle()
+  size_t sealed_ = 0;      // the steps before it belong to a mark, and do not grow
 };
 
 }  // namespace steno::sql

@@ -96,6 +96,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
   format_.own_types = &types_;
   txn_.set_hooks(&coordination_);
   txn_.set_temporary(&temporary_);
+  txn_.set_session_state(&sequences_, &locks_);
   txn_.set_table_uses(table_uses_.get());
   services_->table_locks->Add(table_uses_);
   services_->activities->Add(options_.process_id, activity_);
@@ -356,10 +357,10 @@ SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::stri
   return ParseValid(sql, [memory](int64_t bytes) { return Admit(memory, bytes); });
 }
 
-// Before statements run again: nobody has seen what they gave, numbers of sequences included.
-void SessionImpl::TakeBack(ResultBuffer* out) {
+// Before statements run again: nobody has seen what they gave.
+Task<void> SessionImpl::TakeBack(ResultBuffer* out) {
   out->Discard();
-  sequences_.Rewind();
+  co_await txn_.Restart();
 }
 
 // --- Simple protocol ---
@@ -464,7 +465,7 @@ Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, Resu
                          status.error().sqlstate == sqlstate::kSerializationFailure;
       if (!again || !co_await Backoff(attempt++)) co_return Interrupted(status.error());
       CountRestart(run.statements[run.first].get());
-      TakeBack(out);
+      co_await TakeBack(out);
       run.next = run.first;
       continue;
     }
@@ -500,8 +501,7 @@ Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, Resu
       co_return outcome.error();
     }
     if (!co_await Backoff(attempt++)) co_return interrupt_->Check();
-    co_await txn_.Restart();
-    TakeBack(out);
+    co_await TakeBack(out);
     run.next = run.first;
   }
 }

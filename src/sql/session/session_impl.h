@@ -268,6 +268,7 @@ class SessionImpl final : public Session, public FunctionHost {
   // --- session_impl.cc ---
   Task<SqlStatus> RunMessage(std::shared_ptr<const std::string> source, ResultSink* sink);
   Task<SqlStatus> EndSequence();
+  Task<bool> ReplayPending(SqlStatus* failure);
   Task<SqlStatus> RunString(std::vector<PreparedPtr> statements, ResultBuffer* out);
   Task<Outcome> RunWithRetries(StatementCall run);
   // Runs a statement inside the transaction; on failure the transaction is left as it is.
@@ -281,7 +282,7 @@ class SessionImpl final : public Session, public FunctionHost {
   SqlStatus CheckGoOn();
   bool MayRestart(const ResultBuffer& out, int attempt) const;
   SqlError Interrupted(SqlError error) const;
-  void TakeBack(ResultBuffer* out);
+  Task<void> TakeBack(ResultBuffer* out);
   void GiveTag();
   void SpendPortal(const std::string& name, const Outcome& outcome);
   void LetPortalsGo(Transaction::Ends ends);
@@ -475,6 +476,7 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<SqlStatus> WaitForTable(DescriptorId table, kv::LockStrength mode);
   Task<SqlStatus> SeeWhatIsNew(kv::Span kept);
   Task<SqlResult<std::vector<TablePtr>>> TablesOf(const ast::VacuumStatement* vacuum);
+  void PrepareSchemaChange(const StatementCall* run, SchemaContext* context);
   Task<Outcome> RunSchema(const StatementCall* run);
   int64_t EstimateRows(DescriptorId table) const;
   // run_table_as.cc: SELECT or EXECUTE as the source of a table's rows.

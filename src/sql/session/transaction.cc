@@ -4,8 +4,10 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/key_names.h"
+#include "sql/session/advisory_locks.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
+#include "sql/session/sequences.h"
 #include "sql/session/table_locks.h"
 #include "sql/types/errors.h"
 
@@ -90,16 +92,35 @@ bool Transaction::CanRestart() const {
          IsOldCatalog(kind);
 }
 
+Transaction::Checkpoint Transaction::Save() {
+  return {settings_->Mark(), deferred_.mark(), sequences_->Mark(), locks_->Mark()};
+}
+
+bool Transaction::Restore(const Checkpoint& checkpoint) {
+  if (!locks_->CanRewind(checkpoint.locks)) return false;
+  locks_->Rewind(checkpoint.locks);
+  sequences_->Rewind(checkpoint.sequences);
+  settings_->RollbackTo(checkpoint.settings);
+  deferred_.CutBack(checkpoint.deferred);
+  return true;
+}
+
+void Transaction::MarkRestart() {
+  if (data_statements_ > 0) return;
+  // Sequences go back to where the session has settled them, which outlasts a failed commit.
+  restart_ = {.settings = settings_->Mark(), .deferred = deferred_.mark()};
+}
+
 Task<void> Transaction::Restart() {
   CHECK(savepoints_.empty());
   before_end_(Ends::kKvTransaction);
   ForgetOldCatalog();
   if (kv_ != nullptr) co_await kv_->Rollback();
   DropKv();
-  settings_->RollbackTo(restart_mark_);
+  restart_.locks = locks_->Mark();
+  Restore(restart_);
   services_->dropped_rows->ClearNow(std::move(changes_.created));
   changes_ = {};
-  deferred_.Clear();
   data_statements_ = 0;
 }
 
@@ -118,6 +139,7 @@ void Transaction::End() {
   deferred_.Clear();
   services_->dropped_rows->ClearNow(std::exchange(garbage_, {}));
   savepoints_.clear();
+  restart_ = {};
   data_statements_ = 0;
   statements_ = 0;
   state_ = State::kIdle;

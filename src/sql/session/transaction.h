@@ -38,6 +38,8 @@ class Activities;
 class ClusterView;
 class AdvisoryLocks;
 class Sequences;
+class SessionLocks;
+class SessionSequences;
 class KnownStatements;
 class SpillSpace;
 class StatementStats;
@@ -105,6 +107,11 @@ class Transaction {
   void set_hooks(CommitHooks* hooks) { hooks_ = hooks; }
   // The same for the session's temporary relations.
   void set_temporary(TemporaryStore* temporary) { temporary_ = temporary; }
+  // The same for the state that Restore takes back.
+  void set_session_state(SessionSequences* sequences, SessionLocks* locks) {
+    sequences_ = sequences;
+    locks_ = locks;
+  }
   // Told when what it uses is free.
   void set_table_uses(TableUses* uses) { table_uses_ = uses; }
   State state() const { return state_; }
@@ -138,10 +145,13 @@ class Transaction {
   // A statement within another one, as in a function: it has a view of its own. Gives the outer
   // one's, for when it is done.
   kv::ViewPtr BeginInner() {
+    ++inner_statements_;
     kv::ViewPtr outer = view_;
     BeginStatement();
     return outer;
   }
+  // Counts the calls of BeginInner.
+  int64_t inner_statements() const { return inner_statements_; }
   void EndInner(kv::ViewPtr outer) {
     if (outer == nullptr || kv_ == nullptr) return;
     view_ = std::move(outer);
@@ -166,10 +176,22 @@ class Transaction {
   SqlError WithNames(SqlError error) const;
   // A KV failure after which a fresh transaction may succeed.
   bool CanRestart() const;
-  // What is done from now on is what Restart undoes; otherwise all since Enter.
-  void MarkRestart() { restart_mark_ = settings_->Mark(); }
-  // Rolls back the KV transaction and the settings; the next BeginKvIfNeeded() gives a fresh one.
-  // REQUIRES: no savepoints.
+  // The session's state outside KV. Whatever is run again, a statement or a transaction, starts
+  // from a checkpoint, so new state that statements can change belongs here.
+  struct Checkpoint {
+    size_t settings = 0;
+    DeferredChecks::Mark deferred;
+    size_t sequences = 0;
+    size_t locks = 0;
+  };
+  Checkpoint Save();
+  // Returns false, and changes nothing, if something was done since that cannot be taken back.
+  bool Restore(const Checkpoint& checkpoint);
+  // What is done from now on is what Restart undoes; otherwise all since Enter. Does nothing once a
+  // statement has used the KV transaction, since Restart undoes that statement too.
+  void MarkRestart();
+  // Rolls back the KV transaction and restores the session's state; the next BeginKvIfNeeded()
+  // gives a fresh one. Also after a failed commit. REQUIRES: no savepoints, and no calls of locks.
   Task<void> Restart();
   // Lets go of a KV transaction that nothing was read or written through, so that the next
   // statement sees what others have committed until then.
@@ -226,6 +248,8 @@ class Transaction {
   DatabaseActivity ended_;
   TemporaryStore* temporary_ = nullptr;
   TableUses* table_uses_ = nullptr;
+  SessionSequences* sequences_ = nullptr;
+  SessionLocks* locks_ = nullptr;
 
   State state_ = State::kIdle;
   int64_t start_micros_ = 0;
@@ -239,7 +263,8 @@ class Transaction {
   std::vector<kv::Span> garbage_;
   int data_statements_ = 0;
   int statements_ = 0;
-  size_t restart_mark_ = 0;  // of the settings
+  Checkpoint restart_;
+  int64_t inner_statements_ = 0;
   std::vector<SavepointState> savepoints_;
 };
 

@@ -1,0 +1,112 @@
+"""A statement or transaction that the server runs again starts from the session state that it had
+the first time, by the simple and by the extended protocol."""
+
+import concurrent.futures
+
+from psycopg import errors
+
+from clients import c, steno_only
+from psycopg3 import Psycopg3Test
+
+
+class Replays:
+    extended: bool
+
+    def setUp(self):
+        super().setUp()
+        self.other = self.connect()
+        self.other.execute("CREATE SCHEMA replay; CREATE SEQUENCE replay.s")
+        self.addCleanup(self.other.execute, "ROLLBACK; DROP SCHEMA replay CASCADE")
+        self.addCleanup(self.conn.close)
+        for conn in self.conn, self.other:
+            conn.execute("SET search_path = replay")
+        self.other.execute("CREATE TABLE hot (id int PRIMARY KEY, v int); INSERT INTO hot VALUES (1, 0);"
+                           "CREATE TABLE log (n int, what text)")
+
+    def run_sql(self, *statements):
+        """Returns the first value of the last statement."""
+        for sql in statements:
+            cursor = self.conn.execute(sql, binary=self.extended, prepare=False)
+        return cursor.fetchone()[0] if cursor.description else None
+
+    def log(self):
+        return [row[0] for row in self.other.execute("SELECT what FROM log ORDER BY n")]
+
+    def commit_by_replay(self):
+        """What the transaction has read changes, but not its answer, so the server replays it."""
+        self.run_sql("SELECT v < 0 FROM hot")
+        self.other.execute("UPDATE hot SET v = v + 1")
+        self.run_sql("UPDATE hot SET v = v + 1", "COMMIT")
+
+    def behind_a_writer(self, sql):
+        """Runs a statement that waits for a changed row, and so runs twice. Returns its value."""
+        self.other.execute("BEGIN; UPDATE hot SET v = v + 1")
+        watcher = self.connect()
+        waits = "SELECT count(*) FROM pg_locks WHERE NOT granted"
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            result = pool.submit(self.run_sql, sql)
+            try:
+                c.wait_until(lambda: watcher.execute(waits).fetchone()[0], 20, "a waiter", 0.02)
+            finally:
+                self.other.execute("COMMIT")
+            return result.result(30)
+
+    def test_settings(self):
+        note = "INSERT INTO log VALUES ({}, current_setting('app.tenant'))"
+        self.run_sql("SET app.tenant = 'first'", "BEGIN", note.format(1),
+                     "SELECT set_config('app.tenant', 'second', true)", note.format(2))
+        self.commit_by_replay()
+        self.assertEqual(["first", "second"], self.log())
+
+    def test_currval_and_lastval(self):
+        self.run_sql("SELECT nextval('s')", "BEGIN", "INSERT INTO log VALUES (1, currval('s'))",
+                     "INSERT INTO log VALUES (2, lastval())", "INSERT INTO log VALUES (3, nextval('s'))")
+        self.commit_by_replay()
+        self.assertEqual(["1", "1", "2"], self.log())
+
+    def test_setval_is_not_repeated(self):
+        self.run_sql("BEGIN", "SELECT setval('s', 50)", "SELECT nextval('s')")
+        taken = self.other.execute("SELECT nextval('s')").fetchone()[0]
+        self.commit_by_replay()
+        self.assertGreater(self.run_sql("SELECT nextval('s')"), taken)
+
+    def test_a_failed_replay_gives_no_number_twice(self):
+        self.run_sql("ALTER SEQUENCE s CACHE 10", "BEGIN", "SELECT v FROM hot", "SELECT nextval('s')")
+        self.other.execute("UPDATE hot SET v = v + 1")
+        with self.assertRaises(errors.SerializationFailure):
+            self.run_sql("UPDATE hot SET v = v + 1")
+        self.assertEqual(1, self.run_sql("ROLLBACK", "SELECT currval('s')"))
+        self.assertEqual(2, self.run_sql("SELECT nextval('s')"))
+
+    def test_set_constraints(self):
+        self.run_sql("CREATE TABLE child (p int REFERENCES hot DEFERRABLE)", "BEGIN",
+                     "SET CONSTRAINTS ALL DEFERRED", "INSERT INTO child VALUES (2)",
+                     "INSERT INTO hot VALUES (2, 0)")
+        self.commit_by_replay()
+        self.assertEqual(1, self.run_sql("SELECT count(*) FROM child"))
+
+    def test_a_function_in_a_select_writes_once(self):
+        self.run_sql("CREATE FUNCTION pay() RETURNS int LANGUAGE plpgsql AS "
+                     "$$ BEGIN INSERT INTO log VALUES (1, currval('s')); "
+                     "PERFORM nextval('s'); RETURN 1; END $$",
+                     "SELECT nextval('s')", "BEGIN ISOLATION LEVEL READ COMMITTED")
+        self.behind_a_writer("SELECT v FROM pay() p JOIN hot ON id = p FOR UPDATE OF hot")
+        self.run_sql("COMMIT")
+        self.assertEqual(["1"], self.log())
+
+    def test_an_advisory_lock_is_counted_once(self):
+        self.run_sql("BEGIN ISOLATION LEVEL READ COMMITTED")
+        self.behind_a_writer("SELECT v FROM (SELECT pg_try_advisory_lock(29)::int AS p OFFSET 0) l "
+                             "JOIN hot ON id = p FOR UPDATE OF hot")
+        self.assertTrue(self.run_sql("COMMIT", "SELECT pg_advisory_unlock(29)"))
+        self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(29)"))
+
+
+@steno_only
+class SimpleReplayTest(Replays, Psycopg3Test):
+    extended = False
+
+
+@steno_only
+class ExtendedReplayTest(Replays, Psycopg3Test):
+    extended = True

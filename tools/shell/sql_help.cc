@@ -25,6 +25,7 @@ constexpr Entry kStatements[] = {
      "  | RENAME [COLUMN] column TO name | RENAME TO name"},
     {"ANALYZE", "[table]"},
     {"BEGIN", "[ISOLATION LEVEL level] [READ ONLY | READ WRITE]"},
+    {"CHECK", "[(VERBOSE)] DATABASE | TABLE table, ...; compares indexes and keys with the rows"},
     {"CLOSE", "cursor | ALL"},
     {"COMMENT",
      "ON TABLE | COLUMN | INDEX | SEQUENCE | SCHEMA name IS 'text' | NULL\n"
@@ -59,6 +60,7 @@ constexpr Entry kStatements[] = {
      "  [ON CONFLICT [(column, ...)] DO NOTHING | DO UPDATE SET column = value, ...]\n"
      "  [RETURNING values]"},
     {"PREPARE", "name [(type, ...)] AS statement"},
+    {"REINDEX", "[(VERBOSE)] INDEX | TABLE | SCHEMA | DATABASE [CONCURRENTLY] name"},
     {"RELEASE", "[SAVEPOINT] name"},
     {"RESET", "setting | ALL"},
     {"ROLLBACK", "[TO [SAVEPOINT] name]"},

@@ -52,6 +52,7 @@ int main(int argc, char** argv) {
   steno::tool::AddSqlCommand(app, &exit_code);
   steno::tool::AddImportCommand(app, &exit_code);
   steno::tool::AddBackupCommands(app, &exit_code);
+  steno::tool::AddCheckCommand(app, &exit_code);
   steno::tool::AddWorkloadCommand(app, &exit_code);
   steno::tool::AddNodeCommand(app, &exit_code);
   steno::tool::AddClusterCommand(app, &exit_code);

@@ -42,6 +42,7 @@ class ClientSink : public sql::ResultSink {
   void OnCopyOut(const sql::CopyDescription& description) override;
   Task<bool> OnCopyRows(sql::CopyRows rows) override;
   void OnCopyOutDone() override;
+  Task<bool> SendNow() override { return channel_.Flush(); }
   bool IsBeforeSync() const override {
     constexpr std::string_view kSync("S\0\0\0\4", 5);
     return channel_.behind().starts_with(kSync);

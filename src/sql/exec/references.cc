@@ -66,14 +66,6 @@ bool HasNull(const Row& values) {
   return std::ranges::any_of(values, [](const Datum& value) { return value.is_null(); });
 }
 
-// The parent's key of the index that the foreign key refers to.
-kv::Key ParentKey(const ForeignKey& key, const Row& values) {
-  const Row row = RowWith(*key.parent, key.parent_ordinals, values);
-  const IndexDescriptor& index = *key.parent->FindIndex(key.parent_index);
-  if (index.primary) return PrimaryKeyOf(*key.parent, row);
-  return IndexEntryOf(*key.parent, index, row).key;
-}
-
 kv::Span ChildSpan(const ForeignKey& key, const Row& values) {
   const Row row = RowWith(*key.child, key.child_ordinals, values);
   return EntriesWith(*key.child, *key.child->FindIndex(key.child_index), row, values.size());
@@ -158,6 +150,13 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
 }
 
 }  // namespace
+
+kv::Key ParentKey(const ForeignKey& key, const Row& values) {
+  const Row row = RowWith(*key.parent, key.parent_ordinals, values);
+  const IndexDescriptor& index = *key.parent->FindIndex(key.parent_index);
+  if (index.primary) return PrimaryKeyOf(*key.parent, row);
+  return IndexEntryOf(*key.parent, index, row).key;
+}
 
 Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext* context) {
   for (const ReferenceCheck& check : checks) {

@@ -37,6 +37,9 @@ struct ReferenceCheck {
   const ForeignKey& foreign_key() const { return keys->keys[key]; }
 };
 
+// Returns the key under which the parent's index has a row with these values.
+kv::Key ParentKey(const ForeignKey& key, const Row& values);
+
 // 23503.
 Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext* context);
 

@@ -423,6 +423,20 @@ struct RefreshStatement final : StatementNode<StatementKind::kRefresh> {
   bool with_data = true;
 };
 
+// REINDEX SYSTEM has no object.
+struct ReindexStatement final : StatementNode<StatementKind::kReindex> {
+  std::optional<ObjectType> object;  // an index, a table, a schema or a database
+  QualifiedName name;                // may be empty for a database
+  bool concurrently = false;
+  bool verbose = false;
+};
+
+// CHECK TABLE and CHECK DATABASE, which PostgreSQL does not have.
+struct CheckStatement final : StatementNode<StatementKind::kCheck> {
+  std::vector<QualifiedName> tables;  // empty: all of the database
+  bool verbose = false;
+};
+
 struct CommentStatement final : StatementNode<StatementKind::kComment> {
   ObjectType object = ObjectType::kTable;
   QualifiedName name;

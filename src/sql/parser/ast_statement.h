@@ -53,6 +53,8 @@ enum class StatementKind {
   kRoutine,
   kTrigger,
   kComment,
+  kReindex,
+  kCheck,
   kRefresh,
   // Sessions and transactions.
   kTransaction,

@@ -171,6 +171,15 @@ void Fields(const CreateDomainStatement& n, V&& v) {
   v("name", n.name), v("definition", n.definition);
 }
 template <typename V>
+void Fields(const ReindexStatement& n, V&& v) {
+  v("object", n.object), v("name", n.name), v("concurrently", n.concurrently);
+  v("verbose", n.verbose);
+}
+template <typename V>
+void Fields(const CheckStatement& n, V&& v) {
+  v("tables", n.tables), v("verbose", n.verbose);
+}
+template <typename V>
 void Fields(const RefreshStatement& n, V&& v) {
   v("concurrently", n.concurrently), v("name", n.name), v("with-data", n.with_data);
 }

@@ -189,6 +189,15 @@ void SqlPrinter::Node(const ast::DropStatement& n) {
   Behavior(n.behavior);
 }
 
+void SqlPrinter::Node(const ast::ReindexStatement& n) {
+  out_ += n.verbose ? "REINDEX (VERBOSE) " : "REINDEX ";
+  Add(n.object.has_value() ? WordOf(*n.object) : "SYSTEM");
+  AddIf(n.concurrently, " CONCURRENTLY");
+  if (n.name.name.empty()) return;
+  out_ += ' ';
+  Name(n.name);
+}
+
 void SqlPrinter::Node(const ast::DropDatabaseStatement& n) {
   out_ += n.if_exists ? "DROP DATABASE IF EXISTS " : "DROP DATABASE ";
   Identifier(n.name);

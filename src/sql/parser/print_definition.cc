@@ -390,6 +390,15 @@ void SqlPrinter::Node(const ast::CreateDomainStatement& n) {
   }
 }
 
+void SqlPrinter::Node(const ast::CheckStatement& n) {
+  out_ += n.verbose ? "CHECK (VERBOSE) " : "CHECK ";
+  out_ += n.tables.empty() ? "DATABASE" : "TABLE ";
+  for (const ast::QualifiedName& table : n.tables) {
+    AddIf(&table != n.tables.data(), ", ");
+    Name(table);
+  }
+}
+
 void SqlPrinter::Node(const ast::RefreshStatement& n) {
   out_ += n.concurrently ? "REFRESH MATERIALIZED VIEW CONCURRENTLY " : "REFRESH MATERIALIZED VIEW ";
   Name(n.name);

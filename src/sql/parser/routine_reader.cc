@@ -116,6 +116,8 @@ SqlResult<ast::StatementPtr> RoutineReader::Read() {
     if (in_.Take({"drop", "collation"})) return DropCollation();
     if (in_.Take({"alter", "collation"})) return AlterCollation();
     if (in_.Take("create")) return Create();
+    if (in_.Take("reindex")) return Reindex();
+    if (in_.Take("check")) return Check();
     if (in_.Take("do")) return Do();
     if (in_.Take("call")) return Call();
     if (in_.Take({"comment", "on"})) return Comment();

@@ -1,6 +1,7 @@
 // Reads one of the statements of routine_statements.h. Internal to this directory.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -68,6 +69,11 @@ class RoutineReader {
   SqlResult<ast::StatementPtr> CreateCollation();
   SqlResult<ast::StatementPtr> DropCollation();
   SqlResult<ast::StatementPtr> AlterCollation();
+
+  // Reads `(option [boolean], ..)` if it is there. 42601 for an option that is not in `known`.
+  SqlStatus Switches(std::string_view verb, const std::map<std::string, bool*>& known);
+  SqlResult<ast::StatementPtr> Reindex();
+  SqlResult<ast::StatementPtr> Check();
 
   SqlResult<ast::StatementPtr> Do();
   SqlResult<ast::StatementPtr> Call();

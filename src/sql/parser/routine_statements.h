@@ -1,5 +1,6 @@
-// Statements about functions and triggers, DO and CALL. They are read by hand: their clauses come
-// in any order, and begin with words that mean nothing elsewhere. Internal to this directory.
+// Statements about functions and triggers, DO, CALL, REINDEX and CHECK. They are read by hand:
+// their clauses come in any order, and begin with words that mean nothing elsewhere. Internal to
+// this directory.
 #pragma once
 
 #include <optional>

@@ -135,6 +135,8 @@ class SqlPrinter {
   void Node(const ast::CreateSequenceStatement& n);
   void Node(const ast::CreateSchemaStatement& n);
   void Node(const ast::CreateDomainStatement& n);
+  void Node(const ast::ReindexStatement& n);
+  void Node(const ast::CheckStatement& n);
   void Node(const ast::RefreshStatement& n);
   void Node(const ast::CreateExtensionStatement& n);
   void Node(const ast::CreateCollationStatement& n);

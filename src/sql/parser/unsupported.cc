@@ -25,7 +25,7 @@ constexpr std::string_view kAbsent[] = {"event trigger", "aggregate",   "operato
                                         "foreign table", "server",      "conversion",
                                         "statistics",    "publication", "subscription"};
 
-constexpr std::string_view kStatements[] = {"cluster", "reindex", "import", "load", "security"};
+constexpr std::string_view kStatements[] = {"cluster", "import", "load", "security"};
 
 constexpr std::string_view kPrefixes[] = {"or", "replace", "trusted", "procedural"};
 

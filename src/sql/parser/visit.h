@@ -181,6 +181,10 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<CallStatement>(node));
     case StatementKind::kComment:
       return f(As<CommentStatement>(node));
+    case StatementKind::kReindex:
+      return f(As<ReindexStatement>(node));
+    case StatementKind::kCheck:
+      return f(As<CheckStatement>(node));
     case StatementKind::kRefresh:
       return f(As<RefreshStatement>(node));
     case StatementKind::kTransaction:

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
-#include <numeric>
 #include <optional>
 #include <utility>
 
@@ -13,6 +11,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/index_expressions.h"
+#include "sql/schema/own_transaction.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
@@ -24,7 +23,7 @@ constexpr int64_t kMostRows = 1000;  // of one transaction
 constexpr int64_t kLargeRows = 10'000;
 constexpr int64_t kNoteEveryUs = 1'000'000;
 
-using Step = std::function<Task<SqlStatus>()>;
+using Step = SchemaStep;
 
 kv::Key KeyOf(const IndexBuild& build) {
   return kv::keys::Setting("index_build/" + std::to_string(build.index));
@@ -65,46 +64,6 @@ std::optional<IndexBuild> Decode(std::string_view bytes) {
   build.rows_total = static_cast<int64_t>(rows_total);
   build.next = next;
   return build;
-}
-
-bool IsConflict(const SqlError& error) {
-  return error.sqlstate == sqlstate::kSerializationFailure ||
-         error.sqlstate == sqlstate::kDeadlockDetected;
-}
-
-// Runs the step in a transaction of its own.
-Task<SqlStatus> Commit(Step step, SchemaContext* context) {
-  CO_RETURN_IF_ERROR(context->check_cancel());
-  const std::unique_ptr<kv::Txn> txn = context->db->Begin(kv::TxnOptions());
-  kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
-  CatalogView view(context->scope);
-  view.ReadAnew();
-  CatalogView* const outer_view = std::exchange(context->view, &view);
-  context->relations.clear();
-  context->roles = nullptr;
-  SqlStatus done = co_await step();
-  if (done.has_value()) {
-    auto committed = co_await txn->Commit();
-    if (!committed.has_value()) done = FromKvError(committed.error());
-  } else {
-    co_await txn->Rollback();
-  }
-  context->txn = outer_txn;
-  context->view = outer_view;
-  context->relations.clear();
-  context->roles = nullptr;
-  co_return done;
-}
-
-// The same, again where others were in its way. `before_again` may be empty.
-Task<SqlStatus> CommitAtLast(Step step, std::function<void()> before_again,
-                             SchemaContext* context) {
-  for (;;) {
-    Step one = step;
-    SqlStatus done = co_await Commit(std::move(one), context);
-    if (done.has_value() || !IsConflict(done.error())) co_return done;
-    if (before_again) before_again();
-  }
 }
 
 SqlError Gone() {
@@ -197,9 +156,7 @@ class Filler {
 
   // The rows of the page, with what indexes compute of them.
   Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
-    std::vector<int> ordinals(table->columns.size());
-    std::iota(ordinals.begin(), ordinals.end(), 0);
-    const RowReader reader(table, &table->primary(), std::move(ordinals));
+    const RowReader reader(table, &table->primary(), AllOrdinals(*table));
     std::vector<Row> rows;
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
       Row& row = rows.emplace_back();
@@ -226,7 +183,7 @@ class Filler {
         context_.txn->Put(std::move(entry.key), std::move(entry.value));
         continue;
       }
-      if (!seen.emplace(entry.key, &row).second) co_return Duplicate(*table, *index, row);
+      if (!seen.emplace(entry.key, &row).second) co_return CannotCreateUnique(*table, *index, row);
       keys.push_back(std::move(entry.key));
       values.emplace_back(&row, std::move(entry.value));
     }
@@ -239,20 +196,10 @@ class Filler {
       const std::optional<std::string>& known = (*got)[i].value;
       // Its writer was faster.
       if (known.has_value() && *known == values[i].second) continue;
-      if (known.has_value()) co_return Duplicate(*table, *index, *values[i].first);
+      if (known.has_value()) co_return CannotCreateUnique(*table, *index, *values[i].first);
       context_.txn->Put(std::move(keys[i]), std::move(values[i].second));
     }
     co_return SqlStatus();
-  }
-
-  static SqlError Duplicate(const TableDescriptor& table, const IndexDescriptor& index,
-                            const Row& row) {
-    const KeyDescription key = DescribeKey(table, index, row);
-    SqlError error = errors::Make(sqlstate::kUniqueViolation,
-                                  "could not create unique index \"" + index.name + "\"");
-    error.detail = "Key (" + key.columns + ")=(" + key.values + ") is duplicated.";
-    error.constraint = index.name;
-    return AtTable(std::move(error), table);
   }
 
   IndexBuild& build_;
@@ -396,7 +343,7 @@ Task<SqlStatus> ContinueBuild(IndexBuild build, SchemaContext* context) {
     next_build = now;
     co_return SqlStatus();
   };
-  SqlStatus tried = co_await Commit(std::move(take), context);
+  SqlStatus tried = co_await CommitStep(std::move(take), context);
   CO_RETURN_IF_ERROR(tried);
   if (!taken) co_return SqlStatus();
   co_return co_await Build(std::move(next_build), /*taken_over=*/true, context);

@@ -20,15 +20,6 @@ namespace {
 // So many rows are mapped at once; their values stay in the processor's cache.
 constexpr size_t kRowsTogether = 256;
 
-SqlError CannotCreate(const TableDescriptor& table, const IndexDescriptor& index, const Row& row) {
-  const KeyDescription key = DescribeKey(table, index, row);
-  SqlError error = errors::Make(sqlstate::kUniqueViolation,
-                                fmt::format("could not create unique index \"{}\"", index.name));
-  error.detail = fmt::format("Key ({})=({}) is duplicated.", key.columns, key.values);
-  error.constraint = index.name;
-  return AtTable(std::move(error), table);
-}
-
 // One page of rows; cuts *span to what is left, or clears it.
 Task<SqlResult<kv::ScanReply>> ReadPage(std::optional<kv::Span>* span, SchemaContext* context) {
   CO_RETURN_IF_ERROR(context->check_cancel());
@@ -49,13 +40,23 @@ SqlStatus Decode(const TableDescriptor& table, const RowReader& reader, const kv
   return errors::DataCorrupted("a row of table \"" + table.name + "\" cannot be read");
 }
 
+}  // namespace
+
+SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
+                            const Row& row) {
+  const KeyDescription key = DescribeKey(table, index, row);
+  SqlError error = errors::Make(sqlstate::kUniqueViolation,
+                                fmt::format("could not create unique index \"{}\"", index.name));
+  error.detail = fmt::format("Key ({})=({}) is duplicated.", key.columns, key.values);
+  error.constraint = index.name;
+  return AtTable(std::move(error), table);
+}
+
 std::vector<int> AllOrdinals(const TableDescriptor& table) {
   std::vector<int> ordinals(table.columns.size());
   std::iota(ordinals.begin(), ordinals.end(), 0);
   return ordinals;
 }
-
-}  // namespace
 
 Task<SqlStatus> ForEachPage(const TableDescriptor* table, SchemaContext* context,
                             std::function<Task<SqlStatus>(std::vector<Row>)> visit) {
@@ -94,7 +95,9 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
   memory.DrawOn(context->memory);
   BulkWriter filler(
       to, indexes, context->txn,
-      [to](const IndexDescriptor& index, const Row& row) { return CannotCreate(*to, index, row); },
+      [to](const IndexDescriptor& index, const Row& row) {
+        return CannotCreateUnique(*to, index, row);
+      },
       &memory);
   IndexExpressions expressions(to, context);
   // Where functions are called, no more than a row is done again.

@@ -123,7 +123,7 @@ bool IsSchemaStatement(Kind kind) {
 
 namespace {
 
-// Functions, triggers and collations.
+// Functions, triggers, collations and upkeep.
 std::string TagOfCode(const ast::Statement& statement) {
   switch (statement.kind) {
     case Kind::kCreateRoutine:
@@ -135,6 +135,10 @@ std::string TagOfCode(const ast::Statement& statement) {
       return TagOf(ast::As<ast::RoutineStatement>(statement));
     case Kind::kTrigger:
       return TagOf(ast::As<ast::TriggerStatement>(statement));
+    case Kind::kReindex:
+      return "REINDEX";
+    case Kind::kCheck:
+      return "CHECK";
     default:
       return "this statement";
   }
@@ -231,7 +235,7 @@ Task<SqlResult<std::string>> RunRename(const ast::RenameStatement* rename, Schem
   return field ? RenameField(rename, context) : Rename(rename, context);
 }
 
-// Statements about functions, triggers and databases, and about who may do what.
+// Statements about functions, triggers, databases and upkeep, and about who may do what.
 Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaContext* context) {
   switch (statement->kind) {
     case Kind::kCreateRoutine:
@@ -265,6 +269,10 @@ Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaCo
       return RunOwned(&ast::As<ast::OwnedStatement>(*statement), context);
     case Kind::kPolicy:
       return RunPolicy(&ast::As<ast::PolicyStatement>(*statement), context);
+    case Kind::kReindex:
+      return Reindex(&ast::As<ast::ReindexStatement>(*statement), context);
+    case Kind::kCheck:
+      return CheckTables(&ast::As<ast::CheckStatement>(*statement), context);
     default:
       return Refuse(SchemaStatementTag(*statement));
   }

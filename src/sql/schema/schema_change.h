@@ -92,13 +92,20 @@ struct SchemaContext {
   const OpenWriters* writers = nullptr;
   // severity, notice
   std::function<void(std::string_view, const SqlError&)> notice;
+  // Sends a line of progress to the client at once.
+  std::function<Task<SqlStatus>(std::string)> report;
   std::function<SqlStatus()> check_cancel;
   // How many other sessions a database has; `end`: after they were told to end. 42501. May be
   // empty: there are none.
   std::function<Task<SqlResult<int64_t>>(DescriptorId database, bool end)> count_sessions;
   // Waits for others who have locked the relation by name. May be empty: nobody has.
   std::function<Task<SqlStatus>(DescriptorId)> wait_for_relation;
+  // What CHECK returns: one text for each of kCheckColumns.
+  std::vector<std::vector<std::string>> result_rows;
 };
+
+inline constexpr const char* kCheckColumns[] = {"table_name", "object",  "problem",
+                                                "count",      "example", "repair"};
 
 // Whether RunSchemaStatement runs the kind (or refuses it with 0A000).
 bool IsSchemaStatement(ast::StatementKind kind);

@@ -67,6 +67,10 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* st
                                            SchemaContext* context);
 Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* statement,
                                      SchemaContext* context);
+Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* statement,
+                                         SchemaContext* context);
+Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* statement,
+                                     SchemaContext* context);
 // CREATE TYPE, and what ALTER TYPE does to fields and labels.
 Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement* statement,
                                              SchemaContext* context);
@@ -171,6 +175,10 @@ SqlStatus RefuseAttributes(const ast::Constraint& constraint);
 void AddHiddenKey(TableDescriptor* table, DescriptorId index_oid);
 
 // --- Rows ---
+std::vector<int> AllOrdinals(const TableDescriptor& table);
+// 23505 for a row whose key another row has, in an index that is being built.
+SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
+                            const Row& row);
 // Reads the rows of the table in order of its primary index, as many at a time as come.
 Task<SqlStatus> ForEachPage(const TableDescriptor* table, SchemaContext* context,
                             std::function<Task<SqlStatus>(std::vector<Row>)> visit);

@@ -284,6 +284,9 @@ SqlStatus SessionImpl::Describe(PreparedStatement* statement) {
       }
       break;
     }
+    case ast::StatementKind::kCheck:
+      for (const char* column : kCheckColumns) add(column);
+      break;
     case ast::StatementKind::kShowRanges:
       statement->columns = RangeColumns();
       break;

@@ -40,6 +40,10 @@ class ResultBuffer final : public ResultSink {
   Task<bool> OnCopyRows(CopyRows rows) override { return sink_->OnCopyRows(std::move(rows)); }
   void OnCopyOutDone() override { sink_->OnCopyOutDone(); }
   bool IsBeforeSync() const override { return sink_->IsBeforeSync(); }
+  Task<bool> SendNow() override {
+    if (!co_await Flush()) co_return false;
+    co_return co_await sink_->SendNow();
+  }
 
   // Gives everything to the client. False: it is gone.
   Task<bool> Flush();

@@ -42,6 +42,12 @@ bool MakesTemporary(const ast::Statement& statement) {
   }
 }
 
+Task<SqlStatus> ReportProgress(std::string text, ResultBuffer* out) {
+  out->OnNotice("INFO", errors::Make("00000", std::move(text)));
+  if (co_await out->SendNow()) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+}
+
 TemporaryStore::OnCommit ActionOf(ast::CreateTableStatement::OnCommit on_commit) {
   using Written = ast::CreateTableStatement::OnCommit;
   if (on_commit == Written::kDeleteRows) return TemporaryStore::OnCommit::kDeleteRows;
@@ -105,9 +111,46 @@ Task<SqlStatus> SessionImpl::ContinueIndexBuild(IndexBuild build) {
   co_return built;
 }
 
+void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* context) {
+  context->txn = txn_.BeginKvIfNeeded();
+  context->catalog = services_->catalog;
+  context->memory = services_->memory;
+  context->scope = Scope();
+  context->session_user = settings_.session_user().id;
+  context->sequences = &sequences_;
+  context->routines = routines_.get();
+  context->reserve_row_ids = [this](int64_t count) { return row_ids_.Reserve(count); };
+  context->describe_query = [this, run](const ast::Statement* source) {
+    return DescribeSource(run, source);
+  };
+  context->insert_query = [this, run](const ast::Statement* source, DescriptorId table) {
+    return InsertSource(run, source, table);
+  };
+  context->alone = run->alone && !txn_.is_explicit();
+  context->last = run->simple || run->out->IsBeforeSync();
+  context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
+  context->changes = &txn_.changes();
+  context->writers = &txn_.writers();
+  context->has_deferred_checks = [this](DescriptorId id) { return txn_.deferred().Concern(id); };
+  context->notice = [this, run](std::string_view severity, const SqlError& notice) {
+    Notice(run->out, severity, types_.WithNames(notice));
+  };
+  context->report = [run](std::string text) { return ReportProgress(std::move(text), run->out); };
+  context->check_cancel = [this] { return CheckGoOn(); };
+  context->count_sessions = [this](DescriptorId database, bool end) {
+    return CountSessionsIn(database, end);
+  };
+  context->wait_for_relation = [this](DescriptorId id) {
+    return WaitForTable(id, kv::LockStrength::kTableAccessExclusive);
+  };
+}
+
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run) {
   const ast::Statement* statement = run->statement->statement();
-  if (txn_.read_only()) co_return errors::ReadOnlyTransaction(SchemaStatementTag(*statement));
+  const bool checks = statement->kind == ast::StatementKind::kCheck;
+  if (txn_.read_only() && !checks) {
+    co_return errors::ReadOnlyTransaction(SchemaStatementTag(*statement));
+  }
   EvalContext eval;
   const FormatSettings settings = format_;
   eval.settings = &settings;
@@ -135,26 +178,20 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
   context.eval = &eval;
   BuildProgress progress(activity_.get());
   context.tell_progress = [&](const IndexBuild& build) { progress.Tell(build); };
-  context.changes = &txn_.changes();
   CatalogView view(Scope());
   view.ReadAnew();
   context.view = &view;
   const SessionTypes::Following following(&types_, &context.view);
-  context.writers = &txn_.writers();
-  context.has_deferred_checks = [this](DescriptorId id) { return txn_.deferred().Concern(id); };
-  context.notice = [this, run](std::string_view severity, const SqlError& notice) {
-    Notice(run->out, severity, types_.WithNames(notice));
-  };
-  context.check_cancel = [this] { return CheckGoOn(); };
-  context.count_sessions = [this](DescriptorId database, bool end) {
-    return CountSessionsIn(database, end);
-  };
-  context.wait_for_relation = [this](DescriptorId id) {
-    return WaitForTable(id, kv::LockStrength::kTableAccessExclusive);
-  };
   SqlResult<std::string> tag = co_await RunSchemaStatement(statement, &context);
   GiveWarnings(run->out);
   CO_RETURN_IF_ERROR(tag);
+  if (checks) {
+    for (std::vector<std::string>& row : context.result_rows) {
+      for (std::string& text : row) text = types_.WithNames(errors::Make("00000", text)).message;
+    }
+    SqlStatus given = co_await GiveTexts(run, std::move(context.result_rows));
+    CO_RETURN_IF_ERROR(given);
+  }
   // Plans of this transaction are made anew from now on.
   for (auto& [name, prepared] : statements_) prepared->plan_epoch = 0;
   run->out->OnComplete(*tag);

@@ -93,6 +93,8 @@ class ResultSink {
   // Under Execute: whether Sync is known to come next, so that no later statement can fail and take
   // this one back.
   virtual bool IsBeforeSync() const { return false; }
+  // Sends what is buffered, such as a report of progress. Returns false if the client is gone.
+  virtual Task<bool> SendNow() { co_return true; }
 };
 
 // ReadyForQuery's byte.

@@ -12,9 +12,14 @@ CALL f(1)
 CALL f(1)
 
 sql
-REINDEX TABLE t
+REINDEX (CONCURRENTLY, VERBOSE on) TABLE s.t
 ----
-REINDEX
+REINDEX (VERBOSE) TABLE CONCURRENTLY s.t
+
+sql
+check (verbose false) table a, s.b
+----
+CHECK TABLE a, s.b
 
 sql
 CLUSTER t

@@ -1,0 +1,52 @@
+#include "sql/schema/own_transaction.h"
+
+#include <memory>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+bool IsConflict(const SqlError& error) {
+  return error.sqlstate == sqlstate::kSerializationFailure ||
+         error.sqlstate == sqlstate::kDeadlockDetected;
+}
+
+}  // namespace
+
+Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context) {
+  CO_RETURN_IF_ERROR(context->check_cancel());
+  const std::unique_ptr<kv::Txn> txn = context->db->Begin(kv::TxnOptions());
+  kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
+  CatalogView view(context->scope);
+  view.ReadAnew();
+  CatalogView* const outer_view = std::exchange(context->view, &view);
+  context->relations.clear();
+  context->roles = nullptr;
+  SqlStatus done = co_await step();
+  if (done.has_value()) {
+    auto committed = co_await txn->Commit();
+    if (!committed.has_value()) done = FromKvError(committed.error());
+  } else {
+    co_await txn->Rollback();
+  }
+  context->txn = outer_txn;
+  context->view = outer_view;
+  context->relations.clear();
+  context->roles = nullptr;
+  co_return done;
+}
+
+Task<SqlStatus> CommitAtLast(SchemaStep step, std::function<void()> before_again,
+                             SchemaContext* context) {
+  for (;;) {
+    SchemaStep one = step;
+    SqlStatus done = co_await CommitStep(std::move(one), context);
+    if (done.has_value() || !IsConflict(done.error())) co_return done;
+    if (before_again) before_again();
+  }
+}
+
+}  // namespace steno::sql

@@ -163,6 +163,13 @@ class DumpTest(Dumps):
         self.psql(server_url(), DROP + dumped)
         self.assertEqual(dumped, self.dump("--no-comments"))
 
+    def test_after_a_dropped_column(self) -> None:
+        """The hidden column of the index on lower(name) leaves a second gap in the numbers."""
+        self.psql(server_url(), "ALTER TABLE customer ADD gone int, ADD kept int DEFAULT 7;"
+                                "ALTER TABLE customer DROP gone")
+        self.psql(server_url(), DROP + self.dump())
+        self.assertEqual("7\n", self.psql(server_url(), "SELECT DISTINCT kept FROM customer"))
+
     def test_parts(self) -> None:
         self.assertIn("CREATE TYPE public.mood AS ENUM (\n    'sad',\n    'ok',\n    'very happy'\n);",
                       self.dump("--schema-only"))

@@ -12,9 +12,13 @@ namespace {
 
 constexpr int64_t kHeapAm = 2;
 
-int64_t ColumnCount(const TableDescriptor& table) {
-  return std::count_if(table.columns.begin(), table.columns.end(),
-                       [](const ColumnDescriptor& c) { return IsShown(c); });
+// Returns the highest attnum. The numbers below it that no visible column has count as dropped.
+uint32_t LastColumnNumber(const TableDescriptor& table) {
+  uint32_t last = 0;
+  for (const ColumnDescriptor& column : table.columns) {
+    if (IsShown(column)) last = std::max(last, column.id);
+  }
+  return last;
 }
 
 Datum OidVector(const std::vector<int64_t>& oids) {
@@ -103,7 +107,7 @@ void FillClass(const VirtualContext& context, RowMaker& row) {
         .Bool("relhasindex", shown > 0)
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
         .Char("relkind", table.is_materialized_view() ? 'm' : 'r')
-        .Int("relnatts", ColumnCount(table))
+        .Int("relnatts", LastColumnNumber(table))
         .Int("relchecks",
              std::count_if(table.constraints.begin(), table.constraints.end(), HasCheck))
         .Bool("relispopulated", table.populated)
@@ -219,6 +223,21 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Emit();
 }
 
+// Tools such as pg_dump rely on attnums without gaps.
+void EmitDroppedAttribute(RowMaker& row, DescriptorId relation, uint32_t number) {
+  row.Int("attrelid", relation)
+      .Text("attname", "........pg.dropped." + std::to_string(number) + "........")
+      .Int("attlen", -1)
+      .Int("attnum", number)
+      .Int("attcacheoff", -1)
+      .Int("atttypmod", -1)
+      .Char("attalign", 'i')
+      .Char("attstorage", 'x')
+      .Bool("attisdropped", true)
+      .Bool("attislocal", true)
+      .Emit();
+}
+
 void FillAttribute(const VirtualContext& context, RowMaker& row) {
   const auto acl_of = [&](DescriptorId relation, uint32_t column) {
     const std::map<uint32_t, Acl>& columns = context.snapshot.AccessOf(relation).columns;
@@ -226,8 +245,11 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
     return acl == columns.end() ? Datum::Null() : AclDatum(context.snapshot, acl->second);
   };
   ForEachTable(context, [&](const TableDescriptor& table) {
+    uint32_t next = 1;
     for (const ColumnDescriptor& column : table.columns) {
       if (!IsShown(column)) continue;
+      for (; next < column.id; ++next) EmitDroppedAttribute(row, table.id, next);
+      next = column.id + 1;
       EmitAttribute(context.snapshot, row, table.id, column.id, column, false,
                     acl_of(table.id, column.id));
     }

@@ -13,12 +13,15 @@
 #include "sql/binder/result_name.h"
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/temporary.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/inner_index.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
+#include "sql/types/multirange.h"
+#include "sql/types/range.h"
 #include "sql/types/text_search.h"
 
 namespace steno::sql {
@@ -73,6 +76,8 @@ class IndexBuilder {
     holds.type = Type{TypeId::kBool};
     if (inside_) {
       // It has no row.
+      Warn("will not speed up any query",
+           "Inverted indexes are not implemented, so it stays empty.");
       ast::Literal never;
       never.type = ast::Literal::Type::kBool;
       never.text = "false";
@@ -89,8 +94,14 @@ class IndexBuilder {
   std::string Names() const { return fmt::format("{}", fmt::join(names_, "_")); }
 
   IndexDescriptor index;
+  // What the index will not do, although its definition asks for it.
+  std::vector<std::pair<std::string, std::string>> limits;
 
  private:
+  void Warn(std::string what, std::string why) {
+    limits.emplace_back(std::move(what), std::move(why));
+  }
+
   SqlStatus Add(const ast::IndexElement& element) {
     IndexColumn part;
     ASSIGN_OR_RETURN(const ast::ExprPtr collated, Collated(element));
@@ -110,6 +121,10 @@ class IndexBuilder {
     }
     const ColumnDescriptor& column =
         table_.columns[static_cast<size_t>(table_.OrdinalOf(part.column_id))];
+    if (create_.method == "gist" && (IsRange(column.type.id) || IsMultirange(column.type.id))) {
+      Warn("will not speed up searches for overlapping or contained ranges",
+           "It is stored as an ordered index, which serves equality and order only.");
+    }
     if (FindsInside(create_.method, column)) {
       inside_ = true;
       ASSIGN_OR_RETURN(part.operator_class, InnerClass(element.operator_class, column));
@@ -124,6 +139,11 @@ class IndexBuilder {
     const bool nulls_first = element.nulls == ast::SortItem::Nulls::kFirst;
     part.nulls_moved =
         element.nulls != ast::SortItem::Nulls::kDefault && nulls_first != part.descending;
+    if (part.nulls_moved) {
+      Warn(nulls_first ? "will not be used to sort with NULLS FIRST"
+                       : "will not be used to sort with NULLS LAST",
+           "Indexes store NULLs last if ascending and first if descending.");
+    }
     index.columns.push_back(std::move(part));
     return {};
   }
@@ -152,6 +172,11 @@ class IndexBuilder {
     column.name = what == Computation::kIndexPredicate ? "predicate" : NameFor(expr);
     column.hidden = true;
     RETURN_IF_ERROR(BindComputation(expr, what, table_, settings_, &column, view_));
+    ASSIGN_OR_RETURN(const ExprPtr inlined, ComputationOf(column, table_, view_));
+    if (CallsRoutines(*inlined) && !index.unique) {
+      Warn("will not be used for conditions that call a user-defined function",
+           "Only functions that are inlined, such as a single SQL expression, match an index.");
+    }
     ++table_.next_column_id;
     table_.columns.push_back(std::move(column));
     return table_.columns.back().id;
@@ -274,6 +299,11 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
     context->notice("NOTICE", exists);
     co_return IndexBuild();
   }
+  for (const auto& [what, why] : builder->limits) {
+    context->notice(
+        "WARNING",
+        errors::Make("01000", fmt::format("index \"{}\" {}", index.name, what)).WithDetail(why));
+  }
   CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context->db, 1));
   index.id = index.oid;
   const IndexBuild made = {
@@ -314,7 +344,9 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
                                          SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckMethod(*create));
   if (create->concurrently && !context->alone) {
-    co_return errors::ActiveTransaction("CREATE INDEX CONCURRENTLY");
+    context->notice("NOTICE", errors::Make("00000",
+                                           "CONCURRENTLY has no effect inside a transaction block; "
+                                           "the index is built as part of the transaction"));
   }
   const bool alone = context->alone && !context->changes->changed &&
                      context->txn->buffered_bytes() == 0 && !LooksInside(create->method);

@@ -8,6 +8,7 @@
 #include "sql/binder/domain.h"
 #include "sql/binder/limit_errors.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/foreign_key_switch.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -81,7 +82,7 @@ class Gatherer {
   SqlStatus ForEachChild(
       const TableDescriptor& parent, const TableChange& change,
       const std::function<SqlStatus(const TablePtr&, const Constraint&, bool moves)>& visit) {
-    if (!MovesKeys(parent, change)) return {};
+    if (!MovesKeys(parent, change) || !EnforcesForeignKeys(parent)) return {};
     for (const DescriptorId id : parent.referencing_tables) {
       ASSIGN_OR_RETURN(const TablePtr child, Find(id));
       if (child == nullptr) continue;
@@ -149,7 +150,7 @@ class Gatherer {
       if (!IsForeign(constraint)) continue;
       const bool concerned =
           change.inserts || Meet(change.assigned, OrdinalsOf(*table, constraint.column_ids));
-      if (!concerned) continue;
+      if (!concerned || !EnforcesForeignKeys(*table)) continue;
       ASSIGN_OR_RETURN(const size_t key, KeyOf(table, constraint));
       changed.references.push_back(key);
     }

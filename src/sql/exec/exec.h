@@ -80,6 +80,8 @@ struct ExecContext {
   SequenceSource* sequences = nullptr;
   // Runs functions that users made, and triggers; null: there are none.
   RoutineHost* routines = nullptr;
+  // session_replication_role = replica: foreign keys and ordinary triggers are off.
+  bool replica = false;
   // The session's statements that are changing tables; null if no function can run any.
   OpenWriters* writers = nullptr;
   // What the statement's parts and cascades share for statement triggers, by table and event.

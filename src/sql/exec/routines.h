@@ -29,6 +29,14 @@ struct ChangedRows {
   const std::vector<int>* assigned = nullptr;  // by UPDATE: ordinals
 };
 
+// Returns whether the trigger is enabled, and is one for the event.
+inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) {
+  const bool enabled = trigger.enabled == 'A' || trigger.enabled == (replica ? 'R' : 'O');
+  return enabled && (event == 'i'   ? trigger.inserts
+                     : event == 'u' ? trigger.updates
+                                    : trigger.deletes);
+}
+
 class RoutineHost {
  public:
   virtual ~RoutineHost() = default;

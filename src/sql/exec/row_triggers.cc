@@ -8,16 +8,6 @@
 #include "sql/exec/operators.h"
 
 namespace steno::sql {
-namespace {
-
-bool Concerns(const TriggerDescriptor& trigger, char event) {
-  const bool enabled = trigger.enabled == 'O' || trigger.enabled == 'A';
-  return enabled && (event == 'i'   ? trigger.inserts
-                     : event == 'u' ? trigger.updates
-                                    : trigger.deletes);
-}
-
-}  // namespace
 
 std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments) {
   std::vector<int> ordinals;
@@ -44,19 +34,20 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
       context_(*context),
       idle_(context->routines == nullptr ||
             std::ranges::none_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
-              return Concerns(trigger, event);
+              return FiresOn(trigger, event, context->replica);
             })) {}
 
 bool RowTriggers::Has(char timing, bool each_row) const {
   return std::ranges::any_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
-    return Concerns(trigger, event_) && trigger.timing == timing && trigger.each_row == each_row;
+    return FiresOn(trigger, event_, context_.replica) && trigger.timing == timing &&
+           trigger.each_row == each_row;
   });
 }
 
 bool RowTriggers::SeesWritten() const {
   return std::ranges::any_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
     const bool sees = trigger.each_row || !trigger.old_table.empty() || !trigger.new_table.empty();
-    return sees && trigger.timing == 'a' && Concerns(trigger, event_);
+    return sees && trigger.timing == 'a' && FiresOn(trigger, event_, context_.replica);
   });
 }
 

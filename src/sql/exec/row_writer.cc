@@ -67,7 +67,7 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
     : table_(std::move(table)),
       rules_(rules),
       context_(context),
-      references_(std::move(keys), context),
+      references_(context->replica ? nullptr : std::move(keys), context),
       exclusions_(table_, rules, context),
       calls_(context->routines != nullptr && Call(*rules)),
       registration_(context->writers, table_->id, [this] { return EndBulk(); }) {}
@@ -608,8 +608,10 @@ Task<SqlStatus> RowWriter::Finish() {
     SqlStatus sent = co_await EndBulk();
     CO_RETURN_IF_ERROR(sent);
   }
-  if (references_.idle()) co_return SqlStatus();
-  co_return co_await references_.Finish();
+  SqlStatus finished;
+  if (!references_.idle()) finished = co_await references_.Finish();
+  registration_.Close();
+  co_return finished;
 }
 
 }  // namespace steno::sql

@@ -81,8 +81,9 @@ struct TriggerStatement final : StatementNode<StatementKind::kTrigger> {
   ExprPtr when;
   QualifiedName function;
   Names arguments;
-  std::string new_name;  // kRename
-  std::string state;     // kEnable: "enable", "disable", "enable always", "enable replica"
+  std::string new_name;    // kRename
+  std::string state;       // kEnable: "enable", "disable", "enable always", "enable replica"
+  bool only_user = false;  // kEnable: USER, which leaves foreign keys alone
   std::optional<std::string> text;  // kComment
   DropBehavior behavior = DropBehavior::kDefault;
 };

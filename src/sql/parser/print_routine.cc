@@ -222,7 +222,7 @@ void SqlPrinter::Node(const ast::TriggerStatement& n) {
       Name(n.table);
       Add(" ", Upper(n.state), " TRIGGER ");
       if (n.name.empty()) {
-        out_ += "ALL";
+        out_ += n.only_user ? "USER" : "ALL";
       } else {
         Identifier(n.name);
       }

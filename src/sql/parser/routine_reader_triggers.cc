@@ -143,7 +143,8 @@ SqlResult<ast::StatementPtr> RoutineReader::SwitchTrigger() {
     change->state += " " + in_.Next().text;
   }
   RETURN_IF_ERROR(in_.Expect("trigger"));
-  if (in_.Take("all") || in_.Take("user")) return Done(std::move(change));
+  change->only_user = in_.Take("user");
+  if (change->only_user || in_.Take("all")) return Done(std::move(change));
   ASSIGN_OR_RETURN(change->name, in_.Name());
   return Done(std::move(change));
 }

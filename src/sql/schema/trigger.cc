@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/binder/check_routine.h"
+#include "sql/catalog/foreign_key_switch.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -159,7 +160,7 @@ Task<SqlStatus> Create(const ast::TriggerStatement* create, Relation relation,
   co_return SqlStatus();
 }
 
-SqlStatus Switch(const ast::TriggerStatement& statement, const Relation& relation,
+SqlStatus Switch(const ast::TriggerStatement& statement, Relation relation, bool superuser,
                  SchemaContext* context) {
   std::vector<TriggerDescriptor> triggers = *TriggersOf(relation);
   const char state = statement.state == "disable"          ? 'D'
@@ -180,9 +181,15 @@ SqlStatus Switch(const ast::TriggerStatement& statement, const Relation& relatio
        std::ranges::any_of(table->constraints, [](const ConstraintDescriptor& c) {
          return c.kind == ConstraintDescriptor::Kind::kForeignKey;
        }));
-  if (state == 'D' && statement.name.empty() && references) {
-    context->notice("WARNING", errors::Make("01000", "foreign keys are still checked")
-                                   .WithHint("Make them DEFERRABLE, or drop them meanwhile."));
+  if (table != nullptr && statement.name.empty() && !statement.only_user) {
+    if (state == 'D' && references && !superuser) {
+      context->notice("WARNING", errors::Make("01000", "foreign keys are still checked")
+                                     .WithHint("Only a superuser can disable them."));
+    } else {
+      auto switched = std::make_shared<TableDescriptor>(*table);
+      SetEnforcesForeignKeys(switched.get(), state != 'D' || !references);
+      relation = TablePtr(std::move(switched));
+    }
   }
   PutTriggers(relation, std::move(triggers), context);
   return {};
@@ -260,7 +267,8 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
   if (statement->op == TriggerOp::kCreate) {
     done = co_await Create(statement, *relation, context);
   } else if (statement->op == TriggerOp::kEnable) {
-    done = Switch(*statement, *relation, context);
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+    done = Switch(*statement, *relation, roles->IsSuperuser(context->scope.user), context);
   } else {
     done = ChangeTrigger(*statement, *relation, context);
   }

@@ -36,12 +36,9 @@ std::string_view OperationOf(char event) {
 }
 
 bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char timing,
-             bool each_row) {
-  const bool event = change.event == 'i'   ? trigger.inserts
-                     : change.event == 'u' ? trigger.updates
-                                           : trigger.deletes;
-  const bool enabled = trigger.enabled == 'O' || trigger.enabled == 'A';
-  if (!event || !enabled || trigger.timing != timing || trigger.each_row != each_row) return false;
+             bool each_row, const Settings& settings) {
+  if (!FiresOn(trigger, change.event, settings.replica())) return false;
+  if (trigger.timing != timing || trigger.each_row != each_row) return false;
   if (change.event != 'u' || trigger.columns.empty() || change.assigned == nullptr) return true;
   return std::ranges::any_of(*change.assigned, [&](int ordinal) {
     const uint32_t column = change.table->columns[static_cast<size_t>(ordinal)].id;
@@ -142,7 +139,7 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
                                                 Row* new_row) {
   const char timing = change.table->is_view ? 'i' : 'b';
   for (const TriggerDescriptor& trigger : change.table->triggers) {
-    if (!IsFired(trigger, change, timing, /*each_row=*/true)) continue;
+    if (!IsFired(trigger, change, timing, /*each_row=*/true, session_.settings_)) continue;
     CO_ASSIGN_OR_RETURN(const Value value,
                         co_await Fire(change, &trigger, old_row, new_row, nullptr));
     if (value.value.is_null()) co_return false;
@@ -168,7 +165,7 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
 Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
                                          const Row* new_row) {
   for (const TriggerDescriptor& trigger : change.table->triggers) {
-    if (!IsFired(trigger, change, 'a', /*each_row=*/true)) continue;
+    if (!IsFired(trigger, change, 'a', /*each_row=*/true, session_.settings_)) continue;
     CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
   }
   co_return SqlStatus();
@@ -178,7 +175,7 @@ Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
                                              const std::vector<Row>* old_rows,
                                              const std::vector<Row>* new_rows) {
   for (const TriggerDescriptor& trigger : change.table->triggers) {
-    if (!IsFired(trigger, change, timing, /*each_row=*/false)) continue;
+    if (!IsFired(trigger, change, timing, /*each_row=*/false, session_.settings_)) continue;
     TransitionTables tables;
     for (const auto& [name, rows] :
          {std::pair(&trigger.old_table, old_rows), std::pair(&trigger.new_table, new_rows)}) {

@@ -96,6 +96,7 @@ void SessionImpl::PrepareWriting(ExecContext* context) {
   context->reserve_row_ids = [this](int64_t calls) { return row_ids_.Reserve(calls); };
   context->sequences = &calls_;
   context->routines = routines_.get();
+  context->replica = settings_.replica();
   context->writers = &txn_.writers();
   context->is_deferred = [this](const ConstraintDescriptor& constraint) {
     return txn_.deferred().IsDeferred(constraint);
@@ -232,7 +233,6 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
       SqlStatus finished = co_await FinishOpenPortals(portal);
       CO_RETURN_IF_ERROR(finished);
     }
-    // The rows and writes of an attempt that has to be made again are taken back.
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     const bool changes = ChangesRows(*plan);
     // A failed attempt's writes are taken back, also those of the functions that a SELECT calls.

@@ -469,6 +469,8 @@ void Settings::Apply(const std::string& name) {
     const SettingDefinition* const setting = FindSettingDefinition(name);
     const bool is_own = value != &setting->default_value;
     own_log_min_duration_ms_ = is_own ? std::optional(std::atoll(value->c_str())) : std::nullopt;
+  } else if (name == "session_replication_role") {
+    replica_ = *value == "replica";
   } else if (name == "client_min_messages") {
     min_messages_ = *value;
   }

@@ -108,6 +108,8 @@ class Settings {
   const std::string& session_user_name() const { return session_user_name_; }
   // row_security: off refuses what policies would change.
   bool row_security() const { return row_security_; }
+  // session_replication_role = replica.
+  bool replica() const { return replica_; }
   // Grows when something changes that plans depend on.
   uint64_t plan_epoch() const { return plan_epoch_; }
   // The session's plans are made anew before they are used again.
@@ -146,6 +148,7 @@ class Settings {
   Role session_user_;
   std::string session_user_name_;
   bool row_security_ = true;
+  bool replica_ = false;
   bool in_transaction_ = false;
   bool reported_changed_ = true;  // perhaps
   const kv::ClusterSettings* const cluster_;

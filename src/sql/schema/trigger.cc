@@ -45,7 +45,9 @@ SqlStatus CheckKind(const ast::TriggerStatement& create, const Relation& relatio
   }
   if (std::ranges::count(create.events, "truncate") > 0)
     return Unsupported("a trigger on TRUNCATE");
-  if (create.attributes.initially_deferred) return Unsupported("a trigger INITIALLY DEFERRED");
+  if (create.attributes.initially_deferred && !create.constraint) {
+    return InvalidTrigger("only constraint triggers can be deferred");
+  }
   if (instead && !create.each_row)
     return InvalidTrigger("INSTEAD OF triggers must be FOR EACH ROW");
   if (instead && create.when != nullptr) {
@@ -86,6 +88,7 @@ SqlResult<TriggerDescriptor> Define(const ast::TriggerStatement& create, const R
   out.new_table = create.new_table;
   out.constraint = create.constraint;
   out.deferrable = create.attributes.deferrable;
+  out.initially_deferred = create.attributes.initially_deferred;
   if (create.when == nullptr) return out;
   ASSIGN_OR_RETURN(out.condition, BindTriggerCondition(*create.when, relation, out,
                                                        *context->eval->settings, context->view));

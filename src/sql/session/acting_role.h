@@ -5,6 +5,7 @@
 //
 //   SECURITY DEFINER function       the function's owner
 //   action of a foreign key         the owner of the referencing table
+//   deferred trigger                the role that has changed the row
 //   REFRESH, index build or check   the table's owner, restricted
 //
 // Thread-compatible.

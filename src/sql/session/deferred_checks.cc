@@ -6,12 +6,27 @@
 #include "sql/exec/memory_account.h"
 
 namespace steno::sql {
+namespace {
+
+int64_t BytesOfTrigger(const DeferredTrigger& one) {
+  return static_cast<int64_t>(sizeof one) + (one.old_row.has_value() ? BytesOf(*one.old_row) : 0) +
+         (one.new_row.has_value() ? BytesOf(*one.new_row) : 0);
+}
+
+}  // namespace
+
+bool DeferredChecks::IsDeferred(DescriptorId oid, bool initially) const {
+  const auto one = modes_.one.find(oid);
+  return one != modes_.one.end() ? one->second : modes_.all.value_or(initially);
+}
 
 bool DeferredChecks::IsDeferred(const ConstraintDescriptor& constraint) const {
-  if (!constraint.deferrable) return false;
-  const auto one = modes_.one.find(constraint.oid);
-  if (one != modes_.one.end()) return one->second;
-  return modes_.all.value_or(constraint.initially_deferred);
+  return constraint.deferrable && IsDeferred(constraint.oid, constraint.initially_deferred);
+}
+
+bool DeferredChecks::IsDeferred(const TriggerDescriptor& trigger) const {
+  return trigger.constraint && trigger.deferrable &&
+         IsDeferred(trigger.oid, trigger.initially_deferred);
 }
 
 void DeferredChecks::SetAll(bool deferred) {
@@ -24,6 +39,25 @@ SqlStatus DeferredChecks::Add(ReferenceCheck check) {
   if (!memory_.Resize(bytes_)) return NodeOutOfMemory(memory_.limit_bytes());
   checks_.push_back(std::move(check));
   return {};
+}
+
+SqlStatus DeferredChecks::Add(DeferredTrigger trigger) {
+  const int64_t bytes = bytes_ + BytesOfTrigger(trigger);
+  if (!memory_.Resize(bytes)) return NodeOutOfMemory(memory_.limit_bytes());
+  bytes_ = bytes;
+  triggers_.push_back(std::move(trigger));
+  return {};
+}
+
+std::optional<DeferredTrigger> DeferredChecks::TakeDue(size_t* place, bool at_commit) {
+  for (; *place < triggers_.size(); ++*place) {
+    DeferredTrigger& one = triggers_[*place];
+    if (one.fired || (!at_commit && IsDeferred(*one.trigger))) continue;
+    one.fired = true;
+    fired_.push_back((*place)++);
+    return one;
+  }
+  return std::nullopt;
 }
 
 std::vector<ReferenceCheck> DeferredChecks::Due() const {
@@ -50,6 +84,11 @@ void DeferredChecks::CutBack(const Mark& mark) {
     bytes_ -= static_cast<int64_t>(sizeof checks_[i]) + BytesOf(checks_[i].values);
   }
   checks_.resize(std::min(mark.checks, checks_.size()));
+  // What these triggers did is taken back too, so they have to fire again.
+  for (; fired_.size() > mark.fired; fired_.pop_back()) triggers_[fired_.back()].fired = false;
+  for (; triggers_.size() > mark.triggers; triggers_.pop_back()) {
+    bytes_ -= BytesOfTrigger(triggers_.back());
+  }
   modes_ = mark.modes;
   memory_.Resize(bytes_);
 }

@@ -347,6 +347,11 @@ Task<SqlStatus> SessionImpl::EndSequence() {
     co_return SqlStatus();
   }
   for (int attempt = 0;; ++attempt) {
+    // For the notices of deferred triggers: the statement's own buffer is gone.
+    std::optional<ResultBuffer> notices;
+    const bool told = pending_sink_ != nullptr && txn_.deferred().has_triggers();
+    notices_ = told ? &notices.emplace(pending_sink_, /*simple=*/false) : nullptr;
+    if (told) co_await notices->PassThrough();
     SqlStatus status = co_await CommitTransaction();
     if (status.has_value()) {
       GiveTag();

@@ -166,7 +166,35 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
                                          const Row* new_row) {
   for (const TriggerDescriptor& trigger : change.table->triggers) {
     if (!IsFired(trigger, change, 'a', /*each_row=*/true, session_.settings_)) continue;
-    CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
+    DeferredChecks& deferred = session_.txn_.deferred();
+    // At the commit it would run without the restrictions.
+    if (!deferred.IsDeferred(trigger) || session_.settings_.restricted()) {
+      CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
+      continue;
+    }
+    const auto copy = [](const Row* row) {
+      return row == nullptr ? std::nullopt : std::optional(*row);
+    };
+    CO_RETURN_IF_ERROR(
+        deferred.Add(DeferredTrigger{change.table, &trigger, change.event, copy(old_row),
+                                     copy(new_row), session_.settings_.user().id}));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
+  size_t place = 0;
+  while (const auto due = session_.txn_.deferred().TakeDue(&place, at_commit)) {
+    CO_RETURN_IF_ERROR(session_.CheckGoOn());
+    std::function<Task<SqlStatus>()> fire = [&]() -> Task<SqlStatus> {
+      const ChangedRows change = {due->table, due->event, nullptr};
+      const Row* const old_row = due->old_row.has_value() ? &*due->old_row : nullptr;
+      const Row* const new_row = due->new_row.has_value() ? &*due->new_row : nullptr;
+      CO_RETURN_IF_ERROR(co_await Fire(change, due->trigger, old_row, new_row, nullptr));
+      co_return SqlStatus();
+    };
+    SqlStatus fired = co_await RunAs(due->role, Purpose::kTrigger, std::move(fire));
+    CO_RETURN_IF_ERROR(fired);
   }
   co_return SqlStatus();
 }

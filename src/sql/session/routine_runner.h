@@ -62,6 +62,9 @@ class RoutineRunner final : public RoutineHost {
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
   Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) override;
 
+  // Fires the constraint triggers that are due, and those that these queue in turn.
+  Task<SqlStatus> FireDeferred(bool at_commit);
+
   // To be called before each of the client's statements.
   void BeginStatement() { guarded_.clear(); }
   Task<SqlStatus> RunBlock(const ast::DoStatement* block);

@@ -76,7 +76,9 @@ Task<bool> SessionImpl::RunAgain(std::optional<SqlError>* violation) {
     co_await txn_.Restart();
     bool fails = false;
     runs_again_ = true;
+    ResultBuffer* const notices = notices_;
     const bool same = co_await RepeatLines(&fails, violation);
+    notices_ = notices;
     runs_again_ = false;
     if (same) co_return true;
     if (!fails) break;

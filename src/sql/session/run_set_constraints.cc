@@ -1,7 +1,7 @@
-// SET CONSTRAINTS: when foreign keys are checked.
+// SET CONSTRAINTS: when foreign keys are checked, and constraint triggers fire.
 #include <algorithm>
 
-#include "sql/session/session_impl.h"
+#include "sql/session/routine_runner.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -12,16 +12,23 @@ SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snaps
                                                     DescriptorId database,
                                                     const std::string& name) {
   std::vector<DescriptorId> found;
+  bool deferrable = true;
   for (const TablePtr& table : snapshot.tables) {
     if (table->database_id != database) continue;
     for (const ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.name != name) continue;
-      if (!constraint.deferrable) {
-        return errors::Make(sqlstate::kWrongObjectType,
-                            "constraint \"" + name + "\" is not deferrable");
-      }
+      deferrable = deferrable && constraint.deferrable;
       found.push_back(constraint.oid);
     }
+    for (const TriggerDescriptor& trigger : table->triggers) {
+      if (!trigger.constraint || trigger.name != name) continue;
+      deferrable = deferrable && trigger.deferrable;
+      found.push_back(trigger.oid);
+    }
+  }
+  if (!deferrable) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        "constraint \"" + name + "\" is not deferrable");
   }
   if (found.empty()) {
     return errors::Make(sqlstate::kUndefinedObject, "constraint \"" + name + "\" does not exist");
@@ -50,6 +57,8 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSetConstraints(const StatementCa
     }
   }
   if (!set.deferred) {
+    SqlStatus fired = co_await routines_->FireDeferred(/*at_commit=*/false);
+    CO_RETURN_IF_ERROR(fired);
     SqlStatus checked = co_await CheckDeferred(txn_.deferred().Due());
     CO_RETURN_IF_ERROR(checked);
   }

@@ -177,6 +177,12 @@ Task<SqlStatus> SessionImpl::CheckDeferred(std::vector<ReferenceCheck> checks) {
 }
 
 Task<SqlStatus> SessionImpl::PrepareCommit() {
+  if (txn_.deferred().has_triggers()) {
+    txn_.BeginStatement();
+    routines_->BeginStatement();
+    SqlStatus fired = co_await routines_->FireDeferred(/*at_commit=*/true);
+    if (!fired.has_value()) co_return Interrupted(std::move(fired).error());
+  }
   SqlStatus checked = co_await CheckDeferred(txn_.deferred().all());
   CO_RETURN_IF_ERROR(checked);
   SqlStatus held = co_await HoldCursors();
@@ -457,6 +463,7 @@ Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, Resu
       // A commit that fails ends the transaction; Enter begins the next attempt's.
       const bool may_restart =
           txn_.data_statements() > 0 && !inherited && !out->sent() && !locks_.called();
+      notices_ = out;
       const SqlStatus status = co_await CommitTransaction();
       if (status.has_value()) co_return status;
       // The last statement has failed with its transaction; those before have had their say.

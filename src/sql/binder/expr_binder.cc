@@ -261,7 +261,9 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (e.operand->kind == ast::ExprKind::kArray && IsTrueArray(type.id) &&
       (!context_.rereads || ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type.id));
-    return ExplicitCast(context_, std::move(array), type, e.position);
+    ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
+    if (domain == nullptr || context_.log != nullptr) return array;
+    return CheckedValue(std::move(array), *domain, *context_.settings, context_.view);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
   if (e.operand->kind == ast::ExprKind::kArray && vector) {

@@ -53,6 +53,9 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
       CO_ASSIGN_OR_RETURN(Value value, co_await Evaluate(&variable->value));
       SqlStatus stored = co_await Store(&target, std::move(value));
       CO_RETURN_IF_ERROR(stored);
+    } else if (SlotOf(number).domain != 0) {
+      SqlStatus allowed = co_await host_.CheckDomain(SlotOf(number).domain, Datum::Null());
+      CO_RETURN_IF_ERROR(allowed);
     }
     phase_.clear();
   }

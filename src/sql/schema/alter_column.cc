@@ -8,7 +8,9 @@
 
 #include "base/limits.h"
 #include "sql/binder/computed.h"
+#include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
@@ -121,7 +123,8 @@ Task<SqlStatus> FillAddedColumn(const TableDescriptor* before, TableDescriptor* 
   ExprPtr value;
   std::function<SqlStatus()> read = [&]() -> SqlStatus {
     ASSIGN_OR_RETURN(value, column.computed ? ComputationOf(column, *table, context->view)
-                                            : DefaultOf(column, context->view));
+                                            : DefaultOf(WithDomainDefault(column, context->view),
+                                                        context->view));
     return {};
   };
   SqlStatus bound = co_await BindNames(std::move(read), context);
@@ -133,6 +136,60 @@ Task<SqlStatus> FillAddedColumn(const TableDescriptor* before, TableDescriptor* 
     return {};
   };
   co_return co_await RewriteTable(before, table, std::move(map), context, CallsRoutines(*value));
+}
+
+// Checks the values that existing rows have got in the last column against its domain.
+Task<SqlStatus> CheckAddedDomain(const TableDescriptor* table, SchemaContext* context) {
+  TableDescriptor only_last = *table;
+  for (size_t i = 0; i + 1 < only_last.columns.size(); ++i) only_last.columns[i].domain = 0;
+  std::vector<CheckConstraint> checks;
+  std::function<SqlStatus()> bind = [&] {
+    checks.clear();
+    return AddDomainChecks(only_last, context->view, &checks);
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  if (!bound.has_value() || checks.empty()) co_return bound;
+  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };
+  co_return co_await TestRows(table, checks[0].predicate, std::move(failure), context);
+}
+
+// Gives the existing rows their value of the last column, and checks it.
+Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor* table,
+                                 SchemaContext* context) {
+  const ColumnDescriptor column = WithDomainDefault(table->columns.back(), context->view);
+  SqlStatus done;
+  if (!column.default_expr.empty() || column.identity != 0) {
+    done = co_await FillAddedColumn(before, table, context);
+  } else if (column.not_null) {
+    done = co_await CheckNoNulls(table, static_cast<int>(table->columns.size()) - 1, context);
+  }
+  CO_RETURN_IF_ERROR(done);
+  co_return co_await CheckAddedDomain(table, context);
+}
+
+// Drops the triggers that name the column in UPDATE OF or WHEN; 2BP01 without CASCADE.
+SqlStatus DropTriggersOver(uint32_t column_id, const std::string& what, ast::DropBehavior behavior,
+                           TableDescriptor* table, SchemaContext* context) {
+  const std::string marker = ToMarker({StoredName::Kind::kColumn, table->id, column_id});
+  const auto depends = [&](const TriggerDescriptor& trigger) {
+    return Mentions(trigger.columns, column_id) ||
+           trigger.condition.find(marker) != std::string::npos;
+  };
+  std::string detail;
+  for (const TriggerDescriptor& trigger : table->triggers) {
+    if (!depends(trigger)) continue;
+    const std::string dependent = fmt::format("trigger {} on table {}", trigger.name, table->name);
+    if (behavior != ast::DropBehavior::kCascade) {
+      detail += fmt::format("{}{} depends on {}", detail.empty() ? "" : "\n", dependent, what);
+      continue;
+    }
+    context->notice("NOTICE", errors::Make("00000", "drop cascades to " + dependent));
+    PutComment(context->txn, {table->id, CommentedObject::Part::kTrigger, trigger.oid},
+               std::nullopt);
+  }
+  if (!detail.empty()) return OthersDepend(what, std::move(detail));
+  std::erase_if(table->triggers, depends);
+  return {};
 }
 
 }  // namespace
@@ -167,15 +224,8 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
   if (!generated.has_value()) co_return std::move(generated).error().At(0);
   SqlStatus numbered = co_await AddOwnSequence(&definition, table, context);
   CO_RETURN_IF_ERROR(numbered);
-  column = table->columns.back();
-  if (!column.default_expr.empty() || column.identity != 0) {
-    SqlStatus filled = co_await FillAddedColumn(&before, table, context);
-    CO_RETURN_IF_ERROR(filled);
-  } else if (column.not_null) {
-    const int last = static_cast<int>(table->columns.size()) - 1;
-    SqlStatus full = co_await CheckNoNulls(table, last, context);
-    CO_RETURN_IF_ERROR(full);
-  }
+  SqlStatus initialized = co_await InitializeColumn(&before, table, context);
+  CO_RETURN_IF_ERROR(initialized);
   for (const ast::Constraint& constraint : definition.constraints) {
     switch (constraint.type) {
       case ast::Constraint::Type::kPrimaryKey:
@@ -216,6 +266,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   CO_ASSIGN_OR_RETURN(const std::vector<std::string> generated,
                       co_await ComputedFrom(table, id, &hidden, context));
   const std::string what = fmt::format("column {} of table {}", action->name, table->name);
+  CO_RETURN_IF_ERROR(DropTriggersOver(id, what, action->behavior, table, context));
   for (const std::string& name : generated) {
     const std::string dependent = fmt::format("column {} of table {}", name, table->name);
     if (action->behavior != ast::DropBehavior::kCascade) {

@@ -315,6 +315,9 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
     CO_RETURN_IF_ERROR(left);
   }
   if (constraint.kind == ConstraintDescriptor::Kind::kPrimaryKey) {
+    std::string what = fmt::format("constraint {} on table {}", constraint.name, table->name);
+    SqlStatus left = co_await DropViewsOverKey(table, std::move(what), action->behavior, context);
+    CO_RETURN_IF_ERROR(left);
     co_return co_await DropPrimaryKey(table, context);
   }
   const TableDescriptor before = *table;

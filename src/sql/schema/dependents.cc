@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/binder/define_view.h"
 #include "sql/binder/foreign_keys.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
@@ -355,7 +356,58 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
   co_return co_await dropping.Remove(std::move(parts));
 }
 
+// Returns whether the view's GROUP BY relies on the table's primary key. The catalog does not
+// record that, so the query is bound against a table whose key no query can name.
+Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
+                                  SchemaContext* context) {
+  TableDescriptor keyless = *table;
+  std::erase_if(keyless.constraints, [](const ConstraintDescriptor& constraint) {
+    return constraint.kind == ConstraintDescriptor::Kind::kPrimaryKey;
+  });
+  keyless.indexes.erase(keyless.indexes.begin());
+  AddHiddenKey(&keyless, table->primary().oid);
+  CatalogView catalog(context->scope);
+  const CatalogView::ActingAs unchecked(&catalog, kRootRoleId);
+  catalog.ReadAnew();
+  CatalogView::Loaded loaded;
+  loaded.relation = std::make_shared<const TableDescriptor>(std::move(keyless));
+  catalog.Provide(table->id, std::move(loaded));
+  const StoredQuery& query = AsView(view) != nullptr ? AsView(view)->query : AsTable(view)->query;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(const std::string text, ToBindableText(query, &catalog));
+    ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+    const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+    RETURN_IF_ERROR(DefineView(tree, {}, *context->eval->settings, &catalog));
+    return {};
+  };
+  CatalogView* const outer = std::exchange(context->view, &catalog);
+  const SqlStatus bound = co_await BindNames(std::move(bind), context);
+  context->view = outer;
+  // Other faults of the query are not the key's; a failed read of the catalog is the statement's.
+  if (!bound.has_value() && catalog.has_needs()) co_return bound.error();
+  co_return !bound.has_value() && bound.error().sqlstate == sqlstate::kGroupingError;
+}
+
 }  // namespace
+
+Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
+                                 ast::DropBehavior behavior, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));
+  std::set<DescriptorId> seen;
+  std::vector<Relation> going;
+  std::vector<DependencyEntry> views;
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind != DependencyKind::kView || !seen.insert(entry.dependent).second) continue;
+    CO_ASSIGN_OR_RETURN(Relation view, co_await LockRelation(entry.dependent, context));
+    CO_ASSIGN_OR_RETURN(const bool depends, co_await GroupsByKey(view, table, context));
+    if (!depends) continue;
+    going.push_back(std::move(view));
+    views.push_back(entry);
+  }
+  if (going.empty()) co_return SqlStatus();
+  co_return co_await Drop(std::move(going), std::move(what), behavior, table, 0, std::move(views),
+                          {}, context);
+}
 
 Task<SqlStatus> DropUsersOf(DescriptorId all, DescriptorId oid, std::string what, bool alone,
                             ast::DropBehavior behavior, SchemaContext* context) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/default_privileges.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
@@ -105,8 +106,8 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   schema.name = create->name;
   schema.database_id = context->scope.database_id;
   DescriptorId owner = user;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   if (!create->authorization.empty()) {
-    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
     CO_ASSIGN_OR_RETURN(owner, FindRole(*roles, create->authorization, *context));
     if (!roles->IsMember(user, owner)) {
       co_return errors::InsufficientPrivilege("must be member of role \"" + roles->NameOf(owner) +
@@ -139,8 +140,10 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   PutDescriptor(context->txn, schema);
   context->changes->changed = true;
   // The first public belongs to whoever owns the database.
-  if (owner != kRootRoleId || schema.name == "public") {
-    PutPlace(context->txn, schema.id, {.database = schema.database_id, .owner = owner});
+  const std::optional<Acl> acl =
+      roles->AclOfNew(owner, AllSchemasOf(schema.database_id), ObjectClass::kSchema);
+  if (owner != kRootRoleId || schema.name == "public" || acl.has_value()) {
+    PutPlace(context->txn, schema.id, {.database = schema.database_id, .owner = owner, .acl = acl});
     SqlStatus noted = co_await ChangeRoles(RolesChange::kAdds, context);
     CO_RETURN_IF_ERROR(noted);
   }

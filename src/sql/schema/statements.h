@@ -236,6 +236,10 @@ Task<SqlStatus> DropWithDependents(std::vector<Relation> relations, std::string 
 Task<SqlStatus> DropReferencesWithoutIndex(const TableDescriptor* without, TableDescriptor* table,
                                            std::string what, std::string part,
                                            ast::DropBehavior behavior, SchemaContext* context);
+// Drops the views whose GROUP BY is valid only because of the primary key, which is about to go
+// from *table; else 2BP01, as above.
+Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
+                                 ast::DropBehavior behavior, SchemaContext* context);
 // Drops what belongs to a column that is about to go from *table, as above.
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context);

@@ -381,6 +381,8 @@ struct GrantStatement final : StatementNode<StatementKind::kGrant> {
   std::vector<Privilege> privileges;
   std::optional<ObjectType> object;
   bool all_in_schema = false;  // ALL TABLES IN SCHEMA: names are schemas
+  // ALL "procedures" or ALL "routines"; empty for ALL FUNCTIONS.
+  std::string routines;
   std::vector<QualifiedName> names;
   Names roles;
   bool with_option = false;

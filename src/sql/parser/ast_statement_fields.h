@@ -271,6 +271,7 @@ void Fields(const GrantStatement::Privilege& n, V&& v) {
 template <typename V>
 void Fields(const GrantStatement& n, V&& v) {
   v("revoke", n.revoke), v("option-only", n.option_only), v("object", n.object);
+  v("routines", n.routines);
   v("all-in-schema", n.all_in_schema), v("names", n.names), v("roles", n.roles);
   v("with-option", n.with_option), v("behavior", n.behavior), v("privilege", n.privileges);
 }

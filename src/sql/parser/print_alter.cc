@@ -215,6 +215,8 @@ void SqlPrinter::GrantObject(const ast::GrantStatement& n) {
   if (n.names.empty()) {
     // ALTER DEFAULT PRIVILEGES.
     Add(WordOf(*n.object), "S");
+  } else if (!n.routines.empty()) {
+    Add(n.routines == "routines" ? "ALL ROUTINES" : "ALL PROCEDURES", " IN SCHEMA ");
   } else if (n.all_in_schema) {
     Add("ALL ", WordOf(*n.object), "S IN SCHEMA ");
   } else {

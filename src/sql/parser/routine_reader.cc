@@ -422,10 +422,12 @@ SqlResult<ast::StatementPtr> RoutineReader::AlterRoutine() {
 SqlResult<ast::StatementPtr> RoutineReader::Grant(bool revoke) {
   size_t at = 0;
   while (!in_.Peek(at).Is("on") && in_.Peek(at).kind != Token::Kind::kEnd) ++at;
-  return in_.Peek(at + 1).Is("language") ? GrantLanguage(revoke) : GrantRoutine(revoke);
+  const bool by_names = in_.Peek(at + 1).Is("language") || in_.Peek(at + 1).Is("all");
+  return by_names ? GrantOnNames(revoke) : GrantRoutine(revoke);
 }
 
-SqlResult<ast::StatementPtr> RoutineReader::GrantLanguage(bool revoke) {
+// ON LANGUAGE, and ON ALL PROCEDURES or ROUTINES IN SCHEMA.
+SqlResult<ast::StatementPtr> RoutineReader::GrantOnNames(bool revoke) {
   auto grant = std::make_unique<ast::GrantStatement>();
   grant->object = ast::ObjectType::kLanguage;
   grant->revoke = revoke;
@@ -434,7 +436,14 @@ SqlResult<ast::StatementPtr> RoutineReader::GrantLanguage(bool revoke) {
     ASSIGN_OR_RETURN(grant->privileges.emplace_back().name, in_.Name());
     if (grant->privileges.back().name == "all") in_.Take("privileges");
   } while (in_.TakeSymbol(","));
-  RETURN_IF_ERROR(in_.Expect({"on", "language"}));
+  grant->all_in_schema = in_.Take({"on", "all"});
+  if (grant->all_in_schema) {
+    grant->object = ast::ObjectType::kFunction;
+    grant->routines = in_.Next().text;
+    RETURN_IF_ERROR(in_.Expect({"in", "schema"}));
+  } else {
+    RETURN_IF_ERROR(in_.Expect({"on", "language"}));
+  }
   do {
     const int position = in_.Peek().position;
     ast::QualifiedName& name = grant->names.emplace_back();

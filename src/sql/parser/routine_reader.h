@@ -52,7 +52,7 @@ class RoutineReader {
   SqlResult<ast::StatementPtr> AlterRoutine();
   SqlResult<ast::StatementPtr> Grant(bool revoke);
   SqlResult<ast::StatementPtr> GrantRoutine(bool revoke);
-  SqlResult<ast::StatementPtr> GrantLanguage(bool revoke);
+  SqlResult<ast::StatementPtr> GrantOnNames(bool revoke);
   SqlResult<ast::StatementPtr> Comment();
 
   SqlResult<ast::StatementPtr> CreateTrigger(bool or_replace, bool constraint);

@@ -91,6 +91,8 @@ bool IsRoutineStatement(std::span<const Lexeme> tokens) {
   for (size_t at = 1; at + 1 < tokens.size(); ++at) {
     if (WordAt(tokens, at) != "on") continue;
     const std::string_view object = WordAt(tokens, at + 1);
+    const std::string_view many = WordAt(tokens, at + 2);
+    if (object == "all") return many == "procedures" || many == "routines";
     if (object != "language" || at + 2 >= tokens.size()) return IsRoutineWord(object);
     // A table or its schema may have the name, too.
     const bool is_name = tokens[at + 2].type == P::COMMA || tokens[at + 2].type == P::DOT;

@@ -175,6 +175,9 @@ Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all
   one.with_option = grant->revoke ? grant->option_only : grant->with_option;
   one.behavior = grant->behavior;
   for (const Routine& routine : all->routines) {
+    const bool meant =
+        grant->routines == "routines" || routine.procedure == (grant->routines == "procedures");
+    if (!meant) continue;
     CO_ASSIGN_OR_RETURN(const Relation now, co_await LockRelation(all->id, context));
     SqlStatus granted = co_await GrantOn(&one, {AsRoutine(now), routine.oid}, context);
     CO_RETURN_IF_ERROR(granted);

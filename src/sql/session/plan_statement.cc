@@ -327,8 +327,7 @@ Task<SqlResult<std::shared_ptr<const LoadedCatalog>>> SessionImpl::LoadCatalog()
     loaded->snapshot = shared_catalog_.loaded->snapshot;
   } else {
     const int64_t now = clock_time();
-    CO_ASSIGN_OR_RETURN(loaded->snapshot,
-                        co_await services_->catalog->LoadSnapshot(txn_.BeginKvIfNeeded()));
+    CO_ASSIGN_OR_RETURN(loaded->snapshot, co_await txn_.LoadSnapshot());
     shared_catalog_.read_micros = now;
   }
   loaded->functions = MakeSystemCatalog(loaded->snapshot.get(), this, &MakeQueryTexts);

@@ -64,7 +64,21 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
 void Transaction::DropKv() {
   if (table_uses_ != nullptr) table_uses_->End();
   view_ = nullptr;
+  snapshot_ = nullptr;
   kv_.reset();
+}
+
+Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapshot() {
+  SessionTxn* const kv = BeginKvIfNeeded();
+  const bool has_temporary = temporary_ != nullptr && temporary_->is_open();
+  if (looks_again() || has_temporary || kv->dead() || kv->buffered_bytes() > 0) {
+    co_return co_await services_->catalog->LoadSnapshot(kv);
+  }
+  if (snapshot_ == nullptr || snapshot_at_ != kv->read_timestamp()) {
+    CO_ASSIGN_OR_RETURN(snapshot_, co_await services_->catalog->LoadSnapshot(kv));
+    snapshot_at_ = kv->read_timestamp();
+  }
+  co_return snapshot_;
 }
 
 void Transaction::BeginStatement() {

@@ -161,6 +161,10 @@ class Transaction {
   Task<void> AlignIsolation();
   // 53200 if the node has no memory for what is buffered.
   SqlStatus ChargeBuffer() { return kv_ == nullptr ? SqlStatus() : kv_->ChargeBuffer(); }
+  // Returns the whole catalog. A transaction with one view and no writes reads it only once:
+  // a second scan could meet a definition that has committed since with a timestamp in the
+  // uncertainty interval, and would fail with 40001.
+  Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> LoadSnapshot();
   SchemaChanges& changes() { return changes_; }
   DeferredChecks& deferred() { return deferred_; }
   OpenWriters& writers() { return writers_; }
@@ -257,6 +261,8 @@ class Transaction {
   kv::Isolation isolation_ = kv::Isolation::kSerializable;  // of kv_
   kv::ViewPtr view_;                                        // of the statement that runs
   SchemaChanges changes_;
+  std::shared_ptr<const CatalogSnapshot> snapshot_;  // as kv_ has read it at snapshot_at_
+  kv::Timestamp snapshot_at_;
   DeferredChecks deferred_;
   OpenWriters writers_;
   // What was made and undone by ROLLBACK TO: garbage, whatever becomes of the transaction.

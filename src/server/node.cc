@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/request_info.h"
+#include "kv/store/node_features.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
 #include "sql/catalog/bootstrap.h"
@@ -40,6 +41,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
                                                   &clock_, &clock_monitor_, seams_.rng.Fork());
+  features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());
   store::StoreOptions store;
   store.node = options_.id;
   store.engine = seams_.engine;
@@ -71,12 +73,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
     return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
   };
-  store.reads_ssts = [this] {
-    return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSstsInLog);
-  };
-  store.reads_traces = [this] {
-    return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kTraces);
-  };
+  store.features = features_.get();
   store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
     // By load, too: until the update is finalized there is a way back.
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);
@@ -100,8 +97,10 @@ Node::Node(NodeOptions options, NodeSeams seams)
       seams_.rng.Fork());
   if (seams_.spill != nullptr) txn_overflow_ = std::make_unique<TxnOverflow>(seams_.spill);
   db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),
-                                         options_.id, txn_overflow_.get(), kTxnMemoryBytesMax,
-                                         /*local=*/this);
+                                         txn::GatewayOptions{.node = options_.id,
+                                                             .overflow = txn_overflow_.get(),
+                                                             .local = this,
+                                                             .features = features_.get()});
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine);
   coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,
@@ -153,22 +152,6 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.put_off = seams_.put_off;
   handlers.own_state = [this] {
     CheckClock().IgnoreError();  // an idle node, too, logs what becomes of its clock
-    const auto peers = messenger_->Peers();
-    // What a node can do it says moments after it has begun. No earlier one is left where the
-    // update is finalized.
-    const auto one_lacks = [&](bool store::PeerStatus::* ability) {
-      return std::ranges::any_of(peers, [ability](const auto& peer) {
-        return peer.second.alive && !(peer.second.*ability);
-      });
-    };
-    const auto lacks = [&](kv::ClusterFormat since, bool store::PeerStatus::* ability) {
-      return !kv::HasFormat(cluster_settings_, since) && one_lacks(ability);
-    };
-    db_->KeepToEarlierRelease(
-        lacks(kv::ClusterFormat::kSeveralRanges, &store::PeerStatus::has_several_ranges));
-    db_->KeepToPlainRows(
-        lacks(kv::ClusterFormat::kSstsInLog, &store::PeerStatus::reads_sorted_rows));
-    db_->KeepCommitsQuiet(one_lacks(&store::PeerStatus::reads_commit_news));
     store::NodeState state = store_->state();
     state.draining = state.draining || leaving_.load();
     return state;

@@ -170,7 +170,9 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   hlc::HybridClock clock_;
   cluster::ClockMonitor clock_monitor_;
   Inquiries inquiries_;
+  kv::ClusterSettings cluster_settings_;
   std::unique_ptr<store::Messenger> messenger_;
+  std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;
   MemoryPool statement_memory_;
   txn::RangeCache ranges_;
@@ -178,7 +180,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<TxnOverflow> txn_overflow_;  // null: there is no space for it
   std::unique_ptr<txn::GatewayDb> db_;
   std::unique_ptr<BackupService> backups_;
-  kv::ClusterSettings cluster_settings_;
   TaskScope settings_watch_;
   TaskScope range_map_;  // writes to it
   sql::Catalog catalog_;

@@ -41,6 +41,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/messages.h"
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/raft/core.h"
@@ -91,12 +92,8 @@ class ReplicaHost {
   virtual void OnVersionsChanged(kv::RangeId range, const mvcc::VersionChanges& changes) = 0;
   // The ranges of this store that hold some of `keys`, as its replicas know them.
   virtual std::vector<kv::RangeInfo> RangesWith(const KeyBounds& keys) = 0;
-  // OK if every node of the cluster can take part in several ranges.
-  virtual absl::Status CheckSplitting() = 0;
-  // Whether every node reads commands that are SSTs (sst_command.h).
-  virtual bool MayWriteSsts() { return false; }
-  // Whether every node reads traces of intents (staged.h).
-  virtual bool MayWriteTraces() { return true; }
+  // See kv::ClusterFeatures.
+  virtual bool Has(kv::Feature feature) = 0;
   // The engine holds the state of a range that was split off, and nobody serves it yet.
   virtual void OnSplit(Split split) = 0;
   // These transactions over several ranges have ended without settling all that they staged.
@@ -112,6 +109,9 @@ class ReplicaHost {
 // A millisecond or two of the engine's time.
 inline constexpr uint64_t kApplyHereBytesMax = 64 << 10;
 inline constexpr uint64_t kSstBytesMin = 1 << 20;
+
+inline constexpr char kOlderNodeMayRemain[] =
+    "a node runs an earlier release or is unreachable, and the upgrade is not finalized";
 
 struct ReplicaStats {
   uint64_t reads = 0;

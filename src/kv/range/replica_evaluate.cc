@@ -160,29 +160,30 @@ void Replica::Execute(kv::BatchRequest request, Done done) {
 EvalContext Replica::Context(const Pending& pending) {
   // Nobody asks a range that has everything to promise anything.
   const bool promises = !HoldsAllKeys(descriptor_.span);
-  return EvalContext{.reader = options_.engine,
-                     .deferred = &deferred_,
-                     .ssts = options_.host->MayWriteSsts() ? options_.engine : nullptr,
-                     .sst_bytes_min = options_.sst_bytes_min,
-                     .range = options_.range,
-                     .txn = &pending.request.txn,
-                     .timestamps = &concurrency_.timestamps(),
-                     .newest = &newest_,
-                     .rows = &rows_,
-                     .committed = &committed_,
-                     .writes = &writes_,
-                     .cleared = &cleared_,
-                     .intents = &intents_,
-                     .gc_threshold = gc_threshold_,
-                     .lease_began = lease_.BeganAbove(),
-                     .lost_locks = concurrency_.IsAborted(pending.request.txn.id),
-                     .quiet = promises ? &quiet_ : nullptr,
-                     .quiet_before = kv::Timestamp(promises ? raft_.InheritedLeaseUntil() : 0),
-                     .now = options_.clock->Now(),
-                     .until = lease_.Until(),
-                     .max_offset_us = options_.clock->max_offset_us(),
-                     .wall_us = options_.clock->clock().WallUs(),
-                     .now_ns = options_.clock->clock().MonotonicNs()};
+  return EvalContext{
+      .reader = options_.engine,
+      .deferred = &deferred_,
+      .ssts = options_.host->Has(kv::Feature::kSstsInLog) ? options_.engine : nullptr,
+      .sst_bytes_min = options_.sst_bytes_min,
+      .range = options_.range,
+      .txn = &pending.request.txn,
+      .timestamps = &concurrency_.timestamps(),
+      .newest = &newest_,
+      .rows = &rows_,
+      .committed = &committed_,
+      .writes = &writes_,
+      .cleared = &cleared_,
+      .intents = &intents_,
+      .gc_threshold = gc_threshold_,
+      .lease_began = lease_.BeganAbove(),
+      .lost_locks = concurrency_.IsAborted(pending.request.txn.id),
+      .quiet = promises ? &quiet_ : nullptr,
+      .quiet_before = kv::Timestamp(promises ? raft_.InheritedLeaseUntil() : 0),
+      .now = options_.clock->Now(),
+      .until = lease_.Until(),
+      .max_offset_us = options_.clock->max_offset_us(),
+      .wall_us = options_.clock->clock().WallUs(),
+      .now_ns = options_.clock->clock().MonotonicNs()};
 }
 
 void Replica::Evaluate(Pending* pending) {
@@ -339,10 +340,11 @@ std::optional<kv::Refusal> Replica::CheckWriting(const Pending& pending) {
 }
 
 void Replica::EvaluateWrite(Pending* pending) {
-  if (std::holds_alternative<kv::StageSpansRequest>(pending->request.requests[0])) {
-    if (const absl::Status status = options_.host->CheckSplitting(); !status.ok()) {
-      return FinishWrite(pending, kv::Refusal(kv::CannotSplit{std::string(status.message())}));
-    }
+  // Gateways of release 0.2 send span intents without asking the features, and rely on a refusal.
+  // It must not come from one of several ranges: the others would have accepted theirs.
+  if (std::holds_alternative<kv::StageSpansRequest>(pending->request.requests[0]) &&
+      HoldsAllKeys(descriptor_.span) && !options_.host->Has(kv::Feature::kSeveralRanges)) {
+    return FinishWrite(pending, kv::Refusal(kv::CannotSplit{kOlderNodeMayRemain}));
   }
   const EvalContext context = Context(*pending);
   FinishWrite(pending,

@@ -103,9 +103,11 @@ class TestMember : public ReplicaHost {
   void OnCleared(const kv::Span& span) override { cleared.push_back(span); }
   void OnVersionsChanged(kv::RangeId, const mvcc::VersionChanges&) override {}
   std::vector<kv::RangeInfo> RangesWith(const KeyBounds&) override { return {}; }
-  absl::Status CheckSplitting() override { return splitting; }
+  bool Has(kv::Feature feature) override {
+    if (feature == kv::Feature::kSeveralRanges) return may_split;
+    return feature == kv::Feature::kIntentTraces && writes_traces;
+  }
   void OnSplit(Split split) override { splits.push_back(std::move(split)); }
-  bool MayWriteTraces() override { return writes_traces; }
   bool Leaves() override { return leaves; }
   bool MayLead(kv::NodeId node) override { return !not_leading.contains(node); }
 
@@ -122,7 +124,7 @@ class TestMember : public ReplicaHost {
   absl::Status serving;
   absl::Status writing;
   absl::Status freeing;
-  absl::Status splitting;
+  bool may_split = true;
   bool writes_traces = true;
   std::vector<Split> splits;  // that it has applied since it began
   std::vector<kv::Span> cleared;

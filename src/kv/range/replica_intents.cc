@@ -29,8 +29,9 @@ bool Replica::WaitsForIntent(Pending* pending) {
   }
   const kv::Timestamp limit =
       std::max(txn.read_ts, std::min(txn.uncertainty_limit, pending->clock_at_arrival));
-  const auto passing = options_.host->MayWriteTraces() ? IntentTable::Passing::kSettles
-                                                       : IntentTable::Passing::kWaits;
+  const auto passing = options_.host->Has(kv::Feature::kIntentTraces)
+                           ? IntentTable::Passing::kSettles
+                           : IntentTable::Passing::kWaits;
   std::optional<IntentTable::Wait> wait =
       intents_.WhyWait(pending->request, limit, passing, pending->arrived_ns, now_ns);
   if (!wait.has_value()) return false;

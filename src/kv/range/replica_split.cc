@@ -16,8 +16,8 @@ std::optional<kv::Refusal> Replica::WhyNoSplit(const kv::SplitRequest& request) 
   if (request.key < kv::KeyView(&kv::keys::kTablePrefix, 1)) {
     return kv::CannotSplit{"what is not in a table stays in one range"};
   }
-  if (const absl::Status status = options_.host->CheckSplitting(); !status.ok()) {
-    return kv::CannotSplit{std::string(status.message())};
+  if (!options_.host->Has(kv::Feature::kSeveralRanges)) {
+    return kv::CannotSplit{kOlderNodeMayRemain};
   }
   if (!request.right.valid() || ReadDescriptor(*options_.engine, request.right).has_value()) {
     return kv::CannotSplit{absl::StrCat("range ", request.right.value(), " exists already")};

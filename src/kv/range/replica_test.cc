@@ -22,7 +22,7 @@
 //   stage ID at=N txn=X ts=MS put=(K=V) [record] | resolve ID at=N txn=X ts=MS k=K [commit]
 //   record ID at=N txn=X ts=MS [commit | abort] [resolve=K]    its anchor is `a`
 //   describe ID at=N txn=X k=K | split ID at=N txn=X k=K right=R
-//   ranges [splitting=WHY-NOT|ok]             what each engine says of ranges, and what each
+//   ranges [splitting=no|ok]                  what each engine says of ranges, and what each
 //                                             replica has told its store of splits
 //   rollback ID at=N txn=X | heartbeat ID at=N txn=X
 //   collect N below=MS                        it raises the GC threshold, if it leads
@@ -267,7 +267,7 @@ class ReplicaRunner : public datadriven::Runner {
     for (int n = 1; n <= group_->size(); ++n) {
       TestMember& member = group_->member(n);
       const std::string why = command.Arg("splitting", "");
-      if (!why.empty()) member.splitting = Refusing(why == "ok" ? "" : why);
+      if (!why.empty()) member.may_split = why == "ok";
       for (const kv::RangeId range : RangesIn(member.engine())) {
         absl::StrAppend(&out, n, ": ", ReadDescriptor(member.engine(), range)->ToString(), "\n");
       }

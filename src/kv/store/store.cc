@@ -80,7 +80,7 @@ Store::Store(StoreOptions options)
                               .collector = options_.collector,
                               .post = [this](Work work) { strand_.Post(std::move(work)); },
                               .max_bytes = options_.range_max_bytes,
-                              .may_split = [this] { return CheckSplitting().ok(); },
+                              .may_split = [this] { return Has(kv::Feature::kSeveralRanges); },
                               .has_others = [this] { return HasOtherLeaders(); },
                               .split = options_.split})),
       gateways_(std::make_unique<Gateways>()),
@@ -229,17 +229,6 @@ std::vector<kv::RangeInfo> Store::RangesWith(const range::KeyBounds& keys) {
     found.push_back(begins->split.right.Info(leads ? options_.node : kv::NodeId()));
   }
   return found;
-}
-
-absl::Status Store::CheckSplitting() {
-  for (const auto& [peer, status] : options_.messenger->Peers()) {
-    if (status.has_several_ranges) continue;
-    return absl::FailedPreconditionError(
-        absl::StrCat("node ", peer.value(),
-                     " has not said that it can take part in several ranges: it is of an earlier "
-                     "release, or was not heard of yet"));
-  }
-  return absl::OkStatus();
 }
 
 void Store::OnSplit(range::Split split) {

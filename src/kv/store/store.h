@@ -124,10 +124,7 @@ struct StoreOptions {
   // empty.
   std::function<int64_t()> range_max_bytes;
   std::function<void(kv::Key, absl::AnyInvocable<void(bool)> done)> split;
-  // Whether every node reads SSTs in its log. May be empty: none does.
-  std::function<bool()> reads_ssts;
-  // Whether every node reads traces of intents. May be empty: all do.
-  std::function<bool()> reads_traces;
+  const kv::ClusterFeatures* features = kv::AllFeatures();
   // How long a node is silent before its replica is given to another; 0: never.
   int64_t replace_after_ns = 0;
   // Transactions over several ranges have left these intents, and their gateways seem to have
@@ -229,9 +226,7 @@ class Store : public range::ReplicaHost {
   void OnIntentMet(const kv::IntentMet& met) override {
     if (options_.on_intent_met) options_.on_intent_met(met);
   }
-  absl::Status CheckSplitting() override;
-  bool MayWriteSsts() override { return options_.reads_ssts && options_.reads_ssts(); }
-  bool MayWriteTraces() override { return !options_.reads_traces || options_.reads_traces(); }
+  bool Has(kv::Feature feature) override { return options_.features->Has(feature); }
   void OnSplit(range::Split split) override;
   bool Leaves() override { return draining_; }
   bool MayLead(kv::NodeId node) override;

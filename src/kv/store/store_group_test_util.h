@@ -18,6 +18,7 @@
 #include "kv/cluster/clock_monitor.h"
 #include "kv/storage/mem_file_system.h"
 #include "kv/storage/rocks_engine.h"
+#include "kv/store/node_features.h"
 #include "kv/store/store.h"
 #include "testing/virtual_time.h"
 
@@ -141,7 +142,15 @@ class StoreGroup {
  private:
   class End;
   // Destroyed from the last to the first.
+  // A cluster that is not finalized, but writes traces of intents.
+  struct Features final : kv::ClusterFeatures {
+    bool Has(kv::Feature feature) const override {
+      return feature == kv::Feature::kIntentTraces || PeersAllow(feature, messenger->Peers());
+    }
+    const Messenger* messenger = nullptr;
+  };
   struct Life {
+    Features features;
     std::unique_ptr<kv::Transport> transport;
     std::unique_ptr<storage::RocksEngine> engine;
     std::unique_ptr<storage::RaftLog> log;
@@ -278,6 +287,8 @@ inline void StoreGroup::Start(int n) {
   };
   options.reads_from = reads_from;
   options.messenger = life->messenger.get();
+  life->features.messenger = options.messenger;
+  options.features = &life->features;
   if (std::exchange(node.lost, false)) options.lost_replica = node.replica;
   options.on_replica = [&node](raft::ReplicaId id) {
     node.replica = id;

@@ -28,7 +28,7 @@ void CommitNews::Item::Committed(kv::Timestamp ts, const std::vector<kv::Span>& 
 }
 
 bool CommitNews::OnMet(const kv::IntentMet& met) {
-  if (!met.committed_at.empty() || quiet_.load(std::memory_order_relaxed)) return false;
+  if (!met.committed_at.empty() || !features_->Has(kv::Feature::kCommitNews)) return false;
   kv::Timestamp ts;
   std::vector<kv::Span> spans;
   {

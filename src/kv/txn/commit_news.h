@@ -18,6 +18,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/api/cluster_features.h"
 #include "kv/txn/router.h"
 #include "runtime/task.h"
 
@@ -26,8 +27,9 @@ namespace steno::txn {
 class CommitNews {
  public:
   // All pointers outlive the tasks in `scope`.
-  CommitNews(Router* router, Executor* executor, TaskScope* scope)
-      : router_(router), executor_(executor), scope_(scope) {}
+  CommitNews(Router* router, Executor* executor, TaskScope* scope,
+             const kv::ClusterFeatures* features)
+      : router_(router), executor_(executor), scope_(scope), features_(features) {}
 
  private:
   struct Entries;
@@ -51,8 +53,6 @@ class CommitNews {
 
   // False: to hear of the commit does not help who waits; it has to be settled.
   bool OnMet(const kv::IntentMet& met);
-  // Whether a node is there that cannot read CommittedRequest.
-  void KeepQuiet(bool quiet) { quiet_.store(quiet, std::memory_order_relaxed); }
 
  private:
   struct Entry {
@@ -72,7 +72,7 @@ class CommitNews {
   Router* const router_;
   Executor* const executor_;
   TaskScope* const scope_;
-  std::atomic<bool> quiet_ = false;
+  const kv::ClusterFeatures* const features_;
   const std::shared_ptr<Entries> entries_ = std::make_shared<Entries>();
 };
 

@@ -59,6 +59,7 @@
 #include <string>
 #include <vector>
 
+#include "kv/api/cluster_features.h"
 #include "kv/api/txn.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/txn/deadlock_watch.h"
@@ -91,6 +92,7 @@ struct TxnContext {
   OpenCommits* open_commits = nullptr;
   CommitNews* commit_news = nullptr;
   SettleTogether* settle_together = nullptr;
+  const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;
   int64_t memory_bytes_max = kTxnMemoryBytesMax;

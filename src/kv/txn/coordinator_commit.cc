@@ -306,7 +306,7 @@ Task<KvResult<bool>> Coordinator::BulkWrite(kv::SortedRows rows, bool must_be_ab
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   if (rows.empty()) co_return co_await ChunkArrived();
   if (is_weak()) NoteOwn(rows);
-  const bool plain = context_->settle_together->plain_rows();
+  const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
   // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
   const int64_t chunk_bytes = plain ? kBulkChunkBytes : kv::kRowsBytes;
   std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(rows), chunk_bytes);

@@ -28,16 +28,15 @@ TxnContext ForEarlierRelease(TxnContext context) {
 }  // namespace
 
 GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
-                     kv::NodeId node, OverflowSpace* overflow, int64_t memory_bytes_max,
-                     kv::LocalReads* local)
-    : node_(node),
+                     const GatewayOptions& options)
+    : node_(options.node),
       clock_(clock),
       heartbeater_(router, &clock->clock(), executor, &background_),
       deadlocks_(router, clock, executor, &background_),
       guard_holds_(router, clock, executor, &background_),
       open_reads_(clock),
-      commit_news_(router, executor, &background_),
-      settle_together_(router, &clock->clock(), executor, &background_),
+      commit_news_(router, executor, &background_, options.features),
+      settle_together_(router, &clock->clock(), executor, &background_, options.features),
       context_{.router = router,
                .clock = clock,
                .heartbeater = &heartbeater_,
@@ -47,10 +46,11 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .open_commits = &open_commits_,
                .commit_news = &commit_news_,
                .settle_together = &settle_together_,
-               .overflow = overflow,
-               .memory_bytes_max = memory_bytes_max,
-               .node = node,
-               .local = local,
+               .features = options.features,
+               .overflow = options.overflow,
+               .memory_bytes_max = options.memory_bytes_max,
+               .node = options.node,
+               .local = options.local,
                .executor = executor,
                .background = &background_},
       earlier_context_(ForEarlierRelease(context_)),
@@ -64,7 +64,7 @@ kv::TxnId GatewayDb::NewTxnId() {
 }
 
 std::unique_ptr<kv::Txn> GatewayDb::Begin(kv::TxnOptions options) {
-  const bool earlier = keeps_to_earlier_.load(std::memory_order_relaxed);
+  const bool earlier = !context_.features->Has(kv::Feature::kWeakIsolation);
   if (earlier) options.isolation = kv::Isolation::kSerializable;
   return std::make_unique<Coordinator>(earlier ? &earlier_context_ : &context_, NewTxnId(),
                                        std::move(options));

@@ -7,7 +7,6 @@
 // Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,15 +23,23 @@
 
 namespace steno::txn {
 
+struct GatewayOptions {
+  // The node whose gateway this is. If there is none, other gateways cannot ask this one.
+  kv::NodeId node = {};
+  // Where large write buffers spill. If null, they stay in memory.
+  OverflowSpace* overflow = nullptr;
+  // The fast path for reads at this node. If null, every read is a request.
+  kv::LocalReads* local = nullptr;
+  const kv::ClusterFeatures* features = kv::AllFeatures();
+  int64_t memory_bytes_max = kTxnMemoryBytesMax;
+};
+
 class GatewayDb final : public kv::Db, public kv::Exporter {
  public:
   // The pointers outlive it. `rng` must be seeded differently in each life of each node, or
-  // transaction ids collide. `node`: whose gateway it is; none: others cannot ask it.
-  // `overflow`: for writes of a transaction beyond `memory_bytes_max`; null: they stay in memory.
-  // `local`: what that node can read by itself; null: everything is asked for by requests.
+  // transaction ids collide.
   GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
-            kv::NodeId node = {}, OverflowSpace* overflow = nullptr,
-            int64_t memory_bytes_max = kTxnMemoryBytesMax, kv::LocalReads* local = nullptr);
+            const GatewayOptions& options = {});
 
   std::unique_ptr<kv::Txn> Begin(kv::TxnOptions options) override;
   std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
@@ -53,14 +60,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   void Drain() { settle_together_.HurryOnly(); }
   // The answer to what other gateways ask this one; nothing: the request is for a range.
   std::optional<kv::BatchResponse> Answer(const kv::BatchRequest& request);
-  // Whether there is a node of an earlier release, which cannot read what the weaker isolation
-  // levels and large transactions send: those that begin meanwhile are SERIALIZABLE, and stay in
-  // memory.
-  void KeepToEarlierRelease(bool keep) { keeps_to_earlier_.store(keep, std::memory_order_relaxed); }
-  // Whether there is a node that reads neither SortedRows nor SettleRequest.
-  void KeepToPlainRows(bool keep) { settle_together_.KeepToPlainRows(keep); }
-  // Whether there is a node that does not read CommittedRequest.
-  void KeepCommitsQuiet(bool keep) { commit_news_.KeepQuiet(keep); }
   // No transaction reads below it, now or later.
   kv::Timestamp ReadsFrom() { return open_reads_.From(); }
 
@@ -83,8 +82,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   CommitNews commit_news_;
   SettleTogether settle_together_;
   const TxnContext context_;
-  const TxnContext earlier_context_;  // while keeps_to_earlier_
-  std::atomic<bool> keeps_to_earlier_ = false;
+  const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
 };

@@ -183,7 +183,8 @@ TEST_F(LargeCommitTest, AndWeakerLevelsKeepToWhatAnEarlierReleaseReads) {
   };
   for (const bool earlier : {true, false}) {
     unknown = 0;
-    all_.db(11).KeepToEarlierRelease(earlier);
+    all_.features.missing.clear();
+    if (earlier) all_.features.missing = {kv::Feature::kWeakIsolation};
     std::string result;
     all_.Run(Keep(WriteAll(&all_.db(11), "a"), &result));
     EXPECT_EQ(result, "committed");
@@ -215,7 +216,8 @@ TEST_F(LargeCommitTest, LoadsKeepToWhatAnEarlierReleaseReads) {
     co_return written.has_value() ? "written" : written.error().message;
   };
   for (const bool earlier : {true, false}) {
-    all_.db(11).KeepToPlainRows(earlier);
+    all_.features.missing.clear();
+    if (earlier) all_.features.missing = {kv::Feature::kSortedRows};
     std::string result;
     all_.Run(Keep(load(&all_.db(11)), &result));
     EXPECT_EQ(result, "written");

@@ -99,7 +99,8 @@ Task<void> SettleTogether::SettleWaiting() {
   std::vector<Part> records;
   for (Unsettled& commit : commits) {
     RangeCache::SpansByRange spans;
-    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax && !plain_rows();
+    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax &&
+                             features_->Has(kv::Feature::kSortedRows);
     if (has_company) spans = router_->ranges().ByRange(commit.writes.spans);
     if (spans.empty()) {
       scope_->Start(executor_, SettleAlone(std::move(commit)));
@@ -172,7 +173,7 @@ Task<void> SettleTogether::Forget(std::vector<kv::Settlement> records) {
   std::vector<Part> parts;
   for (kv::Settlement& record : records) {
     auto& request = std::get<kv::RecordRequest>(record.request);
-    if (records.size() == 1 || plain_rows()) {
+    if (records.size() == 1 || !features_->Has(kv::Feature::kSortedRows)) {
       (void)co_await router_->Ask(record.txn, record.at, std::move(request));
     } else {
       const kv::RangeId range = router_->ranges().RangeOf(request.owner.anchor);

@@ -19,6 +19,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/messages.h"
 #include "kv/txn/commit_news.h"
 #include "kv/txn/router.h"
@@ -45,8 +46,9 @@ class SettleTogether {
   static constexpr int64_t kHurryNs = 3 * kTurnNs;
 
   // All pointers outlive the tasks in `scope`.
-  SettleTogether(Router* router, const Clock* clock, Executor* executor, TaskScope* scope)
-      : router_(router), clock_(clock), executor_(executor), scope_(scope) {}
+  SettleTogether(Router* router, const Clock* clock, Executor* executor, TaskScope* scope,
+                 const kv::ClusterFeatures* features)
+      : router_(router), clock_(clock), executor_(executor), scope_(scope), features_(features) {}
 
   // Brings its record to its end, and then its intents.
   void Add(Unsettled unsettled);
@@ -54,10 +56,6 @@ class SettleTogether {
   void Hurry() { HurryUntil(clock_->MonotonicNs() + kHurryNs); }
   // The node is about to end: from now on nothing is put off that others may have to wait for.
   void HurryOnly() { HurryUntil(INT64_MAX); }
-
-  // See GatewayDb::KeepToPlainRows.
-  void KeepToPlainRows(bool keep) { plain_rows_.store(keep, std::memory_order_relaxed); }
-  bool plain_rows() const { return plain_rows_.load(std::memory_order_relaxed); }
 
  private:
   struct Part {
@@ -81,7 +79,7 @@ class SettleTogether {
   const Clock* const clock_;
   Executor* const executor_;
   TaskScope* const scope_;
-  std::atomic<bool> plain_rows_ = false;
+  const kv::ClusterFeatures* const features_;
   absl::Mutex mu_;
   std::vector<Unsettled> waiting_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::Settlement> to_forget_ ABSL_GUARDED_BY(mu_);

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -63,6 +64,11 @@ class StoreGateways {
   std::function<int64_t(const kv::BatchRequest&)> delay_ns;
   // Whether gateways hear of it where somebody waits for their intents.
   bool tells_of_intents = false;
+  // What the gateways take the cluster to have.
+  struct Features final : kv::ClusterFeatures {
+    bool Has(kv::Feature feature) const override { return !missing.contains(feature); }
+    std::set<kv::Feature> missing;
+  } features;
   // False: as where a node is of an earlier release.
   bool takes_spans = true;
 
@@ -81,8 +87,11 @@ class StoreGateways {
           wall(&of->group_.time().clock(), skew_us),
           clock(&wall, kMaxOffsetUs),
           router({.nodes = this, .ranges = &ranges, .clock = &wall}, Rng(1)),
-          db(&router, &clock, &of->executor_, Rng(node.value()), node, of->overflow,
-             of->memory_bytes_max) {}
+          db(&router, &clock, &of->executor_, Rng(node.value()),
+             {.node = node,
+              .overflow = of->overflow,
+              .features = &of->features,
+              .memory_bytes_max = of->memory_bytes_max}) {}
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {
       co_await Sleep(kNsPerMs + (all->delay_ns ? all->delay_ns(request) : 0));

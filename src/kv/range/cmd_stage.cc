@@ -28,7 +28,13 @@ class StageEvaluation : public Evaluation {
     }
     for (; looked_at_ < request_.writes.size(); ++looked_at_, --steps) {
       if (steps <= 0) return std::nullopt;
-      RETURN_IF_ERROR(LookAt(request_.writes[looked_at_].key, context));
+      const kv::Key& key = request_.writes[looked_at_].key;
+      // Both kinds of intent are stored under keys::Intent. This is a refusal and not a CHECK
+      // because a gateway of release 0.2 can ask for it.
+      if (context.intents->HasSpanOf(context.txn->id, key)) {
+        return kv::Refusal(kv::TxnAborted{"an earlier attempt to commit left span intents"});
+      }
+      RETURN_IF_ERROR(LookAt(key, context));
     }
     if (refusal_.has_value()) return kv::Refusal(*std::move(refusal_));
     for (; filled_ < request_.writes.size(); ++filled_, --steps) {

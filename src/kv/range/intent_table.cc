@@ -193,6 +193,12 @@ void IntentTable::VisitTracesOf(const kv::TxnId& txn, const kv::Span& span, Visi
   }
 }
 
+bool IntentTable::HasSpanOf(const kv::TxnId& txn, kv::KeyView key) const {
+  return std::ranges::any_of(spans_, [&](const Entry& entry) {
+    return entry.second.txn == txn && Touches(entry.first, entry.second, key, {});
+  });
+}
+
 bool IntentTable::Renew(const kv::TxnId& txn, kv::Timestamp ts, kv::KeyView key, int64_t now_ns) {
   for (auto& [first, held] : spans_) {
     if (held.txn != txn || held.ts != ts || !Touches(first, held, key, {})) continue;

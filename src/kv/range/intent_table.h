@@ -111,6 +111,8 @@ class IntentTable {
   // Whether `txn` may write the key at `ts`, as it has an intent for a span around it. That counts
   // as new then: its gateway lives.
   bool Renew(const kv::TxnId& txn, kv::Timestamp ts, kv::KeyView key, int64_t now_ns);
+  // Whether `txn` has an intent for a span that contains `key`.
+  bool HasSpanOf(const kv::TxnId& txn, kv::KeyView key) const;
   bool has_spans() const { return !spans_.empty(); }
   // Whether one is for keys on both sides.
   bool HasSpanOver(kv::KeyView key) const;

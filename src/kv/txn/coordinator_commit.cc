@@ -233,10 +233,14 @@ Task<KvResult<Timestamp>> Coordinator::CommitLarge(kv::BatchRequest batch, Times
     LetGo();
     co_return *writes_.failure();
   }
-  RangedCommit commit(context_, batch, began_, present_at, known_guards_);
-  const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), &given_up_);
-  if (commit.spans_refused() && writes->bytes() <= kTxnBufferBytesMax) {
-    // A node of an earlier release is there still. It takes one command.
+  // Decided before anything is sent: point intents and span intents of one transaction would share
+  // their keys, and resolving the span would drop the points.
+  if (context_->router->ranges().has_one() &&
+      !context_->features->Has(kv::Feature::kSeveralRanges)) {
+    if (writes->bytes() > kTxnBufferBytesMax) {
+      LetGo();
+      co_return BufferTooLarge(kTxnBufferBytesMax);
+    }
     Overflow::Reader reader(writes.get(), {kv::Key(), kv::keys::kGlobalMax});
     std::vector<kv::Write>& all = std::get<kv::CommitRequest>(batch.requests[0]).writes;
     for (kv::Write write;;) {
@@ -247,6 +251,8 @@ Task<KvResult<Timestamp>> Coordinator::CommitLarge(kv::BatchRequest batch, Times
     }
     co_return co_await SendCommit(std::move(batch), present_at);
   }
+  RangedCommit commit(context_, std::move(batch), began_, present_at, known_guards_);
+  const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), &given_up_);
   LetGo();
   if (committed.has_value()) (void)context_->clock->Update(*committed);
   co_return committed;

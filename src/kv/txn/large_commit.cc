@@ -61,10 +61,10 @@ Task<MaybeError> RangedCommit::StageSpans() {
       if (MaybeError error = co_await Move(at)) co_return error;
       co_return co_await ProvePresent();
     }
-    // Not every node knows of it yet.
-    spans_refused_ = std::holds_alternative<kv::CannotSplit>(routed.refusal());
-    if (spans_refused_) {
-      co_return BufferTooLarge(kTxnBufferBytesMax);
+    // Other ranges may have accepted their spans, so this transaction id is spent.
+    if (const auto* refused = std::get_if<kv::CannotSplit>(&routed.refusal())) {
+      co_return Error{.kind = kv::ErrorKind::kRetry,
+                      .message = "a leaseholder refused a large commit: " + refused->reason};
     }
     const auto* const no_place = std::get_if<kv::NoPlace>(&routed.refusal());
     if (no_place == nullptr) co_return ToError(routed.refusal());
@@ -126,7 +126,6 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
             .expires_at = context_->clock->Now().Plus(expiry_us)};
   MaybeError error = co_await StageSpans();
   if (!error.has_value()) error = co_await Fill(writes, given_up);
-  if (spans_refused_) co_return *std::move(error);
   if (error.has_value()) co_return co_await GiveUp(*std::move(error));
   batch_.requests[0] =
       kv::Request(kv::StageRequest{.owner = owner_, .writes = {}, .record = writes_});

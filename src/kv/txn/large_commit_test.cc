@@ -155,10 +155,34 @@ TEST_F(LargeCommitTest, IsSettledOnceARangeWhereItsGatewayEnds) {
   EXPECT_LE(all_.requests(0) - asked, 4);
 }
 
-TEST_F(LargeCommitTest, IsCommittedAsOthersWhereANodeIsOfAnEarlierRelease) {
-  all_.takes_spans = false;
+// The first range takes its span and the second refuses. A second attempt with point intents would
+// lose the first key of that span.
+TEST_F(LargeCommitTest, IsAbortedIfOneRangeRefusesItsSpan) {
   std::string result;
   all_.Run(Keep(WriteAll(&all_.db(11), "a"), &result));
+  all_.refuses_spans = kv::RangeId(2);
+  all_.Run(Keep(WriteAll(&all_.db(11), "b"), &result));
+  EXPECT_EQ(result, "a leaseholder refused a large commit: a node is of an earlier release");
+  all_.Run(Keep(ReadAll(&all_.db(12)), &result));
+  EXPECT_EQ(result, "3000a");
+  all_.refuses_spans = {};
+  all_.Run(Keep(WriteAll(&all_.db(11), "c"), &result));
+  EXPECT_EQ(result, "committed");
+  all_.Run(Keep(ReadAll(&all_.db(12)), &result));
+  EXPECT_EQ(result, "3000c");
+}
+
+TEST_F(LargeCommitTest, SendsNoSpansIfANodeMayRunTheFirstRelease) {
+  all_.features.missing = {kv::Feature::kSeveralRanges};
+  all_.refuses_spans = kv::RangeId(1);
+  const auto write = [](kv::Db* db) -> Task<std::string> {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "large"});
+    for (int i = 0; i < kRows; ++i) txn->Put(Row(i), "a");
+    const auto committed = co_await txn->Commit();
+    co_return committed.has_value() ? "committed" : committed.error().message;
+  };
+  std::string result;
+  all_.Run(Keep(write(&all_.db(11)), &result));
   EXPECT_EQ(result, "committed");
   all_.Run(Keep(ReadAll(&all_.db(12)), &result));
   EXPECT_EQ(result, "3000a");

@@ -67,8 +67,6 @@ class RangedCommit {
   kv::BatchRequest Unwritten() &&;
   // Takes those away from `locks` that went as their keys were staged: intents stand for them.
   void DropStaged(std::vector<kv::Span>* locks) const;
-  // It has failed, and left nothing, as not every node knows of intents for spans.
-  bool spans_refused() const { return spans_refused_; }
 
  private:
   using Outcome = kv::KvResult<kv::Timestamp>;
@@ -101,7 +99,6 @@ class RangedCommit {
   kv::WriteSet writes_;
   bool staged_ = false;
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
-  bool spans_refused_ = false;
   bool read_changed_ = false;
   bool locks_lost_ = false;
 };

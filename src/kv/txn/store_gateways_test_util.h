@@ -69,8 +69,8 @@ class StoreGateways {
     bool Has(kv::Feature feature) const override { return !missing.contains(feature); }
     std::set<kv::Feature> missing;
   } features;
-  // False: as where a node is of an earlier release.
-  bool takes_spans = true;
+  // The leaseholder of this range refuses span intents, as one of release 0.2 may.
+  kv::RangeId refuses_spans;
 
  private:
   // Stands for that of the node that has the store.
@@ -99,7 +99,8 @@ class StoreGateways {
       const auto other = all->gateways_.find(node);
       ++all->requests_[other == all->gateways_.end() ? request.range.value() : 0];
       if (other != all->gateways_.end()) co_return other->second->db.Answer(request);
-      if (!all->takes_spans && std::holds_alternative<kv::StageSpansRequest>(request.requests[0])) {
+      if (request.range == all->refuses_spans &&
+          std::holds_alternative<kv::StageSpansRequest>(request.requests[0])) {
         kv::BatchResponse refused;
         refused.result = kv::Refusal(kv::CannotSplit{"a node is of an earlier release"});
         co_return refused;

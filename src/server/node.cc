@@ -100,7 +100,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                          txn::GatewayOptions{.node = options_.id,
                                                              .overflow = txn_overflow_.get(),
                                                              .local = this,
-                                                             .features = features_.get()});
+                                                             .features = features_.get(),
+                                                             .thresholds = options_.thresholds});
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine);
   coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,

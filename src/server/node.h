@@ -100,6 +100,7 @@ struct NodeOptions {
   raft::ReplicaId lost_replica;
   int64_t max_offset_us = hlc::kMaxOffsetUsDefault;
   store::Tuning tuning;
+  txn::Thresholds thresholds;
   // See store::StoreOptions.
   int64_t reserve_bytes = 0;
   // See sql::SessionFactoryOptions.

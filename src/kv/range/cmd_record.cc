@@ -19,9 +19,6 @@ using kv::RecordState;
 
 // What one command settles; there may be 64 MiB of intents.
 constexpr size_t kResolveBytesMax = 1 << 20;
-constexpr uint64_t kResolveKeysMax = 1024;
-// Keys that are looked at in one go for versions that have to go.
-constexpr int kRemoveKeysMax = 1 << 12;
 
 struct Resolved {
   uint64_t done = 0;
@@ -34,7 +31,7 @@ absl::StatusOr<kv::Key> RemoveVersions(const kv::Span& span, kv::Timestamp ts,
                                        const EvalContext& context, storage::WriteBatch* batch) {
   mvcc::VersionCursor cursor(*context.reader, span);
   for (int looked_at = 0; cursor.Valid(); cursor.NextKey(), ++looked_at) {
-    if (looked_at == kRemoveKeysMax || batch->bytes() >= kResolveBytesMax) {
+    if (looked_at == context.sizes.remove_keys || batch->bytes() >= kResolveBytesMax) {
       return kv::Key(cursor.key());
     }
     cursor.DescendTo(ts);
@@ -87,7 +84,7 @@ absl::StatusOr<Resolved> Resolve(const std::vector<kv::Span>& spans, bool commit
   Resolved resolved;
   absl::Status failed;
   const auto takes_more = [&] {
-    resolved.all = resolved.all && failed.ok() && resolved.done < kResolveKeysMax &&
+    resolved.all = resolved.all && failed.ok() && resolved.done < context.sizes.resolve_keys &&
                    batch->bytes() < kResolveBytesMax;
     return resolved.all;
   };

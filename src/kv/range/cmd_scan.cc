@@ -28,7 +28,7 @@ EvalResult EvalScan(const kv::ScanRequest& request, const EvalContext& context) 
   options.ts = txn.read_ts;
   options.uncertainty_limit = txn.uncertainty_limit;
   options.reverse = request.reverse;
-  options.max_rows = Limit(request.max_rows, kScanPageRows);
+  options.max_rows = Limit(request.max_rows, context.sizes.scan_rows);
   options.max_bytes = Limit(request.max_bytes, kScanPageBytes);
   ASSIGN_OR_RETURN(mvcc::ScanResult read,
                    context.rows == nullptr

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/limits.h"
 #include "kv/api/messages.h"
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/cleared_spans.h"
@@ -27,12 +28,22 @@
 
 namespace steno::range {
 
+// How much one request does before it returns a partial result, which its sender continues.
+struct RequestSizes {
+  int64_t scan_rows = kScanPageRows;
+  // Intents that one command resolves.
+  uint64_t resolve_keys = 1024;
+  // Keys that one command looks at for the versions of an aborted large commit.
+  int remove_keys = 1 << 12;
+};
+
 struct EvalContext {
   const storage::Reader* reader = nullptr;
   const DeferredWrites* deferred = nullptr;  // what `reader` lacks; null: nothing
   // Makes SSTs for bulk writes of at least so many bytes; null: these are written as others.
   const storage::Engine* ssts = nullptr;
   uint64_t sst_bytes_min = 0;
+  RequestSizes sizes = {};
   kv::RangeId range;
   const kv::TxnMeta* txn = nullptr;
   // Marks of the reads that were served; evaluation adds its own.

@@ -142,6 +142,7 @@ class Replica {
     std::shared_ptr<Inherited> inherited = nullptr;
     // Keys that one slice of a long evaluation looks at.
     int64_t evaluation_steps = kEvaluationSteps;
+    RequestSizes sizes = {};
     // What all replicas of a strand share; null: it has its own.
     VersionMemory* version_memory = nullptr;
     // Entries of more bytes are applied away from the strand.

@@ -165,6 +165,7 @@ EvalContext Replica::Context(const Pending& pending) {
       .deferred = &deferred_,
       .ssts = options_.host->Has(kv::Feature::kSstsInLog) ? options_.engine : nullptr,
       .sst_bytes_min = options_.sst_bytes_min,
+      .sizes = options_.sizes,
       .range = options_.range,
       .txn = &pending.request.txn,
       .timestamps = &concurrency_.timestamps(),

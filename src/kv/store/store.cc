@@ -177,6 +177,7 @@ range::Replica* Store::Create(kv::RangeId range, raft::ReplicaId id,
   options.host = this;
   options.inherited = std::move(inherited);
   options.evaluation_steps = options_.tuning.evaluation_steps;
+  options.sizes = options_.tuning.sizes;
   options.version_memory = &version_memory_;
   options.apply_here_bytes_max = options_.tuning.apply_here_bytes_max;
   options.sst_bytes_min = options_.tuning.sst_bytes_min;

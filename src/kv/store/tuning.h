@@ -23,6 +23,7 @@ struct GcOptions {
 struct Tuning {
   // See range::Replica::Options.
   int64_t evaluation_steps = range::kEvaluationSteps;
+  range::RequestSizes sizes = {};
   uint64_t apply_here_bytes_max = range::kApplyHereBytesMax;
   uint64_t sst_bytes_min = range::kSstBytesMin;
   // For the newest versions of what was read lately, of all ranges together.

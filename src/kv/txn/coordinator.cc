@@ -24,9 +24,6 @@ using kv::ScanPage;
 using kv::Span;
 using kv::Timestamp;
 
-// Keys of one batch of a MultiGet.
-constexpr size_t kMultiGetKeysMax = 1024;
-
 // The lowest time that a read has to move to, if that is what was refused.
 std::optional<Timestamp> TimeToMoveTo(const kv::Refusal& refusal) {
   if (const auto* uncertain = std::get_if<kv::ReadUncertain>(&refusal)) return uncertain->version;
@@ -87,7 +84,8 @@ Coordinator::Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions
       id_(id),
       options_(std::move(options)),
       view_(NewView()),
-      writes_({.space = context->overflow, .memory_bytes_max = context->memory_bytes_max}) {}
+      held_(static_cast<size_t>(context->thresholds.locks)),
+      writes_({.space = context->overflow, .memory_bytes_max = context->thresholds.memory_bytes}) {}
 
 Coordinator::~Coordinator() {
   if (!ended_) LetGo();
@@ -114,7 +112,7 @@ Error Coordinator::Fail(Error error) {
 
 Coordinator::ReadViewPtr Coordinator::NewView() {
   return std::make_shared<ReadView>(context_->clock->Now(), context_->clock->max_offset_us(),
-                                    &last_read_);
+                                    context_->thresholds.read_spans, &last_read_);
 }
 
 kv::TxnMeta Coordinator::Meta(const ReadView& view) const {
@@ -143,7 +141,8 @@ void Coordinator::MayLock(const std::vector<Key>& keys) {
 kv::GetOptions Coordinator::Limited(kv::GetOptions options, size_t keys) {
   if (options.lock == LockStrength::kNone || options.wait != kv::WaitPolicy::kBlock) return options;
   locks_ += static_cast<int64_t>(keys);
-  if (is_weak() ? held_.full() : locks_ > kTxnLocksMax) options.lock = LockStrength::kNone;
+  if (is_weak() ? held_.full() : locks_ > context_->thresholds.locks)
+    options.lock = LockStrength::kNone;
   return options;
 }
 
@@ -308,7 +307,8 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   if (get == nullptr) return Fail(ReplyOfWrongKind());
   if (get->skipped) return GetResult{.skipped = true};
   const bool only_presence = options.only_presence && options.lock == LockStrength::kNone &&
-                             get->value.has_value() && present_.size() < kPresentKeysMax;
+                             get->value.has_value() &&
+                             present_.size() < context_->thresholds.present_keys;
   if (only_presence) {
     if (present_.empty()) present_at_ = view.time.read_ts();
     present_.insert(key);
@@ -382,8 +382,8 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   }
   // One read, however many batches it takes.
   view->recent.AddKeys();
-  for (size_t begin = 0; begin < asked.size(); begin += kMultiGetKeysMax) {
-    const size_t end = std::min(begin + kMultiGetKeysMax, asked.size());
+  for (size_t begin = 0; begin < asked.size(); begin += context_->thresholds.batch_keys) {
+    const size_t end = std::min(begin + context_->thresholds.batch_keys, asked.size());
     std::vector<kv::Request> requests;
     for (size_t i = begin; i < end; ++i) {
       requests.emplace_back(

@@ -70,6 +70,7 @@
 #include "kv/txn/open_reads.h"
 #include "kv/txn/read_view.h"
 #include "kv/txn/router.h"
+#include "kv/txn/thresholds.h"
 #include "kv/txn/write_buffer.h"
 
 namespace steno::kv {
@@ -95,7 +96,7 @@ struct TxnContext {
   const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;
-  int64_t memory_bytes_max = kTxnMemoryBytesMax;
+  Thresholds thresholds = {};
   // Whether every node reads CommitRequest::held.
   bool commits_prove_guards = true;
   // This node, and what it can read by itself; null: everything is asked for by requests.
@@ -157,7 +158,6 @@ class Coordinator final : public kv::Txn {
 
  private:
   static constexpr int kMovesMax = 100;
-  static constexpr size_t kPresentKeysMax = 1 << 14;
 
   using ReadViewPtr = std::shared_ptr<ReadView>;
   // What was read in views that nobody has any more.

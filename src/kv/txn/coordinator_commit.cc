@@ -33,13 +33,6 @@ Task<void> SendRollback(Router* router, kv::TxnMeta meta, std::vector<kv::Span> 
   (void)co_await router->Send(batch);
 }
 
-// Beyond so many keys in several ranges, intents for whole spans cost less than one for each key,
-// above all for those who wait until all are settled.
-constexpr size_t kIntentsMax = 4096;
-// One command takes no more than that, as a range does little else meanwhile.
-constexpr size_t kCommandKeysMax = 1 << 15;
-constexpr int64_t kCommandBytesMax = 4 << 20;
-
 }  // namespace
 
 void Coordinator::ReleaseLocks(const RangedCommit* staged) {
@@ -221,8 +214,9 @@ Task<KvResult<Timestamp>> Coordinator::SendCommit(kv::BatchRequest batch, Timest
 bool Coordinator::IsLarge() const {
   if (writes_.has_overflow()) return true;
   if (context_->overflow == nullptr || writes_.empty()) return false;
-  if (writes_.size() > kCommandKeysMax || writes_.bytes() > kCommandBytesMax) return true;
-  if (writes_.size() <= kIntentsMax) return false;
+  const Thresholds& max = context_->thresholds;
+  if (writes_.size() > max.command_keys || writes_.bytes() > max.command_bytes) return true;
+  if (writes_.size() <= max.point_intents) return false;
   const kv::Span bounds = writes_.Bounds();
   return !context_->router->ranges().Apart(bounds.start, {bounds}).empty();
 }

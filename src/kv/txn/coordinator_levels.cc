@@ -116,7 +116,7 @@ Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
   for (const ReadViewPtr& view : views) {
     parts.emplace_back(view->time.read_ts(), view->AllReads());
   }
-  SpanSet all(kTxnReadSpansMax);
+  SpanSet all(context_->thresholds.read_spans);
   for (const auto& [from, reads] : parts) {
     std::vector<Span> spans = reads.ToSpans();
     for (const Span& span : spans) all.Add(span);

@@ -48,7 +48,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .settle_together = &settle_together_,
                .features = options.features,
                .overflow = options.overflow,
-               .memory_bytes_max = options.memory_bytes_max,
+               .thresholds = options.thresholds,
                .node = options.node,
                .local = options.local,
                .executor = executor,

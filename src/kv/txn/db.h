@@ -31,7 +31,7 @@ struct GatewayOptions {
   // The fast path for reads at this node. If null, every read is a request.
   kv::LocalReads* local = nullptr;
   const kv::ClusterFeatures* features = kv::AllFeatures();
-  int64_t memory_bytes_max = kTxnMemoryBytesMax;
+  Thresholds thresholds = {};
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {

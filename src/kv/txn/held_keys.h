@@ -6,7 +6,7 @@
 // others, would both commit. So the locks themselves have to have lasted (kv::HeldKeys::since).
 // Whoever has lost them takes them again, and proves all that he has read.
 //
-// Beyond kMax keys no more are noted: then the transaction proves all that it has read, in few
+// Beyond `max` keys no more are noted: then the transaction proves all that it has read, in few
 // spans. Thread-compatible.
 #pragma once
 
@@ -21,7 +21,7 @@ namespace steno::txn {
 
 class HeldKeys {
  public:
-  static constexpr size_t kMax = 100'000;
+  explicit HeldKeys(size_t max) : max_(max) {}
 
   struct Held {
     kv::Timestamp version;  // empty: there was no value
@@ -38,7 +38,7 @@ class HeldKeys {
   void NoteLocking(kv::Timestamp read_ts) {
     if (since_.empty()) since_ = read_ts;
   }
-  bool full() const { return keys_.size() >= kMax; }
+  bool full() const { return keys_.size() >= max_; }
   bool has_locks() const { return !since_.empty(); }
   const absl::btree_map<kv::Key, Held>& keys() const { return keys_; }
 
@@ -51,6 +51,7 @@ class HeldKeys {
   }
 
  private:
+  const size_t max_;
   absl::btree_map<kv::Key, Held> keys_;
   kv::Timestamp since_;
 };

@@ -33,8 +33,6 @@ constexpr int64_t kAheadUs = 50'000;
 // How long it may take, and for each MiB.
 constexpr int64_t kExpiryUs = 60'000'000;
 constexpr int64_t kExpiryUsPerMib = 2'000'000;
-// What a request writes at most, beside its bytes: a range does nothing else while it takes it.
-constexpr size_t kChunkKeysMax = 4096;
 // Requests with writes that are under way at a time.
 constexpr size_t kChunksAtOnce = 4;
 
@@ -91,8 +89,8 @@ Task<MaybeError> RangedCommit::Fill(const Overflow* writes, const std::atomic<bo
       continue;
     }
     kv::BulkWriteRequest chunk{.writes = {}, .staged = true};
-    for (size_t bytes = 0;
-         more && bytes < kBulkChunkBytes && chunk.writes.size() < kChunkKeysMax;) {
+    for (size_t bytes = 0; more && bytes < kBulkChunkBytes &&
+                           chunk.writes.size() < context_->thresholds.chunk_keys;) {
       kv::Write write;
       const KvResult<bool> next = reader.Next(&write);
       if (!next.has_value()) failed = next.error();

@@ -30,7 +30,7 @@ class LargeCommitTest : public testing::Test {
  protected:
   LargeCommitTest() : all_(Row(kRows / 2)) {
     all_.overflow = &space_;
-    all_.memory_bytes_max = 10'000;
+    all_.thresholds.memory_bytes = 10'000;
   }
   MemoryOverflowSpace space_;
   StoreGateways all_;
@@ -255,7 +255,7 @@ TEST_F(LargeCommitTest, LoadsKeepToWhatAnEarlierReleaseReads) {
 }
 
 TEST_F(LargeCommitTest, LeavesFewIntentsWhereManyKeysAreInSeveralRanges) {
-  all_.memory_bytes_max = kTxnMemoryBytesMax;
+  all_.thresholds.memory_bytes = kTxnMemoryBytesMax;
   int staged = 0;
   all_.delay_ns = [&staged](const kv::BatchRequest& request) {
     staged += std::holds_alternative<kv::StageSpansRequest>(request.requests[0]);

@@ -20,12 +20,10 @@ using kv::Timestamp;
 constexpr int kMovesMax = 100;
 // Others have read since: it is cheaper to move first than to be refused after a part was written.
 constexpr int64_t kFreshUs = 50'000;
-// A record lists so many keys by themselves; beyond that neighbours count as one span.
-constexpr size_t kSpansMax = 1024;
 
-kv::WriteSet WriteSetOf(const std::vector<kv::Write>& writes) {
+kv::WriteSet WriteSetOf(const std::vector<kv::Write>& writes, size_t spans_max) {
   kv::WriteSet set{.spans = {}, .keys = writes.size()};
-  const size_t group = (writes.size() + kSpansMax - 1) / kSpansMax;
+  const size_t group = (writes.size() + spans_max - 1) / spans_max;
   for (size_t i = 0; i < writes.size(); i += group) {
     const size_t last = std::min(i + group, writes.size()) - 1;
     set.spans.push_back(last == i ? kv::Span::Point(writes[i].key)
@@ -60,7 +58,7 @@ RangedCommit::RangedCommit(const TxnContext* context, kv::BatchRequest batch, Ti
   if (known_.until() < ts_) HoldKnown();
   owner_ = {.anchor = {}, .began = began, .expires_at = commit.expires_at};
   if (!commit.writes.empty()) owner_.anchor = commit.writes[0].key;
-  writes_ = WriteSetOf(commit.writes);
+  writes_ = WriteSetOf(commit.writes, context->thresholds.record_spans);
 }
 
 // They are proven with the rest from now on.

@@ -7,7 +7,6 @@
 
 #include <vector>
 
-#include "base/limits.h"
 #include "kv/api/txn.h"
 #include "kv/txn/open_reads.h"
 #include "kv/txn/read_time.h"
@@ -18,8 +17,8 @@ namespace steno::txn {
 
 struct ReadView final : kv::View {
   // `last_read` counts the reads of all views of the transaction, and outlives them.
-  ReadView(kv::Timestamp now, int64_t max_offset_us, kv::ReadId* last_read)
-      : time(now, max_offset_us), recent(&reads, last_read) {}
+  ReadView(kv::Timestamp now, int64_t max_offset_us, int64_t spans_max, kv::ReadId* last_read)
+      : time(now, max_offset_us), reads(spans_max), recent(&reads, last_read) {}
 
   std::vector<kv::Span> ReadSpans() const {
     return recent.empty() ? reads.ToSpans() : AllReads().ToSpans();
@@ -35,7 +34,7 @@ struct ReadView final : kv::View {
   bool asked_clocks = false;  // clock_round.h; once is enough
   OpenReads::Pin pin;
   ReadTime time;
-  SpanSet reads{kTxnReadSpansMax};
+  SpanSet reads;
   RecentReads recent;
 };
 

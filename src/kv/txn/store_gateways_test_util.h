@@ -34,7 +34,7 @@ class StoreGateways {
 
   // For gateways that are made from now on.
   OverflowSpace* overflow = nullptr;
-  int64_t memory_bytes_max = kTxnMemoryBytesMax;
+  Thresholds thresholds;
   // The node's gateway has ended, and another one takes its place.
   void Crash(uint32_t node) {
     std::unique_ptr<Gateway>& gateway = gateways_[kv::NodeId(node)];
@@ -91,7 +91,7 @@ class StoreGateways {
              {.node = node,
               .overflow = of->overflow,
               .features = &of->features,
-              .memory_bytes_max = of->memory_bytes_max}) {}
+              .thresholds = of->thresholds}) {}
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {
       co_await Sleep(kNsPerMs + (all->delay_ns ? all->delay_ns(request) : 0));

@@ -1,0 +1,35 @@
+// Thresholds: the sizes at which a transaction switches to its path for large data. Tests and the
+// simulator shrink them, so that small data takes those paths.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/limits.h"
+
+namespace steno::txn {
+
+struct Thresholds {
+  // Buffered writes beyond this spill to disk.
+  int64_t memory_bytes = kTxnMemoryBytesMax;
+  // Beyond this many keys in several ranges, span intents cost less than an intent for each key,
+  // above all for requests that wait until all are resolved.
+  size_t point_intents = 4096;
+  // The largest commit that is one Raft command. A range does little else while it applies one.
+  size_t command_keys = 1 << 15;
+  int64_t command_bytes = 4 << 20;
+  // Keys in one write request of a large commit.
+  size_t chunk_keys = 4096;
+  // A transaction record lists this many keys one by one. Beyond that, neighbors form spans.
+  size_t record_spans = 1024;
+  // Keys in one request of a MultiGet.
+  size_t batch_keys = 1024;
+  // See kTxnReadSpansMax.
+  int64_t read_spans = kTxnReadSpansMax;
+  // See kTxnLocksMax. At the weaker isolation levels it also limits HeldKeys.
+  int64_t locks = kTxnLocksMax;
+  // Keys that a commit checks for presence alone. Further ones are validated like other reads.
+  size_t present_keys = 1 << 14;
+};
+
+}  // namespace steno::txn

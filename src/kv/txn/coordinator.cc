@@ -306,9 +306,8 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   auto* get = std::get_if<kv::GetReply>(reply);
   if (get == nullptr) return Fail(ReplyOfWrongKind());
   if (get->skipped) return GetResult{.skipped = true};
-  const bool only_presence = options.only_presence && options.lock == LockStrength::kNone &&
-                             get->value.has_value() &&
-                             present_.size() < context_->thresholds.present_keys;
+  const bool only_presence =
+      options.only_presence && options.lock == LockStrength::kNone && get->value.has_value();
   if (only_presence) {
     if (present_.empty()) present_at_ = view.time.read_ts();
     present_.insert(key);
@@ -329,7 +328,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
 
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
-  options = Limited(options, 1);
+  options = WithRoomForPresence(Limited(options, 1), 1);
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = writes_.Find(key)) co_return FromBuffer(*write);
     std::string bytes;
@@ -358,7 +357,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
 Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> keys,
                                                              kv::GetOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
-  options = Limited(options, keys.size());
+  options = WithRoomForPresence(Limited(options, keys.size()), keys.size());
   std::vector<GetResult> results(keys.size());
   std::vector<size_t> asked;
   for (size_t i = 0; i < keys.size(); ++i) {

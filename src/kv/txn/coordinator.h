@@ -234,6 +234,9 @@ class Coordinator final : public kv::Txn {
   kv::GetOptions Limited(kv::GetOptions options, size_t keys);
 
   // --- coordinator_levels.cc ---
+  // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
+  // must be one that the commit validates.
+  kv::GetOptions WithRoomForPresence(kv::GetOptions options, size_t keys) const;
   void SetView(ReadViewPtr view);
   // What the commit proves beside locks, as of highest_read_.
   Task<kv::KvResult<std::vector<kv::Span>>> ReadsToProve();
@@ -270,7 +273,7 @@ class Coordinator final : public kv::Txn {
   kv::Timestamp highest_read_;
   kv::TxnCosts costs_;
   WriteBuffer writes_;
-  // Read for their presence alone; so many at most, as a commit looks at each. Others are reads.
+  // Read for their presence alone; the commit looks at each.
   std::set<kv::Key> present_;
   kv::Timestamp present_at_;  // when the first of them was read
   // To go with the next read. What the transaction has done rests on `relied_`.

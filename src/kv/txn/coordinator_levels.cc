@@ -72,6 +72,19 @@ Task<KvResult<Coordinator::ReadViewPtr>> Coordinator::ViewFor(kv::GetOptions opt
   co_return NewView();
 }
 
+kv::GetOptions Coordinator::WithRoomForPresence(kv::GetOptions options, size_t keys) const {
+  if (!options.only_presence || options.lock != LockStrength::kNone) return options;
+  // A validated read also fails if the row was only updated. Applications at the weaker levels do
+  // not expect that, so they get as much room as for locks.
+  const Thresholds& max = context_->thresholds;
+  const size_t room =
+      is_weak() ? std::max(max.present_keys, static_cast<size_t>(max.locks)) : max.present_keys;
+  if (present_.size() + keys <= room) return options;
+  options.only_presence = false;
+  options.newest = true;
+  return options;
+}
+
 // It is moved on for each statement: what it looks for may be there by now.
 Task<KvResult<Coordinator::ReadViewPtr>> Coordinator::ViewForChecks() {
   if (checks_ == nullptr) {

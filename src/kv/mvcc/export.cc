@@ -23,7 +23,8 @@ absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::S
   VersionCursor cursor(reader, span);
   for (int64_t keys = 0; cursor.Valid(); cursor.NextKey(), ++keys) {
     // Most keys have nothing new for an incremental backup, and each takes as long as a scan's row.
-    if (static_cast<int64_t>(page.versions.size()) >= options.max_bytes || keys == kScanPageRows) {
+    if (static_cast<int64_t>(page.versions.size()) >= options.max_bytes || keys == kScanPageRows ||
+        options.deadline.PassedAfter(keys)) {
       page.resume = kv::Key(cursor.key());
       break;
     }

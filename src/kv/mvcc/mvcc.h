@@ -27,6 +27,7 @@
 #include "absl/status/statusor.h"
 #include "kv/api/messages.h"
 #include "kv/api/versions.h"
+#include "kv/mvcc/deadline.h"
 #include "kv/storage/engine.h"
 
 namespace steno::mvcc {
@@ -59,6 +60,7 @@ struct ScanOptions : ReadOptions {
   int64_t max_keys = 0;   // looked at, with what is deleted; 0: kScanPageKeys
   bool reverse = false;
   ScanSeen* seen = nullptr;  // null: nobody asks
+  Deadline deadline = {};
 };
 // So that a page of what is mostly deleted comes back in time too.
 inline constexpr int64_t kScanPageKeys = 1 << 16;
@@ -74,6 +76,7 @@ struct ExportOptions {
   Timestamp after;  // empty: from the beginning
   Timestamp upto;
   int64_t max_bytes = 1 << 20;
+  Deadline deadline = {};
 };
 // The versions of `span` from after `after` up to `upto`, deletions too. From the beginning: only
 // the values that are seen at `upto`.

@@ -31,6 +31,7 @@ class Page {
       : max_rows_(static_cast<size_t>(options.max_rows > 0 ? options.max_rows : kScanPageRows)),
         max_bytes_(static_cast<size_t>(options.max_bytes > 0 ? options.max_bytes : kScanPageBytes)),
         keys_left_(options.max_keys > 0 ? options.max_keys : kScanPageKeys),
+        deadline_(options.deadline),
         seen_(options.seen) {}
 
   // `bytes` are a version's; tombstones are no rows.
@@ -51,7 +52,8 @@ class Page {
   // One more key is looked at.
   void CountKey() { --keys_left_; }
   bool Full() const {
-    return reply_.rows.size() >= max_rows_ || reply_.arena.size() >= max_bytes_ || keys_left_ == 0;
+    return reply_.rows.size() >= max_rows_ || reply_.arena.size() >= max_bytes_ ||
+           keys_left_ == 0 || deadline_.PassedAfter(static_cast<int64_t>(reply_.rows.size()));
   }
   kv::ScanReply& reply() { return reply_; }
 
@@ -68,6 +70,7 @@ class Page {
   const size_t max_rows_;
   const size_t max_bytes_;
   int64_t keys_left_;
+  const Deadline deadline_;
   ScanSeen* const seen_;
   kv::ScanReply reply_;
 };

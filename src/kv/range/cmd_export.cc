@@ -15,9 +15,11 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
     // What was deleted since leaves no trace once it is collected.
     if (auto refusal = WhyBelowThreshold(request.after, context)) return *std::move(refusal);
   }
-  ASSIGN_OR_RETURN(
-      kv::ExportPage page,
-      mvcc::Export(*context.reader, request.span, {.after = request.after, .upto = txn.read_ts}));
+  ASSIGN_OR_RETURN(kv::ExportPage page,
+                   mvcc::Export(*context.reader, request.span,
+                                {.after = request.after,
+                                 .upto = txn.read_ts,
+                                 .deadline = context.deadline.Plus(kPageGraceNs)}));
   kv::Span seen = request.span;
   if (page.resume.has_value()) seen.end = *page.resume;
   context.timestamps->AddRead(concurrency::SpanView::Of(seen), txn.read_ts, txn.id);

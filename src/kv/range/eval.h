@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "base/limits.h"
 #include "kv/api/messages.h"
 #include "kv/concurrency/timestamp_cache.h"
+#include "kv/range/budget.h"
 #include "kv/range/cleared_spans.h"
 #include "kv/range/committed_txns.h"
 #include "kv/range/deferred_writes.h"
@@ -27,15 +27,6 @@
 #include "kv/storage/engine.h"
 
 namespace steno::range {
-
-// How much one request does before it returns a partial result, which its sender continues.
-struct RequestSizes {
-  int64_t scan_rows = kScanPageRows;
-  // Intents that one command resolves.
-  uint64_t resolve_keys = 1024;
-  // Keys that one command looks at for the versions of an aborted large commit.
-  int remove_keys = 1 << 12;
-};
 
 struct EvalContext {
   const storage::Reader* reader = nullptr;
@@ -74,6 +65,8 @@ struct EvalContext {
   int64_t max_offset_us = 0;
   int64_t wall_us = 0;
   int64_t now_ns = 0;
+  // The end of this slice of the strand's time.
+  mvcc::Deadline deadline = {};
 };
 
 // A failed Status is damage or a failing disk: the request is refused, nothing is known of its

@@ -252,7 +252,9 @@ absl::StatusOr<mvcc::ScanResult> KnownRows::Scan(const storage::Reader& reader,
     } else {
       Append(*rows, 0, rows->rows.size(), &reply);
     }
-    if (!stopped.has_value()) continue;
+    const bool late = rest.start < rest.end && std::ssize(reply.rows) >= mvcc::Deadline::kRows &&
+                      options.deadline.Passed();
+    if (!stopped.has_value() && !late) continue;
     reply.resume = resume();
     break;
   }

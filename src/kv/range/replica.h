@@ -17,8 +17,8 @@
 // A request that ends may let others in, which end and let more in. They go on one after another,
 // never one within the other, and only so many of them at once.
 //
-// Commits and refreshes may be about very many keys, and are evaluated in pieces: what else the
-// store's strand has to do goes on in between, heartbeats above all. Their latches hold throughout;
+// Reads, commits and refreshes may be about very many keys, and are evaluated in pieces: what else
+// the strand has to do goes on in between, heartbeats above all. Their latches hold throughout;
 // leadership and lease are looked at anew with each piece. For the same reason large commands are
 // applied on another thread, one application at a time.
 //
@@ -41,18 +41,18 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/messages.h"
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/raft/core.h"
 #include "kv/range/descriptor.h"
-#include "kv/range/eval.h"
 #include "kv/range/lease.h"
+#include "kv/range/read_batch.h"
 #include "kv/range/state.h"
 #include "kv/storage/engine.h"
 #include "runtime/executor.h"
 
 namespace steno::kv {
+enum class Feature : uint8_t;
 struct LocalRead;
 struct LocalValue;
 }  // namespace steno::kv
@@ -235,6 +235,7 @@ class Replica {
     int64_t look_again_ns = 0;
     // What is evaluated in pieces, once it has begun, and in which term of this leader.
     std::unique_ptr<Evaluation> evaluation;
+    ReadBatch reads;
     // What it writes: a batch, or an encoded SstCommand in its place.
     storage::WriteBatch batch;
     std::string sst;
@@ -277,8 +278,8 @@ class Replica {
   absl::StatusOr<std::optional<Answer>> EvaluatePiece(Pending* pending);
   void Continue(Pending* pending);
   void EvaluateReads(Pending* pending);
-  void FinishReads(Pending* pending, std::optional<kv::Refusal> refusal,
-                   std::vector<kv::Reply> replies);
+  void EvaluateLater(concurrency::RequestId id);
+  void FinishReads(Pending* pending);
   bool ForwardReadTimestamp(Pending* pending, const kv::Refusal& refusal);
   std::optional<kv::Refusal> CheckWriting(const Pending& pending);
   void EvaluateWrite(Pending* pending);

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "base/check.h"
-#include "base/log.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/range/declare.h"
@@ -14,14 +14,8 @@
 namespace steno::range {
 namespace {
 
-constexpr int64_t kPieceNsMax = 5'000'000;
 // Keys between two looks at the clock: few first, as they may be slow.
 constexpr int64_t kStepsFirst = 16;
-
-kv::Refusal DamageRefusal(const absl::Status& status) {
-  LOG_ERROR("range: evaluation failed error={}", status.ToString());
-  return kv::Unavailable{"the replica cannot read its data: " + std::string(status.message())};
-}
 
 bool IsWrite(const kv::Request& request) {
   return kv::InfoOf(request).writes;
@@ -48,31 +42,6 @@ bool FreesSpace(const kv::Request& request) {
   return takes_ids || (writes_in(dropped) && !writes_in(rows));
 }
 
-// Adds what `result` is to the replies of a batch, or says why the batch is refused.
-void TakeReply(EvalResult result, std::optional<kv::Refusal>* refusal,
-               std::vector<kv::Reply>* replies) {
-  if (!result.ok()) {
-    *refusal = DamageRefusal(result.status());
-  } else if (auto* refused = std::get_if<kv::Refusal>(&*result)) {
-    *refusal = std::move(*refused);
-  } else if (replies != nullptr) {
-    replies->push_back(std::get<kv::Reply>(*std::move(result)));
-  }
-}
-
-struct ReadEvaluator {
-  const EvalContext& context;
-  EvalResult operator()(const kv::GetRequest& r) const { return EvalGet(r, context); }
-  EvalResult operator()(const kv::ScanRequest& r) const { return EvalScan(r, context); }
-  EvalResult operator()(const kv::ExportRequest& r) const { return EvalExport(r, context); }
-  EvalResult operator()(const kv::ProbeRequest& r) const { return EvalProbe(r, context); }
-  EvalResult operator()(const kv::HoldRequest& r) const { return EvalHold(r, context); }
-  template <typename Other>
-  EvalResult operator()(const Other&) const {
-    return std::variant<kv::Reply, kv::Refusal>(kv::Reply(kv::EmptyReply{}));
-  }
-};
-
 struct WriteEvaluator {
   const EvalContext& context;
   storage::WriteBatch* batch;
@@ -96,21 +65,6 @@ struct WriteEvaluator {
     return absl::InternalError("not a write");
   }
 };
-
-// The replies to reads without locks, up to the first that is refused.
-std::vector<kv::Reply> ReadAll(const kv::BatchRequest& batch, const EvalContext& context,
-                               std::optional<kv::Refusal>* refusal) {
-  std::vector<kv::Reply> replies;
-  replies.reserve(batch.requests.size());
-  for (const kv::Guard& guard : batch.guards) {
-    if (!refusal->has_value()) TakeReply(EvalGuard(guard, context), refusal, /*replies=*/nullptr);
-  }
-  for (const kv::Request& request : batch.requests) {
-    if (refusal->has_value()) break;
-    TakeReply(std::visit(ReadEvaluator{context}, request), refusal, &replies);
-  }
-  return replies;
-}
 
 // Whether it looks at keys alone, and takes no locks.
 bool IsPlainRead(const kv::BatchRequest& batch) {
@@ -145,14 +99,15 @@ void Replica::Execute(kv::BatchRequest request, Done done) {
   const kv::Timestamp asked_limit = txn.uncertainty_limit;
   txn.uncertainty_limit = std::max(asked_limit, lease_.BeganAbove());
   ReadAround(batch);
-  std::optional<kv::Refusal> refusal;
-  std::vector<kv::Reply> replies = ReadAll(batch, Context(*pending), &refusal);
-  if (refusal || !lease_.Serves()) {
+  // Without latches it must not span slices. What it has read is cached for its second attempt.
+  ReadBatch reads;
+  const bool finished = reads.Continue(batch, {}, Context(*pending), options_.evaluation_steps);
+  if (!finished || reads.refusal() || !lease_.Serves()) {
     txn.uncertainty_limit = asked_limit;
     return Sequence(std::move(pending));
   }
   ++stats_.reads;
-  pending->done({.result = std::move(replies),
+  pending->done({.result = reads.TakeReplies(),
                  .read_ts = txn.read_ts,
                  .observed_now = options_.clock->Now()});
 }
@@ -160,6 +115,8 @@ void Replica::Execute(kv::BatchRequest request, Done done) {
 EvalContext Replica::Context(const Pending& pending) {
   // Nobody asks a range that has everything to promise anything.
   const bool promises = !HoldsAllKeys(descriptor_.span);
+  const Clock& clock = options_.clock->clock();
+  const int64_t now_ns = clock.MonotonicNs();
   return EvalContext{
       .reader = options_.engine,
       .deferred = &deferred_,
@@ -183,18 +140,20 @@ EvalContext Replica::Context(const Pending& pending) {
       .now = options_.clock->Now(),
       .until = lease_.Until(),
       .max_offset_us = options_.clock->max_offset_us(),
-      .wall_us = options_.clock->clock().WallUs(),
-      .now_ns = options_.clock->clock().MonotonicNs()};
+      .wall_us = clock.WallUs(),
+      .now_ns = now_ns,
+      .deadline = mvcc::Deadline(&clock, now_ns + kSliceNs)};
 }
 
 void Replica::Evaluate(Pending* pending) {
   // It may have waited since it was let in, or since its last piece.
   std::optional<kv::Refusal> refusal = CheckServing(pending->request.txn);
-  if (!refusal && pending->evaluation != nullptr && pending->term != leader_term_) {
+  const bool started = pending->evaluation != nullptr || pending->reads.started();
+  if (!refusal && started && pending->term != leader_term_) {
     refusal = kv::NotLeaseholder{LeaderNode()};
   }
   // From its first piece on its latches keep the range as it is.
-  if (!refusal && pending->evaluation == nullptr) refusal = CheckKeys(pending->request);
+  if (!refusal && !started) refusal = CheckKeys(pending->request);
   if (refusal) {
     const concurrency::RequestId id = pending->id;
     concurrency_.Finish(id);
@@ -202,7 +161,7 @@ void Replica::Evaluate(Pending* pending) {
   }
   kv::TxnMeta& txn = pending->request.txn;
   txn.uncertainty_limit = std::max(txn.uncertainty_limit, lease_.BeganAbove());
-  if (pending->evaluation == nullptr) {
+  if (!started) {
     if (!intents_.empty() && WaitsForIntent(pending)) return;
     Begin(pending);
   }
@@ -244,57 +203,39 @@ absl::StatusOr<std::optional<Answer>> Replica::EvaluatePiece(Pending* pending) {
     auto answer = pending->evaluation->Go(Context(*pending), steps);
     left -= steps;
     const bool ended = !answer.ok() || answer->has_value();
-    if (ended || left <= 0 || clock.MonotonicNs() - begin_ns >= kPieceNsMax) return answer;
+    if (ended || left <= 0 || clock.MonotonicNs() - begin_ns >= kSliceNs) return answer;
   }
+}
+
+void Replica::EvaluateLater(concurrency::RequestId id) {
+  options_.host->RunLater([this, id] {
+    const auto it = requests_.find(id);
+    CHECK(it != requests_.end());
+    Evaluate(it->second.get());
+    DrainResumed();
+  });
 }
 
 void Replica::Continue(Pending* pending) {
   absl::StatusOr<std::optional<Answer>> answer = EvaluatePiece(pending);
-  if (answer.ok() && !answer->has_value()) {
-    return options_.host->RunLater([this, id = pending->id] {
-      const auto it = requests_.find(id);
-      CHECK(it != requests_.end());
-      Evaluate(it->second.get());
-      DrainResumed();
-    });
-  }
+  if (answer.ok() && !answer->has_value()) return EvaluateLater(pending->id);
   EvalResult result = answer.ok() ? EvalResult(**std::move(answer)) : EvalResult(answer.status());
   if (IsWrite(pending->request.requests[0])) return FinishWrite(pending, std::move(result));
-  std::optional<kv::Refusal> refusal;
-  std::vector<kv::Reply> replies;
-  TakeReply(std::move(result), &refusal, &replies);
-  FinishReads(pending, std::move(refusal), std::move(replies));
+  pending->reads.Add(std::move(result));
+  FinishReads(pending);
 }
 
 void Replica::EvaluateReads(Pending* pending) {
   ReadAround(pending->request);
-  const EvalContext context = Context(*pending);
-  std::vector<kv::Reply> replies;
-  replies.reserve(pending->request.requests.size());
-  std::optional<kv::Refusal> refusal;
-  for (const kv::Guard& guard : pending->request.guards) {
-    if (!refusal) TakeReply(EvalGuard(guard, context), &refusal, /*replies=*/nullptr);
-  }
-  uint32_t lock_index = 0;
-  size_t next_skipped = 0;
-  for (const kv::Request& request : pending->request.requests) {
-    if (refusal) break;
-    const auto* get = std::get_if<kv::GetRequest>(&request);
-    if (get != nullptr && get->lock != kv::LockStrength::kNone) {
-      const std::vector<uint32_t>& skipped = pending->skipped_locks;
-      if (next_skipped < skipped.size() && skipped[next_skipped] == lock_index++) {
-        ++next_skipped;
-        replies.push_back(kv::GetReply{.skipped = true});
-        continue;
-      }
-    }
-    TakeReply(std::visit(ReadEvaluator{context}, request), &refusal, &replies);
-  }
-  FinishReads(pending, std::move(refusal), std::move(replies));
+  const bool finished = pending->reads.Continue(pending->request, pending->skipped_locks,
+                                                Context(*pending), options_.evaluation_steps);
+  finished ? FinishReads(pending) : EvaluateLater(pending->id);
 }
 
-void Replica::FinishReads(Pending* pending, std::optional<kv::Refusal> refusal,
-                          std::vector<kv::Reply> replies) {
+void Replica::FinishReads(Pending* pending) {
+  // Taken out, because a request whose timestamp is moved starts again.
+  ReadBatch reads = std::exchange(pending->reads, {});
+  std::optional<kv::Refusal>& refusal = reads.refusal();
   const concurrency::RequestId id = pending->id;
   if (refusal && ForwardReadTimestamp(pending, *refusal)) return;
   ++stats_.reads;
@@ -305,7 +246,7 @@ void Replica::FinishReads(Pending* pending, std::optional<kv::Refusal> refusal,
     // The lease ended during the evaluation: what was read may be old already.
     Refuse(id, kv::NotLeaseholder{});
   } else {
-    Respond(id, {.result = std::move(replies)});
+    Respond(id, {.result = reads.TakeReplies()});
   }
   DrainResumed();
 }
@@ -356,7 +297,7 @@ void Replica::FinishWrite(Pending* pending, EvalResult result) {
   const concurrency::RequestId id = pending->id;
   std::optional<kv::Refusal> refusal = CheckWriting(*pending);
   if (!result.ok()) {
-    refusal = DamageRefusal(result.status());
+    refusal = UnreadableRefusal(result.status());
   } else if (auto* refused = std::get_if<kv::Refusal>(&*result)) {
     refusal = std::move(*refused);
   }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/raft/memory_log_storage.h"
 #include "kv/range/replica.h"

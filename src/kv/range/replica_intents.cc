@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/range/replica.h"
 #include "kv/range/staged.h"

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/log.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/range/replica.h"
 #include "kv/range/split.h"

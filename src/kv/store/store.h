@@ -35,7 +35,7 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "kv/api/messages.h"
+#include "kv/api/cluster_features.h"
 #include "kv/storage/raft_log.h"
 #include "kv/store/clock_bound.h"
 #include "kv/store/disk_space.h"

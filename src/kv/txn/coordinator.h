@@ -59,7 +59,6 @@
 #include <string>
 #include <vector>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/txn.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/txn/deadlock_watch.h"
@@ -74,6 +73,7 @@
 #include "kv/txn/write_buffer.h"
 
 namespace steno::kv {
+class ClusterFeatures;
 class LocalReads;
 struct LocalValue;
 }  // namespace steno::kv

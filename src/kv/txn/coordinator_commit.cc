@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/txn/coordinator.h"

@@ -64,7 +64,7 @@ s4: refused: CannotSplit(range 7 exists already)
 3: r1 [b, m) n1:1 n2:2 n3:3 gen=1
 3: r7 [m, y) n1:1 n2:2 n3:3 gen=1
 3: r1 gave away r7, served up to 2500
-s5: refused: CannotSplit(old)
+s5: refused: CannotSplit(a node runs an earlier release or is unreachable, and the upgrade is not finalized)
 
 # What has waited for the split, or for a lock on a key that it gave away, hears of it.
 ranges splitting=ok

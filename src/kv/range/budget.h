@@ -1,0 +1,25 @@
+// Limits on the work of one request, so that the store's strand stays free for Raft.
+#pragma once
+
+#include <cstdint>
+
+#include "base/limits.h"
+#include "kv/mvcc/deadline.h"
+
+namespace steno::range {
+
+// How long one slice of an evaluation may keep the strand.
+inline constexpr int64_t kSliceNs = 5'000'000;
+// A scan or an export may run this much longer, because each short page costs a round trip.
+inline constexpr int64_t kPageGraceNs = 20'000'000;
+
+// How much one request does before it returns a partial result, which its sender continues.
+struct RequestSizes {
+  int64_t scan_rows = kScanPageRows;
+  // Intents that one command resolves.
+  uint64_t resolve_keys = 1024;
+  // Keys that one command looks at for the versions of an aborted large commit.
+  int remove_keys = 1 << 12;
+};
+
+}  // namespace steno::range

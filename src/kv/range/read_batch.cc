@@ -1,0 +1,72 @@
+#include "kv/range/read_batch.h"
+
+#include <string>
+#include <variant>
+
+#include "base/log.h"
+
+namespace steno::range {
+namespace {
+
+struct ReadEvaluator {
+  const EvalContext& context;
+  EvalResult operator()(const kv::GetRequest& r) const { return EvalGet(r, context); }
+  EvalResult operator()(const kv::ScanRequest& r) const { return EvalScan(r, context); }
+  EvalResult operator()(const kv::ExportRequest& r) const { return EvalExport(r, context); }
+  EvalResult operator()(const kv::ProbeRequest& r) const { return EvalProbe(r, context); }
+  EvalResult operator()(const kv::HoldRequest& r) const { return EvalHold(r, context); }
+  template <typename Other>
+  EvalResult operator()(const Other&) const {
+    return Answer(kv::Reply(kv::EmptyReply{}));
+  }
+};
+
+}  // namespace
+
+kv::Refusal UnreadableRefusal(const absl::Status& status) {
+  LOG_ERROR("range: evaluation failed error={}", status.ToString());
+  return kv::Unavailable{"the replica cannot read its data: " + std::string(status.message())};
+}
+
+void ReadBatch::Add(EvalResult result) {
+  if (!result.ok()) {
+    refusal_ = UnreadableRefusal(result.status());
+  } else if (auto* refused = std::get_if<kv::Refusal>(&*result)) {
+    refusal_ = std::move(*refused);
+  } else {
+    replies_.push_back(std::get<kv::Reply>(*std::move(result)));
+  }
+}
+
+bool ReadBatch::SkipsLock(const kv::Request& request, std::span<const uint32_t> skipped_locks) {
+  const auto* get = std::get_if<kv::GetRequest>(&request);
+  if (get == nullptr || get->lock == kv::LockStrength::kNone) return false;
+  if (locks_skipped_ == skipped_locks.size()) return false;
+  const bool skips = skipped_locks[locks_skipped_] == locks_seen_++;
+  if (skips) ++locks_skipped_;
+  return skips;
+}
+
+bool ReadBatch::Continue(const kv::BatchRequest& batch, std::span<const uint32_t> skipped_locks,
+                         const EvalContext& context, int64_t steps) {
+  if (!started()) {
+    replies_.reserve(batch.requests.size());
+    for (const kv::Guard& guard : batch.guards) {
+      Add(EvalGuard(guard, context));
+      if (refusal_.has_value()) return true;
+      replies_.clear();  // a guard has no reply
+    }
+  }
+  for (;;) {
+    const kv::Request& request = batch.requests[replies_.size()];
+    if (SkipsLock(request, skipped_locks)) {
+      replies_.emplace_back(kv::GetReply{.skipped = true});
+    } else {
+      Add(std::visit(ReadEvaluator{context}, request));
+    }
+    if (refusal_.has_value() || replies_.size() == batch.requests.size()) return true;
+    if (--steps <= 0 || context.deadline.Passed()) return false;
+  }
+}
+
+}  // namespace steno::range

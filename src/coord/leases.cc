@@ -333,7 +333,8 @@ Task<kv::KvResult<bool>> Leases::Rest() {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "leases"});
   CO_ASSIGN_OR_RETURN(LeaseClock clock, co_await ReadClock(txn.get()));
   CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(AllLeaseRows(), {.max_rows = 1}));
-  if (clock.keeper != self_ || !page.rows.rows.empty()) {
+  // A page of deleted leases can be empty and still not be the last.
+  if (clock.keeper != self_ || !page.rows.rows.empty() || page.resume.has_value()) {
     co_await txn->Rollback();
     co_return false;
   }

@@ -58,6 +58,20 @@ void DeferredWrites::Add(const IntentTable& before, const WriteBatch::Op& op) {
 }
 
 WriteBatch DeferredWrites::Take() {
+  WriteBatch batch = BeginWrite();
+  FinishWrite();
+  return batch;
+}
+
+void DeferredWrites::FinishWrite() {
+  is_being_written_ = false;
+  applied_.clear();
+  entries_.clear();
+  bytes_ = 0;
+}
+
+WriteBatch DeferredWrites::BeginWrite() {
+  is_being_written_ = true;
   WriteBatch batch;
   if (empty()) return batch;
   // The engine finds the place of a key sooner behind the last one.
@@ -72,9 +86,7 @@ WriteBatch DeferredWrites::Take() {
       batch.Delete(Cf::kLocal, key);
     }
   }
-  batch.Put(Cf::kLocal, applied_key_, std::exchange(applied_, {}));
-  entries_.clear();
-  bytes_ = 0;
+  batch.Put(Cf::kLocal, applied_key_, applied_);
   return batch;
 }
 

@@ -40,6 +40,10 @@ class DeferredWrites {
   void Defer(const IntentTable& before, int64_t now_ns, storage::WriteBatch* applied);
   // All that the engine lacks.
   storage::WriteBatch Take();
+  // The same in two steps, for a write on another thread. Find() answers until FinishWrite().
+  storage::WriteBatch BeginWrite();
+  void FinishWrite();
+  bool is_being_written() const { return is_being_written_; }
 
   bool empty() const { return applied_.empty(); }
   bool IsDue(int64_t now_ns) const { return !empty() && now_ns - since_ns_ >= kDeferNs; }
@@ -59,6 +63,7 @@ class DeferredWrites {
   absl::flat_hash_map<kv::Key, Entry> entries_;
   size_t bytes_ = 0;  // of their values
   int64_t since_ns_ = 0;
+  bool is_being_written_ = false;
 };
 
 }  // namespace steno::range

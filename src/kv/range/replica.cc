@@ -246,7 +246,7 @@ void Replica::Tick() {
     raft_.Tick(now_ns);
   }
   concurrency_.Tick(now_ns);
-  if (deferred_.IsDue(now_ns)) WriteDeferred();
+  if (deferred_.IsDue(now_ns) && !options_.engine->MayStall()) WriteDeferred();
   if (!parked_.empty() || !intents_.empty()) WakeParked(now_ns);
   DrainResumed();
   options_.host->RaftHasWork(options_.range);
@@ -279,7 +279,8 @@ raft::Ready Replica::TakeReady() {
   // A snapshot replaces what the engine has, or is made of it.
   if (ready.snapshot.has_value()) WriteDeferred();
   for (raft::Message& message : ready.messages) {
-    if (message.type == raft::MessageType::kSnapshot) WriteDeferred();
+    if (message.type == raft::MessageType::kSnapshot && !options_.engine->MayStall())
+      WriteDeferred();
     // What a clock says that cannot be relied on is nothing to begin at.
     if (message.type == raft::MessageType::kTimeoutNow && options_.host->CheckServing().ok()) {
       message.lease_until = lease_.ServedUntil().raw();

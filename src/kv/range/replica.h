@@ -20,7 +20,8 @@
 // Reads, commits and refreshes may be about very many keys, and are evaluated in pieces: what else
 // the strand has to do goes on in between, heartbeats above all. Their latches hold throughout;
 // leadership and lease are looked at anew with each piece. For the same reason large commands are
-// applied on another thread, one application at a time.
+// applied on another thread, one application at a time, and so are all commands while the engine
+// may stall. Writers then wait for that thread, which is the backpressure; reads go on.
 //
 // A commit answers exactly once per transaction, ever: its command leaves a record under the
 // transaction's id, which a repeated CommitRequest finds. Two copies under way at the same time

@@ -137,8 +137,8 @@ void Replica::Apply(std::vector<raft::Entry> entries) {
                          applied_.Encode());
   // There may be much for a split to copy.
   writes_split_ = IsSplit(entries.front());
-  const bool is_long =
-      bytes > options_.apply_here_bytes_max || writes_split_ || IsSst(entries.front());
+  const bool is_long = bytes > options_.apply_here_bytes_max || writes_split_ ||
+                       IsSst(entries.front()) || options_.engine->MayStall();
   application->entries = std::move(entries);
   if (is_long) return ApplyElsewhere(std::move(application));
   application->Decode();
@@ -166,17 +166,21 @@ void Replica::CutAtLoner(std::vector<raft::Entry>* entries) {
 }
 
 void Replica::WriteDeferred() {
+  if (deferred_.is_being_written()) return;
   const absl::Status written = options_.engine->Write(deferred_.Take());
   CHECK(written.ok()) << "apply: " << written;
 }
 
 void Replica::ApplyElsewhere(std::shared_ptr<Application> application) {
-  WriteDeferred();
-  Work write = [application, engine = options_.engine] {
+  Work write = [application, deferred = deferred_.BeginWrite(),
+                engine = options_.engine]() mutable {
+    const absl::Status written = engine->Write(std::move(deferred));
+    CHECK(written.ok()) << "apply: " << written;
     application->Decode();
     application->WriteElsewhere(engine);
   };
   options_.host->RunBlocking(std::move(write), [this, application] {
+    deferred_.FinishWrite();
     // The write latches of what is written are held until here, so nobody has looked at it.
     if (application->followed.has_value()) {
       newest_.OnApplied(*application->followed);

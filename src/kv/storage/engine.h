@@ -97,6 +97,9 @@ class Engine : public Reader {
   virtual std::unique_ptr<Reader> NewSnapshot() const = 0;
   // Applies the batch atomically: visible at once, durable with the next flush.
   virtual absl::Status Write(WriteBatch batch) = 0;
+  // Whether flushes or compactions are so far behind that Write() may block. A thread that must not
+  // wait for the disk asks this first. Never waits for I/O.
+  virtual bool MayStall() const = 0;
   // Makes everything written before durable.
   virtual absl::Status Flush() = 0;
   // Like Get, but sees only what is durable: what would be found after a crash now.

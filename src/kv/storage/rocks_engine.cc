@@ -19,6 +19,7 @@
 #include "base/check.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_ingester.h"
 #include "kv/storage/rocks_reader.h"
 #include "kv/storage/rocks_sst.h"
@@ -38,6 +39,8 @@ struct RocksEngine::Rep {
   rocksdb::Env* env = nullptr;
   std::shared_ptr<rocksdb::Cache> cache;
   std::shared_ptr<rocksdb::Statistics> statistics;
+  std::shared_ptr<RocksBacklog> backlog = std::make_shared<RocksBacklog>();
+  std::atomic<bool> simulates_backlog = false;
   ReadErrors read_errors;
   SpareIterators spare_iterators;
   std::unique_ptr<rocksdb::DB> db;
@@ -132,7 +135,7 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
     result.bottommost_compression = rocksdb::kLZ4Compression;
     result.level0_file_num_compaction_trigger = kLevel0FilesMax;
     result.write_buffer_size = static_cast<size_t>(options.memtable_bytes) / 2;
-    result.max_write_buffer_number = 3;
+    result.max_write_buffer_number = kMemtablesMax;
     if (cf == Cf::kData) result.memtable_prefix_bloom_size_ratio = 0.02;
   }
   result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
@@ -223,6 +226,7 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
   rocksdb::DBOptions db_options = MakeDbOptions(rep->options, rep->env);
   db_options.statistics = rep->statistics;
   db_options.listeners.push_back(NewCompactionListener(&rep->read_errors));
+  db_options.listeners.push_back(rep->backlog);
   db_options.listeners.push_back(rep->spare_iterators.NewListener());
   const std::vector<rocksdb::ColumnFamilyDescriptor> families = {
       {rocksdb::kDefaultColumnFamilyName, MakeCfOptions(Cf::kLocal, rep->options, rep->cache)},
@@ -271,7 +275,18 @@ absl::Status RocksEngine::Write(WriteBatch batch) {
   rocksdb::WriteOptions write;
   write.disableWAL = true;
   rocksdb::WriteBatch rocks_batch(batch.Take());
-  return ToStatus(rep_->db->Write(write, &rocks_batch));
+  const rocksdb::Status written = rep_->db->Write(write, &rocks_batch);
+  rep_->backlog->OnWritten();
+  return ToStatus(written);
+}
+
+bool RocksEngine::MayStall() const {
+  if (rep_->simulates_backlog) return true;
+  return !rep_->simulated() && rep_->backlog->NearStall(rep_->db.get(), rep_->handles);
+}
+
+void RocksEngine::SimulateBacklog(bool backlog) {
+  rep_->simulates_backlog = backlog;
 }
 
 absl::Status RocksEngine::Flush() {

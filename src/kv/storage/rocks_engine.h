@@ -71,6 +71,7 @@ class RocksEngine : public Engine {
   std::unique_ptr<Iterator> NewIterator(Cf cf, IterOptions options) const override;
   std::unique_ptr<Reader> NewSnapshot() const override;
   absl::Status Write(WriteBatch batch) override;
+  bool MayStall() const override;
   absl::Status Flush() override;
   absl::StatusOr<std::optional<std::string>> GetFlushed(Cf cf, std::string_view key) const override;
   std::unique_ptr<SstWriter> NewSst() const override;
@@ -87,6 +88,8 @@ class RocksEngine : public Engine {
   void StopReclaiming();
 
   EngineStats Stats() const;
+  // Makes MayStall() true, as a backlog would. For tests and the simulator.
+  void SimulateBacklog(bool backlog);
 
  private:
   struct Rep;

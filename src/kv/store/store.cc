@@ -673,7 +673,9 @@ void Store::SendMessages(range::Replica* replica, std::vector<raft::Message> mes
       }
       continue;
     }
-    if (message.type == raft::MessageType::kSnapshot && WillBringItself(*replica, message.to)) {
+    // The engine is not a state to send while it lacks deferred writes. Raft asks again.
+    if (message.type == raft::MessageType::kSnapshot &&
+        (replica->defers_writes() || WillBringItself(*replica, message.to))) {
       replica->Step(SnapshotSenders::StatusOf(message, /*reject=*/true));
     } else if (message.type == raft::MessageType::kSnapshot) {
       snapshot_senders_.Start(*replica, message, to, options_.clock->clock().MonotonicNs());

@@ -1,0 +1,47 @@
+#include "kv/storage/rocks_backlog.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+
+#include "base/log.h"
+
+namespace steno::storage {
+namespace {
+
+bool IsNearStall(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
+  uint64_t waiting = 0;
+  uint64_t debt = 0;
+  std::string level0;
+  db->GetIntProperty(family, rocksdb::DB::Properties::kNumImmutableMemTable, &waiting);
+  db->GetIntProperty(family, rocksdb::DB::Properties::kEstimatePendingCompactionBytes, &debt);
+  db->GetProperty(family, rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &level0);
+  // The engine keeps RocksDB's default triggers.
+  static const auto& limits = *new rocksdb::AdvancedColumnFamilyOptions;
+  const auto files = std::strtoll(level0.c_str(), nullptr, 10);
+  return waiting + 1 >= kMemtablesMax ||
+         files + kMemtablesMax >= limits.level0_slowdown_writes_trigger ||
+         debt >= limits.soft_pending_compaction_bytes_limit / 4 * 3;
+}
+
+}  // namespace
+
+bool RocksBacklog::NearStall(rocksdb::DB* db,
+                             std::span<rocksdb::ColumnFamilyHandle* const> families) {
+  if (!stale_.load() || !stale_.exchange(false)) return near_stall_;
+  const bool near = std::ranges::any_of(families, [db](auto* f) { return IsNearStall(db, f); });
+  near_stall_ = near;
+  // The end of a backlog must not be missed, so during one every call looks again.
+  if (near) stale_ = true;
+  return near;
+}
+
+void RocksBacklog::OnStallConditionsChanged(const rocksdb::WriteStallInfo& info) {
+  stale_ = true;
+  if (info.condition.cur != rocksdb::WriteStallCondition::kStopped) return;
+  LOG_WARN("storage: writes wait for flushes or compactions, the disk is too slow family={}",
+           info.cf_name);
+}
+
+}  // namespace steno::storage

@@ -1,0 +1,47 @@
+// RocksBacklog: predicts RocksDB's write stalls. Included by *.cc files of this module only.
+//
+// RocksDB tells of a stall only once it has begun, and the write that fills the last memtable is
+// the first to block. So this looks one step ahead, at the counts that the next flush would raise.
+#pragma once
+
+#include <rocksdb/db.h>
+#include <rocksdb/listener.h>
+
+#include <atomic>
+#include <span>
+
+namespace steno::storage {
+
+// Writes stop when this many memtables of a column family wait for their flush.
+inline constexpr int kMemtablesMax = 3;
+
+// Thread-safe.
+class RocksBacklog final : public rocksdb::EventListener {
+ public:
+  // Reads RocksDB's properties only after an event that may have changed them.
+  bool NearStall(rocksdb::DB* db, std::span<rocksdb::ColumnFamilyHandle* const> families);
+
+  // RocksDB announces a sealed memtable before it counts it, so the engine calls this after each
+  // write.
+  void OnWritten() {
+    if (sealed_.load() && sealed_.exchange(false)) stale_ = true;
+  }
+
+  void OnMemTableSealed(const rocksdb::MemTableInfo&) override { sealed_ = true; }
+  void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { stale_ = true; }
+  void OnFlushCompleted(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { stale_ = true; }
+  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+    stale_ = true;
+  }
+  void OnExternalFileIngested(rocksdb::DB*, const rocksdb::ExternalFileIngestionInfo&) override {
+    stale_ = true;
+  }
+  void OnStallConditionsChanged(const rocksdb::WriteStallInfo& info) override;
+
+ private:
+  std::atomic<bool> sealed_ = false;
+  std::atomic<bool> stale_ = true;
+  std::atomic<bool> near_stall_ = false;
+};
+
+}  // namespace steno::storage

@@ -48,4 +48,12 @@ int64_t RowCacheOf(int64_t machine_bytes) {
   return std::clamp(machine_bytes / 32, kRowCacheBytesMin, kRowCacheBytesMax);
 }
 
+int64_t MemtablesOf(int64_t machine_bytes) {
+  return std::clamp<int64_t>(machine_bytes / 512, 64 << 20, 256 << 20);
+}
+
+int BackgroundJobsOf(int cpus) {
+  return std::clamp(cpus / 2, 2, 8);
+}
+
 }  // namespace steno::server

@@ -25,5 +25,9 @@ int64_t BlockCacheOf(int64_t machine_bytes);
 // For rows that were read lately, as a read of the engine costs ten times as much: a 32nd of the
 // machine's, 1 GiB at most.
 int64_t RowCacheOf(int64_t machine_bytes);
+// The engine's memtables: a 512th of the machine's memory, between 64 and 256 MiB.
+int64_t MemtablesOf(int64_t machine_bytes);
+// Flushes and compactions that run at a time: one for two cores, between 2 and 8.
+int BackgroundJobsOf(int cpus);
 
 }  // namespace steno::server

@@ -30,5 +30,14 @@ TEST(MachineBudget, GivesASmallMachineASmallCache) {
   EXPECT_EQ(RowCacheOf(16 * kMiB), 4 * kMiB);
 }
 
+TEST(MachineBudget, GivesLargeMachinesMoreForFlushesAndCompactions) {
+  EXPECT_EQ(MemtablesOf(int64_t{1} << 30), 64 << 20);
+  EXPECT_EQ(MemtablesOf(int64_t{64} << 30), 128 << 20);
+  EXPECT_EQ(MemtablesOf(int64_t{1024} << 30), 256 << 20);
+  EXPECT_EQ(BackgroundJobsOf(1), 2);
+  EXPECT_EQ(BackgroundJobsOf(12), 6);
+  EXPECT_EQ(BackgroundJobsOf(96), 8);
+}
+
 }  // namespace
 }  // namespace steno::server

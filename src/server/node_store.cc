@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/storage/file.h"
+#include "server/machine_budget.h"
 #include "server/replaced_store.h"
 
 namespace steno::server {
@@ -29,9 +30,12 @@ absl::Status OpenLog(const NodeStoreOptions& options, NodeStore* store) {
 }
 
 absl::Status OpenEngine(const NodeStoreOptions& options, NodeStore* store) {
-  ASSIGN_OR_RETURN(store->engine, storage::RocksEngine::Open({.dir = options.dir + "/state",
-                                                              .cache_bytes = options.cache_bytes,
-                                                              .files_max = options.files_max}));
+  ASSIGN_OR_RETURN(store->engine, storage::RocksEngine::Open(
+                                      {.dir = options.dir + "/state",
+                                       .cache_bytes = options.cache_bytes,
+                                       .memtable_bytes = MemtablesOf(MemoryOfMachine()),
+                                       .background_threads = BackgroundJobsOf(CpusOfMachine()),
+                                       .files_max = options.files_max}));
   return CheckLocalState(*store->engine);
 }
 

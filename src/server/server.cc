@@ -51,6 +51,12 @@ int64_t FreeBytes(const std::string& dir) {
   return error ? INT64_MAX : static_cast<int64_t>(space.available);
 }
 
+store::Tuning TuningOf(int64_t machine_bytes) {
+  return {.newest_versions_bytes = static_cast<size_t>(RowCacheOf(machine_bytes)),
+          // Above the memtables, so that they fill before the log's size forces a flush.
+          .flush_log_bytes = static_cast<uint64_t>(MemtablesOf(machine_bytes)) / 2 * 3};
+}
+
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options)
@@ -261,16 +267,15 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                    .reserve_bytes = 2 * (options_.disk_reserve_mb << 20)});
   seams.spill = spill_.get();
   node_ = std::make_unique<Node>(
-      NodeOptions{
-          .id = identity.node,
-          .lost_replica = store_.lost_replica,
-          .max_offset_us = options_.max_offset_ms * 1000,
-          .tuning = {.newest_versions_bytes = static_cast<size_t>(RowCacheOf(MemoryOfMachine()))},
-          .reserve_bytes = options_.disk_reserve_mb << 20,
-          .replace_after_ns = options_.replace_after_s * 1'000'000'000,
-          .statement_memory_bytes = options_.sql_memory_mb != 0
-                                        ? options_.sql_memory_mb << 20
-                                        : StatementMemoryOf(MemoryOfMachine())},
+      NodeOptions{.id = identity.node,
+                  .lost_replica = store_.lost_replica,
+                  .max_offset_us = options_.max_offset_ms * 1000,
+                  .tuning = TuningOf(MemoryOfMachine()),
+                  .reserve_bytes = options_.disk_reserve_mb << 20,
+                  .replace_after_ns = options_.replace_after_s * 1'000'000'000,
+                  .statement_memory_bytes = options_.sql_memory_mb != 0
+                                                ? options_.sql_memory_mb << 20
+                                                : StatementMemoryOf(MemoryOfMachine())},
       std::move(seams));
   node_->Start({});
   disk_watcher_ =

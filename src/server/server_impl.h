@@ -114,6 +114,7 @@ class Server::Impl {
   void AddClusterMetrics();
   void AddProcessMetrics();
   void AddGcMetrics();
+  void AddStallMetrics();
   void AddSessionMetrics();
   double ClockOffsetSeconds() ABSL_LOCKS_EXCLUDED(mu_);
 

@@ -52,6 +52,7 @@ void Server::Impl::AddMetrics() {
   AddClusterMetrics();
   AddProcessMetrics();
   AddGcMetrics();
+  AddStallMetrics();
   AddSessionMetrics();
   metrics_.AddCallback(
       "steno_sql_memory_bytes", "What statements and transactions have taken of --sql-memory.",
@@ -89,6 +90,23 @@ void Server::Impl::AddMetrics() {
                               "Iterators of the engine: one for nearly every read that is not "
                               "answered from memory.",
                               engine(&EngineStats::iterators));
+}
+
+void Server::Impl::AddStallMetrics() {
+  metrics_.AddCounterCallback(
+      "steno_engine_write_stall_seconds_total",
+      "Time that writes have waited for flushes and compactions.", [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        if (store_.engine == nullptr) return 0;
+        return static_cast<double>(store_.engine->Stats().stall_micros) / 1e6;
+      });
+  metrics_.AddCallback(
+      "steno_store_longest_delay_seconds",
+      "The longest that a Raft tick has waited for other work in the last one to two minutes.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->store().longest_delay_ns()) / 1e9;
+      });
 }
 
 void Server::Impl::AddSessionMetrics() {

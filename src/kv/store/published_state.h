@@ -3,8 +3,10 @@
 // Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -27,7 +29,16 @@ class PublishedState {
     state_ = state;
     counts_ = counts;
   }
-  void CountTurn() { turns_.fetch_add(1, std::memory_order_relaxed); }
+  // Counts a tick. `late_ns`: how much later than planned it runs.
+  void CountTurn(int64_t now_ns, int64_t late_ns) {
+    turns_.fetch_add(1, std::memory_order_relaxed);
+    absl::MutexLock lock(&mu_);
+    if (now_ns - window_began_ns_ >= kWindowNs) {
+      late_before_ns_ = std::exchange(late_ns_, 0);
+      window_began_ns_ = now_ns;
+    }
+    late_ns_ = std::max(late_ns_, late_ns);
+  }
 
   NodeState state() const {
     absl::MutexLock lock(&mu_);
@@ -38,11 +49,21 @@ class PublishedState {
     return counts_;
   }
   uint64_t turns() const { return turns_.load(std::memory_order_relaxed); }
+  // The longest that a tick has waited for the strand in the last one to two minutes.
+  int64_t longest_delay_ns() const {
+    absl::MutexLock lock(&mu_);
+    return std::max(late_ns_, late_before_ns_);
+  }
 
  private:
+  static constexpr int64_t kWindowNs = 60'000'000'000;
+
   mutable absl::Mutex mu_;
   NodeState state_ ABSL_GUARDED_BY(mu_);
   RangeCounts counts_ ABSL_GUARDED_BY(mu_);
+  int64_t window_began_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  int64_t late_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  int64_t late_before_ns_ ABSL_GUARDED_BY(mu_) = 0;
   std::atomic<uint64_t> turns_ = 0;
 };
 

@@ -115,7 +115,7 @@ void Store::Start() {
     }
     clock_bound_.Maintain(&pipeline_);
     pipeline_.Flush();
-    Tick();
+    Tick(options_.clock->clock().MonotonicNs());
   });
 }
 

@@ -199,6 +199,7 @@ class Store : public range::ReplicaHost {
   NodeState state() const { return published_.state(); }
   RangeCounts range_counts() const { return published_.counts(); }
   uint64_t turns() const { return published_.turns(); }
+  int64_t longest_delay_ns() const { return published_.longest_delay_ns(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.
   kv::Timestamp ReadsFrom() const;
@@ -252,7 +253,7 @@ class Store : public range::ReplicaHost {
   void WatchGathering();
   void Persist(range::Replica* replica, raft::Ready* ready);
   void SendMessages(range::Replica* replica, std::vector<raft::Message> messages);
-  void Tick();
+  void Tick(int64_t due_ns);
   bool MaintenanceIsDue() const;
   void WriteDown(const range::Replica& replica);
   void MaintainLogs();

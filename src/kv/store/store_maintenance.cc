@@ -46,9 +46,10 @@ std::set<kv::NodeId> SilentSince(int64_t since_ns, const std::map<kv::NodeId, Pe
 
 }  // namespace
 
-void Store::Tick() {
+void Store::Tick(int64_t due_ns) {
   ++ticks_;
-  published_.CountTurn();
+  const Clock& clock = options_.clock->clock();
+  published_.CountTurn(clock.MonotonicNs(), clock.MonotonicNs() - due_ns);
   for (auto& [range, replica] : replicas_) replica->Tick();
   if (MaintenanceIsDue()) {
     const int64_t now_ns = options_.clock->clock().MonotonicNs();
@@ -82,7 +83,10 @@ void Store::Tick() {
   }
   clock_bound_.Maintain(&pipeline_);
   pipeline_.Flush();
-  options_.executor->PostAfter(options_.tick_ns, [this] { strand_.Dispatch([this] { Tick(); }); });
+  options_.executor->PostAfter(options_.tick_ns,
+                               [this, due_ns = clock.MonotonicNs() + options_.tick_ns] {
+                                 strand_.Dispatch([this, due_ns] { Tick(due_ns); });
+                               });
 }
 
 // For what need not be looked at with each tick.

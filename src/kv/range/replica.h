@@ -83,6 +83,8 @@ class ReplicaHost {
   virtual void RunLater(Work work) = 0;
   // Runs `blocking` away from the strand, then `done` as RunLater would. One after another.
   virtual void RunBlocking(Work blocking, Work done) = 0;
+  // The engine could not be written. The node must stop, as its state has fallen behind its log.
+  virtual void OnDiskFailure(const absl::Status& status) = 0;
   // OK if this node's clock can be relied on.
   virtual absl::Status CheckServing() = 0;
   // OK if such commands may be written to this node's disk.

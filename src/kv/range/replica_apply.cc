@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/log.h"
+#include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/garbage_estimate.h"
 #include "kv/raft/codec.h"
@@ -77,7 +78,9 @@ struct Replica::Application {
     index.newest = sst->ts;
   }
   // Write, away from the strand: first keeps what the strand has to know of it.
-  void WriteElsewhere(storage::Engine* engine) {
+  absl::Status WriteElsewhere(storage::Engine* engine) {
+    RETURN_IF_ERROR(engine->Write(std::move(deferred)));
+    Decode();
     if (sst.has_value()) {
       written = sst->span();
     } else if (batch.bytes() <= kFollowedBytesMax) {
@@ -85,19 +88,17 @@ struct Replica::Application {
     } else {
       written = SpanOfVersions(batch);
     }
-    Write(engine);
+    return Write(engine);
   }
-  void Write(storage::Engine* engine) {
-    if (sst.has_value()) {
-      const absl::Status ingested = engine->Ingest(sst->sst);
-      CHECK(ingested.ok()) << "apply: " << ingested;
-    }
+  absl::Status Write(storage::Engine* engine) {
+    if (sst.has_value()) RETURN_IF_ERROR(engine->Ingest(sst->sst));
     if (split.has_value()) batch.Append(SplitState(*engine, *split));
-    const absl::Status written = engine->Write(std::move(batch));
-    CHECK(written.ok()) << "apply: " << written;
-    if (!split.has_value()) return;
-    inherited = std::make_shared<Inherited>();
-    inherited->committed.Load(*engine, split->right.id);
+    RETURN_IF_ERROR(engine->Write(std::move(batch)));
+    if (split.has_value()) {
+      inherited = std::make_shared<Inherited>();
+      inherited->committed.Load(*engine, split->right.id);
+    }
+    return absl::OkStatus();
   }
 
   const kv::RangeId range;
@@ -111,6 +112,8 @@ struct Replica::Application {
   // What was applied away from the strand, for what is known there; or the span that it is in.
   std::optional<storage::WriteBatch> followed;
   kv::Span written;
+  storage::WriteBatch deferred;  // of earlier entries; goes first
+  absl::Status status;
   std::vector<IntentTable::Change> intents;
   std::vector<CommittedTxns::Change> commits;
   // Each of these is the only entry.
@@ -147,7 +150,8 @@ void Replica::Apply(std::vector<raft::Entry> entries) {
   if (!application->intents.empty() || !deferred_.empty()) {
     deferred_.Defer(intents_, options_.clock->clock().MonotonicNs(), &application->batch);
   }
-  application->Write(options_.engine);
+  const absl::Status written = application->Write(options_.engine);
+  if (!written.ok()) return options_.host->OnDiskFailure(written);
   OnWritten(*application);
 }
 
@@ -168,18 +172,16 @@ void Replica::CutAtLoner(std::vector<raft::Entry>* entries) {
 void Replica::WriteDeferred() {
   if (deferred_.is_being_written()) return;
   const absl::Status written = options_.engine->Write(deferred_.Take());
-  CHECK(written.ok()) << "apply: " << written;
+  if (!written.ok()) options_.host->OnDiskFailure(written);
 }
 
 void Replica::ApplyElsewhere(std::shared_ptr<Application> application) {
-  Work write = [application, deferred = deferred_.BeginWrite(),
-                engine = options_.engine]() mutable {
-    const absl::Status written = engine->Write(std::move(deferred));
-    CHECK(written.ok()) << "apply: " << written;
-    application->Decode();
-    application->WriteElsewhere(engine);
+  application->deferred = deferred_.BeginWrite();
+  Work write = [application, engine = options_.engine] {
+    application->status = application->WriteElsewhere(engine);
   };
   options_.host->RunBlocking(std::move(write), [this, application] {
+    if (!application->status.ok()) return options_.host->OnDiskFailure(application->status);
     deferred_.FinishWrite();
     // The write latches of what is written are held until here, so nobody has looked at it.
     if (application->followed.has_value()) {

@@ -97,6 +97,7 @@ class TestMember : public ReplicaHost {
   void RunBlocking(Work blocking, Work done) override {
     blocking_.push_back({std::move(blocking), std::move(done)});
   }
+  void OnDiskFailure(const absl::Status& status) override { ADD_FAILURE() << status; }
   absl::Status CheckServing() override { return serving; }
   absl::Status CheckWriting(Footprint footprint) override {
     return footprint == Footprint::kTakesSpace ? writing : freeing;

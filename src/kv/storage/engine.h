@@ -108,7 +108,8 @@ class Engine : public Reader {
   virtual std::unique_ptr<SstWriter> NewSst() const = 0;
   // Takes an SST in, durably at once: after a crash it may be there without what was written before
   // it. Its entries replace those under the same keys, so that to take it in again changes nothing.
-  // It waits for the disk.
+  // It waits for the disk. If the engine's own files are corrupt, that shows in ReadError(), and
+  // the entries are written as by Write().
   virtual absl::Status Ingest(std::string_view sst) = 0;
   // `spans` must not overlap. See SnapshotIngester.
   virtual absl::StatusOr<std::unique_ptr<SnapshotIngester>> NewIngester(

@@ -184,5 +184,28 @@ TEST_F(EngineDamage, AFlippedBitGivesTheRightRowsOrAnError) {
   EXPECT_GT(noticed, 50);
 }
 
+TEST(EngineIngest, TakesAnSstNextToACorruptBlockAndReportsTheCorruption) {
+  const fs::path dir = NewEngineDirectory();
+  {
+    const auto engine = Open(dir);
+    ASSERT_TRUE(engine.ok()) << engine.status();
+    PutRows(engine->get(), 0, kRowsPerFile);
+    ASSERT_TRUE((*engine)->Flush().ok());
+  }
+  for (const fs::path& file : Files(dir)) {
+    if (file.extension() == ".sst") FlipBit(file, 500, 0);
+  }
+  const auto engine = Open(dir);
+  ASSERT_TRUE(engine.ok()) << engine.status();
+  const std::string key = EncodeMvccKey(Row(1), hlc::Timestamp(9));
+  const std::unique_ptr<SstWriter> sst = (*engine)->NewSst();
+  ASSERT_TRUE(sst->Add(key, "new").ok());
+  const absl::Status ingested = (*engine)->Ingest(*sst->Finish());
+  EXPECT_TRUE(ingested.ok()) << ingested;
+  EXPECT_TRUE(absl::IsDataLoss((*engine)->ReadError())) << (*engine)->ReadError();
+  EXPECT_EQ(*(*engine)->Get(Cf::kData, key), "new");
+  fs::remove_all(dir);
+}
+
 }  // namespace
 }  // namespace steno::storage

@@ -315,7 +315,7 @@ absl::Status RocksEngine::Ingest(std::string_view sst) {
   ++rep_->ssts;
   const std::string path =
       absl::StrCat(rep_->ingest_dir(), "/", rep_->ingest_number.fetch_add(1), ".sst");
-  return IngestSst(rep_->db.get(), rep_->handle(Cf::kData), path, sst);
+  return IngestSst(rep_->db.get(), rep_->handle(Cf::kData), path, sst, &rep_->read_errors);
 }
 
 absl::StatusOr<std::unique_ptr<SnapshotIngester>> RocksEngine::NewIngester(

@@ -26,6 +26,24 @@ rocksdb::Options OptionsIn(rocksdb::Env* env, rocksdb::DB* db, rocksdb::ColumnFa
   return options;
 }
 
+absl::Status WriteEntriesOf(const std::string& path, rocksdb::DB* db,
+                            rocksdb::ColumnFamilyHandle* handle) {
+  rocksdb::SstFileReader reader(db->GetOptions(handle));
+  RETURN_IF_ERROR(ToStatus(reader.Open(path)));
+  rocksdb::ReadOptions read;
+  read.total_order_seek = true;
+  read.fill_cache = false;
+  const std::unique_ptr<rocksdb::Iterator> it(reader.NewIterator(read));
+  rocksdb::WriteBatch batch;
+  for (it->SeekToFirst(); it->Valid(); it->Next()) {
+    RETURN_IF_ERROR(ToStatus(batch.Put(handle, it->key(), it->value())));
+  }
+  RETURN_IF_ERROR(ToStatus(it->status()));
+  rocksdb::WriteOptions write;
+  write.disableWAL = true;
+  return ToStatus(db->Write(write, &batch));
+}
+
 }  // namespace
 
 RocksSstWriter::RocksSstWriter(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
@@ -65,16 +83,22 @@ absl::Status RocksSstWriter::MakeRepeatable(std::string* sst) const {
 }
 
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                       const std::string& path, std::string_view sst) {
+                       const std::string& path, std::string_view sst, ReadErrors* errors) {
   RETURN_IF_ERROR(
       ToStatus(rocksdb::WriteStringToFile(db->GetEnv(), ToSlice(sst), path, /*sync=*/false)));
   rocksdb::IngestExternalFileOptions options;
   options.move_files = true;           // it is synced there
   options.write_global_seqno = false;  // kept in the manifest: files stay as written
-  const absl::Status ingested = ToStatus(db->IngestExternalFile(handle, {path}, options));
-  // It is gone unless that has failed.
-  if (!ingested.ok()) db->GetEnv()->DeleteFile(path).PermitUncheckedError();
-  return ingested;
+  absl::Status status = ToStatus(db->IngestExternalFile(handle, {path}, options));
+  if (status.ok()) return status;
+  // RocksDB reads the existing files around the new one to find its level. A plain write reads
+  // nothing, so the node can go on until the corrupt store is replaced.
+  if (absl::IsDataLoss(status)) {
+    errors->Note(status);
+    status = WriteEntriesOf(path, db, handle);
+  }
+  db->GetEnv()->DeleteFile(path).PermitUncheckedError();
+  return status;
 }
 
 }  // namespace steno::storage

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "kv/storage/engine.h"
+#include "kv/storage/rocks_reads.h"
 
 namespace steno::storage {
 
@@ -35,6 +36,6 @@ class RocksSstWriter final : public SstWriter {
 
 // `path`: where the file is on its way into the database.
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
-                       const std::string& path, std::string_view sst);
+                       const std::string& path, std::string_view sst, ReadErrors* errors);
 
 }  // namespace steno::storage

@@ -214,6 +214,7 @@ class Store : public range::ReplicaHost {
   void OnProposed(kv::RangeId range) override;
   void RunLater(Work work) override { strand_.Post(std::move(work)); }
   void RunBlocking(Work blocking, Work done) override;
+  void OnDiskFailure(const absl::Status& status) override { options_.on_fatal(status); }
   absl::Status CheckServing() override;
   absl::Status CheckWriting(range::Footprint footprint) override;
   void OnCleared(const kv::Span& span) override;

@@ -11,6 +11,10 @@ constexpr int64_t kTimeoutMs = 5000;
 
 NodeView AskNode(const rpc::NodeAddress& address, const rpc::Certificates& certificates) {
   NodeView view{.node = address.node, .address = address.rpc};
+  if (address.rpc.empty()) {
+    view.report = absl::UnavailableError("no running node knows its address");
+    return view;
+  }
   view.report = rpc::AdminClient(address.rpc, kTimeoutMs, certificates).Status();
   if (view.report.ok() && view.report->self.node != address.node) {
     view.successor = view.report->self.node;

@@ -106,6 +106,12 @@ void Messenger::RemovePeer(kv::NodeId peer) {
   peers_.erase(peer);
 }
 
+void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
+  std::erase(nodes, self_);
+  absl::MutexLock lock(&mu_);
+  replica_nodes_ = std::move(nodes);
+}
+
 bool Messenger::ReadsBundles(kv::NodeId peer) const {
   absl::MutexLock lock(&mu_);
   const auto it = peers_.find(peer);
@@ -494,6 +500,7 @@ std::map<kv::NodeId, PeerStatus> Messenger::Peers() const {
   const int64_t now_ns = clock_->clock().MonotonicNs();
   absl::MutexLock lock(&mu_);
   std::map<kv::NodeId, PeerStatus> peers = peers_;
+  for (const kv::NodeId node : replica_nodes_) peers.try_emplace(node);
   for (auto& [peer, status] : peers) {
     status.alive = status.last_heard_ns != 0 && now_ns - status.last_heard_ns < kAliveNs;
   }

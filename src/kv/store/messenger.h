@@ -141,6 +141,9 @@ class Messenger {
   // Peers that are pinged and reported; grows as nodes join.
   void AddPeer(kv::NodeId peer);
   void RemovePeer(kv::NodeId peer);
+  // The nodes that range descriptors name. Peers() reports them even if they were never added:
+  // after a restart of all nodes, nothing else remembers one that stays down.
+  void SetReplicaNodes(std::vector<kv::NodeId> nodes);
 
   // nullopt: no answer; it may be executed still. Unavailable also where it could not be sent.
   // Ambiguous: an answer by a clock out of bounds came.
@@ -209,6 +212,7 @@ class Messenger {
   std::vector<UnsentCall> unsent_ ABSL_GUARDED_BY(mu_);  // those of this moment
   ServedRequests served_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, PeerStatus> peers_ ABSL_GUARDED_BY(mu_);
+  std::vector<kv::NodeId> replica_nodes_ ABSL_GUARDED_BY(mu_);
   uint64_t malformed_frames_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

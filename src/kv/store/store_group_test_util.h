@@ -72,6 +72,7 @@ class StoreGroup {
   bool running(int n) const { return nodes_.at(n)->life != nullptr; }
   Store& store(int n) { return *nodes_.at(n)->life->store; }
   const storage::Engine& engine(int n) const { return *nodes_.at(n)->life->engine; }
+  Messenger& messenger(int n) { return *nodes_.at(n)->life->messenger; }
   const storage::RaftLog& log(int n) const { return *nodes_.at(n)->life->log; }
   storage::MemFileSystem& files(int n) { return nodes_.at(n)->files; }
   // What the store has called on_fatal with; OK if it has not.

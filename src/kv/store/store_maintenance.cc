@@ -44,6 +44,19 @@ std::set<kv::NodeId> SilentSince(int64_t since_ns, const std::map<kv::NodeId, Pe
   return silent;
 }
 
+// A replica without a leader may have been replaced long ago, and its descriptor be outdated.
+template <typename Replicas>
+std::vector<kv::NodeId> NodesOfLedRanges(const Replicas& replicas) {
+  std::vector<kv::NodeId> nodes;
+  for (const auto& [range, replica] : replicas) {
+    if (!replica->raft().leader().valid()) continue;
+    for (const range::ReplicaDescriptor& member : replica->descriptor().replicas) {
+      if (std::ranges::find(nodes, member.node) == nodes.end()) nodes.push_back(member.node);
+    }
+  }
+  return nodes;
+}
+
 }  // namespace
 
 void Store::Tick(int64_t due_ns) {
@@ -120,6 +133,8 @@ void Store::MaintainReplicas(range::Replica* replica) {
   const int64_t since_ns = options_.clock->clock().MonotonicNs() - options_.replace_after_ns;
   // Before it has run for as long it cannot know.
   if (options_.replace_after_ns != 0 && since_ns > started_ns_) gone = SilentSince(since_ns, peers);
+  // A node that comes back answers Raft up to a second before it answers a ping.
+  std::erase_if(gone, [&](kv::NodeId node) { return Acknowledges(*replica, node); });
   if (const kv::NodeId node = LearnerInVain(*replica, peers); node.valid()) gone.insert(node);
   auto change = cluster::NextReplicaChange(replica->descriptor(), live, gone, damaged);
   if (!change.has_value()) return;
@@ -191,6 +206,7 @@ bool Store::LagsBehind(const range::Replica& replica, const std::map<kv::NodeId,
 }
 
 void Store::PublishState() {
+  options_.messenger->SetReplicaNodes(NodesOfLedRanges(replicas_));
   const std::map<kv::NodeId, PeerStatus> peers = options_.messenger->Peers();
   const bool led_elsewhere = std::ranges::any_of(
       peers, [](const auto& peer) { return peer.second.alive && peer.second.state.has_leader; });

@@ -34,6 +34,24 @@ TEST(Store, GivesTheReplicaOfANodeThatIsGoneToAnother) {
   ExpectMany(&group, 0, 15);
 }
 
+TEST(Store, ReplacesANodeThatNoRunningNodeHasHeardOf) {
+  StoreGroup group({.nodes = 3, .replace_after_ms = 5'000});
+  MakeThree(&group);
+  for (int n = 1; n <= 3; ++n) group.Kill(n);
+  group.Start(1);
+  group.Start(2);
+  group.AddNode();
+  for (const int n : {1, 2, 4}) group.messenger(n).RemovePeer(kv::NodeId(3));
+  ASSERT_TRUE(PutMany(&group, 5, 10));
+  group.time().Run(200);
+  for (const int n : {1, 2}) {
+    EXPECT_FALSE(group.messenger(n).Peers().at(kv::NodeId(3)).alive);
+  }
+  ASSERT_TRUE(group.time().RunUntil(20'000, [&] { return Replicas(&group, 1) == "1 2 4"; }));
+  group.time().Run(1'000);
+  EXPECT_FALSE(group.messenger(1).Peers().contains(kv::NodeId(3)));
+}
+
 // A stream that stalls must not be forgotten because another replica needs one as well.
 TEST(Store, SendsSnapshotsToTwoFollowersAtATime) {
   constexpr uint64_t kPart = 600'000;  // more than a chunk, less than the state

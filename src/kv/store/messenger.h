@@ -77,7 +77,7 @@ struct NodeState {
   bool has_replica = false;  // of some range
   bool has_leader = false;   // its replica of the first range leads, or has heard from who does
   bool draining = false;
-  // A range that it leads lacks a voter that is up to date.
+  // One of its ranges lacks a voter that is up to date.
   bool recovering = false;
   bool damaged = false;    // data is lost on its disk; see damage_watch.h
   bool clock_bad = false;  // cannot be relied on, or not yet after a restart

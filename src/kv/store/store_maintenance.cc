@@ -44,6 +44,15 @@ std::set<kv::NodeId> SilentSince(int64_t since_ns, const std::map<kv::NodeId, Pe
   return silent;
 }
 
+// Learners count: after a restart, the promotion of one may not be applied here yet.
+bool HasUnreachableReplica(const range::RangeDescriptor& descriptor,
+                           const std::map<kv::NodeId, PeerStatus>& peers) {
+  return std::ranges::any_of(descriptor.replicas, [&peers](const auto& replica) {
+    const auto peer = peers.find(replica.node);
+    return peer != peers.end() && !peer->second.alive;
+  });
+}
+
 // A replica without a leader may have been replaced long ago, and its descriptor be outdated.
 template <typename Replicas>
 std::vector<kv::NodeId> NodesOfLedRanges(const Replicas& replicas) {
@@ -231,13 +240,16 @@ void Store::PublishState() {
       state.leads.load += split_queue_->LoadOf(range);
     }
     counts.voters_missing += voters.missing();
+    // A follower says so too: a peer may hear from it before it hears from the leader.
+    state.recovering = state.recovering || (raft.leader().valid() &&
+                                            HasUnreachableReplica(replica->descriptor(), peers));
     const bool led = leads ? raft.LeaseExpiresAt().has_value() : raft.leader().valid();
     all_led = all_led && led;
     first_led = first_led || (led && range == kFirstRange);
     counts.unavailable += led || led_elsewhere ? 0 : 1;
     counts.behind += LagsBehind(*replica, peers, led_elsewhere) ? 1 : 0;
   }
-  state.recovering = counts.voters_missing > 0;
+  state.recovering = state.recovering || counts.voters_missing > 0;
   state.has_replica = counts.replicas > 0;
   // Without the first range nobody can do anything. Others may begin at any time.
   range::Replica* const first = Find(kFirstRange);

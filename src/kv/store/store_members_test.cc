@@ -52,6 +52,22 @@ TEST(Store, ReplacesANodeThatNoRunningNodeHasHeardOf) {
   EXPECT_FALSE(group.messenger(1).Peers().contains(kv::NodeId(3)));
 }
 
+TEST(Store, NeverReportsALeaderWithoutReportingTheMissingVoter) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  for (int n = 1; n <= 3; ++n) group.Kill(n);
+  group.Start(1);
+  group.Start(2);
+  for (const int n : {1, 2}) {
+    ASSERT_TRUE(group.time().RunUntil(10'000, [&] { return group.store(n).state().has_leader; }));
+    EXPECT_TRUE(group.store(n).state().recovering) << n;
+  }
+  group.Start(3);
+  EXPECT_TRUE(group.time().RunUntil(10'000, [&] {
+    return !group.store(1).state().recovering && !group.store(2).state().recovering;
+  }));
+}
+
 // A stream that stalls must not be forgotten because another replica needs one as well.
 TEST(Store, SendsSnapshotsToTwoFollowersAtATime) {
   constexpr uint64_t kPart = 600'000;  // more than a chunk, less than the state

@@ -128,6 +128,7 @@ class StoreGroup {
   bool Split(const std::string& key, uint64_t right);
   // Asks node n to, and waits for nothing.
   void SplitLater(int n, const std::string& key, uint64_t right);
+  void SimulateBacklog(int n, bool on) { nodes_.at(n)->life->engine->SimulateBacklog(on); }
   absl::Status FlushEngine(int n) { return nodes_.at(n)->life->engine->Flush(); }
   // The value of `key` as the range has it now.
   std::optional<std::string> Get(const std::string& key);

@@ -44,6 +44,16 @@ std::set<kv::NodeId> SilentSince(int64_t since_ns, const std::map<kv::NodeId, Pe
   return silent;
 }
 
+// The applied index that would be found after a crash.
+uint64_t FlushedIndex(const storage::Engine& engine, kv::RangeId range) {
+  const auto read = engine.GetFlushed(storage::Cf::kLocal, kv::keys::RangeApplied(range));
+  CHECK(read.ok()) << read.status();
+  if (!read->has_value()) return 0;
+  const auto state = range::AppliedState::Decode(**read);
+  CHECK(state.has_value());
+  return state->index;
+}
+
 // Learners count: after a restart, the promotion of one may not be applied here yet.
 bool HasUnreachableReplica(const range::RangeDescriptor& descriptor,
                            const std::map<kv::NodeId, PeerStatus>& peers) {
@@ -276,23 +286,29 @@ void Store::WriteDown(const range::Replica& replica) {
   });
 }
 
-// All ranges share the log's files, and the oldest entry of any keeps all that came later. So where
-// there are several, the log as a whole is kept within what one range may keep.
+// All ranges share the log's files, and the oldest entry of any keeps all that came later, hard
+// states included. So the log as a whole is kept within what one range may keep.
 void Store::MaintainLogs() {
   const Tuning& tuning = options_.tuning;
-  const uint64_t total = replicas_.size() > 1 ? options_.log->TotalBytes() : 0;
+  const uint64_t total = options_.log->TotalBytes();
   std::set<uint64_t> pinning;
   if (total > tuning.keep_log_bytes + tuning.flush_log_bytes) {
     for (const uint64_t range : options_.log->PinnedBy(replicas_.size())) pinning.insert(range);
   }
   const bool spares_absent = total <= tuning.keep_log_bytes_max + tuning.flush_log_bytes;
   uint64_t unflushed = 0;
+  bool waits_for_flush = false;
   for (auto& [range, replica] : replicas_) {
     const bool pins = pinning.contains(range.value());
+    if (pins && replica->initialized()) {
+      const uint64_t first = options_.log->FirstIndex(range.value());
+      waits_for_flush = waits_for_flush || (first <= replica->raft().applied() &&
+                                            first > FlushedIndex(*options_.engine, range));
+    }
     unflushed += MaintainLog(replica.get(), pins ? 0 : tuning.keep_log_bytes,
                              pins && !spares_absent ? 0 : tuning.keep_log_bytes_max);
   }
-  if (unflushed > tuning.flush_log_bytes) FlushEngine();
+  if (waits_for_flush || unflushed > tuning.flush_log_bytes) FlushEngine();
 }
 
 // Cuts the log below what the engine holds durably, where that is more than `keep_bytes`, but keeps
@@ -301,15 +317,7 @@ void Store::MaintainLogs() {
 uint64_t Store::MaintainLog(range::Replica* replica, uint64_t keep_bytes, uint64_t absent_bytes) {
   if (!replica->initialized()) return 0;
   const uint64_t range = replica->range().value();
-  const auto read =
-      options_.engine->GetFlushed(storage::Cf::kLocal, kv::keys::RangeApplied(replica->range()));
-  CHECK(read.ok()) << read.status();
-  uint64_t flushed = 0;
-  if (read->has_value()) {
-    const auto state = range::AppliedState::Decode(**read);
-    CHECK(state.has_value());
-    flushed = state->index;
-  }
+  const uint64_t flushed = FlushedIndex(*options_.engine, replica->range());
   const uint64_t applied_bytes = options_.log->BytesUpTo(range, replica->raft().applied());
   const uint64_t flushed_bytes = options_.log->BytesUpTo(range, flushed);
   const uint64_t unflushed = applied_bytes - std::min(applied_bytes, flushed_bytes);

@@ -459,6 +459,38 @@ TEST(Store, ARangeThatNobodyWritesToDoesNotKeepTheLog) {
   EXPECT_EQ(group.Get("x"), "1");
 }
 
+// Lease extensions write hard states, behind entries that are too few to cause a flush.
+TEST(Store, KeepsTheLogOfAnIdleClusterBounded) {
+  for (GroupOptions options : {ThreeWithFourRanges(), GroupOptions{.nodes = 3}}) {
+    options.tuning = {.keep_log_bytes = 16 << 10, .flush_log_bytes = 16 << 10};
+    StoreGroup group(options);
+    ASSERT_TRUE(PutMany(&group, 0, 3));
+    ASSERT_TRUE(group.WaitForVoters(3));
+    const uint64_t before = group.log(2).Stats().written_bytes;
+    constexpr uint64_t kWritten = 128 << 10;
+    ASSERT_TRUE(group.time().RunUntil(
+        3'600'000, [&] { return group.log(2).Stats().written_bytes > before + kWritten; }));
+    EXPECT_LT(group.log(2).TotalBytes(), kWritten / 2);
+  }
+}
+
+TEST(Store, ServesReadsWhileTheEngineStallsWrites) {
+  StoreGroup group({.nodes = 3});
+  MakeThree(&group);
+  const uint64_t term = group.Status(1)->term;
+  const uint64_t applied = group.Status(1)->applied;
+  group.SimulateBacklog(1, true);
+  group.HoldApplier(1, true);
+  const kv::CommitRequest commit{.writes = {{Name(7), "7."}},
+                                 .expires_at = group.Now(1).Plus(20'000'000)};
+  EXPECT_FALSE(group.Execute(1, kv::TxnId{1, 777}, commit, 5'000).has_value());
+  EXPECT_EQ(group.Status(1)->applied, applied);
+  ExpectMany(&group, 0, 5);
+  EXPECT_EQ(group.Status(1)->term, term);
+  group.HoldApplier(1, false);
+  ExpectMany(&group, 7, 8);
+}
+
 TEST(CheckStore, NoticesALogThatHasLostItsLatestPart) {
   storage::MemoryDisk disk;
   storage::MemFileSystem files;

@@ -23,6 +23,11 @@ Task<void> SplitAndTell(kv::Db* db, kv::Key key, absl::AnyInvocable<void(bool)> 
   done(split.has_value());
 }
 
+Task<void> RefreshRange(kv::Db* db, txn::RangeCache* cache, kv::Key key) {
+  const std::optional<kv::RangeInfo> range = co_await txn::ReadRange(db, std::move(key));
+  if (range.has_value()) cache->Learn({*range});
+}
+
 Task<void> AnswerInquiry(sql::SessionFactory* sessions, std::string question,
                          std::function<void(std::string)> reply) {
   reply(co_await sessions->Answer(std::move(question)));
@@ -93,7 +98,12 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .nodes = this,
           .ranges = &ranges_,
           .clock = seams_.clock,
-          .look_up = [this](kv::Key key) { return txn::ReadRange(db_.get(), std::move(key)); }},
+          .look_up = [this](kv::Key key) { return txn::ReadRange(db_.get(), std::move(key)); },
+          .refresh =
+              [this](kv::Key key) {
+                range_map_.Spawn(seams_.executor,
+                                 RefreshRange(db_.get(), &ranges_, std::move(key)));
+              }},
       seams_.rng.Fork());
   if (seams_.spill != nullptr) txn_overflow_ = std::make_unique<TxnOverflow>(seams_.spill);
   db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),

@@ -24,6 +24,7 @@ class RangeCache {
   // See split_batch.h.
   std::optional<kv::RangeId> WholeRange(const kv::BatchRequest& batch);
   std::vector<BatchPart> SplitBatch(const kv::BatchRequest& batch);
+  kv::RangeId first() const { return first_; }
   bool has_one();
   // Whether one range holds all of these keys.
   bool InOneRange(const std::vector<kv::Write>& writes);

@@ -24,6 +24,8 @@ constexpr int64_t kServedNs = 1'000 * kNsPerMs;
 constexpr int64_t kSilenceNs = 4'000 * kNsPerMs;
 // Hints that are followed at once, before pausing: two replicas may each take the other for it.
 constexpr int kHintsMax = 3;
+// Longer than most elections, so that a failover costs no look-ups.
+constexpr int64_t kRefreshNs = 1'500 * kNsPerMs;
 // Looking anew for a range that nobody has heard of.
 constexpr int64_t kLostPauseUs = 20'000;
 
@@ -92,6 +94,11 @@ class Router::Attempts {
           absl::StrCat("an answer was lost, and the next was ", kv::ToString(refusal))});
     }
     return Next::kDone;
+  }
+
+  // Takes newer replicas than those that it began with.
+  void Update(RangeEntry entry) {
+    if (entry.generation > entry_.generation) entry_ = std::move(entry);
   }
 
   bool TimedOut(int64_t now_ns, int64_t timeout_ms) const {
@@ -184,11 +191,32 @@ Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch
       if (cached.valid()) options_.ranges->SetLeaseholder(range, NodeId());
       co_return RoutedResponse{.response = attempts.GiveUp(options_.timeout_ms), .clocks = {}};
     }
+    if (attempts.TimedOut(options_.clock->MonotonicNs(), kRefreshNs / kNsPerMs)) {
+      Refresh(range, batch);
+      attempts.Update(options_.ranges->Find(range));
+    }
     if (next == Attempts::Next::kPause) {
       co_await Sleep(PauseNs(pause_us));
       pause_us = std::min(pause_us * 2, options_.pause_max_us);
     }
   }
+}
+
+void Router::Refresh(kv::RangeId range, const BatchRequest& batch) {
+  // The first range holds the map itself, and every node is asked for it.
+  if (!options_.refresh || range == options_.ranges->first()) return;
+  {
+    const int64_t now_ns = options_.clock->MonotonicNs();
+    absl::MutexLock lock(&mu_);
+    std::erase_if(refreshed_ns_,
+                  [now_ns](const auto& at) { return now_ns - at.second >= kRefreshNs; });
+    if (!refreshed_ns_.emplace(range, now_ns).second) return;
+  }
+  std::optional<kv::Key> first;
+  kv::VisitSpans(batch, [&first](kv::KeyView start, kv::KeyView) {
+    if (!first.has_value()) first.emplace(start);
+  });
+  if (first.has_value()) options_.refresh(*std::move(first));
 }
 
 // Whether there was anything new about the range of the first key that is in none of the `known`.

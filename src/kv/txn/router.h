@@ -41,6 +41,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -86,6 +87,9 @@ struct RouterOptions {
   // The cluster's own word on which range holds a key, where no range that was asked knows. May be
   // empty.
   std::function<Task<std::optional<kv::RangeInfo>>(kv::Key key)> look_up = nullptr;
+  // Starts the same look-up in the background and puts its result into `ranges`. Called if none of
+  // the cached replicas serves a range: all of them may have been replaced. May be empty.
+  std::function<void(kv::Key key)> refresh = nullptr;
 };
 
 struct RoutedResponse {
@@ -145,6 +149,7 @@ class Router {
   Task<void> SendPart(const kv::BatchRequest* part, const ReadTime* time, RoutedResponse* response,
                       Promise<bool> done);
   Task<bool> LookUp(const kv::BatchRequest& batch, const std::vector<kv::RangeInfo>& known);
+  void Refresh(kv::RangeId range, const kv::BatchRequest& batch);
   int64_t PauseNs(int64_t pause_us);
 
   // recovery.cc
@@ -154,6 +159,8 @@ class Router {
   TaskScope tasks_;
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
+  // When each range was last refreshed, if that was recently.
+  std::map<kv::RangeId, int64_t> refreshed_ns_ ABSL_GUARDED_BY(mu_);
   // Being settled; whoever meets another intent of them waits.
   absl::flat_hash_set<kv::TxnId> settling_ ABSL_GUARDED_BY(mu_);
 };

@@ -13,6 +13,7 @@
 #include "coord/records.h"
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
+#include "kv/txn/backup_fence.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/steno_tables.h"
@@ -67,7 +68,8 @@ bool IsRestored(kv::KeyView key) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) return true;
   const kv::Key nodes = kv::keys::IdCounter("node");
   const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
-  if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey()) {
+  if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
+      key == txn::BackupFenceKey()) {
     return false;
   }
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
@@ -159,6 +161,17 @@ Task<absl::StatusOr<kv::Timestamp>> BackupService::PinPresent() {
   co_return upto;
 }
 
+Task<kv::Timestamp> BackupService::Settle(kv::Timestamp upto) {
+  const auto below = [upto](kv::Timestamp reads_from) {
+    return reads_from.empty() ? reads_from : std::min(reads_from, upto).Prev();
+  };
+  const kv::Timestamp settled = below(open_reads_.of_reachable());
+  if (settled.empty()) co_return settled;
+  const kv::KvResult<bool> fenced = co_await txn::RaiseBackupFence(db_, settled);
+  // A cluster that takes no writes, as with full disks, can still be backed up.
+  co_return fenced.has_value() ? settled : below(open_reads_.of_all());
+}
+
 void BackupService::KeepExpiring() {
   if (!std::exchange(expiring_, true)) tasks_.Spawn(executor_, Expire());
 }
@@ -206,9 +219,7 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   }
   if (answer.upto.empty()) {
     CO_ASSIGN_OR_RETURN(answer.upto, co_await PinPresent());
-    // A transaction also writes at the time at which it reads: BulkWrite.
-    const kv::Timestamp reads_from = std::min(reads_from_(), answer.upto);
-    if (!reads_from.empty()) answer.settled = reads_from.Prev();
+    answer.settled = co_await Settle(answer.upto);
   }
   if (query.after >= answer.upto) {
     co_return absl::InvalidArgumentError("the backup would end before it begins");

@@ -43,13 +43,18 @@ class BackupService {
   static constexpr int64_t kIdleNsMax = 60'000'000'000;
   static constexpr int64_t kRestoreIdleNsMax = 600'000'000'000;
 
-  // All pointers outlive it. It is destroyed the way a TaskScope is. `reads_from`: no transaction
-  // of any node reads below it, now or later; zero: it is not known.
-  BackupService(kv::Db* db, kv::Exporter* exporter, std::function<kv::Timestamp()> reads_from,
-                const Clock* clock, Executor* executor, int64_t max_offset_us)
+  // No transaction of these nodes reads below the result, now or later. Zero: it is not known.
+  struct OpenReads {
+    std::function<kv::Timestamp()> of_all;
+    std::function<kv::Timestamp()> of_reachable;
+  };
+
+  // All pointers outlive it. It is destroyed the way a TaskScope is.
+  BackupService(kv::Db* db, kv::Exporter* exporter, OpenReads open_reads, const Clock* clock,
+                Executor* executor, int64_t max_offset_us)
       : db_(db),
         exporter_(exporter),
-        reads_from_(std::move(reads_from)),
+        open_reads_(std::move(open_reads)),
         clock_(clock),
         executor_(executor),
         max_offset_us_(max_offset_us) {}
@@ -87,6 +92,8 @@ class BackupService {
 
   // Opens a transaction that reads at the present, and gives its time.
   Task<absl::StatusOr<kv::Timestamp>> PinPresent();
+  // Returns where the backup after the one of `upto` may start. Zero: it has to be a full one.
+  Task<kv::Timestamp> Settle(kv::Timestamp upto);
   void Touch(kv::Timestamp upto) ABSL_LOCKS_EXCLUDED(mu_);
   // Rows that are dropped meanwhile are not cleared for a while.
   Task<void> Hold();
@@ -97,7 +104,7 @@ class BackupService {
 
   kv::Db* const db_;
   kv::Exporter* const exporter_;
-  const std::function<kv::Timestamp()> reads_from_;
+  const OpenReads open_reads_;
   const Clock* const clock_;
   Executor* const executor_;
   const int64_t max_offset_us_;

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/request_info.h"
+#include "kv/store/gc_horizon.h"
 #include "kv/store/node_features.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
@@ -135,8 +136,15 @@ Node::Node(NodeOptions options, NodeSeams seams)
                    AnswerInquiry(sessions_.get(), std::move(question), std::move(reply)));
   });
   backups_ = std::make_unique<BackupService>(
-      db_.get(), db_.get(), [this] { return store_->ReadsFrom(); }, seams_.clock, seams_.executor,
-      options_.max_offset_us);
+      db_.get(), db_.get(),
+      BackupService::OpenReads{.of_all = [this] { return store_->ReadsFrom(); },
+                               .of_reachable =
+                                   [this] {
+                                     return store::LowestReportedRead(db_->ReadsFrom(),
+                                                                      seams_.clock->MonotonicNs(),
+                                                                      messenger_->Peers());
+                                   }},
+      seams_.clock, seams_.executor, options_.max_offset_us);
   absl::MutexLock lock(&mu_);
   nodes_.insert(options_.id);
 }

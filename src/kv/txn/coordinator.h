@@ -84,6 +84,7 @@ class SettleTogether;
 
 // What the coordinators of one gateway share. All pointers outlive them.
 struct TxnContext {
+  kv::Db* db = nullptr;
   Router* router = nullptr;
   hlc::HybridClock* clock = nullptr;
   Heartbeater* heartbeater = nullptr;
@@ -200,6 +201,8 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<bool>> SendChunk(kv::BulkWriteRequest chunk);
   // Waits for the chunk that is on its way.
   Task<kv::KvResult<bool>> ChunkArrived();
+  // The same before a commit, which also checks the backup fence.
+  Task<kv::KvResult<bool>> FinishBulkWrites();
   bool MayRead(const std::vector<kv::Request>& requests, const kv::Span& span) const;
   Task<kv::KvResult<bool>> CheckPendingGuards();
   Task<kv::KvResult<bool>> CheckKnownGuards();
@@ -287,6 +290,7 @@ class Coordinator final : public kv::Txn {
     Future<RoutedResponse> response;
   };
   std::optional<Chunk> chunk_;
+  kv::Timestamp oldest_chunk_at_;  // empty: there was no bulk write
   bool has_read_ = false;
   int64_t locks_ = 0;        // asked for
   bool has_locked_ = false;  // an answer has come to a request for locks

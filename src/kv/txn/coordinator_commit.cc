@@ -10,6 +10,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
+#include "kv/txn/backup_fence.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/ranged_commit.h"
@@ -117,7 +118,7 @@ Task<KvResult<Timestamp>> Coordinator::Commit() {
     if (!ended_) LetGo();
     co_return failure;
   }
-  if (const KvResult<bool> arrived = co_await ChunkArrived(); !arrived.has_value()) {
+  if (const KvResult<bool> arrived = co_await FinishBulkWrites(); !arrived.has_value()) {
     LetGo();
     co_return arrived.error();
   }
@@ -333,6 +334,8 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
   BeginTime();
   kv::BatchRequest batch;
   batch.txn = Meta();
+  if (oldest_chunk_at_.empty() || batch.txn.read_ts < oldest_chunk_at_)
+    oldest_chunk_at_ = batch.txn.read_ts;
   kv::Span span = chunk.rows.empty()
                       ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
                       : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
@@ -352,6 +355,12 @@ Task<KvResult<bool>> Coordinator::ChunkArrived() {
   const RoutedResponse response = co_await std::move(future);
   if (!response.ok()) co_return Fail(HiddenRefusalToError(response.refusal()));
   co_return true;
+}
+
+Task<KvResult<bool>> Coordinator::FinishBulkWrites() {
+  if (oldest_chunk_at_.empty()) co_return true;
+  CO_RETURN_IF_ERROR(co_await ChunkArrived());
+  co_return co_await CheckBackupFence(context_->db, oldest_chunk_at_);
 }
 
 bool Coordinator::MayRead(const std::vector<kv::Request>& requests, const kv::Span& span) const {

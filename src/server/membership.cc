@@ -53,8 +53,7 @@ void Membership::Stop() {
 void Membership::SetSelf(const std::string& cluster_id, rpc::NodeAddress self) {
   absl::MutexLock lock(&mu_);
   cluster_id_ = cluster_id;
-  self_ = self.node;
-  known_[self.node] = std::move(self);
+  book_.SetSelf(std::move(self));
 }
 
 uint32_t Membership::ExpectedNodes() const {
@@ -62,8 +61,7 @@ uint32_t Membership::ExpectedNodes() const {
   std::set<std::string> unmet(join_.begin(), join_.end());
   for (const std::string& name : met_) unmet.erase(name);
   size_t known = 0;
-  for (const auto& [node, address] : known_) {
-    if (address.decommissioned) continue;
+  for (const auto& [node, address] : book_.Members()) {
     unmet.erase(address.rpc);
     ++known;
   }
@@ -116,10 +114,9 @@ void Membership::Gossip() {
   std::set<std::string> known;
   {
     absl::MutexLock lock(&mu_);
-    for (const auto& [node, address] : known_) {
-      if (address.decommissioned) continue;
+    for (const auto& [node, address] : book_.Members()) {
       known.insert(address.rpc);
-      if (node != self_) peers.insert(address.rpc);
+      if (node != book_.self()) peers.insert(address.rpc);
     }
   }
   for (const std::string& address : peers) GossipWith(address);
@@ -174,26 +171,14 @@ void Membership::LogAnswer(const std::string& address, const absl::Status& statu
 
 rpc::GossipReport Membership::Report() const {
   absl::MutexLock lock(&mu_);
-  rpc::GossipReport report{.cluster_id = cluster_id_};
-  for (const auto& [node, address] : known_) report.known.push_back(address);
-  return report;
+  return {.cluster_id = cluster_id_, .known = book_.Entries()};
 }
 
 void Membership::Merge(const std::vector<rpc::NodeAddress>& addresses) {
   std::vector<rpc::NodeAddress> news;
   {
     absl::MutexLock lock(&mu_);
-    for (const rpc::NodeAddress& address : addresses) {
-      if (!address.node.valid()) continue;
-      if (address.node == self_) {
-        Outdate(address);
-        continue;
-      }
-      rpc::NodeAddress& known = known_[address.node];
-      if (known.node.valid() && known.started_at_us >= address.started_at_us) continue;
-      known = address;
-      news.push_back(address);
-    }
+    news = book_.Merge(addresses);
   }
   for (const rpc::NodeAddress& address : news) {
     if (address.decommissioned) {
@@ -205,13 +190,6 @@ void Membership::Merge(const std::vector<rpc::NodeAddress>& addresses) {
              address.sql);
     callbacks_.on_peer(address);
   }
-}
-
-void Membership::Outdate(const rpc::NodeAddress& former) {
-  rpc::NodeAddress& self = known_[self_];
-  const bool same = former.rpc == self.rpc && former.sql == self.sql && former.http == self.http;
-  if ((same && !former.decommissioned) || former.started_at_us < self.started_at_us) return;
-  self.started_at_us = former.started_at_us + 1;
 }
 
 absl::StatusOr<rpc::GossipReport> Membership::OnGossip(const rpc::GossipReport& theirs) {
@@ -229,22 +207,16 @@ absl::StatusOr<rpc::GossipReport> Membership::OnGossip(const rpc::GossipReport& 
 
 std::map<kv::NodeId, rpc::NodeAddress> Membership::Known() const {
   absl::MutexLock lock(&mu_);
-  std::map<kv::NodeId, rpc::NodeAddress> known = known_;
-  std::erase_if(known, [](const auto& entry) { return entry.second.decommissioned; });
-  return known;
+  return book_.Members();
 }
 
 void Membership::Decommission(kv::NodeId node) {
-  rpc::NodeAddress address;
+  std::optional<rpc::NodeAddress> tombstone;
   {
     absl::MutexLock lock(&mu_);
-    const auto it = known_.find(node);
-    if (it == known_.end() || it->second.decommissioned) return;
-    address = it->second;
+    tombstone = book_.Tombstone(node);
   }
-  address.decommissioned = true;
-  ++address.started_at_us;
-  Merge({address});
+  if (tombstone.has_value()) Merge({*tombstone});
 }
 
 }  // namespace steno::server

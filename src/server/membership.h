@@ -25,6 +25,7 @@
 #include "absl/synchronization/mutex.h"
 #include "net/rpc/rpc.h"
 #include "runtime/event.h"
+#include "server/address_book.h"
 
 namespace steno::server {
 
@@ -85,9 +86,6 @@ class Membership {
   // False if nobody of this cluster answers at `address`.
   bool GossipWith(const std::string& address);
   void Merge(const std::vector<rpc::NodeAddress>& addresses);
-  // Others know this node by `former` addresses, of a start whose clock was ahead: its own must
-  // win.
-  void Outdate(const rpc::NodeAddress& former) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   rpc::GossipReport Report() const;
 
   const std::vector<std::string> join_;
@@ -95,8 +93,7 @@ class Membership {
   const Callbacks callbacks_;
   mutable absl::Mutex mu_;
   std::string cluster_id_ ABSL_GUARDED_BY(mu_);
-  kv::NodeId self_ ABSL_GUARDED_BY(mu_);
-  std::map<kv::NodeId, rpc::NodeAddress> known_ ABSL_GUARDED_BY(mu_);
+  AddressBook book_ ABSL_GUARDED_BY(mu_);
   std::set<std::string> met_ ABSL_GUARDED_BY(mu_);  // of join_, by which a node was met
   std::map<std::string, Trouble> troubles_;         // by address; of thread_ alone
   std::map<std::string, Line> lines_;               // likewise

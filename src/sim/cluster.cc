@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "server/membership.h"
 
 namespace steno::sim {
 namespace {
@@ -26,11 +27,31 @@ SimCluster::SimCluster(SimScheduler* scheduler, SimNetwork* network, ClusterOpti
       options_(options),
       rng_(rng),
       on_violation_(std::move(on_violation)) {
-  for (int n = 0; n < options_.nodes; ++n) {
-    const int64_t boot_ns = rng_.Between(1, 1'000'000) * kNsPerSecond / 1000;
-    const int64_t drift_ppm = rng_.Between(-options_.drift_ppm_max, options_.drift_ppm_max);
-    machines_.push_back(std::make_unique<Machine>(scheduler_, boot_ns, drift_ppm));
+  for (int n = 0; n < options_.nodes; ++n) MakeMachine();
+}
+
+void SimCluster::MakeMachine() {
+  const int64_t boot_ns = rng_.Between(1, 1'000'000) * kNsPerSecond / 1000;
+  const int64_t drift_ppm = rng_.Between(-options_.drift_ppm_max, options_.drift_ppm_max);
+  machines_.push_back(std::make_unique<Machine>(scheduler_, boot_ns, drift_ppm));
+}
+
+void SimCluster::AddMachine() {
+  MakeMachine();
+  Restart(size() - 1);
+}
+
+void SimCluster::Lose(int n) {
+  machines_[n]->lost = true;
+  if (running(n)) Crash(n, CrashKind::kPowerCut);
+}
+
+std::vector<int> SimCluster::members() const {
+  std::vector<int> members;
+  for (int n = 0; n < size(); ++n) {
+    if (!lost(n)) members.push_back(n);
   }
+  return members;
 }
 
 SimCluster::~SimCluster() {
@@ -75,11 +96,39 @@ void SimCluster::FailDisk(int n, bool sync, uint64_t nth) {
   sync ? machine.files.FailSync(nth) : machine.files.FailWrite(nth);
 }
 
+void SimCluster::SimulateBacklog(int n, bool backlog) {
+  if (running(n)) machines_[n]->life->engine->SimulateBacklog(backlog);
+}
+
 void SimCluster::Start() {
   for (int n = 0; n < size(); ++n) Restart(n);
 }
 
+server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
+  server::NodeSeams seams;
+  seams.clock = &machines_[n]->clock;
+  seams.executor = life->executor.get();
+  seams.store_executor = life->executor.get();
+  seams.put_off = [executor = life->executor.get()](Work work) {
+    executor->PostAfter(kPutOffNs, std::move(work));
+  };
+  seams.transport = life->transport.get();
+  seams.engine = life->engine.get();
+  seams.log = life->log.get();
+  seams.log_writer = life->log_writer.get();
+  seams.background = life->background.get();
+  seams.applier = life->applier.get();
+  seams.collector = life->collector.get();
+  seams.rng = rng_.Fork();
+  seams.on_fatal = [this, n, number = machines_[n]->lives](const absl::Status& status) {
+    OnFatal(n, number, status);
+  };
+  seams.spill = &life->spill;
+  return seams;
+}
+
 void SimCluster::Restart(int n) {
+  if (lost(n)) return;
   CHECK(!running(n));
   Machine& machine = *machines_[n];
   const uint64_t number = ++machine.lives;
@@ -106,35 +155,48 @@ void SimCluster::Restart(int n) {
                               kv::Timestamp::FromWall(machine.clock.WallUs()));
     CHECK(status.ok()) << status;
   }
-  server::NodeSeams seams;
-  seams.clock = &machine.clock;
-  seams.executor = life->executor.get();
-  seams.store_executor = life->executor.get();
-  seams.put_off = [executor = life->executor.get()](Work work) {
-    executor->PostAfter(kPutOffNs, std::move(work));
-  };
-  seams.transport = life->transport.get();
-  seams.engine = life->engine.get();
-  seams.log = life->log.get();
-  seams.log_writer = life->log_writer.get();
-  seams.background = life->background.get();
-  seams.applier = life->applier.get();
-  seams.collector = life->collector.get();
-  seams.rng = rng_.Fork();
-  seams.on_fatal = [this, n, number](const absl::Status& status) { OnFatal(n, number, status); };
-  server::NodeOptions options{
-      .id = id(n), .tuning = options_.tuning, .dropped_rows = options_.dropped_rows};
-  life->node = std::make_unique<server::Node>(options, std::move(seams));
+  const server::NodeOptions options{.id = id(n),
+                                    .tuning = options_.tuning,
+                                    .thresholds = options_.thresholds,
+                                    .dropped_rows = options_.dropped_rows,
+                                    .replace_after_ns = options_.replace_after_ns,
+                                    .statement_memory_bytes = options_.statement_memory_bytes};
+  life->node = std::make_unique<server::Node>(options, SeamsOf(n, life.get()));
+  life->book.SetSelf({.node = id(n), .started_at_us = machine.clock.WallUs()});
   life->disk_watch = std::make_unique<server::DiskWatch>(
       life->log_writer.get(), life->applier.get(),
       [node = life->node.get()] { return node->store().turns(); });
   life->clients = std::make_unique<TaskScope>();
   machine.life = std::move(life);
-  std::vector<kv::NodeId> peers;
-  peers.reserve(machines_.size());
-  for (int peer = 0; peer < size(); ++peer) peers.push_back(id(peer));
-  machine.life->node->Start(peers);
+  machine.life->node->Start({});
+  Gossip(n, 0);
   WatchDisk(n, number);
+}
+
+void SimCluster::Gossip(int n, int round) {
+  using server::Membership;
+  const server::AddressBook& book = machines_[n]->life->book;
+  const bool forming =
+      round < Membership::kFormingRounds && std::ssize(book.Members()) < options_.nodes;
+  const int64_t pause_ms = round == 0 ? 1
+                           : forming  ? Membership::kFormingIntervalMs
+                                      : Membership::kIntervalMs;
+  scheduler_->After(pause_ms * kNsPerMs, machines_[n]->life->process, [this, n, round, &book] {
+    const auto known = book.Members();
+    for (int peer = 0; peer < size(); ++peer) {
+      // The first nodes are those of --join.
+      if (peer == n || (peer >= options_.nodes && !known.contains(id(peer)))) continue;
+      if (!running(peer) || paused(peer) || !network_->Connects(id(n), id(peer))) continue;
+      Learn(peer, book.Entries());
+      Learn(n, machines_[peer]->life->book.Entries());
+    }
+    Gossip(n, round + 1);
+  });
+}
+
+void SimCluster::Learn(int n, const std::vector<rpc::NodeAddress>& entries) {
+  Life& life = *machines_[n]->life;
+  for (const rpc::NodeAddress& peer : life.book.Merge(entries)) life.node->AddPeer(peer.node);
 }
 
 // As the program's watching thread does.
@@ -259,6 +321,7 @@ void SimCluster::CollectStats(int n) {
     counters_["leadership handed over"] += status.stats.hand_overs;
     counters_["log truncations"] += status.stats.truncations;
   }
+  counters_["spill files"] += machines_[n]->life->spill.files();
   counters_["ssts taken in"] += engine(n).Stats().ssts;
   counters_["versions collected"] += node(n).store().gc_stats().collected_versions;
 }

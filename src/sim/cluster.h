@@ -23,8 +23,10 @@
 #include "kv/storage/raft_log.h"
 #include "kv/storage/rocks_engine.h"
 #include "runtime/task.h"
+#include "server/address_book.h"
 #include "server/disk_watch.h"
 #include "server/node.h"
+#include "sim/memory_spill.h"
 #include "sim/network.h"
 #include "sim/scheduler.h"
 #include "sim/seams.h"
@@ -46,6 +48,10 @@ struct ClusterOptions {
                                  .piece_versions = 20,
                                  .piece_keys = 20,
                                  .reclaim_versions = 500}};
+  txn::Thresholds thresholds = {};
+  int64_t statement_memory_bytes = INT64_MAX;
+  // How long a node is unreachable before a spare one gets its replicas; 0: never.
+  int64_t replace_after_ns = 0;
   uint64_t segment_bytes = 16 << 10;
   int64_t drift_ppm_max = 200;
   sql::DroppedRowsOptions dropped_rows;
@@ -82,6 +88,13 @@ class SimCluster {
 
   int size() const { return static_cast<int>(machines_.size()); }
   bool running(int n) const { return machines_[n]->life != nullptr; }
+  // The machines that are not lost for good.
+  std::vector<int> members() const;
+  // Node `n` never runs again.
+  void Lose(int n);
+  bool lost(int n) const { return machines_[n]->lost; }
+  // Starts a node with an empty store on a new machine.
+  void AddMachine();
   bool paused(int n) const;
   void Crash(int n, CrashKind kind);
   // In the midst of the next write of node n's log, unless its life has ended before.
@@ -91,6 +104,7 @@ class SimCluster {
   }
   // Every node that runs, for good: what was under way ends while those who are told of it live.
   void CrashAll();
+  // Does nothing if the node is lost.
   void Restart(int n);
   void Pause(int n);
   void Resume(int n);
@@ -105,6 +119,8 @@ class SimCluster {
   const storage::RaftLog& log(int n) const { return *machines_[n]->life->log; }
   // The nth write, or fsync, of the log from now on fails.
   void FailDisk(int n, bool sync, uint64_t nth);
+  // See storage::Engine::MayStall. It ends with the node's life.
+  void SimulateBacklog(int n, bool backlog);
   SimClock& clock(int n) { return machines_[n]->clock; }
   DiskSpeed& disk_speed(int n) { return machines_[n]->disk_speed; }
   static kv::NodeId id(int n) { return kv::NodeId(static_cast<uint32_t>(n) + 1); }
@@ -138,6 +154,8 @@ class SimCluster {
     std::unique_ptr<kv::Transport> transport;
     std::unique_ptr<storage::RocksEngine> engine;
     std::unique_ptr<storage::RaftLog> log;
+    MemorySpill spill;
+    server::AddressBook book;
     std::unique_ptr<server::Node> node;
     std::unique_ptr<server::DiskWatch> disk_watch;
     std::map<int, std::unique_ptr<SqlConnection>> connections;  // by client
@@ -151,10 +169,16 @@ class SimCluster {
     storage::MemFileSystem files;
     DiskSpeed disk_speed;
     uint64_t lives = 0;
+    bool lost = false;
     std::unique_ptr<Life> life;
   };
 
+  void MakeMachine();
   absl::Status OpenStore(int n, Life* life);
+  server::NodeSeams SeamsOf(int n, Life* life);
+  // As server::Membership does: a node knows only the peers that it has heard of in this life.
+  void Gossip(int n, int round);
+  void Learn(int n, const std::vector<rpc::NodeAddress>& entries);
   void CutLogWriteShort(Machine* machine);
   void OnFatal(int n, uint64_t life, const absl::Status& status);
   void WatchDisk(int n, uint64_t life);

@@ -92,15 +92,15 @@ bool Convergence::RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_n
 
 bool Convergence::ReplicasAgree() {
   std::map<kv::RangeId, uint64_t> applied;
-  for (int n = 0; n < cluster_->size(); ++n) {
+  for (const int n : cluster_->members()) {
     const std::vector<store::RangeStatus> all = cluster_->Statuses(n);
-    if (all.empty() || (n > 0 && all.size() != applied.size())) return false;
+    if (all.empty() || (n != first() && all.size() != applied.size())) return false;
     for (const store::RangeStatus& status : all) {
       const range::ReplicaDescriptor* self = status.descriptor.FindNode(SimCluster::id(n));
       if (self == nullptr || self->learner || status.applied != status.last_index) return false;
       if (status.defers_writes) return false;
       const auto [known, added] = applied.try_emplace(status.range, status.applied);
-      if ((added && n > 0) || known->second != status.applied) return false;
+      if ((added && n != first()) || known->second != status.applied) return false;
     }
   }
   return true;
@@ -134,7 +134,7 @@ std::string Convergence::DescribeReplicas() {
 std::vector<std::string> Convergence::WriteEverywhere() {
   std::vector<std::string> violations;
   const int64_t deadline_ns = scheduler_->now_ns() + kRecoveryNs;
-  for (int n = 0; n < cluster_->size(); ++n) {
+  for (const int n : cluster_->members()) {
     auto write = [n](Gateway gateway) { return WriteOnce(gateway.db, n); };
     if (!RunUntilTrue(n, write, deadline_ns)) {
       violations.push_back(fmt::format("node {} takes no write {} s after all faults were over:{}",
@@ -147,7 +147,7 @@ std::vector<std::string> Convergence::WriteEverywhere() {
 
 std::vector<std::string> Convergence::WaitForDroppedRows() {
   auto nothing = [](Gateway gateway) { return NothingDropped(gateway.db); };
-  if (RunUntilTrue(0, nothing, scheduler_->now_ns() + kRecoveryNs)) return {};
+  if (RunUntilTrue(first(), nothing, scheduler_->now_ns() + kRecoveryNs)) return {};
   return {fmt::format("what was dropped is not cleared {} s after all faults were over",
                       kRecoveryNs / kNsPerSecond)};
 }
@@ -177,9 +177,13 @@ std::vector<std::string> Convergence::WaitForCommits() {
 }
 
 std::vector<std::string> Convergence::WaitForMap() {
-  if (cluster_->Statuses(0).size() < 2) return {};
-  auto right = [this](Gateway gateway) { return KnowsRanges(gateway.db, cluster_->Statuses(0)); };
-  if (RunUntilTrue(0, right, scheduler_->now_ns() + kRecoveryNs)) return {};
+  // A node that has just joined may not have all its replicas yet.
+  WaitForReplicas(scheduler_->now_ns() + kRecoveryNs);
+  if (cluster_->Statuses(first()).size() < 2) return {};
+  auto right = [this](Gateway gateway) {
+    return KnowsRanges(gateway.db, cluster_->Statuses(first()));
+  };
+  if (RunUntilTrue(first(), right, scheduler_->now_ns() + kRecoveryNs)) return {};
   return {fmt::format("the map of ranges is not as they are {} s after all faults were over:{}",
                       kRecoveryNs / kNsPerSecond, DescribeReplicas())};
 }
@@ -190,7 +194,7 @@ std::vector<std::string> Convergence::CompareReplicas() {
   }
   std::vector<std::string> violations;
   std::map<kv::Key, kv::Key> spans;
-  for (const store::RangeStatus& status : cluster_->Statuses(0)) {
+  for (const store::RangeStatus& status : cluster_->Statuses(first())) {
     spans[status.descriptor.span.start] = status.descriptor.span.end;
   }
   kv::Key next = kv::keys::kGlobalMin;
@@ -201,11 +205,14 @@ std::vector<std::string> Convergence::CompareReplicas() {
     violations.push_back(fmt::format("the ranges leave keys out, or hold some twice, from {} on:{}",
                                      kv::Printable(next), DescribeReplicas()));
   }
-  for (int n = 1; n < cluster_->size(); ++n) {
+  for (const int n : cluster_->members()) {
+    if (n == first()) continue;
     for (const storage::Cf cf : {storage::Cf::kData, storage::Cf::kLocal}) {
-      const std::string difference = FirstDifference(cluster_->engine(0), cluster_->engine(n), cf);
+      const std::string difference =
+          FirstDifference(cluster_->engine(first()), cluster_->engine(n), cf);
       if (difference.empty()) continue;
-      violations.push_back(fmt::format("the replicas of n1 and n{} differ: {}", n + 1, difference));
+      violations.push_back(
+          fmt::format("the replicas of n{} and n{} differ: {}", first() + 1, n + 1, difference));
     }
   }
   return violations;

@@ -23,6 +23,8 @@ class Convergence {
   Convergence(SimScheduler* scheduler, SimCluster* cluster)
       : scheduler_(scheduler), cluster_(cluster) {}
 
+  // The first node that is not lost.
+  int first() const { return cluster_->members().front(); }
   // Runs `attempt` on node `n` until it says true. False if it has not by the deadline.
   bool RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_ns);
   // Until every node has a voter of each range that has applied all that is committed.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <utility>
 
@@ -29,6 +30,15 @@ std::vector<kv::Key> RowsOf(const storage::Engine& engine) {
   return rows;
 }
 
+// Whether every node knows of three voters in each of its ranges.
+bool CanLoseAnyNode(SimCluster* cluster) {
+  return std::ranges::all_of(cluster->members(), [cluster](int n) {
+    const std::vector<store::RangeStatus> ranges = cluster->Statuses(n);
+    return !ranges.empty() &&
+           std::ranges::all_of(ranges, [](const auto& range) { return range.voters >= 3; });
+  });
+}
+
 Task<bool> SplitAt(kv::Db* db, kv::Key key) {
   const auto done = co_await db->SplitAt(std::move(key));
   if (!done.has_value()) LOG_INFO("sim: not split: {}", done.error().message);
@@ -44,8 +54,9 @@ Task<void> TrySplitAt(kv::Db* db, kv::Key key) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",    "pause",  "partition", "oneway", "weather", "skew",   "jump",  "slowdisk",
-      "diskfail", "strobe", "stalldisk", "cancel", "swizzle", "spread", "drain", "split"};
+      "crash",   "pause",    "partition", "oneway", "weather",   "skew",
+      "jump",    "slowdisk", "diskfail",  "strobe", "stalldisk", "cancel",
+      "swizzle", "spread",   "drain",     "split",  "lose"};
   return names;
 }
 
@@ -171,6 +182,8 @@ void Nemesis::Strike() {
       return StrikeDrain();
     case Fault::kSplit:
       return StrikeSplit();
+    case Fault::kLose:
+      return StrikeLose();
   }
 }
 
@@ -325,9 +338,34 @@ void Nemesis::StrikeSplit() {
   cluster_->SpawnClient(n, TrySplitAt(cluster_->node(n).db(), key));
 }
 
+// The first strike takes the node. Later ones restart the others, which then have never heard of
+// it.
+void Nemesis::StrikeLose() {
+  const int victim = Victim();
+  if (std::ssize(cluster_->members()) < cluster_->size()) {
+    const bool all = rng_.Chance(1, 3);
+    Begin(Fault::kLose, fmt::format("restart {}", all ? "all" : fmt::format("n{}", victim + 1)));
+    for (const int n : cluster_->members()) {
+      if ((n != victim && !all) || !cluster_->running(n)) continue;
+      cluster_->Crash(n, CrashKind::kProcess);
+      cluster_->Restart(n);
+    }
+    return;
+  }
+  if (!CanLoseAnyNode(cluster_)) return;
+  Begin(Fault::kLose, fmt::format("n{} is lost", victim + 1));
+  cluster_->Lose(victim);
+  if (rng_.Chance(1, 2)) return;
+  Later(DurationNs(0, 15'000), [this] {
+    ++cluster_->counters()["nodes added"];
+    cluster_->AddMachine();
+  });
+}
+
 void Nemesis::SetDiskSpeed(int n, DiskSpeed speed) {
   speed.may_fail = cluster_->disk_speed(n).may_fail;
   cluster_->disk_speed(n) = speed;
+  cluster_->SimulateBacklog(n, speed.max_us > DiskSpeed().max_us && rng_.Chance(1, 2));
 }
 
 void Nemesis::StrikeSlowDisk() {

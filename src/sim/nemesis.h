@@ -38,6 +38,7 @@ enum class Fault {
   kSpread,       // clocks jump at once, each by less than the bound, some ahead and some back
   kDrain,        // a node hands leadership over and is restarted, as for an upgrade
   kSplit,        // a range is split between two rows
+  kLose,         // a node is gone for good, the others restart, and a new one may join
 };
 
 // "crash", "pause", ... in the order of the enumeration.
@@ -58,7 +59,8 @@ class Nemesis {
   // Before the start: makes that many ranges begin at rows. False: not by then.
   bool SplitBetweenRows(int borders, Convergence* convergence, int64_t deadline_ns);
   void Start();
-  // All faults are over: every node runs, the network is whole, clocks and disks are good.
+  // All faults are over: every node runs that is not lost, the network is whole, clocks and disks
+  // are good.
   void StopAll();
 
  private:
@@ -85,6 +87,7 @@ class Nemesis {
   void StrikeSpread();
   void StrikeDrain();
   void StrikeSplit();
+  void StrikeLose();
   bool Drains(int n) const;
   // Until then.
   void Strobe(int victim, int64_t amplitude_us, int64_t end_ns);

@@ -62,6 +62,11 @@ class SimNetwork {
   void Unclog(kv::NodeId node);
   void UnclogAll();
   void MendAll() { cut_.clear(); }
+  // Whether a call and its answer would get through now.
+  bool Connects(kv::NodeId a, kv::NodeId b) const {
+    return !cut_.contains({a, b}) && !cut_.contains({b, a}) && !clogged_.contains(a) &&
+           !clogged_.contains(b);
+  }
 
   const NetworkCounters& counters() const { return counters_; }
 

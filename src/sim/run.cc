@@ -20,8 +20,8 @@ namespace {
 
 // Faults behind kSwizzle are drawn last, so that a new one changes no other draw of a seed.
 constexpr size_t kFaultsDrawnFirst = static_cast<size_t>(Fault::kSwizzle) + 1;
-// And this one behind all other draws.
-constexpr auto kFaultDrawnLast = static_cast<size_t>(Fault::kSplit);
+// And this one behind the sizes of the store.
+constexpr auto kFaultDrawnLate = static_cast<size_t>(Fault::kSplit);
 
 constexpr int64_t kSetupNs = 60 * kNsPerSecond;
 // The safety phase ends then, even if operations are left.
@@ -41,6 +41,31 @@ struct Drawn {
 
 bool Chosen(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
+}
+
+// The workloads have a few dozen rows. Each threshold is shrunk to that size in half of the runs,
+// so that its large path meets both the large and the ordinary paths of the others.
+void ShrinkThresholds(Rng* rng, ClusterOptions* cluster) {
+  const auto shrink = [rng]<typename T>(T* threshold, int64_t min, int64_t max) {
+    if (rng->Chance(1, 2)) *threshold = static_cast<T>(rng->Between(min, max));
+  };
+  txn::Thresholds& txn = cluster->thresholds;
+  shrink(&txn.memory_bytes, 100, 4'000);
+  shrink(&txn.point_intents, 1, 16);
+  shrink(&txn.command_keys, 2, 48);
+  shrink(&txn.command_bytes, 200, 4'000);
+  shrink(&txn.chunk_keys, 1, 8);
+  shrink(&txn.record_spans, 1, 4);
+  shrink(&txn.batch_keys, 1, 8);
+  shrink(&txn.read_spans, 2, 8);
+  shrink(&txn.locks, 1, 24);
+  shrink(&txn.present_keys, 0, 8);
+  range::RequestSizes& sizes = cluster->tuning.sizes;
+  shrink(&sizes.scan_rows, 2, 32);
+  shrink(&sizes.resolve_keys, 1, 8);
+  shrink(&sizes.remove_keys, 1, 8);
+  shrink(&cluster->tuning.newest_versions_bytes, 1 << 10, 32 << 10);
+  shrink(&cluster->statement_memory_bytes, 1 << 20, 2 << 20);
 }
 
 Drawn Draw(const SimOptions& options, Rng rng) {
@@ -76,16 +101,19 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   drawn.cluster.tuning.apply_here_bytes_max = static_cast<uint64_t>(rng.Between(0, 1'000));
   drawn.cluster.print_sql = options.trace;
   drawn.cluster.segment_bytes = static_cast<uint64_t>(rng.Between(4, 64) << 10);
-  for (size_t i = kFaultsDrawnFirst; i < kFaultDrawnLast; ++i) draw_fault(i);
+  for (size_t i = kFaultsDrawnFirst; i < kFaultDrawnLate; ++i) draw_fault(i);
   drawn.cluster.tuning.keep_log_bytes_max = static_cast<uint64_t>(rng.Between(1, 8) << 10);
   drawn.cluster.tuning.keep_live_log_bytes_max =
       drawn.cluster.tuning.keep_log_bytes_max * static_cast<uint64_t>(rng.Between(1, 3));
   drawn.cluster.gc_ttl_ms = rng.Between(1, 2'000);
   drawn.cluster.tuning.gc.piece_versions = rng.Between(5, 50);
   drawn.cluster.tuning.gc.piece_keys = rng.Between(5, 50);
-  draw_fault(kFaultDrawnLast);
+  draw_fault(kFaultDrawnLate);
   if (drawn.faults.contains(Fault::kSplit)) drawn.borders = static_cast<int>(rng.Between(0, 4));
   drawn.cluster.tuning.sst_bytes_min = static_cast<uint64_t>(rng.Between(0, 600));
+  draw_fault(static_cast<size_t>(Fault::kLose));
+  drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
+  ShrinkThresholds(&rng, &drawn.cluster);
   return drawn;
 }
 
@@ -215,7 +243,7 @@ class Run {
     Convergence convergence(&scheduler_, &cluster_);
     for (const auto& workload : workloads_) {
       auto read = [w = workload.get()](Gateway gateway) { return w->ReadFinal(gateway); };
-      if (!convergence.RunUntilTrue(0, read, scheduler_.now_ns() + kRecoveryNs)) {
+      if (!convergence.RunUntilTrue(convergence.first(), read, scheduler_.now_ns() + kRecoveryNs)) {
         Violation(fmt::format("{}: the last state cannot be read", workload->name()));
         continue;
       }

@@ -72,6 +72,11 @@ const Counters& SeenAtLeast() {
       {"sql_replace: replaced", 600},
       {"sql_replace: touched", 650},
       {"sql_replace: looked", 850},
+      {"sql_bulk: increments", 200},
+      {"sql_bulk: children inserted", 80},
+      {"sql_bulk: parents replaced", 150},
+      {"spill files", 1000},
+      {"nodes added", 5},
       {"keys: operations", 400},
       {"fence: written", 40},
       {"watch: changes", 300},
@@ -122,6 +127,14 @@ TEST(SimSeeds, Splits) {
   Counters counted;
   EXPECT_EQ(RunSeeds(7001, 40, faults, {"register"}, &counted), 0);
   EXPECT_GE(counted["faults: split"], 40u);
+}
+
+// Large commits over several ranges, whose leaseholders have restarted since a node was lost.
+TEST(SimSeeds, LargeCommitsWithANodeLost) {
+  Counters counted;
+  EXPECT_EQ(RunSeeds(9001, 20, {"lose", "split"}, {"sql_bulk"}, &counted), 0);
+  EXPECT_GE(counted["sql_bulk: increments"], 400u);
+  EXPECT_GE(counted["faults: lose"], 40u);
 }
 
 // Transactions that wait for locks while their nodes stop to trust their clocks.

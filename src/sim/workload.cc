@@ -10,6 +10,7 @@
 #include "sim/ring_workload.h"
 #include "sim/sql_append_workload.h"
 #include "sim/sql_bank_workload.h"
+#include "sim/sql_bulk_workload.h"
 #include "sim/sql_index_workload.h"
 #include "sim/sql_predicate_workload.h"
 #include "sim/sql_register_workload.h"
@@ -68,9 +69,9 @@ Task<bool> WriteRows(kv::Db* db, uint64_t table, int rows, std::function<std::st
 
 const std::vector<std::string>& WorkloadNames() {
   static const auto& names = *new std::vector<std::string>{
-      "bank",          "ring",        "append",       "register",   "unique",
-      "sql_bank",      "sql_append",  "sql_register", "sql_unique", "sql_index",
-      "sql_predicate", "sql_replace", "keys",         "fence",      "watch"};
+      "bank",       "ring",         "append",     "register",  "unique",        "sql_bank",
+      "sql_append", "sql_register", "sql_unique", "sql_index", "sql_predicate", "sql_replace",
+      "sql_bulk",   "keys",         "fence",      "watch"};
   return names;
 }
 
@@ -101,6 +102,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_unique") return std::make_unique<SqlUniqueWorkload>(std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
+  if (name == "sql_bulk") return std::make_unique<SqlBulkWorkload>(std::move(fail));
   if (name == "sql_predicate") return std::make_unique<SqlPredicateWorkload>(std::move(fail));
   if (name == "keys" || name == "keys_unchecked") {
     return std::make_unique<KeysWorkload>(keys, name == "keys", std::move(fail));

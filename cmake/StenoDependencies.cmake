@@ -19,7 +19,6 @@ pkg_check_modules(ICU REQUIRED IMPORTED_TARGET icu-i18n icu-uc)
 pkg_check_modules(LIBPQ REQUIRED IMPORTED_TARGET libpq)
 pkg_check_modules(LIBEDIT REQUIRED IMPORTED_TARGET libedit)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
-pkg_check_modules(NETTLE REQUIRED IMPORTED_TARGET nettle)
 # It has no file for pkg-config.
 find_library(STEMMER_LIBRARY stemmer REQUIRED)
 

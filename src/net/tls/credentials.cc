@@ -11,7 +11,6 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "net/tls/openssl.h"
-#include "net/tls/wire.h"
 
 namespace steno::tls {
 namespace {
@@ -91,7 +90,8 @@ void SetCommonOptions(SSL_CTX* context) {
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   // Idle connections cost little memory.
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
-  SSL_CTX_set_keylog_callback(context, Wire::NoteSecret);
+  // One call takes a record with its header.
+  SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_default_passwd_cb(context, NoPassword);
 }
 

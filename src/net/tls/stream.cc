@@ -6,7 +6,6 @@
 
 #include "base/check.h"
 #include "net/tls/openssl.h"
-#include "net/tls/records.h"
 #include "net/tls/wire.h"
 
 namespace steno::tls {
@@ -14,7 +13,7 @@ namespace {
 
 // Encrypted at a time: some records, for one system call.
 constexpr size_t kOutputBytesMax = size_t{64} << 10;
-constexpr size_t kRecordBytes = Records::kPlainBytesMax;
+constexpr size_t kRecordBytes = SSL3_RT_MAX_PLAIN_LENGTH;
 
 // Whether the last call has failed for want of bytes of the client. Unlike SSL_get_error this needs
 // no queue of errors that was cleared before the call, which costs each record some hundred
@@ -78,33 +77,11 @@ Task<absl::Status> Stream::ShakeHands(int (*step)(ssl_st*)) {
     }
     if (co_await Exchange() <= 0) co_return absl::UnavailableError("the client is gone");
   }
-  records_ = wire_->TakeOver(ssl_.get());
-  // Not before: what follows the handshake has to stay on the wire for whoever reads it.
-  if (records_ == nullptr) SSL_set_read_ahead(ssl_.get(), 1);
   if (!co_await Send()) co_return absl::UnavailableError("the client is gone");
   co_return absl::OkStatus();
 }
 
 std::optional<ssize_t> Stream::Decrypt(char* data, size_t size) {
-  if (records_ == nullptr) return DecryptByOpenSsl(data, size);
-  size_t given = 0;
-  for (;;) {
-    const size_t n = plain_.copy(data + given, size - given);
-    plain_.remove_prefix(n);
-    given += n;
-    if (given == size) return given;
-    const Records::Opened opened = records_->Open(wire_->input());
-    if (opened.kind != Records::Opened::kData) {
-      if (given > 0) return given;
-      if (opened.kind == Records::Opened::kIncomplete) return std::nullopt;
-      return opened.kind == Records::Opened::kEnd ? 0 : -1;
-    }
-    wire_->Take(opened.bytes);
-    plain_ = opened.data;
-  }
-}
-
-std::optional<ssize_t> Stream::DecryptByOpenSsl(char* data, size_t size) {
   // Mostly the client has yet to say something, which OpenSSL need not be asked for.
   if (wire_->input().empty() && SSL_has_pending(ssl_.get()) == 0) return std::nullopt;
   size_t n = 0;
@@ -115,7 +92,6 @@ std::optional<ssize_t> Stream::DecryptByOpenSsl(char* data, size_t size) {
 }
 
 bool Stream::Encrypt(std::string_view record) {
-  if (records_ != nullptr) return records_->Seal(record, &wire_->output());
   for (size_t n = 0; !record.empty(); record.remove_prefix(n)) {
     if (SSL_write_ex(ssl_.get(), record.data(), record.size(), &n) == 1) continue;
     ERR_clear_error();
@@ -196,12 +172,8 @@ ssize_t Stream::SendSome(const iovec* parts, size_t count) {
 }
 
 Task<void> Stream::Close() {
-  if (records_ != nullptr) {
-    records_->Close(&wire_->output());
-  } else {
-    SSL_shutdown(ssl_.get());
-    ERR_clear_error();
-  }
+  SSL_shutdown(ssl_.get());
+  ERR_clear_error();
   co_await Send();
 }
 
@@ -272,7 +244,7 @@ int Stream::cipher_bits() const {
 }
 
 void Stream::Shrink() {
-  if (plain_.empty()) wire_->Shrink();
+  wire_->Shrink();
 }
 
 }  // namespace steno::tls

@@ -30,7 +30,6 @@ struct ssl_ctx_st;
 
 namespace steno::tls {
 
-class Records;
 class Wire;
 
 class Stream {
@@ -80,7 +79,6 @@ class Stream {
   Task<absl::Status> ShakeHands(int (*step)(ssl_st*));
   // What Read gives of that which has arrived. Nothing: more has to.
   std::optional<ssize_t> Decrypt(char* data, size_t size);
-  std::optional<ssize_t> DecryptByOpenSsl(char* data, size_t size);
   // Adds a record to what is due. False: nothing can be written any more.
   bool Encrypt(std::string_view record);
   // Encrypts some of it: so many bytes. Negative: nothing can be written any more.
@@ -93,8 +91,6 @@ class Stream {
   tcp::Socket* const socket_;
   const std::unique_ptr<Wire> wire_;
   const std::unique_ptr<ssl_st, void (*)(ssl_st*)> ssl_;
-  std::unique_ptr<Records> records_;  // null: OpenSSL reads and writes them, as for TLS 1.2
-  std::string_view plain_;            // on the wire: decrypted, and not read yet
   // SendSome's: bytes that are encrypted and not yet sent; the beginning of what is given next.
   size_t ahead_ = 0;
   size_t sent_ = 0;  // of the wire's output

@@ -80,43 +80,4 @@ void Wire::Shrink() {
   capacity_ = begin_ = end_ = 0;
 }
 
-// The line has a label, the client's random number, and the secret in hexadecimal digits.
-void Wire::NoteSecret(const SSL* ssl, const char* line) {
-  const std::string_view text(line);
-  const bool is_clients = text.starts_with("CLIENT_TRAFFIC_SECRET_0 ");
-  if (!is_clients && !text.starts_with("SERVER_TRAFFIC_SECRET_0 ")) return;
-  Wire& wire = WireOf(SSL_get_rbio(ssl));
-  std::string& secret = is_clients ? wire.client_secret_ : wire.server_secret_;
-  secret.resize(EVP_MAX_MD_SIZE);
-  size_t bytes = 0;
-  const bool read =
-      OPENSSL_hexstr2buf_ex(reinterpret_cast<unsigned char*>(secret.data()), secret.size(), &bytes,
-                            line + text.rfind(' ') + 1, 0) == 1;
-  secret.resize(read ? bytes : 0);
-}
-
-std::unique_ptr<Records> Wire::TakeOver(const SSL* ssl) {
-  std::unique_ptr<Records> records;
-  const uint8_t fragments = SSL_SESSION_get_max_fragment_length(SSL_get_session(ssl));
-  const bool are_short =
-      fragments >= TLSEXT_max_fragment_length_512 && fragments <= TLSEXT_max_fragment_length_4096;
-  // Records count from the first, and a ticket would have been one.
-  const bool is_untouched = SSL_has_pending(ssl) == 0 && SSL_get_num_tickets(ssl) == 0;
-  if (SSL_version(ssl) == TLS1_3_VERSION && !are_short && is_untouched) {
-    const bool serves = SSL_is_server(ssl) == 1;
-    records = Records::Make({.suite = SSL_CIPHER_get_protocol_id(SSL_get_current_cipher(ssl)),
-                             .read_secret = serves ? client_secret_ : server_secret_,
-                             .write_secret = serves ? server_secret_ : client_secret_});
-  }
-  ForgetSecrets();
-  return records;
-}
-
-void Wire::ForgetSecrets() {
-  for (std::string* secret : {&client_secret_, &server_secret_}) {
-    OPENSSL_cleanse(secret->data(), secret->size());
-    std::string().swap(*secret);
-  }
-}
-
 }  // namespace steno::tls

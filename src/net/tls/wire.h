@@ -1,22 +1,18 @@
-// Wire: the encrypted bytes of a connection, between its socket and whoever reads and writes
-// records: OpenSSL, or Records. Internal to this directory. Thread-compatible.
+// Wire: the encrypted bytes of a connection, between its socket and OpenSSL. Internal to this
+// directory. Thread-compatible.
 #pragma once
 
 #include <cstddef>
 #include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "net/tls/openssl.h"
-#include "net/tls/records.h"
 
 namespace steno::tls {
 
 class Wire {
  public:
-  ~Wire() { ForgetSecrets(); }
-
   // From now on `ssl` takes no more than what has arrived here, and leaves here what it says. The
   // wire outlives it.
   void Connect(SSL* ssl);
@@ -33,22 +29,12 @@ class Wire {
   // Gives back the memory of large messages, where nothing is left of them.
   void Shrink();
 
-  // For SSL_CTX_set_keylog_callback: the only way by which OpenSSL tells what it has agreed on.
-  static void NoteSecret(const SSL* ssl, const char* line);
-  // What goes on where the handshake of `ssl` has ended. Null: that has to be OpenSSL. Once.
-  std::unique_ptr<Records> TakeOver(const SSL* ssl);
-
  private:
-  void ForgetSecrets();
-
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t begin_ = 0;
   size_t end_ = 0;
   std::string output_;
-  // What TLS 1.3 has agreed on, until it is taken over.
-  std::string client_secret_;
-  std::string server_secret_;
 };
 
 }  // namespace steno::tls

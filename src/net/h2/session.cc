@@ -343,6 +343,8 @@ void Session::Begin() {
   nghttp2_option* option = nullptr;
   CHECK_EQ(nghttp2_option_new(&option), 0);
   nghttp2_option_set_no_auto_window_update(option, 1);
+  // Otherwise up to kStreamsMax finished calls are kept for a priority tree that nothing uses.
+  nghttp2_option_set_no_closed_streams(option, 1);
   absl::MutexLock lock(&mu_);
   CHECK_EQ(nghttp2_session_server_new2(&session_, callbacks, this, option), 0);
   nghttp2_session_callbacks_del(callbacks);

@@ -2,6 +2,7 @@
 #include "net/h2/session.h"
 
 #include <gtest/gtest.h>
+#include <malloc.h>
 #include <nghttp2/nghttp2.h>
 
 #include <algorithm>
@@ -146,6 +147,22 @@ TEST_F(SessionTest, AnswersACall) {
   EXPECT_TRUE(answers_[id].ended);
   EXPECT_TRUE(call->gone());
   EXPECT_FALSE(call->Send("late"));
+}
+
+TEST_F(SessionTest, KeepsNothingOfFinishedCalls) {
+  constexpr size_t kCalls = 2'000;
+  const auto allocated_after_calls = [this] {
+    for (size_t i = 0; i < kCalls; ++i) {
+      Ask("/a.B/C", Framed("question"));
+      Begun()->Finish(absl::OkStatus(), "answer");
+      Exchange();
+      answers_.clear();
+    }
+    return mallinfo2().uordblks;
+  };
+  const size_t before = allocated_after_calls();
+  // The test itself keeps some 60 bytes of each call, and a retained stream takes over 250.
+  EXPECT_LT(allocated_after_calls(), before + kCalls * 160);
 }
 
 TEST_F(SessionTest, SaysWhyNot) {

@@ -126,3 +126,13 @@ a b
 ª
 ا1ª
 not � utf-8
+
+# As libpq: a password with a character newer than Unicode 3.2 stays unchanged, and the zero width
+# space is a space.
+prepare "x\xc2\xb2\xe2\x82\xb9"
+prepare "\xc2\xaa\xf0\x9f\x98\x80"
+prepare "a\xe2\x80\x8bb"
+----
+x²₹
+ª😀
+a b

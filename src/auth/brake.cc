@@ -33,12 +33,17 @@ std::optional<int64_t> Brake::Enter(std::string_view who, int64_t now_ns) {
 void Brake::Fail(std::string_view who, int64_t now_ns) {
   if (!entries_.contains(who)) MakeRoom(now_ns);
   Entry& entry = entries_[std::string(who)];
-  ++entry.failures;
+  if (entry.failures++ == 0) entry.episode = ++episodes_;
   entry.failed_ns = now_ns;
 }
 
 void Brake::Succeed(std::string_view who) {
   if (const auto found = entries_.find(who); found != entries_.end()) entries_.erase(found);
+}
+
+uint64_t Brake::Episode(std::string_view who) const {
+  const auto found = entries_.find(who);
+  return found == entries_.end() ? 0 : found->second.episode;
 }
 
 void Brake::MakeRoom(int64_t now_ns) {

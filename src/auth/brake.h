@@ -2,8 +2,9 @@
 //
 // Each failure of a role from an address makes the next attempt of the same wait: 0.1 s, then twice
 // as long, up to 5 s; attempts at once wait one after the other, and those that would wait for too
-// long are refused. A right password ends it, and so does an hour. From other addresses the role is
-// as fast as ever. What is remembered is bounded: the oldest failures go first.
+// long get no turn. A right password ends it for all that wait, and so does an hour. From other
+// addresses the role is as fast as ever. What is remembered is bounded: the oldest failures go
+// first.
 //
 // Times are monotonic nanoseconds. Thread-compatible.
 #pragma once
@@ -26,10 +27,14 @@ class Brake {
   std::optional<int64_t> Enter(std::string_view who, int64_t now_ns);
   void Fail(std::string_view who, int64_t now_ns);
   void Succeed(std::string_view who);
+  // Changes when the throttling of `who` ends. An attempt that waits, or got no turn, enters again
+  // then.
+  uint64_t Episode(std::string_view who) const;
   size_t size() const { return entries_.size(); }
 
  private:
   struct Entry {
+    uint64_t episode = 0;
     int failures = 0;
     int64_t failed_ns = 0;
     int64_t free_ns = 0;  // when the next attempt may be looked at
@@ -37,6 +42,7 @@ class Brake {
   void MakeRoom(int64_t now_ns);
 
   const size_t entries_max_;
+  uint64_t episodes_ = 0;
   std::map<std::string, Entry, std::less<>> entries_;
 };
 

@@ -1,6 +1,7 @@
 """Clients that prove who they are by a password, over connections that they check by the authority's
 certificate; and what each of them is told when it cannot."""
 
+import concurrent.futures
 import os
 import pathlib
 import subprocess
@@ -91,6 +92,20 @@ class AuthTest(unittest.TestCase):
         self.assertEqual(1, self.node.log_text().count('error="permission denied for table secret"'))
         self.assertNotIn(PASSWORD, log)
         self.assertGreaterEqual(self.node.metric("steno_auth_failures_total"), 4)
+
+    def test_a_pool_logs_in_after_wrong_passwords(self) -> None:
+        self.node.sql(f"CREATE USER pool PASSWORD '{PASSWORD}'")
+        for _ in range(5):
+            self.assertIn("password authentication failed", self.psql(self.url("pool"), "old").stderr)
+        with concurrent.futures.ThreadPoolExecutor(10) as threads:
+            for done in threads.map(lambda _: self.psql(self.url("pool")), range(10)):
+                self.assertEqual("pool", done.stdout.strip(), done.stderr)
+
+    def test_passwords_with_recent_characters(self) -> None:
+        for number, password in enumerate(("x²₹", "pw\u2764\ufe0f\U0001f600", "a\u200bb", "ª\u00ad")):
+            self.node.sql(f"CREATE USER u{number} PASSWORD '{password}'")
+            done = self.psql(self.url(f"u{number}"), password)
+            self.assertEqual(f"u{number}", done.stdout.strip(), done.stderr)
 
     def test_psycopg2(self) -> None:
         with psycopg2.connect(self.url(), password=PASSWORD) as connection:

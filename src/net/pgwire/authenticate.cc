@@ -24,6 +24,8 @@ constexpr int64_t kAnswerBytesMax = 4096;
 constexpr size_t kNonceBytes = 18;
 // Whoever waits for his turn looks so often whether the server stops.
 constexpr int64_t kWaitStepNs = 100'000'000;
+// Less than the time for a handshake.
+constexpr int64_t kLoginWaitNsMax = 8'000'000'000;
 
 // Without the port, which is another one each time.
 std::string AddressOf(const std::string& peer) {
@@ -140,23 +142,35 @@ Task<bool> Connection::CheckPassword() {
   co_return co_await CheckProof(&scram, *std::move(secret));
 }
 
+Task<bool> Connection::WaitForLoginTurn(std::string who) {
+  ConnectionHost::LoginTurn turn = host_->EnterLogin(who);
+  for (int64_t waited_ns = 0; turn.wait_ns != 0;) {
+    if (waited_ns >= kLoginWaitNsMax || draining_.load()) co_return false;
+    const int64_t step_ns = std::min(turn.wait_ns.value_or(kWaitStepNs), kWaitStepNs);
+    co_await Sleep(step_ns);
+    waited_ns += step_ns;
+    if (turn.wait_ns.has_value()) *turn.wait_ns -= step_ns;
+    // Another attempt has had the right password.
+    if (host_->LoginEpisode(who) != turn.episode) turn = host_->EnterLogin(who);
+  }
+  co_return true;
+}
+
 Task<bool> Connection::CheckProof(auth::ScramServer* scram, sql::LoginSecret secret) {
   const std::optional<std::string> proof = co_await ReadAnswer();
   if (!proof.has_value()) co_return false;
   const std::string who = AddressOf(login_.peer) + " " + login_.user;
-  const std::optional<int64_t> wait_ns = host_->EnterLogin(who);
-  if (!wait_ns.has_value()) {
-    co_return Refuse(
-        Make(sqlstate::kInvalidPassword,
-             fmt::format("password authentication failed for user \"{}\"", login_.user)),
-        "too many attempts wait already");
-  }
-  for (int64_t left_ns = *wait_ns; left_ns > 0 && !draining_.load(); left_ns -= kWaitStepNs) {
-    co_await Sleep(std::min(left_ns, kWaitStepNs));
-  }
+  const bool has_turn = co_await WaitForLoginTurn(who);
   if (draining_.load()) {
     Fatal(Make(sqlstate::kCannotConnectNow, "the database system is shutting down"));
     co_return false;
+  }
+  if (!has_turn) {
+    co_return Refuse(
+        Make(sqlstate::kCannotConnectNow,
+             fmt::format("too many failed logins for user \"{}\" from this address", login_.user))
+            .WithHint("The password was not checked. Try again in a few seconds."),
+        "too many attempts wait already");
   }
   const auth::ScramAnswer end = scram->Final(*proof);
   const auto* const refusal = std::get_if<auth::ScramRefusal>(&end);

@@ -50,9 +50,13 @@ class ConnectionHost {
   // Whether clients are who they say they are.
   virtual bool insecure() const = 0;
   virtual sql::SessionFactory* sessions() = 0;
-  // How long a password of `who` has to wait until it is looked at, in nanoseconds (auth/brake.h).
-  // nullopt: too many wait already.
-  virtual std::optional<int64_t> EnterLogin(const std::string& who) = 0;
+  // See auth/brake.h.
+  struct LoginTurn {
+    std::optional<int64_t> wait_ns;  // nullopt: too many wait already
+    uint64_t episode = 0;
+  };
+  virtual LoginTurn EnterLogin(const std::string& who) = 0;
+  virtual uint64_t LoginEpisode(const std::string& who) = 0;
   virtual void EndLogin(const std::string& who, bool right) = 0;
   // For the log; the second of what was asked for without the right to it.
   virtual void NoteLogin(const Login& login) = 0;
@@ -130,6 +134,8 @@ class Connection {
   // Finds out whether the client is `user`, in authenticate.cc. False: it has to go.
   Task<bool> Authenticate(std::string user);
   Task<bool> CheckPassword();
+  // Returns false if the password of `who` may not be looked at in time.
+  Task<bool> WaitForLoginTurn(std::string who);
   Task<bool> CheckProof(auth::ScramServer* scram, sql::LoginSecret secret);
   // The client's next word about its password; none: it has said something else.
   Task<std::optional<std::string>> ReadAnswer();

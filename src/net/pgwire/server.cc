@@ -151,9 +151,13 @@ class Server::Impl : public ConnectionHost {
   tls::Credentials* credentials() override { return options_.credentials; }
   bool insecure() const override { return options_.insecure; }
   sql::SessionFactory* sessions() override { return sessions_; }
-  std::optional<int64_t> EnterLogin(const std::string& who) override {
+  LoginTurn EnterLogin(const std::string& who) override {
     absl::MutexLock lock(&login_mu_);
-    return brake_.Enter(who, clock_.MonotonicNs());
+    return {.wait_ns = brake_.Enter(who, clock_.MonotonicNs()), .episode = brake_.Episode(who)};
+  }
+  uint64_t LoginEpisode(const std::string& who) override {
+    absl::MutexLock lock(&login_mu_);
+    return brake_.Episode(who);
   }
   void EndLogin(const std::string& who, bool right) override {
     absl::MutexLock lock(&login_mu_);

@@ -23,8 +23,8 @@ STORM_CONNECTIONS = 250  # of each thread, one after the other
 IDLE_BYTES_MAX = (256 if "ASAN_OPTIONS" in os.environ else 64) << 10
 
 
-def connect_to(node):
-    return wire.Connection(node.sql_port, user="root", database="defaultdb")
+def connect_to(node, user="root"):
+    return wire.Connection(node.sql_port, user=user, database="defaultdb")
 
 
 def resident_bytes(node) -> int:
@@ -36,8 +36,8 @@ class ConnectionsTest(unittest.TestCase):
     def setUp(self):
         self.failures = []
 
-    def connect(self, node):
-        connection = connect_to(node)
+    def connect(self, node, user="root"):
+        connection = connect_to(node, user)
         self.addCleanup(connection.close)
         return connection
 
@@ -105,20 +105,25 @@ class ConnectionsTest(unittest.TestCase):
         node.files = (1024, 1024)
         cluster.start()
         self.assertRegex(node.log_text(), "few files may be open.* connections=64")
+        node.sql("CREATE USER app")
+        c.wait_until(lambda: node.metric("steno_sql_connections") == 0, 10, "no connection is left")
         connections = []
         refused = 0
         for _ in range(200):
             try:
-                connections.append(self.connect(node))
+                connections.append(self.connect(node, user="app"))
             except wire.ConnectionLost as error:
                 self.assertIn("53300", str(error))
                 refused += 1
         self.assertEqual(64, len(connections))
         self.assertEqual(200 - 64, refused)
+        # A superuser still gets in.
+        self.assertEqual("1", node.sql("SELECT 1"))
+        connections[0] = self.connect(node)
         # The store has files to write to.
         connections[0].simple("CREATE TABLE t (id INT PRIMARY KEY, v TEXT)")
         for k in range(20):
-            result = connections[k].simple(
+            result = connections[0].simple(
                 f"INSERT INTO t SELECT g, repeat('x', 2000)"
                 f" FROM generate_series({k * 4000}, {k * 4000 + 3999}) g")
             self.assertEqual("INSERT 0 4000", result.tag, result.error)

@@ -61,8 +61,10 @@ class ConnectionHost {
   // For the log; the second of what was asked for without the right to it.
   virtual void NoteLogin(const Login& login) = 0;
   virtual void NoteDenial(const Login& login, const std::string& error) = 0;
-  // Takes one of the places for sessions; false if there is none.
-  virtual bool AdmitSession() = 0;
+  // Takes one of the places for sessions. A reserved one is for a superuser only.
+  enum class Place { kNone, kOrdinary, kReserved };
+  virtual Place AdmitSession() = 0;
+  virtual void CountRefusal() = 0;
   virtual void ReleaseSession() = 0;
   // Cancels the statement of the connection with that key, if there is one.
   virtual void CancelByKey(uint32_t process_id, uint32_t secret_key) = 0;
@@ -128,6 +130,7 @@ class Connection {
   Task<bool> Handshake();
   // Shakes hands by TLS, of which the client has said `received` already. False: it has to go.
   Task<bool> Encrypt(std::string received);
+  bool RefuseAsTooMany();
   Task<bool> OpenSession(const StartupMessage& startup);
   bool CheckStartup(const StartupMessage& startup);
 

@@ -1,6 +1,8 @@
 // Connection: what happens before the first query.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/log.h"
 #include "net/pgwire/connection.h"
 #include "sql/types/errors.h"
@@ -129,6 +131,12 @@ bool Connection::CheckStartup(const StartupMessage& startup) {
   return false;
 }
 
+bool Connection::RefuseAsTooMany() {
+  host_->CountRefusal();
+  Fatal(Make(sqlstate::kTooManyConnections, "sorry, too many clients already"));
+  return false;
+}
+
 Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   if (!CheckStartup(startup)) co_return false;
   // What comes from the client next takes the place of its first words.
@@ -136,10 +144,8 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   NegotiateVersion(startup, &channel_.writer());
   login_ = {.user = options.user, .peer = socket_->peer(), .method = "none", .why_not = {}};
   if (!host_->insecure() && !co_await Authenticate(options.user)) co_return false;
-  if (!host_->AdmitSession()) {
-    Fatal(Make(sqlstate::kTooManyConnections, "sorry, too many clients already"));
-    co_return false;
-  }
+  const ConnectionHost::Place place = host_->AdmitSession();
+  if (place == ConnectionHost::Place::kNone) co_return RefuseAsTooMany();
   started_.store(true);
   options.process_id = static_cast<int32_t>(key_.process_id);
   options.cancel_key = key_.secret_key;
@@ -161,6 +167,12 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
     Fatal(session.error());
     co_return false;
   }
+  const auto settings = host_->sessions()->ReportedSettings(**session);
+  const std::pair<std::string, std::string> superuser("is_superuser", "on");
+  if (place == ConnectionHost::Place::kReserved && std::ranges::count(settings, superuser) == 0) {
+    co_await (*session)->Close();
+    co_return RefuseAsTooMany();
+  }
   if (!host_->insecure()) host_->NoteLogin(login_);
   serving_ = session->get();
   {
@@ -170,7 +182,7 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   sink_.set_session(serving_);
   BackendWriter& writer = channel_.writer();
   writer.AuthenticationOk();
-  for (const auto& [name, value] : host_->sessions()->ReportedSettings(*serving_)) {
+  for (const auto& [name, value] : settings) {
     writer.ParameterStatus(name, value);
   }
   writer.BackendKeyData(key_.process_id, key_.secret_key);

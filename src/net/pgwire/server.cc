@@ -180,15 +180,16 @@ class Server::Impl : public ConnectionHost {
     LOG_INFO("pgwire: refused user={} peer={} error=\"{}\"",
              absl::CEscape(login.user.substr(0, kNameBytesMax)), login.peer, absl::CEscape(error));
   }
-  bool AdmitSession() override {
-    if (admitted_.fetch_add(1) < options_.connections_max) {
-      connections_gauge_->Add(1);
-      return true;
+  Place AdmitSession() override {
+    const int before = admitted_.fetch_add(1);
+    if (before >= options_.connections_max + kSuperuserConnections) {
+      admitted_.fetch_sub(1);
+      return Place::kNone;
     }
-    admitted_.fetch_sub(1);
-    refused_->Increment();
-    return false;
+    connections_gauge_->Add(1);
+    return before < options_.connections_max ? Place::kOrdinary : Place::kReserved;
   }
+  void CountRefusal() override { refused_->Increment(); }
   void ReleaseSession() override {
     admitted_.fetch_sub(1);
     connections_gauge_->Add(-1);

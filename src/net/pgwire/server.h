@@ -27,6 +27,9 @@
 
 namespace steno::pgwire {
 
+// Sessions beyond connections_max that only superusers get. Their files are those of handshakes.
+inline constexpr int kSuperuserConnections = 3;
+
 struct ServerOptions {
   std::string host = "127.0.0.1";
   uint16_t port = 0;  // 0: the kernel chooses

@@ -5,28 +5,12 @@
 
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "coord/range_selector.h"
 
 namespace steno::coord {
 namespace {
 
 using TxnPtr = std::shared_ptr<const TxnOp>;
-
-int64_t NumberOf(const KeyRecord& record, Field field) {
-  switch (field) {
-    case Field::kVersion:
-      return record.version;
-    case Field::kCreate:
-      return record.create_revision;
-    case Field::kMod:
-      return record.mod_revision;
-    case Field::kLease:
-      return record.lease;
-    case Field::kValue:
-    case Field::kKey:
-      break;
-  }
-  return 0;
-}
 
 template <typename T>
 bool Holds(Compare::Result result, const T& have, const T& want) {
@@ -55,19 +39,6 @@ bool Holds(const Compare& compare, const KeyState& state) {
     return compare.field != Field::kValue && Holds(compare, KeyRecord());
   }
   return std::ranges::all_of(records, [&](const KeyRecord* r) { return Holds(compare, *r); });
-}
-
-bool SortsBefore(const KeyRecord& a, const KeyRecord& b, Field field) {
-  if (field == Field::kKey) return a.key < b.key;
-  if (field == Field::kValue) return a.value < b.value;
-  return NumberOf(a, field) < NumberOf(b, field);
-}
-
-bool IsAskedFor(const RangeOp& op, const KeyRecord& record) {
-  return (op.min_mod == 0 || record.mod_revision >= op.min_mod) &&
-         (op.max_mod == 0 || record.mod_revision <= op.max_mod) &&
-         (op.min_create == 0 || record.create_revision >= op.min_create) &&
-         (op.max_create == 0 || record.create_revision <= op.max_create);
 }
 
 class Evaluator {
@@ -119,7 +90,7 @@ class Evaluator {
     return answer;
   }
 
-  Answer operator()(const RangeOp& op) { return Select(op, state_.In(op.range)); }
+  Answer operator()(const RangeOp& op) { return state_.Select(op); }
   Answer operator()(const PutOp& op) {
     const KeyChange& change = changes_.emplace_back(state_.Put(op, revision_));
     PutAnswer answer;
@@ -255,14 +226,20 @@ void Collect(const TxnOp& txn, Wanted* wanted) {
     if (range.point()) {
       wanted->Add(range.key, with_value);
     } else if (range.open() || range.end > range.key) {
-      wanted->ranges.push_back(range);
+      wanted->ranges.push_back({range, with_value});
     }
   };
   for (const Compare& compare : txn.compares) add(compare.range, compare.field == Field::kValue);
   for (const auto* ops : {&txn.success, &txn.failure}) {
     for (const Op& op : *ops) {
       if (const auto* range = std::get_if<RangeOp>(&op)) {
-        add(range->range, /*with_value=*/true);
+        const bool spans_keys =
+            !range->range.point() && (range->range.open() || range->range.end > range->range.key);
+        if (wanted->read_only && spans_keys) {
+          wanted->selections.push_back(range);
+        } else {
+          add(range->range, NeedsValues(*range));
+        }
       } else if (const auto* put = std::get_if<PutOp>(&op)) {
         wanted->Add(put->key, put->wants_previous || put->keeps_value);
         if (put->lease != 0) wanted->leases.insert(put->lease);
@@ -336,30 +313,11 @@ KeyChange KeyState::Delete(const std::string& key) {
   return change;
 }
 
-RangeAnswer Select(const RangeOp& op, const std::vector<const KeyRecord*>& records) {
-  RangeAnswer answer;
-  answer.count = static_cast<int64_t>(records.size());
-  if (op.count_only) return answer;
-  std::vector<const KeyRecord*> chosen;
-  std::ranges::copy_if(records, std::back_inserter(chosen),
-                       [&](const KeyRecord* record) { return IsAskedFor(op, *record); });
-  // Where no order is given for another field than the key, etcd sorts ascending.
-  const bool descending = op.order == RangeOp::Order::kDescending;
-  if (descending || op.target != Field::kKey) {
-    std::ranges::stable_sort(chosen, [&](const KeyRecord* a, const KeyRecord* b) {
-      return descending ? SortsBefore(*b, *a, op.target) : SortsBefore(*a, *b, op.target);
-    });
-  }
-  const auto limit = static_cast<size_t>(std::max<int64_t>(op.limit, 0));
-  if (limit > 0 && chosen.size() > limit) {
-    chosen.resize(limit);
-    answer.more = true;
-  }
-  for (const KeyRecord* record : chosen) {
-    answer.keys.push_back(*record);
-    if (op.keys_only) answer.keys.back().value.clear();
-  }
-  return answer;
+RangeAnswer KeyState::Select(const RangeOp& op) {
+  if (auto selected = selected_.extract(&op)) return std::move(selected.mapped());
+  RangeSelector selector(&op);
+  for (const KeyRecord* record : In(op.range)) selector.Add(*record);
+  return std::move(selector).Finish();
 }
 
 KeysResult<TxnAnswer> Evaluate(const TxnOp& txn, int64_t revision, KeyState* state,

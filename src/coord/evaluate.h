@@ -22,7 +22,15 @@ namespace steno::coord {
 
 struct Wanted {
   std::map<std::string, bool> keys;  // and whether their values are wanted, too
-  std::vector<KeyRange> ranges;
+  struct Range {
+    KeyRange keys;
+    bool with_values = false;
+  };
+  std::vector<Range> ranges;
+  // If nothing is written, reads of ranges are answered while they are scanned, without loading
+  // them.
+  bool read_only = false;
+  std::vector<const RangeOp*> selections;
   std::set<int64_t> leases;
 
   void Add(const std::string& key, bool with_value) {
@@ -47,11 +55,14 @@ class KeyState {
   void Load(KeyRecord record);
   // What stands there cannot be read: whoever needs it fails, and nobody else.
   void LoadDamaged(std::string key) { damaged_.insert(std::move(key)); }
+  void LoadSelection(const RangeOp* op, RangeAnswer answer) { selected_[op] = std::move(answer); }
   void LoadLease(int64_t lease) { leases_.insert(lease); }
   void ForgetLease(int64_t lease) { leases_.erase(lease); }
 
   const KeyRecord* Find(std::string_view key) const;
   std::vector<const KeyRecord*> In(const KeyRange& range) const;
+  // Hands over the selection that was loaded for `op`, or makes one from the loaded keys.
+  RangeAnswer Select(const RangeOp& op);
   bool IsDamaged(const KeyRange& range) const;
   bool HasLease(int64_t lease) const { return leases_.contains(lease); }
   // All that are here and go with the lease.
@@ -69,13 +80,12 @@ class KeyState {
   std::map<int64_t, std::set<std::string>> leased_;  // by lease
   std::set<std::string, std::less<>> damaged_;
   std::set<int64_t> leases_;
+  std::map<const RangeOp*, RangeAnswer> selected_;
 };
 
 // `revision`: the one that it gets if it changes anything; what it has changed is appended.
 // REQUIRES: Check() found nothing, and all that was collected is loaded.
 KeysResult<TxnAnswer> Evaluate(const TxnOp& txn, int64_t revision, KeyState* state,
                                std::vector<KeyChange>* changes);
-// `records` are all that are in its range.
-RangeAnswer Select(const RangeOp& op, const std::vector<const KeyRecord*>& records);
 
 }  // namespace steno::coord

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/keys.h"
+#include "coord/range_selector.h"
 
 namespace steno::coord {
 namespace {
@@ -82,18 +83,6 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
     co_return KeysError{Problem::kFutureRevision, "that revision is still to come"};
   }
   if (range.revision < revisions.compacted) co_return Compacted(revisions);
-  Wanted wanted;
-  if (range.range.point()) {
-    wanted.Add(range.range.key, /*with_value=*/true);
-  } else {
-    wanted.ranges.push_back(range.range);
-  }
-  KeyState now;
-  const kv::KvResult<bool> loaded = co_await Load(txn.get(), &wanted, &now);
-  if (!loaded.has_value()) co_return FromKvError(loaded.error());
-  if (now.IsDamaged(range.range)) co_return DamagedHistory();
-  std::map<std::string, KeyRecord> then;
-  for (const KeyRecord* record : now.In(range.range)) then[record->key] = *record;
   // The first change of a key since then tells what it was.
   std::map<std::string, int64_t> changed;
   std::optional<kv::Span> span = EventRows(range.revision + 1, revisions.last);
@@ -105,22 +94,31 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
       }
     }
   }
-  std::vector<Change> wanted_changes;
-  for (const auto& [key, revision] : changed) {
-    then.erase(key);
-    if (revision != 0) wanted_changes.emplace_back(revision, key);
+  RangeSelector selector(&range);
+  const auto select_unchanged = [&](const KeyRecord& record) {
+    if (!changed.contains(record.key)) selector.Add(record);
+  };
+  KeyState now;
+  KeyRange keys = range.range;
+  if (keys.point()) keys.end = keys.key + '\0';
+  const kv::KvResult<bool> scanned = co_await ScanKeys(txn.get(), &keys, &now, select_unchanged);
+  if (!scanned.has_value()) co_return FromKvError(scanned.error());
+  if (now.IsDamaged(range.range)) co_return DamagedHistory();
+  // A few at a time, as each may have a large value.
+  constexpr size_t kChangesAtOnce = 64;
+  for (auto it = changed.begin(); it != changed.end();) {
+    std::vector<Change> some;
+    for (; it != changed.end() && some.size() < kChangesAtOnce; ++it) {
+      if (it->second != 0) some.emplace_back(it->second, it->first);
+    }
+    CO_ASSIGN_OR_RETURN(const auto records, co_await ReadChanges(txn.get(), std::move(some)));
+    for (const std::optional<KeyRecord>& record : records) {
+      if (record.has_value()) selector.Add(*record);
+    }
   }
-  CO_ASSIGN_OR_RETURN(const auto records,
-                      co_await ReadChanges(txn.get(), std::move(wanted_changes)));
   co_await txn->Rollback();
-  for (const std::optional<KeyRecord>& record : records) {
-    if (record.has_value()) then[record->key] = *record;
-  }
-  std::vector<const KeyRecord*> all;
-  all.reserve(then.size());
-  for (const auto& [key, record] : then) all.push_back(&record);
   TxnAnswer answer{.succeeded = true, .revision = revisions.last};
-  answer.answers.emplace_back(Select(range, all));
+  answer.answers.emplace_back(std::move(selector).Finish());
   co_return answer;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/status_macros.h"
+#include "coord/range_selector.h"
 #include "coord/round.h"
 
 namespace steno::coord {
@@ -56,6 +57,18 @@ Task<kv::KvResult<bool>> ScanAll(kv::Txn* txn, kv::Span span, Take take) {
     if (!page.resume.has_value()) co_return true;
     span.start = *page.resume;
   }
+}
+
+// A corrupt record is noted in `state`. Returns false if not even its key can be read.
+template <typename Visit>
+bool VisitRow(kv::KeyView row, std::string_view value, KeyState* state, const Visit& visit) {
+  if (std::optional<KeyRecord> record = DecodeKey(row, value)) {
+    visit(*std::move(record));
+    return true;
+  }
+  std::optional<std::string> key = DecodeKeyRow(row);
+  if (key.has_value()) state->LoadDamaged(*std::move(key));
+  return key.has_value();
 }
 
 kv::KvResult<Revisions> RevisionsIn(const kv::GetResult& record) {
@@ -118,18 +131,33 @@ Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version
   co_return RevisionsIn(record);
 }
 
+Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
+                                  std::function<void(KeyRecord)> visit) {
+  co_return co_await ScanAll(txn, range->Rows(), [&](kv::KeyView row, std::string_view value) {
+    return VisitRow(row, value, state, visit);
+  });
+}
+
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state) {
-  const auto take = [state](kv::KeyView row, std::string_view value) {
-    std::optional<KeyRecord> record = DecodeKey(row, value);
-    if (record.has_value()) {
-      state->Load(*std::move(record));
-      return true;
-    }
-    std::optional<std::string> key = DecodeKeyRow(row);
-    if (!key.has_value()) return false;
-    state->LoadDamaged(*std::move(key));
-    return true;
+  const auto load = [state](KeyRecord record) { state->Load(std::move(record)); };
+  const auto load_without_value = [state](KeyRecord record) {
+    std::string().swap(record.value);
+    state->Load(std::move(record));
   };
+  // First, so that a record with its value replaces one without.
+  for (const Wanted::Range& range : wanted->ranges) {
+    if (range.with_values) continue;
+    CO_RETURN_IF_ERROR(co_await ScanKeys(txn, &range.keys, state, load_without_value));
+  }
+  for (const Wanted::Range& range : wanted->ranges) {
+    if (range.with_values) CO_RETURN_IF_ERROR(co_await ScanKeys(txn, &range.keys, state, load));
+  }
+  for (const RangeOp* op : wanted->selections) {
+    RangeSelector selector(op);
+    const auto select = [&selector](const KeyRecord& record) { selector.Add(record); };
+    CO_RETURN_IF_ERROR(co_await ScanKeys(txn, &op->range, state, select));
+    state->LoadSelection(op, std::move(selector).Finish());
+  }
   std::vector<kv::Key> rows;
   rows.reserve(wanted->keys.size());
   for (const auto& [key, with_value] : wanted->keys) rows.push_back(KeyRow(key));
@@ -137,11 +165,8 @@ Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* stat
     std::vector<kv::Key> asked = rows;
     CO_ASSIGN_OR_RETURN(const auto found, co_await txn->MultiGet(std::move(asked), {}));
     for (size_t i = 0; i < rows.size(); ++i) {
-      if (found[i].value.has_value()) take(rows[i], *found[i].value);
+      if (found[i].value.has_value()) VisitRow(rows[i], *found[i].value, state, load);
     }
-  }
-  for (const KeyRange& range : wanted->ranges) {
-    CO_RETURN_IF_ERROR(co_await ScanAll(txn, range.Rows(), take));
   }
   std::vector<kv::Key> leases;
   leases.reserve(wanted->leases.size());
@@ -434,6 +459,7 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
 
 Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
   Wanted wanted;
+  wanted.read_only = true;
   Collect(txn, &wanted);
   for (int attempt = 0;; ++attempt) {
     const std::unique_ptr<kv::Txn> reader = db_->Begin({.label = "keys", .read_only = true});

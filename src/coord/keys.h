@@ -188,6 +188,9 @@ Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version
 Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn);
 // Reads what is wanted. A record that is damaged is only noted in the state.
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state);
+// Calls `visit` for each record of a range that is not a single key.
+Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
+                                  std::function<void(KeyRecord)> visit);
 // Buffers the change, its history, and what its lease has of it.
 void Write(const KeyChange& change, int64_t revision, int64_t now_us, kv::Txn* txn);
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <memory>
@@ -13,6 +14,7 @@
 #include "backup/chain.h"
 #include "backup/restore.h"
 #include "backup/take.h"
+#include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/steno_tables.h"
 
@@ -43,7 +45,8 @@ class FakeCluster {
       return rpc::ExportAnswer{.upto = query.upto, .settled = {}, .page = {}};
     }
     if (fails_after-- == 0) return absl::InternalError("cut off");
-    if (query.after != kv::Timestamp() && query.after < collected) {
+    const auto is_collected = [this](kv::Timestamp at) { return !at.empty() && at < collected; };
+    if (is_collected(query.after) || is_collected(query.upto)) {
       return absl::FailedPreconditionError("collected");
     }
     rpc::ExportAnswer answer{.upto = query.upto, .settled = {}, .page = {}};
@@ -92,11 +95,45 @@ class FakeCluster {
   std::map<kv::Key, std::map<kv::Timestamp, std::optional<std::string>>> versions_;
 };
 
+// A place that fails, or lets something else happen, just before it changes an object.
+class HookedPlace final : public Place {
+ public:
+  explicit HookedPlace(std::unique_ptr<Place> place) : place_(std::move(place)) {}
+  absl::Status Write(const std::string& name, std::string_view bytes) override {
+    RETURN_IF_ERROR(Hook("write " + name));
+    return place_->Write(name, bytes);
+  }
+  absl::Status Create(const std::string& name, std::string_view bytes) override {
+    RETURN_IF_ERROR(Hook("create " + name));
+    return place_->Create(name, bytes);
+  }
+  absl::Status Remove(const std::string& name) override {
+    RETURN_IF_ERROR(Hook("remove " + name));
+    return place_->Remove(name);
+  }
+  absl::StatusOr<std::string> Read(const std::string& name) override { return place_->Read(name); }
+  absl::StatusOr<std::vector<std::string>> List() override { return place_->List(); }
+
+  std::function<absl::Status(const std::string& change)> hook;
+
+ private:
+  // Changes that the hook makes itself pass.
+  absl::Status Hook(const std::string& change) {
+    if (!hook || std::exchange(in_hook_, true)) return absl::OkStatus();
+    absl::Status status = hook(change);
+    in_hook_ = false;
+    return status;
+  }
+
+  const std::unique_ptr<Place> place_;
+  bool in_hook_ = false;
+};
+
 class BackupTest : public testing::Test {
  protected:
   BackupTest() {
     fs::remove_all(directory_);
-    place_ = *OpenPlace(directory_.string());
+    place_ = std::make_unique<HookedPlace>(*OpenPlace(directory_.string()));
     cluster_.Put(kv::keys::Descriptor(20000), 10, "table");
     for (int i = 0; i < 20; ++i) cluster_.Put(Row(20000, i), 10 + i, fmt::format("row {}", i));
   }
@@ -105,11 +142,27 @@ class BackupTest : public testing::Test {
   absl::StatusOr<Manifest> Take(int64_t now, bool incremental, std::string cluster = "c") {
     cluster_.now = At(now);
     TakeOptions options{.cluster = std::move(cluster), .program = "0", .incremental = incremental};
-    options.file_bytes = 100;
+    options.file_bytes = file_bytes_;
     options.patience_ms = 0;
     return TakeBackup(
         place_.get(), [this](const rpc::ExportQuery& query) { return cluster_.Export(query); },
         options, {.on_remark = [this](const std::string& text) { remarks_ += text + "\n"; }});
+  }
+
+  void Refuse(std::string what) {
+    place_->hook = [what = std::move(what)](const std::string& change) {
+      return change.find(what) == std::string::npos ? absl::OkStatus()
+                                                    : absl::FailedPreconditionError("denied");
+    };
+  }
+
+  void ExpectAllFinishedBackupsWhole() {
+    const auto finished = ReadManifests(place_.get(), true, &damaged_);
+    ASSERT_TRUE(finished.ok()) << finished.status();
+    for (const Manifest& manifest : *finished) {
+      const absl::Status status = VerifyBackup(place_.get(), manifest, [](int64_t) {});
+      EXPECT_TRUE(status.ok()) << status;
+    }
   }
 
   // What a new cluster would get.
@@ -141,8 +194,9 @@ class BackupTest : public testing::Test {
 
   const fs::path directory_ =
       fs::path(testing::TempDir()) / testing::UnitTest::GetInstance()->current_test_info()->name();
-  std::unique_ptr<Place> place_;
+  std::unique_ptr<HookedPlace> place_;
   FakeCluster cluster_;
+  size_t file_bytes_ = 100;
   std::string remarks_;
   std::vector<std::string> damaged_;  // manifests that were read
   size_t largest_message_ = 0;        // of a restore
@@ -229,11 +283,10 @@ TEST_F(BackupTest, KeepsWhatItHasWhereThePlaceRefusesMore) {
   EXPECT_FALSE(Take(50, false).ok());
   cluster_.fails_after = -1;
   // The next file cannot be written there.
-  const fs::path in_the_way = directory_ / Manifest{.upto = At(50)}.Name() / "data-000005";
-  ASSERT_TRUE(fs::create_directory(in_the_way));
+  Refuse("data-000005");
   EXPECT_TRUE(absl::IsFailedPrecondition(Take(60, false).status()));
   EXPECT_EQ(cluster_.completed, 0);
-  ASSERT_TRUE(fs::remove(in_the_way));
+  place_->hook = nullptr;
   cluster_.Put(Row(20000, 0), 65, "later");
   ASSERT_TRUE(Take(70, false).ok());
   EXPECT_EQ(cluster_.completed, 1);
@@ -248,6 +301,45 @@ TEST_F(BackupTest, AsksForNothingWhereOnlyTheManifestIsMissing) {
   cluster_.fails_after = 0;
   ASSERT_TRUE(Take(60, false).ok());
   EXPECT_EQ(*Restore(std::nullopt), cluster_.StateAt(50));
+}
+
+TEST_F(BackupTest, TakesANewBackupBesideOneWhoseCleanupFailed) {
+  Refuse("remove");
+  ASSERT_TRUE(Take(50, false).ok());
+  EXPECT_EQ(remarks_, "warning: unneeded files were not removed: denied\n");
+  EXPECT_EQ(Take(60, false)->upto, At(60));
+  place_->hook = nullptr;
+  cluster_.collected = At(65);
+  EXPECT_EQ(Take(70, false)->upto, At(70));
+  ExpectAllFinishedBackupsWhole();
+  for (const int64_t at : {50, 60, 70}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
+  EXPECT_TRUE(ReadManifests(place_.get(), false, &damaged_)->empty());
+}
+
+// The second run cuts its files at other keys, or cannot go on and discards what it finds.
+TEST_F(BackupTest, SurvivesASecondRunAtEveryStepOfTheFirst) {
+  for (const bool discards : {false, true}) {
+    for (int step = 0, steps = 0; step <= steps; ++step) {
+      SCOPED_TRACE(fmt::format("step {}, discards: {}", step, discards));
+      fs::remove_all(directory_);
+      fs::create_directory(directory_);
+      steps = 0;
+      place_->hook = [&](const std::string&) {
+        if (steps++ != step) return absl::OkStatus();
+        file_bytes_ = 250;
+        if (discards) cluster_.collected = At(55);
+        EXPECT_TRUE(Take(60, false).ok());
+        cluster_.collected = {};
+        file_bytes_ = 100;
+        return absl::OkStatus();
+      };
+      const auto first = Take(50, false);
+      place_->hook = nullptr;
+      EXPECT_TRUE(first.ok() || discards) << first.status();
+      ExpectAllFinishedBackupsWhole();
+      if (first.ok()) EXPECT_EQ(*Restore(50), cluster_.StateAt(50));
+    }
+  }
 }
 
 TEST_F(BackupTest, BeginsAnewWhereVersionsWereCollected) {

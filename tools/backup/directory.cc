@@ -13,6 +13,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "backup/place.h"
 #include "backup/s3.h"
+#include "base/rng.h"
 #include "base/status_macros.h"
 
 namespace steno::backup {
@@ -25,6 +26,7 @@ constexpr char kUnfinished[] = ".part";
 absl::Status ErrnoStatus(const fs::path& path, int error) {
   const std::string text = fmt::format("{}: {}", path.string(), std::strerror(error));
   if (error == ENOENT) return absl::NotFoundError(text);
+  if (error == EEXIST) return absl::AlreadyExistsError(text);
   if (error == ENOSPC || error == EDQUOT) return absl::ResourceExhaustedError(text);
   return absl::FailedPreconditionError(text);
 }
@@ -52,23 +54,25 @@ absl::Status WriteFile(const fs::path& path, std::string_view bytes) {
   return close(file) == 0 ? absl::OkStatus() : ErrnoStatus(path, errno);
 }
 
+// As rename, but fails with EEXIST. `from` may remain.
+int MoveToNewName(const char* from, const char* to) {
+  if (link(from, to) == 0) return 0;
+  if (errno == EEXIST) return -1;
+  // Some network and FUSE file systems have no hard links.
+  if (access(to, F_OK) != 0) return rename(from, to);
+  errno = EEXIST;
+  return -1;
+}
+
 class Directory final : public Place {
  public:
   explicit Directory(fs::path root) : root_(std::move(root)) {}
 
   absl::Status Write(const std::string& name, std::string_view bytes) override {
-    const fs::path path = root_ / name;
-    std::error_code error;
-    if (fs::create_directory(path.parent_path(), error)) {
-      RETURN_IF_ERROR(SyncDirectory(root_));
-    }
-    const fs::path part = path.string() + kUnfinished;
-    if (const absl::Status written = WriteFile(part, bytes); !written.ok()) {
-      fs::remove(part, error);
-      return written;
-    }
-    if (rename(part.c_str(), path.c_str()) != 0) return ErrnoStatus(path, errno);
-    return SyncDirectory(path.parent_path());
+    return Put(root_ / name, bytes, &rename);
+  }
+  absl::Status Create(const std::string& name, std::string_view bytes) override {
+    return Put(root_ / name, bytes, &MoveToNewName);
   }
 
   absl::StatusOr<std::string> Read(const std::string& name) override {
@@ -106,13 +110,30 @@ class Directory final : public Place {
 
   absl::Status Remove(const std::string& name) override {
     const fs::path path = root_ / name;
-    if (unlink(path.c_str()) != 0 && errno != ENOENT) return ErrnoStatus(path, errno);
+    if (unlink(path.c_str()) != 0)
+      return errno == ENOENT ? absl::OkStatus() : ErrnoStatus(path, errno);
     // It goes with its last file.
-    if (path.parent_path() != root_) rmdir(path.parent_path().c_str());
-    return absl::OkStatus();
+    const bool emptied = path.parent_path() != root_ && rmdir(path.parent_path().c_str()) == 0;
+    const absl::Status synced = SyncDirectory(emptied ? root_ : path.parent_path());
+    return absl::IsNotFound(synced) ? absl::OkStatus() : synced;
   }
 
  private:
+  absl::Status Put(const fs::path& path, std::string_view bytes,
+                   int (*move)(const char*, const char*)) {
+    std::error_code error;
+    if (fs::create_directory(path.parent_path(), error)) {
+      RETURN_IF_ERROR(SyncDirectory(root_));
+    }
+    // Another process may be writing the same object.
+    const fs::path part = fmt::format("{}.{:x}{}", path.string(), rng_.Next(), kUnfinished);
+    absl::Status status = WriteFile(part, bytes);
+    if (status.ok() && move(part.c_str(), path.c_str()) != 0) status = ErrnoStatus(path, errno);
+    fs::remove(part, error);
+    return status.ok() ? SyncDirectory(path.parent_path()) : status;
+  }
+
+  Rng rng_ = Rng::FromEntropy();
   const fs::path root_;
 };
 
@@ -128,8 +149,9 @@ absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where) {
   }
   const fs::path root = fs::absolute(where);
   std::error_code error;
-  fs::create_directory(root, error);
+  const bool made = fs::create_directory(root, error);
   if (error) return ErrnoStatus(root, error.value());
+  if (made) RETURN_IF_ERROR(SyncDirectory(root / ".."));
   if (!fs::is_directory(root, error)) {
     return absl::FailedPreconditionError(root.string() + ": it is no directory");
   }

@@ -1,9 +1,10 @@
 // Manifest: what one backup is: which time it holds, on which one it builds, and its files.
 //
 //   20010203T040500.123456Z/        one backup, named by its time
-//     data-000001, data-000002 ..   versions by key (data_file.h), all files together in order
+//     data-000001-RUN ..            versions by key (data_file.h), all files together in order
 //     UNFINISHED                    the manifest while it is written; says where to go on
 //     MANIFEST                      comes last: without it there is no backup
+//     DISCARDED                     an unfinished backup that is being removed
 //
 // A full backup holds the values that were seen at `upto`. One that builds on another holds every
 // version since that one's `settled`, so that any time in between can be restored.
@@ -55,6 +56,7 @@ struct Manifest {
 
 inline constexpr char kManifest[] = "MANIFEST";
 inline constexpr char kUnfinishedManifest[] = "UNFINISHED";
+inline constexpr char kDiscarded[] = "DISCARDED";
 
 // All finished backups, the oldest first, or all that are not finished. Those whose manifests are
 // damaged are left out, and `damaged` says why of each.

@@ -16,11 +16,13 @@ class Place {
   virtual ~Place() = default;
   // Replaces an object of that name. Durable on return.
   virtual absl::Status Write(const std::string& name, std::string_view bytes) = 0;
+  // As Write, but returns AlreadyExists if there is an object of that name, and leaves it.
+  virtual absl::Status Create(const std::string& name, std::string_view bytes) = 0;
   // NotFound where there is none.
   virtual absl::StatusOr<std::string> Read(const std::string& name) = 0;
   // All names, in order.
   virtual absl::StatusOr<std::vector<std::string>> List() = 0;
-  // No error where there is none.
+  // No error where there is none. Durable on return.
   virtual absl::Status Remove(const std::string& name) = 0;
 };
 

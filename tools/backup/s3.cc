@@ -112,6 +112,14 @@ class S3Place final : public Place {
   absl::Status Write(const std::string& name, std::string_view bytes) override {
     return Call("PUT", name, {}, bytes).status();
   }
+  absl::Status Create(const std::string& name, std::string_view bytes) override {
+    const absl::Status status = Call("PUT", name, {}, bytes, "If-None-Match: *").status();
+    if (!absl::IsUnimplemented(status)) return status;
+    // The store has no conditional writes.
+    const absl::Status read = Read(name).status();
+    if (read.ok()) return absl::AlreadyExistsError(name + " exists");
+    return absl::IsNotFound(read) ? Write(name, bytes) : read;
+  }
   absl::StatusOr<std::string> Read(const std::string& name) override {
     return Call("GET", name, {}, {});
   }
@@ -153,8 +161,9 @@ class S3Place final : public Place {
   }
 
   absl::StatusOr<Response> TryCall(const char* method, const std::string& url,
-                                   std::string_view body) const {
+                                   std::string_view body, const char* condition) const {
     Request request;
+    if (condition != nullptr) request.AddHeader(condition);
     const std::string user = address_.key_id + ":" + address_.secret;
     const std::string signature = "aws:amz:" + address_.region + ":s3";
     request.AddHeader("x-amz-content-sha256: " + absl::BytesToHexString(auth::Sha256(body)));
@@ -182,19 +191,30 @@ class S3Place final : public Place {
 
   // The body of the answer. What may pass is tried again.
   absl::StatusOr<std::string> Call(const char* method, const std::optional<std::string>& name,
-                                   const Query& query, std::string_view body) const {
+                                   const Query& query, std::string_view body,
+                                   const char* condition = nullptr) const {
     const std::string url = UrlOf(name, query);
     auto pause = kFirstPause;
     for (int attempt = 1;; ++attempt, pause *= 2) {
-      absl::StatusOr<Response> response = TryCall(method, url, body);
+      absl::StatusOr<Response> response = TryCall(method, url, body, condition);
       constexpr long kOk = 200;
       constexpr long kEndOfOk = 300;
+      constexpr long kConflict = 409;
+      constexpr long kPreconditionFailed = 412;
       constexpr long kTooManyRequests = 429;
+      constexpr long kNotImplemented = 501;
       constexpr long kServerErrors = 500;
       if (response.ok() && response->status >= kOk && response->status < kEndOfOk) {
         return std::move(response->body);
       }
+      if (response.ok() && condition != nullptr) {
+        if (response->status == kPreconditionFailed)
+          return absl::AlreadyExistsError(url + " exists");
+        if (response->status == kNotImplemented) return absl::UnimplementedError(condition);
+      }
+      // kConflict: another conditional write of that object is in flight.
       const bool passes = !response.ok() || response->status >= kServerErrors ||
+                          (response->status == kConflict && condition != nullptr) ||
                           response->status == kTooManyRequests;
       if (!passes || attempt == kAttemptsMax) return Explain(url, response);
       std::this_thread::sleep_for(pause);

@@ -11,12 +11,14 @@
 
 #include "backup/data_file.h"
 #include "base/checksum.h"
+#include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 
 namespace steno::backup {
 namespace {
 
+using Names = std::set<std::string>;
 using SteadyClock = std::chrono::steady_clock;
 
 constexpr auto kPause = std::chrono::seconds(1);
@@ -40,7 +42,7 @@ class Taker {
       if (!cut_off_ || beginning == kBeginningsMax) return status;
       events_.on_remark(fmt::format("{}: beginning anew{}", std::string(status.message()),
                                     manifest_.full() ? "" : ", with a full backup"));
-      RETURN_IF_ERROR(Discard(manifest_));
+      if (!manifest_.upto.empty()) Warn(Discard(manifest_));
       manifest_ = NewManifest();
       next_manifest_ = 0;
     }
@@ -76,10 +78,16 @@ class Taker {
     ASSIGN_OR_RETURN(const std::vector<Manifest> unfinished,
                      ReadManifests(place_, false, &damaged));
     for (const std::string& why : damaged) events_.on_remark(why);
+    ASSIGN_OR_RETURN(const Names names, ListNames());
+    for (const Manifest& other : finished) Warn(RemoveLeftovers(other, names));
     for (const Manifest& other : unfinished) {
-      if (other.cluster != options_.cluster || other.after != manifest_.after) continue;
-      manifest_ = other;
-      events_.on_remark("going on with the backup as of " + FormatTime(other.upto));
+      if (other.cluster != options_.cluster || names.contains(Path(other, kManifest))) continue;
+      if (!CheckComplete(other, names).ok()) {
+        Warn(Discard(other));
+      } else if (other.after == manifest_.after) {
+        manifest_ = other;
+        events_.on_remark("going on with the backup as of " + FormatTime(other.upto));
+      }
     }
     return absl::OkStatus();
   }
@@ -124,7 +132,7 @@ class Taker {
 
   absl::Status WriteData(const std::string& versions) {
     if (!versions.empty()) {
-      DataFile file{.name = fmt::format("data-{:06}", manifest_.files.size() + 1)};
+      DataFile file{.name = fmt::format("data-{:06}-{:012x}", manifest_.files.size() + 1, run_)};
       kv::VersionReader reader(versions);
       for (kv::KeyVersion version; reader.Next(&version);) ++file.versions;
       if (reader.damaged()) return absl::InternalError("the node has sent damaged versions");
@@ -143,24 +151,84 @@ class Taker {
   }
 
   absl::Status Finish() {
-    ASSIGN_OR_RETURN(const std::vector<std::string> names, place_->List());
-    const std::set<std::string> there(names.begin(), names.end());
-    for (const DataFile& file : manifest_.files) {
-      if (there.contains(Path(manifest_, file.name))) continue;
-      return absl::DataLossError(Path(manifest_, file.name) + " was removed meanwhile");
+    const std::string path = Path(manifest_, kManifest);
+    ASSIGN_OR_RETURN(Names names, ListNames());
+    absl::Status created = absl::AlreadyExistsError(path);
+    if (!names.contains(path)) {
+      RETURN_IF_ERROR(CheckComplete(manifest_, names));
+      manifest_.resume.clear();
+      created = place_->Create(path, manifest_.Encode());
     }
-    manifest_.resume.clear();
-    RETURN_IF_ERROR(place_->Write(Path(manifest_, kManifest), manifest_.Encode()));
-    return place_->Remove(Path(manifest_, kUnfinishedManifest));
+    if (absl::IsAlreadyExists(created)) {
+      // Another run has finished this backup, or an attempt of this one whose answer was lost.
+      ASSIGN_OR_RETURN(const std::string text, place_->Read(path));
+      ASSIGN_OR_RETURN(manifest_, Manifest::Decode(text));
+    } else {
+      RETURN_IF_ERROR(created);
+    }
+    // The marker first: it goes only after the files.
+    const absl::Status marker = place_->Read(Path(manifest_, kDiscarded)).status();
+    if (!marker.ok() && !absl::IsNotFound(marker)) return marker;
+    ASSIGN_OR_RETURN(names, ListNames());
+    if (marker.ok()) names.insert(Path(manifest_, kDiscarded));
+    if (const absl::Status complete = CheckComplete(manifest_, names); !complete.ok()) {
+      if (created.ok()) Warn(place_->Remove(path));
+      return complete;
+    }
+    // Files that it does not list may be those of a run that goes on. The next run removes them.
+    Warn(place_->Remove(Path(manifest_, kUnfinishedManifest)));
+    return absl::OkStatus();
   }
 
-  // The manifest goes last: what is left of it is known until then.
-  absl::Status Discard(const Manifest& manifest) {
-    for (const DataFile& file : manifest.files) {
-      RETURN_IF_ERROR(place_->Remove(Path(manifest, file.name)));
+  static absl::Status CheckComplete(const Manifest& manifest, const Names& names) {
+    if (names.contains(Path(manifest, kDiscarded))) {
+      return absl::AbortedError("another run has discarded the backup " + manifest.Name());
     }
-    if (manifest.upto.empty()) return absl::OkStatus();
-    return place_->Remove(Path(manifest, kUnfinishedManifest));
+    for (const DataFile& file : manifest.files) {
+      if (names.contains(Path(manifest, file.name))) continue;
+      return absl::DataLossError(Path(manifest, file.name) + " was removed meanwhile");
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status Discard(const Manifest& manifest) {
+    const std::string marker = Path(manifest, kDiscarded);
+    RETURN_IF_ERROR(place_->Write(marker, "discarded\n"));
+    ASSIGN_OR_RETURN(const Names names, ListNames());
+    if (!names.contains(Path(manifest, kManifest))) {
+      RETURN_IF_ERROR(RemoveDataFiles(manifest, names, /*keep=*/{}));
+      RETURN_IF_ERROR(place_->Remove(Path(manifest, kUnfinishedManifest)));
+    }
+    return place_->Remove(marker);
+  }
+
+  // Removes what interrupted or slower runs have left beside a finished backup.
+  absl::Status RemoveLeftovers(const Manifest& finished, const Names& names) {
+    Names listed;
+    for (const DataFile& file : finished.files) listed.insert(Path(finished, file.name));
+    RETURN_IF_ERROR(RemoveDataFiles(finished, names, listed));
+    const std::string unfinished = Path(finished, kUnfinishedManifest);
+    return names.contains(unfinished) ? place_->Remove(unfinished) : absl::OkStatus();
+  }
+
+  absl::Status RemoveDataFiles(const Manifest& manifest, const Names& names, const Names& keep) {
+    const std::string prefix = Path(manifest, "data-");
+    for (auto it = names.lower_bound(prefix); it != names.end() && it->starts_with(prefix); ++it) {
+      if (!keep.contains(*it)) RETURN_IF_ERROR(place_->Remove(*it));
+    }
+    return absl::OkStatus();
+  }
+
+  // A failed cleanup wastes space and nothing else. Some stores allow no deletion at all.
+  void Warn(const absl::Status& cleanup) {
+    if (cleanup.ok() || std::exchange(warned_, true)) return;
+    events_.on_remark("warning: unneeded files were not removed: " +
+                      std::string(cleanup.message()));
+  }
+
+  absl::StatusOr<Names> ListNames() {
+    ASSIGN_OR_RETURN(const std::vector<std::string> names, place_->List());
+    return Names(names.begin(), names.end());
   }
 
   static std::string Path(const Manifest& manifest, std::string_view name) {
@@ -171,6 +239,8 @@ class Taker {
   const Source& source_;
   const TakeOptions& options_;
   const TakeEvents& events_;
+  const uint64_t run_ = Rng::FromEntropy().Next() >> 16;
+  bool warned_ = false;
   Manifest manifest_;
   size_t next_manifest_ = 0;  // files that there are when it is written next
   // The cluster cannot go on as of the backup's time. A place that refuses is no such reason: what

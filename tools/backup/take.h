@@ -2,6 +2,11 @@
 //
 // Whatever ends it in the middle, the next one goes on where it was, at the same time, as long as
 // the cluster has not collected what was to be read.
+//
+// A run cannot tell an interrupted backup from one that is still running, so two runs may work in
+// one directory. Each names its files for itself, and the first MANIFEST wins. A run that finishes
+// writes MANIFEST and then looks for DISCARDED; a run that discards writes DISCARDED and then looks
+// for MANIFEST. So at least one of them sees the other, and no finished backup loses a file.
 #pragma once
 
 #include <cstdint>

@@ -459,13 +459,13 @@ TEST(Manifest, ReadsWhatItWrites) {
   }
 }
 
-TEST(Times, AreReadAsTheEndOfWhatIsNamed) {
+TEST(Times, AreReadAsInSql) {
   const kv::Timestamp time = kv::Timestamp::FromWall(981'173'100'123'456, 7);
   EXPECT_EQ(FormatTime(time), "2001-02-03 04:05:00.123456Z");
   EXPECT_GE(*ParseTime(FormatTime(time)), time);
   EXPECT_LT(*ParseTime(FormatTime(time)), time.Plus(1));
-  EXPECT_EQ(FormatTime(*ParseTime("2001-02-03 05:05+01:00")), "2001-02-03 04:05:59.999999Z");
-  EXPECT_EQ(FormatTime(*ParseTime("2001-02-03")), "2001-02-03 23:59:59.999999Z");
+  EXPECT_EQ(FormatTime(*ParseTime("2001-02-03 05:05+01:00")), "2001-02-03 04:05:00Z");
+  EXPECT_EQ(FormatTime(*ParseTime("2001-02-03")), "2001-02-03 00:00:00Z");
   EXPECT_FALSE(ParseTime("yesterday").ok());
 }
 

@@ -127,21 +127,14 @@ std::string FormatTime(kv::Timestamp time) {
 }
 
 absl::StatusOr<kv::Timestamp> ParseTime(std::string_view text) {
-  struct Form {
-    const char* format;
-    absl::Duration length;
-  };
-  const Form forms[] = {{"%Y-%m-%d%ET%H:%M:%E*S%Ez", absl::Microseconds(1)},
-                        {"%Y-%m-%d %H:%M:%E*S%Ez", absl::Microseconds(1)},
-                        {"%Y-%m-%d %H:%M:%E*S", absl::Microseconds(1)},
-                        {"%Y-%m-%d %H:%M%Ez", absl::Minutes(1)},
-                        {"%Y-%m-%d %H:%M", absl::Minutes(1)},
-                        {"%Y-%m-%d", absl::Hours(24)}};
   const absl::string_view value(text.data(), text.size());
-  for (const Form& form : forms) {
+  for (const char* format :
+       {"%Y-%m-%d%ET%H:%M:%E*S%Ez", "%Y-%m-%d %H:%M:%E*S%Ez", "%Y-%m-%d %H:%M:%E*S",
+        "%Y-%m-%d%ET%H:%M%Ez", "%Y-%m-%d %H:%M%Ez", "%Y-%m-%d %H:%M", "%Y-%m-%d"}) {
     absl::Time time;
-    if (!absl::ParseTime(form.format, value, absl::UTCTimeZone(), &time, nullptr)) continue;
-    return kv::Timestamp::FromWall(absl::ToUnixMicros(time + form.length)).Prev();
+    if (!absl::ParseTime(format, value, absl::UTCTimeZone(), &time, nullptr)) continue;
+    // With every logical tick of that microsecond.
+    return kv::Timestamp::FromWall(absl::ToUnixMicros(time) + 1).Prev();
   }
   return absl::InvalidArgumentError(
       fmt::format("\"{}\" is no time such as \"2001-02-03 04:05Z\"", text));

@@ -65,8 +65,7 @@ absl::StatusOr<std::vector<Manifest>> ReadManifests(Place* place, bool finished,
 
 // "2001-02-03 04:05:00.123456Z"
 std::string FormatTime(kv::Timestamp time);
-// Reads what FormatTime gives, with fewer digits or without time too: the end of what is named, so
-// that "2001-02-03" is its last moment.
+// Reads what FormatTime returns. As in SQL, fields that are left out are zero.
 absl::StatusOr<kv::Timestamp> ParseTime(std::string_view text);
 
 }  // namespace steno::backup

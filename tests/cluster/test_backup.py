@@ -201,7 +201,8 @@ class BackupTest(unittest.TestCase):
             CREATE INDEX by_total ON "my shop"."Order" (total DESC) WHERE how = 'glad';
             INSERT INTO "my shop"."Order" (owner, note, how, total, tags) VALUES
                 (1, DEFAULT, 'glad', 1.5, '{a,"b c"}'), (2, E'\\\\N\n', 'sad', 20, NULL),
-                (3, NULL, NULL, NULL, '{}')""")
+                (3, NULL, NULL, NULL, '{}');
+            ALTER TABLE "my shop"."Order" ADD CHECK (total < 10) NOT VALID""")
         steno(self.cluster.nodes[0], "backup", f"--to={self.place}")
         rows = 'SELECT * FROM "my shop".{} ORDER BY id'
         before = self.cluster.sql(rows.format('"Order"'))
@@ -217,7 +218,7 @@ class BackupTest(unittest.TestCase):
         self.assertEqual(before, self.cluster.sql(rows.format("old_order")))
         self.assertEqual("4|4", self.cluster.sql(
             "INSERT INTO \"my shop\".old_order (total) VALUES (1) RETURNING id, number"))
-        for wrong, state in (("(total) VALUES (0)", "23514"),
+        for wrong, state in (("(total) VALUES (0)", "23514"), ("(total) VALUES (20)", "23514"),
                              ("(owner, note) VALUES (1, E'a\\tb')", "23505")):
             with self.assertRaises(c.SqlError) as error:
                 self.cluster.sql(f'INSERT INTO "my shop".old_order {wrong}')

@@ -235,7 +235,13 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     const auto text = names_->catalog().ConstraintDefinition(constraint.oid, false);
     // Under a new name the indexes of constraints need new ones too, which the cluster chooses.
     const std::string name = renamed ? "" : "CONSTRAINT " + QuoteIdentifier(constraint.name) + " ";
-    if (text.has_value()) parts.push_back(name + *text);
+    if (!text.has_value()) continue;
+    if (constraint.validated) {
+      parts.push_back(name + *text);
+    } else {
+      // The rows of the backup may violate it.
+      unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, *text));
+    }
   }
   before_.push_back(
       fmt::format("CREATE TABLE {} (\n  {}\n)", name_, absl::StrJoin(parts, ",\n  ")));
@@ -290,7 +296,7 @@ std::string TableDefinition::Copy() const {
 }
 
 std::vector<std::string> TableDefinition::After() const {
-  std::vector<std::string> statements;
+  std::vector<std::string> statements = unvalidated_;
   for (const Sequence& sequence : sequences_) {
     statements.push_back(fmt::format("SELECT setval({}, {}, {})", sequence.name,
                                      sequence.value.last, sequence.value.is_called));

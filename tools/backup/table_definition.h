@@ -73,6 +73,7 @@ class TableDefinition {
   std::string database_;
   std::string name_;
   std::vector<std::string> before_;
+  std::vector<std::string> unvalidated_;  // statements that add NOT VALID checks
   std::vector<std::string> remarks_;
   std::vector<Sequence> sequences_;
   std::vector<int> ordinals_;  // of the columns that rows have values for

@@ -40,6 +40,22 @@ Task<bool> NothingDropped(kv::Db* db) {
   co_return page.has_value() && page->rows.rows.empty();
 }
 
+Task<bool> CheckDatabase(SqlConnection* sql, std::vector<std::string>* problems) {
+  sql->UsePrepared(false);
+  const SqlAnswer answer = co_await sql->Run("CHECK DATABASE");
+  problems->clear();
+  if (!answer.has_value()) {
+    problems->push_back("CHECK DATABASE fails: " + answer.error().message);
+    co_return false;
+  }
+  for (const auto& row : answer->rows) {
+    std::string problem = "CHECK DATABASE finds:";
+    for (const std::optional<std::string>& value : row) problem += " " + value.value_or("");
+    problems->push_back(std::move(problem));
+  }
+  co_return true;
+}
+
 Task<bool> KnowsRanges(kv::Db* db, std::vector<store::RangeStatus> ranges) {
   for (const store::RangeStatus& status : ranges) {
     const auto known = co_await txn::ReadRange(db, status.descriptor.span.start);
@@ -150,6 +166,15 @@ std::vector<std::string> Convergence::WaitForDroppedRows() {
   if (RunUntilTrue(first(), nothing, scheduler_->now_ns() + kRecoveryNs)) return {};
   return {fmt::format("what was dropped is not cleared {} s after all faults were over",
                       kRecoveryNs / kNsPerSecond)};
+}
+
+std::vector<std::string> Convergence::CheckTables() {
+  // An attempt that runs into the deadline outlives this call.
+  const auto problems =
+      std::make_shared<std::vector<std::string>>(1, "CHECK DATABASE does not end");
+  auto check = [problems](Gateway gateway) { return CheckDatabase(gateway.sql, problems.get()); };
+  RunUntilTrue(first(), check, scheduler_->now_ns() + kRecoveryNs);
+  return *problems;
 }
 
 std::vector<std::string> Convergence::WaitForCommits() {

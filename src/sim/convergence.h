@@ -34,6 +34,8 @@ class Convergence {
   // The rows of what was dropped go, whatever became of the gateways that dropped it; else what is
   // wrong.
   std::vector<std::string> WaitForDroppedRows();
+  // Returns where indexes, unique keys and foreign keys disagree with the rows.
+  std::vector<std::string> CheckTables();
   // Transactions over several ranges leave neither intents nor records; else what they have left.
   std::vector<std::string> WaitForCommits();
   // The cluster's own map says of each range what that is; else what is wrong.

@@ -249,6 +249,7 @@ class Run {
       }
       for (std::string& what : workload->Check()) Violation(std::move(what));
     }
+    for (std::string& what : convergence.CheckTables()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForDroppedRows()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForMap()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForCommits()) Violation(std::move(what));

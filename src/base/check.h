@@ -1,6 +1,10 @@
 // CHECK: an invariant whose failure is a bug in Steno. It stays on in release builds, because a
 // database that goes on after a broken invariant writes wrong data with a straight face.
 //
+// A failed CHECK ends the process, with one exception: in SQL code that is working on a statement
+// it ends only that statement, with XX000 (base/statement_context.h). The statement's writes are
+// still buffered then, and go with its transaction.
+//
 //   CHECK(index > 0) << "index=" << index;
 //   CHECK_EQ(a, b);
 //   DCHECK(expensive());            // debug and sanitizer builds only
@@ -13,14 +17,15 @@
 
 namespace steno {
 
-// Collects the message of a failed check and ends the process in its destructor.
+// Collects the message of a failed check and aborts or throws in its destructor.
 class CheckFailure {
  public:
   CheckFailure(const char* file, int line, const char* condition);
-  [[noreturn]] ~CheckFailure();
+  [[noreturn]] ~CheckFailure() noexcept(false);
   std::ostream& stream() { return stream_; }
 
  private:
+  const char* const file_;
   std::ostringstream stream_;
 };
 

@@ -4,10 +4,10 @@
 
 namespace steno {
 
-bool MemoryPool::TryTake(int64_t bytes) {
+bool MemoryPool::TryTakeWithin(int64_t bytes, int64_t limit_bytes) {
   int64_t used = used_bytes();
   do {
-    if (bytes > limit_bytes_ - used) return false;
+    if (bytes > limit_bytes - used) return false;
   } while (!used_bytes_.compare_exchange_weak(used, used + bytes, std::memory_order_relaxed));
   return true;
 }
@@ -19,6 +19,13 @@ MemoryShare::~MemoryShare() {
 void MemoryShare::DrawOn(MemoryPool* pool) {
   CHECK(taken_bytes_ == 0);
   pool_ = pool;
+}
+
+bool MemoryShare::Add(int64_t bytes) {
+  if (pool_ == nullptr) return true;
+  if (!pool_->TryTake(bytes)) return false;
+  taken_bytes_ += bytes;
+  return true;
 }
 
 bool MemoryShare::Resize(int64_t bytes) {

@@ -21,12 +21,18 @@ class MemoryPool {
   MemoryPool(const MemoryPool&) = delete;
 
   // Takes all of it or nothing.
-  bool TryTake(int64_t bytes);
+  bool TryTake(int64_t bytes) { return TryTakeWithin(bytes, limit_bytes_); }
+  // The same up to overdraft_limit_bytes(), for memory that cannot be spilled. Sorts and joins fill
+  // the pool before they spill, and must not make every large value fail meanwhile.
+  bool TryOverdraw(int64_t bytes) { return TryTakeWithin(bytes, overdraft_limit_bytes()); }
+  int64_t overdraft_limit_bytes() const { return limit_bytes_ + limit_bytes_ / 2; }
   void GiveBack(int64_t bytes) { used_bytes_.fetch_sub(bytes, std::memory_order_relaxed); }
   int64_t used_bytes() const { return used_bytes_.load(std::memory_order_relaxed); }
   int64_t limit_bytes() const { return limit_bytes_; }
 
  private:
+  bool TryTakeWithin(int64_t bytes, int64_t limit_bytes);
+
   const int64_t limit_bytes_;
   std::atomic<int64_t> used_bytes_ = 0;
 };
@@ -48,6 +54,9 @@ class MemoryShare {
   // Its holder keeps `bytes` now. False if the pool does not have them: then the share is as it
   // was.
   bool Resize(int64_t bytes);
+  // Charges exactly `bytes` more, for a holder that is one of very many small ones. Returns false
+  // if the pool does not have them. Resize must not be called afterwards.
+  bool Add(int64_t bytes);
   // The pool's limit; 0 without a pool.
   int64_t limit_bytes() const { return pool_ == nullptr ? 0 : pool_->limit_bytes(); }
 

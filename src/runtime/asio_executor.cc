@@ -14,6 +14,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
 #include "base/check.h"
+#include "base/crash_report.h"
 #include "runtime/event.h"
 
 namespace steno {
@@ -118,7 +119,10 @@ struct AsioExecutor::Impl {
 };
 
 void AsioExecutor::Impl::AddThread() {
-  threads.emplace_back([this] { Work(); });
+  threads.emplace_back([this] {
+    const CrashHandlerStack handler_stack;
+    Work();
+  });
 }
 
 bool AsioExecutor::Impl::NeedsThread() {

@@ -18,7 +18,7 @@ void WaitAMoment() {
 
 }  // namespace
 
-void Strand::Dispatch(Work work) {
+void Strand::Dispatch(Work work) noexcept {
   {
     absl::MutexLock lock(&mu_);
     if (owned_) {
@@ -31,7 +31,7 @@ void Strand::Dispatch(Work work) {
   Drain();
 }
 
-bool Strand::TryRun(absl::FunctionRef<void()> work) {
+bool Strand::TryRun(absl::FunctionRef<void()> work) noexcept {
   // Most work there takes a microsecond or two, and any other way to wait takes longer.
   constexpr int kLooksMax = 10;
   for (int looks = 1;; ++looks) {

@@ -6,7 +6,8 @@
 // State that only a strand's work touches needs no lock. Running in place when idle saves the two
 // thread hops that a queue would cost a request that meets no other. A thread drains at most
 // kDrainMax queued pieces before it hands the rest to the executor, so that no caller is kept.
-// Thread-safe. Work must not block.
+// Thread-safe. Work must not block. An exception in it ends the process, even on the thread of a
+// statement, because the strand's state is shared.
 #pragma once
 
 #include <deque>
@@ -24,10 +25,10 @@ class Strand {
   explicit Strand(Executor* executor) : executor_(executor) {}
 
   // Runs `work` before returning if the strand is idle, else queues it.
-  void Dispatch(Work work);
+  void Dispatch(Work work) noexcept;
   // Runs `work` before returning, unless others keep the strand busy for longer than a moment: then
   // gives false, and it does not run.
-  bool TryRun(absl::FunctionRef<void()> work);
+  bool TryRun(absl::FunctionRef<void()> work) noexcept;
   // Queues `work`; never runs it before returning.
   void Post(Work work);
 

@@ -67,6 +67,29 @@ Root RunRoot(Task<void> task) {
 
 }  // namespace
 
+void task_internal::DieOfException() noexcept {
+  const char* what = "";
+  try {
+    throw;
+  } catch (const std::exception& exception) {
+    what = exception.what();
+  } catch (...) {
+    what = "not a std::exception";
+  }
+  CheckFailure(__FILE__, __LINE__, "an exception left a Task:").stream() << what;
+  __builtin_unreachable();
+}
+
+std::exception_ptr task_internal::CurrentStatementFault() noexcept {
+  try {
+    throw;
+  } catch (const StatementFault&) {
+    return std::current_exception();
+  } catch (...) {
+    DieOfException();
+  }
+}
+
 Task<void> Sleep(int64_t delay_ns) {
   Executor* executor = co_await CurrentExecutor{};
   Promise<bool> done;
@@ -84,6 +107,8 @@ Task<void> Yield() {
 TaskScope::TaskScope() : roots_(std::make_shared<Roots>()) {}
 
 TaskScope::~TaskScope() {
+  // The destroyed frames restore the contexts that they had paused.
+  const StatementContext::Pause pause;
   for (;;) {
     Link* first;
     {
@@ -115,6 +140,8 @@ void TaskScope::Spawn(Executor* executor, Task<void> task) {
 }
 
 void TaskScope::Start(Executor* executor, Task<void> task) {
+  // The root may outlive the caller's statement.
+  const StatementContext::Pause pause;
   MakeRoot(executor, std::move(task)).resume();
 }
 

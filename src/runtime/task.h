@@ -15,13 +15,18 @@
 // frames that are suspended in it, which is how the simulator crashes a node; it is only allowed
 // while none of them runs and none of their resumptions is queued on a live executor.
 //
-// Exceptions do not cross a Task: an escaped one ends the process. ADR 0002 says why not Asio's.
+// An exception that escapes from a Task ends the process, except in SQL code:
+//   - If ErrorOfException(const T*) is declared, as it is for SqlResult, the task returns its
+//     result. Callers see an ordinary error and run their ordinary error handling.
+//   - Otherwise a StatementFault is thrown again in the awaiting coroutine.
+// ADR 0002 says why this is not Asio's coroutine type.
 // Thread-safety: Promise and TaskScope are thread-safe; one Task is used by one thread at a time.
 #pragma once
 
 #include <coroutine>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <type_traits>
@@ -30,6 +35,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "base/check.h"
+#include "base/statement_context.h"
 #include "runtime/executor.h"
 #include "runtime/frame_pool.h"
 
@@ -39,6 +45,11 @@ template <typename T>
 class [[nodiscard]] Task;
 
 namespace task_internal {
+
+// Both are called in a catch block.
+[[noreturn]] void DieOfException() noexcept;
+// Returns the exception if it is a StatementFault, and ends the process otherwise.
+std::exception_ptr CurrentStatementFault() noexcept;
 
 struct PromiseBase {
   std::coroutine_handle<> continuation;
@@ -57,25 +68,55 @@ struct PromiseBase {
   };
   std::suspend_always initial_suspend() noexcept { return {}; }
   FinalAwaiter final_suspend() noexcept { return {}; }
-  void unhandled_exception() { CHECK(false) << "an exception left a Task"; }
+  void unhandled_exception() { DieOfException(); }
 };
+
+struct PassesFaults {
+  std::exception_ptr fault;
+
+  void Keep() { fault = CurrentStatementFault(); }
+  void Rethrow() const {
+    if (fault) std::rethrow_exception(fault);
+  }
+};
+struct ConvertsFaults {
+  void Rethrow() const {}
+};
+
+template <typename T>
+concept HoldsErrors = requires(const T* result) { ErrorOfException(result); };
 
 template <typename T>
 struct TaskPromise : PromiseBase {
   std::optional<T> value;
+  [[no_unique_address]] std::conditional_t<HoldsErrors<T>, ConvertsFaults, PassesFaults> faults;
+
   Task<T> get_return_object();
   template <typename U>
   void return_value(U&& v) {
     value.emplace(std::forward<U>(v));
   }
-  T Take() { return *std::move(value); }
+  void unhandled_exception() {
+    if constexpr (HoldsErrors<T>) {
+      value.emplace(ErrorOfException(static_cast<const T*>(nullptr)));
+    } else {
+      faults.Keep();
+    }
+  }
+  T Take() {
+    faults.Rethrow();
+    return *std::move(value);
+  }
 };
 
 template <>
 struct TaskPromise<void> : PromiseBase {
+  PassesFaults faults;
+
   Task<void> get_return_object();
   void return_void() {}
-  void Take() {}
+  void unhandled_exception() { faults.Keep(); }
+  void Take() { faults.Rethrow(); }
 };
 
 }  // namespace task_internal
@@ -173,6 +214,7 @@ class [[nodiscard]] Future {
 
    private:
     std::shared_ptr<task_internal::FutureState<T>> state_;
+    StatementContext::Pause pause_;
   };
   Awaiter operator co_await() && { return Awaiter(std::move(state_)); }
 

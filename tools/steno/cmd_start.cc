@@ -9,6 +9,7 @@
 #include <string>
 
 #include "absl/strings/str_split.h"
+#include "base/crash_report.h"
 #include "base/log.h"
 #include "manual/manual.h"
 #include "server/server.h"
@@ -131,6 +132,7 @@ void WarnOfMisspeltVariables(const CLI::App& app) {
 
 int Run(const CLI::App& app, StartFlags* flags) {
   InitLog({.level = LogLevels().at(flags->log_level), .file = flags->log_file});
+  InstallCrashHandler(flags->log_file);
   WarnOfMisspeltVariables(app);
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
   // Blocked before any thread starts, so that only sigwait below sees them.

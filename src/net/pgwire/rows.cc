@@ -6,6 +6,7 @@
 
 #include "sql/types/collation.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 #include "sql/types/type.h"
 
@@ -65,12 +66,15 @@ sql::SqlStatus WriteValues(size_t columns, Value value, Type type, const ResultF
       continue;
     }
     writer->BeginValue();
-    if (formats.of(i) == WireFormat::kBinary) {
+    // An exception must not leave half a message in the buffer.
+    sql::SqlStatus printed = sql::Contain([&]() -> sql::SqlStatus {
+      if (formats.of(i) != WireFormat::kBinary) {
+        return sql::AppendText(type(i), datum, settings, &buffer);
+      }
       sql::AppendBinary(type(i), datum, settings, &buffer);
-    } else {
-      sql::SqlStatus printed = sql::AppendText(type(i), datum, settings, &buffer);
-      if (!printed.has_value()) return refuse(std::move(printed).error());
-    }
+      return {};
+    });
+    if (!printed.has_value()) return refuse(std::move(printed).error());
     if (is_long()) return refuse(TooLong());
     writer->EndValue();
   }

@@ -27,6 +27,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/statement_context.h"
 #include "runtime/poller.h"
 
 namespace steno {
@@ -122,6 +123,7 @@ class Socket::ReadAwaiter final : private Poller::Waiter {
   size_t size_;
   bool peeks_;
   ssize_t result_ = -1;
+  StatementContext::Pause pause_;
 };
 
 class Socket::WritableAwaiter final : private Poller::Waiter {
@@ -140,6 +142,7 @@ class Socket::WritableAwaiter final : private Poller::Waiter {
 
   Socket* socket_;
   std::coroutine_handle<> waiter_;
+  StatementContext::Pause pause_;
 };
 
 class Socket::WriteAwaiter final : private Poller::Waiter {
@@ -166,6 +169,7 @@ class Socket::WriteAwaiter final : private Poller::Waiter {
   std::coroutine_handle<> waiter_;
   std::string_view bytes_;
   bool sent_ = false;
+  StatementContext::Pause pause_;
 };
 
 class Listener {
@@ -210,6 +214,7 @@ class Listener::AcceptAwaiter {
   friend class Listener;
   Listener* listener_;
   std::unique_ptr<Socket> socket_;
+  StatementContext::Pause pause_;
 };
 
 // One attempt to connect.
@@ -249,6 +254,7 @@ class Connector::ConnectAwaiter {
   std::string address_;
   int64_t timeout_ms_;
   absl::StatusOr<std::unique_ptr<Socket>> result_;
+  StatementContext::Pause pause_;
 };
 
 inline Socket::ReadAwaiter Socket::Read(char* data, size_t size) {

@@ -10,6 +10,7 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/with_ties.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -23,6 +24,7 @@ bool NamesOutput(const ast::ColumnRef& e) {
 
 SqlResult<BoundQuery> QueryBinder::BindQuery(const ast::Query& query, const Scope* parent,
                                              Options options) {
+  AbortIfCancelled();
   RETURN_IF_ERROR(CheckColumnCount(query.order_by.size()));
   ASSIGN_OR_RETURN(const size_t pushed, PushWith(query.with, parent));
   SqlResult<BoundQuery> bound = [&]() -> SqlResult<BoundQuery> {

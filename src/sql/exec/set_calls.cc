@@ -5,11 +5,13 @@
 #include "base/status_macros.h"
 #include "sql/exec/routines.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 
 SqlStatus SetCalls::Open(std::span<const Datum> input, EvalContext& context) {
   running_.clear();
+  const EvaluationScope scope;
   for (const Call& call : calls_) {
     Running& running = running_.emplace_back();
     const Expr& expr = *call.expr;

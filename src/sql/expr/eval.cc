@@ -12,6 +12,7 @@
 #include "sql/expr/row_in.h"
 #include "sql/expr/wide_values.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -158,6 +159,7 @@ void FillInSteps(const Expr& e, const Batch& input, EvalContext& context, ArrayL
 }  // namespace
 
 SqlStatus Evaluate(const Expr& expr, const Batch& input, EvalContext& context, Column* out) {
+  const EvaluationScope scope;
   out->set_type(expr.type);
   if (input.rows() == 1) {
     out->Append(EvalNode(expr, BatchRow{input, 0}, context));
@@ -176,12 +178,14 @@ SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row,
 
 SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row, EvalContext& context,
                              ArrayLookups* lookups) {
+  const EvaluationScope scope;
   Datum value = EvalNode(expr, BatchRow{input, row}, context, lookups);
   if (context.failed) return TakeError(context);
   return value;
 }
 
 SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalContext& context) {
+  const EvaluationScope scope;
   Datum value = EvalNode(expr, row, context);
   if (context.failed) return TakeError(context);
   return value;
@@ -189,6 +193,7 @@ SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalCo
 
 SqlResult<Datum> EvaluateOn(const Expr& expr, std::span<const Datum> row, EvalContext& context,
                             ArrayLookups* lookups) {
+  const EvaluationScope scope;
   Datum value = EvalNode(expr, row, context, lookups);
   if (context.failed) return TakeError(context);
   return value;
@@ -206,6 +211,7 @@ SqlResult<std::vector<uint32_t>> EvaluateFilter(const Expr& predicate, const Bat
 
 SqlResult<std::vector<uint32_t>> EvaluateFilter(const Expr& predicate, const Batch& input,
                                                 EvalContext& context, ArrayLookups* lookups) {
+  const EvaluationScope scope;
   std::vector<uint32_t> selected;
   const auto keep = [&](const Datum& value, size_t row) {
     if (!value.is_null() && value.as_bool()) selected.push_back(static_cast<uint32_t>(row));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -88,6 +89,7 @@ void PhysicalBuilder::EstimateCosts() {
 }
 
 BuiltNode PhysicalBuilder::BuildNode(const LogicalNode& node, const Demand& demand) {
+  AbortIfCancelled();
   switch (node.kind) {
     case LogicalKind::kScan:
       return BuildScan(As<LogicalScan>(node), demand);

@@ -12,6 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "atn/ParserATNSimulator.h"
+#include "base/allocation_meter.h"
 #include "base/limits.h"
 #include "base/status_macros.h"
 #include "base/utf8.h"
@@ -171,6 +172,8 @@ Context* Machine::Try(Rule rule, antlr4::atn::PredictionMode mode) {
 
 template <typename Context, typename Rule>
 Context* Machine::TryBothModes(Rule rule) {
+  // ANTLR adds to its prediction cache while it parses.
+  const AllocationMeter::NoThrow no_throw;
   Context* tree = Try<Context>(rule, antlr4::atn::PredictionMode::SLL);
   if (tree == nullptr) tree = Try<Context>(rule, antlr4::atn::PredictionMode::LL);
   return tree;

@@ -5,6 +5,7 @@
 
 #include "sql/types/cast.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 
 namespace steno::sql::plpgsql {
@@ -39,6 +40,7 @@ Value Slot::Whole() const {
 SqlResult<Datum> Convert(const Value& value, Type type, const FormatSettings& settings) {
   if (value.value.is_null()) return Datum::Null();
   if (IsPolymorphic(type.id)) return value.value;
+  const EvaluationScope scope;
   if (value.type.id == type.id || type.id == TypeId::kInvalid) {
     return ApplyTypmod(type, value.value, CastContext::kAssignment);
   }

@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "base/limits.h"
+#include "sql/session/active_statement.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 #include "sql/types/missing_types.h"
 
@@ -44,13 +46,13 @@ bool HasQueryWithParameters(const ParsedStatement& parsed) {
   return parsed.parameter_count > 0 && create.source->kind == ast::StatementKind::kSelect;
 }
 
-SqlResult<PreparedPtr> ParseOne(std::string_view name, std::string sql,
+SqlResult<PreparedPtr> ParseOne(std::string_view name, std::shared_ptr<const std::string> source,
                                 const std::vector<uint32_t>& types, MemoryPool* memory) {
   RETURN_IF_ERROR(ValidateUtf8(name));
   auto prepared = std::make_shared<PreparedStatement>();
   prepared->memory.DrawOn(memory);
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseSent(&prepared->memory, sql));
-  prepared->source = std::make_shared<const std::string>(std::move(sql));
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseSent(&prepared->memory, *source));
+  prepared->source = std::move(source);
   if (parsed.size() > 1) {
     return errors::Make(sqlstate::kSyntaxError,
                         "cannot insert multiple commands into a prepared statement");
@@ -79,8 +81,10 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
   GiveTag();
   interrupt_->Arm();
   SqlStatus status;
-  SqlResult<PreparedPtr> prepared =
-      ParseOne(name, std::move(sql), parameter_types, services_->memory);
+  const auto source = std::make_shared<const std::string>(std::move(sql));
+  const ActiveStatement active(interrupt_.get(), services_->memory, source);
+  deadline_.Start(settings_.timeouts().statement_ms);
+  SqlResult<PreparedPtr> prepared = ParseOne(name, source, parameter_types, services_->memory);
   if (!prepared.has_value()) {
     status = prepared.error();
   } else if (txn_.failed() && !IsTransactionEnd((*prepared)->statement())) {
@@ -113,13 +117,14 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
       status = Describe(prepared->get());
     }
   }
+  if (status.has_value()) status = KeepStatement(name, *std::move(prepared));
   if (!status.has_value()) {
     if (name.empty()) statements_.erase(name);
     co_await txn_.Fail();
-    co_return Interrupted(status.error());
+    status = Interrupted(status.error());
   }
-  statements_[name] = *std::move(prepared);
-  co_return SqlStatus();
+  deadline_.Stop();
+  co_return status;
 }
 
 Task<SqlResult<StatementDescription>> SessionImpl::DescribeStatement(std::string name) {
@@ -139,9 +144,12 @@ Task<SqlResult<StatementDescription>> SessionImpl::DescribeStatement(std::string
 
 SqlResult<Datum> DecodeParameter(Type type, WireFormat format, std::string_view bytes,
                                  const FormatSettings& settings) {
-  if (format == WireFormat::kBinary) return BinaryIn(type, bytes, settings);
-  RETURN_IF_ERROR(ValidateUtf8(bytes));
-  return TextIn(type, bytes, settings);
+  return Contain([&]() -> SqlResult<Datum> {
+    const EvaluationScope scope;
+    if (format == WireFormat::kBinary) return BinaryIn(type, bytes, settings);
+    RETURN_IF_ERROR(ValidateUtf8(bytes));
+    return TextIn(type, bytes, settings);
+  });
 }
 
 // The values of Bind. 08P01 for numbers that do not fit, 22P02, 22P03 and so on for the values.
@@ -176,6 +184,8 @@ Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
   GiveTag();
   interrupt_->Arm();
   const auto it = statements_.find(statement);
+  const ActiveStatement active(interrupt_.get(), services_->memory,
+                               it == statements_.end() ? nullptr : it->second->source);
   SqlStatus status = ValidateUtf8(portal);
   Portal made;
   if (!status.has_value()) {
@@ -287,6 +297,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
   const PreparedPtr statement = run.statement;
   const int64_t began = clock_time();
   BeginMessage(run.statement->source);
+  const ActiveStatement active(interrupt_.get(), services_->memory, statement->source);
   deadline_.Start(settings_.timeouts().statement_ms);
   if (!txn_.is_explicit() || !script_.has_lines()) sequences_.Settle();
   Outcome outcome = co_await RunWithRetries(std::move(run));
@@ -327,7 +338,15 @@ void SessionImpl::SpendPortal(const std::string& name, const Outcome& outcome) {
 }
 
 Task<SqlStatus> SessionImpl::Sync() {
+  const ActiveStatement active(interrupt_.get(), services_->memory,
+                               replay_.has_value() ? replay_->statement->source : nullptr);
   SqlStatus status = co_await EndSequence();
+  // An internal error may have ended EndSequence halfway.
+  const bool is_open = txn_.state() != Transaction::State::kIdle && !txn_.is_explicit();
+  if (!status.has_value() && is_open) {
+    pending_sink_ = nullptr;
+    co_await txn_.Rollback();
+  }
   co_await EndMessage();
   co_return status;
 }

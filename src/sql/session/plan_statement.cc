@@ -9,6 +9,7 @@
 #include "sql/session/function_variables.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -108,7 +109,10 @@ Task<SqlStatus> SessionImpl::BindLoop(std::function<SqlStatus(CatalogView*)> bin
   const SessionTypes::Following following(&types_, &loading);
   for (int round = 0; round < kLoadRoundsMax; ++round) {
     view.BeginAttempt();
-    SqlStatus bound = bind(&view);
+    SqlStatus bound = [&] {
+      const EvaluationScope scope;
+      return bind(&view);
+    }();
     if (bound.has_value() || !view.has_needs()) {
       const std::vector<Dependency> cached = view.cached_dependencies();
       if (cached.empty()) co_return bound;

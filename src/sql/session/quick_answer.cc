@@ -15,6 +15,7 @@
 
 #include "base/limits.h"
 #include "sql/exec/quick_point.h"
+#include "sql/session/active_statement.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/table_locks.h"
 #include "sql/types/io.h"
@@ -68,11 +69,12 @@ void SessionImpl::BeginQuick() {
   quick_.found = std::exchange(quick_.fetched, std::nullopt);
 }
 
-bool SessionImpl::TryExecute(const QuickCall& call, QuickAnswer* answer) {
+bool SessionImpl::TryExecute(const QuickCall& call, QuickAnswer* answer) try {
   BeginQuick();
   if (!MayAnswerAtOnce()) return false;
   const PreparedPtr statement = FindQuick(call);
   if (statement == nullptr) return false;
+  const ActiveStatement active(interrupt_.get(), services_->memory, statement->source);
   // A SET in the block has left it without.
   format_.now_micros = txn_.is_explicit() ? txn_.start_micros() : clock_time();
   if (!TakeParameters(*statement, call) || !AnswerQuick(statement, answer)) return false;
@@ -88,14 +90,18 @@ bool SessionImpl::TryExecute(const QuickCall& call, QuickAnswer* answer) {
   portal.savepoints = txn_.savepoints();
   portal.plan = statement->plan;
   return true;
+} catch (const StatementFault&) {
+  return false;  // the ordinary path reports it
 }
 
-bool SessionImpl::TryQuery(std::string_view sql, QuickAnswer* answer) {
+bool SessionImpl::TryQuery(std::string_view sql, QuickAnswer* answer) try {
   constexpr size_t kTextBytesMax = 4096;  // others are not worth a copy
   BeginQuick();
   if (sql.size() > kTextBytesMax || !MayAnswerAtOnce()) return false;
   // Query() takes it if it is not answered here.
-  found_known_ = FindKnown(std::make_shared<const std::string>(sql));
+  const auto source = std::make_shared<const std::string>(sql);
+  const ActiveStatement active(interrupt_.get(), services_->memory, source);
+  found_known_ = FindKnown(source);
   const PreparedPtr statement = *found_known_;
   if (statement == nullptr || statement->quick == nullptr || !HasPlan(*statement)) return false;
   // A SET in the block has left it without.
@@ -114,6 +120,8 @@ bool SessionImpl::TryQuery(std::string_view sql, QuickAnswer* answer) {
   portals_.erase("");
   quick_.statement = statement;  // has the columns
   return true;
+} catch (const StatementFault&) {
+  return false;
 }
 
 std::optional<bool> SessionImpl::ReadInBlock(const PreparedStatement& statement) {

@@ -20,6 +20,26 @@ SqlError Later(SqlError error, std::string_view before) {
 
 }  // namespace
 
+SqlStatus SessionImpl::KeepStatement(const std::string& name, PreparedPtr statement) {
+  // Parsing charges nothing for a small statement. The first ones of a session stay free, so that a
+  // driver can still prepare while sorts and joins fill the pool.
+  constexpr size_t kFreeStatements = 100;
+  constexpr int64_t kPlanBytes = 8 << 10;
+  if (!name.empty() && statements_.size() >= kFreeStatements) {
+    const auto text_bytes = static_cast<int64_t>(statement->source->size());
+    const auto own_bytes = static_cast<int64_t>(statement->parsed.end - statement->parsed.begin);
+    // The statements of one message share its text.
+    const int64_t sharers = std::max<int64_t>(1, statement->source.use_count() - 2);
+    constexpr int64_t kTreeBytesPerByte = 16;
+    const int64_t tree_bytes = std::min(own_bytes * kTreeBytesPerByte, MemoryShare::kFreeBytes);
+    if (!statement->memory.Add(kPlanBytes + tree_bytes + text_bytes / sharers)) {
+      return NodeOutOfMemory(statement->memory.limit_bytes());
+    }
+  }
+  statements_[name] = std::move(statement);
+  return {};
+}
+
 SqlResult<PreparedPtr> SessionImpl::FindStatement(const std::string& name) const {
   const auto it = statements_.find(name);
   if (it == statements_.end()) return errors::UndefinedPreparedStatement(name);
@@ -72,7 +92,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunPrepare(const StatementCall* run
   if (statements_.contains(prepare.name)) {
     co_return errors::DuplicatePreparedStatement(prepare.name);
   }
-  statements_[prepare.name] = std::move(made);
+  CO_RETURN_IF_ERROR(KeepStatement(prepare.name, std::move(made)));
   run->out->OnComplete("PREPARE");
   co_return ExecuteOutcome::kComplete;
 }

@@ -8,10 +8,12 @@
 #include "base/limits.h"
 #include "base/status_macros.h"
 #include "sql/parser/parse_valid.h"
+#include "sql/session/active_statement.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/table_locks.h"
 #include "sql/types/datetime.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 
 namespace steno::sql {
@@ -360,7 +362,8 @@ SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::st
 SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql) {
   // Parse takes names that no client may write (catalog/stored_query.h).
   RETURN_IF_ERROR(ValidateUtf8(sql));
-  return ParseValid(sql, [memory](int64_t bytes) { return Admit(memory, bytes); });
+  return Contain(
+      [&] { return ParseValid(sql, [memory](int64_t bytes) { return Admit(memory, bytes); }); });
 }
 
 // Before statements run again: nobody has seen what they gave.
@@ -375,7 +378,13 @@ Task<SqlStatus> SessionImpl::Query(std::string sql, ResultSink* sink) {
   const auto text = std::make_shared<const std::string>(std::move(sql));
   const int64_t began = clock_time();
   BeginMessage(text);
+  const ActiveStatement active(interrupt_.get(), services_->memory, text);
   SqlStatus status = co_await RunMessage(text, sink);
+  if (!status.has_value()) {
+    deadline_.Stop();
+    co_await txn_.Fail();
+    if (!txn_.is_explicit()) co_await txn_.Rollback();
+  }
   co_await EndMessage();
   LogIfSlow(*text, began);
   co_return status;
@@ -396,11 +405,7 @@ Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> sourc
     statements.push_back(std::move(known));
   } else {
     auto parsed = ParseSent(&memory, *source);
-    if (!parsed.has_value()) {
-      co_await txn_.Fail();
-      if (!txn_.is_explicit()) co_await txn_.Rollback();
-      co_return parsed.error();
-    }
+    CO_RETURN_IF_ERROR(parsed);
     for (ParsedStatement& one : *parsed) {
       auto statement = std::make_shared<PreparedStatement>();
       statement->source = source;
@@ -415,11 +420,7 @@ Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> sourc
   SqlStatus status = co_await RunString(std::move(statements), &out);
   deadline_.Stop();
   const bool open = co_await out.Flush();
-  if (!status.has_value()) {
-    co_await txn_.Fail();
-    if (!txn_.is_explicit()) co_await txn_.Rollback();
-    co_return status;
-  }
+  CO_RETURN_IF_ERROR(status);
   if (!open) co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
   if (empty) sink->OnEmptyQuery();
   co_return SqlStatus();

@@ -418,6 +418,8 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<Outcome> RunPrepare(const StatementCall* run);
   Task<Outcome> RunExecute(const StatementCall* run);
   Outcome RunDeallocate(const StatementCall* run);
+  // Stores it under its name. 53200 if the session has many, and the node no memory for more.
+  SqlStatus KeepStatement(const std::string& name, PreparedPtr statement);
   SqlResult<PreparedPtr> FindStatement(const std::string& name) const;
   // The values that EXECUTE gives to the parameters of the statement.
   Task<SqlResult<std::vector<Datum>>> ArgumentsOf(const ast::ExecuteStatement* execute,

@@ -5,6 +5,9 @@
 // lock_timeout is the time that one operation which takes locks may have: what it waits for is not
 // known here. As after a cancel the operation is left to itself and the transaction rolled back.
 //
+// The calls that do not wait are noexcept: an exception from the KV layer must end the process, and
+// not be taken for a failure of the statement.
+//
 // Thread-compatible.
 #pragma once
 
@@ -37,7 +40,7 @@ class SessionTxn final : public kv::Txn {
     return RunLocking(options, txn_->Get(std::move(key), options));
   }
   std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
-                             std::string* value) override {
+                             std::string* value) noexcept override {
     return abandoned_ ? std::nullopt : txn_->TryGet(key, guards, value);
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
@@ -51,22 +54,22 @@ class SessionTxn final : public kv::Txn {
                                                           kv::ScanOptions options) override {
     return Run(txn_->MultiScan(std::move(spans), options));
   }
-  kv::ViewPtr BeginView() override { return abandoned_ ? nullptr : txn_->BeginView(); }
-  void UseView(kv::ViewPtr view) override {
+  kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
+  void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));
   }
   kv::ReadId last_read() const override { return txn_->last_read(); }
-  void Use(kv::ReadId read, kv::UsedPart part) override {
+  void Use(kv::ReadId read, kv::UsedPart part) noexcept override {
     // An operation that was given up may still use the transaction.
     if (!abandoned_) txn_->Use(read, std::move(part));
   }
-  void AddGuard(kv::Guard guard) override { txn_->AddGuard(std::move(guard)); }
-  void RelyOnGuards() override { txn_->RelyOnGuards(); }
-  void Put(kv::Key key, std::string value) override {
+  void AddGuard(kv::Guard guard) noexcept override { txn_->AddGuard(std::move(guard)); }
+  void RelyOnGuards() noexcept override { txn_->RelyOnGuards(); }
+  void Put(kv::Key key, std::string value) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size() + value.size());
     txn_->Put(std::move(key), std::move(value));
   }
-  void Delete(kv::Key key) override {
+  void Delete(kv::Key key) noexcept override {
     written_bytes_ += static_cast<int64_t>(key.size());
     txn_->Delete(std::move(key));
   }
@@ -74,7 +77,7 @@ class SessionTxn final : public kv::Txn {
   bool HasBufferedWriteIn(const kv::Span& span) const override {
     return txn_->HasBufferedWriteIn(span);
   }
-  std::vector<kv::Write> BufferedWritesIn(const kv::Span& span) const override {
+  std::vector<kv::Write> BufferedWritesIn(const kv::Span& span) const noexcept override {
     return txn_->BufferedWritesIn(span);
   }
   Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
@@ -89,9 +92,9 @@ class SessionTxn final : public kv::Txn {
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);
   }
-  kv::SavepointToken CreateSavepoint() override { return txn_->CreateSavepoint(); }
-  void RollbackTo(kv::SavepointToken savepoint) override { txn_->RollbackTo(savepoint); }
-  void Release(kv::SavepointToken savepoint) override { txn_->Release(savepoint); }
+  kv::SavepointToken CreateSavepoint() noexcept override { return txn_->CreateSavepoint(); }
+  void RollbackTo(kv::SavepointToken savepoint) noexcept override { txn_->RollbackTo(savepoint); }
+  void Release(kv::SavepointToken savepoint) noexcept override { txn_->Release(savepoint); }
 
   // Its outcome must be known. An interrupt only ends a large one that can still fail.
   Task<kv::KvResult<kv::Timestamp>> Commit() override;

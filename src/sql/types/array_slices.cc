@@ -6,6 +6,7 @@
 
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/values.h"
 
 namespace steno::sql::kernels {
@@ -113,6 +114,7 @@ SqlResult<Datum> ArrayFill(TypeId element, const Datum& value, const Datum& leng
 
 SqlResult<Datum> ArrayAssign(const Datum& array, std::span<const int64_t> subscripts,
                              const Datum& value) {
+  const EvaluationScope scope;
   ArrayValue v = array.as_array();
   if (v.dimensions.empty()) {
     for (int64_t at : subscripts) v.dimensions.push_back({1, static_cast<int32_t>(at)});

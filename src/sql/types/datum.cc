@@ -2,6 +2,7 @@
 
 #include <new>
 
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/numeric.h"
 #include "sql/types/numeric_internal.h"
 #include "sql/types/values.h"
@@ -26,7 +27,20 @@ size_t ElementBytes(const std::vector<Datum>& values) {
   return bytes;
 }
 
+constinit std::atomic<int64_t> g_large_value_bytes = 0;
+
+// Small values are not counted, so that they do not contend for the counter.
+void CountValue(size_t bytes, int sign) {
+  constexpr size_t kLargeBytesMin = 64 << 10;
+  if (bytes < kLargeBytesMin) return;
+  g_large_value_bytes.fetch_add(sign * static_cast<int64_t>(bytes), std::memory_order_relaxed);
+}
+
 }  // namespace
+
+int64_t LargeValueBytes() {
+  return g_large_value_bytes.load(std::memory_order_relaxed);
+}
 
 ArrayValue ArrayValue::Of(TypeId element, std::vector<Datum> elements, int32_t lower_bound) {
   ArrayValue array;
@@ -42,6 +56,7 @@ internal::StringObject* Datum::NewString(size_t size) {
   void* memory = ::operator new(sizeof(internal::StringObject) + size);
   auto* object = new (memory) internal::StringObject();
   object->size = size;
+  CountValue(size, 1);
   return object;
 }
 
@@ -58,7 +73,9 @@ Datum Datum::FromUuid(const Uuid& v) {
   return Datum(Kind::kUuid, new Boxed<Uuid>(v));
 }
 Datum Datum::FromArray(ArrayValue v) {
-  return Datum(Kind::kArray, new Boxed<ArrayValue>(std::move(v)));
+  const auto* const boxed = new Boxed<ArrayValue>(std::move(v));
+  CountValue(boxed->value.elements.size() * sizeof(Datum), 1);
+  return Datum(Kind::kArray, boxed);
 }
 Datum Datum::FromRecord(RecordValue v) {
   return Datum(Kind::kRecord, new Boxed<RecordValue>(std::move(v)));
@@ -94,8 +111,10 @@ void Datum::Destroy() {
     case Kind::kString: {
       auto* object =
           const_cast<internal::StringObject*>(static_cast<const internal::StringObject*>(object_));
+      const size_t size = object->size;
+      CountValue(size, -1);
       object->~StringObject();
-      ::operator delete(object);
+      ::operator delete(object, sizeof(internal::StringObject) + size);
       return;
     }
     case Kind::kNumericBig:
@@ -108,6 +127,7 @@ void Datum::Destroy() {
       delete static_cast<const Boxed<Uuid>*>(object_);
       return;
     case Kind::kArray:
+      CountValue(as_array().elements.size() * sizeof(Datum), -1);
       delete static_cast<const Boxed<ArrayValue>*>(object_);
       return;
     case Kind::kRecord:

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/text_util.h"
 
 namespace steno::sql {
@@ -63,6 +64,7 @@ class Parser {
 
   SqlStatus ParseValue(int depth, JsonValue* out) {
     if (depth > kNestingMax) return errors::StatementTooComplex();
+    PollCancel();
     SkipBlanks();
     const size_t start = at_;
     switch (Peek()) {
@@ -307,6 +309,7 @@ const JsonValue* JsonValue::At(int64_t index) const {
 }
 
 SqlResult<JsonValue> ParseJson(std::string_view text) {
+  const EvaluationScope scope;
   return Parser(text).Run();
 }
 

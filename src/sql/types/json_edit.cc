@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/text_util.h"
 #include "sql/types/values.h"
 
@@ -227,6 +228,7 @@ SqlError JsonSubscriptError(std::string message) {
 
 SqlResult<Datum> JsonbEdit(const Datum& json, const Datum& path, JsonEdit edit,
                            const Datum& value) {
+  const EvaluationScope scope;
   const ArrayValue& steps = path.as_array();
   if (steps.dimensions.size() > 1) return JsonSubscriptError("wrong number of array subscripts");
   ASSIGN_OR_RETURN(JsonValue document, ParseJson(json.as_string()));

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 #include "sql/types/json.h"
 #include "sql/types/json_path.h"
@@ -182,6 +183,7 @@ class Evaluator {
   // What the accessors of `node` from number `i` on lead to. `unwraps`: an array stands for its
   // elements where the accessor is not about arrays.
   SqlStatus Follow(const Node& node, size_t i, const JsonValue* item, bool unwraps, Items* found) {
+    PollCancel();
     if (i == node.steps.size()) {
       found->push_back(item);
       return {};
@@ -404,6 +406,7 @@ class Evaluator {
   }
 
   Truth HoldsFor(const Node& node, const JsonValue& a, const JsonValue* b) {
+    PollCancel();
     if (node.kind == Kind::kCompare) return CompareItems(node.text, a, *b);
     if (a.kind != JsonValue::Kind::kString) return Truth::kUnknown;
     if (node.kind == Kind::kStartsWith) {

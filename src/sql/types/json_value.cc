@@ -1,6 +1,7 @@
 // Printing, ordering and containment of parsed JSON.
 #include <algorithm>
 
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/json.h"
 #include "sql/types/text_util.h"
 
@@ -128,6 +129,7 @@ int CompareJson(const JsonValue& a, const JsonValue& b) {
 }
 
 bool JsonContains(const JsonValue& a, const JsonValue& b) {
+  PollCancel(1 + a.members.size());
   if (a.kind == JsonValue::Kind::kObject && b.kind == JsonValue::Kind::kObject) {
     return std::all_of(b.members.begin(), b.members.end(), [&](const auto& member) {
       const JsonValue* found = a.Find(member.first);

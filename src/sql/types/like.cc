@@ -1,6 +1,7 @@
 // LIKE and its kin: '%' is any text, '_' one character, a backslash takes the next one literally.
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text_functions.h"
 #include "sql/types/text_util.h"
@@ -47,6 +48,7 @@ SqlResult<bool> Matches(std::string_view text, std::string_view pattern) {
       p = p_next;
       t = t_next;
     } else if (retry_p != std::string_view::npos) {
+      PollCancel(p - retry_p + 1);
       p = retry_p;
       retry_t += utf8::PrefixBytes(text.substr(retry_t), 1);
       t = retry_t;

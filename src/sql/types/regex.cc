@@ -5,6 +5,7 @@
 
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/text_util.h"
 
 namespace steno::sql::regex {
@@ -272,6 +273,7 @@ SqlResult<bool> Matches(const Regex& regex, std::string_view text) {
 
 SqlResult<std::optional<Match>> FindFrom(const Regex& regex, std::string_view text, size_t from) {
   if (from > text.size()) return std::nullopt;
+  PollCancel(64);
   Match match;
   if (regex.linear == nullptr) {
     ASSIGN_OR_RETURN(match.groups, regex.backtracking->Find(text, from));

@@ -65,6 +65,14 @@ inline std::ostream& operator<<(std::ostream& os, const SqlError& e) {
   return os << e.sqlstate << ": " << e.message;
 }
 
+// Returns the error for the exception that is being handled: 53200 for a failed allocation, XX000
+// for a bug. Call it in a catch block. The argument only selects it for Task<SqlResult<T>>.
+SqlError ErrorOfException() noexcept;
+template <typename T>
+SqlError ErrorOfException(const SqlResult<T>*) noexcept {
+  return ErrorOfException();
+}
+
 // Called by SqlResult::value() of a failed result: a bug of the caller.
 [[noreturn]] inline void throw_exception_from_error(const SqlError& error,
                                                     const boost::source_location&) {

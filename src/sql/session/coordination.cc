@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "base/log.h"
 #include "base/status_macros.h"
 #include "coord/finish.h"
+#include "sql/session/notification_backlog.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -137,25 +139,41 @@ SqlResult<std::vector<NamedToken>> ParseFences(std::string_view text) {
 
 // What it listens to, shared with the node's notifications.
 struct SessionCoordination::Inbox {
-  uint32_t database = 0;
-  std::function<void()> wake;
+  explicit Inbox(const CoordinationHost& host)
+      : database(host.database),
+        process(host.process),
+        wake(host.wake),
+        terminate(host.terminate),
+        waiting(host.notifications) {}
+
+  const uint32_t database;
+  const int32_t process;
+  const std::function<void()> wake;
+  const std::function<void()> terminate;
   absl::Mutex mu;
   std::set<std::string> channels ABSL_GUARDED_BY(mu);
-  std::vector<Notification> waiting ABSL_GUARDED_BY(mu);
+  NotificationBacklog waiting ABSL_GUARDED_BY(mu);
   int64_t upto ABSL_GUARDED_BY(mu) = 0;
   std::optional<std::pair<int64_t, Promise<bool>>> reader ABSL_GUARDED_BY(mu);
 
   void Take(const std::vector<coord::NotificationRecord>& sent, int64_t position) {
     bool any = false;
+    bool overflowed = false;
     {
       absl::MutexLock lock(&mu);
       for (const coord::NotificationRecord& one : sent) {
         if (one.database != database || !channels.contains(one.channel)) continue;
-        waiting.push_back({one.process, one.channel, one.payload});
+        if (!waiting.Add(one)) overflowed = true;
         any = true;
       }
       upto = std::max(upto, position);
       if (reader.has_value() && reader->first <= upto) reader->second.Set(true);
+    }
+    if (overflowed) {
+      // Disconnecting is the only way to tell a listener that it has missed notifications.
+      LOG_WARN("sql: disconnecting a listener whose notifications exceed --sql-memory pid={}",
+               process);
+      terminate();
     }
     if (any) wake();
   }
@@ -563,8 +581,12 @@ Task<void> SessionCoordination::CatchUp() {
 
 std::vector<Notification> SessionCoordination::TakeNotifications() {
   if (inbox_ == nullptr) return {};
-  absl::MutexLock lock(&inbox_->mu);
-  return std::exchange(inbox_->waiting, {});
+  absl::ReleasableMutexLock lock(&inbox_->mu);
+  std::vector<Notification> taken = inbox_->waiting.Take();
+  const bool more = !inbox_->waiting.empty();
+  lock.Release();
+  if (more) host_.wake();
+  return taken;
 }
 
 // --- Commits ---
@@ -643,9 +665,7 @@ void SessionCoordination::AfterEnd(bool committed) {
     inbox_->channels = channels_;
     return;
   }
-  inbox_ = std::make_shared<Inbox>();
-  inbox_->database = host_.database;
-  inbox_->wake = host_.wake;
+  inbox_ = std::make_shared<Inbox>(host_);
   {
     absl::MutexLock lock(&inbox_->mu);
     inbox_->channels = channels_;

@@ -43,6 +43,9 @@ struct CoordinationHost {
   std::function<Task<SqlStatus>(std::string message)> check_superuser;
   // The client is to be told of notifications. Thread-safe.
   std::function<void()> wake;
+  // Disconnects the client. Thread-safe.
+  std::function<void()> terminate;
+  SharedNotifications* notifications = nullptr;
 };
 
 class SessionCoordination final : public CommitHooks {

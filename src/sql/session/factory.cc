@@ -52,6 +52,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
       table_locks_(options.cluster == nullptr ? 0 : options.cluster->node(), db, options.executor,
                    &scope_,
                    [this](NodeClaims told) { return cluster_view_.TellClaims(std::move(told)); }),
+      notifications_(options.memory),
       process_id_base_(options.cluster == nullptr ? 0
                                                   : sql::ProcessIdBase(options.cluster->node())),
       cluster_view_({.access = options.cluster,
@@ -74,6 +75,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .known_statements = &known_statements_,
                 .statement_stats = &statement_stats_,
                 .table_locks = &table_locks_,
+                .notifications = &notifications_,
                 .cluster_view = &cluster_view_,
                 .memory = options.memory,
                 .spill = options.spill,

@@ -7,7 +7,6 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "base/memory_pool.h"
 #include "base/rng.h"
 #include "runtime/task.h"
 #include "sql/catalog/catalog.h"
@@ -16,6 +15,7 @@
 #include "sql/session/advisory_locks.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
+#include "sql/session/notification_backlog.h"
 #include "sql/session/row_ids.h"
 #include "sql/session/sequences.h"
 #include "sql/session/session.h"
@@ -85,6 +85,7 @@ class SessionFactoryImpl final : public SessionFactory {
   KnownStatements known_statements_;
   StatementStats statement_stats_;
   TableLocks table_locks_;
+  SharedNotifications notifications_;
   const uint32_t process_id_base_;
   ClusterView cluster_view_;
   const SessionServices services_;

@@ -81,7 +81,9 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
                           int64_t micros) { return PauseUntil(std::move(woken), micros); },
            .check_superuser =
                [this](std::string message) { return CheckSuperuser(std::move(message)); },
-           .wake = options_.wake}),
+           .wake = options_.wake,
+           .terminate = options_.terminate,
+           .notifications = services->notifications}),
       calls_(&sequences_, &locks_, &coordination_,
              [this](SqlError warning) { Warn(std::move(warning)); }),
       routines_(std::make_unique<RoutineRunner>(this)),

@@ -44,6 +44,7 @@ class KnownStatements;
 class SpillSpace;
 class StatementStats;
 class Statistics;
+class SharedNotifications;
 class TableLocks;
 class TableUses;
 
@@ -77,6 +78,7 @@ struct SessionServices {
   KnownStatements* known_statements = nullptr;
   StatementStats* statement_stats = nullptr;
   TableLocks* table_locks = nullptr;
+  SharedNotifications* notifications = nullptr;
   ClusterView* cluster_view = nullptr;
   // For statements and what transactions buffer; null: no limit.
   MemoryPool* memory = nullptr;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/binder/result_name.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/plan/logical.h"
@@ -77,6 +78,7 @@ struct BindContext {
   std::map<ColumnId, std::vector<RowField>> row_shapes;
   // What functions that users made give, by their OIDs, as far as they are called.
   std::map<uint32_t, RoutineResult> routine_results;
+  StarNames star_names;
   VariableNames* variables = nullptr;  // null: there are none
   bool calls_procedure = false;        // the next call that is bound is CALL's
   int inlined = 0;                     // functions whose bodies are being bound, one in the other

@@ -207,7 +207,8 @@ class SelectBinder {
         ASSIGN_OR_RETURN(e, ResolveUnknown(context_, std::move(e)));
       }
       items_.push_back(std::move(e));
-      names_.push_back(item.label.empty() ? ResultName(*item.expr) : item.label);
+      names_.push_back(item.label.empty() ? ResultName(*item.expr, &context_.star_names)
+                                          : item.label);
       logged.push_back({names_.back(), {}});
     }
     if (context_.names != nullptr) context_.names->lists.push_back({&select_, std::move(logged)});

@@ -342,7 +342,8 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
       continue;
     }
     ASSIGN_OR_RETURN(ExprPtr e, binder.BindTyped(*item.expr));
-    add(std::move(e), item.label.empty() ? ResultName(*item.expr) : item.label);
+    add(std::move(e),
+        item.label.empty() ? ResultName(*item.expr, &context->star_names) : item.label);
   }
   if (pending.subqueries.empty()) return {};
   std::set<ColumnId> used;

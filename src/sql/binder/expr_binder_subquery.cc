@@ -145,6 +145,7 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
         many ? "subquery has too many columns" : "subquery must return only one column",
         e.position);
   }
+  if (e.type == SubqueryType::kScalar) context_.star_names[&e] = query.names[0];
   Type type{TypeId::kBool};
   if (mode != ApplyNode::Mode::kExists) {
     type = context_.columns.Get(query.plan->columns[0]).type;

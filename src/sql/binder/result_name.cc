@@ -13,9 +13,9 @@ struct Name {
   bool is_weak = true;  // the type of a cast, `case`, or none: whatever is around it goes first
 };
 
-Name NameOf(const ast::Expr& e);
+Name NameOf(const ast::Expr& e, const StarNames* stars);
 
-Name NameOfSubquery(const ast::SubqueryExpr& subquery) {
+Name NameOfSubquery(const ast::SubqueryExpr& subquery, const StarNames* stars) {
   using Type = ast::SubqueryExpr::Type;
   if (subquery.type == Type::kExists) return {"exists", false};
   if (subquery.type == Type::kArray) return {"array", false};
@@ -25,22 +25,28 @@ Name NameOfSubquery(const ast::SubqueryExpr& subquery) {
   if (body.kind != ast::QueryBodyKind::kSelect) return {};
   const auto& items = ast::As<ast::Select>(body).items;
   if (items.empty()) return {};
-  return {items[0].label.empty() ? NameOf(*items[0].expr).text : items[0].label, false};
+  if (IsStar(*items[0].expr)) {
+    if (stars == nullptr || !stars->contains(&subquery)) return {};
+    return {stars->at(&subquery), false};
+  }
+  return {items[0].label.empty() ? NameOf(*items[0].expr, stars).text : items[0].label, false};
 }
 
-Name NameOf(const ast::Expr& e) {
+Name NameOf(const ast::Expr& e, const StarNames* stars) {
   switch (e.kind) {
-    case ast::ExprKind::kColumnRef:
-      return {ast::As<ast::ColumnRef>(e).names.back(), false};
+    case ast::ExprKind::kColumnRef: {
+      const ast::Names& names = ast::As<ast::ColumnRef>(e).names;
+      return names.empty() ? Name{} : Name{names.back(), false};
+    }
     case ast::ExprKind::kFunctionCall:
       return {ast::As<ast::FunctionCall>(e).name.back(), false};
     case ast::ExprKind::kTypeCast: {
       const auto& cast = ast::As<ast::TypeCast>(e);
-      Name inner = NameOf(*cast.operand);
+      Name inner = NameOf(*cast.operand, stars);
       return inner.is_weak ? Name{cast.type.names.back()} : inner;
     }
     case ast::ExprKind::kCollate:
-      return NameOf(*ast::As<ast::CollateExpr>(e).operand);
+      return NameOf(*ast::As<ast::CollateExpr>(e).operand, stars);
     case ast::ExprKind::kIndirection: {
       // The last field that is named.
       const auto& part = ast::As<ast::Indirection>(e);
@@ -48,11 +54,11 @@ Name NameOf(const ast::Expr& e) {
         const ast::Indirection::Step& step = part.steps[i];
         if (step.type == ast::Indirection::Step::Type::kField) return {step.field, false};
       }
-      return NameOf(*part.operand);
+      return NameOf(*part.operand, stars);
     }
     case ast::ExprKind::kCase: {
       const auto& c = ast::As<ast::CaseExpr>(e);
-      Name inner = c.otherwise == nullptr ? Name() : NameOf(*c.otherwise);
+      Name inner = c.otherwise == nullptr ? Name() : NameOf(*c.otherwise, stars);
       return inner.is_weak ? Name{"case"} : inner;
     }
     case ast::ExprKind::kConditional: {
@@ -71,7 +77,7 @@ Name NameOf(const ast::Expr& e) {
     case ast::ExprKind::kRow:
       return {"row", false};
     case ast::ExprKind::kSubquery:
-      return NameOfSubquery(ast::As<ast::SubqueryExpr>(e));
+      return NameOfSubquery(ast::As<ast::SubqueryExpr>(e), stars);
     default:
       return {};
   }
@@ -79,8 +85,14 @@ Name NameOf(const ast::Expr& e) {
 
 }  // namespace
 
-std::string ResultName(const ast::Expr& e) {
-  return NameOf(e).text;
+std::string ResultName(const ast::Expr& e, const StarNames* stars) {
+  return NameOf(e, stars).text;
+}
+
+bool IsStar(const ast::Expr& e) {
+  if (e.kind == ast::ExprKind::kColumnRef) return ast::As<ast::ColumnRef>(e).star;
+  return e.kind == ast::ExprKind::kIndirection &&
+         ast::As<ast::Indirection>(e).steps.back().type == ast::Indirection::Step::Type::kStar;
 }
 
 int StartOf(const ast::Expr& e) {

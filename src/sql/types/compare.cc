@@ -6,6 +6,8 @@
 #include "sql/types/citext.h"
 #include "sql/types/collation.h"
 #include "sql/types/datetime.h"
+#include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/json.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
@@ -92,6 +94,7 @@ int CompareArray(TypeId type, const Datum& a, const Datum& b) {
   const ArrayValue& y = b.as_array();
   const TypeId element = ElementIn(type, x);
   const size_t n = std::min(x.elements.size(), y.elements.size());
+  PollCancel(n);
   for (size_t i = 0; i < n; ++i) {
     if (const int c = CompareNullsLast(element, x.elements[i], y.elements[i]); c != 0) return c;
   }
@@ -114,14 +117,38 @@ size_t FieldsBeforeNulls(const RecordValue& v) {
   return size;
 }
 
+// Whether values of both types can be read as those of the first.
+bool HaveSameOrder(TypeId a, TypeId b) {
+  if (a == b) return true;
+  if (ElementOf(a) != TypeId::kInvalid && ElementOf(b) != TypeId::kInvalid) {
+    return HaveSameOrder(ElementOf(a), ElementOf(b));
+  }
+  const auto both = [&](auto is) { return is(Uncollated(a)) && is(Uncollated(b)); };
+  return both([](TypeId t) { return IsInteger(t) || IsReg(t) || t == TypeId::kOid; }) ||
+         both([](TypeId t) { return t == TypeId::kFloat4 || t == TypeId::kFloat8; }) ||
+         both([](TypeId t) {
+           return IsStringType(t) || t == kCitextType || t == TypeId::kUnknown;
+         }) ||
+         both(IsRowType) || both(IsNetwork);
+}
+
 int CompareRecord(TypeId type, const Datum& a, const Datum& b) {
   const RecordValue& x = a.as_record();
   const RecordValue& y = b.as_record();
   const size_t n = std::min(x.values.size(), y.values.size());
   for (size_t i = 0; i < n; ++i) {
+    const bool has_null = x.values[i].is_null() || y.values[i].is_null();
+    if (!has_null && !HaveSameOrder(x.types[i].id, y.types[i].id)) {
+      AbortStatement(errors::DatatypeMismatch(
+          StrCat("cannot compare dissimilar column types ", FormatType(x.types[i].id), " and ",
+                 FormatType(y.types[i].id), " at record column ", i + 1)));
+    }
     if (const int c = CompareNullsLast(x.types[i].id, x.values[i], y.values[i]); c != 0) return c;
   }
-  if (!IsComposite(type)) return ThreeWay(x.values.size(), y.values.size());
+  if (!IsComposite(type) && x.values.size() != y.values.size()) {
+    AbortStatement(
+        errors::DatatypeMismatch("cannot compare record types with different numbers of columns"));
+  }
   // Fields that were added to the type later are NULL, which comes last.
   return ThreeWay(FieldsBeforeNulls(y) > n, FieldsBeforeNulls(x) > n);
 }

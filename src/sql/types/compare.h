@@ -19,6 +19,7 @@
 
 namespace steno::sql {
 
+// Records whose fields do not match end the statement with 42804 (evaluation_scope.h).
 // Negative, zero or positive. REQUIRES: neither is null; IsComparable(type).
 int Compare(TypeId type, const Datum& a, const Datum& b);
 

@@ -13,6 +13,7 @@
 #include "sql/types/datetime_template.h"
 #include "sql/types/errors.h"
 #include "sql/types/numeric.h"
+#include "sql/types/numeric_math.h"
 #include "sql/types/text_util.h"
 
 namespace steno::sql {
@@ -55,6 +56,7 @@ struct NumberTemplate {
   int first_zero = -1;  // the place of the first 0 before the point; -1: there is none
   int last_zero = 0;    // so many digits end with the last 0
   SignPlace sign = SignPlace::kDefault;
+  bool sign_apart = false;  // it has MI, PL or SG
   bool fill = false;
   bool point = false;
   bool scientific = false;
@@ -129,7 +131,7 @@ class PatternSplitter {
     if (Take("PL")) return Apart(Part::kPlus, "PL");
     if (Take("SG")) return Apart(Part::kSign, "SG");
     if (Take("PR")) {
-      if (has_s_ || apart_)
+      if (has_s_ || out_.sign_apart)
         return Error("cannot use \"PR\" and \"S\"/\"PL\"/\"MI\"/\"SG\" together");
       out_.sign = SignPlace::kBrackets;
       return true;
@@ -183,7 +185,7 @@ class PatternSplitter {
 
   SqlResult<bool> Sign() {
     if (has_s_) return Error("cannot use \"S\" twice");
-    if (apart_ || out_.sign == SignPlace::kBrackets) {
+    if (out_.sign_apart || out_.sign == SignPlace::kBrackets) {
       return Error("cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together");
     }
     has_s_ = true;
@@ -196,7 +198,7 @@ class PatternSplitter {
     if (has_s_) {
       return Error(StrCat("cannot use \"S\" and \"", std::string_view(name), "\" together"));
     }
-    apart_ = true;
+    out_.sign_apart = true;
     if (part != Part::kPlus) out_.sign = SignPlace::kApart;
     return Plain(part);
   }
@@ -218,7 +220,6 @@ class PatternSplitter {
   bool small_ = false;  // the last keyword was written in small letters
   bool shifting_ = false;
   bool has_s_ = false;
-  bool apart_ = false;
   int digits_before_sign_ = -1;
 };
 
@@ -410,18 +411,12 @@ class NumberPrinter {
   size_t end_ = 0;          // of the number, in out_
 };
 
-// REQUIRES: `text` is a number.
-Numeric Known(std::string_view text) {
-  const SqlResult<Numeric> number = Numeric::Parse(text);
-  CHECK(number.has_value()) << text;
-  return *number;
-}
-Numeric ShiftFactor(int exponent) {
-  return Known("1e" + std::to_string(exponent));
+SqlResult<Numeric> TenToThe(int exponent) {
+  return Numeric::Parse("1e" + std::to_string(exponent));
 }
 
 // "1.23e-04": the first digit that counts, then `places` more.
-std::string Scientific(const Numeric& value, int places) {
+SqlResult<Datum> Scientific(const Numeric& value, int places) {
   const std::string text = value.Abs().ToString();
   const size_t point = std::min(text.find('.'), text.size());
   const size_t first = text.find_first_not_of("0.");
@@ -431,15 +426,18 @@ std::string Scientific(const Numeric& value, int places) {
     exponent = static_cast<int>(point) - static_cast<int>(first) - (first < point ? 1 : 0);
     digits = text.substr(first);
     std::erase(digits, '.');
+    // One digit beyond those that are shown decides the rounding.
+    digits.resize(std::min(digits.size(), static_cast<size_t>(places) + 2));
   }
   const std::string mantissa = digits.substr(0, 1) + "." + digits.substr(1) + "0";
-  Numeric rounded = Known(mantissa).Round(places);
+  ASSIGN_OR_RETURN(Numeric rounded, Numeric::Parse(mantissa));
+  rounded = rounded.Round(places);
   if (Numeric::Compare(rounded, Numeric(10)) == 0) {
     rounded = Numeric(1).Round(places);
     ++exponent;
   }
-  return fmt::format("{}{}e{}{:02}", value.sign() < 0 ? "-" : " ", rounded.ToString(),
-                     exponent < 0 ? '-' : '+', std::abs(exponent));
+  return Datum::String(fmt::format("{}{}e{}{:02}", value.sign() < 0 ? "-" : " ", rounded.ToString(),
+                                   exponent < 0 ? '-' : '+', std::abs(exponent)));
 }
 
 // As many digits as a double or a float has for certain.
@@ -451,6 +449,102 @@ std::string FloatText(double value, int digits, const NumberTemplate& pattern) {
   const int places = std::clamp(digits - static_cast<int>(whole.size()), 0, pattern.fraction);
   return fmt::format("{:.{}f}", value, places);
 }
+
+// Each digit place of the template takes one character of the text, whether it is a digit or not.
+class NumberReader {
+ public:
+  NumberReader(const NumberTemplate& pattern, std::string_view text)
+      : pattern_(pattern), rest_(text) {}
+
+  SqlResult<Datum> Read() {
+    for (const Item& item : pattern_.items) {
+      if (!rest_.empty()) Read(item);
+    }
+    if (digits_.ends_with('.')) digits_.pop_back();
+    ASSIGN_OR_RETURN(Numeric value, Numeric::Parse(sign_ + digits_));
+    const int precision = std::max(pattern_.whole + pattern_.shift + fraction_, 1);
+    ASSIGN_OR_RETURN(value, value.ApplyTypmod(NumericTypmod(precision, fraction_)));
+    if (pattern_.shift > 0) {
+      ASSIGN_OR_RETURN(const Numeric factor, NumericPower(Numeric(10), Numeric(-pattern_.shift)));
+      ASSIGN_OR_RETURN(value, Numeric::Multiply(value, factor));
+    }
+    return Datum::FromNumeric(value);
+  }
+
+ private:
+  char Peek() const { return rest_.empty() ? '\0' : rest_[0]; }
+  void Skip() { rest_.remove_prefix(utf8::PrefixBytes(rest_, 1)); }
+  // What may belong to the number stays.
+  void SkipOther() {
+    if (std::string_view("0123456789.,+-").find(Peek()) == std::string_view::npos) Skip();
+  }
+  bool TakeSign(std::string_view signs) {
+    if (signs.find(Peek()) == std::string_view::npos) return false;
+    sign_ = Peek() == '+' ? '+' : '-';
+    Skip();
+    return true;
+  }
+
+  void Read(const Item& item) {
+    switch (item.part) {
+      case Part::kDigit:
+      case Part::kZero:
+      case Part::kPoint:
+        return ReadPlace(item.part != Part::kPoint);
+      case Part::kComma:
+        if (Peek() == ',') Skip();
+        return;
+      case Part::kMinus:
+      case Part::kPlus:
+      case Part::kSign:
+        if (!TakeSign(item.part == Part::kMinus ? "-" : item.part == Part::kPlus ? "+" : "+-")) {
+          SkipOther();
+        }
+        return;
+      case Part::kOrdinal:
+        if (pattern_.point) return;
+        SkipOther();
+        return SkipOther();
+      case Part::kCurrency:
+        return SkipOther();
+      case Part::kText:
+        return Skip();
+      case Part::kRoman:
+      case Part::kNothing:
+        return;
+    }
+  }
+
+  void ReadPlace(bool is_digit) {
+    if (Peek() == ' ') Skip();
+    const auto has_digits = [this] { return digits_.size() > (point_ ? 1U : 0U); };
+    if (sign_ == ' ' && is_digit && !has_digits()) {
+      TakeSign(pattern_.sign == SignPlace::kBrackets ? "+-<" : "+-");
+    }
+    const char c = Peek();
+    const bool digit = absl::ascii_isdigit(c);
+    if (digit && point_ && fraction_ == pattern_.fraction) return Skip();
+    const bool taken = digit || (c == '.' && pattern_.point && !point_);
+    if (taken) {
+      digits_ += c;
+      fraction_ += digit && point_ ? 1 : 0;
+      point_ = point_ || !digit;
+      Skip();
+    }
+    // A sign may follow the last digit, also where the template has more places.
+    const bool has_s = pattern_.sign == SignPlace::kBefore || pattern_.sign == SignPlace::kBehind;
+    const bool sign_follows = sign_ == ' ' && has_digits() && (taken ? has_s : pattern_.sign_apart);
+    if (sign_follows && TakeSign("+-")) return;
+    if (!taken) Skip();
+  }
+
+  const NumberTemplate& pattern_;
+  std::string_view rest_;
+  std::string digits_;
+  char sign_ = ' ';
+  bool point_ = false;
+  int fraction_ = 0;
+};
 
 }  // namespace
 
@@ -468,7 +562,7 @@ SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Da
       text[static_cast<size_t>(parsed.whole) + 1] = '.';
       return Datum::String(text);
     }
-    if (!is_float) return Datum::String(Scientific(number, parsed.fraction));
+    if (!is_float) return Scientific(number, parsed.fraction);
     std::string text = fmt::format("{:+.{}e}", value.as_double(), parsed.fraction);
     if (text[0] == '+') text[0] = ' ';
     return Datum::String(text);
@@ -481,7 +575,8 @@ SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Da
         NumberPrinter(parsed, Digits(FloatText(value.as_double(), digits, parsed))).Print());
   }
   if (parsed.shift > 0 && number.is_finite()) {
-    ASSIGN_OR_RETURN(number, Numeric::Multiply(number, ShiftFactor(parsed.shift)));
+    ASSIGN_OR_RETURN(const Numeric factor, TenToThe(parsed.shift));
+    ASSIGN_OR_RETURN(number, Numeric::Multiply(number, factor));
   }
   if (number.is_finite()) number = number.Round(parsed.fraction);
   return Datum::String(NumberPrinter(parsed, Digits(number.ToString())).Print());
@@ -492,70 +587,7 @@ SqlResult<Datum> kernels::TextToNumber(const Datum& text, const Datum& pattern) 
   if (parsed.scientific) return errors::FeatureNotSupported("\"EEEE\" not supported for input");
   if (parsed.roman) return errors::FeatureNotSupported("\"RN\" not supported for input");
   if (pattern.as_string().empty()) return Datum::Null();
-  std::string_view rest = text.as_string();
-  const auto peek = [&] { return rest.empty() ? '\0' : rest[0]; };
-  const auto skip = [&](size_t bytes) { rest.remove_prefix(std::min(bytes, rest.size())); };
-  std::string number;
-  char sign = ' ';
-  bool point = false;
-  int fraction = 0;
-  const auto take_sign = [&] {
-    const char c = peek();
-    if (sign != ' ' || (c != '-' && c != '+' && c != '<')) return;
-    sign = c == '<' ? '-' : c;
-    skip(1);
-  };
-  for (const Item& item : parsed.items) {
-    if (rest.empty()) break;
-    switch (item.part) {
-      case Part::kDigit:
-      case Part::kZero:
-      case Part::kPoint: {
-        // Each takes one character, whether it is a digit or not.
-        if (peek() == ' ') skip(1);
-        if (number.empty()) take_sign();
-        const char c = peek();
-        if (absl::ascii_isdigit(c) && (!point || fraction < parsed.fraction)) {
-          number += c;
-          fraction += point ? 1 : 0;
-        } else if (c == '.' && parsed.point && !point) {
-          number += c;
-          point = true;
-        }
-        skip(1);
-        break;
-      }
-      case Part::kComma:
-        if (peek() == ',') skip(1);
-        break;
-      case Part::kMinus:
-      case Part::kPlus:
-      case Part::kSign:
-        take_sign();
-        break;
-      case Part::kOrdinal:
-        skip(2);
-        break;
-      case Part::kCurrency:
-      case Part::kText:
-        // What may belong to the number stays.
-        if (std::string_view("0123456789.,+-").find(peek()) == std::string_view::npos) {
-          skip(utf8::FirstCharacter(rest).size());
-        }
-        break;
-      case Part::kRoman:
-      case Part::kNothing:
-        break;
-    }
-  }
-  if (!number.empty()) take_sign();  // S behind the last digit
-  ASSIGN_OR_RETURN(Numeric value, Numeric::Parse((sign == '-' ? "-" : " ") + number));
-  ASSIGN_OR_RETURN(value, value.ApplyTypmod(NumericTypmod(
-                              std::max(parsed.whole + parsed.fraction, 1), parsed.fraction)));
-  if (parsed.shift > 0) {
-    ASSIGN_OR_RETURN(value, Numeric::Divide(value, ShiftFactor(parsed.shift)));
-  }
-  return Datum::FromNumeric(value);
+  return NumberReader(parsed, text.as_string()).Read();
 }
 
 }  // namespace steno::sql

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sql/exec/change_queue.h"
+#include "sql/session/function_variables.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
 
@@ -76,7 +77,9 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunDeclare(const StatementCall* run
   portal.hold = declare.hold;
   if (declare.scroll.value_or(false)) portal.scroll = Portal::Scroll{};
   portal.savepoints = txn_.savepoints();
-  auto execution = co_await Begin(statement->plan, run->parameters);
+  const FunctionVariables* const variables = run->statement->variables;
+  std::vector<Datum> parameters = variables == nullptr ? run->parameters : variables->Values();
+  auto execution = co_await Begin(statement->plan, std::move(parameters));
   CO_RETURN_IF_ERROR(execution);
   // What it shows is decided now, though it may be read much later.
   if (txn_.looks_again() && co_await IsOutdated(statement->plan.get())) {

@@ -130,6 +130,14 @@ std::unique_ptr<SetGenerator> GenerateIntSeries(CallFrame& f) {
 }
 std::unique_ptr<SetGenerator> GenerateNumericSeries(CallFrame& f) {
   const Numeric step = f.size > 2 ? f.arg(2).as_numeric() : Numeric(1);
+  constexpr const char* kNames[] = {"start value", "stop value", "step size"};
+  for (size_t i = 0; i < f.size; ++i) {
+    const Numeric number = f.arg(i).as_numeric();
+    if (number.is_finite()) continue;
+    f.Fail(errors::InvalidParameterValue(std::string(kNames[i]) + " cannot be " +
+                                         (number.is_nan() ? "NaN" : "infinity")));
+    return nullptr;
+  }
   if (step.is_zero()) {
     f.Fail(ZeroStep());
     return nullptr;

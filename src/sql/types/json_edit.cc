@@ -53,6 +53,16 @@ class Editor {
   bool is_last(size_t level) const { return level + 1 == path_.size(); }
   bool adds() const { return edit_ != JsonEdit::kReplace && edit_ != JsonEdit::kDelete; }
 
+  // Fills the array with nulls up to `index`.
+  static void PadTo(int64_t index, JsonValue* array) {
+    constexpr int64_t kElementsMax = (1 << 28) - 1;
+    if (index >= kElementsMax) {
+      AbortStatement(errors::ProgramLimitExceeded(StrCat(
+          "number of jsonb array elements exceeds the maximum allowed (", kElementsMax, ")")));
+    }
+    array->items.resize(static_cast<size_t>(std::max<int64_t>(index, 0)));
+  }
+
   // What stands at the end of the path where there is nothing yet.
   JsonValue New(size_t level) {
     if (is_last(level)) return std::move(value_);
@@ -61,7 +71,7 @@ class Editor {
     const bool array = ParseInteger(path_[level + 1].as_string(), &index);
     made.kind = array ? JsonKind::kArray : JsonKind::kObject;
     if (array) {
-      made.items.resize(static_cast<size_t>(std::max<int64_t>(index, 0)));
+      PadTo(index, &made);
       made.items.push_back(New(level + 1));
     } else {
       made.members.push_back({std::string(path_[level + 1].as_string()), New(level + 1)});
@@ -107,7 +117,7 @@ class Editor {
     }
     if (index < 0 || index >= size) {
       if (edit_ == JsonEdit::kAssign) {
-        items.resize(static_cast<size_t>(index));
+        PadTo(index, at);
         items.push_back(New(level));
       } else if (is_last(level) && adds()) {
         items.insert(index < 0 ? items.begin() : items.end(), std::move(value_));

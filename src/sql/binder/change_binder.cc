@@ -511,7 +511,11 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       if (is_query && assignment.columns.size() > 1) {
         ASSIGN_OR_RETURN(values, BindValuesOf(binder, assignment));
       }
-      if (is_row && row->fields.size() != assignment.columns.size()) {
+      if (is_row && std::ranges::any_of(row->fields, [](const auto& f) { return IsStar(*f); })) {
+        ASSIGN_OR_RETURN(values, binder->BindFields(*std::exchange(row, nullptr)));
+      }
+      if (is_row &&
+          (row != nullptr ? row->fields.size() : values.size()) != assignment.columns.size()) {
         return errors::SyntaxError("number of columns does not match number of values",
                                    assignment.value->position);
       }

@@ -127,6 +127,8 @@ class ExprBinder {
   SqlResult<std::vector<NamedField>> BindAllFields(const ast::Indirection& e);
   // `r.*` of a record among the variables; none: there is no such record.
   SqlResult<std::vector<NamedField>> BindRecordFields(const ast::ColumnRef& e);
+  // The fields of ROW(..), with those of `t.*` and `(row).*` in their place.
+  SqlResult<ExprList> BindFields(const ast::RowExpr& e);
   // The columns of the one row that a subquery gives; NULL where it gives none.
   SqlResult<ExprList> BindOnlyRow(const ast::SubqueryExpr& e);
   // `SET target[..] = value`: what becomes of the column that was `whole`. 42804.
@@ -149,7 +151,6 @@ class ExprBinder {
   SqlResult<ExprPtr> BindConditional(const ast::ConditionalExpr& e);
   SqlResult<ExprPtr> BindCollate(const ast::CollateExpr& e);
   SqlResult<ExprPtr> BindRow(const ast::RowExpr& e);
-  SqlResult<ExprList> BindFields(const ast::RowExpr& e);
   // `wanted`: the array type that it is cast to, or kInvalid.
   SqlResult<ExprPtr> BindArray(const ast::ArrayExpr& e, TypeId wanted);
   SqlResult<ExprList> BindElements(const ast::ArrayExpr& e, TypeId wanted);
@@ -159,6 +160,8 @@ class ExprBinder {
   // expr_binder_parts.cc
   const ScopeTable* FindTable(const std::string& alias) const;
   SqlResult<ExprPtr> BindWholeRow(const ast::ColumnRef& e);
+  // REQUIRES: IsStar(e).
+  SqlResult<ExprList> ExpandStar(const ast::Expr& e);
   // For who stores the query, or writes it out: (t).a, bound to `value`, is a column of t.
   ExprPtr NoteField(const ast::Indirection& e, ExprPtr value);
   SqlResult<ExprPtr> BindIndirection(const ast::Indirection& e);

@@ -88,10 +88,17 @@ SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
 }
 
 SqlResult<ExprList> ExprBinder::BindFields(const ast::RowExpr& e) {
-  if (SqlStatus count = CheckColumnCount(e.fields.size(), "ROW expressions"); !count.has_value()) {
-    return Positioned(std::move(count).error(), e.position);
+  ExprList fields;
+  for (const ast::ExprPtr& field : e.fields) {
+    if (IsStar(*field)) {
+      ASSIGN_OR_RETURN(const ExprList expanded, ExpandStar(*field));
+      fields.insert(fields.end(), expanded.begin(), expanded.end());
+    } else {
+      ASSIGN_OR_RETURN(fields.emplace_back(), Bind(*field));
+    }
+    RETURN_IF_ERROR(WithPosition(CheckColumnCount(fields.size(), "ROW expressions"), e.position));
   }
-  return BindAll(e.fields);
+  return fields;
 }
 
 SqlStatus ExprBinder::CheckCopies(const Expr& e, size_t copies) {

@@ -44,9 +44,17 @@ SqlError CannotSubscript(Type type, int position) {
 // The row that an expression makes, if its fields are known; null: only the value knows them.
 const Expr* RowOf(const Expr& e) {
   if (e.kind == ExprKind::kRow) return &e;
-  // What an outer join may leave out.
-  const bool optional = e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow;
-  return optional ? e.args.back().get() : nullptr;
+  // What an outer join may leave out, and a record variable that is NULL.
+  if (e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow)
+    return e.args.back().get();
+  if (e.kind != ExprKind::kCoalesce) return nullptr;
+  const Expr* const first = RowOf(*e.args[0]);
+  const auto has_same_types = [first](const ExprPtr& arg) {
+    const Expr* const row = RowOf(*arg);
+    return row != nullptr &&
+           std::ranges::equal(row->args, first->args, {}, &Expr::type, &Expr::type);
+  };
+  return first != nullptr && std::ranges::all_of(e.args, has_same_types) ? first : nullptr;
 }
 
 std::string FieldName(const Expr& row, size_t i) {
@@ -167,6 +175,31 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
               e.position);
 }
 
+SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
+  ExprList values;
+  std::vector<NamedField> fields;
+  if (e.kind == ast::ExprKind::kIndirection) {
+    if (context_.names != nullptr) return Unsupported("a row as a value in a view is", e.position);
+    ASSIGN_OR_RETURN(fields, BindAllFields(ast::As<ast::Indirection>(e)));
+  } else {
+    const auto& ref = ast::As<ast::ColumnRef>(e);
+    // Also notes the use of the columns, for privileges and for views.
+    ASSIGN_OR_RETURN(const ExprPtr row, BindWholeRow(ref));
+    if (FindTable(ref.names.back()) == nullptr) {
+      ASSIGN_OR_RETURN(fields, FieldsOf(row, e.position));
+    } else {
+      ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(ref));
+      for (const ScopeColumn& column : columns) {
+        ExprPtr value = context_.columns.Ref(column.id);
+        if (context_.log != nullptr) value = context_.log->NoteColumn(ref, column, *scope_, value);
+        values.push_back(std::move(value));
+      }
+    }
+  }
+  for (NamedField& field : fields) values.push_back(std::move(field.value));
+  return values;
+}
+
 SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPtr& value,
                                                                     int position) const {
   if (!IsRowType(value->type.id)) {
@@ -188,7 +221,7 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
   if (const Expr* row = RowOf(*value)) {
     for (size_t i = 0; i < row->args.size(); ++i) {
       const std::string name = FieldName(*row, i);
-      const bool whole = value->kind == ExprKind::kRow;
+      const bool whole = value->kind == ExprKind::kRow || value->negated;
       out.push_back(
           {name, whole ? row->args[i] : FieldNode(value, i, name, row->args[i]->type, position)});
     }

@@ -40,7 +40,8 @@ enum class ExprKind {
   kIsBool,      // args[0]; flag: IS TRUE or IS FALSE; negated
   kIsDistinct,  // args[0], args[1]; function: equality; negated: IS NOT DISTINCT FROM
   kCase,        // args: condition, result, condition, result, ..., otherwise; flag: before them
-                // stands the operand, which is evaluated once and kCaseTest stands for
+                // stands the operand, which is evaluated once and kCaseTest stands for; negated:
+                // a record variable, whose fields in `otherwise` are NULL if the record is
   kCaseTest,    // the operand of the innermost kCase around it that has one
   kCoalesce,    // args
   kNullIf,      // args[0], args[1]; function: equality

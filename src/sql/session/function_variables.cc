@@ -15,7 +15,7 @@ void FunctionVariables::Begin() {
 bool FunctionVariables::Holds() const {
   const auto same_type = [this](const Parameter& parameter) {
     if (!parameter.table.empty()) return tables_ != nullptr && tables_->contains(parameter.table);
-    return parameter.field >= 0 || SlotOf(parameter.variable).type == parameter.type;
+    return parameter.field != -1 || SlotOf(parameter.variable).type == parameter.type;
   };
   const auto same_shape = [this](const auto& seen) {
     const ShapePtr& now = SlotOf(seen.first).shape;
@@ -34,7 +34,9 @@ std::vector<Datum> FunctionVariables::Values() const {
       continue;
     }
     const Slot& slot = SlotOf(parameter.variable);
-    if (parameter.field < 0) {
+    if (parameter.field == kRowIsNull) {
+      values.push_back(Datum::Bool(slot.values.empty()));
+    } else if (parameter.field < 0) {
       values.push_back(slot.value);
     } else {
       const auto place = static_cast<size_t>(parameter.field);
@@ -67,7 +69,13 @@ ExprPtr FunctionVariables::Whole(int variable) {
   for (size_t i = 0; i < slot.shape->types.size(); ++i) {
     row->args.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
   }
-  return row;
+  // A row of NULL fields is not NULL itself.
+  auto optional = std::make_shared<Expr>();
+  optional->kind = ExprKind::kCase;
+  optional->type = row->type;
+  optional->negated = true;
+  optional->args = {Use({variable, kRowIsNull, Type{TypeId::kBool}, ""}), MakeNull(row->type), row};
+  return optional;
 }
 
 SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& name) {

@@ -44,9 +44,10 @@ class FunctionVariables final : public VariableNames {
   Conflict conflict() const override { return conflict_; }
 
  private:
+  static constexpr int kRowIsNull = -2;
   struct Parameter {
     int variable = 0;
-    int field = -1;  // of a row
+    int field = -1;  // of a row, or kRowIsNull for the Boolean that says so
     Type type;
     std::string table;  // not empty: the rows of a transition table
   };

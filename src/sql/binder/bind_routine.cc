@@ -268,7 +268,8 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   ASSIGN_OR_RETURN(ExprPtr inlined,
                    InlineRoutine(&context_, pending_, options_, routine, type, args));
   if (inlined != nullptr) return inlined;
-  ASSIGN_OR_RETURN(RoutineResult result, ResultOf(routine, context_.view));
+  const std::optional<Routine> concrete = WithResultTypes(routine, args);
+  ASSIGN_OR_RETURN(RoutineResult result, ResultOf(concrete.value_or(routine), context_.view));
   std::string name = QuoteIdentifier(RoutineName(*all));
   if (context_.stored) name = RoutineMarker({all->id, routine.oid}, name);
   auto call = std::make_shared<Expr>(*MakeRoutineCall(

@@ -1,6 +1,9 @@
 #include "sql/binder/routine_result.h"
 
+#include <algorithm>
+
 #include "base/status_macros.h"
+#include "sql/types/coercion.h"
 
 namespace steno::sql {
 
@@ -59,6 +62,33 @@ SqlResult<RoutineResult> ResultOf(const Routine& routine, CatalogView* view) {
   }
   out.fields.push_back({"", routine.result});
   return out;
+}
+
+std::optional<Routine> WithResultTypes(const Routine& routine, const ExprList& args) {
+  const auto is_open = [](const Routine::Parameter& parameter) {
+    return IsOutput(parameter) && IsPolymorphic(parameter.type.id);
+  };
+  if (!IsPolymorphic(routine.result.id) && std::ranges::none_of(routine.parameters, is_open)) {
+    return std::nullopt;
+  }
+  std::vector<TypeId> declared;
+  std::vector<TypeId> given;
+  for (const Type& type : InputTypes(routine)) {
+    given.push_back(args[declared.size()]->type.id);
+    declared.push_back(type.id);
+  }
+  const auto resolve = [&](Type* type) {
+    const auto signature = BindPolymorphic(declared, type->id, given);
+    if (signature.has_value()) type->id = signature->result;
+  };
+  Routine concrete = routine;
+  for (Routine::Parameter& parameter : concrete.parameters) {
+    if (is_open(parameter)) resolve(&parameter.type);
+  }
+  resolve(&concrete.result);
+  // A row as the result would be taken for one of several columns.
+  if (IsRowType(concrete.result.id)) concrete.result = routine.result;
+  return concrete;
 }
 
 std::string SignatureOf(std::string_view name, const std::vector<Type>& types,

@@ -1,10 +1,12 @@
 // What a function gives: a value, or rows of which fields.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/expr/expr.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -24,6 +26,9 @@ struct RoutineResult {
 
 // `view` may say that it has to load the relation whose rows they are.
 SqlResult<RoutineResult> ResultOf(const Routine& routine, CatalogView* view);
+// Returns the routine with the types that its polymorphic result and output parameters have in a
+// call with `args`; nullopt if it has none.
+std::optional<Routine> WithResultTypes(const Routine& routine, const ExprList& args);
 // The fields of a relation's rows.
 std::vector<RoutineField> FieldsOf(const Relation& relation);
 

@@ -2,6 +2,7 @@
 // parsed and planned by who runs it, with the variables that it can see as parameters.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -121,8 +122,10 @@ struct Function {
   std::vector<Scope> scopes;
   Statement body;  // a block
   int pieces = 0;  // of SQL
-  // #variable_conflict: "error", "use_column" or "use_variable".
-  std::string conflict = "error";
+  // #variable_conflict: "error", "use_column" or "use_variable". Empty: as the setting says.
+  std::string conflict;
+  // The variables that $1, $2, .. stand for, if not all parameters count.
+  std::optional<std::vector<int>> numbered;
   int found = -1;  // the variable FOUND
 
   // The variable or label's variable that the name stands for in the scope; -1: none.

@@ -30,6 +30,23 @@ SqlStatus StatementParser::Declarations(std::vector<int>* variables) {
   return {};
 }
 
+void StatementParser::UnhideOuterNames(const std::vector<int>& variables) {
+  const int outer_scope = out_.scopes[static_cast<size_t>(scope_)].parent;
+  int scope = scope_;
+  for (auto number = variables.rbegin(); number != variables.rend(); ++number) {
+    Variable& variable = out_.variables[static_cast<size_t>(*number)];
+    if (const int hidden = out_.Find(outer_scope, variable.name); hidden >= 0) {
+      out_.scopes.push_back({scope, "", {{variable.name, hidden}}});
+      scope = static_cast<int>(out_.scopes.size()) - 1;
+    }
+    if (!variable.value.text.empty()) variable.value.scope = scope;
+    // A cursor's query has a scope of its own, for its parameters.
+    if (!variable.query.text.empty()) {
+      out_.scopes[static_cast<size_t>(variable.query.scope)].parent = scope;
+    }
+  }
+}
+
 SqlResult<std::string> StatementParser::TypeText(std::initializer_list<std::string_view> ends) {
   const Token first = in_.Peek();
   const std::string_view text =

@@ -216,6 +216,7 @@ SqlStatus StatementParser::Block(Statement* out) {
   out->kind = Kind::kBlock;
   OpenScope(out->label);
   while (in_.Take("declare")) RETURN_IF_ERROR(Declarations(&out->variables));
+  UnhideOuterNames(out->variables);
   out->line = Line(in_.Peek());
   RETURN_IF_ERROR(in_.Expect("begin"));
   RETURN_IF_ERROR(Statements({"end", "exception"}, &out->body));

@@ -46,6 +46,8 @@ class StatementParser {
   // --- Declarations (declaration_parser.cc) ---
   Status Options();
   Status Declarations(std::vector<int>* variables);
+  // An initializer sees the outer variables that its own and later declarations hide.
+  void UnhideOuterNames(const std::vector<int>& variables);
   Status Declaration(std::vector<int>* variables);
   Status Cursor(Variable* variable);
   SqlResult<std::string> TypeText(std::initializer_list<std::string_view> ends);

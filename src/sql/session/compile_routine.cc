@@ -34,6 +34,34 @@ Slot SlotFor(Type type, const std::vector<RoutineField>& fields) {
   return slot;
 }
 
+CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args) {
+  const auto is_open = [](const RoutineField& field) { return IsPolymorphic(field.type.id); };
+  if (std::ranges::none_of(generic->gives.fields, is_open)) return generic;
+  std::vector<TypeId> types;
+  for (const ExprPtr& arg : args) types.push_back(arg->type.id);
+  CompiledPtr& known = generic->instances[types];
+  if (known != nullptr) return known;
+  CompiledRoutine made{.all = generic->all,
+                       .routine = *WithResultTypes(generic->routine, args),
+                       .name = generic->name,
+                       .function = generic->function,
+                       .statements = generic->statements,
+                       .result = generic->result,
+                       .gives = generic->gives,
+                       .parameters = generic->parameters};
+  made.result.type = made.routine.result;
+  if (made.result.out.empty()) made.gives.fields[0].type = made.routine.result;
+  for (size_t i = 0; i < made.result.out.size(); ++i) {
+    const auto place = static_cast<size_t>(made.result.out[i]);
+    if (!is_open(made.gives.fields[i])) continue;
+    made.gives.fields[i].type = made.routine.parameters[place].type;
+    made.parameters[place] = SlotFor(made.gives.fields[i].type, {});
+  }
+  if (made.result.row != nullptr) made.result.row = ShapeOfFields(made.gives.fields);
+  known = std::make_shared<CompiledRoutine>(std::move(made));
+  return known;
+}
+
 SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_row,
                            CatalogView* view) {
   const ast::Names& names = name.names;
@@ -111,10 +139,12 @@ std::vector<Slot> TriggerVariables(const TableDescriptor& table) {
 SqlStatus ReadStatements(const Routine& routine, std::string name, CompiledRoutine* out) {
   plpgsql::Function& function = out->function;
   function.conflict = "use_column";
+  function.numbered.emplace();
   function.scopes.push_back({-1, std::move(name), {}});
   for (const Routine::Parameter& parameter : routine.parameters) {
     const auto number = static_cast<int>(function.variables.size());
     function.variables.push_back({.name = parameter.name});
+    if (IsInput(routine, parameter)) function.numbered->push_back(number);
     if (!parameter.name.empty()) function.scopes[0].names.emplace_back(parameter.name, number);
   }
   function.found = static_cast<int>(function.variables.size());

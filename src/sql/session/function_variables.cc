@@ -111,7 +111,11 @@ SqlResult<ExprPtr> FunctionVariables::Find(const ast::Names& names) {
 
 SqlResult<ExprPtr> FunctionVariables::FindParameter(int number) {
   // Parameters are the first variables, before FOUND.
-  const int variable = number - 1;
+  int variable = number - 1;
+  if (const auto& inputs = function_.numbered; inputs.has_value()) {
+    const auto place = static_cast<size_t>(variable);
+    variable = place < inputs->size() ? (*inputs)[place] : -1;
+  }
   return variable >= 0 && variable < function_.found ? Whole(variable) : ExprPtr();
 }
 

@@ -130,6 +130,9 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   CO_RETURN_IF_ERROR(run);
   out->value = std::move(interpreter.value());
   if (result->is_trigger || result->is_void) {
+    // The value of type void is an empty text, not NULL.
+    const bool has_value = result->is_void && !result->returns_set && !compiled->routine.procedure;
+    if (has_value) out->rows.push_back(Row{Datum::String("")});
     if (result->out.empty()) co_return SqlStatus();
   }
   if (result->returns_set) {
@@ -210,6 +213,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                CompiledPtr* compiled) {
   CO_ASSIGN_OR_RETURN(
       *compiled, co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  *compiled = InstanceFor(*compiled, call->args);
   const Routine& routine = (*compiled)->routine;
   Frame frame;
   frame.function = &(*compiled)->function;

@@ -44,6 +44,8 @@ struct CompiledRoutine {
   std::vector<Dependency> uses;           // relations that its types rest on
   std::map<int, Piece> pieces;
   std::map<int, plpgsql::Slot> declared;  // by variable
+  // Of a function with polymorphic results: one with their real types, by those of the arguments.
+  std::map<std::vector<TypeId>, std::shared_ptr<CompiledRoutine>> instances;
 };
 using CompiledPtr = std::shared_ptr<CompiledRoutine>;
 
@@ -121,6 +123,8 @@ class RoutineRunner final : public RoutineHost {
   int trigger_depth_ = 0;
 };
 
+// Returns `generic` itself unless its result or an output parameter is polymorphic.
+CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args);
 // The rows of a result, from a function's point of view.
 plpgsql::ShapePtr ShapeOfFields(const std::vector<RoutineField>& fields);
 plpgsql::Slot SlotFor(Type type, const std::vector<RoutineField>& fields);

@@ -481,6 +481,17 @@ class SelectBinder {
     return {};
   }
 
+  // A volatile item that is no sort key is computed after ORDER BY and LIMIT: in the order of the
+  // result, and only for its rows.
+  bool IsPostponed(size_t item) const {
+    const auto is_key = [item](const SortRequest& key) {
+      return key.expr == nullptr && key.item == item;
+    };
+    return !order_by_.empty() && select_.distinct != ast::Select::Distinct::kDistinct &&
+           VolatilityOf(*items_[item]) == Volatility::kVolatile &&
+           std::ranges::none_of(order_by_, is_key) && std::ranges::none_of(distinct_on_, is_key);
+  }
+
   // The select list, then what ORDER BY, DISTINCT ON and FOR need beyond it.
   SqlStatus AddProjection() {
     ExprList all = items_;
@@ -501,7 +512,16 @@ class SelectBinder {
       project->exprs.push_back(e);
       return id;
     };
-    for (size_t i = 0; i < items_.size(); ++i) output_.push_back(add(items_[i], names_[i]));
+    std::set<ColumnId> needed_later;
+    for (size_t i = 0; i < items_.size(); ++i) {
+      if (!IsPostponed(i)) {
+        output_.push_back(add(items_[i], names_[i]));
+        continue;
+      }
+      CollectColumns(*items_[i], &needed_later);
+      output_.push_back(context_.columns.Add({.name = names_[i], .type = items_[i]->type}));
+      KeepRowShape(&context_, *items_[i], output_.back());
+    }
     // A key of DISTINCT ON that ORDER BY has too is one column.
     std::vector<std::pair<ExprPtr, ColumnId>> made;
     const auto column_of = [&](const SortRequest& key) {
@@ -517,6 +537,11 @@ class SelectBinder {
       sort_keys_.push_back({column_of(key), key.descending, key.nulls_first});
     }
     RETURN_IF_ERROR(CheckColumnCount(project->columns.size()));
+    for (const ColumnId id : needed_later) {
+      const bool is_missing =
+          available.contains(id) && std::ranges::count(project->columns, id) == 0;
+      if (is_missing) add(context_.columns.Ref(id), {});
+    }
     for (const LogicalLock::Target& target : locks_) {
       for (ColumnId id : target.key) add(context_.columns.Ref(id), {});
     }
@@ -621,7 +646,9 @@ class SelectBinder {
     if (plan_->columns == output_) return;
     auto project = std::make_unique<LogicalProject>();
     project->columns = output_;
-    for (ColumnId id : output_) project->exprs.push_back(context_.columns.Ref(id));
+    for (size_t i = 0; i < output_.size(); ++i) {
+      project->exprs.push_back(IsPostponed(i) ? items_[i] : context_.columns.Ref(output_[i]));
+    }
     project->inputs.push_back(std::move(plan_));
     plan_ = std::move(project);
   }

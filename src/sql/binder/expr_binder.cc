@@ -329,8 +329,10 @@ SqlResult<ExprPtr> ExprBinder::BindIsTest(const ast::IsTest& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindBranch(const ast::Expr& e, std::string_view construct) {
   const size_t sets = pending_->sets.size();
-  ASSIGN_OR_RETURN(ExprPtr bound, Bind(e));
-  if (pending_->sets.size() == sets) return bound;
+  ++branch_depth_;
+  SqlResult<ExprPtr> bound = Bind(e);
+  --branch_depth_;
+  if (!bound.has_value() || pending_->sets.size() == sets) return bound;
   return errors::FeatureNotSupported("set-returning functions are not allowed in " +
                                      std::string(construct))
       .WithHint(

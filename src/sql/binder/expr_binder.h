@@ -252,6 +252,7 @@ class ExprBinder {
   QueryBinder* queries_;
   Pending* pending_;
   Options options_;
+  int branch_depth_ = 0;  // of the CASE and COALESCE around what is being bound
 };
 
 }  // namespace steno::sql

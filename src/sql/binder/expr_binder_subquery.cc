@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -5,6 +6,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
 #include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"
 #include "sql/types/compare.h"
 
@@ -30,6 +32,18 @@ ApplyNode::Mode ModeOf(SubqueryType type) {
   return ApplyNode::Mode::kScalar;
 }
 
+bool HasEffects(const LogicalNode& node) {
+  const auto changes = [](const Expr& e) {
+    if (IsRoutineCall(e)) return e.negated;
+    return e.kind == ExprKind::kFunction && e.function->volatility == Volatility::kVolatile;
+  };
+  bool found = false;
+  ForEachExpr(node,
+              [&](const ExprPtr& e) { found = found || (e != nullptr && AnyNode(*e, changes)); });
+  return found ||
+         std::ranges::any_of(node.inputs, [](const LogicalPtr& in) { return HasEffects(*in); });
+}
+
 SqlError NoSubqueryIn(std::string_view construct, int position) {
   const bool several = construct.ends_with(" expressions") || construct.ends_with(" constraints") ||
                        construct.ends_with(" predicates");
@@ -41,7 +55,11 @@ SqlError NoSubqueryIn(std::string_view construct, int position) {
 }  // namespace
 
 ExprPtr ExprBinder::PlaceSubquery(LogicalPtr plan, ApplyNode::Mode mode, Type type, int position) {
-  if (FreeColumns(*plan).empty()) {
+  // An init plan runs whether its branch is taken or not. One with effects becomes a column
+  // instead, which a guard can skip (branch_guard.h), and which also runs only once.
+  const bool may_wait = branch_depth_ > 0 && context_.places.empty() &&
+                        (options_.construct == "SELECT" || options_.construct == "WHERE");
+  if (FreeColumns(*plan).empty() && !(may_wait && HasEffects(*plan))) {
     const int param = context_.exec_params++;
     context_.init_plans.push_back({std::move(plan), mode, param});
     return MakeExecParam(param, type);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/match_columns.h"
@@ -212,6 +213,7 @@ SqlStatus QueryBinder::Attach(Pending* pending, LogicalPtr* plan, const ExprList
     RETURN_IF_ERROR(CheckJoin(context_, (*plan)->columns.size() + 1, ++joins, height));
     auto apply = std::make_unique<LogicalApply>();
     apply->mode = node.mapped().mode;
+    apply->condition = GuardOf(id, exprs, (*plan)->columns);
     apply->columns = (*plan)->columns;
     apply->columns.push_back(id);
     apply->inputs.push_back(std::move(*plan));

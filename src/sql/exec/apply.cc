@@ -121,6 +121,10 @@ class ApplyCursor : public Cursor {
                               : whole_->row(entry)[node_.whole->types.size() - 1]);
         continue;
       }
+      if (!IsWanted(batch_.GetRow(next_))) {
+        answers.Append(Datum::Null());
+        continue;
+      }
       if (!nothing_.has_value()) {
         // All values that it does not have come to the same.
         SqlStatus run = co_await RunRight(batch_.GetRow(next_));
@@ -174,7 +178,19 @@ class ApplyCursor : public Cursor {
     co_return SqlStatus();
   }
 
+  // A guard that fails decides nothing: the expression that it is from fails if it comes to it.
+  bool IsWanted(const Row& left) const {
+    if (is_join() || node_.condition == nullptr) return true;
+    const SqlResult<Datum> passes = EvaluateOn(*node_.condition, left, *context_->eval);
+    return !passes.has_value() || (!passes->is_null() && passes->as_bool());
+  }
+
   Task<SqlStatus> ApplyTo(Row left) {
+    if (!IsWanted(left)) {
+      left.emplace_back();
+      queue_.Push(std::move(left));
+      co_return SqlStatus();
+    }
     SqlStatus run = co_await RunRight(left);
     CO_RETURN_IF_ERROR(run);
     if (is_join()) co_return Join(left);

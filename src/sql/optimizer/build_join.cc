@@ -212,6 +212,7 @@ BuiltNode PhysicalBuilder::BuildApply(const LogicalApply& node, const Demand& de
     layout = Concat(std::move(layout), right.layout);
     out->condition = Resolve(node.condition, layout);
   } else {
+    out->condition = Resolve(node.condition, layout);
     layout.push_back(node.columns.back());
   }
   out->types = TypesOf(layout);

@@ -353,7 +353,9 @@ struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   };
   Mode mode = Mode::kScalar;
   std::vector<Binding> bindings;
-  ExprPtr condition;  // kInner, kLeft: over left ++ right; null: true
+  // kInner, kLeft: over left ++ right. Others: over left; the right side runs only for the rows
+  // that pass, and the others get NULL. Null: true.
+  ExprPtr condition;
   bool remember = false;
   PhysicalPtr whole;    // kScalar, kExists; null: none
   ExprList left_keys;   // over the left input's slots

@@ -73,6 +73,7 @@ struct BindContext {
   std::vector<Type> parameters;
   // Parameters that stood, undecided, in places that take any type and so decide none: LeaveOpen.
   std::vector<ExprPtr> open_parameters;
+  bool open_parameters_are_text = false;
   bool parameters_allowed = true;
   // The fields of columns that hold rows, as far as they are known.
   std::map<ColumnId, std::vector<RowField>> row_shapes;

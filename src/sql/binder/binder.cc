@@ -22,6 +22,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   BindContext context(view);
   context.settings = options.settings;
   context.parameters_allowed = options.parameters_allowed;
+  context.open_parameters_are_text = options.open_parameters_are_text;
   context.names = options.names;
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
@@ -149,10 +150,8 @@ SqlResult<LogicalStatement> BindCall(const ast::CallStatement& call, const BindO
   return out;
 }
 
-}  // namespace
-
-SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
-                                          const BindOptions& options, CatalogView* view) {
+SqlResult<LogicalStatement> BindByKind(const ast::Statement& statement, const BindOptions& options,
+                                       CatalogView* view) {
   switch (statement.kind) {
     case ast::StatementKind::kSelect:
       return BindQueryStatement(*ast::As<ast::SelectStatement>(statement).query, options, view);
@@ -173,6 +172,22 @@ SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
     default:
       return errors::Internal("not a statement that is planned");
   }
+}
+
+}  // namespace
+
+SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
+                                          const BindOptions& options, CatalogView* view) {
+  SqlResult<LogicalStatement> bound = BindByKind(statement, options, view);
+  const bool undecided =
+      !bound.has_value() && (bound.error().sqlstate == sqlstate::kAmbiguousParameter ||
+                             bound.error().sqlstate == sqlstate::kIndeterminateDatatype);
+  if (!undecided) return bound;
+  // PostgreSQL refuses the statement, but release 0.1 runs it with such parameters as text.
+  BindOptions as_text = options;
+  as_text.open_parameters_are_text = true;
+  SqlResult<LogicalStatement> again = BindByKind(statement, as_text, view);
+  return again.has_value() || IsNeedsLoading(again.error()) ? std::move(again) : std::move(bound);
 }
 
 }  // namespace steno::sql

@@ -27,6 +27,8 @@ struct BindOptions {
   VariableNames* variables = nullptr;
   // False: for who defines a view. What it shows is checked when somebody looks.
   bool checks_access = true;
+  // A parameter becomes text in a place that takes any type, such as concat() or IS NULL.
+  bool open_parameters_are_text = false;
 };
 
 // SELECT, INSERT, UPDATE, DELETE and MERGE. Errors carry PostgreSQL's codes, texts and positions.

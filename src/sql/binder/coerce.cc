@@ -205,7 +205,7 @@ SqlResult<ExprPtr> ResolveUnknown(BindContext& context, ExprPtr e) {
 SqlResult<ExprPtr> LeaveOpen(BindContext& context, ExprPtr e) {
   const bool open = e->kind == ExprKind::kParameter && e->type.id == TypeId::kUnknown;
   if (context.log != nullptr && IsConstant(*e)) return e;  // shown without a type
-  if (!open) return ResolveUnknown(context, std::move(e));
+  if (!open || context.open_parameters_are_text) return ResolveUnknown(context, std::move(e));
   context.open_parameters.push_back(e);
   return e;
 }

@@ -98,8 +98,12 @@ Datum MakeInterval(CallFrame& f) {
 Datum MakeTimestampTz(CallFrame& f) {
   const Datum local = MakeTimestamp(f);
   if (local.is_null()) return local;
-  if (f.size > 6) return Give(f, kernels::TimestampAtZone(f.arg(6), local));
-  return Datum::Int(LocalToUtc(local.as_int(), f.context.settings->time_zone));
+  if (f.size <= 6) return Datum::Int(LocalToUtc(local.as_int(), f.context.settings->time_zone));
+  // A bare offset counts east of Greenwich here, and west of it in AT TIME ZONE.
+  std::string zone(f.arg(6).as_string());
+  if (!FindTimeZone(zone).has_value()) return f.Fail(errors::UnknownTimeZone(zone));
+  if (zone[0] == '+' || zone[0] == '-') zone[0] = zone[0] == '+' ? '-' : '+';
+  return Give(f, kernels::TimestampAtZone(Datum::String(zone), local));
 }
 // date_trunc(unit, timestamptz, zone)
 Datum DateTruncInZone(CallFrame& f) {

@@ -41,9 +41,9 @@ Generator Give(CallFrame& f, SqlResult<std::vector<Row>> rows) {
 }
 
 // A member or element as the function gives it.
-Datum ValueOf(const JsonValue& value, bool is_jsonb, bool as_text) {
+SqlResult<Datum> ValueOf(const JsonValue& value, bool is_jsonb, bool as_text) {
   if (as_text && value.kind == Kind::kNull) return Datum::Null();
-  if (as_text && value.kind == Kind::kString) return Datum::String(value.string);
+  if (as_text && value.kind == Kind::kString) return JsonStringAsText(value.string);
   if (!is_jsonb) return Datum::String(value.source);
   std::string out;
   AppendJsonb(value, &out);
@@ -65,7 +65,9 @@ SqlResult<std::vector<Row>> Each(const CallFrame& f) {
   }
   std::vector<Row> rows;
   for (const JsonMember& member : value.members) {
-    rows.push_back({Datum::String(member.first), ValueOf(member.second, kIsJsonb, kAsText)});
+    Row& row = rows.emplace_back();
+    ASSIGN_OR_RETURN(row.emplace_back(), JsonStringAsText(member.first));
+    ASSIGN_OR_RETURN(row.emplace_back(), ValueOf(member.second, kIsJsonb, kAsText));
   }
   return rows;
 }
@@ -81,7 +83,9 @@ SqlResult<std::vector<Row>> Elements(const CallFrame& f) {
                                                   : call + (object ? "non-array" : "scalar"));
   }
   std::vector<Row> rows;
-  for (const JsonValue& item : value.items) rows.push_back({ValueOf(item, kIsJsonb, kAsText)});
+  for (const JsonValue& item : value.items) {
+    ASSIGN_OR_RETURN(rows.emplace_back().emplace_back(), ValueOf(item, kIsJsonb, kAsText));
+  }
   return rows;
 }
 
@@ -92,7 +96,9 @@ SqlResult<std::vector<Row>> Keys(const CallFrame& f) {
                                          (value.kind == Kind::kArray ? "n array" : " scalar"));
   }
   std::vector<Row> rows;
-  for (const JsonMember& member : value.members) rows.push_back({Datum::String(member.first)});
+  for (const JsonMember& member : value.members) {
+    ASSIGN_OR_RETURN(rows.emplace_back().emplace_back(), JsonStringAsText(member.first));
+  }
   return rows;
 }
 

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <optional>
 
+#include "sql/types/cast.h"
 #include "sql/types/datetime.h"
 #include "sql/types/datetime_parse.h"
 #include "sql/types/datetime_template.h"
@@ -37,6 +38,7 @@ struct Fields {
   std::optional<int64_t> julian_day, hour, minute, second, second_of_day, micros;
   std::optional<int64_t> zone_hours, zone_minutes, quarter;
   int year_digits = 0;
+  int precision = kTimePrecisionMax;  // of seconds
   int zone_sign = 1;
   std::optional<bool> before_christ, afternoon;
   bool twelve_hours = false;
@@ -168,9 +170,9 @@ class Reader {
   SqlStatus Year(const TemplatePart& part) {
     std::optional<int64_t> year;
     RETURN_IF_ERROR(Number(part, part.digits, &year));
-    fields_.year_digits = taken_;
+    fields_.year_digits = part.digits;
     // A year without its century is the one that is nearest to 2020.
-    if (taken_ < 4 && *year >= 0) {
+    if (part.digits < 4 && taken_ < 4 && *year >= 0) {
       *year += *year < 70     ? 2000
                : *year < 100  ? 1900
                : *year < 520  ? 2000
@@ -184,6 +186,7 @@ class Reader {
   SqlStatus Fraction(const TemplatePart& part) {
     std::optional<int64_t> value;
     RETURN_IF_ERROR(Number(part, part.digits, &value));
+    if (part.name.size() == 3) fields_.precision = part.digits;  // FF1 to FF6
     int64_t micros = *value;
     for (int i = taken_; i < 6; ++i) micros *= 10;
     for (int i = 6; i < taken_; ++i) micros /= 10;
@@ -369,7 +372,8 @@ SqlResult<int64_t> DaysOf(const Fields& f, std::string_view text) {
       return FormatError("cannot calculate day of year without year information");
     }
     const int64_t start = iso ? IsoYearStart(year) : DaysFromCivil(year, 1, 1);
-    if (*day_of_year < 1 || *day_of_year > 366 + (iso ? 5 : 0)) return OutOfRange(text);
+    const int64_t last = iso ? 371 : IsLeapYear(year) ? 366 : 365;
+    if (*day_of_year < 1 || *day_of_year > last) return OutOfRange(text);
     return start + *day_of_year - 1;
   }
   const int64_t month = f.month.value_or(1);
@@ -419,7 +423,10 @@ SqlResult<Datum> kernels::TextToTimestamp(const Datum& text, const Datum& patter
   if (local < kTimestampMin || local >= kTimestampEnd) {
     return errors::DatetimeOutOfRange(TypeId::kTimestamp);
   }
-  const auto timestamp = static_cast<int64_t>(local);
+  ASSIGN_OR_RETURN(const Datum rounded,
+                   ApplyTypmod(Type{TypeId::kTimestamp, fields.precision},
+                               Datum::Int(static_cast<int64_t>(local)), CastContext::kExplicit));
+  const int64_t timestamp = rounded.as_int();
   if (!fields.zone_hours.has_value() && !fields.zone_minutes.has_value()) {
     return Datum::Int(LocalToUtc(timestamp, settings.time_zone));
   }

@@ -275,6 +275,11 @@ class Parser {
   size_t at_ = 0;
 };
 
+SqlError NulInText() {
+  return errors::Make(sqlstate::kUntranslatableCharacter, "unsupported Unicode escape sequence")
+      .WithDetail("\\u0000 cannot be converted to text.");
+}
+
 bool HoldsNul(const JsonValue& v) {
   if (v.string.find('\0') != std::string::npos) return true;
   for (const JsonValue& item : v.items) {
@@ -313,6 +318,11 @@ SqlResult<JsonValue> ParseJson(std::string_view text) {
   return Parser(text).Run();
 }
 
+SqlResult<Datum> JsonStringAsText(std::string_view string) {
+  if (string.find('\0') != std::string_view::npos) return NulInText();
+  return Datum::String(string);
+}
+
 SqlStatus ValidateJson(std::string_view text) {
   RETURN_IF_ERROR(ParseJson(text));
   return {};
@@ -340,10 +350,7 @@ void NormalizeTree(JsonValue* value) {
 
 SqlResult<std::string> NormalizeJsonb(std::string_view text) {
   ASSIGN_OR_RETURN(JsonValue value, ParseJson(text));
-  if (HoldsNul(value)) {
-    return errors::Make(sqlstate::kUntranslatableCharacter, "unsupported Unicode escape sequence")
-        .WithDetail("\\u0000 cannot be converted to text.");
-  }
+  if (HoldsNul(value)) return NulInText();
   NormalizeTree(&value);
   std::string out;
   AppendJsonb(value, &out);

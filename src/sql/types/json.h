@@ -44,6 +44,9 @@ struct JsonMember {
 SqlResult<JsonValue> ParseJson(std::string_view text);
 SqlStatus ValidateJson(std::string_view text);
 
+// Returns a string or key of a document as text. 22P05 if it has NUL, which only json can hold.
+SqlResult<Datum> JsonStringAsText(std::string_view string);
+
 // The normal form of jsonb. 22P05 for the escape of NUL, which text cannot hold.
 SqlResult<std::string> NormalizeJsonb(std::string_view text);
 // Sorts members and drops repeated keys, in all levels.

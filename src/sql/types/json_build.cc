@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "sql/types/cast.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json.h"
@@ -110,7 +111,10 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
     ASSIGN_OR_RETURN(const std::string normal, NormalizeJsonb(value.source));
     return Datum::String(normal);
   }
-  if (value.kind == Kind::kString) return TextIn(type, value.string, settings);
+  if (value.kind == Kind::kString) {
+    ASSIGN_OR_RETURN(const Datum text, JsonStringAsText(value.string));
+    return TextIn(type, text.as_string(), settings);
+  }
   if (IsTrueArray(type.id)) {
     if (value.kind != Kind::kArray) {
       return errors::Make(sqlstate::kInvalidTextRepresentation, "expected JSON array");
@@ -120,7 +124,7 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
     if (!value.items.empty()) {
       RETURN_IF_ERROR(CollectElements(array.element, value, 0, settings, &array));
     }
-    return Datum::FromArray(std::move(array));
+    return ApplyTypmod(type, Datum::FromArray(std::move(array)), CastContext::kAssignment);
   }
   if (value.kind == Kind::kObject && IsComposite(type.id) && settings.own_types != nullptr) {
     const std::vector<TypeField>* const fields = settings.own_types->FieldsOf(type.id);

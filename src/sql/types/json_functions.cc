@@ -10,10 +10,10 @@ namespace steno::sql {
 namespace {
 
 // The part as the operator gives it: strings unquoted and null as NULL for ->>, else as JSON.
-Datum Extract(const JsonValue* value, bool is_jsonb, bool as_text) {
+SqlResult<Datum> Extract(const JsonValue* value, bool is_jsonb, bool as_text) {
   if (value == nullptr) return Datum();
   if (as_text && value->kind == JsonValue::Kind::kNull) return Datum();
-  if (as_text && value->kind == JsonValue::Kind::kString) return Datum::String(value->string);
+  if (as_text && value->kind == JsonValue::Kind::kString) return JsonStringAsText(value->string);
   if (!is_jsonb) return Datum::String(value->source);
   std::string out;
   AppendJsonb(*value, &out);

@@ -1,13 +1,13 @@
 // pg_database, pg_settings: what is beyond one database, and what is of one session.
 #include <algorithm>
 
+#include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
 #include "sql/catalog/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"
 #include "sql/types/datetime.h"
 #include "sql/types/values.h"
-#include "sql/types/zone_names.h"
 
 namespace steno::sql {
 namespace {

@@ -1,6 +1,7 @@
 // Set-returning functions.
 #include <string>
 
+#include "base/time_zones.h"
 #include "sql/expr/function_lists.h"
 #include "sql/parser/keywords.h"
 #include "sql/types/array_functions.h"
@@ -11,7 +12,6 @@
 #include "sql/types/numeric.h"
 #include "sql/types/text_functions.h"
 #include "sql/types/values.h"
-#include "sql/types/zone_names.h"
 
 namespace steno::sql {
 namespace {

@@ -1,9 +1,12 @@
 // The calendar and time zones.
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 
 #include "absl/strings/ascii.h"
 #include "base/check.h"
+#include "base/time_zones.h"
 #include "sql/types/datetime.h"
 #include "sql/types/datetime_parse.h"
 #include "sql/types/text_util.h"
@@ -125,6 +128,15 @@ std::optional<absl::TimeZone> PosixTimeZone(std::string_view name) {
   return absl::FixedTimeZone(-west_s);
 }
 
+// "CET-1CEST". Without dates, daylight saving time is that of the United States.
+std::optional<absl::TimeZone> PosixZoneWithSummer(std::string_view name) {
+  static const auto* const kRule =
+      new RE2(R"(([A-Z]{3,}|<[^>]+>)[-+]?[\d:]+([A-Z]{3,}|<[^>]+>)[-+\d:]*(,[-+MJ\d.:/,]+)?)");
+  const std::string rule = AsciiUpper(name);
+  if (!RE2::FullMatch(rule, *kRule)) return std::nullopt;
+  return LoadPosixTimeZone(rule.find(',') == std::string::npos ? rule + ",M3.2.0,M11.1.0" : rule);
+}
+
 }  // namespace
 
 std::optional<absl::TimeZone> FindTimeZone(std::string_view name) {
@@ -146,24 +158,8 @@ std::optional<absl::TimeZone> FindTimeZone(std::string_view name) {
     return absl::FixedTimeZone(*offset);
   }
   if (auto zone = PosixTimeZone(name)) return zone;
-  absl::TimeZone zone;
-  if (name.find("..") != std::string_view::npos || name.starts_with('/')) return std::nullopt;
-  if (absl::LoadTimeZone(std::string(name), &zone)) return zone;
-  // IANA names are in title case, with a few in capitals ("EST5EDT", "US/Pacific").
-  std::string title = lower;
-  bool first = true;
-  for (char& c : title) {
-    if (first) c = absl::ascii_toupper(c);
-    first = !absl::ascii_isalpha(c);
-  }
-  if (absl::LoadTimeZone(title, &zone)) return zone;
-  if (absl::LoadTimeZone(AsciiUpper(lower), &zone)) return zone;
-  if (const size_t slash = title.find('/'); slash != std::string::npos && slash <= 3) {
-    if (absl::LoadTimeZone(AsciiUpper(title.substr(0, slash)) + title.substr(slash), &zone)) {
-      return zone;
-    }
-  }
-  return std::nullopt;
+  if (auto zone = LoadNamedTimeZone(name)) return zone;
+  return PosixZoneWithSummer(name);
 }
 
 }  // namespace steno::sql

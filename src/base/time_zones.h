@@ -1,0 +1,28 @@
+// The system's time zone database. Thread-safe.
+//
+// Abseil opens whatever path a zone's name leads to, and keeps every name for ever, even one that it
+// could not load. So it only gets the names of the files that are in the zoneinfo directory.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/time/time.h"
+
+namespace steno {
+
+// Returns the names in $TZDIR or /usr/share/zoneinfo, in byte order, without the copies in its
+// directories posix and right.
+std::vector<std::string> TimeZoneNames();
+
+// Ignores case. Returns nullopt if the database has no such zone.
+std::optional<absl::TimeZone> LoadNamedTimeZone(std::string_view name);
+
+// Returns the zone of a POSIX rule with daylight saving time, such as "CET-1CEST,M3.5.0,M10.5.0/3".
+// Returns nullopt if the rule is malformed, or if the process has already seen 1000 other rules.
+std::optional<absl::TimeZone> LoadPosixTimeZone(std::string_view rule);
+
+}  // namespace steno

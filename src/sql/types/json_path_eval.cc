@@ -413,7 +413,8 @@ class Evaluator {
       if (b->kind != JsonValue::Kind::kString) return Truth::kUnknown;
       return TruthOf(a.string.starts_with(b->string));
     }
-    const SqlResult<regex::Compiled> compiled = regex::Compile(node.text, RegexFlags(node));
+    const SqlResult<regex::Compiled> compiled =
+        regex::Compile(node.text, RegexFlags(node), a.string);
     if (!compiled.has_value()) return Truth::kUnknown;  // reading the path has refused it
     const SqlResult<bool> matches = regex::Matches(**compiled, a.string);
     return matches.has_value() ? TruthOf(*matches) : Truth::kUnknown;

@@ -260,7 +260,7 @@ class PathParser {
       }
       RETURN_IF_ERROR(Advance());
     }
-    RETURN_IF_ERROR(regex::Compile(node.text, RegexFlags(node)));
+    RETURN_IF_ERROR(regex::Compile(node.text, RegexFlags(node), ""));
     return node;
   }
 

@@ -1,11 +1,13 @@
 #include "sql/types/regex.h"
 
+#include <algorithm>
 #include <list>
 #include <map>
 
 #include "base/utf8.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/regex_classes.h"
 #include "sql/types/text_util.h"
 
 namespace steno::sql::regex {
@@ -75,19 +77,55 @@ inline re2::StringPiece Piece(std::string_view v) {
 struct Translated {
   std::string pattern;
   bool non_greedy = false;
-  bool backtracks = false;  // RE2 does not know all of it
+  bool backtracks = false;       // RE2 does not know all of it
+  bool unicode_classes = false;  // classes are written out for all of Unicode
 };
 
-void TranslateEscape(char c, Translated* out) {
+// Whether \m or \M means no more than \b, because a word character stands on its inner side.
+bool IsPlainBoundary(char escape, std::string_view before, std::string_view after) {
+  if (escape == 'M') {
+    if (before.ends_with("\\w") || before.ends_with("\\w+")) return true;
+    const size_t size = before.size();
+    return size > 0 && absl::ascii_isalnum(before[size - 1]) &&
+           (size < 2 || before[size - 2] != '\\');
+  }
+  const size_t atom = after.starts_with("\\w")                          ? 2
+                      : !after.empty() && absl::ascii_isalnum(after[0]) ? 1
+                                                                        : 0;
+  return atom > 0 && after.substr(atom, 1).find_first_of("*?{") == std::string_view::npos;
+}
+
+// Appends \w, \W, \s or \S for all of Unicode. Returns false for other escapes.
+bool AppendClassEscape(char escape, bool in_brackets, Translated* out) {
+  const char lower = absl::ascii_tolower(escape);
+  if (!out->unicode_classes || (lower != 'w' && lower != 's')) return false;
+  const std::string_view members = *UnicodeClass(lower == 'w' ? "word" : "space", lower != escape);
+  StrAppend(&out->pattern, in_brackets ? "" : "[", members, in_brackets ? "" : "]");
+  return true;
+}
+
+// `name`: "[:alpha:]".
+void AppendNamedClass(std::string_view name, Translated* out) {
+  const auto members =
+      out->unicode_classes ? UnicodeClass(name.substr(2, name.size() - 4), false) : std::nullopt;
+  out->pattern.append(members.value_or(name));
+}
+
+// `at`: the position of the character behind the backslash.
+void TranslateEscape(std::string_view pattern, size_t at, Translated* out) {
+  const char c = pattern[at];
   switch (c) {
     case 'm':
     case 'M':
     case 'y':
-      out->pattern.append("\\b");
+    case 'Y': {
+      const bool is_plain = c == 'y' || c == 'Y' ||
+                            IsPlainBoundary(c, pattern.substr(0, at - 1), pattern.substr(at + 1));
+      // RE2's \b knows only ASCII, and has no direction.
+      out->backtracks = out->backtracks || out->unicode_classes || !is_plain;
+      out->pattern.append(c == 'Y' ? "\\B" : is_plain ? "\\b" : c == 'm' ? "\\<" : "\\>");
       return;
-    case 'Y':
-      out->pattern.append("\\B");
-      return;
+    }
     case 'Z':
       out->pattern.append("\\z");
       return;
@@ -102,8 +140,8 @@ void TranslateEscape(char c, Translated* out) {
   out->pattern.push_back(c);
 }
 
-SqlResult<Translated> Translate(std::string_view pattern, Flags* flags) {
-  // Leading directors and embedded options: "***:", "***=", "(?i)".
+// Returns the pattern without its leading director or embedded options: "***:", "***=", "(?i)".
+SqlResult<std::string_view> TakeOptions(std::string_view pattern, Flags* flags) {
   if (pattern.starts_with("***=")) {
     flags->literal = true;
     pattern.remove_prefix(4);
@@ -120,7 +158,12 @@ SqlResult<Translated> Translate(std::string_view pattern, Flags* flags) {
       pattern.remove_prefix(end + 1);
     }
   }
-  Translated out;
+  return pattern;
+}
+
+SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, Flags* flags) {
+  ASSIGN_OR_RETURN(pattern, TakeOptions(pattern, flags));
+  Translated out{.unicode_classes = unicode_classes};
   if (flags->literal) {
     out.pattern = RE2::QuoteMeta(Piece(pattern));
     return out;
@@ -131,10 +174,11 @@ SqlResult<Translated> Translate(std::string_view pattern, Flags* flags) {
     const char next = i + 1 < pattern.size() ? pattern[i + 1] : '\0';
     if (c == '\\' && next != '\0') {
       ++i;
+      if (AppendClassEscape(next, in_brackets, &out)) continue;
       if (in_brackets) {
         out.pattern.append({c, next});
       } else {
-        TranslateEscape(next, &out);
+        TranslateEscape(pattern, i, &out);
       }
       continue;
     }
@@ -143,7 +187,7 @@ SqlResult<Translated> Translate(std::string_view pattern, Flags* flags) {
       if (c == '[' && next == ':') {
         const size_t end = pattern.find(":]", i + 2);
         if (end != std::string_view::npos) {
-          out.pattern.append(pattern.substr(i, end + 2 - i));
+          AppendNamedClass(pattern.substr(i, end + 2 - i), &out);
           i = end + 1;
           continue;
         }
@@ -208,17 +252,22 @@ std::string Explain(const RE2& regex) {
   }
 }
 
-SqlResult<Compiled> CompileUncached(std::string_view pattern, Flags flags) {
-  ASSIGN_OR_RETURN(const Translated translated, Translate(pattern, &flags));
-  if (translated.backtracks) {
-    ASSIGN_OR_RETURN(auto backtracking,
-                     BacktrackingRegex::Compile(translated.pattern,
-                                                {.ignore_case = flags.ignore_case,
-                                                 .newline_stops_dot = flags.newline_stops_dot,
-                                                 .line_anchors = flags.line_anchors,
-                                                 .longest = !translated.non_greedy}));
-    return std::make_shared<const Regex>(nullptr, std::move(backtracking));
-  }
+SqlResult<Compiled> CompileBacktracking(std::string_view pattern, Flags flags) {
+  // Boost's own classes know Unicode.
+  ASSIGN_OR_RETURN(const Translated translated, Translate(pattern, false, &flags));
+  ASSIGN_OR_RETURN(
+      auto backtracking,
+      BacktrackingRegex::Compile(translated.pattern, {.ignore_case = flags.ignore_case,
+                                                      .newline_stops_dot = flags.newline_stops_dot,
+                                                      .line_anchors = flags.line_anchors,
+                                                      .longest = !translated.non_greedy}));
+  return std::make_shared<const Regex>(nullptr, std::move(backtracking));
+}
+
+SqlResult<Compiled> CompileUncached(std::string_view pattern, const Flags& given, bool unicode) {
+  Flags flags = given;
+  ASSIGN_OR_RETURN(const Translated translated, Translate(pattern, unicode, &flags));
+  if (translated.backtracks) return CompileBacktracking(pattern, given);
   RE2::Options options;
   options.set_log_errors(false);
   options.set_max_mem(kRegexBytesMax);
@@ -227,6 +276,10 @@ SqlResult<Compiled> CompileUncached(std::string_view pattern, Flags flags) {
   options.set_longest_match(!translated.non_greedy);
   const std::string text = flags.line_anchors ? "(?m)" + translated.pattern : translated.pattern;
   auto compiled = std::make_unique<const RE2>(text, options);
+  // \w{1,1000} is too large for RE2 with all letters of Unicode.
+  if (unicode && compiled->error_code() == RE2::ErrorPatternTooLarge) {
+    return CompileBacktracking(pattern, given);
+  }
   if (!compiled->ok()) return errors::InvalidRegex(Explain(*compiled));
   return std::make_shared<const Regex>(std::move(compiled), nullptr);
 }
@@ -234,18 +287,19 @@ SqlResult<Compiled> CompileUncached(std::string_view pattern, Flags flags) {
 // Least recently used expressions of one thread.
 class Cache {
  public:
-  SqlResult<Compiled> Get(std::string_view pattern, std::string_view flags) {
-    std::string key = StrCat(flags, '/', pattern);
+  SqlResult<Compiled> Get(std::string_view pattern, std::string_view flags, bool unicode) {
+    std::string key = StrCat(unicode ? 'u' : 'a', flags, '/', pattern);
     if (const auto it = index_.find(key); it != index_.end()) {
       entries_.splice(entries_.begin(), entries_, it->second);
       return it->second->second;
     }
     ASSIGN_OR_RETURN(const Flags parsed, ParseFlags(flags));
-    ASSIGN_OR_RETURN(Compiled compiled, CompileUncached(pattern, parsed));
+    ASSIGN_OR_RETURN(Compiled compiled, CompileUncached(pattern, parsed, unicode));
     if (entries_.size() >= kRegexCacheMax) {
       index_.erase(entries_.back().first);
       entries_.pop_back();
     }
+    const AllocationMeter::NoThrow no_throw;  // the list and its index must agree
     entries_.emplace_front(key, compiled);
     index_.emplace(std::move(key), entries_.begin());
     return compiled;
@@ -258,9 +312,13 @@ class Cache {
 
 }  // namespace
 
-SqlResult<Compiled> Compile(std::string_view pattern, std::string_view flags) {
+SqlResult<Compiled> Compile(std::string_view pattern, std::string_view flags,
+                            std::string_view text) {
   thread_local Cache cache;
-  return cache.Get(pattern, flags);
+  const bool may_have_classes =
+      pattern.find('\\') != std::string_view::npos || pattern.find("[:") != std::string_view::npos;
+  const auto is_beyond_ascii = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
+  return cache.Get(pattern, flags, may_have_classes && std::ranges::any_of(text, is_beyond_ascii));
 }
 
 SqlResult<bool> Matches(const Regex& regex, std::string_view text) {

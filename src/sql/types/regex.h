@@ -25,8 +25,10 @@ struct Regex {
   std::unique_ptr<const BacktrackingRegex> backtracking;
 };
 using Compiled = std::shared_ptr<const Regex>;
-// 2201B where the pattern is wrong, 22023 for unknown flags.
-SqlResult<Compiled> Compile(std::string_view pattern, std::string_view flags);
+// 2201B where the pattern is wrong, 22023 for unknown flags. The result is only good for `text`: if
+// that is ASCII, it has RE2's own character classes, which are much smaller than those for Unicode.
+SqlResult<Compiled> Compile(std::string_view pattern, std::string_view flags,
+                            std::string_view text);
 
 // The groups of one match; [0] is the whole. Those that took no part have no data.
 struct Match {

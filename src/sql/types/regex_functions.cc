@@ -54,7 +54,7 @@ bool HasFlag(const Datum& flags, char flag) {
 }
 
 SqlResult<Datum> Test(const Datum& text, const Datum& pattern, std::string_view flags) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags));
+  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags, text.as_string()));
   ASSIGN_OR_RETURN(const bool matches, regex::Matches(*regex, text.as_string()));
   return Datum::Bool(matches);
 }
@@ -88,7 +88,8 @@ SqlResult<std::optional<std::string_view>> FindPart(const Datum& text, const Dat
   RETURN_IF_ERROR(CheckParameter(search.number, 1, "n"));
   RETURN_IF_ERROR(CheckParameter(search.group, 0, "subexpr"));
   RETURN_IF_ERROR(RefuseGlobal(search.flags, function));
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), search.flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
   const std::string_view v = text.as_string();
   ASSIGN_OR_RETURN(size_t from, StartOf(v, search));
   ASSIGN_OR_RETURN(std::optional<Match> match, FindFrom(*regex, v, from));
@@ -119,7 +120,8 @@ SqlResult<Datum> RegexReplace(const Datum& text, const Datum& pattern, const Dat
 
 SqlResult<Datum> RegexReplaceFrom(const Datum& text, const Datum& pattern, const Datum& replacement,
                                   const RegexSearch& search) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), search.flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
   const std::string_view v = text.as_string();
   std::string out;
   size_t copied = 0;
@@ -140,7 +142,8 @@ SqlResult<Datum> RegexReplaceFrom(const Datum& text, const Datum& pattern, const
 
 SqlResult<Datum> RegexCount(const Datum& text, const Datum& pattern, const RegexSearch& search) {
   RETURN_IF_ERROR(RefuseGlobal(search.flags, "regexp_count"));
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), search.flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
   const std::string_view v = text.as_string();
   ASSIGN_OR_RETURN(size_t from, StartOf(v, search));
   int64_t count = 0;
@@ -177,14 +180,16 @@ SqlResult<Datum> RegexMatch(const Datum& text, const Datum& pattern, const Datum
     return errors::InvalidParameterValue("regexp_match() does not support the \"global\" option")
         .WithHint("Use the regexp_matches function instead.");
   }
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
   ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, text.as_string(), 0));
   return match.has_value() ? GroupsDatum(*match) : Datum();
 }
 
 SqlResult<std::vector<Datum>> RegexMatchAll(const Datum& text, const Datum& pattern,
                                             const Datum& flags) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
   const std::string_view v = text.as_string();
   std::vector<Datum> rows;
   size_t from = 0;
@@ -199,7 +204,7 @@ SqlResult<std::vector<Datum>> RegexMatchAll(const Datum& text, const Datum& patt
 }
 
 SqlResult<Datum> RegexSubstring(const Datum& text, const Datum& pattern) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), ""));
+  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), "", text.as_string()));
   ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, text.as_string(), 0));
   if (!match.has_value()) return Datum();
   return PieceDatum(match->groups[match->groups.size() > 1 ? 1 : 0]);
@@ -210,7 +215,8 @@ SqlResult<Datum> RegexSplit(const Datum& text, const Datum& pattern, const Datum
     return errors::InvalidParameterValue(
         "regexp_split_to_array() does not support the \"global\" option");
   }
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags.as_string()));
+  ASSIGN_OR_RETURN(const Compiled regex,
+                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
   const std::string_view v = text.as_string();
   std::vector<Datum> parts;
   size_t copied = 0;

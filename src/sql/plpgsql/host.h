@@ -47,6 +47,8 @@ class Host {
   virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
 
   virtual const FormatSettings& settings() const = 0;
+  // The setting plpgsql.check_asserts.
+  virtual bool ChecksAsserts() const { return true; }
   virtual SqlStatus CheckGoOn() = 0;
   // 53200 where there is no memory for so many bytes more; less than 0 gives them back.
   virtual SqlStatus Charge(int64_t bytes) = 0;

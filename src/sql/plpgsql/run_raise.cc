@@ -112,6 +112,7 @@ Task<SqlStatus> Interpreter::RunRaise(const Statement* s) {
 }
 
 Task<SqlStatus> Interpreter::RunAssert(const Statement* s) {
+  if (!host_.ChecksAsserts()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const bool holds, co_await Condition(&s->sql));
   if (holds) co_return SqlStatus();
   std::string message = "assertion failed";

@@ -5,12 +5,14 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
 #include "sql/session/current_of.h"
+#include "sql/session/settings_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -216,7 +218,11 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   statement->takes_parameters = false;
   RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));
   using Conflict = VariableNames::Conflict;
-  const std::string& conflict = compiled_.function.conflict;
+  std::string& conflict = compiled_.function.conflict;
+  if (conflict.empty()) {
+    conflict =
+        absl::AsciiStrToLower(session_.setting("plpgsql.variable_conflict").value_or("error"));
+  }
   piece.variables =
       std::make_unique<FunctionVariables>(&compiled_.function, sql.scope,
                                           conflict == "use_column"     ? Conflict::kColumn
@@ -436,6 +442,10 @@ void RoutineCall::Notice(std::string_view severity, const SqlError& notice) {
   const bool shown = severity != "LOG" && severity != "DEBUG" &&
                      session_.settings_.ShowsNotice(severity) && session_.notices_ != nullptr;
   if (shown) session_.notices_->OnNotice(severity, session_.types_.WithNames(notice));
+}
+
+bool RoutineCall::ChecksAsserts() const {
+  return ParseBoolSetting(session_.setting("plpgsql.check_asserts").value_or("on")).value_or(true);
 }
 
 size_t RoutineCall::BeginBlock() {

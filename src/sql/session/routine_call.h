@@ -23,6 +23,7 @@ class RoutineCall final : public plpgsql::Host {
   SqlStatus Charge(int64_t bytes) override { return memory_.Charge(bytes); }
   void Notice(std::string_view severity, const SqlError& notice) override;
   std::string OuterContext() const override { return runner_.OuterContext(); }
+  bool ChecksAsserts() const override;
   size_t BeginBlock() override;
   void EndBlock(size_t block) override;
   bool UndoBlock(size_t block, SqlError* error, bool wanted) override;

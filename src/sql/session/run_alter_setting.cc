@@ -1,5 +1,6 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
 #include "sql/catalog/initial_settings.h"
+#include "sql/session/ignored_settings.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
 
@@ -59,6 +60,9 @@ SqlStatus SessionImpl::ChangeInitial(const ast::Statement& change,
   }
   ASSIGN_OR_RETURN(const std::string text, TextOfSetting(set));
   RETURN_IF_ERROR(settings_.Check(name, text));
+  if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
+    Notice(notices_, "WARNING", *warning);
+  }
   (*values)[name] = text;
   return {};
 }

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "absl/strings/ascii.h"
+#include "sql/session/ignored_settings.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/settings_table.h"
 #include "sql/types/datetime.h"
@@ -67,7 +68,9 @@ SqlStatus SessionImpl::SetSetting(std::string_view name, std::string_view value,
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
   is_proven_ = is_proven_ && (!privileged || settings_.user().id == kRootRoleId);
-  return settings_.Set(name, value, local);
+  RETURN_IF_ERROR(settings_.Set(name, value, local));
+  if (std::optional<SqlError> warning = WarningIfIgnored(name, value)) Warn(*std::move(warning));
+  return {};
 }
 
 SqlStatus SessionImpl::CheckTransactionSetting(std::string_view name,
@@ -186,6 +189,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSet(const StatementCall* run) {
     CO_RETURN_IF_ERROR(changed);
   }
   format_ = settings_.format();
+  GiveWarnings(run->out);
   run->out->OnComplete("SET");
   co_return ExecuteOutcome::kComplete;
 }

@@ -226,6 +226,11 @@ SqlResult<std::string> CanonicalSetting(const SettingDefinition& setting, std::s
   return std::string(value);
 }
 
+std::optional<bool> ParseBoolSetting(std::string_view value) {
+  const SqlResult<std::string> word = CanonicalBool({}, value);
+  return word.has_value() ? std::optional(*word == "on") : std::nullopt;
+}
+
 std::string ShowSetting(const SettingDefinition& setting, const std::string& value) {
   const Unit* unit = FindUnit(setting.unit);
   int64_t number = 0;

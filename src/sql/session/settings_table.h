@@ -40,6 +40,8 @@ const SettingDefinition* FindSettingDefinition(std::string_view name);
 // The value in the form in which it is kept: "on", a number in the setting's unit, the word in its
 // case. 22023 where it is none.
 SqlResult<std::string> CanonicalSetting(const SettingDefinition& setting, std::string_view value);
+// Returns nullopt if the text is none of the spellings of on and off.
+std::optional<bool> ParseBoolSetting(std::string_view value);
 // What SHOW prints of a kept value: numbers with the largest unit that fits.
 std::string ShowSetting(const SettingDefinition& setting, const std::string& value);
 

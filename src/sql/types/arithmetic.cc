@@ -61,9 +61,6 @@ SqlResult<Datum> CheckedFloat(TypeId type, double v, bool may_be_infinite, bool 
   return Datum::Double(v);
 }
 
-SqlResult<Datum> FloatNegate(const Datum& a) {
-  return Datum::Double(-a.as_double());
-}
 SqlResult<Datum> FloatAbs(const Datum& a) {
   return Datum::Double(std::fabs(a.as_double()));
 }
@@ -172,29 +169,8 @@ SqlResult<Datum> Float8Radians(const Datum& a) {
   return Datum::Double(a.as_double() * (std::numbers::pi / 180));
 }
 
-SqlResult<Datum> NumericAdd(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::Add(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericSubtract(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::Subtract(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericMultiply(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::Multiply(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericDivide(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::Divide(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericDivideTruncating(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::DivideTruncating(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericModulo(const Datum& a, const Datum& b) {
-  return NumericDatum(Numeric::Modulo(a.as_numeric(), b.as_numeric()));
-}
 SqlResult<Datum> NumericPower(const Datum& a, const Datum& b) {
   return NumericDatum(sql::NumericPower(a.as_numeric(), b.as_numeric()));
-}
-SqlResult<Datum> NumericNegate(const Datum& a) {
-  return Datum::FromNumeric(a.as_numeric().Negate());
 }
 SqlResult<Datum> NumericAbs(const Datum& a) {
   return Datum::FromNumeric(a.as_numeric().Abs());

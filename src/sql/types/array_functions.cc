@@ -14,13 +14,6 @@
 namespace steno::sql::kernels {
 namespace {
 
-const ArrayValue::Dimension* DimensionOf(const Datum& array, const Datum& dimension) {
-  const auto& dimensions = array.as_array().dimensions;
-  const int64_t n = dimension.as_int();
-  if (n < 1 || n > static_cast<int64_t>(dimensions.size())) return nullptr;
-  return &dimensions[static_cast<size_t>(n - 1)];
-}
-
 // Equality that finds NULLs too, as array_remove and array_position do.
 bool NotDistinct(TypeId type, const Datum& a, const Datum& b) {
   return CompareNullsLast(type, a, b) == 0;
@@ -46,69 +39,6 @@ bool SameInnerShape(const ArrayValue& a, size_t skip_a, const ArrayValue& b, siz
 
 }  // namespace
 
-SqlResult<Datum> ArraySubscript(const Datum& array, std::span<const int64_t> subscripts) {
-  const ArrayValue& v = array.as_array();
-  if (subscripts.size() != v.dimensions.size()) return Datum();
-  int64_t offset = 0;
-  for (size_t i = 0; i < subscripts.size(); ++i) {
-    const ArrayValue::Dimension& d = v.dimensions[i];
-    const __int128 at = static_cast<__int128>(subscripts[i]) - d.lower_bound;
-    if (at < 0 || at >= d.length) return Datum();
-    offset = offset * d.length + static_cast<int64_t>(at);
-  }
-  return v.elements[static_cast<size_t>(offset)];
-}
-
-SqlResult<Datum> MakeArray(TypeId element, std::vector<Datum> values) {
-  const bool nested = std::any_of(values.begin(), values.end(),
-                                  [](const Datum& d) { return d.kind() == Datum::Kind::kArray; });
-  if (!nested) return Datum::FromArray(ArrayValue::Of(element, std::move(values)));
-  ArrayValue out;
-  out.element = element;
-  const auto mismatch = [] {
-    return errors::Make(
-        sqlstate::kArraySubscriptError,
-        "multidimensional arrays must have array expressions with matching dimensions");
-  };
-  for (size_t i = 0; i < values.size(); ++i) {
-    if (values[i].is_null()) return mismatch();
-    const ArrayValue& part = values[i].as_array();
-    if (i == 0) {
-      out.dimensions.push_back({static_cast<int32_t>(values.size()), 1});
-      out.dimensions.insert(out.dimensions.end(), part.dimensions.begin(), part.dimensions.end());
-    } else if (part.dimensions != values[0].as_array().dimensions) {
-      return mismatch();
-    }
-    out.elements.insert(out.elements.end(), part.elements.begin(), part.elements.end());
-  }
-  if (out.dimensions.size() > kArrayDimensionsMax) {
-    return errors::ProgramLimitExceeded(
-        "number of array dimensions (7) exceeds the maximum "
-        "allowed (6)");
-  }
-  if (out.elements.empty()) out.dimensions.clear();
-  return Datum::FromArray(std::move(out));
-}
-
-SqlResult<Datum> ArrayNdims(const Datum& array) {
-  const size_t n = array.as_array().dimensions.size();
-  return n == 0 ? Datum() : Datum::Int(static_cast<int64_t>(n));
-}
-SqlResult<Datum> ArrayLength(const Datum& array, const Datum& dimension) {
-  const auto* d = DimensionOf(array, dimension);
-  return d == nullptr ? Datum() : Datum::Int(d->length);
-}
-SqlResult<Datum> ArrayLower(const Datum& array, const Datum& dimension) {
-  const auto* d = DimensionOf(array, dimension);
-  return d == nullptr ? Datum() : Datum::Int(d->lower_bound);
-}
-SqlResult<Datum> ArrayUpper(const Datum& array, const Datum& dimension) {
-  const auto* d = DimensionOf(array, dimension);
-  return d == nullptr ? Datum() : Datum::Int(int64_t{d->lower_bound} + d->length - 1);
-}
-SqlResult<Datum> Cardinality(const Datum& array) {
-  return Datum::Int(static_cast<int64_t>(array.as_array().elements.size()));
-}
 SqlResult<Datum> ArrayDims(const Datum& array) {
   std::string out;
   for (const auto& d : array.as_array().dimensions) {
@@ -197,18 +127,6 @@ SqlResult<Datum> ArrayReplace(const Datum& array, const Datum& from, const Datum
   return Datum::FromArray(std::move(v));
 }
 
-SqlResult<Datum> ArrayPosition(const Datum& array, const Datum& element) {
-  const ArrayValue& v = array.as_array();
-  RETURN_IF_ERROR(
-      CheckOneDimension(v, "searching for elements in multidimensional arrays is not supported"));
-  for (size_t i = 0; i < v.elements.size(); ++i) {
-    if (NotDistinct(v.element, v.elements[i], element)) {
-      return Datum::Int(static_cast<int64_t>(i) + v.dimensions[0].lower_bound);
-    }
-  }
-  return Datum();
-}
-
 SqlResult<Datum> ArrayPositions(const Datum& array, const Datum& element) {
   const ArrayValue& v = array.as_array();
   RETURN_IF_ERROR(
@@ -220,49 +138,6 @@ SqlResult<Datum> ArrayPositions(const Datum& array, const Datum& element) {
     }
   }
   return Datum::FromArray(ArrayValue::Of(TypeId::kInt4, std::move(positions)));
-}
-
-namespace {
-
-// NULLs are equal to nothing here.
-bool Holds(const ArrayValue& v, const Datum& wanted) {
-  return !wanted.is_null() &&
-         std::any_of(v.elements.begin(), v.elements.end(), [&](const Datum& d) {
-           return !d.is_null() && Compare(v.element, d, wanted) == 0;
-         });
-}
-
-}  // namespace
-
-SqlResult<Datum> ArrayContains(const Datum& a, const Datum& b) {
-  const ArrayValue& wanted = b.as_array();
-  return Datum::Bool(std::all_of(wanted.elements.begin(), wanted.elements.end(),
-                                 [&](const Datum& d) { return Holds(a.as_array(), d); }));
-}
-
-SqlResult<Datum> ArrayOverlaps(const Datum& a, const Datum& b) {
-  const ArrayValue& wanted = b.as_array();
-  return Datum::Bool(std::any_of(wanted.elements.begin(), wanted.elements.end(),
-                                 [&](const Datum& d) { return Holds(a.as_array(), d); }));
-}
-
-SqlResult<Datum> ArrayToString(Type array_type, const Datum& array, const Datum& delimiter,
-                               const Datum& null_text, const FormatSettings& settings) {
-  const ArrayValue& v = array.as_array();
-  const Type element{v.element, array_type.typmod};
-  std::string out;
-  bool first = true;
-  for (const Datum& d : v.elements) {
-    if (d.is_null() && null_text.is_null()) continue;
-    if (!first) out.append(delimiter.as_string());
-    first = false;
-    if (d.is_null()) {
-      out.append(null_text.as_string());
-    } else {
-      RETURN_IF_ERROR(AppendText(element, d, settings, &out));
-    }
-  }
-  return Datum::String(out);
 }
 
 SqlResult<Datum> StringToArray(const Datum& text, const Datum& delimiter, const Datum& null_text) {

@@ -13,8 +13,6 @@
 
 namespace steno::sql::kernels {
 
-// array[i][j]...: NULL outside the bounds or with the wrong number of subscripts.
-SqlResult<Datum> ArraySubscript(const Datum& array, std::span<const int64_t> subscripts);
 // array[low:high]...: `bounds` has two a dimension, without a value where one is left out. What is
 // beyond the array is left out; the result starts at 1.
 Datum ArraySlice(const Datum& array, std::span<const std::optional<int64_t>> bounds);
@@ -29,14 +27,7 @@ SqlResult<Datum> ArrayTrim(const Datum& array, const Datum& count);
 // array_fill: `lengths` has the length of each dimension, `bounds` (null: 1) where it begins.
 SqlResult<Datum> ArrayFill(TypeId element, const Datum& value, const Datum& lengths,
                            const Datum& bounds);
-// ARRAY[...] of scalars, or of arrays of one shape (2202E where shapes differ).
-SqlResult<Datum> MakeArray(TypeId element, std::vector<Datum> values);
 
-SqlResult<Datum> ArrayNdims(const Datum& array);                           // NULL if empty
-SqlResult<Datum> ArrayLength(const Datum& array, const Datum& dimension);  // NULL if none, as below
-SqlResult<Datum> ArrayLower(const Datum& array, const Datum& dimension);
-SqlResult<Datum> ArrayUpper(const Datum& array, const Datum& dimension);
-SqlResult<Datum> Cardinality(const Datum& array);
 SqlResult<Datum> ArrayDims(const Datum& array);  // "[1:2][1:3]"
 
 SqlResult<Datum> ArrayAppend(const Datum& array, const Datum& element);
@@ -44,14 +35,8 @@ SqlResult<Datum> ArrayPrepend(const Datum& element, const Datum& array);
 SqlResult<Datum> ArrayCat(const Datum& a, const Datum& b);
 SqlResult<Datum> ArrayRemove(const Datum& array, const Datum& element);
 SqlResult<Datum> ArrayReplace(const Datum& array, const Datum& from, const Datum& to);
-SqlResult<Datum> ArrayPosition(const Datum& array, const Datum& element);   // NULL if none
 SqlResult<Datum> ArrayPositions(const Datum& array, const Datum& element);  // int4[]
-SqlResult<Datum> ArrayContains(const Datum& a, const Datum& b);             // @>
-SqlResult<Datum> ArrayOverlaps(const Datum& a, const Datum& b);             // &&
 
-// array_to_string(array, delimiter [, null text]); `null_text` may be NULL, which skips NULLs.
-SqlResult<Datum> ArrayToString(Type array_type, const Datum& array, const Datum& delimiter,
-                               const Datum& null_text, const FormatSettings& settings);
 // string_to_array(text, delimiter [, null text]) as text[]; a NULL delimiter splits characters.
 SqlResult<Datum> StringToArray(const Datum& text, const Datum& delimiter, const Datum& null_text);
 

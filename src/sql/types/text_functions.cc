@@ -78,10 +78,6 @@ SqlResult<Datum> Pad(const Datum& text, const Datum& length, const Datum& fill, 
 SqlResult<Datum> Length(const Datum& text) {
   return Datum::Int(static_cast<int64_t>(utf8::CountCharacters(text.as_string())));
 }
-SqlResult<Datum> BpcharLength(const Datum& text) {
-  return Datum::Int(
-      static_cast<int64_t>(utf8::CountCharacters(StripTrailingBlanks(text.as_string()))));
-}
 SqlResult<Datum> OctetLength(const Datum& text) {
   return Datum::Int(static_cast<int64_t>(text.as_string().size()));
 }
@@ -94,15 +90,6 @@ SqlResult<Datum> Reverse(const Datum& text) {
   std::string out;
   for (size_t i = characters.size(); i > 0; --i) out.append(characters[i - 1]);
   return Datum::String(out);
-}
-
-SqlResult<Datum> Concat2(const Datum& a, const Datum& b) {
-  const std::string_view x = a.as_string();
-  const std::string_view y = b.as_string();
-  return Datum::StringOfSize(x.size() + y.size(), [&](char* out) {
-    out = std::copy(x.begin(), x.end(), out);
-    std::copy(y.begin(), y.end(), out);
-  });
 }
 
 SqlResult<Datum> Substring(const Datum& text, const Datum& start) {

@@ -11,17 +11,15 @@
 namespace steno::sql::kernels {
 
 SqlResult<Datum> Length(const Datum& text);
-SqlResult<Datum> BpcharLength(const Datum& text);  // without trailing blanks
-SqlResult<Datum> OctetLength(const Datum& text);   // text and bytea
+SqlResult<Datum> OctetLength(const Datum& text);  // text and bytea
 SqlResult<Datum> BitLength(const Datum& text);
 SqlResult<Datum> Lower(const Datum& text);
 SqlResult<Datum> Upper(const Datum& text);
 SqlResult<Datum> Initcap(const Datum& text);
 SqlResult<Datum> Reverse(const Datum& text);
 SqlResult<Datum> Ascii(const Datum& text);
-SqlResult<Datum> Chr(const Datum& code);                   // 54000 beyond Unicode
-SqlResult<Datum> Unistr(const Datum& text);                // with escapes of code points
-SqlResult<Datum> Concat2(const Datum& a, const Datum& b);  // text || text, bytea || bytea
+SqlResult<Datum> Chr(const Datum& code);     // 54000 beyond Unicode
+SqlResult<Datum> Unistr(const Datum& text);  // with escapes of code points
 SqlResult<Datum> Substring(const Datum& text, const Datum& start);
 SqlResult<Datum> SubstringLength(const Datum& text, const Datum& start, const Datum& length);
 SqlResult<Datum> ByteaSubstring(const Datum& bytes, const Datum& start, const Datum& length);

@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/expr/function.h"
 #include "sql/types/cast.h"
 #include "sql/types/compare.h"
 #include "sql/types/datetime.h"
@@ -128,26 +129,33 @@ class ValueRunner : public datadriven::Runner {
     return c < 0 ? "'<'\n" : c > 0 ? "'>'\n" : "'='\n";
   }
 
+  // Resolves the name as the binder does, so that the server's own kernel runs.
   std::string RunFunction(const datadriven::Command& command, const std::vector<std::string>& words,
                           const std::vector<std::string>& texts) {
-    std::string key = words[0];
-    std::vector<Datum> arguments;
-    bool any_null = false;
-    for (size_t i = 1; i < words.size(); ++i) {
-      key += " " + words[i].substr(0, words[i].find('('));
-      const SqlResult<Datum> value =
-          Literal(words[i], i - 1 < texts.size() ? texts[i - 1] : std::string());
-      if (!value.has_value()) return ErrorText(value.error());
-      any_null = any_null || value->is_null();
-      arguments.push_back(*value);
-    }
-    const TestFunction* function = FindTestFunction(key);
-    if (function == nullptr) {
-      command.Fail("unknown function " + key);
+    std::vector<TypeId> types;
+    for (size_t i = 1; i < words.size(); ++i) types.push_back(ParseTestType(words[i]).id);
+    const SqlResult<ResolvedCall> call = command.name == "op" ? ResolveOperatorCall(words[0], types)
+                                                              : ResolveFunction(words[0], types);
+    if (!call.has_value()) {
+      command.Fail(call.error().message);
       return "";
     }
-    if (any_null && function->strict) return "NULL\n";
-    return Print(function->run(arguments, settings_), Type{function->result});
+    ExprList arguments;
+    for (size_t i = 0; i < types.size(); ++i) {
+      SqlResult<Datum> value = Literal(words[i + 1], i < texts.size() ? texts[i] : std::string());
+      const Type parameter{call->params[i] == TypeId::kAny ? types[i] : call->params[i]};
+      if (value.has_value() && !value->is_null() && parameter.id != types[i]) {
+        value = CastDatum(*value, Type{types[i]}, parameter, CastContext::kImplicit, settings_);
+      }
+      if (!value.has_value()) return ErrorText(value.error());
+      arguments.push_back(MakeConstant(parameter, *std::move(value)));
+    }
+    const Type result{call->result};
+    EvalContext context;
+    context.settings = &settings_;
+    return Print(
+        EvaluateConstant(*MakeFunction(call->function, result, std::move(arguments)), context),
+        result);
   }
 
   std::string Print(const SqlResult<Datum>& value, Type type) {

@@ -48,17 +48,31 @@ const std::map<std::string, std::string>& ZoneFiles() {
 
 constexpr std::string_view kRulePrefix = "posix-rule:";
 
-// A TZif file (RFC 8536) in memory that consists of its footer, which is a POSIX rule.
-class RuleZoneFile final : public cctz::ZoneInfoSource {
+constexpr std::string_view kMoscowName = "abbreviation:MSK";
+
+// A TZif file (RFC 8536) in memory.
+class MemoryZoneFile final : public cctz::ZoneInfoSource {
  public:
-  explicit RuleZoneFile(std::string_view rule) {
-    // A reader applies the footer after the last transition, so there is one, in 1901.
-    for (const size_t time_bytes : {size_t{4}, size_t{8}}) {
-      bytes_.append("TZif2").append(15, '\0');
-      for (const int count : {0, 0, 0, 1, 1, 4})
-        bytes_.append(3, '\0').append(1, static_cast<char>(count));
-      bytes_.append(time_bytes - 4, '\xFF').append("\x80\0\0\0", 4).append(1, '\0');
-      bytes_.append(6, '\0').append("UTC", 4);
+  struct Transition {
+    int64_t unix_seconds;
+    int32_t east_seconds;
+  };
+
+  // The first offset also holds before its transition. `rule` holds after the last one.
+  MemoryZoneFile(const std::vector<Transition>& transitions, std::string_view abbreviation,
+                 std::string_view rule) {
+    const auto count = static_cast<int64_t>(transitions.size());
+    const auto letters = static_cast<int64_t>(abbreviation.size()) + 1;
+    for (const int time_bytes : {4, 8}) {
+      bytes_.append("TZif2").append(15 + 3 * 4, '\0');
+      for (const int64_t number : {count, count, letters}) Append(number, 4);
+      for (const Transition& one : transitions) Append(one.unix_seconds, time_bytes);
+      for (int64_t type = 0; type < count; ++type) Append(type, 1);
+      for (const Transition& one : transitions) {
+        Append(one.east_seconds, 4);
+        Append(0, 2);
+      }
+      bytes_.append(abbreviation).append(1, '\0');
     }
     bytes_.append("\n").append(rule).append("\n");
   }
@@ -75,6 +89,10 @@ class RuleZoneFile final : public cctz::ZoneInfoSource {
   }
 
  private:
+  void Append(int64_t number, int size) {
+    for (int i = size - 1; i >= 0; --i) bytes_ += static_cast<char>(number >> (8 * i));
+  }
+
   std::string bytes_;
   size_t read_ = 0;
 };
@@ -83,8 +101,17 @@ using ZoneFilePtr = std::unique_ptr<cctz::ZoneInfoSource>;
 
 ZoneFilePtr OpenZoneFile(const std::string& name,
                          const std::function<ZoneFilePtr(const std::string&)>& from_disk) {
+  using Transitions = std::vector<MemoryZoneFile::Transition>;
+  constexpr int32_t kHour = 3600;
+  if (name == kMoscowName) {
+    return std::make_unique<MemoryZoneFile>(
+        Transitions{{0, 3 * kHour}, {1301180400, 4 * kHour}, {1414274400, 3 * kHour}}, "MSK",
+        "MSK-3");
+  }
   if (!name.starts_with(kRulePrefix)) return from_disk(name);
-  return std::make_unique<RuleZoneFile>(std::string_view(name).substr(kRulePrefix.size()));
+  // A rule needs a transition to follow. Before 1902 such a zone is UTC.
+  return std::make_unique<MemoryZoneFile>(Transitions{{INT32_MIN, 0}}, "UTC",
+                                          std::string_view(name).substr(kRulePrefix.size()));
 }
 
 std::optional<absl::TimeZone> LoadZone(const std::string& name) {
@@ -121,6 +148,10 @@ std::optional<absl::TimeZone> LoadPosixTimeZone(std::string_view rule) {
   if (seen->size() >= kRulesMax && !seen->contains(name)) return std::nullopt;
   seen->insert(name);
   return LoadZone(name);
+}
+
+absl::TimeZone MoscowStandardTime() {
+  return LoadZone(std::string(kMoscowName)).value();
 }
 
 }  // namespace steno

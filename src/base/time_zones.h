@@ -1,7 +1,7 @@
 // The system's time zone database. Thread-safe.
 //
-// Abseil opens whatever path a zone's name leads to, and keeps every name for ever, even one that it
-// could not load. So it only gets the names of the files that are in the zoneinfo directory.
+// Abseil opens whatever path a zone's name leads to, and keeps every name for ever, even one that
+// it could not load. So it only gets the names of the files that are in the zoneinfo directory.
 #pragma once
 
 #include <cstdint>
@@ -24,5 +24,9 @@ std::optional<absl::TimeZone> LoadNamedTimeZone(std::string_view name);
 // Returns the zone of a POSIX rule with daylight saving time, such as "CET-1CEST,M3.5.0,M10.5.0/3".
 // Returns nullopt if the rule is malformed, or if the process has already seen 1000 other rules.
 std::optional<absl::TimeZone> LoadPosixTimeZone(std::string_view rule);
+
+// Returns what the abbreviation MSK has meant: UTC+4 from March 2011 to October 2014, else UTC+3.
+// Unlike Europe/Moscow it has no daylight saving time.
+absl::TimeZone MoscowStandardTime();
 
 }  // namespace steno

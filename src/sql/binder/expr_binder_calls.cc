@@ -354,7 +354,15 @@ SqlResult<ExprBinder*> ExprBinder::HomeOf(const AggregateCall& call, const Pendi
   if (home == nullptr || home == scope_) return this;
   const auto place = std::ranges::find(context_.places.rbegin(), context_.places.rend(), home,
                                        &SubqueryPlace::scope);
-  if (place != context_.places.rend()) return place->binder;
+  if (place != context_.places.rend()) {
+    // An aggregate in its arguments may have gone to the same query.
+    for (const PendingAggregate& other : place->binder->pending_->aggregates) {
+      if (!used.contains(other.column)) continue;
+      return errors::Make(sqlstate::kGroupingError, "aggregate function calls cannot be nested")
+          .At(other.position);
+    }
+    return place->binder;
+  }
   return errors::Make(sqlstate::kGroupingError,
                       "aggregate functions are not allowed in FROM clause of their own query level")
       .At(position);

@@ -1,6 +1,7 @@
 #include "sql/exec/window_partition.h"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 
 #include "sql/expr/function.h"
@@ -14,6 +15,11 @@ namespace {
 
 using Bound = WindowFrame::Bound;
 using Unit = WindowFrame::Unit;
+
+bool IsNan(const Datum& v) {
+  if (v.kind() == Datum::Kind::kDouble) return std::isnan(v.as_double());
+  return v.kind() == Datum::Kind::kNumericSpecial && v.as_numeric().is_nan();
+}
 
 bool IsNegative(const Datum& v) {
   switch (v.kind()) {
@@ -134,6 +140,8 @@ void WindowPartition::MoveByValue(bool preceding, const Datum& offset, bool end,
   const auto is_before = [&](const Datum& value) {  // the limit, or at it where the frame ends
     if (value.is_null()) return key.nulls_first;
     if (!limit.has_value()) return !preceding;
+    // An infinite offset from the opposite infinity reaches every number.
+    if (IsNan(*limit) && !IsNan(current)) return IsNan(value) ? key.descending : end;
     const int order = Compare(type, value, *limit) * (key.descending ? -1 : 1);
     return end ? order <= 0 : order < 0;
   };

@@ -9,7 +9,9 @@
 #include "sql/types/array_functions.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/text_util.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -120,6 +122,7 @@ Datum WidthBucket(CallFrame& f) {
 }
 
 bool ContainsElement(const ArrayValue& array, const Datum& v) {
+  PollCancel(array.elements.size());
   return !v.is_null() && std::any_of(array.elements.begin(), array.elements.end(), [&](auto& e) {
     return !e.is_null() && Compare(array.element, e, v) == 0;
   });
@@ -183,7 +186,7 @@ Datum StringToArray(CallFrame& f) {
   } else if (const std::string_view delimiter = f.arg(1).as_string(); delimiter.empty()) {
     add(s);
   } else {
-    for (size_t at; (at = s.find(delimiter)) != std::string_view::npos;) {
+    for (size_t at; (at = FindText(s, delimiter)) != std::string_view::npos;) {
       add(s.substr(0, at));
       s.remove_prefix(at + delimiter.size());
     }

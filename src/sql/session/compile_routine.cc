@@ -168,6 +168,10 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
                                                session_.txn_.BeginKvIfNeeded(), use.id));
     if (loaded.version != use.version) co_return false;
   }
+  for (const auto& [types, instance] : compiled->instances) {
+    CO_ASSIGN_OR_RETURN(const bool current, co_await IsCurrent(instance.get()));
+    if (!current) co_return false;
+  }
   co_return true;
 }
 

@@ -98,6 +98,13 @@ ExprPtr OnlyExpression(const PlannedStatement& plan) {
   return values.rows.size() == 1 ? values.rows[0][0] : ExprPtr();
 }
 
+void AddUses(const std::vector<Dependency>& more, std::vector<Dependency>* uses) {
+  for (const Dependency& use : more) {
+    const bool is_known = std::ranges::count(*uses, use.id, &Dependency::id) > 0;
+    if (!is_known && !use.version.empty()) uses->push_back(use);
+  }
+}
+
 // An error in the text of a piece tells where in it; another one, in which statement.
 SqlError Placed(SqlError error, const std::string& text, int shift, bool is_expression) {
   if (error.position > shift) {
@@ -365,6 +372,8 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   if (!planned.has_value()) co_return Placed(planned.error(), sql->text, shift, true);
   const PlanPtr plan = statement->plan;
   if (const ExprPtr expression = OnlyExpression(*plan)) {
+    // No read proves this plan, and it may have the body of a function that is replaced later.
+    AddUses(plan->dependencies, &compiled_.uses);
     std::shared_ptr<const LoadedCatalog> catalog;
     if (plan->needs_system_catalog) {
       session_.txn_.BeginKvIfNeeded();

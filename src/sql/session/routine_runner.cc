@@ -262,7 +262,8 @@ Task<SqlResult<std::vector<Row>>> RoutineRunner::CallRows(const Expr* call, std:
   CompiledPtr compiled;
   const std::vector<Datum> all = args;
   CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
-  if (compiled->result.is_void && out.rows.empty()) out.rows.emplace_back(1);
+  const bool is_one_void = compiled->result.is_void && !compiled->result.returns_set;
+  if (is_one_void && out.rows.empty()) out.rows.emplace_back(1);
   if (compiled->gives.is_open) {
     if (!as_columns) co_return std::move(out.rows);
     columns = all.back();

@@ -192,7 +192,8 @@ namespace {
 constexpr int64_t kRoundScaleMax = 16383;
 
 int ClampRoundScale(int64_t scale) {
-  return static_cast<int>(std::clamp<int64_t>(scale, -Numeric::kIntegerDigitsMax, kRoundScaleMax));
+  return static_cast<int>(
+      std::clamp<int64_t>(scale, -Numeric::kIntegerDigitsMax - 1, kRoundScaleMax));
 }
 
 }  // namespace

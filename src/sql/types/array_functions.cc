@@ -155,7 +155,7 @@ SqlResult<Datum> StringToArray(const Datum& text, const Datum& delimiter, const 
     }
   } else if (!rest.empty()) {
     const std::string_view mark = delimiter.as_string();
-    for (size_t at; !mark.empty() && (at = rest.find(mark)) != std::string_view::npos;) {
+    for (size_t at; !mark.empty() && (at = FindText(rest, mark)) != std::string_view::npos;) {
       add(rest.substr(0, at));
       rest.remove_prefix(at + mark.size());
     }

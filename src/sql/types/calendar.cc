@@ -154,6 +154,7 @@ std::optional<absl::TimeZone> FindTimeZone(std::string_view name) {
     }
     return absl::FixedTimeZone(-east_s);
   }
+  if (lower == "msk") return MoscowStandardTime();
   if (const std::optional<int32_t> offset = internal::ZoneAbbreviation(lower)) {
     return absl::FixedTimeZone(*offset);
   }

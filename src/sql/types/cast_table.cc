@@ -124,7 +124,7 @@ SqlResult<Datum> BpcharToText(const Datum& value, const CastArgs&) {
 // The half of a letter is no text: it prints as \303.
 SqlResult<Datum> CharToText(const Datum& value, const CastArgs& args) {
   ASSIGN_OR_RETURN(const std::string text, TextOut(args.from, value, args.settings));
-  return Datum::String(text);
+  return Datum::String(text.substr(0, text.find('\0')));
 }
 
 SqlResult<Datum> CharToInt(const Datum& value, const CastArgs&) {

@@ -172,15 +172,15 @@ bool IsWeekdayName(std::string_view lower_case) {
 
 std::optional<int32_t> ZoneAbbreviation(std::string_view lower_case) {
   static constexpr std::pair<std::string_view, int32_t> kOffsets[] = {
-      {"z", 0},      {"utc", 0},    {"gmt", 0},    {"ut", 0},      {"uct", 0},     {"zulu", 0},
-      {"wet", 0},    {"west", 60},  {"bst", 60},   {"cet", 60},    {"cest", 120},  {"met", 60},
-      {"mest", 120}, {"eet", 120},  {"eest", 180}, {"msk", 180},   {"msd", 240},   {"ast", -240},
-      {"adt", -180}, {"est", -300}, {"edt", -240}, {"cst", -360},  {"cdt", -300},  {"mst", -420},
-      {"mdt", -360}, {"pst", -480}, {"pdt", -420}, {"akst", -540}, {"akdt", -480}, {"hst", -600},
-      {"nst", -210}, {"ndt", -150}, {"brt", -180}, {"art", -180},  {"clt", -240},  {"sast", 120},
-      {"eat", 180},  {"ist", 120},  {"pkt", 300},  {"jst", 540},   {"kst", 540},   {"hkt", 480},
-      {"sgt", 480},  {"awst", 480}, {"acst", 570}, {"acdt", 630},  {"aest", 600},  {"aedt", 660},
-      {"nzst", 720}, {"nzdt", 780}};
+      {"z", 0},      {"utc", 0},    {"gmt", 0},     {"ut", 0},      {"uct", 0},    {"zulu", 0},
+      {"wet", 0},    {"west", 60},  {"bst", 60},    {"cet", 60},    {"cest", 120}, {"met", 60},
+      {"mest", 120}, {"eet", 120},  {"eest", 180},  {"msd", 240},   {"ast", -240}, {"adt", -180},
+      {"est", -300}, {"edt", -240}, {"cst", -360},  {"cdt", -300},  {"mst", -420}, {"mdt", -360},
+      {"pst", -480}, {"pdt", -420}, {"akst", -540}, {"akdt", -480}, {"hst", -600}, {"nst", -210},
+      {"ndt", -150}, {"brt", -180}, {"art", -180},  {"clt", -240},  {"sast", 120}, {"eat", 180},
+      {"ist", 120},  {"pkt", 300},  {"jst", 540},   {"kst", 540},   {"hkt", 480},  {"sgt", 480},
+      {"awst", 480}, {"acst", 570}, {"acdt", 630},  {"aest", 600},  {"aedt", 660}, {"nzst", 720},
+      {"nzdt", 780}};
   for (const auto& [name, minutes] : kOffsets) {
     if (name == lower_case) return minutes * 60;
   }

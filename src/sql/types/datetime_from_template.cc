@@ -352,7 +352,7 @@ int64_t YearOf(const Fields& f) {
     }
     if (!f.year.has_value()) return century >= 0 ? (century - 1) * 100 + 1 : century * 100 + 1;
   }
-  if (f.before_christ.value_or(false) && year > 0) return 1 - year;
+  if (f.before_christ.value_or(false)) year = -year;
   // -44 is 44 before Christ.
   return year < 0 ? year + 1 : year;
 }

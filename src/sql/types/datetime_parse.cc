@@ -237,7 +237,7 @@ class Decoder {
     }
     if (std::optional<absl::TimeZone> zone = FindTimeZone(word)) {
       out_->zone = *zone;
-      out_->zone_is_name = true;
+      out_->zone_is_name = word != "msk";
       return Error::kNone;
     }
     if (word.find('/') == std::string_view::npos) return Error::kSyntax;

@@ -177,8 +177,7 @@ class Printer {
       case Field::kMonth:
         return Number(part, m.month, 2);
       case Field::kRomanMonth:
-        if (m.month > 0) Name(part, RomanNumeral(static_cast<int>(m.month)), 4);
-        return;
+        return RomanMonth(part, m.year, m.month);
       case Field::kQuarter:
         if (m.month > 0) Number(part, (m.month - 1) / 3 + 1, 1);
         return;
@@ -201,6 +200,13 @@ class Printer {
       case Field::kZoneName:
         return ZoneField(part);
     }
+  }
+
+  // An interval may have negative months, or whole years alone.
+  void RomanMonth(const TemplatePart& part, int64_t year, int64_t month) {
+    if (month == 0 && year == 0) return;
+    if (month <= 0) month = month < 0 ? 13 + month : year > 0 ? 12 : 1;
+    Name(part, RomanNumeral(static_cast<int>(month)), 4);
   }
 
   // "AM", "a.m."

@@ -272,6 +272,10 @@ class VerboseParser {
         e != Error::kNone) {
       return e;
     }
+    // "2:03" has no hours in an INTERVAL MINUTE TO SECOND.
+    const bool no_hours = mask_ == (kIntervalMinute | kIntervalSecond) &&
+                          text.find(':') == text.rfind(':') && text.find('.') == text.npos;
+    if (no_hours) micros /= 60;
     clock_ = any_ = true;
     if (!See(Unit::kHour) || !See(Unit::kMinute) || !See(Unit::kSecond)) return Error::kSyntax;
     // A bare number before the clock is a number of days.

@@ -88,8 +88,11 @@ class Lexer {
       return end;
     };
     size_t end = digits(0);
-    if (end + 1 < rest_.size() && rest_[end] == '.' && IsDigit(rest_[end + 1]))
-      end = digits(end + 1);
+    if (end + 1 < rest_.size() && rest_[end] == '.') {
+      // 1.e3 is a number, 1.e a member of one.
+      const bool exponent = absl::ascii_tolower(rest_[end + 1]) == 'e' && digits(end + 2) > end + 2;
+      if (exponent || IsDigit(rest_[end + 1])) end = digits(end + 1);
+    }
     if (end < rest_.size() && (rest_[end] == 'e' || rest_[end] == 'E')) {
       size_t exponent = end + 1;
       if (exponent < rest_.size() && (rest_[exponent] == '+' || rest_[exponent] == '-')) ++exponent;
@@ -289,6 +292,11 @@ class PathParser {
     RETURN_IF_ERROR(Advance());
     ASSIGN_OR_RETURN(Node arg, Signed());
     RETURN_IF_ERROR(Want(false, arg));
+    if (arg.kind == Kind::kNumber && arg.steps.empty()) {
+      ASSIGN_OR_RETURN(const Numeric number, Numeric::Parse(arg.text));
+      if (op == "-") arg.text = number.Negate().ToString();
+      return arg;
+    }
     return Unary(Kind::kSign, std::move(op), std::move(arg));
   }
 

@@ -82,7 +82,7 @@ class PathPrinter {
       case Kind::kString:
         return AppendJsonString(node.text, &out_);
       case Kind::kNumber:
-        out_ += node.text;
+        out_ += node.steps.empty() ? node.text : StrCat('(', node.text, ')');
         return;
       case Kind::kOr:
         return PrintBinary(node, "||", brackets);

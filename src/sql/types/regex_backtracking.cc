@@ -72,7 +72,9 @@ SqlResult<std::unique_ptr<const BacktrackingRegex>> BacktrackingRegex::Compile(
     const std::string& pattern, const Options& options) {
   boost::u32regex::flag_type syntax = boost::u32regex::perl;
   if (options.ignore_case) syntax |= boost::u32regex::icase;
-  boost::match_flag_type flags = options.longest ? boost::match_posix : boost::match_perl;
+  // match_perl makes a back reference fail if its group has not matched.
+  boost::match_flag_type flags = boost::match_perl;
+  if (options.longest) flags |= boost::match_posix;
   if (options.newline_stops_dot) flags |= boost::match_not_dot_newline;
   if (!options.line_anchors) flags |= boost::match_single_line;
   try {

@@ -6,6 +6,7 @@
 
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text_util.h"
 
@@ -42,6 +43,7 @@ std::vector<std::string_view> Characters(std::string_view text) {
 }
 
 bool Holds(const std::vector<std::string_view>& set, std::string_view character) {
+  PollCancel(set.size());
   return std::find(set.begin(), set.end(), character) != set.end();
 }
 
@@ -117,7 +119,7 @@ SqlResult<Datum> ByteaSubstring(const Datum& bytes, const Datum& start, const Da
 
 SqlResult<Datum> Strpos(const Datum& text, const Datum& part) {
   const std::string_view v = text.as_string();
-  const size_t at = v.find(part.as_string());
+  const size_t at = FindText(v, part.as_string());
   if (at == std::string_view::npos) return Datum::Int(0);
   return Datum::Int(static_cast<int64_t>(utf8::CountCharacters(v.substr(0, at))) + 1);
 }
@@ -128,7 +130,7 @@ SqlResult<Datum> Replace(const Datum& text, const Datum& from, const Datum& to) 
   if (wanted.empty()) return text;
   std::string out;
   for (;;) {
-    const size_t at = rest.find(wanted);
+    const size_t at = FindText(rest, wanted);
     out.append(rest.substr(0, at));
     if (at == std::string_view::npos) return Datum::String(out);
     out.append(to.as_string());
@@ -141,6 +143,7 @@ SqlResult<Datum> Translate(const Datum& text, const Datum& from, const Datum& to
   const std::vector<std::string_view> target = Characters(to.as_string());
   std::string out;
   for (const std::string_view c : Characters(text.as_string())) {
+    PollCancel(source.size());
     const auto it = std::find(source.begin(), source.end(), c);
     const auto i = static_cast<size_t>(it - source.begin());
     if (it == source.end()) {
@@ -199,7 +202,7 @@ SqlResult<Datum> SplitPart(const Datum& text, const Datum& delimiter, const Datu
   std::string_view rest = text.as_string();
   const std::string_view mark = delimiter.as_string();
   while (!mark.empty()) {
-    const size_t at = rest.find(mark);
+    const size_t at = FindText(rest, mark);
     if (at == std::string_view::npos) break;
     parts.push_back(rest.substr(0, at));
     rest.remove_prefix(at + mark.size());

@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <concepts>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -88,6 +89,14 @@ inline std::vector<std::string_view> SplitAny(std::string_view text, std::string
 
 inline bool AllDigits(std::string_view text) {
   return text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+// As text.find(part), but in linear time whatever the two are.
+inline size_t FindText(std::string_view text, std::string_view part) {
+  if (part.size() <= 1 || text.empty()) return text.find(part);
+  const void* const found = memmem(text.data(), text.size(), part.data(), part.size());
+  if (found == nullptr) return std::string_view::npos;
+  return static_cast<size_t>(static_cast<const char*>(found) - text.data());
 }
 
 }  // namespace steno::sql

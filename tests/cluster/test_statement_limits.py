@@ -1,0 +1,134 @@
+"""No statement ends a node: what it builds counts against --sql-memory, and it can be cancelled."""
+
+import os
+import pathlib
+import re
+import signal
+import unittest
+
+import cluster as c
+
+POOL_MB = 16
+ENDLESS_LIKE = "SELECT repeat('a', 2000000) LIKE '%' || repeat('a_', 200000) || 'b'"
+
+
+def block(declarations, body):
+    return f"DO $$ DECLARE {declarations}; BEGIN {body}; END $$"
+
+
+class NodeTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=1))
+        self.node = self.cluster.nodes[0]
+        self.node.start(f"--sql-memory={POOL_MB}")
+        c.wait_until(self.cluster.init, c.START_TIMEOUT_S, "steno init")
+        self.cluster.wait_serving(self.node)
+        self.client = self.enterContext(c.Client(self.node))
+
+    def used_bytes(self):
+        return self.node.metric("steno_sql_memory_bytes")
+
+    def test_large_values_end_the_statement(self):
+        self.client.run("CREATE TABLE doc AS SELECT '[]'::jsonb AS j")
+        self.assertIn("54000", self.client.run("UPDATE doc SET j[2000000000] = '1'"))
+        for sql in (
+                "UPDATE doc SET j[20000000] = '1'",
+                "SELECT cardinality(array_fill(1, ARRAY[10000000]))",
+                "SELECT length(replace(repeat('a', 10000), 'a', repeat('b', 10000)))",
+                "SELECT count(*) FROM string_to_table(repeat('x,', 2000000), ',')",
+                "SELECT jsonb_array_length(('[' || repeat('1,', 500000) || '1]')::jsonb)",
+                "SELECT " + ", ".join(f"repeat('x', 2000000 + {i})" for i in range(30)),
+                block("a int[] := '{1}'", "a[10000000] := 1"),
+                block("s text := 'x'", "FOR i IN 1..27 LOOP s := s || s; END LOOP")):
+            with self.subTest(sql[:70]):
+                self.assertRegex(self.client.run(sql)[:1000], r"(?s)53200.*--sql-memory")
+                self.assertEqual(0, self.used_bytes())
+        self.assertEqual("4000000", self.client.run("SELECT length(repeat('x', 4000000))"))
+        self.assertRegex(self.node.log_text(), r"exceed --sql-memory fingerprint=-?\d+ statement=")
+
+        self.client.run("BEGIN; INSERT INTO doc VALUES ('1')")
+        self.assertIn("53200", self.client.run("SELECT length(repeat('x', 100000000))"))
+        self.assertIn("25P02", self.client.run("SELECT 1"))
+        self.assertEqual("1", self.client.run("COMMIT; SELECT count(*) FROM doc"))
+
+    def test_long_computations_time_out(self):
+        self.client.run("CREATE VIEW v0 AS SELECT 1 AS x")
+        for i in range(1, 25):
+            self.client.run(f"CREATE VIEW v{i} AS SELECT 1 AS x")
+        for i in range(24, 0, -1):
+            self.client.run(f"CREATE OR REPLACE VIEW v{i} AS TABLE v{i - 1} UNION ALL TABLE v{i - 1}")
+        self.client.run("SET statement_timeout = 100")
+        nested = "(repeat('[', 200) || repeat(']', 200))::jsonb"
+        self.assertIn("57014", self.client.run(ENDLESS_LIKE))
+        self.assertIn("57014", self.client.run(
+            f"SELECT jsonb_path_exists({nested}, 'strict $.**.**.**.**.**.** ? (@ == 1)')"))
+        self.assertRegex(self.client.run("TABLE v24 LIMIT 1"), "57014|53200")
+
+    def test_prepared_statements_count(self):
+        answer = self.client.run(block("t text := repeat('x', 20000)", """
+            FOR i IN 1..2000 LOOP EXECUTE format('PREPARE p%s AS SELECT %L', i, t); END LOOP"""))
+        self.assertIn("53200", answer[:1000])
+        self.client.run("DEALLOCATE ALL")
+        self.assertEqual(0, self.used_bytes())
+
+    def test_listeners_share_a_bounded_backlog(self):
+        notify = block("t text := repeat('x', 7000)",
+                       "FOR i IN 1..700 LOOP PERFORM pg_notify('c', i || t); END LOOP")
+        listeners = [self.enterContext(c.Client(self.node)) for _ in range(3)]
+        for listener in listeners:
+            listener.run("LISTEN c; BEGIN")
+        self.client.run(notify)
+        c.wait_until(lambda: self.used_bytes() >= 700 * 7000, 30, "the backlog counts")
+        self.assertLess(self.used_bytes(), 2 * 700 * 7000)
+        received = []
+
+        def has_all():
+            received.extend(re.findall(r'payload "(\d+)', listeners[0].run("ROLLBACK")))
+            return len(received) == 700
+
+        c.wait_until(has_all, 30, "the backlog arrives")
+        self.assertEqual([str(i) for i in range(1, 701)], received)
+        listeners[0].run("UNLISTEN c")
+        self.client.run(notify)
+        c.wait_until(lambda: self.node.log_text().count("disconnecting a listener") == 2, 30,
+                     "the listeners that are too far behind are disconnected")
+        c.wait_until(lambda: self.used_bytes() == 0, 30, "their backlog is freed")
+
+    def test_a_crash_reports_the_stack_and_the_statement(self):
+        self.client.process.stdin.write(ENDLESS_LIKE + ";\n")
+        self.client.process.stdin.flush()
+
+        def busy_thread():
+            for task in pathlib.Path(f"/proc/{self.node.pid}/task").iterdir():
+                fields = (task / "stat").read_text().rsplit(")", 1)[1].split()
+                if fields[0] == "R" and int(fields[11]) - before.get(task.name, 0) >= 30:
+                    return int(task.name)
+                before.setdefault(task.name, int(fields[11]))
+            return None
+
+        before = {}
+        c.wait_until(busy_thread, 30, "the statement runs")
+        # Linux delivers the signal to the thread whose id is given.
+        os.kill(busy_thread(), signal.SIGBUS)
+        self.assertEqual(-signal.SIGBUS, self.node.wait())
+        self.assertRegex(self.node.log_text(),
+                         r"(?s)fatal signal SIGBUS, stack trace:.*Like.*"
+                         r"while running fingerprint=-?\d+ statement=SELECT repeat\(\$1, \$2\) LIKE")
+
+    def test_settings_without_effect_warn(self):
+        for setting in ("work_mem = '1GB'", "enable_seqscan = off", "log_statement = 'all'",
+                        "array_nulls = off", "transform_null_equals = on", "temp_file_limit = 1",
+                        "quote_all_identifiers = on", "timezone_abbreviations = 'India'",
+                        "plan_cache_mode = force_custom_plan", "tcp_keepalives_idle = 60",
+                        "log_lock_waits = on", "plpgsql.extra_errors = 'all'"):
+            self.assertRegex(self.client.run("SET " + setting), "^WARNING: .* has no effect", setting)
+        for sql in ("SELECT set_config('work_mem', '8MB', true)", "ALTER ROLE root SET work_mem = 99"):
+            self.assertIn("has no effect", self.client.run(sql))
+        for setting in ("work_mem = '4MB'", "jit = off", "synchronize_seqscans = off", "my.own = 1",
+                        "xmloption = content", "default_table_access_method = heap",
+                        "default_tablespace = ''", "lock_timeout = 5", "escape_string_warning = off"):
+            self.assertEqual("", self.client.run("SET " + setting), setting)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -451,7 +451,9 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   }
   // A type's name with one argument is a cast, unless it is also a function, which literals without
   // a type never mean.
-  const std::optional<TypeId> type = args.size() == 1 ? TypeByName(name) : std::nullopt;
+  const std::optional<TypeId> type = args.size() != 1 ? std::nullopt
+                                     : name == "char" ? TypeId::kChar
+                                                      : TypeByName(name);
   const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
   if (type.has_value() && (untyped || FindFunctions(name).empty())) {
     ASSIGN_OR_RETURN(ExprPtr cast,

@@ -71,6 +71,14 @@ uint32_t ColumnNumberOf(const Relation& relation, std::string_view name) {
                                        : static_cast<uint32_t>(column - view->columns.begin()) + 1;
 }
 
+bool LacksColumn(const Relation& relation, int number) {
+  if (number <= 0) return false;
+  const auto id = static_cast<uint32_t>(number);
+  if (const TablePtr table = AsTable(relation)) return table->OrdinalOf(id) < 0;
+  const ViewPtr view = AsView(relation);
+  return view != nullptr && id > view->columns.size();
+}
+
 ObjectClass ClassOf(const Relation& relation) {
   return AsSequence(relation) != nullptr  ? ObjectClass::kSequence
          : AsType(relation) != nullptr    ? ObjectClass::kType

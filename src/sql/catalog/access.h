@@ -55,6 +55,8 @@ DescriptorId OwnerOf(const Relation& relation);
 ObjectClass ClassOf(const Relation& relation);
 // The number by which RelationAccess::columns knows the column; 0: there is none.
 uint32_t ColumnNumberOf(const Relation& relation, std::string_view name);
+// Returns true if `number` is positive and the relation has no such column, or no longer.
+bool LacksColumn(const Relation& relation, int number);
 // What holds for the relation: `access.acl`, or the default.
 Acl AclOf(const Relation& relation, const RelationAccess& access);
 

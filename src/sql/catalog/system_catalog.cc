@@ -89,15 +89,15 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegType:
         return TypeNameOf(TypeId{oid});
       case TypeId::kRegProc:
-      case TypeId::kRegProcedure:
+      case TypeId::kRegProcedure: {
+        const bool signature = reg_type == TypeId::kRegProcedure;
         for (const FunctionDef* f : AllFunctions()) {
-          if (f->oid == oid) return ShownName(*f, session_.search_path());
+          if (f->oid == oid) return ShownName(*f, session_.search_path(), signature);
         }
-        if (const SystemFunction* const f = FindSystemFunction(oid)) {
-          const bool signature = reg_type == TypeId::kRegProcedure;
-          return std::string(f->name) + (signature ? "(" + ArgumentsOf(*f, ",") + ")" : "");
-        }
-        return NameOfRoutine(oid, reg_type == TypeId::kRegProcedure);
+        const SystemFunction* const f = FindSystemFunction(oid);
+        if (f == nullptr) return NameOfRoutine(oid, signature);
+        return std::string(f->name) + (signature ? "(" + ArgumentsOf(*f, ",") + ")" : "");
+      }
       default:
         return std::nullopt;
     }
@@ -141,8 +141,7 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProc:
       case TypeId::kRegProcedure: {
         if (const Routine* routine = FindRoutine(name)) return routine->oid;
-        const auto found = FindFunctions(parts.back().substr(0, parts.back().find('(')));
-        if (!found.empty()) return found[0]->oid;
+        if (const FunctionDef* builtin = FindBuiltin(name, parts)) return builtin->oid;
         const size_t dot = name.substr(0, name.find('(')).rfind('.');
         const std::string_view bare = dot == name.npos ? name : name.substr(dot + 1);
         const bool system = dot == name.npos || parts[parts.size() - 2] == "pg_catalog";
@@ -353,9 +352,10 @@ class SnapshotCatalog final : public SystemCatalog {
     }
     const std::optional<sql::Relation> relation = FindRelation(oid);
     if (!relation.has_value()) return std::optional<bool>();
+    if (LacksColumn(*relation, question.column_number)) return std::optional<bool>();
     const RelationAccess& access = snapshot_.AccessOf(oid);
-    if (question.kind != 'c') return any(HeldOnRelation(roles, role, *relation, access));
     Roles::Held held = HeldOnRelation(roles, role, *relation, access);
+    if (question.kind != 'c') return any(held);
     const bool any_column = question.column.empty() && question.column_number == 0;
     auto number = static_cast<uint32_t>(question.column_number);
     if (!question.column.empty()) {

@@ -112,8 +112,9 @@ class FloatRegression final : public Accumulator {
 
   SqlStatus Add(std::span<const Datum> args, EvalContext&) override {
     if (args[0].is_null() || args[1].is_null()) return {};
-    const double y = args[0].as_double();
-    const double x = args[1].as_double();
+    // regr_count looks at no value, so none can overflow it.
+    const double y = wanted_ == Regression::kCount ? 0 : args[0].as_double();
+    const double x = wanted_ == Regression::kCount ? 0 : args[1].as_double();
     const double before = x_.count;
     RETURN_IF_ERROR(y_.Add(y));
     RETURN_IF_ERROR(x_.Add(x));

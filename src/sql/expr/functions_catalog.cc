@@ -195,7 +195,8 @@ Datum DefaultAcl(CallFrame& f) {
     return object == std::string_view(&known.object, 1);
   });
   if (found == std::end(kDefaultPrivileges)) {
-    return f.Fail(errors::Internal("unrecognized objtype abbreviation: " + std::string(object)));
+    return f.Fail(
+        errors::InvalidParameterValue("unrecognized objtype abbreviation: " + std::string(object)));
   }
   const std::string owner = CatalogOf(f).RoleName(Oid(f, 1)).value_or(std::to_string(Oid(f, 1)));
   std::vector<Datum> items;

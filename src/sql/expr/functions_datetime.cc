@@ -146,7 +146,7 @@ Datum Overlaps(CallFrame& f) {
     return ends[1].is_null() || ends[3].is_null() ? Datum::Null() : Datum::Bool(true);
   }
   if (!end.is_null() && start.as_int() < end.as_int()) return Datum::Bool(true);
-  return end.is_null() ? Datum::Null() : Datum::Bool(false);
+  return ends[1].is_null() || ends[3].is_null() ? Datum::Null() : Datum::Bool(false);
 }
 template <TypeId T>
 void AddOverlaps(FunctionList* out, Volatility volatility = Volatility::kImmutable) {

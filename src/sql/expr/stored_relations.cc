@@ -6,6 +6,9 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+
 namespace steno::sql {
 namespace {
 
@@ -69,9 +72,30 @@ std::vector<StoredRoutine> RoutinesIn(std::string_view stored_expr) {
   return found;
 }
 
-std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path) {
+std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path,
+                      bool with_types) {
   const bool hidden = function.of_extension && std::ranges::count(search_path, "public") == 0;
-  return (hidden ? "public." : "") + std::string(function.name);
+  const std::string name = (hidden ? "public." : "") + std::string(function.name);
+  if (!with_types) return name;
+  std::string types;
+  for (const TypeId type : function.params) types += (types.empty() ? "" : ",") + FormatType(type);
+  return name + "(" + types + ")";
+}
+
+const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts) {
+  const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "pg_catalog";
+  const auto overloads = FindFunctions(parts.back().substr(0, parts.back().find('(')));
+  if (overloads.empty() || (schema != "pg_catalog" && schema != "public")) return nullptr;
+  const size_t open = text.find('(');
+  if (open == std::string_view::npos) return overloads[0];
+  const std::string inside(text.substr(open + 1, text.rfind(')') - open - 1));
+  std::vector<TypeId> types;
+  for (const absl::string_view name : absl::StrSplit(inside, ',', absl::SkipWhitespace())) {
+    types.push_back(
+        TypeByName(std::string(absl::StripAsciiWhitespace(name))).value_or(TypeId::kInvalid));
+  }
+  const auto found = std::ranges::find(overloads, types, &FunctionDef::params);
+  return found == overloads.end() ? overloads[0] : *found;
 }
 
 namespace {

@@ -25,7 +25,11 @@ std::vector<uint32_t> RelationsIn(std::string_view stored_expr);
 std::string WithRelationNames(std::string_view stored_expr, const RegNames& names);
 // The name of a function that the system has: with the schema of extensions, if one brings it and
 // the search path does not lead there.
-std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path);
+std::string ShownName(const FunctionDef& function, const std::vector<std::string>& search_path,
+                      bool with_types = false);
+// Returns the built-in function that the text of a regproc or regprocedure names, or null. `parts`:
+// the text split at its dots. If no overload has the types in the text, returns the first one.
+const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts);
 
 struct StoredRoutine {
   uint32_t all = 0;  // the descriptor's id

@@ -49,6 +49,7 @@ CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args) {
                        .result = generic->result,
                        .gives = generic->gives,
                        .parameters = generic->parameters};
+  made.uses_tables = generic->uses_tables;
   made.result.type = made.routine.result;
   if (made.result.out.empty()) made.gives.fields[0].type = made.routine.result;
   for (size_t i = 0; i < made.result.out.size(); ++i) {

@@ -197,6 +197,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
   --depth_;
   for (const auto& [name, value] : before) {
+    // A plain SET in the function outlasts it.
+    if (!session_.settings_.IsLocal(SessionImpl::CanonicalName(name))) continue;
     // It was valid before.
     if (!session_.settings_.Set(name, value, /*local=*/true).has_value()) continue;
   }

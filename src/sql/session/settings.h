@@ -71,6 +71,8 @@ class Settings {
   SqlStatus SetStartup(std::string_view name, std::string_view value);
   SqlStatus Reset(std::string_view name, bool local = false);
   void ResetAll();
+  // Whether SET LOCAL, or the SET clause of a function, decides its value now.
+  bool IsLocal(const std::string& name) const { return local_.contains(name); }
   // SHOW's text. nullopt: unknown.
   std::optional<std::string> Show(std::string_view name) const;
   std::vector<FunctionHost::Setting> All() const;

@@ -18,6 +18,9 @@ extern const char* const malloc_conf;
 const char* const malloc_conf = "thp:always";
 }
 
+// The thread sanitizer's operators cannot be replaced.
+#if !__has_feature(thread_sanitizer)
+
 // jemalloc's free for a known size, which saves a lookup. Null with another allocator.
 extern "C" [[gnu::weak]] void sdallocx(void* memory, size_t bytes, int flags);
 
@@ -69,3 +72,5 @@ void operator delete[](void* memory, size_t bytes) noexcept {
 void operator delete[](void* memory, const std::nothrow_t&) noexcept {
   operator delete(memory);
 }
+
+#endif

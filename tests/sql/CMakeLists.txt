@@ -4,7 +4,7 @@
 # do no harm (tests/sql/mutations).
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(TARGET steno)
-  foreach(name logic isolation generator mutations)
+  foreach(name logic isolation generator mutations edge_calls)
     add_test(NAME sql_${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest test_${name}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
     set_tests_properties(sql_${name} PROPERTIES LABELS sql TIMEOUT 600

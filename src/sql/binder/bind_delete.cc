@@ -23,6 +23,9 @@ SqlResult<BoundChange> BindDelete(BindContext* context, QueryBinder* queries,
   BoundChange out;
   RETURN_IF_ERROR(BindReturning(context, queries, statement.returning, from.scope, &node->returning,
                                 node.get(), &out));
+  if (!target.IsRead(*context)) {
+    RETURN_IF_ERROR(target.DropReadPolicies(context, 'd', from.plan.get()));
+  }
   out.has_returning = !statement.returning.empty();
   node->inputs.push_back(std::move(from.plan));
   out.root = std::move(node);

@@ -31,9 +31,7 @@ class InsertBinder {
     node_->input_columns = source->columns;
     node_->inputs.push_back(std::move(source));
     ASSIGN_OR_RETURN(node_->rules, RulesOf(target_, context_.view));
-    const bool reads = !statement_.returning.empty() || statement_.on_conflict.has_value();
-    RETURN_IF_ERROR(
-        AddPolicyChecks(&context_, target_.user, 'a', reads, *table_, &node_->rules.checks));
+    const size_t policies_at = node_->rules.checks.size();
     node_->row_columns = AddRowColumns(&context_, *table_, node_->alias);
     if (statement_.on_conflict.has_value()) RETURN_IF_ERROR(BindConflict(*statement_.on_conflict));
     TableChange change{.inserts = true};
@@ -53,6 +51,13 @@ class InsertBinder {
                                   &node_->returning, node_.get(), &out));
     target_.ResolveComputed(&node_->returning);
     out.has_returning = !statement_.returning.empty();
+    const bool reads =
+        statement_.on_conflict.has_value() || (out.has_returning && target_.IsRead(context_));
+    std::vector<CheckConstraint> policies;
+    RETURN_IF_ERROR(AddPolicyChecks(&context_, target_.user, 'a', reads, *table_, &policies));
+    std::vector<CheckConstraint>& checks = node_->rules.checks;
+    checks.insert(checks.begin() + static_cast<ptrdiff_t>(policies_at), policies.begin(),
+                  policies.end());
     out.root = std::move(node_);
     return out;
   }

@@ -26,8 +26,6 @@ SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
   for (const LogicalAssignment& a : node->assignments) values.push_back(a.value);
   RETURN_IF_ERROR(queries->Attach(&pending, &from.plan, values));
   ASSIGN_OR_RETURN(node->rules, RulesOf(target, context->view));
-  RETURN_IF_ERROR(AddPolicyChecks(context, target.user, 'w', /*reads=*/true, *node->table,
-                                  &node->rules.checks));
   TableChange change;
   for (const LogicalAssignment& a : node->assignments) change.assigned.insert(a.ordinal);
   target.NoteWrites(context, "update", change.assigned);
@@ -46,6 +44,10 @@ SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
   RETURN_IF_ERROR(BindReturning(context, queries, statement.returning, scope, &node->returning,
                                 node.get(), &out));
   target.ResolveComputed(&node->returning);
+  const bool reads = target.IsRead(*context);
+  if (!reads) RETURN_IF_ERROR(target.DropReadPolicies(context, 'w', from.plan.get()));
+  RETURN_IF_ERROR(
+      AddPolicyChecks(context, target.user, 'w', reads, *node->table, &node->rules.checks));
   out.has_returning = !statement.returning.empty();
   node->inputs.push_back(std::move(from.plan));
   out.root = std::move(node);

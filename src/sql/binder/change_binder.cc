@@ -237,6 +237,26 @@ void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId
   }
 }
 
+bool ChangeTarget::IsRead(const BindContext& context) const {
+  if (view.has_value() || instance.table->is_view || first_use == end_use) return true;
+  const RelationUse& use = context.uses[first_use];
+  return std::ranges::any_of(context.named, [&](ColumnId id) { return use.columns.contains(id); });
+}
+
+SqlStatus ChangeTarget::DropReadPolicies(BindContext* context, char command,
+                                         LogicalNode* plan) const {
+  if (plan->kind == LogicalKind::kScan && plan->columns == instance.columns) {
+    auto& scan = As<LogicalScan>(*plan);
+    if (!scan.secured) return {};
+    scan.filters.clear();
+    return SecureRows(context, user, command, &scan);
+  }
+  for (const LogicalPtr& input : plan->inputs) {
+    RETURN_IF_ERROR(DropReadPolicies(context, command, input.get()));
+  }
+  return {};
+}
+
 void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids,
                               Scope* scope) {
   NoteReadable(context, ids);

@@ -53,6 +53,11 @@ struct ChangeTarget {
   void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope);
   // Notes that naming one of `ids`, by ordinal, needs SELECT on that column of the table.
   void NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const;
+  // Whether what is bound so far names a column of the table: only then the policies for SELECT
+  // hold for a change. Through a view they always do.
+  bool IsRead(const BindContext& context) const;
+  // Leaves the scan of the table in `plan` with the policies for `command` alone.
+  SqlStatus DropReadPolicies(BindContext* context, char command, LogicalNode* plan) const;
   // Expressions over that scope, over the row's columns alone.
   void ResolveComputed(ExprList* exprs) const;
   // Notes which columns are written, by their ordinals: `what` as in BindTarget.

@@ -8,7 +8,7 @@ namespace steno::sql {
 namespace {
 
 // A table by id, with an index over a text by German rules.
-TableDescriptor MakeTable(std::string version) {
+TableDescriptor TableAt(std::string version) {
   const Collation german = IcuCollation("de", /*deterministic=*/true).value();
   TableDescriptor table;
   table.name = "word";
@@ -36,14 +36,14 @@ TableDescriptor MakeTable(std::string version) {
 }
 
 TEST(KeyVersions, AreCurrentByTheSameLibrary) {
-  const TypeId type = MakeTable("").columns[1].type.id;
-  const TableDescriptor table = MakeTable(CollationVersion(CollationOf(type)));
+  const TypeId type = TableAt("").columns[1].type.id;
+  const TableDescriptor table = TableAt(CollationVersion(CollationOf(type)));
   EXPECT_TRUE(HasCurrentKeys(table, table.indexes[1]));
   EXPECT_TRUE(CheckCurrentKeys(table, /*writes=*/true).has_value());
 }
 
 TEST(KeyVersions, CloseWhatAnotherVersionHasSorted) {
-  TableDescriptor table = MakeTable("1.2.3");
+  TableDescriptor table = TableAt("1.2.3");
   EXPECT_TRUE(HasCurrentKeys(table, table.indexes[0]));
   EXPECT_FALSE(HasCurrentKeys(table, table.indexes[1]));
   // The rows can be read by their own key, but not written.

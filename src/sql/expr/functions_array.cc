@@ -173,6 +173,7 @@ Datum StringToArray(CallFrame& f) {
   std::string_view s = f.arg(0).as_string();
   std::vector<Datum> elements;
   const auto add = [&](std::string_view part) {
+    PollCancel();
     const bool null = f.size > 2 && !f.arg(2).is_null() && part == f.arg(2).as_string();
     elements.push_back(null ? Datum::Null() : Datum::String(part));
   };

@@ -5,6 +5,7 @@
 #include "base/utf8.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -144,6 +145,7 @@ SqlResult<Datum> StringToArray(const Datum& text, const Datum& delimiter, const 
   std::string_view rest = text.as_string();
   std::vector<Datum> parts;
   const auto add = [&](std::string_view part) {
+    PollCancel();
     const bool is_null = !null_text.is_null() && part == null_text.as_string();
     parts.push_back(is_null ? Datum() : Datum::String(part));
   };

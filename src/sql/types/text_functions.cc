@@ -62,16 +62,27 @@ SqlResult<Datum> Trim(const Datum& text, const Datum& characters, bool left, boo
   return Datum::String(rest);
 }
 
+// Doubles the result, so that a short text takes few steps.
+std::string Repeated(std::string_view text, size_t times) {
+  const size_t bytes = times * text.size();
+  std::string out;
+  out.reserve(bytes);
+  if (bytes > 0) out.append(text);
+  while (out.size() < bytes) out.append(out, 0, bytes - out.size());
+  return out;
+}
+
 SqlResult<Datum> Pad(const Datum& text, const Datum& length, const Datum& fill, bool left) {
   const std::string_view value = text.as_string();
   const size_t wanted = Clamp(length.as_int());
   if (static_cast<int64_t>(wanted) > kTextBytesMax) return TooLong();
   const size_t have = utf8::CountCharacters(value);
   if (have >= wanted) return Datum::String(value.substr(0, utf8::PrefixBytes(value, wanted)));
-  const std::vector<std::string_view> filler = Characters(fill.as_string());
+  const std::string_view filler = fill.as_string();
   if (filler.empty()) return Datum::String(value);
-  std::string padding;
-  for (size_t i = 0; i < wanted - have; ++i) padding.append(filler[i % filler.size()]);
+  const size_t filler_length = utf8::CountCharacters(filler);
+  std::string padding = Repeated(filler, (wanted - have) / filler_length);
+  padding.append(filler.substr(0, utf8::PrefixBytes(filler, (wanted - have) % filler_length)));
   return Datum::String(left ? StrCat(padding, value) : StrCat(value, padding));
 }
 
@@ -189,10 +200,7 @@ SqlResult<Datum> Repeat(const Datum& text, const Datum& n) {
   const std::string_view v = text.as_string();
   const size_t times = Clamp(n.as_int());
   if (static_cast<__int128>(times) * v.size() > kTextBytesMax) return TooLong();
-  std::string out;
-  out.reserve(times * v.size());
-  for (size_t i = 0; i < times; ++i) out.append(v);
-  return Datum::String(out);
+  return Datum::String(Repeated(v, times));
 }
 
 SqlResult<Datum> SplitPart(const Datum& text, const Datum& delimiter, const Datum& n) {

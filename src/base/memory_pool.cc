@@ -23,7 +23,7 @@ void MemoryShare::DrawOn(MemoryPool* pool) {
 
 bool MemoryShare::Add(int64_t bytes) {
   if (pool_ == nullptr) return true;
-  if (!pool_->TryTake(bytes)) return false;
+  if (!pool_->TryOverdraw(bytes)) return false;
   taken_bytes_ += bytes;
   return true;
 }

@@ -64,6 +64,11 @@ class NodeTest(unittest.TestCase):
             f"SELECT jsonb_path_exists({nested}, 'strict $.**.**.**.**.**.** ? (@ == 1)')"))
         self.assertRegex(self.client.run("TABLE v24 LIMIT 1"), "57014|53200")
 
+    def test_notices_count(self):
+        answer = self.client.run(block("t text := repeat('x', 1000000)",
+                                       "FOR i IN 1..40 LOOP RAISE NOTICE '%', t; END LOOP"))
+        self.assertIn("53200", answer[-1000:])
+
     def test_prepared_statements_count(self):
         answer = self.client.run(block("t text := repeat('x', 20000)", """
             FOR i IN 1..2000 LOOP EXECUTE format('PREPARE p%s AS SELECT %L', i, t); END LOOP"""))

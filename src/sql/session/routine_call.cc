@@ -14,6 +14,7 @@
 #include "sql/session/current_of.h"
 #include "sql/session/settings_table.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -450,7 +451,12 @@ Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
 void RoutineCall::Notice(std::string_view severity, const SqlError& notice) {
   const bool shown = severity != "LOG" && severity != "DEBUG" &&
                      session_.settings_.ShowsNotice(severity) && session_.notices_ != nullptr;
-  if (shown) session_.notices_->OnNotice(severity, session_.types_.WithNames(notice));
+  if (!shown) return;
+  // The client gets notices only after the call has returned.
+  const size_t bytes = notice.message.size() + notice.detail.size() + notice.hint.size();
+  SqlStatus charged = memory_.Charge(static_cast<int64_t>(bytes));
+  if (!charged.has_value()) AbortStatement(std::move(charged).error());
+  session_.notices_->OnNotice(severity, session_.types_.WithNames(notice));
 }
 
 bool RoutineCall::ChecksAsserts() const {

@@ -247,7 +247,8 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     }
     if (IsIn(*roles, one.role)) continue;
     CO_ASSIGN_OR_RETURN(one.acl, Without(*roles, one.role, one.acl, all));
-    if (one.schema == AllSchemasOf(here) || !one.acl.empty()) left.push_back(std::move(one));
+    const Acl usual = one.schema == AllSchemasOf(here) ? DefaultAcl(one.object, one.role) : Acl();
+    if (!std::ranges::is_permutation(one.acl, usual)) left.push_back(std::move(one));
   }
   for (const auto& [role, left] : defaults) PutDefaultPrivileges(context->txn, role, left);
   co_return co_await ChangeRoles(RolesChange::kChanges, context);

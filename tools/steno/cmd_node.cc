@@ -1,6 +1,7 @@
 // steno node: what the nodes of a cluster say of themselves, and forgetting those that are lost.
 #include <algorithm>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -126,32 +127,29 @@ int Decommission(const HostFlags& flags, const std::vector<uint32_t>& numbers) {
 void AddNodeCommand(CLI::App& app, int* exit_code) {
   CLI::App* node = app.add_subcommand("node", "List, inspect and decommission nodes");
   node->require_subcommand(1);
-  auto flags = std::make_shared<HostFlags>();
-  CLI::App* list =
-      node->add_subcommand("ls", "List the nodes with their addresses, liveness and clock offsets");
-  flags->AddTo(list);
-  list->callback([flags, exit_code] {
-    *exit_code = flags->Check();
-    if (*exit_code == 0) *exit_code = List(*flags);
-  });
-  CLI::App* status = node->add_subcommand(
-      "status", "Show each node's replicas and any problems; exits with 1 if there is a problem");
-  flags->AddTo(status);
-  status->callback([flags, exit_code] {
-    *exit_code = flags->Check();
-    if (*exit_code == 0) *exit_code = Status(*flags);
-  });
-  CLI::App* decommission = node->add_subcommand(
-      "decommission", "Remove permanently lost nodes that no longer hold replicas");
-  flags->AddTo(decommission);
+  // CLI11 applies environment variables to the subcommands that were not given too, so each
+  // subcommand needs flags of its own.
+  const auto add = [node, exit_code](const std::string& name, const std::string& help,
+                                     std::function<int(const HostFlags&)> run) {
+    CLI::App* command = node->add_subcommand(name, help);
+    auto flags = std::make_shared<HostFlags>();
+    flags->AddTo(command);
+    command->callback([flags, exit_code, run = std::move(run)] {
+      *exit_code = flags->Check();
+      if (*exit_code == 0) *exit_code = run(*flags);
+    });
+    return command;
+  };
+  add("ls", "List the nodes with their addresses, liveness and clock offsets",
+      [](const HostFlags& flags) { return List(flags); });
+  add("status", "Show each node's replicas and any problems; exits with 1 if there is a problem",
+      [](const HostFlags& flags) { return Status(flags); });
   auto numbers = std::make_shared<std::vector<uint32_t>>();
-  decommission->add_option("node", *numbers, "Node ids, as listed by steno node ls")
+  add("decommission", "Remove permanently lost nodes that no longer hold replicas",
+      [numbers](const HostFlags& flags) { return Decommission(flags, *numbers); })
+      ->add_option("node", *numbers, "Node ids, as listed by steno node ls")
       ->required()
       ->check(CLI::PositiveNumber);
-  decommission->callback([flags, numbers, exit_code] {
-    *exit_code = flags->Check();
-    if (*exit_code == 0) *exit_code = Decommission(*flags, *numbers);
-  });
 }
 
 }  // namespace steno::tool

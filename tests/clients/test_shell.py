@@ -175,6 +175,14 @@ class ShellTest(unittest.TestCase):
         self.assertNotIn("22", ran.stdout)
         self.assertIn("division by zero", ran.stderr)
 
+    def test_restricted_mode_of_a_dump(self):
+        self.prints("1\nafter\n", "-qtA",
+                    stdin="\\restrict k\nSELECT 1;\n\\unrestrict k\n\\echo after\n")
+        for line, error in (("\\echo inside", "restricted"), ("\\unrestrict other", "wrong key")):
+            ran = self.shell("-f", self.file(f"\\restrict k\n{line}\n".encode()))
+            self.assertEqual((3, ""), (ran.returncode, ran.stdout))
+            self.assertIn(error, ran.stderr)
+
     def test_statements_from_a_pipe(self):
         ran = self.shell(stdin="\\x\nSELECT 1 AS one,\n  'a;b' AS two;\n")
         self.assertEqual(0, ran.returncode)

@@ -56,6 +56,9 @@ const CommandEntry* FindVariant(std::string_view name) {
 
 bool RunBackslash(const BackslashCommand& command, ShellSession* session,
                   StatementSplitter* splitter) {
+  if (!session->restrict_key().empty() && command.name != "unrestrict") {
+    return session->Fail("backslash commands are restricted; only \\unrestrict is allowed");
+  }
   const CommandEntry* entry = FindCommand(command.name);
   if (entry == nullptr) entry = FindVariant(command.name);
   if (entry == nullptr) {

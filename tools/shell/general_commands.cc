@@ -60,9 +60,26 @@ bool Quit(const CommandCall& call) {
   return true;
 }
 
+// pg_dump brackets a dump with these, so that a server cannot smuggle commands into it.
+bool Restrict(const CommandCall& call) {
+  if (call.command.rest.empty()) return call.session->Fail("\\restrict: missing required argument");
+  call.session->set_restrict_key(call.command.rest);
+  return true;
+}
+
+bool Unrestrict(const CommandCall& call) {
+  const std::string& key = call.session->restrict_key();
+  if (key.empty()) return call.session->Fail("\\unrestrict: not currently in restricted mode");
+  if (key != call.command.rest) return call.session->Fail("\\unrestrict: wrong key");
+  call.session->set_restrict_key("");
+  return true;
+}
+
 constexpr CommandEntry kGeneralCommands[] = {
     {"c connect", "\\c [DATABASE|URL [USER]]", "connect again", Connect},
     {"conninfo", "\\conninfo", "this connection", TellConnection},
+    {"restrict", "\\restrict KEY", "refuse backslash commands until \\unrestrict", Restrict},
+    {"unrestrict", "\\unrestrict KEY", "allow them again", Unrestrict},
     {"h", "\\h [STATEMENT]", "what SQL there is", ShowSqlHelp},
     {"? help", "\\?", "this", ShowCommandHelp},
     {"q quit", "\\q", "leave", Quit},

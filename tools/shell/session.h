@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "shell/backslash.h"
 #include "shell/connection.h"
@@ -68,6 +69,9 @@ class ShellSession {
   void set_timing(bool on) { timing_ = on; }
   bool timing() const { return timing_; }
   void Quit() { quit_ = true; }
+  // The key of \restrict; empty outside restricted mode.
+  const std::string& restrict_key() const { return restrict_key_; }
+  void set_restrict_key(std::string key) { restrict_key_ = std::move(key); }
 
   // Prints a table as the settings say.
   void ShowTable(const Table& table) { ShowTable(table, print_.table); }
@@ -101,6 +105,7 @@ class ShellSession {
   int line_ = 0;
   int include_depth_ = 0;
   std::string last_sql_;
+  std::string restrict_key_;
   bool timing_ = false;
   bool quit_ = false;
   bool lost_ = false;

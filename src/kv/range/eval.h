@@ -19,10 +19,10 @@
 #include "kv/range/committed_txns.h"
 #include "kv/range/deferred_writes.h"
 #include "kv/range/intent_table.h"
-#include "kv/range/known_rows.h"
 #include "kv/range/newest_versions.h"
 #include "kv/range/newest_writes.h"
 #include "kv/range/quiet_keys.h"
+#include "kv/range/scan_cache.h"
 #include "kv/range/staged.h"
 #include "kv/storage/engine.h"
 
@@ -41,7 +41,7 @@ struct EvalContext {
   concurrency::TimestampCache* timestamps = nullptr;
   // What is known without asking `reader`.
   NewestVersions* newest = nullptr;
-  KnownRows* rows = nullptr;  // null: nothing
+  ScanCache* rows = nullptr;  // null: nothing
   const CommittedTxns* committed = nullptr;
   const NewestWrites* writes = nullptr;  // null: not known
   const ClearedSpans* cleared = nullptr;

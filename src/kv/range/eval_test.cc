@@ -388,8 +388,8 @@ class EvalRunner : public datadriven::Runner {
   CommittedTxns committed_;
   NewestWrites writes_;
   const NewestWrites* known_writes_ = nullptr;
-  KnownRows rows_;
-  KnownRows* known_rows_ = nullptr;
+  ScanCache rows_;
+  ScanCache* known_rows_ = nullptr;
   Timestamp gc_threshold_;
   Timestamp lease_began_;
   concurrency::TimestampCache timestamps_{1000};

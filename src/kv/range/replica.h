@@ -324,7 +324,7 @@ class Replica {
   Lease lease_;
   concurrency::ConcurrencyManager concurrency_;
   NewestVersions newest_{options_.version_memory};
-  KnownRows rows_{options_.version_memory};
+  ScanCache rows_{options_.version_memory};
   CommittedTxns committed_;
   NewestWrites writes_;
   ClearedSpans cleared_;

@@ -1,4 +1,4 @@
-// KnownRows: the newest versions of spans that were scanned lately, row after row as a reply holds
+// ScanCache: the newest versions of spans that were scanned lately, row after row as a reply holds
 // them. To read on from row to row in the engine costs thirty times as much.
 //
 //   ScanRequest ─► known up to here? ─yes─► copied ──────────────────┐
@@ -29,14 +29,14 @@
 
 namespace steno::range {
 
-class KnownRows final : private VersionMemory::User {
+class ScanCache final : private VersionMemory::User {
  public:
   static constexpr size_t kPageRows = 256;
 
   // `memory` outlives it; null: it has NewestVersions::kBytesMax for itself.
-  explicit KnownRows(VersionMemory* memory = nullptr);
-  ~KnownRows() override;
-  KnownRows(const KnownRows&) = delete;
+  explicit ScanCache(VersionMemory* memory = nullptr);
+  ~ScanCache() override;
+  ScanCache(const ScanCache&) = delete;
 
   // What mvcc::Scan gives; but a page may have a `resume` where nothing comes behind it.
   absl::StatusOr<mvcc::ScanResult> Scan(const storage::Reader& reader, const kv::Span& span,

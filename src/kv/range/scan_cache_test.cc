@@ -1,4 +1,4 @@
-#include "kv/range/known_rows.h"
+#include "kv/range/scan_cache.h"
 
 #include <gtest/gtest.h>
 
@@ -55,16 +55,16 @@ class CachedRows {
   }
 
   storage::Engine& engine() { return *engine_; }
-  KnownRows& rows() { return rows_; }
+  ScanCache& rows() { return rows_; }
 
  private:
   storage::MemoryDisk disk_;
   std::unique_ptr<storage::RocksEngine> engine_;
   VersionMemory memory_;
-  KnownRows rows_{&memory_};
+  ScanCache rows_{&memory_};
 };
 
-TEST(KnownRows, AreWhatTheEngineHolds) {
+TEST(ScanCache, AreWhatTheEngineHolds) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(seed);
     Rng rng(seed);
@@ -110,7 +110,7 @@ std::string RowKey(uint64_t i) {
   return absl::StrCat("row", 100'000 + i);
 }
 
-TEST(KnownRows, AreReadWithoutTheEngineWhateverIsWritten) {
+TEST(ScanCache, AreReadWithoutTheEngineWhateverIsWritten) {
   constexpr uint64_t kRows = 3'000;
   CachedRows known(NewestVersions::kBytesMax);
   storage::WriteBatch batch;
@@ -141,7 +141,7 @@ TEST(KnownRows, AreReadWithoutTheEngineWhateverIsWritten) {
 }
 
 // A part of what does not fit is known the next time.
-TEST(KnownRows, KeepToTheirBytes) {
+TEST(ScanCache, KeepToTheirBytes) {
   constexpr size_t kBytesMax = 200'000;
   CachedRows known(kBytesMax);
   storage::WriteBatch batch;

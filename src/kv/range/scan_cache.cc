@@ -1,4 +1,4 @@
-#include "kv/range/known_rows.h"
+#include "kv/range/scan_cache.h"
 
 #include <algorithm>
 #include <iterator>
@@ -46,7 +46,7 @@ void Append(const kv::ScanReply& from, size_t begin, size_t end, kv::ScanReply* 
 
 }  // namespace
 
-class KnownRows::Limits {
+class ScanCache::Limits {
  public:
   explicit Limits(const mvcc::ScanOptions& options)
       : rows_(static_cast<size_t>(options.max_rows > 0 ? options.max_rows : kScanPageRows)),
@@ -63,19 +63,19 @@ class KnownRows::Limits {
   const size_t bytes_;
 };
 
-size_t KnownRows::Page::FirstFrom(kv::KeyView key) const {
+size_t ScanCache::Page::FirstFrom(kv::KeyView key) const {
   const auto row = std::ranges::partition_point(content.rows, [&](const Row& r) {
     return kv::KeyView(content.arena).substr(r.key_offset, r.key_size) < key;
   });
   return static_cast<size_t>(row - content.rows.begin());
 }
 
-void KnownRows::Page::Append(kv::KeyView key, std::string_view value, kv::Timestamp version) {
+void ScanCache::Page::Append(kv::KeyView key, std::string_view value, kv::Timestamp version) {
   content.Append(key, value, version);
   live_bytes += key.size() + value.size();
 }
 
-void KnownRows::Page::Set(size_t row, std::string_view value, kv::Timestamp version) {
+void ScanCache::Page::Set(size_t row, std::string_view value, kv::Timestamp version) {
   Row& at = content.rows[row];
   live_bytes += value.size() - at.value_size;
   at.version = version;
@@ -88,14 +88,14 @@ void KnownRows::Page::Set(size_t row, std::string_view value, kv::Timestamp vers
   at.value_size = static_cast<uint32_t>(value.size());
 }
 
-void KnownRows::Page::Insert(size_t row, kv::KeyView key, std::string_view value,
+void ScanCache::Page::Insert(size_t row, kv::KeyView key, std::string_view value,
                              kv::Timestamp version) {
   Append(key, value, version);
   std::rotate(content.rows.begin() + static_cast<std::ptrdiff_t>(row),
               std::prev(content.rows.end()), content.rows.end());
 }
 
-bool KnownRows::Page::Apply(const storage::WriteBatch::Op& op) {
+bool ScanCache::Page::Apply(const storage::WriteBatch::Op& op) {
   const kv::KeyView key = storage::MvccUserKey(op.key);
   const kv::Timestamp ts = storage::MvccTimestamp(op.key);
   const size_t row = FirstFrom(key);
@@ -122,7 +122,7 @@ bool KnownRows::Page::Apply(const storage::WriteBatch::Op& op) {
   return true;
 }
 
-void KnownRows::Page::FillHoles() {
+void ScanCache::Page::FillHoles() {
   const kv::ScanReply old = std::exchange(content, {});
   live_bytes = 0;
   for (size_t i = 0; i < old.rows.size(); ++i) {
@@ -130,19 +130,19 @@ void KnownRows::Page::FillHoles() {
   }
 }
 
-KnownRows::KnownRows(VersionMemory* memory)
+ScanCache::ScanCache(VersionMemory* memory)
     : own_memory_(memory == nullptr ? std::make_unique<VersionMemory>(NewestVersions::kBytesMax)
                                     : nullptr),
       memory_(memory == nullptr ? own_memory_.get() : memory) {
   memory_->Add(this);
 }
 
-KnownRows::~KnownRows() {
+ScanCache::~ScanCache() {
   Clear();
   memory_->Remove(this);
 }
 
-KnownRows::Page* KnownRows::Find(const kv::Span& rest, bool reverse) {
+ScanCache::Page* ScanCache::Find(const kv::Span& rest, bool reverse) {
   auto it = reverse ? by_start_.lower_bound(rest.end) : by_start_.upper_bound(rest.start);
   if (it == by_start_.begin()) return nullptr;
   Page& page = *std::prev(it)->second;
@@ -152,7 +152,7 @@ KnownRows::Page* KnownRows::Find(const kv::Span& rest, bool reverse) {
   return &page;
 }
 
-kv::Span KnownRows::Unknown(const kv::Span& rest, bool reverse) const {
+kv::Span ScanCache::Unknown(const kv::Span& rest, bool reverse) const {
   kv::Span unknown = rest;
   auto it = reverse ? by_start_.lower_bound(rest.end) : by_start_.upper_bound(rest.start);
   if (!reverse) {
@@ -163,7 +163,7 @@ kv::Span KnownRows::Unknown(const kv::Span& rest, bool reverse) const {
   return unknown;
 }
 
-KnownRows::Taken KnownRows::Take(const Page& page, const mvcc::ScanOptions& options, kv::Span* rest,
+ScanCache::Taken ScanCache::Take(const Page& page, const mvcc::ScanOptions& options, kv::Span* rest,
                                  kv::ScanReply* reply) {
   if (page.deleted > options.ts) return Taken::kUpToNewer;
   const Limits limits(options);
@@ -201,7 +201,7 @@ KnownRows::Taken KnownRows::Take(const Page& page, const mvcc::ScanOptions& opti
   return result;
 }
 
-void KnownRows::MakeRoomFor(const kv::Span& rest, const Limits& limits,
+void ScanCache::MakeRoomFor(const kv::Span& rest, const Limits& limits,
                             kv::ScanReply* reply) const {
   size_t rows = reply->rows.size();
   size_t bytes = reply->arena.size();
@@ -214,7 +214,7 @@ void KnownRows::MakeRoomFor(const kv::Span& rest, const Limits& limits,
   reply->arena.reserve(bytes);
 }
 
-absl::StatusOr<mvcc::ScanResult> KnownRows::Scan(const storage::Reader& reader,
+absl::StatusOr<mvcc::ScanResult> ScanCache::Scan(const storage::Reader& reader,
                                                  const kv::Span& span,
                                                  const mvcc::ScanOptions& options) {
   const Limits limits(options);
@@ -261,7 +261,7 @@ absl::StatusOr<mvcc::ScanResult> KnownRows::Scan(const storage::Reader& reader,
   return reply;
 }
 
-void KnownRows::Keep(const kv::Span& span, const kv::ScanReply& rows, bool reverse,
+void ScanCache::Keep(const kv::Span& span, const kv::ScanReply& rows, bool reverse,
                      kv::Timestamp deleted) {
   const size_t count = rows.rows.size();
   const auto at = [&](size_t i) { return reverse ? count - 1 - i : i; };
@@ -310,7 +310,7 @@ void KnownRows::Keep(const kv::Span& span, const kv::ScanReply& rows, bool rever
   memory_->MakeRoom();
 }
 
-void KnownRows::Add(Page page) {
+void ScanCache::Add(Page page) {
   page.content.arena.shrink_to_fit();
   page.used = true;
   pages_.push_back(std::move(page));
@@ -319,7 +319,7 @@ void KnownRows::Add(Page page) {
   Charge(&*it);
 }
 
-void KnownRows::Charge(Page* page) {
+void ScanCache::Charge(Page* page) {
   const size_t bytes = kPageBytes + page->start.size() + page->end.size() +
                        page->content.arena.capacity() + page->content.rows.capacity() * sizeof(Row);
   Release(page);
@@ -328,18 +328,18 @@ void KnownRows::Charge(Page* page) {
   memory_->Charge(bytes);
 }
 
-void KnownRows::Release(Page* page) {
+void ScanCache::Release(Page* page) {
   bytes_ -= page->charged;
   memory_->Release(std::exchange(page->charged, 0));
 }
 
-void KnownRows::Erase(Pages::iterator page) {
+void ScanCache::Erase(Pages::iterator page) {
   Release(&*page);
   by_start_.erase(page->start);
   pages_.erase(page);
 }
 
-void KnownRows::Halve(Page* page) {
+void ScanCache::Halve(Page* page) {
   const size_t rows = page->content.rows.size();
   Page right;
   const size_t middle = rows / 2;
@@ -355,7 +355,7 @@ void KnownRows::Halve(Page* page) {
   Add(std::move(right));
 }
 
-void KnownRows::OnApplied(const storage::WriteBatch& command) {
+void ScanCache::OnApplied(const storage::WriteBatch& command) {
   if (pages_.empty()) return;
   command.ForEach([&](const storage::WriteBatch::Op& op) {
     if (op.cf != storage::Cf::kData || pages_.empty()) return;
@@ -374,7 +374,7 @@ void KnownRows::OnApplied(const storage::WriteBatch& command) {
   memory_->MakeRoom();
 }
 
-void KnownRows::Forget(const kv::Span& span) {
+void ScanCache::Forget(const kv::Span& span) {
   const kv::Key end = span.point() ? span.start + '\0' : span.end;
   auto it = by_start_.upper_bound(span.start);
   if (it != by_start_.begin() && std::prev(it)->second->end > span.start) --it;
@@ -386,7 +386,7 @@ void KnownRows::Forget(const kv::Span& span) {
   }
 }
 
-void KnownRows::Clear() {
+void ScanCache::Clear() {
   memory_->Release(bytes_);
   bytes_ = 0;
   by_start_.clear();
@@ -395,7 +395,7 @@ void KnownRows::Clear() {
 
 // Whoever scans more than there is room for, again and again, is served best by what came first: as
 // long as old pages are used a new one goes instead, which counts as used until it is old.
-void KnownRows::DropOne() {
+void ScanCache::DropOne() {
   constexpr int kSparedMax = 16;
   for (int spared = 0;; ++spared) {
     const Pages::iterator oldest = pages_.begin();

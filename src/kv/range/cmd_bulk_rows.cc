@@ -42,8 +42,9 @@ class BulkRowsEvaluation : public Evaluation {
   MaybeAnswer Go(const EvalContext& context, int64_t steps) override {
     if (!std::exchange(begun_, true)) {
       // What is written there may be under a removal that is on its way.
-      if (!context.gc_threshold.empty() && context.txn->read_ts <= context.gc_threshold) {
-        return kv::Refusal(kv::SnapshotTooOld{context.gc_threshold});
+      if (!context.state->gc_threshold().empty() &&
+          context.txn->read_ts <= context.state->gc_threshold()) {
+        return kv::Refusal(kv::SnapshotTooOld{context.state->gc_threshold()});
       }
       ASSIGN_OR_RETURN(const bool fits, FitsSst(context));
       if (fits) writer_ = context.ssts->NewSst();

@@ -14,12 +14,12 @@ EvalResult EvalBulkWrite(const kv::BulkWriteRequest& request, const EvalContext&
                          storage::WriteBatch* batch) {
   const kv::Timestamp ts = context.txn->read_ts;
   // What is written there may be under a removal that is on its way.
-  if (!context.gc_threshold.empty() && ts <= context.gc_threshold) {
-    return kv::Refusal(kv::SnapshotTooOld{context.gc_threshold});
+  if (!context.state->gc_threshold().empty() && ts <= context.state->gc_threshold()) {
+    return kv::Refusal(kv::SnapshotTooOld{context.state->gc_threshold()});
   }
   for (const kv::Write& write : request.writes) {
     if (!request.staged) break;
-    if (!context.intents->Renew(context.txn->id, ts, write.key, context.now_ns)) {
+    if (!context.state->intents().Renew(context.txn->id, ts, write.key, context.now_ns)) {
       return kv::Refusal(kv::TxnAborted{"others have ended its commit"});
     }
   }
@@ -44,7 +44,7 @@ EvalResult EvalBulkWrite(const kv::BulkWriteRequest& request, const EvalContext&
 EvalResult EvalClearSpan(const kv::ClearSpanRequest& request, const EvalContext& context,
                          storage::WriteBatch* batch) {
   if (request.span.point()) return kv::Refusal(kv::Unavailable{"ClearSpan of a single key"});
-  const kv::Key record = kv::keys::ClearedSpan(context.range, request.span.start);
+  const kv::Key record = kv::keys::ClearedSpan(context.state->range(), request.span.start);
   ClearedSpan cleared{.end = request.span.end, .at = context.now};
   ASSIGN_OR_RETURN(const auto before, context.reader->Get(storage::Cf::kLocal, record));
   if (before.has_value()) {

@@ -48,7 +48,7 @@ class CommitEvaluation : public Evaluation {
     begun_ = true;
     commit_ts_ = context.txn->read_ts;
     newest_.reserve(request_.writes.size());
-    if (const TxnRecord* const record = context.committed->Find(context.txn->id)) {
+    if (const TxnRecord* const record = context.state->committed().Find(context.txn->id)) {
       return kv::Reply(kv::CommitReply{record->commit_ts});
     }
     if (auto refusal = WhyQuiet(request_.writes, context)) return *std::move(refusal);
@@ -60,8 +60,8 @@ class CommitEvaluation : public Evaluation {
   // The timestamp is above every read that was served of the keys, and above every version of them,
   // those included that were collected.
   MaybeAnswer Pick(const EvalContext& context, int64_t* steps) {
-    if (!context.gc_threshold.empty()) {
-      commit_ts_ = std::max(commit_ts_, context.gc_threshold.Next());
+    if (!context.state->gc_threshold().empty()) {
+      commit_ts_ = std::max(commit_ts_, context.state->gc_threshold().Next());
     }
     for (; picked_ < request_.writes.size() && *steps > 0; ++picked_, --*steps) {
       const kv::Write& write = request_.writes[picked_];
@@ -90,8 +90,8 @@ class CommitEvaluation : public Evaluation {
   // Whether the commit is above every version of the key, whatever they are: the entries of an
   // index are written without being read, and to look for each would cost more than to write it.
   bool IsBelow(const kv::Key& key, const EvalContext& context) const {
-    return !request_.exact && context.newest->Find(key) == nullptr &&
-           context.intents->Find(key) == nullptr &&
+    return !request_.exact && context.cache->points().Find(key) == nullptr &&
+           context.state->intents().Find(key) == nullptr &&
            IsQuietSince(kv::Span::Point(key), commit_ts_.Prev(), context);
   }
 
@@ -175,7 +175,7 @@ class CommitEvaluation : public Evaluation {
       kv::Timestamp newest;
       if (const auto it = newest_.find(key); it != newest_.end()) {
         newest = it->second.ts;
-      } else if (const NewestVersions::Newest* known = context.newest->Find(key)) {
+      } else if (const NewestVersions::Newest* known = context.cache->points().Find(key)) {
         newest = known->ts;
       } else {
         break;
@@ -190,9 +190,9 @@ class CommitEvaluation : public Evaluation {
   // What others have staged and committed at its keys, before anything else: commands that change
   // intents begin with one.
   absl::Status SettleOthers(const EvalContext& context) const {
-    if (context.intents->empty()) return absl::OkStatus();
+    if (context.state->intents().empty()) return absl::OkStatus();
     for (const kv::Write& write : request_.writes) {
-      if (context.intents->FindCommitted(write.key) == nullptr) continue;
+      if (context.state->intents().FindCommitted(write.key) == nullptr) continue;
       batch_->Delete(storage::Cf::kLocal, kv::keys::Intent(write.key));
       RETURN_IF_ERROR(SettleInPassing(write.key, context, batch_));
     }
@@ -218,7 +218,7 @@ class CommitEvaluation : public Evaluation {
   }
 
   static kv::Key RecordKey(const EvalContext& context) {
-    return kv::keys::TxnRecord(context.range, context.txn->id);
+    return kv::keys::TxnRecord(context.state->range(), context.txn->id);
   }
 
   const kv::CommitRequest& request_;

@@ -23,8 +23,7 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
   kv::Span seen = request.span;
   if (page.resume.has_value()) seen.end = *page.resume;
   context.timestamps->AddRead(concurrency::SpanView::Of(seen), txn.read_ts, txn.id);
-  const kv::Timestamp cleared =
-      whole || context.cleared == nullptr ? kv::Timestamp() : context.cleared->NewestIn(seen);
+  const kv::Timestamp cleared = whole ? kv::Timestamp() : context.state->cleared().NewestIn(seen);
   if (cleared > request.after) page.cleared = cleared;
   return kv::Reply(std::move(page));
 }

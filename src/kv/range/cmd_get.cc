@@ -19,21 +19,21 @@ std::optional<mvcc::GetResult> WhyNotBelow(const kv::Key& key, kv::Timestamp new
 // Nearly all reads see the newest version of their key, and others will ask for it next.
 absl::StatusOr<mvcc::GetResult> Read(const kv::Key& key, const mvcc::ReadOptions& options,
                                      const EvalContext& context) {
-  if (!context.intents->empty()) {
+  if (!context.state->intents().empty()) {
     ASSIGN_OR_RETURN(std::optional<kv::GetReply> staged, ReadCommittedIntent(key, context));
     if (staged.has_value()) {
       if (staged->version <= options.ts) return *std::move(staged);
       if (auto why = WhyNotBelow(key, staged->version, options)) return *std::move(why);
     }
   }
-  const NewestVersions::Newest* const known = context.newest->Find(key);
+  const NewestVersions::Newest* const known = context.cache->points().Find(key);
   kv::Timestamp newest;
   if (known != nullptr && (known->ts > options.ts || known->Answers())) {
     newest = known->ts;
     if (newest <= options.ts) {
       kv::GetReply reply{.value = known->value, .version = newest};
       // Who reads what is not there may be about to write it, and that stays known then.
-      if (newest.empty()) context.newest->Insert(key, NewestVersions::Newest());
+      if (newest.empty()) context.cache->points().Insert(key, NewestVersions::Newest());
       return reply;
     }
   } else {
@@ -51,7 +51,7 @@ absl::StatusOr<kv::GetReply> ReadNewest(kv::KeyView key, const EvalContext& cont
   ASSIGN_OR_RETURN(mvcc::GetResult read,
                    mvcc::Get(*context.reader, key, {.ts = kv::Timestamp::Max()}));
   auto& reply = std::get<kv::GetReply>(read);
-  context.newest->Insert(key, NewestVersions::Newest::Of(reply.version, reply.value));
+  context.cache->points().Insert(key, NewestVersions::Newest::Of(reply.version, reply.value));
   if (reply.version.empty()) RETURN_IF_ERROR(NoteAbsent(key, context));
   return std::move(reply);
 }

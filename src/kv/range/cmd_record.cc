@@ -110,9 +110,9 @@ absl::StatusOr<Resolved> Resolve(const std::vector<kv::Span>& spans, bool commit
     return true;
   };
   for (const kv::Span& span : spans) {
-    context.intents->VisitSpansOf(txn, span, resolve_span);
-    context.intents->VisitOf(txn, span, resolve_key);
-    context.intents->VisitTracesOf(txn, span, remove_trace);
+    context.state->intents().VisitSpansOf(txn, span, resolve_span);
+    context.state->intents().VisitOf(txn, span, resolve_key);
+    context.state->intents().VisitTracesOf(txn, span, remove_trace);
   }
   RETURN_IF_ERROR(failed);
   return resolved;
@@ -122,7 +122,7 @@ absl::StatusOr<Resolved> Resolve(const std::vector<kv::Span>& spans, bool commit
 
 absl::StatusOr<StagedRecord> ReadRecord(const kv::StagedTxn& owner, const EvalContext& context) {
   // It may have committed by one proposal, before its range was split.
-  if (const TxnRecord* const record = context.committed->Find(context.txn->id)) {
+  if (const TxnRecord* const record = context.state->committed().Find(context.txn->id)) {
     return StagedRecord{.state = RecordState::kCommitted,
                         .ts = record->commit_ts,
                         .expires_at = record->expires_at,
@@ -171,9 +171,9 @@ EvalResult EvalProbe(const kv::ProbeRequest& request, const EvalContext& context
       reply.count += held.ts == txn.read_ts;
       return true;
     };
-    context.intents->VisitOf(txn.id, span, count);
-    context.intents->VisitSpansOf(txn.id, span, count);
-    context.intents->VisitTracesOf(txn.id, span, count);
+    context.state->intents().VisitOf(txn.id, span, count);
+    context.state->intents().VisitSpansOf(txn.id, span, count);
+    context.state->intents().VisitTracesOf(txn.id, span, count);
   }
   return kv::Reply(reply);
 }

@@ -12,9 +12,9 @@ namespace {
 // Every statement asks for the same few.
 absl::StatusOr<NewestVersions::Newest> NewestOfGuarded(const kv::Key& key,
                                                        const EvalContext& context) {
-  const bool known = context.newest->Find(key) != nullptr;
+  const bool known = context.cache->points().Find(key) != nullptr;
   ASSIGN_OR_RETURN(NewestVersions::Newest newest, NewestOf(key, context));
-  if (!known) context.newest->Insert(key, newest);
+  if (!known) context.cache->points().Insert(key, newest);
   return newest;
 }
 
@@ -27,9 +27,9 @@ class RefreshEvaluation : public Evaluation {
     const kv::TxnMeta& txn = *context.txn;
     // An intent is as good as a version: none comes, and none is settled, while this has its
     // latches.
-    if (!context.intents->empty() && !std::exchange(has_begun_, true)) {
+    if (!context.state->intents().empty() && !std::exchange(has_begun_, true)) {
       for (const kv::Span& span : request_.spans) {
-        auto other = context.intents->FindOther(txn.id, span, request_.from, txn.read_ts);
+        auto other = context.state->intents().FindOther(txn.id, span, request_.from, txn.read_ts);
         if (other.has_value()) return kv::Refusal(kv::RefreshFailed{other->first, other->second});
       }
     }
@@ -66,9 +66,9 @@ class RefreshEvaluation : public Evaluation {
                                                               const EvalContext& context) const {
     if (!HasLocks(request_.held, context)) return kv::RefreshFailed{key.key, context.lease_began};
     // One that has committed is the newest version, which may be what was locked.
-    if (context.intents->FindCommitted(key.key) == nullptr) {
-      auto other = context.intents->FindOther(context.txn->id, kv::Span::Point(key.key),
-                                              kv::Timestamp(), context.txn->read_ts);
+    if (context.state->intents().FindCommitted(key.key) == nullptr) {
+      auto other = context.state->intents().FindOther(context.txn->id, kv::Span::Point(key.key),
+                                                      kv::Timestamp(), context.txn->read_ts);
       if (other.has_value()) return kv::RefreshFailed{other->first, other->second};
     }
     ASSIGN_OR_RETURN(const NewestVersions::Newest newest, NewestOf(key.key, context));

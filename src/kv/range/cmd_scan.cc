@@ -32,9 +32,7 @@ EvalResult EvalScan(const kv::ScanRequest& request, const EvalContext& context) 
   options.max_rows = Limit(request.max_rows, context.sizes.scan_rows);
   options.max_bytes = Limit(request.max_bytes, kScanPageBytes);
   ASSIGN_OR_RETURN(mvcc::ScanResult read,
-                   context.rows == nullptr
-                       ? mvcc::Scan(*context.reader, request.span, options)
-                       : context.rows->Scan(*context.reader, request.span, options));
+                   context.cache->scans().Scan(*context.reader, request.span, options));
   if (auto* uncertain = std::get_if<kv::ReadUncertain>(&read)) {
     return kv::Refusal(std::move(*uncertain));
   }

@@ -31,7 +31,7 @@ class StageEvaluation : public Evaluation {
       const kv::Key& key = request_.writes[looked_at_].key;
       // Both kinds of intent are stored under keys::Intent. This is a refusal and not a CHECK
       // because a gateway of release 0.2 can ask for it.
-      if (context.intents->HasSpanOf(context.txn->id, key)) {
+      if (context.state->intents().HasSpanOf(context.txn->id, key)) {
         return kv::Refusal(kv::TxnAborted{"an earlier attempt to commit left span intents"});
       }
       RETURN_IF_ERROR(LookAt(key, context));
@@ -62,7 +62,7 @@ class StageEvaluation : public Evaluation {
 
   // One of another transaction is known to have committed, or this would wait for it.
   static const IntentTable::Held* FindOwn(const kv::Key& key, const EvalContext& context) {
-    const IntentTable::Held* const held = context.intents->Find(key);
+    const IntentTable::Held* const held = context.state->intents().Find(key);
     if (held == nullptr || held->txn == context.txn->id) return held;
     CHECK(held->committed) << "another transaction's intent";
     return nullptr;
@@ -133,11 +133,11 @@ EvalResult EvalStageSpans(const kv::StageSpansRequest& request, const EvalContex
   for (const kv::Span& span : request.spans) {
     if (span.point()) return kv::Refusal(kv::Unavailable{"an intent for a span without an end"});
     bool stands = false;
-    context.intents->VisitSpansOf(context.txn->id, kv::Span::Point(span.start),
-                                  [&](const kv::Key&, const IntentTable::Held& held) {
-                                    stands = held.ts == ts && held.end == span.end;
-                                    return false;
-                                  });
+    context.state->intents().VisitSpansOf(context.txn->id, kv::Span::Point(span.start),
+                                          [&](const kv::Key&, const IntentTable::Held& held) {
+                                            stands = held.ts == ts && held.end == span.end;
+                                            return false;
+                                          });
     if (stands) continue;
     if (auto refusal = WhyQuiet(span.start, context)) return *std::move(refusal);
     const kv::Timestamp read =

@@ -13,8 +13,7 @@ namespace steno::range {
 
 absl::StatusOr<std::optional<std::string>> ReadByKey(kv::KeyView local,
                                                      const EvalContext& context) {
-  const auto* const deferred =
-      context.deferred == nullptr ? nullptr : context.deferred->Find(local);
+  const auto* const deferred = context.state->deferred().Find(local);
   if (deferred != nullptr) return *deferred;
   return context.reader->Get(storage::Cf::kLocal, local);
 }
@@ -33,7 +32,7 @@ absl::StatusOr<std::optional<std::string>> ReadIntentValue(kv::KeyView key,
 
 absl::StatusOr<std::optional<kv::GetReply>> ReadCommittedIntent(kv::KeyView key,
                                                                 const EvalContext& context) {
-  const IntentTable::Held* const held = context.intents->FindCommitted(key);
+  const IntentTable::Held* const held = context.state->intents().FindCommitted(key);
   if (held == nullptr) return std::nullopt;
   kv::GetReply reply{.value = std::nullopt, .version = held->ts};
   ASSIGN_OR_RETURN(const auto value, ReadIntentValue(key, *held, context));
@@ -45,7 +44,7 @@ absl::Status SettleInPassing(kv::KeyView key, const EvalContext& context,
                              storage::WriteBatch* batch) {
   ASSIGN_OR_RETURN(const std::optional<kv::GetReply> version, ReadCommittedIntent(key, context));
   if (!version.has_value()) return absl::OkStatus();
-  const IntentTable::Held& held = *context.intents->Find(key);
+  const IntentTable::Held& held = *context.state->intents().Find(key);
   const Intent trace{.txn = held.txn, .ts = held.ts, .owner = held.owner, .value = std::nullopt};
   batch->Put(storage::Cf::kLocal, kv::keys::Trace(key, held.txn), trace.Encode());
   if (version->value.has_value()) {
@@ -57,10 +56,10 @@ absl::Status SettleInPassing(kv::KeyView key, const EvalContext& context,
 }
 
 absl::StatusOr<NewestVersions::Newest> NewestOf(kv::KeyView key, const EvalContext& context) {
-  if (const IntentTable::Held* const held = context.intents->FindCommitted(key)) {
+  if (const IntentTable::Held* const held = context.state->intents().FindCommitted(key)) {
     return NewestVersions::Newest{.ts = held->ts, .live = held->live, .value = std::nullopt};
   }
-  if (const NewestVersions::Newest* known = context.newest->Find(key)) {
+  if (const NewestVersions::Newest* known = context.cache->points().Find(key)) {
     return NewestVersions::Newest{.ts = known->ts, .live = known->live, .value = std::nullopt};
   }
   ASSIGN_OR_RETURN(const auto version, mvcc::LatestVersion(*context.reader, key));
@@ -73,17 +72,17 @@ absl::StatusOr<NewestVersions::Newest> NewestOf(kv::KeyView key, const EvalConte
 }
 
 absl::Status NoteAbsent(kv::KeyView key, const EvalContext& context) {
-  if (!context.newest->GrowsAt(key)) return absl::OkStatus();
+  if (!context.cache->points().GrowsAt(key)) return absl::OkStatus();
   const kv::Key end = PrefixEnd(kv::keys::IndexPrefixOf(key));
   const auto next = context.reader->NewIterator(
       storage::Cf::kData, {.lower = storage::MvccBound(key), .upper = storage::MvccBound(end)});
   next->Seek(storage::MvccBound(key));
   if (next->Valid()) {
-    context.newest->InsertEmpty(key, storage::MvccUserKey(next->key()));
+    context.cache->points().InsertEmpty(key, storage::MvccUserKey(next->key()));
     return absl::OkStatus();
   }
   RETURN_IF_ERROR(next->status());
-  context.newest->InsertEmpty(key, end);
+  context.cache->points().InsertEmpty(key, end);
   return absl::OkStatus();
 }
 
@@ -93,13 +92,15 @@ absl::StatusOr<kv::Timestamp> FloorOf(kv::KeyView key, const EvalContext& contex
   const kv::Timestamp read = context.timestamps->GetMaxRead(point, context.txn->id);
   const kv::Timestamp floor = std::max({newest.ts, read, QuietUntil(key, context)}).Next();
   // What is written below the threshold may be under a removal that is on its way.
-  return context.gc_threshold.empty() ? floor : std::max(floor, context.gc_threshold.Next());
+  return context.state->gc_threshold().empty()
+             ? floor
+             : std::max(floor, context.state->gc_threshold().Next());
 }
 
 void RefuseForEver(kv::KeyView key, kv::Timestamp floor, const EvalContext& context) {
   // Nobody's read: it binds the transaction as well.
   context.timestamps->AddRead(concurrency::SpanView::Point(key), context.txn->read_ts, kv::TxnId());
-  context.intents->Reserve(key, floor, context.txn->id, context.now_ns);
+  context.state->intents().Reserve(key, floor, context.txn->id, context.now_ns);
 }
 
 bool IsStill(const kv::Guard& guard, const NewestVersions::Newest& newest) {
@@ -107,7 +108,7 @@ bool IsStill(const kv::Guard& guard, const NewestVersions::Newest& newest) {
 }
 
 bool IsQuietSince(const kv::Span& span, kv::Timestamp ts, const EvalContext& context) {
-  return context.writes != nullptr && context.writes->NewestIn(span) <= ts;
+  return context.cache->index_writes().NewestIn(span) <= ts;
 }
 
 bool HasLocks(const kv::HeldKeys& held, const EvalContext& context) {
@@ -123,8 +124,8 @@ bool EndsTxn(const kv::Request& request, const kv::Reply& reply) {
 }
 
 std::optional<kv::Refusal> WhyBelowThreshold(kv::Timestamp ts, const EvalContext& context) {
-  if (ts >= context.gc_threshold) return std::nullopt;
-  return kv::SnapshotTooOld{context.gc_threshold};
+  if (ts >= context.state->gc_threshold()) return std::nullopt;
+  return kv::SnapshotTooOld{context.state->gc_threshold()};
 }
 
 std::optional<kv::Refusal> WhyTooOld(const kv::Span& span, const EvalContext& context) {
@@ -133,8 +134,7 @@ std::optional<kv::Refusal> WhyTooOld(const kv::Span& span, const EvalContext& co
   if (read_ts.wall_us() + kSnapshotAgeMaxUs < context.now.wall_us()) {
     return kv::RefreshFailed{span.start, context.now};
   }
-  if (context.cleared == nullptr) return std::nullopt;
-  const kv::Timestamp cleared = context.cleared->NewestIn(span);
+  const kv::Timestamp cleared = context.state->cleared().NewestIn(span);
   if (cleared <= read_ts) return std::nullopt;
   return kv::RefreshFailed{span.start, cleared};
 }

@@ -15,14 +15,8 @@
 #include "kv/api/messages.h"
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/budget.h"
-#include "kv/range/cleared_spans.h"
-#include "kv/range/committed_txns.h"
-#include "kv/range/deferred_writes.h"
-#include "kv/range/intent_table.h"
-#include "kv/range/newest_versions.h"
-#include "kv/range/newest_writes.h"
 #include "kv/range/quiet_keys.h"
-#include "kv/range/scan_cache.h"
+#include "kv/range/range_state.h"
 #include "kv/range/staged.h"
 #include "kv/storage/engine.h"
 
@@ -30,25 +24,17 @@ namespace steno::range {
 
 struct EvalContext {
   const storage::Reader* reader = nullptr;
-  const DeferredWrites* deferred = nullptr;  // what `reader` lacks; null: nothing
+  // Evaluation changes nothing replicated, but may hold reads back in the intent table.
+  RangeState* state = nullptr;
+  // The state's own, except in tests that compare it with an empty one.
+  RowCache* cache = nullptr;
   // Makes SSTs for bulk writes of at least so many bytes; null: these are written as others.
   const storage::Engine* ssts = nullptr;
   uint64_t sst_bytes_min = 0;
   RequestSizes sizes = {};
-  kv::RangeId range;
   const kv::TxnMeta* txn = nullptr;
   // Marks of the reads that were served; evaluation adds its own.
   concurrency::TimestampCache* timestamps = nullptr;
-  // What is known without asking `reader`.
-  NewestVersions* newest = nullptr;
-  ScanCache* rows = nullptr;  // null: nothing
-  const CommittedTxns* committed = nullptr;
-  const NewestWrites* writes = nullptr;  // null: not known
-  const ClearedSpans* cleared = nullptr;
-  // What transactions have staged here. Evaluation may hold reads back for one of them.
-  IntentTable* intents = nullptr;
-  // See gc_threshold.h.
-  kv::Timestamp gc_threshold;
   // Locks that were granted at or below that time were lost with an earlier lease; those of a
   // transaction that was silent for too long, too.
   kv::Timestamp lease_began;

@@ -42,6 +42,7 @@
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/gc_threshold.h"
+#include "kv/range/range_state_test_util.h"
 #include "kv/range/script_test_util.h"
 #include "kv/range/sst_command.h"
 #include "kv/range/state.h"
@@ -87,7 +88,7 @@ class EvalRunner : public datadriven::Runner {
         storage::RocksEngine::Open({.dir = "/s", .memory_disk = &disk_, .cache_bytes = 1 << 20});
     EXPECT_TRUE(engine.ok()) << engine.status();
     engine_ = *std::move(engine);
-    writes_.Begin(Timestamp());
+    range_ = std::make_unique<TestRange>(engine_.get());
   }
 
   std::string Run(const Command& command) override {
@@ -112,16 +113,12 @@ class EvalRunner : public datadriven::Runner {
     if (name == "told") return Learn(command);
     const bool writes = name == "commit" || name == "bulk" || name == "clear" || name == "stage" ||
                         name == "record" || name == "resolve" || name == "stage-spans";
-    NewestVersions nothing;
-    known_ = &nothing;
-    known_writes_ = nullptr;
-    known_rows_ = nullptr;
+    RowCache empty;
+    cache_ = &empty;
     storage::WriteBatch expected_batch, batch;
     const std::string expected = Print(writes ? Write(command, &expected_batch) : Read(command));
     const std::string expected_sst = std::exchange(sst_, {});
-    known_ = &newest_;
-    known_writes_ = &writes_;
-    known_rows_ = &rows_;
+    cache_ = &state().cache();
     std::string printed = Print(writes ? Write(command, &batch) : Read(command));
     EXPECT_EQ(printed, expected) << command.name;
     EXPECT_EQ(EncodeCommand(batch), EncodeCommand(expected_batch)) << command.name;
@@ -130,7 +127,7 @@ class EvalRunner : public datadriven::Runner {
     if (writes && batch.empty() && !printed.starts_with("refused")) {
       printed.insert(printed.size() - 1, " (nothing to replicate)");
     }
-    if (!command.Flag("lost")) Apply(std::move(batch));
+    if (!command.Flag("lost")) Apply(batch);
     return printed;
   }
 
@@ -138,56 +135,25 @@ class EvalRunner : public datadriven::Runner {
   std::string ApplySst(const std::string& payload) {
     const std::optional<SstCommand> command = SstCommand::Decode(payload);
     EXPECT_TRUE(command.has_value());
-    newest_.Clear();
-    rows_.Forget(command->span());
-    // As after a crash, the second time.
-    for (int i = 0; i < 2; ++i) EXPECT_TRUE(engine_->Ingest(command->sst).ok());
+    range_->ApplyInBackground(payload);
+    // As after a crash.
+    EXPECT_TRUE(engine_->Ingest(command->sst).ok());
     return absl::StrCat("an SST of ", command->keys, " keys from ", command->first, " to ",
                         command->last, " @", command->ts.ToString(), "\n");
   }
-  void Apply(storage::WriteBatch batch) {
-    newest_.OnApplied(batch);
-    rows_.OnApplied(batch);
-    if (auto clear = ClearedSpans::Of(batch, kRange)) {
-      cleared_.Add(std::move(clear->first), std::move(clear->second));
-    }
-    if (const auto raised = RaisedGcThreshold(batch, kRange)) gc_threshold_ = *raised;
-    mvcc::VersionChanges written;
-    written.Add(batch);
-    writes_.OnApplied(written);
-    std::vector<CommittedTxns::Change> commits;
-    CommittedTxns::AddChanges(batch, kRange, &commits);
-    for (const CommittedTxns::Change& change : commits) committed_.Apply(change);
-    std::vector<IntentTable::Change> changes;
-    IntentTable::AddChanges(batch, &changes);
-    for (const IntentTable::Change& change : changes) intents_.Apply(change, 0);
-    EXPECT_TRUE(engine_->Write(std::move(batch)).ok());
-    EXPECT_EQ(ReadGcThreshold(*engine_, kRange), gc_threshold_);
-    // What is there after a restart is the same.
-    ClearedSpans loaded;
-    loaded.Load(*engine_, kRange);
-    EXPECT_EQ(loaded.ToString(), cleared_.ToString());
-    CommittedTxns committed;
-    committed.Load(*engine_, kRange);
-    EXPECT_EQ(committed.size(), committed_.size());
-    IntentTable intents;
-    intents.Load(*engine_, {"", "\xff"}, 0);
-    EXPECT_EQ(PrintIntents(intents), PrintIntents(intents_));
+  void Apply(const storage::WriteBatch& batch) {
+    range_->Apply(EncodeCommand(batch));
+    range_->ExpectSameAfterRestart();
   }
+  RangeState& state() { return range_->state(); }
 
   EvalContext Context() {
     return {.reader = engine_.get(),
+            .state = &state(),
+            .cache = cache_,
             .ssts = ssts_ ? engine_.get() : nullptr,
-            .range = kRange,
             .txn = &txn_,
             .timestamps = &timestamps_,
-            .newest = known_,
-            .rows = known_rows_,
-            .committed = &committed_,
-            .writes = known_writes_,
-            .cleared = &cleared_,
-            .intents = &intents_,
-            .gc_threshold = gc_threshold_,
             .lease_began = lease_began_,
             .now = now_,
             .until = until_};
@@ -199,7 +165,7 @@ class EvalRunner : public datadriven::Runner {
       absl::StatusOr<std::optional<Answer>> answer = evaluation->Go(Context(), /*steps=*/1);
       if (!answer.ok()) return answer.status();
       if (!answer->has_value()) continue;
-      if (known_writes_ == nullptr) EXPECT_GE(pieces, command.IntArg("pieces", 1));
+      if (cache_ != &state().cache()) EXPECT_GE(pieces, command.IntArg("pieces", 1));
       return **std::move(answer);
     }
   }
@@ -214,7 +180,7 @@ class EvalRunner : public datadriven::Runner {
     return out;
   }
   std::string Intents() {
-    const std::string out = PrintIntents(intents_);
+    const std::string out = PrintIntents(state().intents());
     return out.empty() ? "none\n" : out;
   }
 
@@ -222,7 +188,7 @@ class EvalRunner : public datadriven::Runner {
   std::string Learn(const Command& command) {
     std::string learnt;
     for (const kv::Span& span : Spans(command, "spans")) {
-      intents_.Learn(txn_.id, txn_.read_ts, span, [&learnt](const kv::Key& key) {
+      state().intents().Learn(txn_.id, txn_.read_ts, span, [&learnt](const kv::Key& key) {
         absl::StrAppend(&learnt, learnt.empty() ? "" : " ", key);
       });
     }
@@ -335,7 +301,7 @@ class EvalRunner : public datadriven::Runner {
     const kv::Span all{"", "\xff"};
     const auto collected = mvcc::CollectGarbage(*engine_, &removal, all, {.threshold = threshold});
     EXPECT_TRUE(collected.ok()) << collected.status();
-    Apply(std::move(removal));
+    Apply(removal);
     return absl::StrCat("removed ", collected->removed_versions, "\n");
   }
 
@@ -347,7 +313,7 @@ class EvalRunner : public datadriven::Runner {
     } else {
       mvcc::Delete(&batch, command.Arg("k"), ts);
     }
-    Apply(std::move(batch));
+    Apply(batch);
     return "";
   }
 
@@ -381,16 +347,8 @@ class EvalRunner : public datadriven::Runner {
   std::unique_ptr<storage::RocksEngine> engine_;
   bool ssts_ = false;
   std::string sst_;  // what the last write gives to the log in place of a batch
-  NewestVersions newest_;
-  NewestVersions* known_ = &newest_;
-  ClearedSpans cleared_;
-  IntentTable intents_;
-  CommittedTxns committed_;
-  NewestWrites writes_;
-  const NewestWrites* known_writes_ = nullptr;
-  ScanCache rows_;
-  ScanCache* known_rows_ = nullptr;
-  Timestamp gc_threshold_;
+  std::unique_ptr<TestRange> range_;
+  RowCache* cache_ = nullptr;
   Timestamp lease_began_;
   concurrency::TimestampCache timestamps_{1000};
   kv::TxnMeta txn_;

@@ -222,7 +222,8 @@ std::vector<kv::RangeInfo> Store::RangesWith(const range::KeyBounds& keys) {
   for (const auto& [range, replica] : replicas_) {
     if (!replica->initialized() || !keys.Overlap(replica->descriptor().span)) continue;
     const bool leads = replica->raft().role() == raft::Role::kLeader;
-    found.push_back(replica->descriptor().Info(leads ? options_.node : replica->LeaderNode()));
+    found.push_back(
+        replica->descriptor().Info(leads ? options_.node : replica->View().leader_node));
   }
   for (const auto& [range, begins] : new_ranges_) {
     const bool leads = begins->split.served_until.has_value();

@@ -216,7 +216,7 @@ bool Store::LagsBehind(const range::Replica& replica, const std::map<kv::NodeId,
   const raft::Core& raft = replica.raft();
   if (raft.applied() + kCurrentLagMax < raft.commit()) return true;
   if (raft.role() == raft::Role::kLeader) return false;
-  const auto leader = peers.find(replica.LeaderNode());
+  const auto leader = peers.find(replica.View().leader_node);
   if (leader != peers.end() && leader->second.alive) return false;
   // Until the leader has spoken, nobody knows what is missing. One that was replaced while its node
   // was away waits for that in vain.
@@ -429,7 +429,7 @@ RangeStatus Store::StatusOf(range::Replica* replica) {
   status.last_index = raft.last_index();
   status.log_bytes = options_.log->BytesUpTo(replica->range().value(), raft.last_index());
   status.pending_requests = replica->pending_requests();
-  status.leader_node = status.leader ? options_.node : replica->LeaderNode();
+  status.leader_node = status.leader ? options_.node : replica->View().leader_node;
   if (status.leader) {
     const auto voters = CountVoters(*replica, options_.messenger->Peers().size() + 1);
     status.voters_current = voters.current;

@@ -7,7 +7,7 @@
 #include "base/limits.h"
 #include "kv/mvcc/garbage_estimate.h"
 #include "kv/range/eval.h"
-#include "kv/range/replica.h"
+#include "kv/range/replica_parts.h"
 
 namespace steno::store {
 

@@ -1,0 +1,64 @@
+// ReplicaHost: what a replica needs from the store that holds it. Called on the store's strand.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "kv/api/messages.h"
+#include "runtime/executor.h"
+
+namespace steno::kv {
+enum class Feature : uint8_t;
+}
+namespace steno::mvcc {
+struct VersionChanges;
+}
+
+namespace steno::range {
+
+class KeyBounds;
+struct Split;
+
+// What a command does to the disk, in the end.
+enum class Footprint { kTakesSpace, kFreesSpace };
+
+class ReplicaHost {
+ public:
+  virtual ~ReplicaHost() = default;
+  // raft::Core::HasReady may have become true.
+  virtual void RaftHasWork(kv::RangeId range) = 0;
+  // The same, as a client's command was proposed: others may go with it.
+  virtual void OnProposed(kv::RangeId range) { RaftHasWork(range); }
+  // Runs `work` on the strand, behind what waits there. Drops it if the replica is gone by then.
+  virtual void RunLater(Work work) = 0;
+  // Runs `blocking` on another thread, then `done` as RunLater would; one call after another.
+  // `blocking` must not refer to the replica.
+  virtual void RunBlocking(Work blocking, Work done) = 0;
+  // The engine could not be written. The node must stop, as its state has fallen behind its log.
+  virtual void OnDiskFailure(const absl::Status& status) = 0;
+  // OK if this node's clock can be relied on.
+  virtual absl::Status CheckServing() = 0;
+  // OK if such commands may be written to this node's disk.
+  virtual absl::Status CheckWriting(Footprint footprint) = 0;
+  // Nobody will ever read the keys of `span` again, and what they take on disk may be given back.
+  virtual void OnCleared(const kv::Span& span) = 0;
+  // Commands were applied that wrote, or removed, versions.
+  virtual void OnVersionsChanged(kv::RangeId range, const mvcc::VersionChanges& changes) = 0;
+  // The ranges of this store that hold some of `keys`, as its replicas know them.
+  virtual std::vector<kv::RangeInfo> RangesWith(const KeyBounds& keys) = 0;
+  // See kv::ClusterFeatures.
+  virtual bool Has(kv::Feature feature) = 0;
+  // The engine holds the state of a range that was split off, and nobody serves it yet.
+  virtual void OnSplit(Split split) = 0;
+  // These transactions over several ranges have ended without settling all that they staged.
+  virtual void OnLeftBehind(std::vector<kv::IntentInWay> /*intents*/) {}
+  // A request begins to wait for an intent, whose transaction may have committed.
+  virtual void OnIntentMet(const kv::IntentMet& /*met*/) {}
+  // The node is about to end: it serves on, hands leadership over, and does not ask for it again.
+  virtual bool Leaves() = 0;
+  // Whether `node` could serve at once if it led, as far as is known.
+  virtual bool MayLead(kv::NodeId node) = 0;
+};
+
+}  // namespace steno::range

@@ -1,0 +1,448 @@
+#include "kv/range/request_path.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "base/check.h"
+#include "kv/api/cluster_features.h"
+#include "kv/api/request_info.h"
+#include "kv/range/check_read.h"
+#include "kv/range/declare.h"
+#include "kv/storage/mvcc_key.h"
+
+namespace steno::range {
+namespace {
+
+// Resumed requests that run before other work gets the strand.
+constexpr int kResumedMax = 32;
+constexpr int64_t kResumedNsMax = 5'000'000;
+
+// Translates the concurrency manager's refusals to those of kv/api.
+struct ToRefusal {
+  kv::NodeId leader;
+  kv::Refusal operator()(const kv::LockConflict& r) const { return r; }
+  kv::Refusal operator()(const kv::Deadlock& r) const { return r; }
+  kv::Refusal operator()(const kv::TxnAborted& r) const { return r; }
+  kv::Refusal operator()(const concurrency::LeaseLost&) const { return kv::NotLeaseholder{leader}; }
+  kv::Refusal operator()(const concurrency::Overloaded& r) const {
+    return kv::Unavailable{r.reason};
+  }
+};
+
+// Whether the batch only reads, and takes no locks.
+bool IsPlainRead(const kv::BatchRequest& batch) {
+  return std::ranges::all_of(batch.requests, [](const kv::Request& request) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    return get == nullptr ? std::holds_alternative<kv::ScanRequest>(request)
+                          : get->lock == kv::LockStrength::kNone;
+  });
+}
+
+std::vector<kv::Reply> OneReply(kv::Reply reply) {
+  std::vector<kv::Reply> replies;
+  replies.push_back(std::move(reply));
+  return replies;
+}
+
+}  // namespace
+
+void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
+  if (const char* why = Malformed(request)) {
+    return done({.result = kv::Refusal(kv::Unavailable{why})});
+  }
+  auto pending = std::make_unique<PendingRequest>();
+  pending->request = std::move(request);
+  pending->done = std::move(done);
+  if (!ReadWithoutLatches(pending.get())) Sequence(std::move(pending));
+}
+
+// If no other request is in flight, a read that fits into one slice is done before any can arrive.
+// Returns false if the read must take the normal path, where it finds its rows cached.
+bool RequestPath::ReadWithoutLatches(PendingRequest* pending) {
+  const kv::BatchRequest& batch = pending->request;
+  const bool is_alone =
+      IsPlainRead(batch) && parts_.concurrency.requests() == 0 && parts_.state.intents().empty() &&
+      !CheckRead(parts_, batch) &&
+      parts_.concurrency.Heartbeat(batch.txn.id, parts_.NowNs()) == concurrency::Liveness::kAlive;
+  if (!is_alone) return false;
+  kv::TxnMeta& txn = pending->request.txn;
+  const kv::Timestamp asked_limit = txn.uncertainty_limit;
+  txn.uncertainty_limit = std::max(asked_limit, parts_.lease.BeganAbove());
+  ReadBatch reads;
+  if (!evaluator_.ContinueReads(*pending, &reads) || reads.refusal() || !parts_.lease.Serves()) {
+    txn.uncertainty_limit = asked_limit;
+    return false;
+  }
+  ++parts_.stats.reads;
+  pending->done({.result = reads.TakeReplies(),
+                 .read_ts = txn.read_ts,
+                 .observed_now = parts_.clock().Now()});
+  return true;
+}
+
+// Each attempt has an id of its own, because the concurrency manager is done with the earlier one.
+void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
+  const RequestId id = pending->id = RequestId(next_request_++);
+  const PendingRequest& added = *(requests_[id] = std::move(pending));
+  if (auto refusal = CheckRead(parts_, added.request)) return Respond(id, *std::move(refusal));
+  if (AnswerWithoutLatches(added)) return;
+  HandleOutcome(id, parts_.concurrency.Sequence(id, Declare(added.request), parts_.NowNs()));
+  DrainResumed();
+}
+
+// Answers the requests that touch no rows. Returns false for all others.
+bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
+  const kv::Request& first = pending.first();
+  const kv::TxnMeta& txn = pending.request.txn;
+  const RequestId id = pending.id;
+  if (std::holds_alternative<kv::RollbackRequest>(first)) {
+    Rollback(txn.id);
+    Respond(id, OneReply(kv::EmptyReply{}));
+  } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
+    for (const kv::Span& span : committed->spans) {
+      parts_.state.intents().Learn(txn.id, txn.read_ts, span,
+                                   [this](const kv::Key& key) { parked_.Wake(key); });
+    }
+    Respond(id, OneReply(kv::EmptyReply{}));
+    DrainResumed();
+  } else if (std::holds_alternative<kv::HeartbeatRequest>(first)) {
+    if (parts_.concurrency.Heartbeat(txn.id, parts_.NowNs()) == concurrency::Liveness::kAborted) {
+      Respond(id, kv::Refusal(kv::TxnAborted{"it was silent for too long"}));
+    } else {
+      Respond(id, OneReply(kv::EmptyReply{}));
+    }
+  } else if (std::holds_alternative<kv::DescribeRequest>(first)) {
+    const RangeDescriptor& descriptor = parts_.state.descriptor();
+    kv::DescribeReply reply{descriptor.Info(parts_.options.node)};
+    reply.range.bytes = static_cast<int64_t>(parts_.options.engine->ApproximateBytes(
+        {storage::Cf::kData, storage::MvccBound(descriptor.span.start),
+         storage::MvccBound(descriptor.span.end)}));
+    Respond(id, OneReply(std::move(reply)));
+  } else if (std::holds_alternative<kv::WaitsRequest>(first)) {
+    Respond(id, OneReply(kv::WaitsReply{parts_.concurrency.WaitsFrom(txn.id)}));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void RequestPath::HandleOutcome(RequestId id, concurrency::SequenceResult outcome) {
+  if (std::holds_alternative<concurrency::Wait>(outcome)) {
+    ++parts_.stats.lock_waits;
+    return;
+  }
+  if (auto* refused = std::get_if<concurrency::Refused>(&outcome)) {
+    if (std::holds_alternative<kv::Deadlock>(*refused)) ++parts_.stats.deadlocks;
+    return Respond(id, std::visit(ToRefusal{LeaderNode(parts_)}, *refused));
+  }
+  const auto it = requests_.find(id);
+  CHECK(it != requests_.end());
+  it->second->skipped_locks = std::get<concurrency::Proceed>(std::move(outcome)).skipped;
+  Evaluate(it->second.get());
+}
+
+// Returns true if the request was parked or refused.
+bool RequestPath::WaitsForIntent(PendingRequest* pending) {
+  IntentTable& intents = parts_.state.intents();
+  const int64_t now_ns = parts_.NowNs();
+  const kv::TxnMeta& txn = pending->request.txn;
+  if (pending->clock_at_arrival.empty()) {
+    // Everything that was acknowledged before the transaction began is at or below this.
+    pending->clock_at_arrival = parts_.clock().Now();
+    pending->arrived_ns = now_ns;
+  }
+  const kv::Timestamp limit =
+      std::max(txn.read_ts, std::min(txn.uncertainty_limit, pending->clock_at_arrival));
+  const auto passing = parts_.host().Has(kv::Feature::kIntentTraces)
+                           ? IntentTable::Passing::kSettles
+                           : IntentTable::Passing::kWaits;
+  std::optional<IntentTable::Wait> wait =
+      intents.WhyWait(pending->request, limit, passing, pending->arrived_ns, now_ns);
+  if (!wait.has_value()) return false;
+  if (wait->refusal.has_value()) {
+    Finish(pending->id, kv::Refusal(*std::move(wait->refusal)));
+    return true;
+  }
+  parts_.concurrency.Finish(pending->id);
+  const IntentTable::Held* const intent = intents.Find(wait->key);
+  if (intent != nullptr && !parked_.has_parked_at(wait->key)) {
+    parts_.host().OnIntentMet(
+        {intent->txn, wait->key, intent->committed ? intent->ts : kv::Timestamp()});
+  }
+  pending->look_again_ns = wait->until_ns;
+  parked_.Park(std::move(wait->key), Take(pending->id));
+  DrainResumed();
+  return true;
+}
+
+// Runs one slice. The request may have waited since it was admitted, or since its last slice.
+void RequestPath::Evaluate(PendingRequest* pending) {
+  const RequestId id = pending->id;
+  kv::TxnMeta& txn = pending->request.txn;
+  const bool started = pending->started();
+  // From the first slice on, its latches keep the range from splitting.
+  std::optional<kv::Refusal> refusal =
+      started ? CheckRead(parts_, txn.read_ts) : CheckRead(parts_, pending->request);
+  if (!refusal && started && pending->term != leader_term_) {
+    refusal = kv::NotLeaseholder{LeaderNode(parts_)};
+  }
+  if (refusal) return Finish(id, *std::move(refusal));
+  txn.uncertainty_limit = std::max(txn.uncertainty_limit, parts_.lease.BeganAbove());
+  if (!started) {
+    if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
+    if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
+    Evaluator::Begin(pending);
+    pending->term = leader_term_;
+  }
+  if (pending->evaluation == nullptr) {
+    if (!evaluator_.ContinueReads(*pending, &pending->reads)) return EvaluateLater(id);
+    return FinishReads(pending);
+  }
+  std::optional<EvalResult> result = evaluator_.Continue(pending);
+  if (!result.has_value()) return EvaluateLater(id);
+  if (kv::InfoOf(pending->first()).writes) return FinishWrite(pending, *std::move(result));
+  pending->reads.Add(*std::move(result));
+  FinishReads(pending);
+}
+
+void RequestPath::EvaluateLater(RequestId id) {
+  parts_.host().RunLater([this, id] {
+    const auto it = requests_.find(id);
+    CHECK(it != requests_.end());
+    Evaluate(it->second.get());
+    DrainResumed();
+  });
+}
+
+void RequestPath::EvaluateSplit(PendingRequest* pending) {
+  const auto& request = std::get<kv::SplitRequest>(pending->first());
+  if (request.key == parts_.state.descriptor().span.start) {
+    return Finish(pending->id, OneReply(kv::EmptyReply{}));
+  }
+  if (auto refusal = proposer_->CheckSplit(request))
+    return Finish(pending->id, *std::move(refusal));
+  const auto index = Propose(pending, kv::EmptyReply{}, proposer_->EncodeSplit(request));
+  if (index.has_value()) proposer_->OnSplitProposed(*index);
+}
+
+void RequestPath::FinishReads(PendingRequest* pending) {
+  // Taken out, because a request whose timestamp is moved starts again.
+  ReadBatch reads = std::exchange(pending->reads, {});
+  std::optional<kv::Refusal>& refusal = reads.refusal();
+  if (refusal && ForwardReadTimestamp(pending, *refusal)) return;
+  ++parts_.stats.reads;
+  // If the lease ended during the evaluation, the rows may be stale.
+  if (!refusal && !parts_.lease.Serves()) refusal = kv::NotLeaseholder{};
+  if (refusal) return Finish(pending->id, *std::move(refusal));
+  Finish(pending->id, reads.TakeReplies());
+}
+
+// Moves a transaction's first read up to now, where nothing is newer or uncertain, instead of
+// sending it back to the gateway. Its latches were taken for the old timestamp, so it queues again.
+bool RequestPath::ForwardReadTimestamp(PendingRequest* pending, const kv::Refusal& refusal) {
+  kv::TxnMeta& txn = pending->request.txn;
+  if (!txn.can_forward_read_ts) return false;
+  if (!std::holds_alternative<kv::ReadUncertain>(refusal) &&
+      !std::holds_alternative<kv::WriteTooOld>(refusal)) {
+    return false;
+  }
+  parts_.concurrency.Finish(pending->id);
+  txn.read_ts = parts_.clock().Now();
+  txn.uncertainty_limit = txn.read_ts;
+  Sequence(Take(pending->id));
+  return true;
+}
+
+void RequestPath::FinishWrite(PendingRequest* pending, EvalResult result) {
+  const RequestId id = pending->id;
+  if (!result.ok()) return Finish(id, UnreadableRefusal(result.status()));
+  if (auto* refusal = std::get_if<kv::Refusal>(&*result)) return Finish(id, std::move(*refusal));
+  if (auto refusal = evaluator_.CheckSpace(*pending)) return Finish(id, *std::move(refusal));
+  kv::Reply reply = std::get<kv::Reply>(*std::move(result));
+  if (!pending->has_writes()) {
+    // The reply may be stale, and the gateway acts on the state of a transaction record.
+    if (!parts_.lease.Serves()) return Finish(id, kv::Refusal(kv::NotLeaseholder{}));
+    const bool ends_txn = EndsTxn(pending->first(), reply);
+    return Finish(id, OneReply(std::move(reply)), ends_txn);
+  }
+  kv::Timestamp written_at = pending->request.txn.read_ts;
+  if (const auto* commit = std::get_if<kv::CommitReply>(&reply)) {
+    written_at = commit->commit_ts;
+    parts_.concurrency.SetWriteTimestamp(id, written_at);
+  }
+  // Later readings of the clock must be above everything acknowledged here. Span intents write no
+  // rows yet, and their timestamp is in the future.
+  if (!std::holds_alternative<kv::StageSpansRequest>(pending->first())) {
+    parts_.clock().Forward(written_at);
+  }
+  Propose(pending, std::move(reply),
+          pending->sst.empty() ? EncodeCommand(std::exchange(pending->batch, storage::WriteBatch()))
+                               : std::exchange(pending->sst, {}));
+}
+
+// Returns the command's log index, or nothing if the request was refused.
+std::optional<uint64_t> RequestPath::Propose(PendingRequest* pending, kv::Reply reply,
+                                             std::string command) {
+  const raft::ProposeResult result = proposer_->Propose(std::move(command));
+  if (const auto* proposed = std::get_if<raft::Proposed>(&result)) {
+    pending->reply = std::move(reply);
+    proposals_[proposed->index] = Proposal{proposed->term, pending->id};
+    parts_.host().OnProposed(parts_.options.range);
+    return proposed->index;
+  }
+  Finish(pending->id, std::holds_alternative<raft::Overloaded>(result)
+                          ? kv::Refusal(kv::Unavailable{"the range is overloaded with writes"})
+                          : kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
+  return std::nullopt;
+}
+
+void RequestPath::CompleteProposals(std::span<const raft::Entry> entries) {
+  const uint64_t first = entries.front().index;
+  while (!proposals_.empty() && proposals_.begin()->first <= entries.back().index) {
+    const auto [index, proposal] = *proposals_.begin();
+    proposals_.erase(proposals_.begin());
+    const auto it = requests_.find(proposal.request);
+    CHECK(it != requests_.end());
+    PendingRequest& pending = *it->second;
+    parts_.concurrency.Finish(proposal.request);
+    CHECK_GE(index, first);
+    if (entries[index - first].term != proposal.term) {
+      // Another leader's entry took the index, so the command had no effect.
+      Respond(proposal.request, kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
+      continue;
+    }
+    const kv::TxnId txn = pending.request.txn.id;
+    const bool ends_txn = EndsTxn(pending.first(), *pending.reply);
+    parts_.stats.commits += std::holds_alternative<kv::CommitReply>(*pending.reply);
+    if (const auto* stage = std::get_if<kv::StageRequest>(&pending.first())) {
+      // Backwards, because locks are mostly taken in key order (LockTable::LetGo).
+      for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
+        parts_.concurrency.LetGo(txn, write->key);
+      }
+    }
+    Respond(proposal.request, OneReply(*std::move(pending.reply)));
+    if (ends_txn) parts_.concurrency.FinishTxn(txn);
+  }
+  DrainResumed();
+}
+
+void RequestPath::AbandonProposals() {
+  for (const auto& [index, proposal] : std::exchange(proposals_, {})) {
+    parts_.concurrency.Finish(proposal.request);
+    Respond(proposal.request,
+            kv::Refusal(kv::Ambiguous{"leadership changed while the command was replicated"}));
+  }
+}
+
+void RequestPath::OnLeadershipChanged(uint64_t term) {
+  if (leader_term_ != 0) {
+    AbandonProposals();
+    parts_.concurrency.Clear();
+    WakeAll();  // to be told who leads now
+    DrainResumed();
+  }
+  leader_term_ = term;
+}
+
+void RequestPath::Close() {
+  AbandonProposals();
+  parked_.WakeDue(INT64_MAX);
+  while (parked_.has_woken()) {
+    std::unique_ptr<PendingRequest> pending = parked_.TakeWoken();
+    const RequestId id = pending->id;
+    requests_[id] = std::move(pending);
+  }
+  // In the order of arrival, so that a simulation does not depend on the hash table.
+  std::vector<RequestId> ids;
+  ids.reserve(requests_.size());
+  for (const auto& [id, pending] : requests_) ids.push_back(id);
+  std::ranges::sort(ids);
+  for (const RequestId id : ids) Respond(id, kv::Refusal(kv::NotLeaseholder{}));
+}
+
+void RequestPath::Tick(int64_t now_ns) {
+  parts_.concurrency.Tick(now_ns);
+  if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);
+  DrainResumed();
+}
+
+void RequestPath::Finish(RequestId id, Result result, bool ends_txn) {
+  parts_.concurrency.Finish(id);
+  const kv::TxnId txn = ends_txn ? requests_.at(id)->request.txn.id : kv::TxnId();
+  Respond(id, std::move(result));
+  if (ends_txn) parts_.concurrency.FinishTxn(txn);
+  DrainResumed();
+}
+
+void RequestPath::Respond(RequestId id, Result result) {
+  const auto* refusal = std::get_if<kv::Refusal>(&result);
+  if (refusal != nullptr && std::holds_alternative<kv::RefreshFailed>(*refusal)) {
+    ++parts_.stats.refresh_failures;
+  }
+  const std::unique_ptr<PendingRequest> pending = Take(id);
+  pending->done({.result = std::move(result),
+                 .read_ts = pending->request.txn.read_ts,
+                 .observed_now = parts_.clock().Now()});
+}
+
+std::unique_ptr<PendingRequest> RequestPath::Take(RequestId id) {
+  auto node = requests_.extract(id);
+  CHECK(!node.empty());
+  return std::move(node.mapped());
+}
+
+void RequestPath::Rollback(const kv::TxnId& txn) {
+  // Once woken, its parked requests would take locks that nobody releases.
+  for (std::unique_ptr<PendingRequest>& pending : parked_.TakeParkedOf(txn)) {
+    const RequestId id = pending->id;
+    requests_[id] = std::move(pending);
+    Respond(id, kv::Refusal(kv::TxnAborted{"the transaction has ended"}));
+  }
+  parts_.concurrency.FinishTxn(txn);
+  DrainResumed();
+}
+
+void RequestPath::WakeDue(int64_t now_ns) {
+  parts_.state.intents().DropReserved(now_ns);
+  parked_.WakeDue(now_ns);
+}
+
+void RequestPath::DrainResumed() {
+  if (!std::exchange(draining_, true)) DrainSlice();
+}
+
+void RequestPath::DrainSlice() {
+  int64_t begin_ns = 0;
+  for (int resumed = 0; HasResumed(); ++resumed) {
+    const int64_t now_ns = parts_.NowNs();
+    if (resumed == 0) begin_ns = now_ns;
+    if (resumed == kResumedMax || now_ns - begin_ns >= kResumedNsMax) {
+      return parts_.host().RunLater([this] { DrainSlice(); });
+    }
+    if (parked_.has_woken()) {
+      Sequence(parked_.TakeWoken());
+      continue;
+    }
+    concurrency::Resumed next = std::move(resumed_[next_resumed_++]);
+    concurrency::SequenceResult outcome;
+    if (auto* proceed = std::get_if<concurrency::Proceed>(&next.outcome)) {
+      outcome = std::move(*proceed);
+    } else {
+      outcome = std::get<concurrency::Refused>(std::move(next.outcome));
+    }
+    HandleOutcome(next.id, std::move(outcome));
+  }
+  draining_ = false;
+}
+
+bool RequestPath::HasResumed() {
+  if (parked_.has_woken()) return true;
+  if (next_resumed_ == resumed_.size()) {
+    resumed_ = parts_.concurrency.TakeResumed();
+    next_resumed_ = 0;
+  }
+  return !resumed_.empty();
+}
+
+}  // namespace steno::range

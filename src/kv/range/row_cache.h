@@ -1,0 +1,43 @@
+// RowCache: what a range remembers of its rows, so that reads and commits need not ask the engine.
+//
+// Every change to the range's rows goes through Update() or Invalidate(), so the three parts cannot
+// disagree. The cache is exact for whoever holds a latch of the keys. Thread-compatible.
+#pragma once
+
+#include "kv/range/newest_versions.h"
+#include "kv/range/newest_writes.h"
+#include "kv/range/scan_cache.h"
+
+namespace steno::range {
+
+class RowCache {
+ public:
+  // `memory` outlives the cache. If it is null, the cache has a budget of its own.
+  explicit RowCache(VersionMemory* memory = nullptr) : points_(memory), scans_(memory) {}
+
+  // Follows a command's writes. Commands must come in log order.
+  void Update(const storage::WriteBatch& writes) {
+    points_.OnApplied(writes);
+    scans_.OnApplied(writes);
+  }
+  // Anything may have been written in `span`.
+  void Invalidate(const kv::Span& span) {
+    points_.Clear();
+    scans_.Forget(span);
+  }
+  void Clear() {
+    points_.Clear();
+    scans_.Clear();
+  }
+
+  NewestVersions& points() { return points_; }
+  ScanCache& scans() { return scans_; }
+  NewestWrites& index_writes() { return index_writes_; }
+
+ private:
+  NewestVersions points_;
+  ScanCache scans_;
+  NewestWrites index_writes_;
+};
+
+}  // namespace steno::range

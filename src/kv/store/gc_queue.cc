@@ -129,7 +129,7 @@ void GcQueue::Begin(const range::Replica& replica, Range* range) {
   // It went with a part of the range.
   if (start >= end) return range->estimate.OnCollected(*span, horizon, /*keys=*/0);
   range->pass = Pass{.number = ++passes_,
-                     .term = replica.raft().term(),
+                     .term = replica.View().term,
                      .span = *span,
                      .end = end,
                      .threshold = horizon,
@@ -138,8 +138,8 @@ void GcQueue::Begin(const range::Replica& replica, Range* range) {
 
 void GcQueue::Advance(range::Replica* replica, Range* range) {
   Pass& pass = *range->pass;
-  if (pass.term != replica->raft().term()) return range->pass.reset();
-  if (pass.looking || replica->raft().applied() < pass.wait_for) return;
+  if (pass.term != replica->View().term) return range->pass.reset();
+  if (pass.looking || replica->View().applied < pass.wait_for) return;
   if (pass.done) return End(*replica, range);
   if (replica->gc_threshold() < pass.threshold) {
     const auto index =
@@ -148,8 +148,8 @@ void GcQueue::Advance(range::Replica* replica, Range* range) {
     return;
   }
   if (!std::exchange(pass.settled, true)) {
-    pass.wait_for = replica->raft().last_index();
-    if (replica->raft().applied() < pass.wait_for) return;
+    pass.wait_for = replica->View().last_index;
+    if (replica->View().applied < pass.wait_for) return;
   }
   Look(*replica, &pass);
 }
@@ -185,7 +185,7 @@ void GcQueue::OnLooked(kv::RangeId id, const Piece& piece) {
     range.next_begin_ns = context_.clock->clock().MonotonicNs() + kFailedNs;
     return range.pass.reset();
   }
-  if (pass.term != replica->raft().term() || !replica->ServesNow()) return range.pass.reset();
+  if (pass.term != replica->View().term || !replica->ServesNow()) return range.pass.reset();
   if (!piece.removal.empty()) {
     const auto index = replica->ProposeCommand(piece.removal);
     if (!index.has_value()) return;  // the piece is looked at again

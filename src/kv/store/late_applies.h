@@ -39,8 +39,10 @@ class LateApplies {
 
   // `entries` go into the replica's log.
   void OnAppended(const range::Replica& replica, std::span<const raft::Entry> entries);
-  // See Replica::Apply. With each Ready, also where nothing is committed. Replicas are kept.
+  // See Replica::Apply. Call it with each Ready, even if nothing is committed.
   void Apply(range::Replica* replica, std::vector<raft::Entry> committed);
+  // Drops the waiting entries. Call it before the range's replica is destroyed.
+  void Forget(kv::RangeId range) { late_.erase(range); }
 
  private:
   struct Late {

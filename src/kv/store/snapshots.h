@@ -45,6 +45,9 @@ class SnapshotSenders {
   static raft::Message StatusOf(const raft::Message& request, bool reject);
   // Statuses of streams that were given up.
   std::vector<std::pair<kv::RangeId, raft::Message>> Expire(int64_t now_ns);
+  void Drop(kv::RangeId range) {
+    std::erase_if(streams_, [range](const auto& entry) { return entry.first.first == range; });
+  }
 
  private:
   struct Stream {
@@ -77,7 +80,6 @@ class SnapshotReceivers {
   std::optional<raft::Message> OnChunk(kv::NodeId from, SnapshotChunk chunk);
   // Swaps the staged data of the range in, atomically and durably.
   absl::Status Install(kv::RangeId range);
-  // raft did not want it.
   void Drop(kv::RangeId range) { streams_.erase(range); }
 
  private:

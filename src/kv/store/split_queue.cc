@@ -133,14 +133,12 @@ bool SplitQueue::EndWindow(const range::Replica& replica, Range* range) {
 
 bool SplitQueue::CanSplit(const range::Replica& replica) const {
   if (!context_.may_split() || (context_.max_bytes && context_.max_bytes() == 0)) return false;
-  const raft::Core& raft = replica.raft();
-  if (raft.conf().joint()) return false;
+  const range::RangeView view = replica.View();
+  if (view.joint) return false;
   if (std::ranges::any_of(replica.descriptor().replicas, &range::ReplicaDescriptor::learner)) {
     return false;
   }
-  return std::ranges::none_of(raft.tracker().all(), [](const auto& entry) {
-    return entry.second.state() == raft::tracker::ProgressState::kSnapshot;
-  });
+  return std::ranges::none_of(view.followers, &range::FollowerView::gets_snapshot);
 }
 
 void SplitQueue::Tick(const range::Replica& replica) {
@@ -153,7 +151,7 @@ void SplitQueue::Tick(const range::Replica& replica) {
   if (!range->undecided || range->looked_at || waits || !CanSplit(replica)) return;
   range->undecided = false;
   if (range->hot_windows >= kHotWindows && SplitByLoad(replica, range.get())) return;
-  const bool has_changed = replica.raft().applied() != range->applied;
+  const bool has_changed = replica.View().applied != range->applied;
   const bool is_long_ago = context_.clock->MonotonicNs() - range->looked_ns >= kLookAgainNs;
   if (has_changed || is_long_ago) LookAtSize(replica, range.get());
 }
@@ -179,7 +177,7 @@ bool SplitQueue::SplitByLoad(const range::Replica& replica, Range* range) {
 void SplitQueue::LookAtSize(const range::Replica& replica, Range* range) {
   if (!context_.max_bytes) return;
   const int64_t max_bytes = context_.max_bytes();
-  const uint64_t applied = replica.raft().applied();
+  const uint64_t applied = replica.View().applied;
   const bool grows = std::exchange(range->applied, applied) != applied;
   range->looked_ns = context_.clock->MonotonicNs();
   range->looked_at = true;

@@ -9,7 +9,7 @@ from checks.tree import Finding, Tree
 # Lower a limit when its class shrinks; never raise one.
 DATA_MEMBERS_MAX = {
     ("src/kv/range/replica.h", "Replica"): 12,
-    ("src/kv/store/store.h", "Store"): 41,
+    ("src/kv/store/store.h", "Store"): 18,
     ("src/kv/txn/coordinator.h", "Coordinator"): 33,
     ("src/sql/session/session_impl.h", "SessionImpl"): 50,
 }

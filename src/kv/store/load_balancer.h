@@ -1,0 +1,44 @@
+// LoadBalancer: spreads the work of ranges over the nodes. It samples requests, splits ranges
+// (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h). On the store's strand.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "kv/store/gateways.h"
+#include "kv/store/split_queue.h"
+#include "kv/store/store_parts.h"
+
+namespace steno::store {
+
+class LoadBalancer {
+ public:
+  explicit LoadBalancer(const StoreParts& parts);
+
+  // Whether to measure the next request: then call Note() before it, and Spent() after it.
+  bool IsSampled() { return split_queue_.IsSampled(); }
+  void Note(const kv::BatchRequest& request, kv::NodeId gateway);
+  void Spent(kv::RangeId range, int64_t ns) { split_queue_.Spent(range, ns); }
+  uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
+
+  // About once a second: Tick() for each range that this node serves, Forget() for the others, and
+  // then SpreadLeaders().
+  void Tick(const range::Replica& replica);
+  void Forget(kv::RangeId range);
+  void SpreadLeaders();
+  // Pauses transfers, because what this node leads has just changed.
+  void PauseTransfers();
+  // Transfers leadership to a node that has space, if this node's disk is full.
+  void LeaveFullDisk(range::Replica* replica);
+
+ private:
+  bool HasOtherLeaders() const;
+  std::optional<cluster::Gateway> GatewayOf(kv::RangeId range) const;
+
+  const StoreParts& parts_;
+  SplitQueue split_queue_;
+  Gateways gateways_;
+  int64_t next_transfer_ns_ = 0;
+};
+
+}  // namespace steno::store

@@ -1,0 +1,64 @@
+// ReplicaLifecycle: creates and removes the replicas of a store: at startup, for a message from a
+// leader, and after a split.
+//
+// A split's engine write is durable only with the next flush. So the new range's log starts in the
+// same log write that marks the split as committed, and after a crash the split is applied again
+// before anybody hears of the new range:
+//
+//   split applied ─► one log write: old range: commit >= split │ new range: log starts ─► replica
+//
+// On the store's strand.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+
+#include "kv/store/raft_scheduler.h"
+#include "kv/store/replica_marker.h"
+#include "kv/store/store_parts.h"
+
+namespace steno::store {
+
+class ReplicaLifecycle {
+ public:
+  struct Hooks {
+    std::function<std::unique_ptr<range::ReplicaHost>(ReplicaHandle)> new_host;
+    // Frees what other components keep of a replica that is about to be removed.
+    std::function<void(kv::RangeId)> before_remove;
+  };
+
+  // `rng` seeds the replicas.
+  ReplicaLifecycle(const StoreParts& parts, RaftScheduler* scheduler, ReplicaMarker* marker,
+                   Rng* rng, Hooks hooks);
+
+  // Creates the replicas that the engine and the log hold. Returns false if the disk has failed.
+  bool Load();
+  // Routes a message to its replica, and creates that if the message calls for it.
+  void OnMessage(kv::NodeId from, kv::RangeId range, raft::Message message);
+  void OnSplit(range::Split split);
+  // Adds the start of new ranges' logs to the batch that the round is about to write.
+  void StartLogs();
+  // See ReplicaSet::Remove. Work in flight for the replica is dropped, but an engine write that has
+  // begun still completes.
+  void Remove(kv::RangeId range);
+
+ private:
+  raft::ReplicaId ReplicaIdOf(kv::RangeId range) const;
+  void RepairLogAfterSnapshot(kv::RangeId range);
+  range::Replica* Create(kv::RangeId range, raft::ReplicaId id,
+                         std::shared_ptr<range::Inherited> inherited = nullptr);
+  range::Replica* CreateFor(kv::RangeId range, const raft::Message& message);
+  void CreateAfterSplit(kv::RangeId range);
+  range::Replica* Successor(range::Replica* replica, const raft::Message& message);
+  void OnReplaced(kv::RangeId range, raft::ReplicaId id);
+
+  const StoreParts& parts_;
+  RaftScheduler* const scheduler_;
+  ReplicaMarker* const marker_;
+  Rng* const rng_;
+  const Hooks hooks_;
+  std::set<kv::RangeId> logs_to_start_;
+};
+
+}  // namespace steno::store

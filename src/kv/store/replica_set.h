@@ -1,0 +1,117 @@
+// ReplicaSet: owns a store's replicas, and keeps all per-range state in one record per range.
+//
+//   absent ──message──► uninitialized ──► installing snapshot ──► active ──Remove──► absent
+//     │                      │                                      ▲
+//     └── a split is applied here ──► starting ── its log is durable ┘
+//
+// After a crash, a range whose state was lost with an unflushed split is awaiting that split.
+//
+// A replica can be removed at any time between two pieces of work on the strand. Work that is
+// deferred therefore holds a ReplicaHandle, never a pointer. Thread-compatible.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "kv/range/replica.h"
+#include "kv/range/split.h"
+
+namespace steno::store {
+
+// Names one replica object. The Raft replica id would not do: an uninitialized replica is replaced
+// under the same id when its range's split arrives.
+struct ReplicaHandle {
+  kv::RangeId range;
+  uint64_t serial = 0;
+};
+
+enum class RangePhase : uint8_t {
+  kAbsent,
+  kAwaitingSplit,
+  kStarting,
+  kUninitialized,
+  kInstallingSnapshot,
+  kActive,
+};
+
+// A range that was split off, until its replica is created.
+struct StartingRange {
+  range::Split split;
+  raft::ReplicaId replica;
+  std::vector<std::pair<kv::NodeId, raft::Message>> messages;  // that arrived meanwhile
+};
+
+// The descriptor that this node, as the leader of `term`, last published for range lookups.
+struct PublishedDescriptor {
+  uint64_t term = 0;
+  uint64_t generation = 0;
+  bool in_flight = false;
+};
+
+struct RangeRecord {
+  RangePhase phase() const;
+
+  std::unique_ptr<range::ReplicaHost> host;  // outlives `replica`
+  std::unique_ptr<range::Replica> replica;
+  uint64_t serial = 0;
+  std::unique_ptr<StartingRange> starting;
+  // Its log continues from a state that a crash has taken. A split that is applied again brings it.
+  bool awaits_split = false;
+  // The keys of a snapshot that Raft has accepted, until it is installed.
+  std::optional<kv::Span> installing;
+  // The replica that is to take the place of this damaged one, if a leader has said so.
+  raft::ReplicaId replaced_by;
+  // The nodes of replicas that the descriptor may not list yet.
+  std::map<raft::ReplicaId, kv::NodeId> heard_from;
+  // On a leader: since when followers ask for a state that their own split should bring, and since
+  // when learners are on nodes that have lost data.
+  std::map<raft::ReplicaId, int64_t> asked_for_state;
+  std::map<raft::ReplicaId, int64_t> damaged_learners;
+  PublishedDescriptor published;
+};
+
+class ReplicaSet {
+ public:
+  explicit ReplicaSet(size_t row_cache_bytes) : row_cache_memory_(row_cache_bytes) {}
+
+  // Null if there is no such replica, or no longer.
+  range::Replica* Find(kv::RangeId range) const;
+  range::Replica* Find(ReplicaHandle handle) const;
+  ReplicaHandle HandleOf(kv::RangeId range) const { return {range, records_.at(range).serial}; }
+  RangePhase PhaseOf(kv::RangeId range) const;
+  // Creates the record if there is none.
+  RangeRecord& RecordOf(kv::RangeId range) { return records_[range]; }
+  // By ascending range id. Add and Remove invalidate iterators.
+  const std::vector<range::Replica*>& all() const { return all_; }
+  bool AnyRecord(absl::FunctionRef<bool(kv::RangeId, const RangeRecord&)> matches) const;
+
+  ReplicaHandle NewHandle(kv::RangeId range) { return {range, ++last_serial_}; }
+  // REQUIRES: the range has no replica here.
+  range::Replica* Add(ReplicaHandle handle, std::unique_ptr<range::ReplicaHost> host,
+                      std::unique_ptr<range::Replica> replica);
+  // Refuses the replica's pending requests, and frees it and its record. Only what is known of a
+  // split that is to bring the range stays. The engine and the log are not touched.
+  void Remove(kv::RangeId range);
+
+  // The ranges here that hold some of `keys`. `self` is this node.
+  std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys, kv::NodeId self) const;
+  // Whether another range here holds, or is about to hold, some keys of `descriptor`.
+  bool Overlaps(const range::RangeDescriptor& descriptor) const;
+  // Whether another thread is writing the state of a range that has no record yet.
+  bool IsWritingSplit() const;
+
+  range::VersionMemory* row_cache_memory() { return &row_cache_memory_; }
+
+ private:
+  range::VersionMemory row_cache_memory_;  // outlives the replicas
+  std::map<kv::RangeId, RangeRecord> records_;
+  std::vector<range::Replica*> all_;
+  uint64_t last_serial_ = 0;
+};
+
+}  // namespace steno::store

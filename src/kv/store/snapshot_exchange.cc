@@ -1,0 +1,102 @@
+#include "kv/store/snapshot_exchange.h"
+
+#include <utility>
+
+#include "base/check.h"
+#include "base/status_macros.h"
+#include "kv/range/key_bounds.h"
+
+namespace steno::store {
+namespace {
+
+// A replica that has not applied a split by then may never do so.
+constexpr int64_t kWaitForSplitNs = 10'000'000'000;
+
+}  // namespace
+
+SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marker, Rng rng)
+    : parts_(parts),
+      marker_(marker),
+      senders_(parts.options.engine, parts.options.messenger, rng),
+      receivers_(parts.options.engine, parts.options.messenger) {}
+
+void SnapshotExchange::Send(range::Replica* replica, const raft::Message& request, kv::NodeId to) {
+  // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
+  if (!to.valid() || replica->defers_writes() || WillSplitItself(*replica, request.to)) {
+    return replica->Step(SnapshotSenders::StatusOf(request, /*reject=*/true));
+  }
+  senders_.Start(*replica, request, to, parts_.NowNs());
+}
+
+// Whether the follower only has yet to apply the split that created the range. The leader does not
+// wait forever, because a snapshot of the left range may have taken the follower past that split.
+bool SnapshotExchange::WillSplitItself(const range::Replica& leader, raft::ReplicaId follower) {
+  const kv::RangeId range = leader.range();
+  if (parts_.options.log->FirstIndex(range.value()) != range::kBeginIndex + 1) return false;
+  if (follower >= range::Beginning::Read(*parts_.options.engine, range).next_replica) return false;
+  const int64_t now_ns = parts_.NowNs();
+  const auto since = parts_.replicas.RecordOf(range).asked_for_state.try_emplace(follower, now_ns);
+  return now_ns - since.first->second < kWaitForSplitNs;
+}
+
+void SnapshotExchange::OnAck(kv::NodeId from, const SnapshotAck& ack) {
+  range::Replica* const replica = parts_.replicas.Find(ack.range);
+  auto status = senders_.OnAck(from, ack, parts_.NowNs());
+  if (replica != nullptr && status.has_value()) replica->Step(*std::move(status));
+}
+
+void SnapshotExchange::Expire() {
+  for (auto& [range, status] : senders_.Expire(parts_.NowNs())) {
+    if (range::Replica* replica = parts_.replicas.Find(range)) replica->Step(std::move(status));
+  }
+}
+
+bool SnapshotExchange::MayAccept(const range::Replica& replica, const SnapshotChunk& chunk,
+                                 const std::optional<range::RangeDescriptor>& descriptor) const {
+  const ReplicaSet& replicas = parts_.replicas;
+  // A starting range takes what the split left it, and nothing else.
+  if (replicas.PhaseOf(chunk.range) == RangePhase::kStarting) return false;
+  const range::RangeView view = replica.View();
+  if (chunk.sequence == 0 && view.applying) return false;
+  // The other replica has yet to apply the split that gave those keys away, and would overwrite
+  // them on its way there.
+  if (descriptor.has_value() && replicas.Overlaps(*descriptor)) return false;
+  // The snapshot would skip committed entries, which may include a split that a range waits for.
+  return view.applied >= view.commit ||
+         !replicas.AnyRecord([](kv::RangeId, const RangeRecord& r) { return r.awaits_split; });
+}
+
+void SnapshotExchange::OnChunk(kv::NodeId from, SnapshotChunk chunk) {
+  const kv::RangeId range = chunk.range;
+  range::Replica* const replica = parts_.replicas.Find(range);
+  if (replica == nullptr || parts_.health.disk_space().exhausted()) return;
+  const auto descriptor = range::RangeDescriptor::Decode(chunk.descriptor);
+  if (!MayAccept(*replica, chunk, descriptor)) {
+    return parts_.options.messenger->SendSnapshotAck(
+        from, {.range = range, .stream = chunk.stream, .sequence = 0, .accepted = false});
+  }
+  std::optional<raft::Message> message = receivers_.OnChunk(from, std::move(chunk));
+  if (!message.has_value() || !descriptor.has_value() || message->to != replica->id()) return;
+  const bool was_applying = replica->View().applying;
+  replica->Step(*std::move(message));
+  const bool accepted = !was_applying && replica->View().applying;
+  if (accepted) parts_.replicas.RecordOf(range).installing = descriptor->span;
+}
+
+absl::Status SnapshotExchange::Install(const range::Replica& replica) {
+  const std::optional<kv::Span>& span = parts_.replicas.RecordOf(replica.range()).installing;
+  CHECK(span.has_value());
+  // An earlier release would take a part of the keys for all of them.
+  if (!range::HoldsAllKeys(*span)) {
+    marker_->NoteSeveralRanges();
+    RETURN_IF_ERROR(marker_->Note(replica.range(), replica.id()));
+  }
+  return receivers_.Install(replica.range());
+}
+
+void SnapshotExchange::Forget(kv::RangeId range) {
+  senders_.Drop(range);
+  receivers_.Drop(range);
+}
+
+}  // namespace steno::store

@@ -1,0 +1,40 @@
+// SnapshotExchange: decides which snapshots a store sends and accepts, and connects their streams
+// (snapshots.h) with the replicas. On the store's strand.
+#pragma once
+
+#include "kv/store/replica_marker.h"
+#include "kv/store/snapshots.h"
+#include "kv/store/store_parts.h"
+
+namespace steno::store {
+
+class SnapshotExchange {
+ public:
+  SnapshotExchange(const StoreParts& parts, ReplicaMarker* marker, Rng rng);
+
+  // Starts the stream that Raft asks for with `request`, or tells Raft that it failed. `to` is
+  // invalid if the receiver's node is not known.
+  void Send(range::Replica* replica, const raft::Message& request, kv::NodeId to);
+  void OnAck(kv::NodeId from, const SnapshotAck& ack);
+  // Gives up streams whose receiver is silent.
+  void Expire();
+
+  void OnChunk(kv::NodeId from, SnapshotChunk chunk);
+  // Swaps in the snapshot that the replica's Ready names.
+  absl::Status Install(const range::Replica& replica);
+
+  // Ends the range's streams in both directions.
+  void Forget(kv::RangeId range);
+
+ private:
+  bool WillSplitItself(const range::Replica& leader, raft::ReplicaId follower);
+  bool MayAccept(const range::Replica& replica, const SnapshotChunk& chunk,
+                 const std::optional<range::RangeDescriptor>& descriptor) const;
+
+  const StoreParts& parts_;
+  ReplicaMarker* const marker_;
+  SnapshotSenders senders_;
+  SnapshotReceivers receivers_;
+};
+
+}  // namespace steno::store

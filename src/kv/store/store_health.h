@@ -1,0 +1,41 @@
+// StoreHealth: whether this node may serve, lead and write, judged by its clock and its disk.
+// On the store's strand.
+#pragma once
+
+#include "kv/store/clock_bound.h"
+#include "kv/store/damage_watch.h"
+#include "kv/store/disk_space.h"
+#include "kv/store/replica_set.h"
+#include "kv/store/store_options.h"
+
+namespace steno::store {
+
+class StoreHealth {
+ public:
+  // All outlive it.
+  StoreHealth(const StoreOptions* options, Strand* strand, const ReplicaSet* replicas);
+
+  // See range::ReplicaHost for these two.
+  absl::Status CheckServing();
+  absl::Status CheckWriting(range::Footprint footprint) const;
+  // Logs when the disk fills up or has space again.
+  void PollDiskSpace();
+
+  ClockBound& clock_bound() { return clock_bound_; }
+  const DiskSpace& disk_space() const { return disk_space_; }
+  DamageWatch& damage_watch() { return damage_watch_; }
+  void Drain() { draining_ = true; }
+  bool draining() const { return draining_; }
+
+ private:
+  bool HasOnlyCopy() const;
+
+  const StoreOptions& options_;
+  const ReplicaSet& replicas_;
+  ClockBound clock_bound_;
+  DiskSpace disk_space_;
+  DamageWatch damage_watch_;
+  bool draining_ = false;
+};
+
+}  // namespace steno::store

@@ -1,0 +1,59 @@
+// StoreHost: the store as one of its replicas sees it. Each replica has its own, so that the work
+// that it defers is dropped if it is removed.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "kv/store/gc_queue.h"
+#include "kv/store/raft_scheduler.h"
+#include "kv/store/store_parts.h"
+
+namespace steno::store {
+
+class StoreHost final : public range::ReplicaHost {
+ public:
+  struct Services {
+    const StoreParts& parts;
+    RaftScheduler& scheduler;
+    GcQueue& gc_queue;
+    std::function<void(const kv::Span&)> reclaim;
+    std::function<void(range::Split)> on_split;
+  };
+
+  // `services` outlive the host, and the work that it has started.
+  StoreHost(const Services* services, ReplicaHandle replica)
+      : services_(*services), replica_(replica) {}
+
+  void RaftHasWork(kv::RangeId range) override { services_.scheduler.Wake(range); }
+  void OnProposed(kv::RangeId range) override { services_.scheduler.OnProposed(range); }
+  void RunLater(Work work) override;
+  void RunBlocking(Work blocking, Work done) override;
+  void OnDiskFailure(const absl::Status& status) override { options().on_fatal(status); }
+  absl::Status CheckServing() override { return health().CheckServing(); }
+  absl::Status CheckWriting(range::Footprint footprint) override {
+    return health().CheckWriting(footprint);
+  }
+  void OnCleared(const kv::Span& span) override { services_.reclaim(span); }
+  void OnVersionsChanged(kv::RangeId range, const mvcc::VersionChanges& changes) override {
+    services_.gc_queue.OnApplied(range, changes);
+  }
+  std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys) override {
+    return services_.parts.replicas.RangesWith(keys, options().node);
+  }
+  bool Has(kv::Feature feature) override { return options().features->Has(feature); }
+  void OnSplit(range::Split split) override;
+  void OnLeftBehind(std::vector<kv::IntentInWay> intents) override;
+  void OnIntentMet(const kv::IntentMet& met) override;
+  bool Leaves() override { return health().draining(); }
+  bool MayLead(kv::NodeId node) override;
+
+ private:
+  const StoreOptions& options() const { return services_.parts.options; }
+  StoreHealth& health() const { return services_.parts.health; }
+
+  const Services& services_;
+  const ReplicaHandle replica_;
+};
+
+}  // namespace steno::store

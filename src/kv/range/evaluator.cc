@@ -12,7 +12,6 @@
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/range/key_bounds.h"
-#include "kv/range/point_read.h"
 
 namespace steno::range {
 namespace {
@@ -142,7 +141,6 @@ std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
 }
 
 bool Evaluator::ContinueReads(const PendingRequest& pending, ReadBatch* reads) {
-  ReadAround(parts_, pending.request);
   return reads->Continue(pending.request, pending.skipped_locks, Context(pending),
                          parts_.options.evaluation_steps);
 }

@@ -48,8 +48,6 @@ class VersionMemory {
   void Remove(User* user) { std::erase(users_, user); }
   void Charge(size_t bytes) { bytes_ += bytes; }
   void Release(size_t bytes) { bytes_ -= bytes; }
-  // Whether much is left, so that what may be asked for has a place, too.
-  bool has_room() const { return bytes_ < bytes_max_ / 4 * 3; }
   void MakeRoom();
 
  private:
@@ -106,7 +104,6 @@ class NewestVersions final : private VersionMemory::User {
   }
 
   size_t bytes() const override { return bytes_; }
-  const VersionMemory& memory() const { return *memory_; }
 
  private:
   struct Entry {

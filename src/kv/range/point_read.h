@@ -19,7 +19,5 @@ namespace steno::range {
 
 // Returns false if the read must take the normal path. See kv::LocalReads.
 bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::LocalValue* value);
-// Caches the neighbours of the row, if the batch asks for one row that is not cached.
-void ReadAround(const ReplicaParts& parts, const kv::BatchRequest& batch);
 
 }  // namespace steno::range

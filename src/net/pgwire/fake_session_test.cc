@@ -14,7 +14,6 @@ using sql::Datum;
 using sql::SqlError;
 using sql::SqlResult;
 using sql::SqlStatus;
-using sql::TransactionStatus;
 using sql::Type;
 using sql::TypeId;
 
@@ -48,7 +47,7 @@ SqlStatus FakeSession::Fail(SqlError error) {
 }
 
 void FakeSession::FailTransaction() {
-  if (status_ == TransactionStatus::kInTransaction) status_ = TransactionStatus::kFailed;
+  if (status_ == sql::TransactionStatus::kInTransaction) status_ = sql::TransactionStatus::kFailed;
 }
 
 Task<SqlStatus> FakeSession::Query(std::string sql, sql::ResultSink* sink) {
@@ -134,7 +133,7 @@ bool FakeSession::TryQuery(std::string_view sql, sql::QuickAnswer* answer) {
   const bool fetched = !fetched_.empty() && std::exchange(fetched_, "") == sql;
   lacking_ = !fetched && (sql == "rows 001" || sql == "rows 0001") ? sql : "";
   const bool known = fetched || sql == "rows 01" || sql == "rows 00";
-  if (status_ == TransactionStatus::kFailed || !known) return false;
+  if (status_ == sql::TransactionStatus::kFailed || !known) return false;
   answered_ = ColumnsOf(Portal{.sql = std::string(sql), .parameters = {}});
   answer->columns = answered_;
   answer->has_row = sql != "rows 00";
@@ -156,7 +155,7 @@ bool FakeSession::TryExecute(const sql::QuickCall& call, sql::QuickAnswer* answe
 }
 
 Task<SqlStatus> FakeSession::Sync() {
-  if (status_ == TransactionStatus::kIdle) portals_.clear();
+  if (status_ == sql::TransactionStatus::kIdle) portals_.clear();
   co_return SqlStatus();
 }
 
@@ -174,7 +173,7 @@ Task<SqlStatus> FakeSession::Run(Portal* portal, int64_t max_rows, bool simple,
                                  sql::ResultSink* sink, bool* suspended) {
   std::string_view rest = portal->sql;
   const std::string verb = TakeWord(&rest);
-  if (status_ == TransactionStatus::kFailed && verb != "rollback" && verb != "commit") {
+  if (status_ == sql::TransactionStatus::kFailed && verb != "rollback" && verb != "commit") {
     co_return sql::errors::InFailedTransaction();
   }
   const int64_t number = std::atoll(std::string(rest).c_str());
@@ -195,11 +194,11 @@ Task<SqlStatus> FakeSession::Run(Portal* portal, int64_t max_rows, bool simple,
     co_await sink->OnRows(batch);
     sink->OnComplete("SELECT 1");
   } else if (verb == "begin") {
-    status_ = TransactionStatus::kInTransaction;
+    status_ = sql::TransactionStatus::kInTransaction;
     sink->OnComplete("BEGIN");
   } else if (verb == "commit" || verb == "rollback") {
     const bool failed =
-        std::exchange(status_, TransactionStatus::kIdle) == TransactionStatus::kFailed;
+        std::exchange(status_, sql::TransactionStatus::kIdle) == sql::TransactionStatus::kFailed;
     sink->OnComplete(verb == "rollback" || failed ? "ROLLBACK" : "COMMIT");
     portals_.clear();
   } else if (verb == "notice") {

@@ -9,7 +9,9 @@
 #include <map>
 
 #include "absl/strings/str_join.h"
+#include "base/allocation_meter.h"
 #include "base/log.h"
+#include "base/memory_pool.h"
 #include "sim/clients.h"
 #include "sim/convergence.h"
 #include "sim/nemesis.h"
@@ -305,6 +307,10 @@ void PrintCounters(const Counters& counters) {
 }  // namespace
 
 SimReport RunSeed(const SimOptions& options, uint64_t seed) {
+  // What a statement allocates depends on the process, for example on which caches are warm, so it
+  // must not decide a run. This meter has no limit, and keeps statements from starting their own.
+  MemoryPool unlimited(INT64_MAX / 4);
+  const AllocationMeter meter(&unlimited, [] { return int64_t{0}; });
   Rng rng(seed);
   const Drawn drawn = Draw(options, rng.Fork());
   if (options.print) {

@@ -82,7 +82,7 @@ struct BindContext {
   StarNames star_names;
   VariableNames* variables = nullptr;  // null: there are none
   bool calls_procedure = false;        // the next call that is bound is CALL's
-  int inlined = 0;                     // functions whose bodies are being bound, one in the other
+  bool may_inline = true;              // the bodies of SQL functions
   std::vector<SubqueryPlace> places;   // the innermost one last
   // What is bound is to be stored: functions that users made are called, not inlined, and printed
   // by their ids.

@@ -1,6 +1,5 @@
 #include "sql/binder/computed.h"
 
-#include <limits>
 #include <utility>
 
 #include "sql/binder/change_binder.h"
@@ -161,7 +160,7 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
     // no right to what these functions call in turn, so that none of them is inlined.
     BindContext anyone = ContextOfStored(view);
     anyone.invoker = kRootRoleId;
-    anyone.inlined = std::numeric_limits<int>::max();
+    anyone.may_inline = false;
     read = ReadOn(&anyone, column, table);
   }
   ASSIGN_OR_RETURN(ExprPtr value, std::move(read));

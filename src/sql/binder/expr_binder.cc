@@ -12,10 +12,12 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/row_type.h"
+#include "sql/binder/stack_guard.h"
 #include "sql/binder/standalone.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/compare.h"
+#include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/numeric.h"
 #include "sql/types/values.h"
@@ -51,6 +53,8 @@ bool IsReached(const Scope& scope, const ScopeColumn& column) {
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
+  const StackGuard stack;
+  if (stack.exceeded()) return errors::StatementTooComplex();
   if (context_.log == nullptr) return BindNode(e);
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
   return context_.log->Note(e, std::move(bound), *pending_);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/variables.h"
@@ -88,14 +89,18 @@ bool HasDomains(const Routine& routine) {
 
 }  // namespace
 
+// Functions that are being inlined, one inside another. Not in the BindContext, because a domain's
+// check is bound in a context of its own.
+static constinit thread_local int inlining_depth = 0;
+
 SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                                  const ExprBinder::Options& options, const Routine& routine,
                                  Type type, const ExprList& args) {
-  const bool may = !context->stored && context->names == nullptr && !routine.plpgsql &&
-                   !routine.strict && !routine.returns_set && !routine.security_definer &&
-                   !routine.procedure && routine.settings.empty() && !IsRowType(type.id) &&
-                   type.id != TypeId::kVoid && context->inlined < kInlinedMax &&
-                   !HasDomains(routine);
+  const bool may = context->may_inline && !context->stored && context->names == nullptr &&
+                   !routine.plpgsql && !routine.strict && !routine.returns_set &&
+                   !routine.security_definer && !routine.procedure && routine.settings.empty() &&
+                   !IsRowType(type.id) && type.id != TypeId::kVoid &&
+                   inlining_depth < kInlinedMax && !HasDomains(routine);
   if (!may) return ExprPtr();
   const SqlResult<std::vector<ParsedStatement>> body = Parse(SqlOf(routine));
   if (!body.has_value()) return ExprPtr();
@@ -106,11 +111,11 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();
   const size_t aggregates = pending->aggregates.size();
-  ++context->inlined;
+  ++inlining_depth;
+  const absl::Cleanup leave = [] { --inlining_depth; };
   ExprBinder::Options inner{.construct = options.construct};
   ExprBinder binder(context, nullptr, nullptr, pending, inner);
   SqlResult<ExprPtr> value = binder.Bind(*expression);
-  --context->inlined;
   context->variables = outer;
   const bool whole = pending->sets.size() == sets && pending->aggregates.size() == aggregates;
   if (!value.has_value()) {

@@ -291,6 +291,8 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
   run.parameters = it->second.parameters;
   run.out = &out;
   run.portal = &it->second;
+  // SQL cannot name the unnamed portal.
+  const auto running = portal.empty() ? nullptr : it->second.Activate();
   run.max_rows = max_rows;
   run.simple = false;
   const bool first = txn_.statements() == 0;

@@ -15,6 +15,10 @@ SqlError ForwardOnly() {
       .WithHint("Declare it with SCROLL option to enable backward scan.");
 }
 
+SqlError CannotBeRun(const Portal& portal) {
+  return errors::Make("55000", "portal \"" + portal.name + "\" cannot be run");
+}
+
 SqlError ClientGone() {
   return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
 }
@@ -97,6 +101,7 @@ Task<SqlStatus> SessionImpl::HoldCursors() {
     if (!portal.hold || portal.held) continue;
     if (portal.execution != nullptr) {
       if (portal.execution->failed()) continue;  // it ends with the transaction
+      const auto active = portal.Activate();
       SqlStatus finished = co_await portal.execution->Finish();
       CO_RETURN_IF_ERROR(finished);
     }
@@ -116,14 +121,15 @@ void SessionImpl::SettleHeld(bool committed) {
 SqlStatus SessionImpl::CheckRunnable(const Portal& portal) {
   const bool failed = portal.execution != nullptr && portal.execution->failed();
   if (!portal.spent && !failed) return {};
-  return errors::Make("55000", "portal \"" + portal.name + "\" cannot be run");
+  return CannotBeRun(portal);
 }
 
 // A portal that fails here has its failure told to whom fetches from it. What also ends the running
 // statement, an interrupt or a failure of the transaction, is given at once.
 Task<SqlStatus> SessionImpl::FinishOpenPortals(const Portal* running) {
   for (auto& [name, portal] : portals_) {
-    if (&portal == running || portal.execution == nullptr) continue;
+    if (&portal == running || portal.execution == nullptr || portal.active()) continue;
+    const auto active = portal.Activate();
     SqlStatus finished = co_await portal.execution->FinishAhead();
     if (finished.has_value()) continue;
     CO_RETURN_IF_ERROR(interrupt_->Check());
@@ -192,7 +198,9 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunFetch(const StatementCall* run) 
   const bool forward =
       fetch.direction == Direction::kForward || fetch.direction == Direction::kRelative;
   if (!cursor.scroll.has_value() && (!forward || fetch.count < 0)) co_return ForwardOnly();
+  if (cursor.active()) co_return CannotBeRun(cursor);
   CO_RETURN_IF_ERROR(CheckRunnable(cursor));
+  const auto active = cursor.Activate();
   if (!fetch.move) CO_RETURN_IF_ERROR(CheckDescribed(*run, cursor.columns()));
   co_await run->out->PassThrough();
   if (!fetch.move) run->out->OnColumns(cursor.columns());
@@ -209,11 +217,18 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunFetch(const StatementCall* run) 
 SqlResult<ExecuteOutcome> SessionImpl::RunCloseCursor(const StatementCall* run) {
   const auto& close = ast::As<ast::CloseCursorStatement>(*run->statement->statement());
   if (close.name.empty()) {
-    std::erase_if(portals_, [](const auto& entry) { return entry.second.is_cursor; });
+    std::erase_if(portals_, [](const auto& entry) {
+      return entry.second.is_cursor && !entry.second.active();
+    });
     run->out->OnComplete("CLOSE CURSOR ALL");
     return ExecuteOutcome::kComplete;
   }
-  if (portals_.erase(close.name) == 0) return errors::UndefinedCursor(close.name);
+  const auto it = portals_.find(close.name);
+  if (it == portals_.end()) return errors::UndefinedCursor(close.name);
+  if (it->second.active()) {
+    return errors::Make("24000", "cannot drop active portal \"" + close.name + "\"");
+  }
+  portals_.erase(it);
   run->out->OnComplete("CLOSE CURSOR");
   return ExecuteOutcome::kComplete;
 }

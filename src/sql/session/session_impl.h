@@ -128,7 +128,16 @@ struct Portal {
   std::optional<Scroll> scroll;
   // What an EXECUTE or a FETCH gives, by what its name meant at Bind.
   std::optional<std::vector<ResultColumn>> named_columns;
+  // Set while it runs. A function that it calls must then neither close it nor fetch from it.
+  std::weak_ptr<bool> activation;
 
+  // The portal is active as long as the result exists, which may outlive it.
+  [[nodiscard]] std::shared_ptr<bool> Activate() {
+    auto token = std::make_shared<bool>();
+    activation = token;
+    return token;
+  }
+  bool active() const { return !activation.expired(); }
   const std::vector<ResultColumn>& columns() const {
     return named_columns.has_value() ? *named_columns : statement->columns;
   }

@@ -33,8 +33,10 @@ Task<void> AllocateNodeId(kv::Db* db, std::string cluster_id,
 }
 
 rpc::RangeReport ToReport(const store::RangeStatus& status) {
-  rpc::RangeReport report{.range_id = status.descriptor.id.value(),
-                          .descriptor = status.descriptor.ToString(),
+  rpc::RangeReport report{.range_id = status.range.value(),
+                          .descriptor = status.descriptor.replicas.empty()
+                                            ? "waiting for a snapshot"
+                                            : status.descriptor.ToString(),
                           .leader = status.leader,
                           .serves = status.serves,
                           .term = status.term,

@@ -43,7 +43,7 @@ std::map<uint64_t, rpc::RangeReport> ClusterView::Ranges() const {
     if (!node.report.ok()) continue;
     for (const rpc::RangeReport& range : node.report->ranges) {
       rpc::RangeReport& known = ranges[range.range_id];
-      if (known.range_id == 0 || range.serves) known = range;
+      if (known.nodes.empty() || range.serves) known = range;
     }
   }
   return ranges;

@@ -1,5 +1,6 @@
 -- Objects of all kinds, for test_psql_describe.py.
-SET client_min_messages = warning;
+-- Steno warns about the indexes that it will not use.
+SET client_min_messages = error;
 CREATE ROLE clerk; CREATE ROLE boss LOGIN CREATEDB CONNECTION LIMIT 5 VALID UNTIL '2030-01-01'; GRANT clerk TO boss;
 COMMENT ON ROLE clerk IS 'writes';
 CREATE SCHEMA shop; COMMENT ON SCHEMA shop IS 'what is sold';

@@ -60,8 +60,9 @@ class NodeTest(unittest.TestCase):
         self.client.run("SET statement_timeout = 100")
         nested = "(repeat('[', 200) || repeat(']', 200))::jsonb"
         self.assertIn("57014", self.client.run(ENDLESS_LIKE))
-        self.assertIn("57014", self.client.run(
-            f"SELECT jsonb_path_exists({nested}, 'strict $.**.**.**.**.**.** ? (@ == 1)')"))
+        # Nested filters keep few results, so the timeout does not race with the memory limit.
+        path = "strict $" + " ? (exists(@.**" * 6 + " ? (@ == 1)" + "))" * 6
+        self.assertIn("57014", self.client.run(f"SELECT jsonb_path_exists({nested}, '{path}')"))
         self.assertRegex(self.client.run("TABLE v24 LIMIT 1"), "57014|53200")
 
     def test_notices_count(self):

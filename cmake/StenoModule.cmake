@@ -1,5 +1,5 @@
 # steno_module(NAME name [DEPS target...] [TEST_DEPS target...] [TESTONLY] [LABEL label] [PURE]
-#              [UNOPTIMIZED] [FLAGS compiler-flag...])
+#              [UNOPTIMIZED] [FLAGS compiler-flag...] [SUBDIRS directory...])
 #
 # One directory is one library: every *.cc beside the CMakeLists.txt that is no *_test.cc or *_test_util.cc goes
 # into library `steno_<name>` (an interface library if there is none), every *_test.cc into the one
@@ -9,11 +9,14 @@
 # owns no thread and no lock, so the thread sanitizer has nothing to say about it; the tests of all
 # others carry the label `threaded` too and are built by `threaded_tests`.
 #
+# SUBDIRS adds the sources of those directories to the same library and test program.
+#
 # UNOPTIMIZED compiles the library with -O0, which shortens its build. Use it for code that is on no
 # hot path. Test sources are always compiled that way.
 function(steno_module)
-  cmake_parse_arguments(ARG "TESTONLY;PURE;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS *.cc)
+  cmake_parse_arguments(ARG "TESTONLY;PURE;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS;SUBDIRS" ${ARGN})
+  list(TRANSFORM ARG_SUBDIRS APPEND "/*.cc")
+  file(GLOB sources CONFIGURE_DEPENDS *.cc ${ARG_SUBDIRS})
   set(test_sources ${sources})
   list(FILTER test_sources INCLUDE REGEX "_test(_util)?\\.cc$")
   list(FILTER sources EXCLUDE REGEX "_test(_util)?\\.cc$")

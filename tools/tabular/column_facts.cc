@@ -6,7 +6,7 @@
 #include <cmath>
 #include <optional>
 
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 #include "tabular/moment.h"
 #include "tabular/number.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 
 namespace steno::tabular {
 namespace {

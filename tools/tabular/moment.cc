@@ -6,7 +6,7 @@
 #include <cctype>
 #include <utility>
 
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 
 namespace steno::tabular {
 namespace {

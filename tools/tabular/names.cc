@@ -6,7 +6,7 @@
 #include <set>
 
 #include "base/utf8.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/text/text_functions.h"
 
 namespace steno::tabular {
 namespace {

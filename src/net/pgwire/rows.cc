@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/type.h"
 
 namespace steno::pgwire {

@@ -8,8 +8,8 @@
 
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
-#include "sql/types/collation_names.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {

@@ -7,8 +7,8 @@
 #include "sql/expr/expr.h"
 #include "sql/expr/function.h"
 #include "sql/parser/ast.h"
-#include "sql/types/collation.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 

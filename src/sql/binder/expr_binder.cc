@@ -19,7 +19,7 @@
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

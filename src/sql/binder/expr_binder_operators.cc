@@ -7,7 +7,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
-#include "sql/types/citext.h"
+#include "sql/types/text/citext.h"
 
 namespace steno::sql {
 namespace {

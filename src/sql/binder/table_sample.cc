@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 
 namespace steno::sql {
 namespace {

@@ -7,10 +7,10 @@
 #include "base/check.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/types/citext.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

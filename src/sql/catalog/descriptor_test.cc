@@ -6,8 +6,8 @@
 
 #include "base/rng.h"
 #include "fmt/format.h"
-#include "sql/types/citext.h"
 #include "sql/types/network.h"
+#include "sql/types/text/citext.h"
 
 namespace steno::sql {
 namespace {

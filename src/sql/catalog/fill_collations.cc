@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "sql/catalog/virtual_fill.h"
-#include "sql/types/collation_names.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {

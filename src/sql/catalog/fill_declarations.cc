@@ -2,7 +2,7 @@
 #include "sql/catalog/information_facts.h"
 #include "sql/catalog/virtual_fill.h"
 #include "sql/expr/stored_relations.h"
-#include "sql/types/collation.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -5,7 +5,7 @@
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual_fill.h"
-#include "sql/types/collation.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -6,7 +6,7 @@
 #include "sql/catalog/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -13,10 +13,10 @@
 #include "sql/expr/operator_table.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/search/dictionary.h"
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
 #include "sql/types/multirange.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

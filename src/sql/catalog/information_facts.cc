@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

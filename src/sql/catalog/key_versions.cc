@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

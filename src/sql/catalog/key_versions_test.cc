@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sql/types/collation.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

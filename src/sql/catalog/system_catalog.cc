@@ -18,9 +18,9 @@
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
-#include "sql/types/citext.h"
 #include "sql/types/errors.h"
 #include "sql/types/missing_types.h"
+#include "sql/types/text/citext.h"
 
 namespace steno::sql {
 namespace {

@@ -9,7 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/types/compare.h"
 #include "sql/types/io.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 
 namespace steno::sql {
 namespace {

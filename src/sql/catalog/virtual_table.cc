@@ -9,7 +9,7 @@
 #include "sql/catalog/virtual_columns.h"
 #include "sql/catalog/virtual_fill.h"
 #include "sql/expr/server_view.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 
 namespace steno::sql {
 namespace {

@@ -7,7 +7,7 @@
 #include "sql/expr/function.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -6,12 +6,12 @@
 
 #include "sql/expr/aggregate_lists.h"
 #include "sql/expr/float_moments.h"
-#include "sql/types/citext.h"
 #include "sql/types/compare.h"
-#include "sql/types/datetime_functions.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/network.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/text/citext.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

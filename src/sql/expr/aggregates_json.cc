@@ -5,8 +5,8 @@
 #include "sql/expr/aggregate_lists.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/json.h"
-#include "sql/types/json_build.h"
+#include "sql/types/json/json.h"
+#include "sql/types/json/json_build.h"
 
 namespace steno::sql {
 namespace {

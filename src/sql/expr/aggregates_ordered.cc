@@ -7,7 +7,7 @@
 #include "fmt/format.h"
 #include "sql/expr/aggregate_lists.h"
 #include "sql/types/compare.h"
-#include "sql/types/datetime_functions.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 

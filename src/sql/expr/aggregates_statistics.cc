@@ -4,8 +4,8 @@
 
 #include "sql/expr/aggregate_lists.h"
 #include "sql/expr/float_moments.h"
-#include "sql/types/numeric.h"
-#include "sql/types/numeric_math.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/numeric/numeric_math.h"
 
 namespace steno::sql {
 namespace {

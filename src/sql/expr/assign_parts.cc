@@ -7,7 +7,7 @@
 #include "sql/expr/kernel_call.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
-#include "sql/types/json_edit.h"
+#include "sql/types/json/json_edit.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

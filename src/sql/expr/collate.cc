@@ -6,10 +6,10 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/parser/parser.h"
-#include "sql/types/collation_names.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/own_types.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {

@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "sql/expr/expr.h"
-#include "sql/types/collation.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 

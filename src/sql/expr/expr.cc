@@ -5,9 +5,9 @@
 
 #include "base/check.h"
 #include "sql/expr/function.h"
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
 #include "sql/types/compare.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -9,11 +9,11 @@
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
-#include "sql/types/citext.h"
 #include "sql/types/io.h"
 #include "sql/types/network.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/string_types.h"
+#include "sql/types/text/citext.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

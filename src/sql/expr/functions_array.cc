@@ -11,7 +11,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

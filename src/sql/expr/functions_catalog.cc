@@ -7,8 +7,8 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
-#include "sql/types/citext.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/citext.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

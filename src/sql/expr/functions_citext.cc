@@ -3,8 +3,8 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/types/citext.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_functions.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

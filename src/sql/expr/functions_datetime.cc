@@ -1,5 +1,5 @@
 // now() and its kin, arithmetic of dates and times, extract, date_trunc. What they compute is in
-// sql/types/datetime_functions.h.
+// sql/types/datetime/datetime_functions.h.
 #include <array>
 #include <cmath>
 #include <optional>
@@ -8,10 +8,10 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/types/datetime.h"
-#include "sql/types/datetime_functions.h"
+#include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -1,11 +1,11 @@
-// Operators and functions of json and jsonb (sql/types/json.h).
+// Operators and functions of json and jsonb (sql/types/json/json.h).
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/json.h"
-#include "sql/types/json_build.h"
-#include "sql/types/json_edit.h"
+#include "sql/types/json/json.h"
+#include "sql/types/json/json_build.h"
+#include "sql/types/json/json_edit.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -4,7 +4,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/types/json_path.h"
+#include "sql/types/json/json_path.h"
 
 namespace steno::sql {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/types/errors.h"
-#include "sql/types/json.h"
-#include "sql/types/json_build.h"
+#include "sql/types/json/json.h"
+#include "sql/types/json/json_build.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include "sql/expr/kernel_call.h"
 #include "sql/types/arithmetic.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 
 namespace steno::sql {
 namespace {

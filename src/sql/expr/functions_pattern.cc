@@ -1,11 +1,11 @@
-// LIKE and its kin, and regular expressions (sql/types/text_functions.h).
+// LIKE and its kin, and regular expressions (sql/types/text/text_functions.h).
 #include <string>
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/arithmetic.h"
 #include "sql/types/errors.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
 namespace {

@@ -11,8 +11,8 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
-#include "sql/types/text_util.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/text/text_util.h"
 #include "sql/types/type.h"
 #include "sql/types/values.h"
 

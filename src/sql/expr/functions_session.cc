@@ -7,13 +7,13 @@
 #include "fmt/format.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
-#include "sql/types/datetime_functions.h"
+#include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/network.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -5,12 +5,12 @@
 #include "sql/expr/function_lists.h"
 #include "sql/parser/keywords.h"
 #include "sql/types/array_functions.h"
-#include "sql/types/citext.h"
 #include "sql/types/compare.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_functions.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -1,4 +1,4 @@
-// Functions of text and bytea. What they compute is in sql/types/text_functions.h.
+// Functions of text and bytea. What they compute is in sql/types/text/text_functions.h.
 #include <algorithm>
 #include <bit>
 #include <span>
@@ -8,12 +8,12 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/arithmetic.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/network.h"
-#include "sql/types/normalize.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/normalize.h"
+#include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
 namespace {

@@ -2,7 +2,7 @@
 #include <optional>
 
 #include "sql/expr/function_lists.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 

@@ -4,7 +4,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 
 namespace steno::sql {
 namespace {

@@ -1,11 +1,11 @@
 // =, <>, <, <=, >, >= of every type that has an order.
 #include "sql/expr/function_lists.h"
-#include "sql/types/citext.h"
 #include "sql/types/compare.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

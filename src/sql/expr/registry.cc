@@ -11,7 +11,7 @@
 #include "sql/expr/operator_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/network.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

@@ -5,7 +5,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"
 #include "sql/optimizer/rules.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "base/utf8.h"
 #include "sql/expr/function.h"
-#include "sql/types/collation.h"
 #include "sql/types/network.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -6,7 +6,7 @@
 #include "fmt/format.h"
 #include "sql/plan/explain_markup.h"
 #include "sql/plan/explain_tree.h"
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 
 namespace steno::sql {
 namespace {

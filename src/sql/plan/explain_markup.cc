@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "fmt/format.h"
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 
 namespace steno::sql {
 namespace {

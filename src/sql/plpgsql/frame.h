@@ -7,10 +7,10 @@
 
 #include "sql/plpgsql/ast.h"
 #include "sql/types/batch.h"
-#include "sql/types/collation.h"
 #include "sql/types/datum.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/type.h"
 #include "sql/types/values.h"
 

@@ -9,7 +9,7 @@
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/json_edit.h"
+#include "sql/types/json/json_edit.h"
 
 namespace steno::sql::plpgsql {
 namespace {

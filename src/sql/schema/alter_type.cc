@@ -20,9 +20,9 @@
 #include "sql/schema/inner_index.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -10,9 +10,9 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/privileges.h"
-#include "sql/types/citext.h"
-#include "sql/types/collation_names.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {

@@ -22,7 +22,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
 #include "sql/types/range.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

@@ -13,8 +13,8 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/routine_body.h"
 #include "sql/schema/routines.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -9,7 +9,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

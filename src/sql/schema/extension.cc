@@ -1,8 +1,8 @@
 // CREATE EXTENSION and DROP EXTENSION.
 #include "sql/catalog/extensions.h"
 #include "sql/schema/statements.h"
-#include "sql/types/citext.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/citext.h"
 
 namespace steno::sql {
 namespace {

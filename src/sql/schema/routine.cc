@@ -10,8 +10,8 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -6,9 +6,9 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
 #include "sql/schema/sequence.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "sql/types/datum.h"
-#include "sql/types/text_functions.h"
+#include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
 namespace {

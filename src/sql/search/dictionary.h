@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "sql/search/words.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 struct sb_stemmer;
 

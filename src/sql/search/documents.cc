@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "sql/types/errors.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

@@ -10,11 +10,11 @@
 #include "absl/container/flat_hash_map.h"
 #include "sql/search/dictionary.h"
 #include "sql/types/datum.h"
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 #include "sql/types/sql_error.h"
-#include "sql/types/text_search.h"
-#include "sql/types/ts_query.h"
-#include "sql/types/ts_vector.h"
+#include "sql/types/text/text_search.h"
+#include "sql/types/text/ts_query.h"
+#include "sql/types/text/ts_vector.h"
 
 namespace steno::sql {
 

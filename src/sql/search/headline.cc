@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/search/match.h"
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 
 namespace steno::sql {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "sql/search/documents.h"
 #include "sql/types/sql_error.h"
-#include "sql/types/text_search.h"
-#include "sql/types/ts_query.h"
+#include "sql/types/text/text_search.h"
+#include "sql/types/text/ts_query.h"
 
 namespace steno::sql {
 

@@ -3,7 +3,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/search/headline.h"
 #include "sql/types/errors.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

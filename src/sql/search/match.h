@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sql/types/datum.h"
-#include "sql/types/ts_query.h"
-#include "sql/types/ts_vector.h"
+#include "sql/types/text/ts_query.h"
+#include "sql/types/text/ts_vector.h"
 
 namespace steno::sql {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "sql/types/errors.h"
-#include "sql/types/text_util.h"
-#include "sql/types/ts_vector.h"
+#include "sql/types/text/text_util.h"
+#include "sql/types/text/ts_vector.h"
 #include "sql/types/values.h"
 
 namespace steno::sql::kernels {

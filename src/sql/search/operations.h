@@ -5,7 +5,7 @@
 
 #include "sql/types/datum.h"
 #include "sql/types/sql_error.h"
-#include "sql/types/ts_query.h"
+#include "sql/types/text/ts_query.h"
 
 namespace steno::sql::kernels {
 

@@ -7,8 +7,8 @@
 
 #include "sql/types/datum.h"
 #include "sql/types/sql_error.h"
-#include "sql/types/ts_query.h"
-#include "sql/types/ts_vector.h"
+#include "sql/types/text/ts_query.h"
+#include "sql/types/text/ts_vector.h"
 
 namespace steno::sql {
 

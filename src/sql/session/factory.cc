@@ -7,7 +7,7 @@
 #include "sql/session/index_builds.h"
 #include "sql/session/process_id.h"
 #include "sql/session/session_impl.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -5,7 +5,7 @@
 #include "sql/session/ignored_settings.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/settings_table.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 

@@ -11,7 +11,7 @@
 #include "sql/session/active_statement.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/table_locks.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"

@@ -11,9 +11,9 @@
 #include "sql/parser/parser.h"
 #include "sql/session/coordination.h"
 #include "sql/session/settings_table.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {

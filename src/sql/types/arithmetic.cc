@@ -4,8 +4,8 @@
 #include <numbers>
 #include <numeric>
 
-#include "sql/types/numeric.h"
-#include "sql/types/numeric_math.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/numeric/numeric_math.h"
 
 namespace steno::sql::kernels {
 namespace {

@@ -9,7 +9,7 @@
 #include "sql/types/io.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 
 namespace steno::sql::kernels {

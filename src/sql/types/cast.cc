@@ -1,16 +1,16 @@
 #include "sql/types/cast.h"
 
 #include "sql/types/cast_functions.h"
-#include "sql/types/collation.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/multirange.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/range.h"
 #include "sql/types/record_in.h"
 #include "sql/types/string_types.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -1,5 +1,5 @@
 #include "sql/types/cast_functions.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 

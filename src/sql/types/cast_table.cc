@@ -5,15 +5,15 @@
 #include <utility>
 
 #include "sql/types/cast_functions.h"
-#include "sql/types/citext.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/json.h"
+#include "sql/types/json/json.h"
 #include "sql/types/network.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql::casts {
 namespace {

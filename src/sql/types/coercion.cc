@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {

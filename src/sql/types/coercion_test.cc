@@ -12,7 +12,7 @@
 
 #include "sql/types/errors.h"
 #include "sql/types/test_functions.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "testing/datadriven.h"
 
 namespace steno::sql {

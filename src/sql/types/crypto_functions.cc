@@ -12,7 +12,7 @@
 
 #include "base/check.h"
 #include "sql/types/errors.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 
 namespace steno::sql::kernels {

@@ -3,8 +3,8 @@
 #include <new>
 
 #include "sql/types/evaluation_scope.h"
-#include "sql/types/numeric.h"
-#include "sql/types/numeric_internal.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/numeric/numeric_internal.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

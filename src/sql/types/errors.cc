@@ -4,7 +4,7 @@
 
 #include <iterator>
 
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql::errors {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/log.h"
 #include "sql/types/errors.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

@@ -8,7 +8,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/scalar_text.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

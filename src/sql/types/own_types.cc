@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "base/check.h"
-#include "sql/types/collation.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

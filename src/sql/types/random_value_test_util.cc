@@ -7,11 +7,11 @@
 #include <string>
 
 #include "sql/types/cast.h"
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/io.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "sql/types/compare.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {

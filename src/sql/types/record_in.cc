@@ -10,7 +10,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/own_types.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "sql/types/values.h"
 #include "sql/types/wire_bytes.h"
 

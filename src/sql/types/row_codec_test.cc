@@ -15,7 +15,7 @@
 #include "sql/types/random_value_test_util.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/test_functions.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "testing/datadriven.h"
 
 namespace steno::sql {

@@ -7,10 +7,10 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/limits.h"
-#include "sql/types/collation.h"
-#include "sql/types/numeric.h"
-#include "sql/types/numeric_key.h"
+#include "sql/types/numeric/numeric.h"
+#include "sql/types/numeric/numeric_key.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

@@ -1,10 +1,10 @@
 #include "sql/types/string_types.h"
 
 #include "base/utf8.h"
-#include "sql/types/collation.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 SqlStatus ValidateUtf8(std::string_view text) {

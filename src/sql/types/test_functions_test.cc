@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <map>
 
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

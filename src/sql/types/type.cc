@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/check.h"
-#include "sql/types/collation.h"
 #include "sql/types/multirange.h"
 #include "sql/types/own_types.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_util.h"
 
 namespace steno::sql {
 namespace {

@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sql/types/citext.h"
-#include "sql/types/collation.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
-#include "sql/types/text_search.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_search.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {

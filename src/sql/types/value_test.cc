@@ -20,10 +20,10 @@
 #include "sql/expr/function.h"
 #include "sql/types/cast.h"
 #include "sql/types/compare.h"
-#include "sql/types/datetime.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/io.h"
 #include "sql/types/test_functions.h"
-#include "sql/types/text_util.h"
+#include "sql/types/text/text_util.h"
 #include "testing/datadriven.h"
 
 namespace steno::sql {

@@ -1,0 +1,361 @@
+#include "sql/types/text/regex.h"
+
+#include <algorithm>
+#include <list>
+#include <map>
+
+#include "base/utf8.h"
+#include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
+#include "sql/types/text/regex_classes.h"
+#include "sql/types/text/text_util.h"
+
+namespace steno::sql::regex {
+namespace {
+
+// Compiled expressions that a thread keeps; the least recently used goes first.
+constexpr size_t kRegexCacheMax = 64;
+// Memory of one compiled expression. Beyond: 2201B.
+constexpr int64_t kRegexBytesMax = 16 << 20;
+
+struct Flags {
+  bool ignore_case = false;
+  bool newline_stops_dot = false;
+  bool line_anchors = false;
+  bool literal = false;
+  bool expanded = false;
+  bool global = false;
+};
+
+SqlResult<Flags> ParseFlags(std::string_view text) {
+  Flags flags;
+  for (size_t i = 0; i < text.size(); ++i) {
+    switch (text[i]) {
+      case 'g':
+        flags.global = true;
+        break;
+      case 'i':
+        flags.ignore_case = true;
+        break;
+      case 'c':
+        flags.ignore_case = false;
+        break;
+      case 'n':
+      case 'm':
+        flags.newline_stops_dot = flags.line_anchors = true;
+        break;
+      case 'p':
+        flags.newline_stops_dot = true;
+        break;
+      case 'w':
+        flags.line_anchors = true;
+        break;
+      case 's':
+        flags.newline_stops_dot = flags.line_anchors = false;
+        break;
+      case 'q':
+        flags.literal = true;
+        break;
+      case 'x':
+        flags.expanded = true;
+        break;
+      case 'e':
+      case 't':
+        break;
+      default:
+        return errors::InvalidParameterValue(StrCat("invalid regular expression option: \"",
+                                                    utf8::FirstCharacter(text.substr(i)), "\""));
+    }
+  }
+  return flags;
+}
+
+inline re2::StringPiece Piece(std::string_view v) {
+  return {v.data(), v.size()};
+}
+
+struct Translated {
+  std::string pattern;
+  bool non_greedy = false;
+  bool backtracks = false;       // RE2 does not know all of it
+  bool unicode_classes = false;  // classes are written out for all of Unicode
+};
+
+// Whether \m or \M means no more than \b, because a word character stands on its inner side.
+bool IsPlainBoundary(char escape, std::string_view before, std::string_view after) {
+  if (escape == 'M') {
+    if (before.ends_with("\\w") || before.ends_with("\\w+")) return true;
+    const size_t size = before.size();
+    return size > 0 && absl::ascii_isalnum(before[size - 1]) &&
+           (size < 2 || before[size - 2] != '\\');
+  }
+  const size_t atom = after.starts_with("\\w")                          ? 2
+                      : !after.empty() && absl::ascii_isalnum(after[0]) ? 1
+                                                                        : 0;
+  return atom > 0 && after.substr(atom, 1).find_first_of("*?{") == std::string_view::npos;
+}
+
+// Appends \w, \W, \s or \S for all of Unicode. Returns false for other escapes.
+bool AppendClassEscape(char escape, bool in_brackets, Translated* out) {
+  const char lower = absl::ascii_tolower(escape);
+  if (!out->unicode_classes || (lower != 'w' && lower != 's')) return false;
+  const std::string_view members = *UnicodeClass(lower == 'w' ? "word" : "space", lower != escape);
+  StrAppend(&out->pattern, in_brackets ? "" : "[", members, in_brackets ? "" : "]");
+  return true;
+}
+
+// `name`: "[:alpha:]".
+void AppendNamedClass(std::string_view name, Translated* out) {
+  const auto members =
+      out->unicode_classes ? UnicodeClass(name.substr(2, name.size() - 4), false) : std::nullopt;
+  out->pattern.append(members.value_or(name));
+}
+
+// `at`: the position of the character behind the backslash.
+void TranslateEscape(std::string_view pattern, size_t at, Translated* out) {
+  const char c = pattern[at];
+  switch (c) {
+    case 'm':
+    case 'M':
+    case 'y':
+    case 'Y': {
+      const bool is_plain = c == 'y' || c == 'Y' ||
+                            IsPlainBoundary(c, pattern.substr(0, at - 1), pattern.substr(at + 1));
+      // RE2's \b knows only ASCII, and has no direction.
+      out->backtracks = out->backtracks || out->unicode_classes || !is_plain;
+      out->pattern.append(c == 'Y' ? "\\B" : is_plain ? "\\b" : c == 'm' ? "\\<" : "\\>");
+      return;
+    }
+    case 'Z':
+      out->pattern.append("\\z");
+      return;
+    case 'e':
+      out->pattern.append("\\x1B");
+      return;
+    default:
+      break;
+  }
+  if (c >= '1' && c <= '9') out->backtracks = true;
+  out->pattern.push_back('\\');
+  out->pattern.push_back(c);
+}
+
+// Returns the pattern without its leading director or embedded options: "***:", "***=", "(?i)".
+SqlResult<std::string_view> TakeOptions(std::string_view pattern, Flags* flags) {
+  if (pattern.starts_with("***=")) {
+    flags->literal = true;
+    pattern.remove_prefix(4);
+  } else if (pattern.starts_with("***:")) {
+    pattern.remove_prefix(4);
+  }
+  if (pattern.starts_with("(?") && pattern.size() > 2 && absl::ascii_isalpha(pattern[2])) {
+    const size_t end = pattern.find(')');
+    if (end != std::string_view::npos) {
+      ASSIGN_OR_RETURN(const Flags embedded, ParseFlags(pattern.substr(2, end - 2)));
+      const bool global = flags->global;
+      *flags = embedded;
+      flags->global = global;
+      pattern.remove_prefix(end + 1);
+    }
+  }
+  return pattern;
+}
+
+SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, Flags* flags) {
+  ASSIGN_OR_RETURN(pattern, TakeOptions(pattern, flags));
+  Translated out{.unicode_classes = unicode_classes};
+  if (flags->literal) {
+    out.pattern = RE2::QuoteMeta(Piece(pattern));
+    return out;
+  }
+  bool in_brackets = false;
+  for (size_t i = 0; i < pattern.size(); ++i) {
+    const char c = pattern[i];
+    const char next = i + 1 < pattern.size() ? pattern[i + 1] : '\0';
+    if (c == '\\' && next != '\0') {
+      ++i;
+      if (AppendClassEscape(next, in_brackets, &out)) continue;
+      if (in_brackets) {
+        out.pattern.append({c, next});
+      } else {
+        TranslateEscape(pattern, i, &out);
+      }
+      continue;
+    }
+    if (in_brackets) {
+      // A class such as [:alpha:] has its own closing bracket.
+      if (c == '[' && next == ':') {
+        const size_t end = pattern.find(":]", i + 2);
+        if (end != std::string_view::npos) {
+          AppendNamedClass(pattern.substr(i, end + 2 - i), &out);
+          i = end + 1;
+          continue;
+        }
+      }
+      in_brackets = c != ']';
+      out.pattern.push_back(c);
+      continue;
+    }
+    if (flags->expanded && absl::ascii_isspace(c)) continue;
+    if (flags->expanded && c == '#') {
+      while (i + 1 < pattern.size() && pattern[i + 1] != '\n') ++i;
+      continue;
+    }
+    if (c == '(' && next == '?' && i + 2 < pattern.size() &&
+        (pattern[i + 2] == '=' || pattern[i + 2] == '!' || pattern[i + 2] == '<')) {
+      out.backtracks = true;
+    }
+    if (c == '?' && i > 0 &&
+        std::string_view("*+?}").find(pattern[i - 1]) != std::string_view::npos) {
+      out.non_greedy = true;
+    }
+    out.pattern.push_back(c);
+    if (c == '[') {
+      in_brackets = true;
+      // A bracket right behind the opening one, or behind '^', is literal.
+      size_t k = i + 1;
+      if (k < pattern.size() && pattern[k] == '^') out.pattern.push_back(pattern[k++]);
+      if (k < pattern.size() && pattern[k] == ']') {
+        out.pattern.append("\\]");
+        ++k;
+      }
+      i = k - 1;
+    }
+  }
+  return out;
+}
+
+// PostgreSQL's words for what is wrong.
+std::string Explain(const RE2& regex) {
+  switch (regex.error_code()) {
+    case RE2::ErrorMissingParen:
+    case RE2::ErrorUnexpectedParen:
+      return "parentheses () not balanced";
+    case RE2::ErrorMissingBracket:
+      return "brackets [] not balanced";
+    case RE2::ErrorRepeatArgument:
+    case RE2::ErrorRepeatOp:
+      return "quantifier operand invalid";
+    case RE2::ErrorRepeatSize:
+      return "invalid repetition count(s)";
+    case RE2::ErrorBadCharRange:
+      return "invalid character range";
+    case RE2::ErrorBadCharClass:
+      return "invalid character class";
+    case RE2::ErrorBadEscape:
+    case RE2::ErrorTrailingBackslash:
+      return "invalid escape \\ sequence";
+    case RE2::ErrorPatternTooLarge:
+      return "regular expression is too complex";
+    default:
+      return regex.error();
+  }
+}
+
+SqlResult<Compiled> CompileBacktracking(std::string_view pattern, Flags flags) {
+  // Boost's own classes know Unicode.
+  ASSIGN_OR_RETURN(const Translated translated, Translate(pattern, false, &flags));
+  ASSIGN_OR_RETURN(
+      auto backtracking,
+      BacktrackingRegex::Compile(translated.pattern, {.ignore_case = flags.ignore_case,
+                                                      .newline_stops_dot = flags.newline_stops_dot,
+                                                      .line_anchors = flags.line_anchors,
+                                                      .longest = !translated.non_greedy}));
+  return std::make_shared<const Regex>(nullptr, std::move(backtracking));
+}
+
+SqlResult<Compiled> CompileUncached(std::string_view pattern, const Flags& given, bool unicode) {
+  Flags flags = given;
+  ASSIGN_OR_RETURN(const Translated translated, Translate(pattern, unicode, &flags));
+  if (translated.backtracks) return CompileBacktracking(pattern, given);
+  RE2::Options options;
+  options.set_log_errors(false);
+  options.set_max_mem(kRegexBytesMax);
+  options.set_case_sensitive(!flags.ignore_case);
+  options.set_dot_nl(!flags.newline_stops_dot);
+  options.set_longest_match(!translated.non_greedy);
+  const std::string text = flags.line_anchors ? "(?m)" + translated.pattern : translated.pattern;
+  auto compiled = std::make_unique<const RE2>(text, options);
+  // \w{1,1000} is too large for RE2 with all letters of Unicode.
+  if (unicode && compiled->error_code() == RE2::ErrorPatternTooLarge) {
+    return CompileBacktracking(pattern, given);
+  }
+  if (!compiled->ok()) return errors::InvalidRegex(Explain(*compiled));
+  return std::make_shared<const Regex>(std::move(compiled), nullptr);
+}
+
+// Least recently used expressions of one thread.
+class Cache {
+ public:
+  SqlResult<Compiled> Get(std::string_view pattern, std::string_view flags, bool unicode) {
+    std::string key = StrCat(unicode ? 'u' : 'a', flags, '/', pattern);
+    if (const auto it = index_.find(key); it != index_.end()) {
+      entries_.splice(entries_.begin(), entries_, it->second);
+      return it->second->second;
+    }
+    ASSIGN_OR_RETURN(const Flags parsed, ParseFlags(flags));
+    ASSIGN_OR_RETURN(Compiled compiled, CompileUncached(pattern, parsed, unicode));
+    if (entries_.size() >= kRegexCacheMax) {
+      index_.erase(entries_.back().first);
+      entries_.pop_back();
+    }
+    const AllocationMeter::NoThrow no_throw;  // the list and its index must agree
+    entries_.emplace_front(key, compiled);
+    index_.emplace(std::move(key), entries_.begin());
+    return compiled;
+  }
+
+ private:
+  std::list<std::pair<std::string, Compiled>> entries_;
+  std::map<std::string, std::list<std::pair<std::string, Compiled>>::iterator> index_;
+};
+
+}  // namespace
+
+SqlResult<Compiled> Compile(std::string_view pattern, std::string_view flags,
+                            std::string_view text) {
+  thread_local Cache cache;
+  const bool may_have_classes =
+      pattern.find('\\') != std::string_view::npos || pattern.find("[:") != std::string_view::npos;
+  const auto is_beyond_ascii = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
+  return cache.Get(pattern, flags, may_have_classes && std::ranges::any_of(text, is_beyond_ascii));
+}
+
+SqlResult<bool> Matches(const Regex& regex, std::string_view text) {
+  if (regex.linear != nullptr) {
+    return regex.linear->Match(Piece(text), 0, text.size(), RE2::UNANCHORED, nullptr, 0);
+  }
+  ASSIGN_OR_RETURN(const std::vector<std::string_view> groups, regex.backtracking->Find(text, 0));
+  return !groups.empty();
+}
+
+SqlResult<std::optional<Match>> FindFrom(const Regex& regex, std::string_view text, size_t from) {
+  if (from > text.size()) return std::nullopt;
+  PollCancel(64);
+  Match match;
+  if (regex.linear == nullptr) {
+    ASSIGN_OR_RETURN(match.groups, regex.backtracking->Find(text, from));
+    if (match.groups.empty()) return std::nullopt;
+  } else {
+    const RE2& linear = *regex.linear;
+    std::vector<re2::StringPiece> pieces(static_cast<size_t>(linear.NumberOfCapturingGroups()) + 1);
+    if (!linear.Match(Piece(text), from, text.size(), RE2::UNANCHORED, pieces.data(),
+                      static_cast<int>(pieces.size()))) {
+      return std::nullopt;
+    }
+    for (const re2::StringPiece& piece : pieces) {
+      match.groups.emplace_back(piece.data(), piece.size());
+    }
+  }
+  match.begin = static_cast<size_t>(match.groups[0].data() - text.data());
+  match.end = match.begin + match.groups[0].size();
+  return match;
+}
+
+size_t After(const Match& match, std::string_view text) {
+  if (match.end > match.begin) return match.end;
+  return match.end < text.size() ? match.end + utf8::PrefixBytes(text.substr(match.end), 1)
+                                 : text.size() + 1;
+}
+
+}  // namespace steno::sql::regex

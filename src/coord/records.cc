@@ -7,8 +7,8 @@
 #include "base/bytes.h"
 #include "base/encoding.h"
 #include "kv/api/keys.h"
-#include "sql/catalog/steno_tables.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::coord {
@@ -127,7 +127,7 @@ Datum ToTimestamp(int64_t us_since_1970) {
   return Datum::Int(us_since_1970 - kPostgresEpochUs);
 }
 
-// Columns are numbered in the order of sql/catalog/steno_tables.cc.
+// Columns are numbered in the order of sql/catalog/virtual/steno_tables.cc.
 kv::Write ToWrite(const KeyRecord& record) {
   Tuple value(record.value.size());
   value.Add(2, record.value);

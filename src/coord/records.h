@@ -1,4 +1,4 @@
-// What coordination keeps in KV, and where: rows of the tables in sql/catalog/steno_tables.h, and
+// What coordination keeps in KV, and where: rows of the tables in sql/catalog/virtual/steno_tables.h, and
 // three records of their own.
 //
 //   \x04 k r    the last revision, and up to which the history is compacted

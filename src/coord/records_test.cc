@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "sql/catalog/steno_tables.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/virtual/steno_tables.h"
 
 namespace steno::coord {
 namespace {

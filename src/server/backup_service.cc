@@ -16,7 +16,7 @@
 #include "kv/txn/backup_fence.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/steno_tables.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/session/dropped_rows.h"
 
 namespace steno::server {

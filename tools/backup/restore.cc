@@ -8,7 +8,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/steno_tables.h"
+#include "sql/catalog/virtual/steno_tables.h"
 
 namespace steno::backup {
 namespace {

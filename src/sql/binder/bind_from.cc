@@ -10,7 +10,7 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/table_sample.h"
 #include "sql/catalog/key_versions.h"
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
 
 namespace steno::sql {

@@ -11,8 +11,8 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/key_versions.h"
-#include "sql/catalog/steno_tables.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/steno_tables.h"
 
 namespace steno::sql {
 

@@ -3,10 +3,10 @@
 #include <charconv>
 
 #include "base/status_macros.h"
-#include "sql/catalog/steno_tables.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/steno_tables.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -1,6 +1,6 @@
 // VirtualScan: rows of a relation of pg_catalog or information_schema, made when it is opened.
 #include "base/check.h"
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/types/errors.h"

@@ -6,9 +6,9 @@
 
 #include "base/utf8.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/steno_tables.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/steno_tables.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/open_writers.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/exec.h"
 #include "sql/types/format_settings.h"
 

@@ -4,7 +4,7 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {

@@ -4,7 +4,7 @@
 
 #include "fmt/format.h"
 #include "sql/catalog/index_method.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"
 

@@ -1,6 +1,6 @@
 // information_schema: types, what is made of them, and what uses what.
-#include "sql/catalog/information_facts.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/information_facts.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/text/collation.h"
 

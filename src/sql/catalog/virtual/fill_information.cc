@@ -1,9 +1,9 @@
 // information_schema: the SQL standard's view of the same facts.
 #include <algorithm>
 
-#include "sql/catalog/information_facts.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/information_facts.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/stored_relations.h"
 
 namespace steno::sql {

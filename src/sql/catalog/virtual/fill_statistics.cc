@@ -1,7 +1,7 @@
 // pg_stat_database, pg_stat_user_tables, pg_stat_statements, ...: what the nodes have counted.
 #include <cmath>
 
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 
 namespace steno::sql {

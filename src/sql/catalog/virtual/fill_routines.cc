@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/routine_text.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 
 namespace steno::sql {
 namespace {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {

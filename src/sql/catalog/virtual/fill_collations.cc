@@ -1,7 +1,7 @@
 // pg_collation, and what information_schema says of collations.
 #include <algorithm>
 
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/text/collation_names.h"
 
 namespace steno::sql {

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 
 namespace steno::sql {
 

@@ -1,6 +1,6 @@
 // Views and materialized views: pg_views, pg_matviews, pg_rewrite, information_schema.views.
 #include "sql/catalog/stored_query.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
 #include "sql/parser/parser.h"
 

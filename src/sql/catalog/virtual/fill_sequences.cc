@@ -4,7 +4,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {

@@ -1,4 +1,4 @@
-#include "sql/catalog/steno_tables.h"
+#include "sql/catalog/virtual/steno_tables.h"
 
 #include <array>
 #include <memory>

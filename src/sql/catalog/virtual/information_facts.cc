@@ -1,4 +1,4 @@
-#include "sql/catalog/information_facts.h"
+#include "sql/catalog/virtual/information_facts.h"
 
 #include <fmt/format.h>
 

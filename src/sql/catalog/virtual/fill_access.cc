@@ -7,7 +7,7 @@
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"

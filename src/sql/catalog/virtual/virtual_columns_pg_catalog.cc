@@ -1,5 +1,5 @@
 // The relations of pg_catalog as PostgreSQL 15 has them.
-#include "sql/catalog/virtual_columns.h"
+#include "sql/catalog/virtual/virtual_columns.h"
 
 namespace steno::sql {
 namespace {

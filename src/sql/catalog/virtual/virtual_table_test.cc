@@ -1,4 +1,4 @@
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sql/catalog/virtual_table.h"
+#include "sql/catalog/virtual/virtual_table.h"
 
 #include <map>
 #include <memory>
@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "sql/catalog/virtual_columns.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_columns.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/numeric/numeric.h"
 

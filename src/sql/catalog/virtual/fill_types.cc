@@ -7,7 +7,7 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/system_objects.h"
-#include "sql/catalog/virtual_fill.h"
+#include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"

@@ -1,5 +1,5 @@
-// What coordination keeps in KV, and where: rows of the tables in sql/catalog/virtual/steno_tables.h, and
-// three records of their own.
+// What coordination keeps in KV, and where: rows of the tables in
+// sql/catalog/virtual/steno_tables.h, and three records of their own.
 //
 //   \x04 k r    the last revision, and up to which the history is compacted
 //   \x04 k c    the clock of the leases: see leases.h

@@ -17,7 +17,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/virtual/steno_tables.h"
-#include "sql/session/dropped_rows.h"
+#include "sql/services/dropped_rows.h"
 
 namespace steno::server {
 namespace {

@@ -1,5 +1,5 @@
-// to_char() and its kin: values from and to text by a template (sql/types/datetime/datetime_template.h,
-// number_template.h).
+// to_char() and its kin: values from and to text by a template
+// (sql/types/datetime/datetime_template.h, number_template.h).
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/datetime/datetime_template.h"

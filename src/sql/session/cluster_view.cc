@@ -10,12 +10,12 @@
 #include "base/checksum.h"
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "sql/services/advisory_locks.h"
+#include "sql/services/statement_stats.h"
+#include "sql/services/statistics.h"
+#include "sql/services/table_locks.h"
 #include "sql/session/activity.h"
-#include "sql/session/advisory_locks.h"
 #include "sql/session/process_id.h"
-#include "sql/session/statement_stats.h"
-#include "sql/session/statistics.h"
-#include "sql/session/table_locks.h"
 
 namespace steno::sql {
 namespace {

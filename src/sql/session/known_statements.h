@@ -18,8 +18,8 @@
 #include "absl/synchronization/mutex.h"
 #include "sql/optimizer/planner.h"
 #include "sql/parser/parser.h"
+#include "sql/services/statement_stats.h"
 #include "sql/session/for_values.h"
-#include "sql/session/statement_stats.h"
 
 namespace steno::sql {
 

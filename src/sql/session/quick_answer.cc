@@ -15,9 +15,9 @@
 
 #include "base/limits.h"
 #include "sql/exec/quick_point.h"
+#include "sql/services/table_locks.h"
 #include "sql/session/active_statement.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/table_locks.h"
 #include "sql/types/io.h"
 
 namespace steno::sql {

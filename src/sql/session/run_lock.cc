@@ -8,8 +8,8 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/access.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/services/table_locks.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/table_locks.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/exec/sequence_tape.h"
-#include "sql/session/advisory_locks.h"
+#include "sql/services/advisory_locks.h"
 #include "sql/session/coordination.h"
 
 namespace steno::sql {

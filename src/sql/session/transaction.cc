@@ -4,11 +4,11 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/key_names.h"
-#include "sql/session/advisory_locks.h"
+#include "sql/services/advisory_locks.h"
+#include "sql/services/sequences.h"
+#include "sql/services/table_locks.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
-#include "sql/session/sequences.h"
-#include "sql/session/table_locks.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

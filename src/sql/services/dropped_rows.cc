@@ -1,4 +1,4 @@
-#include "sql/session/dropped_rows.h"
+#include "sql/services/dropped_rows.h"
 
 #include <memory>
 #include <optional>

@@ -29,7 +29,7 @@
 #include "runtime/task.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/sequence_calls.h"
-#include "sql/session/advisory_record.h"
+#include "sql/services/advisory_record.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {

@@ -1,4 +1,4 @@
-#include "sql/session/table_locks.h"
+#include "sql/services/table_locks.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sql/session/statistics.h"
+#include "sql/services/statistics.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "sql/session/advisory_locks.h"
+#include "sql/services/advisory_locks.h"
 
 #include <algorithm>
 

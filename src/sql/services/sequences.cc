@@ -1,4 +1,4 @@
-#include "sql/session/sequences.h"
+#include "sql/services/sequences.h"
 
 #include <algorithm>
 #include <utility>

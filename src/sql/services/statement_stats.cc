@@ -1,4 +1,4 @@
-#include "sql/session/statement_stats.h"
+#include "sql/services/statement_stats.h"
 
 #include <algorithm>
 #include <string>

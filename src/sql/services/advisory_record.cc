@@ -1,4 +1,4 @@
-#include "sql/session/advisory_record.h"
+#include "sql/services/advisory_record.h"
 
 #include <utility>
 

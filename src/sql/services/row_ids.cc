@@ -1,4 +1,4 @@
-#include "sql/session/row_ids.h"
+#include "sql/services/row_ids.h"
 
 #include "sql/catalog/catalog.h"
 

@@ -179,9 +179,10 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   store_->Start();
   messenger_->Start(std::move(handlers));
   txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &settings_watch_,
-                     [this, told = !seams_.on_newest_format]() mutable {
-                       if (told || cluster_settings_.Get(kv::kFormat) < kv::kFormat.highest) return;
-                       told = seams_.on_newest_format().ok();
+                     [this, noted = int64_t{0}]() mutable {
+                       const int64_t format = cluster_settings_.Get(kv::kFormat);
+                       if (format > noted && seams_.on_format && seams_.on_format(format).ok())
+                         noted = format;
                      });
   coordination_->Start();
 }

@@ -81,8 +81,8 @@ struct NodeSeams {
   // See store::StoreOptions.
   std::function<void(const store::ReplicaIds&)> on_replaced;
   std::function<absl::Status(raft::ReplicaId)> on_replica;
-  // The cluster writes its newest format. Told again until that is OK. May be empty.
-  std::function<absl::Status()> on_newest_format;
+  // Reports the cluster's format when it changes, and again until it returns OK. May be empty.
+  std::function<absl::Status(int64_t format)> on_format;
   // Bytes left on the store's disk; empty: enough.
   std::function<int64_t()> free_bytes;
   // For rows that statements have no memory for; null: those fail.

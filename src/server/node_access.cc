@@ -47,7 +47,7 @@ std::vector<kv::NodeId> NodeAccess::Silent() const {
 std::vector<uint32_t> NodeAccess::NotUpdated() const {
   std::vector<uint32_t> nodes;
   for (const auto& [peer, status] : messenger_->Peers()) {
-    if (!status.alive || !status.reads_traces) nodes.push_back(peer.value());
+    if (!status.alive || !status.reads_newest_format) nodes.push_back(peer.value());
   }
   return nodes;
 }

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "console/console.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
 #include "net/etcd/server.h"
@@ -49,6 +50,13 @@ int64_t FreeBytes(const std::string& dir) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(dir, error);
   return error ? INT64_MAX : static_cast<int64_t>(space.available);
+}
+
+uint32_t StoreFormatOf(int64_t cluster_format) {
+  using kv::ClusterFormat;
+  if (kv::HasFormat(cluster_format, ClusterFormat::kPlacement)) return storage::kStoreFormatNewest;
+  if (kv::HasFormat(cluster_format, ClusterFormat::kTraces)) return storage::kStoreFormatOfTraces;
+  return storage::kStoreFormatVersion;
 }
 
 store::Tuning TuningOf(int64_t machine_bytes) {
@@ -250,7 +258,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   seams.collector = collector_.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
-  seams.on_newest_format = [this] { return RaiseStoreFormat(storage::kStoreFormatNewest); };
+  seams.on_format = [this](int64_t format) { return RaiseStoreFormat(StoreFormatOf(format)); };
   seams.on_replica = [this](raft::ReplicaId id) -> absl::Status {
     if (id == store::kSeveralReplicas)
       RETURN_IF_ERROR(RaiseStoreFormat(storage::kStoreFormatOfRanges));

@@ -15,6 +15,8 @@ enum class Feature : uint8_t {
   kCommitNews,     // CommittedRequest
   kSstsInLog,      // SSTs as Raft commands
   kIntentTraces,   // traces of intents that another transaction has resolved
+  kPlacement,      // the planner moves and merges ranges, and idle ranges are quiesced
+  kLeaderRepairs,  // the format is known to be older, so each leader repairs its own range
 };
 
 // Thread-safe.

@@ -14,9 +14,10 @@ enum class ClusterFormat : int64_t {
   kTableLocks = 3,     // locks of tables in all modes
   kSstsInLog = 4,      // files of the engine in Raft's log
   kTraces = 5,         // of intents that others have settled
+  kPlacement = 6,      // planned moves, merges and idle ranges; new kinds of tables and indexes
 };
 static_assert(static_cast<int64_t>(ClusterFormat::kFirst) == kFormat.lowest);
-static_assert(static_cast<int64_t>(ClusterFormat::kTraces) == kFormat.highest);
+static_assert(static_cast<int64_t>(ClusterFormat::kPlacement) == kFormat.highest);
 
 // Whether a cluster whose setting is `value` has come to `format`.
 constexpr bool HasFormat(int64_t value, ClusterFormat format) {

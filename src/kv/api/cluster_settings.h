@@ -53,21 +53,57 @@ inline constexpr ClusterSetting kRangeMaxSize = {
     .highest = 2'147'483'647,
     .description = "How much a range may hold before it is split in two."};
 
-// 1: what the first release reads. 2: several ranges. 3: locks of tables in all modes. 4: SSTs
-// in the logs. 5: traces of intents. New clusters begin with the newest; updated ones go on with
-// theirs until `steno cluster finalize`, so that there is a way back.
+// cluster_formats.h lists the values.
 inline constexpr ClusterSetting kFormat = {
     .index = 3,
     .name = "steno.format",
     .unit = "",
     .default_value = 1,
     .lowest = 1,
-    .highest = 5,
+    .highest = 6,
     .description =
         "The newest format that nodes may begin to write; steno cluster finalize raises it."};
 
-inline constexpr std::array kClusterSettings = {&kGcTtl, &kLogMinDuration, &kRangeMaxSize,
-                                                &kFormat};
+inline constexpr ClusterSetting kReplaceAfter = {
+    .index = 4,
+    .name = "steno.replace_after",
+    .unit = "ms",
+    .default_value = 300'000,
+    .lowest = 0,
+    .highest = 2'147'483'647,
+    .description =
+        "How long a node must be unreachable before its replicas are replaced; 0: never."};
+
+inline constexpr ClusterSetting kMergeAfter = {
+    .index = 5,
+    .name = "steno.merge_after",
+    .unit = "ms",
+    .default_value = 300'000,
+    .lowest = 0,
+    .highest = 2'147'483'647,
+    .description = "How long after a split or UNSPLIT small, idle ranges may be merged."};
+
+inline constexpr ClusterSetting kSnapshotRate = {
+    .index = 6,
+    .name = "steno.snapshot_rate",
+    .unit = "kB",
+    .default_value = 64 << 10,
+    .lowest = 64,
+    .highest = 2'147'483'647,
+    .description = "How much replica data a node receives per second, at most."};
+
+inline constexpr ClusterSetting kAuditInterval = {
+    .index = 7,
+    .name = "steno.audit_interval",
+    .unit = "ms",
+    .default_value = 86'400'000,
+    .lowest = 0,
+    .highest = 2'147'483'647,
+    .description = "How often the replicas of each range are compared; 0: never."};
+
+inline constexpr std::array kClusterSettings = {&kGcTtl,        &kLogMinDuration, &kRangeMaxSize,
+                                                &kFormat,       &kReplaceAfter,   &kMergeAfter,
+                                                &kSnapshotRate, &kAuditInterval};
 
 class ClusterSettings {
  public:

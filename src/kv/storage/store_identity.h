@@ -22,8 +22,9 @@ inline constexpr uint32_t kStoreFormatVersion = 1;
 // The same for a store that has held a part of the keys only: programs that know of one range would
 // answer for all of them.
 inline constexpr uint32_t kStoreFormatOfRanges = 2;
-// The same where the cluster writes all that this program can (kv/api/cluster_formats.h).
-inline constexpr uint32_t kStoreFormatNewest = 3;
+// The same once the cluster has format 5, and format 6 (kv/api/cluster_formats.h).
+inline constexpr uint32_t kStoreFormatOfTraces = 3;
+inline constexpr uint32_t kStoreFormatNewest = 4;
 
 struct StoreIdentity {
   std::string cluster_id;  // as text; not empty

@@ -111,7 +111,7 @@ struct PeerStatus {
   bool has_several_ranges = false;      // it can take part in them
   bool reads_sorted_rows = false;       // and SettleRequest
   bool reads_commit_news = false;       // CommittedRequest
-  bool reads_traces = false;            // of intents, and all else that this release writes
+  bool reads_newest_format = false;     // of kv/api/cluster_formats.h
   std::optional<cluster::Share> leads;  // as it said last
   // Whether to give it data.
   bool CanTakeWrites() const {

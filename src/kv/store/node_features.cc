@@ -15,6 +15,9 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kSortedRows:
     case kv::Feature::kSstsInLog:
       return kv::ClusterFormat::kSstsInLog;
+    case kv::Feature::kPlacement:
+    case kv::Feature::kLeaderRepairs:
+      return kv::ClusterFormat::kPlacement;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
       break;
@@ -40,14 +43,20 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
       return live_peers_have(&PeerStatus::reads_sorted_rows);
     case kv::Feature::kCommitNews:
       return live_peers_have(&PeerStatus::reads_commit_news);
+    case kv::Feature::kLeaderRepairs:
+      return true;
     case kv::Feature::kSstsInLog:
     case kv::Feature::kIntentTraces:
+    case kv::Feature::kPlacement:
       break;  // they rule out a downgrade
   }
   return false;
 }
 
 bool NodeFeatures::Has(kv::Feature feature) const {
+  if (feature == kv::Feature::kLeaderRepairs) {
+    return settings_->known() && !kv::HasFormat(*settings_, FormatThatIncludes(feature));
+  }
   return kv::HasFormat(*settings_, FormatThatIncludes(feature)) ||
          PeersAllow(feature, messenger_->Peers());
 }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/numbers.h"
 #include "base/check.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/session/cluster_view.h"
@@ -44,8 +45,10 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
   if (definition == nullptr) return errors::UndefinedSetting(alter.name);
   if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
   const std::string newest = std::to_string(kv::kFormat.highest);
-  if (definition->cluster == &kv::kFormat &&
-      (alter.values.size() != 1 || alter.values[0].text != newest)) {
+  // Scripts written for release 0.2 name its format.
+  const std::string previous = std::to_string(static_cast<int>(kv::ClusterFormat::kTraces));
+  const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
+  if (definition->cluster == &kv::kFormat && value != newest && value != previous) {
     // What is written already cannot be taken back.
     return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);
   }
@@ -70,12 +73,21 @@ SqlStatus CheckAllUpdated(const std::vector<Change>& changes, const SessionServi
       .WithHint("Update it first, or take it out by steno node decommission.");
 }
 
-Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, std::vector<Change> changes) {
+// Keeps the stored format if it is higher than the one in `changes`, and updates the change.
+Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, std::vector<Change>* changes) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ALTER SYSTEM"});
-  for (Change& change : changes) {
+  for (Change& change : *changes) {
     kv::Key key = kv::keys::Setting(change.setting->name);
+    if (change.setting == &kv::kFormat) {
+      CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
+      int64_t before = 0;
+      int64_t after = 0;
+      const bool lowers = absl::SimpleAtoi(stored.value.value_or(""), &before) &&
+                          absl::SimpleAtoi(change.value.value_or(""), &after) && after < before;
+      if (lowers) change.value = stored.value;
+    }
     if (change.value.has_value()) {
-      txn->Put(std::move(key), *std::move(change.value));
+      txn->Put(std::move(key), *change.value);
     } else {
       txn->Delete(std::move(key));
     }
@@ -90,10 +102,16 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunAlterSystem(const StatementCall*
   SqlStatus allowed = co_await CheckSuperuser("must be superuser to execute ALTER SYSTEM command");
   CO_RETURN_IF_ERROR(allowed);
   const auto& alter = ast::As<ast::AlterSystemStatement>(*run->statement->statement());
-  CO_ASSIGN_OR_RETURN(const std::vector<Change> changes, ChangesOf(alter));
+  CO_ASSIGN_OR_RETURN(std::vector<Change> changes, ChangesOf(alter));
   CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services_));
-  const auto written = co_await Write(services_->db, changes);
+  const std::optional<std::string> asked = changes[0].value;
+  const auto written = co_await Write(services_->db, &changes);
   if (!written.has_value()) co_return FromKvError(written.error());
+  if (changes[0].value != asked) {
+    Notice(
+        run->out, "NOTICE",
+        errors::Make("00000", "the cluster already has format " + changes[0].value.value_or("")));
+  }
   // The other nodes hear of it in a moment.
   for (const Change& change : changes) {
     if (services_->cluster_settings == nullptr) break;

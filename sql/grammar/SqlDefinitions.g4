@@ -317,6 +317,7 @@ alterRelation
     | rename=renameTail
     | K_SET K_SCHEMA schema=colId
     | split=SPLIT_AT IDENT points=valuesClause
+    | split=UNSPLIT (K_ALL | IDENT points=valuesClause)
     )
   ;
 

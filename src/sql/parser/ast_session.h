@@ -75,12 +75,13 @@ struct ShowStatement final : StatementNode<StatementKind::kShow> {
   std::string name;  // empty: ALL
 };
 
-// ALTER TABLE or INDEX .. SPLIT AT VALUES (..), (..).
+// ALTER TABLE or INDEX .. SPLIT AT VALUES (..), (..), UNSPLIT AT VALUES, or UNSPLIT ALL.
 struct SplitAtStatement final : StatementNode<StatementKind::kSplitAt> {
   ObjectType object = ObjectType::kTable;
   bool if_exists = false;
   QualifiedName name;
-  std::vector<ExprList> points;
+  bool unsplit = false;
+  std::vector<ExprList> points;  // empty: ALL
 };
 
 // SHOW RANGES, of a table or an index, or where there is no name of everything.

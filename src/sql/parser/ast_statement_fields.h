@@ -380,7 +380,8 @@ void Fields(const ShowStatement& n, V&& v) {
 }
 template <typename V>
 void Fields(const SplitAtStatement& n, V&& v) {
-  v("object", n.object), v("if-exists", n.if_exists), v("name", n.name), v("row", n.points);
+  v("object", n.object), v("if-exists", n.if_exists), v("name", n.name), v("unsplit", n.unsplit),
+      v("row", n.points);
 }
 template <typename V>
 void Fields(const ShowRangesStatement& n, V&& v) {

@@ -122,6 +122,8 @@ ast::StatementPtr TreeBuilder::SplitAt(P::AlterRelationContext* c, ast::ObjectTy
   node->if_exists = c->exists != nullptr;
   bool only = false;
   node->name = Relation(c->table, &only);
+  node->unsplit = Is(c->split, P::UNSPLIT);
+  if (c->points == nullptr) return node;
   for (auto* row : c->points->rows) node->points.push_back(Exprs(row->items));
   return node;
 }

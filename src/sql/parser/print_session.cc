@@ -173,7 +173,8 @@ void SqlPrinter::Node(const ast::SplitAtStatement& n) {
   const bool index = n.object == ast::ObjectType::kIndex;
   Add("ALTER ", index ? "INDEX " : "TABLE ", n.if_exists ? "IF EXISTS " : "");
   Name(n.name);
-  out_ += " SPLIT AT VALUES ";
+  out_ += n.unsplit ? " UNSPLIT " : " SPLIT ";
+  out_ += n.points.empty() ? "ALL" : "AT VALUES ";
   Join(n.points, [this](const ast::ExprList& point) {
     out_ += '(';
     Exprs(point);

@@ -28,6 +28,8 @@ class TokenPass {
         CountJoin(token);
       } else if (token.type == P::K_VALUES) {
         MarkSplit();
+      } else if (token.type == P::K_ALL) {
+        MarkUnsplitAll();
       } else {
         token.type = Rename(token.type);
       }
@@ -139,7 +141,17 @@ class TokenPass {
   void MarkSplit() {
     if (at_ < 2 || tokens_[at_ - 1].quoted || tokens_[at_ - 2].quoted) return;
     Lexeme& split = tokens_[at_ - 2];
-    if (split.value == "split" && tokens_[at_ - 1].value == "at") split.type = P::SPLIT_AT;
+    if (tokens_[at_ - 1].value != "at") return;
+    if (split.value == "split") split.type = P::SPLIT_AT;
+    if (split.value == "unsplit") split.type = P::UNSPLIT;
+  }
+
+  // UNSPLIT ALL, behind the name in ALTER TABLE or ALTER INDEX.
+  void MarkUnsplitAll() {
+    if (at_ < 4 || tokens_[at_ - 1].quoted || tokens_[at_ - 1].value != "unsplit") return;
+    size_t first = at_;
+    while (first > 0 && tokens_[first - 1].type != P::SEMI) --first;
+    if (tokens_[first].type == P::K_ALTER) tokens_[at_ - 1].type = P::UNSPLIT;
   }
 
   int Rename(int type) const;

@@ -141,6 +141,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSplitAt(const StatementCall* run
   const auto& split = ast::As<ast::SplitAtStatement>(*run->statement->statement());
   const bool of_index = split.object == ast::ObjectType::kIndex;
   const std::string tag = of_index ? "ALTER INDEX" : "ALTER TABLE";
+  if (split.unsplit) co_return errors::FeatureNotSupported("UNSPLIT is not supported");
   if (txn_.read_only()) co_return errors::ReadOnlyTransaction(tag);
   // It would stay where the transaction is rolled back.
   if (txn_.is_explicit() || !run->alone) co_return errors::ActiveTransaction(tag + " SPLIT AT");

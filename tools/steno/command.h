@@ -54,6 +54,7 @@ void AddCheckCommand(CLI::App& app, int* exit_code);
 void AddWorkloadCommand(CLI::App& app, int* exit_code);
 void AddNodeCommand(CLI::App& app, int* exit_code);
 void AddClusterCommand(CLI::App& app, int* exit_code);
+void AddDebugCommand(CLI::App& app, int* exit_code);
 void AddDemoCommand(CLI::App& app, int* exit_code);
 void AddSimCommand(CLI::App& app, int* exit_code);
 void AddCertCommand(CLI::App& app, int* exit_code);

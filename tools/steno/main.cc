@@ -56,6 +56,7 @@ int main(int argc, char** argv) {
   steno::tool::AddWorkloadCommand(app, &exit_code);
   steno::tool::AddNodeCommand(app, &exit_code);
   steno::tool::AddClusterCommand(app, &exit_code);
+  steno::tool::AddDebugCommand(app, &exit_code);
   steno::tool::AddDemoCommand(app, &exit_code);
   steno::tool::AddSimCommand(app, &exit_code);
   steno::tool::AddCertCommand(app, &exit_code);

@@ -1,6 +1,7 @@
 """steno import: files as people save them, into a table of a server."""
 
 import contextlib
+import gzip
 import pathlib
 import socket
 import subprocess
@@ -75,6 +76,24 @@ class ImportTest(unittest.TestCase):
         _, err = self.run_import("orders.csv", exit_code=1)
         self.assertIn('relation "orders" already exists', err)
         self.assertIn("--append", err)
+
+    def test_gzip(self) -> None:
+        packed = gzip.compress(b"a,b\n1,x\n") + gzip.compress(b"2,y\n")
+        (self.directory / "t.csv.gz").write_bytes(packed[:-4])
+        self.assertIn("truncated or corrupt", self.run_import("t.csv.gz", exit_code=1)[1])
+        (self.directory / "t.csv.gz").write_bytes(packed)
+        self.run_import("t.csv.gz")
+        self.run_import("-", "--table=t", "--append", stdin=gzip.compress(b"a,b\n3,z\n"))
+        self.assertEqual(self.sql("TABLE t"), "1|x\n2|y\n3|z\n")
+
+    def test_rewritten_text_is_shown_with_the_flag_that_keeps_it(self) -> None:
+        self.write("t.csv", "Members\nid,born\n1,31/12/45\n")
+        _, err = self.run_import("t.csv")
+        self.assertIn('line 1 is skipped as a title: "Members"', err)
+        self.assertIn('"31/12/45" is stored as "2045-12-31"; --text=born keeps it', err)
+        _, err = self.run_import("t.csv", "--table=orders", "--text=born")
+        self.assertNotIn("is stored as", err)
+        self.assertEqual(self.sql("TABLE orders"), "1|31/12/45\n")
 
     def test_dry_run_changes_nothing(self) -> None:
         self.write("t.csv", "a,b\n1,x\n2,y\n")

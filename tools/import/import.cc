@@ -50,6 +50,11 @@ std::string Describe(const tabular::Source& source) {
       layout.has_names ? fmt::format("names in line {}", layout.first_line) : "without names");
 }
 
+std::filesystem::path UncompressedName(const std::string& file) {
+  const std::filesystem::path path(file);
+  return path.extension() == ".gz" ? path.stem() : path;
+}
+
 // Adds up to positions, from which CopyProgress wants the differences.
 class Progress {
  public:
@@ -103,6 +108,7 @@ class Importer {
   shell::Connection connection_;
   RefusedRows refused_{name_};
   tabular::LineMap lines_;
+  tabular::Rewrites rewrites_{options_.append};
   std::string source_error_;
 };
 
@@ -128,13 +134,14 @@ int Importer::OpenSource() {
     if (!source_.question().has_value()) break;
     if (const int code = Decide({*source_.question()}); code != 0) return code;
   }
-  const std::string extension = std::filesystem::path(options_.file).extension().string();
+  const std::string extension = UncompressedName(options_.file).extension().string();
   const bool named_json = extension == ".json" || extension == ".jsonl" || extension == ".ndjson";
   if (named_json && !source_.is_json() && !options_.source.separator.has_value()) {
     return Fail("it does not begin with objects in JSON; --separator=, reads it as other text");
   }
   Remark(Describe(source_));
   if (!source_.doubt().empty()) Remark(source_.doubt());
+  for (const std::string& remark : source_.Remarks()) Remark(remark);
   return 0;
 }
 
@@ -211,13 +218,14 @@ bool Importer::SendRows() {
       .on_refused = [&](const tabular::Row& row,
                         const std::string& problem) { refused_.Add(row, problem); },
       .on_position = [&](size_t position) { progress.MoveTo(position); }};
-  source_error_ = CopyRows(source_, proposal_, events, &lines_);
+  source_error_ = CopyRows(source_, proposal_, events, &lines_, &rewrites_);
   return sending && source_error_.empty() && !stop();
 }
 
 int Importer::TryRows() {
   SendRows();
   refused_.Finish();
+  for (const std::string& rewrite : rewrites_.Describe()) Remark(rewrite);
   std::fputs(fmt::format("{} rows can be loaded, {} cannot\n", survey_.rows - refused_.count(),
                          refused_.count())
                  .c_str(),
@@ -269,6 +277,7 @@ int Importer::Load() {
   if (!source_error_.empty()) return Fail(source_error_);
   if (!unwritten.empty()) return Fail(unwritten);
   if (code == 0) {
+    for (const std::string& rewrite : rewrites_.Describe()) Remark(rewrite);
     std::fputs(fmt::format("{}: {} rows loaded\n", proposal_.table, survey_.rows - refused_.count())
                    .c_str(),
                stdout);
@@ -283,7 +292,7 @@ int Importer::Run() {
   if (const int code = LookAtSource(); code != 0) return code;
   proposal_.table = options_.table;
   if (proposal_.table.empty()) {
-    proposal_.table = tabular::MakeName(std::filesystem::path(options_.file).stem().string());
+    proposal_.table = tabular::MakeName(UncompressedName(options_.file).stem().string());
   }
   if (proposal_.table.empty()) return Fail("--table=NAME has to name the table");
   if (!options_.dry_run || options_.append) {

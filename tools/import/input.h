@@ -1,4 +1,4 @@
-// The bytes of a file, or of standard input.
+// The bytes of a file, or of standard input. Gzip data is decompressed.
 #pragma once
 
 #include <string>
@@ -18,6 +18,9 @@ class Input {
 
  private:
   std::string ReadAll(int file);
+  std::string Read(int file);
+  std::string Decompress();
+  void Unmap();
 
   std::string read_;
   void* mapped_ = nullptr;

@@ -40,7 +40,7 @@ std::string CheckSeparator(const std::string& text) {
 void AddFileFlags(CLI::App* command, ImportFlags* flags) {
   command
       ->add_option("file", flags->options.file,
-                   "CSV, TSV, JSON or JSON lines file; - reads standard input")
+                   "CSV, TSV, JSON or JSON lines file, optionally gzipped; - reads standard input")
       ->required();
   command->add_option("--encoding", flags->options.source.encoding,
                       "Character encoding of a non-Unicode file, such as windows-1252");
@@ -48,6 +48,10 @@ void AddFileFlags(CLI::App* command, ImportFlags* flags) {
       ->add_option("--separator", flags->separator,
                    "Field delimiter: one character, or tab, comma or semicolon")
       ->check(CheckSeparator, "");
+  command->add_flag("--verbatim", flags->options.source.verbatim,
+                    "Keep blanks and backslashes in unquoted text, and read \\N as text");
+  command->add_option("--member", flags->options.source.member,
+                      "The array to load, if the file is a JSON object with several");
   command->add_option("--header", flags->header, "Whether the file has a header row")
       ->check(CLI::IsMember({"on", "off"}));
   command

@@ -32,8 +32,9 @@ void AppendEscaped(std::string_view text, std::string* out) {
 }
 
 std::optional<std::string> NumberFor(const Column& column, char decimal, std::string_view text) {
+  std::optional<Measure> measure;
   if (!column.unit.empty()) {
-    const std::optional<Measure> measure = SplitUnit(text);
+    measure = SplitUnit(text);
     if (!measure.has_value() || measure->unit != column.unit) return std::nullopt;
     text = measure->number;
   }
@@ -53,13 +54,18 @@ std::optional<std::string> MomentFor(const Column& column, std::string_view text
   return std::move(moment->text);
 }
 
-bool IsText(const Column& column) {
-  const sql::TypeInfo* const type = sql::FindType(column.type.id);
-  return type != nullptr && type->category == sql::TypeCategory::kString;
+// The value as a query will show it.
+std::string Shown(const Column& column, const sql::Datum& datum, const std::string& value) {
+  if (column.type.id != sql::TypeId::kBool) {
+    const auto text = sql::TextOut(column.type, datum);
+    return text.has_value() ? *text : value;
+  }
+  return datum.as_bool() ? "true" : "false";
 }
 
 // Sets *value to the field as SQL writes it. What is wrong with it, or empty.
-std::string Convert(const Column& column, const Field& field, std::string* value) {
+std::string Convert(const Column& column, const Field& field, int64_t line, Rewrites* rewrites,
+                    std::string* value) {
   const std::string_view text = TrimValue(field.text);
   std::optional<std::string> read;
   if (HoldsNumbers(column)) {
@@ -67,7 +73,7 @@ std::string Convert(const Column& column, const Field& field, std::string* value
   } else if (HoldsMoments(column)) {
     read = MomentFor(column, text);
   } else {
-    read = IsText(column) ? field.text : std::string(text);
+    read = HoldsText(column) ? field.text : std::string(text);
   }
   if (!read.has_value()) {
     return fmt::format("\"{}\" is no {}", field.text, sql::FormatType(column.type));
@@ -75,21 +81,28 @@ std::string Convert(const Column& column, const Field& field, std::string* value
   *value = std::move(*read);
   // The server would say the same, and end the whole load.
   const bool any_text = column.type.id == sql::TypeId::kText;
-  if (any_text || sql::FindType(column.type.id) == nullptr) return {};
+  if (any_text || sql::FindType(column.type.id) == nullptr) {
+    rewrites->Compare(column, field, *value, line);
+    return {};
+  }
   const auto parsed = sql::TextIn(column.type, *value);
-  return parsed.has_value() ? std::string() : parsed.error().message;
+  if (!parsed.has_value()) return parsed.error().message;
+  if (rewrites->Wants(column))
+    rewrites->Compare(column, field, Shown(column, *parsed, *value), line);
+  return {};
 }
 
 bool IsMissing(const Column& column, const Field& field) {
   if (field.kind == Field::Kind::kMissing) return true;
-  if (IsText(column)) return false;  // "" is an empty text, as in PostgreSQL's CSV
+  if (HoldsText(column)) return false;  // "" is an empty text, as in PostgreSQL's CSV
   const std::string_view text = TrimValue(field.text);
   return text.empty() || MeansMissing(text);
 }
 
 }  // namespace
 
-std::string AppendRow(const Row& row, const Proposal& proposal, size_t width, std::string* out) {
+std::string AppendRow(const Row& row, const Proposal& proposal, size_t width, Rewrites* rewrites,
+                      std::string* out) {
   if (width > 0 && row.fields.size() != width) {
     return fmt::format("it has {} instead of {} fields", row.fields.size(), width);
   }
@@ -99,10 +112,14 @@ std::string AppendRow(const Row& row, const Proposal& proposal, size_t width, st
     if (&column != proposal.columns.data()) *out += '\t';
     // Objects may end before the last column.
     if (column.field >= row.fields.size() || IsMissing(column, row.fields[column.field])) {
+      if (column.field < row.fields.size()) {
+        rewrites->Compare(column, row.fields[column.field], std::nullopt, row.line);
+      }
       *out += "\\N";
       continue;
     }
-    const std::string problem = Convert(column, row.fields[column.field], &value);
+    const std::string problem =
+        Convert(column, row.fields[column.field], row.line, rewrites, &value);
     if (!problem.empty()) {
       out->resize(before);
       return fmt::format("column \"{}\": {}", column.called, problem);

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <optional>
 
+#include "base/utf8.h"
 #include "sql/types/json/json.h"
 #include "tabular/moment.h"
 #include "tabular/number.h"
@@ -74,6 +75,30 @@ bool MeansMissing(std::string_view text) {
          std::find(std::begin(kWords), std::end(kWords), Lower(text)) != std::end(kWords);
 }
 
+std::string Excerpt(std::string_view text) {
+  constexpr size_t kBytesMax = 60;
+  const std::string_view shown = utf8::Truncate(text, kBytesMax);
+  std::string out = "\"";
+  for (const char c : shown) {
+    if (static_cast<unsigned char>(c) >= ' ') {
+      out += c;
+    } else {
+      out += c == '\t' ? "<tab>" : c == '\n' ? "<LF>" : c == '\r' ? "<CR>" : "<control>";
+    }
+  }
+  return out + (shown.size() < text.size() ? "...\"" : "\"");
+}
+
+bool ColumnFacts::has_identifiers() const {
+  const auto most = [this](CodeShape shape) { return shaped(shape) * 2 > values_; };
+  return most(CodeShape::kAddress) || most(CodeShape::kLetter) ||
+         (shaped(CodeShape::kExponent) > 0 && !has_points_);
+}
+
+bool ColumnFacts::has_versions() const {
+  return shaped(CodeShape::kVersion) > 0 && !has_long_values_;
+}
+
 void ColumnFacts::Add(const Field& field, int64_t line) {
   const std::string_view text = TrimValue(field.text);
   if (text.empty()) {
@@ -87,6 +112,9 @@ void ColumnFacts::Add(const Field& field, int64_t line) {
   }
   ++values_;
   has_codes_ = has_codes_ || IsCode(text);
+  if (field.kind != Field::Kind::kNumber) ++shapes_[static_cast<size_t>(ShapeOf(text))];
+  has_points_ = has_points_ || text.find_first_of(".,") != std::string_view::npos;
+  has_long_values_ = has_long_values_ || text.size() > std::string_view("31.12.45").size();
   AddNumber(field, TakeUnit(text), line);
   AddMoment(text, line);
   AddWord(text, line);
@@ -180,13 +208,13 @@ bool ColumnFacts::ends_with_sum(int64_t line) const {
   return false;
 }
 
-std::string_view ColumnFacts::TakeUnit(std::string_view text) {
-  if (values_ > 1 && unit_.empty()) return text;
+std::string ColumnFacts::TakeUnit(std::string_view text) {
+  if (values_ > 1 && unit_.empty()) return std::string(text);
   const std::optional<Measure> measure = SplitUnit(text);
   const std::string_view unit = measure.has_value() ? measure->unit : std::string_view();
   if (values_ == 1) unit_ = unit;
   has_other_units_ = has_other_units_ || unit != unit_;
-  return measure.has_value() ? measure->number : text;
+  return measure.has_value() ? measure->number : std::string(text);
 }
 
 bool ColumnFacts::all_yes_or_no() const {

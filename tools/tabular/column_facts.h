@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tabular/number.h"
 #include "tabular/row.h"
 
 namespace steno::tabular {
@@ -49,6 +50,10 @@ class ColumnFacts {
   const Example& word_for_missing() const { return word_for_missing_; }
   // Digits that would lose something as numbers.
   bool has_codes() const { return has_codes_; }
+  // Whether the values are IP addresses or part numbers, although they can be read as numbers.
+  bool has_identifiers() const;
+  // Whether they are version numbers, although they can be read as dates.
+  bool has_versions() const;
   // Numbers without a fraction that fit into eight bytes, if they are read so.
   bool all_whole(Way way) const { return !has_fraction_[Index(way)]; }
   // Numbers that decimal point and comma make different ones.
@@ -75,7 +80,8 @@ class ColumnFacts {
   void AddNumber(const Field& field, std::string_view text, int64_t line);
   void AddMoment(std::string_view text, int64_t line);
   void AddWord(std::string_view text, int64_t line);
-  std::string_view TakeUnit(std::string_view text);
+  std::string TakeUnit(std::string_view text);
+  int64_t shaped(CodeShape shape) const { return shapes_[static_cast<size_t>(shape)]; }
 
   int64_t values_ = 0;
   std::array<int64_t, kWays> readable_{};
@@ -85,6 +91,9 @@ class ColumnFacts {
   Example decimal_matters_;
   Example order_matters_;
   bool has_codes_ = false;
+  std::array<int64_t, static_cast<size_t>(CodeShape::kLetter) + 1> shapes_{};
+  bool has_points_ = false;       // or decimal commas
+  bool has_long_values_ = false;  // longer than 31.12.45
   int64_t times_ = 0;
   int64_t zones_ = 0;
   bool ascends_ = true;
@@ -102,5 +111,7 @@ class ColumnFacts {
 std::string_view TrimValue(std::string_view text);
 // n/a, NULL, - and their kin.
 bool MeansMissing(std::string_view text);
+// The beginning of `text` in double quotes, on one line, for messages.
+std::string Excerpt(std::string_view text);
 
 }  // namespace steno::tabular

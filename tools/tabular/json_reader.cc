@@ -36,13 +36,16 @@ std::string Reason(const sql::SqlError& error) {
 
 }  // namespace
 
-JsonReader::JsonReader(std::string_view text) : text_(text) {
+JsonReader::JsonReader(std::string_view text, std::string_view member) : text_(text) {
   SkipBlanks();
   in_array_ = text_.substr(at_).starts_with('[');
   if (in_array_) {
     ++at_;
   } else {
-    EnterMember();
+    EnterMember(member);
+  }
+  if (!member.empty() && !in_member_) {
+    error_ = fmt::format("--member={}: the file has no array of objects with that name", member);
   }
 }
 
@@ -82,7 +85,7 @@ std::string_view JsonReader::TakeValue() {
   return text_.substr(begin, at_ - begin);
 }
 
-void JsonReader::EnterMember() {
+void JsonReader::EnterMember(std::string_view member) {
   const size_t begin = at_;
   const int64_t first_line = line_;
   const std::string_view whole = TakeValue();
@@ -92,13 +95,30 @@ void JsonReader::EnterMember() {
   line_ = first_line;
   const auto parsed = alone ? sql::ParseJson(whole) : sql::SqlResult<JsonValue>(JsonValue());
   if (!parsed.has_value() || parsed->kind != JsonValue::Kind::kObject) return;
-  const auto is_table = [](const sql::JsonMember& member) {
-    const std::vector<JsonValue>& items = member.second.items;
-    return !items.empty() && items[0].kind == JsonValue::Kind::kObject;
+  const auto is_table = [member](const sql::JsonMember& one) {
+    const std::vector<JsonValue>& items = one.second.items;
+    return !items.empty() && items[0].kind == JsonValue::Kind::kObject &&
+           (member.empty() || one.first == member);
   };
   const auto& members = parsed->members;
-  if (std::count_if(members.begin(), members.end(), is_table) != 1) return;
   const auto table = std::find_if(members.begin(), members.end(), is_table);
+  if (table == members.end()) return;
+  const bool several = std::count_if(members.begin(), members.end(), is_table) > 1;
+  std::vector<std::string_view> names;
+  for (const sql::JsonMember& one : members) {
+    if (is_table(one) == several) names.push_back(one.first);
+  }
+  if (several) {
+    remark_ =
+        fmt::format("the object is loaded as one row; --member=NAME loads one of its arrays: {}",
+                    fmt::join(names, ", "));
+    return;
+  }
+  if (!names.empty()) {
+    remark_ = fmt::format("the rows are in \"{}\"; these members are skipped: {}", table->first,
+                          fmt::join(names, ", "));
+  }
+  in_member_ = true;
   const size_t inside = static_cast<size_t>(table->second.source.data() - text_.data());
   line_ += std::count(text_.begin() + at_, text_.begin() + inside, '\n');
   at_ = inside + 1;
@@ -110,12 +130,28 @@ bool JsonReader::Fail(int64_t line, std::string_view what) {
   return false;
 }
 
+bool JsonReader::FindObject() {
+  for (;;) {
+    SkipBlanks();
+    if (at_ == text_.size()) return in_array_ && Fail(line_, "the array has no end");
+    if (!in_array_ || text_[at_] != ']') return true;
+    if (in_member_) return false;
+    ++at_;
+    SkipBlanks();
+    // Files that were concatenated have several arrays.
+    in_array_ = at_ < text_.size() && text_[at_] == '[';
+    if (in_array_) {
+      ++at_;
+    } else if (at_ < text_.size() && !text_.substr(at_).starts_with("```")) {
+      return Fail(line_, "unexpected text after the end of the array");
+    } else {
+      at_ = text_.size();
+    }
+  }
+}
+
 bool JsonReader::Next(Row* row) {
-  SkipBlanks();
-  if (!error_.empty()) return false;
-  if (at_ == text_.size()) return in_array_ && Fail(line_, "the array has no end");
-  if (in_array_ && text_[at_] == ']') return false;
-  if (!ReadObject(row)) return false;
+  if (!error_.empty() || !FindObject() || !ReadObject(row)) return false;
   SkipBlanks();
   const bool more = at_ < text_.size() && text_[at_] == ',';
   if (more) ++at_;

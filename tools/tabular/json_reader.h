@@ -17,7 +17,10 @@ namespace steno::tabular {
 class JsonReader final : public RowReader {
  public:
   // `text` outlives it.
-  explicit JsonReader(std::string_view text);
+  // `member` names the array to read if the text is one object; empty: its only array of objects.
+  JsonReader(std::string_view text, std::string_view member);
+  // For the user: which members of the outer object are not loaded. May be empty.
+  const std::string& remark() const { return remark_; }
   bool Next(Row* row) override;
   size_t position() const override { return at_; }
 
@@ -26,7 +29,9 @@ class JsonReader final : public RowReader {
   // Takes the value that begins here, whole.
   std::string_view TakeValue();
   // Goes into {"data": [...]}, if that is what the text is.
-  void EnterMember();
+  void EnterMember(std::string_view member);
+  // Moves past the ends of arrays. Returns false at the end of the rows.
+  bool FindObject();
   bool ReadObject(Row* row);
   bool Fail(int64_t line, std::string_view what);
 
@@ -34,6 +39,8 @@ class JsonReader final : public RowReader {
   size_t at_ = 0;
   int64_t line_ = 1;
   bool in_array_ = false;
+  bool in_member_ = false;
+  std::string remark_;
   std::map<std::string, size_t, std::less<>> places_;  // in names_
 };
 

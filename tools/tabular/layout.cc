@@ -1,9 +1,13 @@
 #include "tabular/layout.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <set>
 
+#include "tabular/column_facts.h"
 #include "tabular/moment.h"
 #include "tabular/number.h"
 
@@ -112,6 +116,40 @@ bool NamesWhatFollows(const std::vector<Row>& rows, size_t at, size_t width) {
       [](const Row& row) { return std::any_of(row.fields.begin(), row.fields.end(), &IsTyped); });
 }
 
+bool IsYear(const Field& field) {
+  constexpr int kFirstYear = 1900;
+  constexpr int kLastYear = 2100;
+  int year = 0;
+  const char* const end = field.text.data() + field.text.size();
+  return std::from_chars(field.text.data(), end, year).ptr == end && year >= kFirstYear &&
+         year <= kLastYear;
+}
+
+// Returns true if the row is a header by contrast with the rows below it: a column has a word above
+// numbers or dates, or several have years above other values. Such a header may repeat a name.
+bool ContrastsWithRowsBelow(const std::vector<Row>& rows, size_t at) {
+  const std::vector<Field>& fields = rows[at].fields;
+  size_t words = 0;
+  size_t years = 0;
+  for (size_t i = 0; i < fields.size(); ++i) {
+    const bool year = IsYear(fields[i]);
+    if (IsTyped(fields[i]) && !year) return false;
+    if (fields[i].text.empty() || MeansMissing(fields[i].text)) continue;
+    size_t values = 0;
+    size_t different = 0;
+    for (size_t below = at + 1; below < rows.size(); ++below) {
+      if (rows[below].fields.size() != fields.size()) continue;
+      const Field& field = rows[below].fields[i];
+      if (field.text.empty() || MeansMissing(field.text)) continue;
+      ++values;
+      different += IsTyped(field) && !(year && IsYear(field)) ? 1 : 0;
+    }
+    if (year && different < values) return false;
+    if (values > 0 && different == values) ++(year ? years : words);
+  }
+  return words > 0 || years > 1;
+}
+
 // The row with the names; the end of `rows` if there is none.
 size_t FindNames(const std::vector<Row>& rows, size_t width) {
   for (size_t i = 0; i < std::min(rows.size(), kRowsAboveMax); ++i) {
@@ -120,7 +158,10 @@ size_t FindNames(const std::vector<Row>& rows, size_t width) {
     const size_t filled = CountFilled(rows[i]);
     const bool sparse =
         filled * 2 < width || (filled * 2 == width && NamesWhatFollows(rows, i + 1, width));
-    if (rows[i].fields.size() == width && !sparse) break;
+    if (rows[i].fields.size() != width || sparse) continue;
+    const bool is_header =
+        filled == width && ContrastsWithRowsBelow(rows, i) && !NamesWhatFollows(rows, i + 1, width);
+    return is_header ? i : rows.size();
   }
   return rows.size();
 }
@@ -133,40 +174,98 @@ std::optional<char> SeparatorLine(std::string_view text) {
   return end == '\r' || end == '\n' ? std::optional(text[kBeginning.size()]) : std::nullopt;
 }
 
+// Returns true if the text is in COPY's format: a whole field is \N, and every other backslash
+// begins an escape that COPY writes. A path such as C:\Notes meets neither condition.
+bool HasCopyEscapes(std::string_view text) {
+  constexpr std::string_view kFieldEnds = "\t\r\n";
+  const auto ends_field = [&](size_t at) {
+    return at >= text.size() || kFieldEnds.find(text[at]) != std::string_view::npos;
+  };
+  bool has_null = false;
+  for (size_t at = 0; (at = text.find('\\', at)) != std::string_view::npos; at += 2) {
+    const char next = at + 1 < text.size() ? text[at + 1] : '\0';
+    if (next == 'N' && (at == 0 || ends_field(at - 1)) && ends_field(at + 2)) {
+      has_null = true;
+    } else if (std::string_view("bfnrtv\\").find(next) == std::string_view::npos) {
+      return false;
+    }
+  }
+  return has_null;
+}
+
+// Finds a header whose width differs from that of most rows, because these omit their empty last
+// fields or end with a separator. `first` is the first row of the usual width.
+std::optional<size_t> FindRaggedHeader(const std::vector<Row>& rows, size_t first, char separator) {
+  const size_t width = rows[first].fields.size();
+  const size_t names = FindNames(rows, width);
+  if (names < rows.size() && ContrastsWithRowsBelow(rows, names)) return std::nullopt;
+  const std::string prose = {separator, ' '};
+  const auto is_prose = [&](const Row& row) { return row.source.find(prose) != std::string::npos; };
+  for (size_t i = 0; i < first; ++i) {
+    const size_t own = rows[i].fields.size();
+    if (own < 2 || !LooksLikeNames(rows[i], own)) continue;
+    if (is_prose(rows[i]) && !is_prose(rows[first])) continue;
+    const bool adjacent = first == 1 && rows[i].line + 1 == rows[first].line;
+    if (own > width || (own + 1 == width && adjacent)) return i;
+  }
+  return std::nullopt;
+}
+
+// Returns the index of the table's first row, which may be its header.
+size_t FindTable(const std::vector<Row>& rows, std::optional<bool> has_names, Layout* layout) {
+  layout->width = UsualWidth(rows);
+  const auto is_usual = [&](const Row& row) { return row.fields.size() == layout->width; };
+  const auto first = static_cast<size_t>(std::ranges::find_if(rows, is_usual) - rows.begin());
+  if (has_names.value_or(true)) {
+    if (const auto header = FindRaggedHeader(rows, first, layout->dialect.separator)) {
+      const size_t own = rows[*header].fields.size();
+      const bool end_with_separator = std::ranges::all_of(
+          rows, [&](const Row& row) { return !is_usual(row) || row.fields.back().text.empty(); });
+      if (own > layout->width) {
+        layout->dialect.padded_width = own;
+        layout->remarks.emplace_back("fields that are missing at the end of a row are NULL");
+      }
+      if (own > layout->width || !end_with_separator) layout->width = own;
+      layout->has_names = true;
+      return *header;
+    }
+    const size_t names = FindNames(rows, layout->width);
+    layout->has_names = names < rows.size() || has_names.has_value();
+    if (names < rows.size()) return names;
+    if (layout->has_names) return first;
+  }
+  // Without a header, a row with several values is data, and is refused if its width is wrong.
+  const auto has_values = [&](const Row& row) { return is_usual(row) || CountFilled(row) > 1; };
+  return static_cast<size_t>(std::ranges::find_if(rows, has_values) - rows.begin());
+}
+
 }  // namespace
 
 Layout FindLayout(std::string_view text, std::optional<char> separator,
-                  std::optional<bool> has_names) {
+                  std::optional<bool> has_names, bool verbatim) {
   Layout layout;
   const std::optional<char> told = SeparatorLine(text);
   if (!separator.has_value()) separator = told;
   layout.dialect.separator = separator.has_value() ? *separator : FindSeparator(text);
   std::vector<Row> rows = ReadSample(text, layout.dialect);
-  if (rows.empty()) return layout;
-  // \N is COPY's own word for a missing value, and its files have escapes.
-  layout.dialect.escapes =
-      layout.dialect.separator == '\t' && std::any_of(rows.begin(), rows.end(), [](const Row& row) {
-        return row.source.find("\\N") != std::string_view::npos;
-      });
-  if (told.has_value()) rows.erase(rows.begin());
-  layout.skipped = told.has_value() ? 1 : 0;
-  layout.width = UsualWidth(rows);
-  const auto is_usual = [&](const Row& row) { return row.fields.size() == layout.width; };
-  const size_t first =
-      static_cast<size_t>(std::find_if(rows.begin(), rows.end(), is_usual) - rows.begin());
-  size_t begin = first;
-  if (has_names.value_or(true)) {
-    const size_t names = FindNames(rows, layout.width);
-    layout.has_names = names < rows.size() || has_names.has_value();
-    if (names < rows.size()) begin = names;
+  layout.dialect.verbatim = verbatim;
+  layout.dialect.escapes = !verbatim && layout.dialect.separator == '\t' && HasCopyEscapes(text);
+  if (told.has_value() && !rows.empty()) {
+    rows.erase(rows.begin());
+    layout.skipped = 1;
   }
-  layout.names.resize(layout.width);
-  if (begin == rows.size()) return layout;
+  if (rows.empty()) return layout;
+  const size_t begin = FindTable(rows, has_names, &layout);
+  for (size_t i = 0; i < begin; ++i) {
+    layout.remarks.push_back(
+        fmt::format("line {} is skipped as a title: {}", rows[i].line, Excerpt(rows[i].source)));
+  }
   layout.skipped += begin;
   layout.first_line = rows[begin].line;
-  for (size_t i = 0; layout.has_names && i < layout.width; ++i) {
-    layout.names[i] = rows[begin].fields[i].text;
+  if (layout.has_names) {
+    for (const Field& field : rows[begin].fields) layout.names.push_back(field.text);
   }
+  layout.names.resize(layout.width);
   return layout;
 }
 

@@ -20,10 +20,12 @@ struct Layout {
   bool has_names = false;
   std::vector<std::string> names;  // empty ones where there are none
   int64_t first_line = 0;          // of the table
+  // For the user: which lines are skipped, and whether short rows are padded.
+  std::vector<std::string> remarks;
 };
 
 // Looks at the first rows. `separator` and `has_names` are what is known already.
 Layout FindLayout(std::string_view text, std::optional<char> separator,
-                  std::optional<bool> has_names);
+                  std::optional<bool> has_names, bool verbatim);
 
 }  // namespace steno::tabular

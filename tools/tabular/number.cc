@@ -1,6 +1,7 @@
 #include "tabular/number.h"
 
 #include <algorithm>
+#include <cctype>
 
 #include "base/utf8.h"
 
@@ -115,6 +116,36 @@ bool IsCode(std::string_view text) {
   return text.empty() && (plus ? !digits.empty() : digits.size() > 1 && digits[0] == '0');
 }
 
+CodeShape ShapeOf(std::string_view text) {
+  constexpr size_t kAddressParts = 4;
+  constexpr size_t kVersionParts = 3;
+  std::string_view last = TakeDigits(&text);
+  if (last.empty() || text.empty()) return CodeShape::kNone;
+  if (std::isalpha(static_cast<unsigned char>(text[0])) != 0) {
+    if (text.size() == 1) return CodeShape::kLetter;
+    const bool exponent = text[0] == 'e' || text[0] == 'E';
+    text.remove_prefix(1);
+    TakeDigits(&text);
+    return exponent && text.empty() ? CodeShape::kExponent : CodeShape::kNone;
+  }
+  size_t parts = 1;
+  bool unpadded = false;
+  for (;; ++parts) {
+    if (last.empty() || last.size() > kGroup || (last.size() == kGroup && last > "255")) {
+      return CodeShape::kNone;
+    }
+    if (!text.starts_with('.')) break;
+    unpadded = unpadded || last.size() == 1;
+    text.remove_prefix(1);
+    last = TakeDigits(&text);
+  }
+  if (!text.empty()) return CodeShape::kNone;
+  if (parts == kAddressParts) return CodeShape::kAddress;
+  // 01.02.10 is a date, and 1.200.100 a number.
+  const bool version = parts == kVersionParts && unpadded && last.size() < kGroup;
+  return version ? CodeShape::kVersion : CodeShape::kNone;
+}
+
 std::optional<Measure> SplitUnit(std::string_view text) {
   constexpr size_t kUnitBytesMax = 8;
   const auto* const first = std::find_if(text.begin(), text.end(), IsDigit);
@@ -122,9 +153,12 @@ std::optional<Measure> SplitUnit(std::string_view text) {
   const auto* const last = std::find_if(text.rbegin(), text.rend(), IsDigit).base();
   std::string_view before(text.begin(), static_cast<size_t>(first - text.begin()));
   std::string_view behind(last, static_cast<size_t>(text.end() - last));
-  const bool minus = before.starts_with('-');
-  if (minus && behind.empty()) return std::nullopt;  // -$5 would lose its sign
-  if (minus) before.remove_prefix(1);
+  const bool minus = before.starts_with('-') || before.ends_with('-');  // -$5 or $-5
+  if (before.starts_with('-')) {
+    before.remove_prefix(1);
+  } else if (minus) {
+    before.remove_suffix(1);
+  }
   if (before.empty() == behind.empty()) return std::nullopt;
   std::string_view unit = before.empty() ? behind : before;
   while (unit.starts_with(' ')) unit.remove_prefix(1);
@@ -133,8 +167,7 @@ std::optional<Measure> SplitUnit(std::string_view text) {
   // Letters before digits make a code: A12.
   const bool letters = utf8::FirstCharacter(unit).size() == 1 && unit[0] != '$';
   if (!before.empty() && letters) return std::nullopt;
-  const size_t begin = minus ? 0 : static_cast<size_t>(first - text.begin());
-  return Measure{text.substr(begin, static_cast<size_t>(last - text.begin()) - begin), unit};
+  return Measure{(minus ? "-" : "") + std::string(first, last), unit};
 }
 
 }  // namespace steno::tabular

@@ -20,9 +20,19 @@ std::optional<Number> ReadNumber(std::string_view text, char decimal);
 // Digits that would lose something as a number: 007, +4930123.
 bool IsCode(std::string_view text);
 
+// The shapes of identifiers that can also be read as a number or a date.
+enum class CodeShape {
+  kNone,
+  kAddress,   // 192.168.100.101
+  kVersion,   // 1.2.10
+  kExponent,  // 12E3
+  kLetter,    // 12A
+};
+CodeShape ShapeOf(std::string_view text);
+
 // A number with the unit that stands before or behind it: "$12.50", "12 kg".
 struct Measure {
-  std::string_view number;
+  std::string number;
   std::string_view unit;
 };
 std::optional<Measure> SplitUnit(std::string_view text);

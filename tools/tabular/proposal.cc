@@ -19,7 +19,8 @@ using sql::TypeId;
 class Proposer {
  public:
   Proposer(const Survey& survey, const ProposalOptions& options)
-      : dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns),
+      : dates_told_(options.dates.has_value()),
+        dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns),
         decimal_(Way::kPointNumber, Way::kCommaNumber, DecimalTold(options), survey.columns) {}
 
   void SetDates(const ColumnFacts& facts, Column* column) {
@@ -52,6 +53,7 @@ class Proposer {
     }
   }
 
+  const bool dates_told_;
   const WayChooser dates_;
   const WayChooser decimal_;
   std::vector<Question> questions_;
@@ -68,7 +70,8 @@ void Proposer::SetType(const ColumnFacts& facts, Column* column) {
     type = TypeId::kBool;
   } else if (facts.All(Way::kUuid)) {
     type = TypeId::kUuid;
-  } else if (facts.has_codes()) {
+  } else if (facts.has_codes() || facts.has_identifiers() ||
+             (facts.has_versions() && !dates_told_)) {
     type = TypeId::kText;
   } else if (nearly(Way::kDayFirst, Way::kMonthFirst)) {
     // Some with a zone and some without are not points on one line.
@@ -126,6 +129,11 @@ bool HoldsNumbers(const Column& column) {
 bool HoldsMoments(const Column& column) {
   const sql::TypeInfo* const type = sql::FindType(column.type.id);
   return type != nullptr && type->category == sql::TypeCategory::kDateTime;
+}
+
+bool HoldsText(const Column& column) {
+  const sql::TypeInfo* const type = sql::FindType(column.type.id);
+  return type != nullptr && type->category == sql::TypeCategory::kString;
 }
 
 std::string ProposeTable(const Survey& survey, const ProposalOptions& options, Proposal* proposal) {

@@ -34,6 +34,7 @@ struct Column {
 // Whether its values are read as numbers, and as dates and times; all others go as they are.
 bool HoldsNumbers(const Column& column);
 bool HoldsMoments(const Column& column);
+bool HoldsText(const Column& column);
 
 struct Proposal {
   std::string table;

@@ -35,6 +35,7 @@ WayChooser::WayChooser(Way first, Way second, std::optional<Way> told,
   bool agree = true;
   for (const ColumnFacts& column : columns) {
     if (!column.NearlyAll(first) && !column.NearlyAll(second)) continue;
+    if (column.has_identifiers()) continue;
     const std::optional<Way> proven = ProvenBy(column);
     if (!proven.has_value()) continue;
     agree = agree && (!usual_.has_value() || *usual_ == *proven);

@@ -23,6 +23,8 @@ struct Field {
   };
   Kind kind = Kind::kMissing;
   std::string text;
+  // An unquoted field of delimited text as the file has it, with blanks and escapes; else empty.
+  std::string_view raw = {};
 };
 
 struct Row {

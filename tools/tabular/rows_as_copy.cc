@@ -23,13 +23,14 @@ int64_t LineMap::Find(int64_t copied) const {
 }
 
 std::string CopyRows(const Source& source, const Proposal& proposal, const RowEvents& events,
-                     LineMap* lines) {
+                     LineMap* lines, Rewrites* rewrites) {
   constexpr size_t kChunkBytes = 64 << 10;
   const std::unique_ptr<RowReader> reader = source.NewReader();
   const size_t width = source.is_json() ? 0 : source.layout().width;
   std::string text;
   for (Row row; reader->Next(&row);) {
-    const std::string problem = AppendRow(row, proposal, width, &text);
+    if (!source.is_json()) rewrites->CheckQuotes(row, source.layout().dialect.separator);
+    const std::string problem = AppendRow(row, proposal, width, rewrites, &text);
     if (problem.empty()) {
       lines->Add(row.line);
     } else {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tabular/proposal.h"
+#include "tabular/rewrites.h"
 #include "tabular/row.h"
 #include "tabular/source.h"
 
@@ -40,6 +41,6 @@ struct RowEvents {
 
 // The error that ended the source before its end, or empty.
 std::string CopyRows(const Source& source, const Proposal& proposal, const RowEvents& events,
-                     LineMap* lines);
+                     LineMap* lines, Rewrites* rewrites);
 
 }  // namespace steno::tabular

@@ -23,8 +23,10 @@ void Unescape(std::string_view text, std::string* out) {
       *out += text[i];
       continue;
     }
-    const char c = text[++i];
-    *out += c == 't' ? '\t' : c == 'n' ? '\n' : c == 'r' ? '\r' : c;
+    constexpr std::string_view kLetters = "bfnrtv";
+    constexpr std::string_view kControls = "\b\f\n\r\t\v";
+    const size_t letter = kLetters.find(text[++i]);
+    *out += letter == std::string_view::npos ? text[i] : kControls[letter];
   }
 }
 
@@ -40,6 +42,7 @@ bool SeparatedReader::Next(Row* row) {
   while (at_ < text_.size() && error_.empty()) {
     ReadRow(row);
     if (!error_.empty() || IsBlank(*row)) continue;
+    if (row->fields.size() < dialect_.padded_width) row->fields.resize(dialect_.padded_width);
     if (std::ranges::find(ignored_, row->line) == ignored_.end()) return true;
   }
   return false;
@@ -84,19 +87,13 @@ std::string_view SeparatedReader::TakePlain() {
 
 void SeparatedReader::ReadField(Field* field) {
   field->text.clear();
-  size_t next = at_;
-  while (next < text_.size() && IsBlankCharacter(text_[next]) &&
-         text_[next] != dialect_.separator) {
-    ++next;
-  }
-  if (next < text_.size() && text_[next] == '"') {
-    at_ = next;
-    ReadQuoted(field);
-    return;
-  }
-  const std::string_view plain = Trim(TakePlain());
-  field->kind = plain.empty() || plain == "\\N" ? Field::Kind::kMissing : Field::Kind::kPlain;
-  if (field->kind == Field::Kind::kMissing) return;
+  field->raw = {};
+  if (ReadQuoted(field)) return;
+  field->raw = TakePlain();
+  const std::string_view plain = dialect_.verbatim ? field->raw : Trim(field->raw);
+  const bool missing = plain.empty() || (plain == "\\N" && !dialect_.verbatim);
+  field->kind = missing ? Field::Kind::kMissing : Field::Kind::kPlain;
+  if (missing) return;
   if (dialect_.escapes) {
     Unescape(plain, &field->text);
   } else {
@@ -104,26 +101,39 @@ void SeparatedReader::ReadField(Field* field) {
   }
 }
 
-void SeparatedReader::ReadQuoted(Field* field) {
+bool SeparatedReader::ReadQuoted(Field* field) {
+  const size_t begin = at_;
+  size_t quote = at_;
+  while (quote < text_.size() && IsBlankCharacter(text_[quote]) &&
+         text_[quote] != dialect_.separator) {
+    ++quote;
+  }
+  if (quote == text_.size() || text_[quote] != '"') return false;
   field->kind = Field::Kind::kQuoted;
   const int64_t first_line = line_;
-  ++at_;
+  at_ = quote + 1;
   while (at_ < text_.size()) {
     if (TakeLineEnd(&field->text)) continue;
     const char c = text_[at_++];
-    if (c != '"') {
+    if (c != '"' || (at_ < text_.size() && text_[at_] == '"')) {
       field->text += c;
-    } else if (at_ < text_.size() && text_[at_] == '"') {
-      field->text += c;
-      ++at_;
-    } else {
-      // What follows a closed quote belongs to the field: "a" b.
-      const std::string_view rest = TakePlain();
-      if (!Trim(rest).empty()) field->text += rest;
-      return;
+      if (c == '"') ++at_;
+      continue;
     }
+    if (Trim(TakePlain()).empty()) return true;
+    if (line_ == first_line && !field->text.ends_with('\\')) {
+      at_ = begin;
+      field->text.clear();
+      return false;
+    }
+    error_ = fmt::format(
+        "line {}: the quote that opens here closes in the middle of a field in line {}; close it, "
+        "or write a quote inside quotes as \"\"",
+        first_line, line_);
+    return true;
   }
   error_ = fmt::format("line {}: the quote that begins here has no end", first_line);
+  return true;
 }
 
 }  // namespace steno::tabular

@@ -18,6 +18,10 @@ struct Dialect {
   char separator = ',';
   // \N is missing, and \t, \n and \\ stand for characters, as in COPY's text format.
   bool escapes = false;
+  // Unquoted fields keep their blanks and backslashes, and \N is text.
+  bool verbatim = false;
+  // Shorter rows are filled up to this width with missing values.
+  size_t padded_width = 0;
 };
 
 class SeparatedReader final : public RowReader {
@@ -34,7 +38,8 @@ class SeparatedReader final : public RowReader {
  private:
   void ReadRow(Row* row);
   void ReadField(Field* field);
-  void ReadQuoted(Field* field);
+  // Returns false, without moving, if the quote is part of an unquoted field, as in `"Big" box`.
+  bool ReadQuoted(Field* field);
   // The text up to the next separator or line end.
   std::string_view TakePlain();
   // Takes a line end, if there is one here, into `out` unless that is null.

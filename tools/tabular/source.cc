@@ -19,7 +19,7 @@ std::string DescribeOther(std::string_view bytes) {
   constexpr std::pair<std::string_view, const char*> kKinds[] = {
       {"PK\x03\x04", "it is a spreadsheet or an archive: save it as CSV"},
       {"\xd0\xcf\x11\xe0", "it is an old Excel file: save it as CSV"},
-      {"\x1f\x8b", "it is compressed: gunzip -c FILE | steno import - --table=NAME"},
+      {"\x28\xb5\x2f\xfd", "it is compressed: zstd -dc FILE | steno import - --table=NAME"},
       {"%PDF", "it is a PDF"},
       {"SQLite format 3", "it is an SQLite database: export its tables as CSV"}};
   for (const auto& [beginning, description] : kKinds) {
@@ -94,12 +94,22 @@ std::string Source::Open(std::string_view bytes, const SourceOptions& options) {
                        static_cast<unsigned char>(invalid[0]));
   }
   is_json_ = LooksLikeJson(text_);
-  if (!is_json_) layout_ = FindLayout(text_, options.separator, options.has_names);
+  member_ = options.member;
+  if (is_json_) return {};
+  if (!member_.empty()) return "--member applies only to JSON";
+  layout_ = FindLayout(text_, options.separator, options.has_names, options.verbatim);
   return {};
 }
 
+std::vector<std::string> Source::Remarks() const {
+  if (!is_json_) return layout_.remarks;
+  const JsonReader reader(text_, member_);
+  if (reader.remark().empty()) return {};
+  return {reader.remark()};
+}
+
 std::unique_ptr<RowReader> Source::NewReader() const {
-  if (is_json_) return std::make_unique<JsonReader>(text_);
+  if (is_json_) return std::make_unique<JsonReader>(text_, member_);
   auto reader =
       std::make_unique<SeparatedReader>(text_, layout_.dialect, layout_.names, ignored_lines_);
   Row above;

@@ -25,6 +25,8 @@ struct SourceOptions {
   std::string encoding;  // as iconv names it
   std::optional<char> separator;
   std::optional<bool> has_names;
+  bool verbatim = false;  // see Dialect
+  std::string member;     // see JsonReader
 };
 
 class Source {
@@ -49,6 +51,8 @@ class Source {
   // An old code page that was taken for the likeliest, with a line to see whether it is: empty
   // where there was no doubt.
   const std::string& doubt() const { return doubt_; }
+  // For the user: what is skipped or padded.
+  std::vector<std::string> Remarks() const;
 
  private:
   std::string FindEncoding(std::string_view* bytes);
@@ -57,6 +61,7 @@ class Source {
   std::string_view text_;  // UTF-8, in `decoded_` or where the file is
   std::string encoding_;
   std::string doubt_;
+  std::string member_;
   std::optional<Question> question_;
   bool is_json_ = false;
   Layout layout_;

@@ -1,9 +1,10 @@
 // Runs testdata/*.td, in input mode.
 //   import [as=ENCODING] [mark] [crlf] [encoding=E] [separator=S] [header=on|off]
 //          [decimal=point|comma] [dates=day-first|month-first] [key=(a, b)] [text=(a, b)]
-//          [total=on|off] [into=(name:oid, ...)]
+//          [total=on|off] [into=(name:oid, ...)] [verbatim] [member=NAME] [remarks]
 //     The input is a file: stored in ENCODING, with a byte-order mark, with CRLF. Prints how it is
-//     read, the questions, or the table, COPY's data and the rows that are refused.
+//     read, the questions, or the table, COPY's data and the rows that are refused; with
+//     `remarks` also what is skipped and rewritten.
 //   number decimal=point|comma | moment dates=day-first|month-first | name
 //     Each input line is a value; prints what is made of it.
 #include <fmt/format.h>
@@ -96,6 +97,9 @@ std::string Import(const datadriven::Command& command) {
   options.encoding = command.Arg("encoding", "");
   if (command.Has("separator")) options.separator = command.Arg("separator")[0];
   if (command.Has("header")) options.has_names = command.Arg("header") == "on";
+  options.verbatim = command.Flag("verbatim");
+  options.member = command.Arg("member", "");
+  const bool remarks = command.Flag("remarks");
   const std::string bytes = BytesOf(command);
   const ProposalOptions wishes = ProposalOptionsOf(command);
   const std::vector<ExistingColumn> existing = ExistingOf(command);
@@ -123,6 +127,7 @@ std::string Import(const datadriven::Command& command) {
   if (!proposal.questions.empty()) return out;
   if (existing.empty()) out += CreateStatements(proposal);
   LineMap lines;
+  Rewrites rewrites(!existing.empty());
   const std::string end = CopyRows(source, proposal,
                                    {.on_text =
                                         [&](std::string_view text) {
@@ -133,7 +138,10 @@ std::string Import(const datadriven::Command& command) {
                                         [&](const Row& row, const std::string& why) {
                                           out += fmt::format("line {}: {}\n", row.line, why);
                                         }},
-                                   &lines);
+                                   &lines, &rewrites);
+  for (const auto& said : {source.Remarks(), rewrites.Describe()}) {
+    if (remarks && !said.empty()) out += fmt::format("{}\n", fmt::join(said, "\n"));
+  }
   return end.empty() ? out : out + "error: " + end + "\n";
 }
 

@@ -1,0 +1,49 @@
+#include "tabular/rewrites.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace steno::tabular {
+
+void Rewrites::Compare(const Column& column, const Field& field,
+                       std::optional<std::string_view> stored, int64_t line) {
+  const bool is_text = HoldsText(column);
+  std::string_view original = field.raw.empty() ? field.text : field.raw;
+  if (!is_text) original = TrimValue(original);
+  const std::pair key(column.field, stored.has_value() ? kValue : kNull);
+  if (original == stored.value_or("") || examples_.contains(key)) return;
+  const bool by_reader = is_text || field.kind == Field::Kind::kMissing;
+  std::string remedy =
+      is_text ? "--verbatim keeps it"
+              : fmt::format("--text={}{} keeps it", column.name, by_reader ? " --verbatim" : "");
+  if (appends_ && column.type.id != sql::TypeId::kText) {
+    remedy = "the column's type is " + sql::FormatType(column.type);
+  }
+  examples_[key] =
+      fmt::format("line {}, column \"{}\": {} is stored as {}; {}", line, column.called,
+                  Excerpt(original), stored ? Excerpt(*stored) : "NULL", remedy);
+}
+
+void Rewrites::CheckQuotes(const Row& row, char separator) {
+  if (row.fields.size() < 2 || row.source.find('\n') == std::string_view::npos) return;
+  for (size_t i = 0; i < row.fields.size(); ++i) {
+    const std::string& text = row.fields[i].text;
+    const auto line_ends = static_cast<size_t>(std::ranges::count(text, '\n'));
+    const auto separators = static_cast<size_t>(std::ranges::count(text, separator));
+    if (line_ends == 0 || separators != line_ends * (row.fields.size() - 1)) continue;
+    examples_.try_emplace({i, kRows},
+                          fmt::format("line {}: a quoted value spans {} lines that look like rows; "
+                                      "check its quotes: {}",
+                                      row.line, line_ends + 1, Excerpt(text)));
+  }
+}
+
+std::vector<std::string> Rewrites::Describe() const {
+  std::vector<std::string> lines;
+  lines.reserve(examples_.size());
+  for (const auto& [key, text] : examples_) lines.push_back(text);
+  return lines;
+}
+
+}  // namespace steno::tabular

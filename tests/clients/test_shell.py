@@ -175,6 +175,58 @@ class ShellTest(unittest.TestCase):
         self.assertNotIn("22", ran.stdout)
         self.assertIn("division by zero", ran.stderr)
 
+    def test_conditions(self):
+        script = ("\\set on yes\n\\if :{?off}\nSELECT 1;\n\\echo no\n\\if junk\n\\endif\n"
+                  "\\elif :on\nSELECT 2;\n\\else\nSELECT 3;\n\\endif\n"
+                  "SELECT 4 -- comment\n\\if false\n+ 10;\n\\else\n+ 20\n\\endif\n;\n")
+        self.prints("2\n24\n", "-tA", stdin=script)
+        for script, error in (("\\if true\n", "closing \\endif"), ("\\else\n", "no matching \\if"),
+                              ("\\if perhaps\n", "not a Boolean"),
+                              ("\\if 1\n\\else\n\\elif 1\n", "after \\else")):
+            ran = self.shell(stdin=script)
+            self.assertEqual(3, ran.returncode)
+            self.assertIn(error, ran.stderr)
+
+    def test_relative_includes_and_the_last_error(self):
+        with tempfile.TemporaryDirectory() as directory:
+            pathlib.Path(directory, "a.sql").write_text("\\ir b.sql\n\\errverbose\n")
+            pathlib.Path(directory, "b.sql").write_text("SELECT 1 / 0;\n")
+            ran = self.shell("-v", "ON_ERROR_STOP=off", "-f", f"{directory}/a.sql")
+        self.assertIn("ERROR:  22012: division by zero", ran.stdout)
+
+    def test_definitions(self):
+        self.addCleanup(self.shell, "-c", "DROP SCHEMA defs CASCADE")
+        self.prints("", "-q", "-c", """CREATE SCHEMA defs; CREATE TYPE defs.mood AS ENUM ('ok', 'sad');
+            CREATE FUNCTION defs.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN new; END';
+            CREATE TABLE defs."T" (id int GENERATED ALWAYS AS IDENTITY (START 5) PRIMARY KEY,
+              n serial, name text COLLATE "C" UNIQUE DEFAULT 'x', m defs.mood NOT NULL,
+              up int REFERENCES defs."T", twice int GENERATED ALWAYS AS (n * 2) STORED);
+            ALTER TABLE defs."T" ADD CHECK (n > 0) NOT VALID; CREATE INDEX ON defs."T" (m) WHERE n > 1;
+            CREATE TRIGGER g BEFORE INSERT ON defs."T" FOR EACH ROW EXECUTE FUNCTION defs.f();
+            ALTER TABLE defs."T" ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON defs."T" USING (n > 2);
+            COMMENT ON COLUMN defs."T".n IS 'it''s n'; CREATE VIEW defs.v AS SELECT 1 AS one;
+            GRANT SELECT ON defs.v TO public""")
+        ddl = self.shell("-c", '\\ddl defs."T"').stdout
+        for part in ("START 5", "CREATE SEQUENCE", "OWNED BY", 'COLLATE "C"', "NOT VALID", "STORED",
+                     "REFERENCES", "CREATE INDEX", "CREATE TRIGGER", "ENABLE ROW", "POLICY", "it''s n"):
+            self.assertIn(part, ddl)
+        self.prints(ddl, "-q", stdin=f'DROP TABLE defs."T";\n{ddl}\\ddl defs."T"\n')
+        for line, part in (("\\sf defs.f", "RETURN new"), ("\\sf defs.f()", "RETURN new"),
+                           ("\\sv defs.v", "VIEW defs.v AS"), ("\\dT+ defs.*", "sad"),
+                           ("\\dp defs.v", "=r/"), ("\\dx", "plpgsql"), ("\\dt+ defs.*", "Size"),
+                           ('\\d defs."T"', "g BEFORE INSERT"), ('\\d+ defs."T"', "it's n"),
+                           ("\\d+ defs.v", "1 AS one"), ("\\df+ defs.f", "volatile"),
+                           ("\\dn+", "Owner"), ("\\l+", "Size"), ("\\du+", "Description")):
+            ran = self.shell("-c", line)
+            self.assertIn(part, ran.stdout, line + ran.stderr)
+        self.prints("2\n", "-qtA", stdin="\\ev defs.v\n;\nTABLE defs.v;\n", PSQL_EDITOR="sed -i s/1/2/")
+        for line in ("\\ddl", "\\ddl nothing", '\\sv defs."T"', "\\sf nothing"):
+            self.assertEqual(1, self.shell("-c", line).returncode, line)
+
+    @steno_only
+    def test_the_preamble_of_pg_dump_18(self):
+        self.prints("", "-q", stdin="\\restrict k\nSET transaction_timeout = 0;\n\\unrestrict k\n")
+
     def test_restricted_mode_of_a_dump(self):
         self.prints("1\nafter\n", "-qtA",
                     stdin="\\restrict k\nSELECT 1;\n\\unrestrict k\n\\echo after\n")

@@ -18,6 +18,15 @@ bool WithSystem(const BackslashCommand& command) {
   return command.name.find('S') != std::string::npos;
 }
 
+bool WithDetails(const BackslashCommand& command) {
+  return command.name.find('+') != std::string::npos;
+}
+
+// Further columns, for a command that ends with +.
+std::string_view Details(const CommandCall& call, std::string_view columns) {
+  return WithDetails(call.command) ? columns : "";
+}
+
 // Shows what `sql` gives under `title`; `nothing` is said where that is nothing, unless it is
 // empty.
 bool ShowList(const CommandCall& call, const std::string& sql, std::string title,
@@ -59,10 +68,13 @@ bool ListRelations(const CommandCall& call) {
   const std::string pattern = call.command.Argument(0);
   const std::string sql = fmt::format(
       "SELECT n.nspname AS \"Schema\", c.relname AS \"Name\", {} AS \"Type\", "
-      "pg_catalog.pg_get_userbyid(c.relowner) AS \"Owner\"{} "
+      "pg_catalog.pg_get_userbyid(c.relowner) AS \"Owner\"{}{} "
       "FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace{} "
       "WHERE c.relkind IN ({}){} ORDER BY 1, 2",
       kKindOfRelation, indexes ? ", t.relname AS \"Table\"" : "",
+      Details(call,
+              ", pg_size_pretty(pg_table_size(c.oid::regclass)) AS \"Size\", "
+              "obj_description(c.oid, 'pg_class') AS \"Description\""),
       indexes ? " JOIN pg_catalog.pg_index i ON i.indexrelid = c.oid "
                 "JOIN pg_catalog.pg_class t ON t.oid = i.indrelid"
               : "",
@@ -78,7 +90,8 @@ bool ListRelations(const CommandCall& call) {
 
 bool DescribeOrList(const CommandCall& call) {
   const std::string pattern = call.command.Argument(0);
-  return pattern.empty() ? ListRelations(call) : DescribeRelations(pattern, call.session);
+  return pattern.empty() ? ListRelations(call)
+                         : DescribeRelations(pattern, WithDetails(call.command), call.session);
 }
 
 // `AND ...` for the names that a pattern means; those of users where there is none.
@@ -103,9 +116,14 @@ bool ListFunctions(const CommandCall& call) {
       "pg_catalog.pg_get_function_result(p.oid) AS \"Result data type\", "
       "pg_catalog.pg_get_function_arguments(p.oid) AS \"Argument data types\", "
       "CASE p.prokind WHEN 'a' THEN 'agg' WHEN 'w' THEN 'window' WHEN 'p' THEN 'proc' "
-      "ELSE 'func' END AS \"Type\" "
+      "ELSE 'func' END AS \"Type\"{} "
       "FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace "
       "WHERE true{} ORDER BY 1, 2, 4",
+      Details(call,
+              ", CASE p.provolatile WHEN 'i' THEN 'immutable' WHEN 's' THEN 'stable' "
+              "ELSE 'volatile' END AS \"Volatility\", pg_get_userbyid(p.proowner) AS \"Owner\", "
+              "CASE WHEN p.prosecdef THEN 'definer' ELSE 'invoker' END AS \"Security\", "
+              "p.prosrc AS \"Source code\", obj_description(p.oid, 'pg_proc') AS \"Description\""),
       NameConditions(call, "p.proname"));
   return ShowList(
       call, sql, "List of functions",
@@ -131,22 +149,70 @@ bool ListRoles(const CommandCall& call) {
       "CASE WHEN r.rolbypassrls THEN 'Bypass RLS' END) AS \"Attributes\", "
       "ARRAY(SELECT b.rolname FROM pg_catalog.pg_auth_members m "
       "JOIN pg_catalog.pg_roles b ON m.roleid = b.oid WHERE m.member = r.oid ORDER BY 1) "
-      "AS \"Member of\" FROM pg_catalog.pg_roles r WHERE {} ORDER BY 1",
-      condition);
+      "AS \"Member of\"{} FROM pg_catalog.pg_roles r WHERE {} ORDER BY 1",
+      Details(call, ", shobj_description(r.oid, 'pg_authid') AS \"Description\""), condition);
   return ShowList(call, sql, "List of roles");
 }
 
 bool ListSchemas(const CommandCall& call) {
-  return ShowList(call,
-                  "SELECT n.nspname AS \"Name\" FROM pg_catalog.pg_namespace n "
+  return ShowList(
+      call,
+      fmt::format("SELECT n.nspname AS \"Name\"{} FROM pg_catalog.pg_namespace n "
                   "WHERE n.nspname NOT LIKE 'pg\\_%' AND n.nspname <> 'information_schema' "
                   "ORDER BY 1",
-                  "List of schemas");
+                  Details(call,
+                          ", pg_get_userbyid(n.nspowner) AS \"Owner\", "
+                          "array_to_string(n.nspacl, E'\\n') AS \"Access privileges\", "
+                          "obj_description(n.oid, 'pg_namespace') AS \"Description\"")),
+      "List of schemas");
 }
 
 bool ListDatabases(const CommandCall& call) {
-  return ShowList(call, "SELECT datname AS \"Name\" FROM pg_catalog.pg_database ORDER BY 1",
+  return ShowList(call,
+                  fmt::format("SELECT datname AS \"Name\"{} FROM pg_catalog.pg_database ORDER BY 1",
+                              Details(call,
+                                      ", pg_get_userbyid(datdba) AS \"Owner\", "
+                                      "CASE WHEN has_database_privilege(datname, 'CONNECT') THEN "
+                                      "pg_size_pretty(pg_database_size(datname)) END AS \"Size\", "
+                                      "shobj_description(oid, 'pg_database') AS \"Description\"")),
                   "List of databases");
+}
+
+bool ListTypes(const CommandCall& call) {
+  const std::string sql = fmt::format(
+      "SELECT n.nspname AS \"Schema\", format_type(t.oid, NULL) AS \"Name\"{}, "
+      "obj_description(t.oid, 'pg_type') AS \"Description\" "
+      "FROM pg_catalog.pg_type t JOIN pg_catalog.pg_namespace n ON n.oid = t.typnamespace "
+      "WHERE (t.typrelid = 0 OR t.typrelid IN (SELECT oid FROM pg_class WHERE relkind = 'c')) "
+      "AND t.oid NOT IN (SELECT typarray FROM pg_catalog.pg_type){} ORDER BY 1, 2",
+      Details(call,
+              ", (SELECT string_agg(enumlabel, E'\\n' ORDER BY enumsortorder) FROM pg_enum "
+              "WHERE enumtypid = t.oid) AS \"Elements\", pg_get_userbyid(t.typowner) AS \"Owner\""),
+      NameConditions(call, "t.typname"));
+  return ShowList(call, sql, "List of data types");
+}
+
+bool ListPrivileges(const CommandCall& call) {
+  const std::string sql = fmt::format(
+      "SELECT n.nspname AS \"Schema\", c.relname AS \"Name\", {} AS \"Type\", "
+      "array_to_string(c.relacl, E'\\n') AS \"Access privileges\", "
+      "(SELECT string_agg(attname || E':\\n  ' || array_to_string(attacl, E'\\n  '), E'\\n' "
+      "ORDER BY attnum) FROM pg_attribute WHERE attrelid = c.oid AND attacl IS NOT NULL) "
+      "AS \"Column privileges\", (SELECT string_agg(polname, E'\\n' ORDER BY polname) "
+      "FROM pg_policy WHERE polrelid = c.oid) AS \"Policies\" "
+      "FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace "
+      "WHERE c.relkind IN ('r', 'p', 'v', 'm', 'S'){} ORDER BY 1, 2",
+      kKindOfRelation, NameConditions(call, "c.relname"));
+  return ShowList(call, sql, "Access privileges");
+}
+
+bool ListExtensions(const CommandCall& call) {
+  const std::string sql = fmt::format(
+      "SELECT e.extname AS \"Name\", e.extversion AS \"Version\", n.nspname AS \"Schema\" "
+      "FROM pg_catalog.pg_extension e JOIN pg_catalog.pg_namespace n ON n.oid = e.extnamespace "
+      "WHERE true{} ORDER BY 1",
+      call.command.Argument(0).empty() ? "" : NameConditions(call, "e.extname"));
+  return ShowList(call, sql, "List of installed extensions");
 }
 
 constexpr CommandEntry kCatalogCommands[] = {
@@ -155,6 +221,9 @@ constexpr CommandEntry kCatalogCommands[] = {
     {"dt dv di ds dm", "\\dt \\dv \\di \\ds [PATTERN]", "tables, views, indexes, sequences",
      ListRelations},
     {"df", "\\df [PATTERN]", "functions", ListFunctions},
+    {"dT", "\\dT [PATTERN]", "data types", ListTypes},
+    {"dp z", "\\dp [PATTERN]", "privileges on tables, views and sequences", ListPrivileges},
+    {"dx", "\\dx [PATTERN]", "extensions", ListExtensions},
     {"du dg", "\\du [PATTERN]", "roles", ListRoles},
     {"dn", "\\dn", "schemas", ListSchemas},
     {"l list", "\\l", "databases", ListDatabases},

@@ -15,8 +15,10 @@ struct Section {
 };
 constexpr Section kSections[] = {
     {"Statements (they end with a semicolon)", StatementCommands},
-    {"Looking around (a PATTERN has * and ?; S adds what the system has)", CatalogCommands},
+    {"Looking around (a PATTERN has * and ?; S adds system objects, + details)", CatalogCommands},
+    {"Definitions", DefinitionCommands},
     {"Input and output", FileCommands},
+    {"Conditions", ConditionalCommands},
     {"Settings", SettingCommands},
     {"General", GeneralCommands},
 };
@@ -60,6 +62,11 @@ bool RunBackslash(const BackslashCommand& command, ShellSession* session,
     return session->Fail("backslash commands are restricted; only \\unrestrict is allowed");
   }
   const CommandEntry* entry = FindCommand(command.name);
+  if (!session->conditionals().active() && entry != ConditionalCommands().data()) return true;
+  if (const ExtraCommand& extra = session->extra_command();
+      extra.run && extra.name == command.name) {
+    return extra.run(command, session);
+  }
   if (entry == nullptr) entry = FindVariant(command.name);
   if (entry == nullptr) {
     return session->Fail(fmt::format("invalid command \\{}\nTry \\? for help.", command.name));

@@ -11,7 +11,7 @@ namespace steno::shell {
 // is no pattern.
 std::string RelationConditions(Connection* connection, const std::string& pattern);
 
-// False on an error, which it has written.
-bool DescribeRelations(const std::string& pattern, ShellSession* session);
+// `details` adds comments and the queries of views. False on an error, which it has written.
+bool DescribeRelations(const std::string& pattern, bool details, ShellSession* session);
 
 }  // namespace steno::shell

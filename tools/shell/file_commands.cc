@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 
 #include "shell/commands.h"
 #include "shell/session.h"
@@ -16,7 +17,9 @@ namespace {
 bool RunFile(const CommandCall& call) {
   const std::string path = call.command.Argument(0);
   if (path.empty()) return call.session->Fail("\\i: missing required argument");
-  return call.session->Include(path);
+  if (call.command.name == "i" || call.command.name == "include")
+    return call.session->Include(path);
+  return call.session->Include(std::filesystem::path(call.session->source()).parent_path() / path);
 }
 
 bool SendResultsTo(const CommandCall& call) {
@@ -75,6 +78,7 @@ bool ChangeDirectory(const CommandCall& call) {
 
 constexpr CommandEntry kFileCommands[] = {
     {"i include", "\\i FILE", "run a file", RunFile},
+    {"ir include_relative", "\\ir FILE", "the same, relative to the running script", RunFile},
     {"o out", "\\o [FILE]", "send results to FILE or |COMMAND, or back here", SendResultsTo},
     {"copy", "\\copy TABLE|(QUERY) from|to FILE [OPTIONS]",
      "load and unload; FILE may be stdin, stdout or program 'COMMAND'", Copy},

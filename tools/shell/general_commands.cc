@@ -1,5 +1,6 @@
 // The commands about the connection, help, and the end.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <iterator>
 #include <utility>
@@ -51,7 +52,46 @@ bool ShowSqlHelp(const CommandCall& call) {
 }
 
 bool ShowCommandHelp(const CommandCall& call) {
-  call.session->Show(CommandHelp());
+  call.session->Show(CommandHelp() + call.session->extra_command().help);
+  return true;
+}
+
+// Sends a SCRAM verifier, so that the password reaches neither the server nor the history.
+bool ChangePassword(const CommandCall& call) {
+  Connection& connection = call.session->connection();
+  const std::string role = call.command.Argument(0);
+  Table found;
+  std::string error;
+  const std::string name = role.empty() ? "current_user" : connection.Literal(role) + "::regrole";
+  if (!connection.Select(
+          fmt::format("SELECT rolname, quote_ident(rolname) FROM pg_catalog.pg_roles "
+                      "WHERE {} = {}",
+                      role.empty() ? "rolname" : "oid", name),
+          &found, &error) ||
+      found.rows.empty()) {
+    return call.session->Fail(error.empty() ? "\\password: the role does not exist" : error);
+  }
+  const std::string user = found.rows[0][0].value_or("");
+  const auto ask = [](const std::string& prompt) {
+    const char* const typed = getpass(prompt.c_str());
+    return std::string(typed == nullptr ? "" : typed);
+  };
+  const std::string password = ask(fmt::format("Enter new password for user \"{}\": ", user));
+  if (password != ask("Enter it again: ")) return call.session->Fail("Passwords didn't match.");
+  if (password.empty()) return call.session->Fail("\\password: the password is empty");
+  char* const verifier =
+      PQencryptPasswordConn(connection.raw(), password.c_str(), user.c_str(), "scram-sha-256");
+  if (verifier == nullptr) return call.session->Fail(PQerrorMessage(connection.raw()));
+  const std::string sql = fmt::format("ALTER ROLE {} PASSWORD {}", found.rows[0][1].value_or(""),
+                                      connection.Literal(verifier));
+  PQfreemem(verifier);
+  connection.Run(sql, [&](const Result& result) { error += PQresultErrorMessage(result.get()); });
+  return error.empty() || call.session->Fail(error);
+}
+
+bool ShowLastError(const CommandCall& call) {
+  const std::string& error = call.session->last_error();
+  call.session->output().Write(error.empty() ? "There is no previous error.\n" : error);
   return true;
 }
 
@@ -78,6 +118,8 @@ bool Unrestrict(const CommandCall& call) {
 constexpr CommandEntry kGeneralCommands[] = {
     {"c connect", "\\c [DATABASE|URL [USER]]", "connect again", Connect},
     {"conninfo", "\\conninfo", "this connection", TellConnection},
+    {"password", "\\password [ROLE]", "change a password without showing it", ChangePassword},
+    {"errverbose", "\\errverbose", "show the last error with all its fields", ShowLastError},
     {"restrict", "\\restrict KEY", "refuse backslash commands until \\unrestrict", Restrict},
     {"unrestrict", "\\unrestrict KEY", "allow them again", Unrestrict},
     {"h", "\\h [STATEMENT]", "what SQL there is", ShowSqlHelp},

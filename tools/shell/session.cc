@@ -74,13 +74,14 @@ bool ShellSession::RunCommand(const std::string& text) {
     StatementSplitter splitter = NewSplitter();
     return RunBackslash(ParseBackslash(std::string_view(text).substr(1), lookup_), this, &splitter);
   }
-  return RunSql(text);
+  return !conditionals_.active() || RunSql(text);
 }
 
 bool ShellSession::RunLines(LineSource* in, const std::string& source) {
   LineSource* const outer_script = std::exchange(script_, in);
   const std::string outer_source = std::exchange(source_, source);
   const int outer_line = std::exchange(line_, 0);
+  Conditionals outer_conditionals = std::exchange(conditionals_, {});
   StatementSplitter splitter = NewSplitter();
   bool stopped = false;
   const auto run = [&](const Piece& piece) {
@@ -104,6 +105,11 @@ bool ShellSession::RunLines(LineSource* in, const std::string& source) {
   if (!stopped && !quit_ && splitter.has_pending()) {
     run({Piece::Kind::kStatement, splitter.pending()});
   }
+  if (!stopped && !quit_ && !conditionals_.empty()) {
+    Fail("reached EOF without finding closing \\endif(s)");
+    stopped = variables_.IsOn("ON_ERROR_STOP");
+  }
+  conditionals_ = std::move(outer_conditionals);
   script_ = outer_script;
   source_ = outer_source;
   line_ = outer_line;
@@ -129,7 +135,10 @@ bool ShellSession::RunPiece(const Piece& piece, StatementSplitter* splitter) {
   if (piece.kind == Piece::Kind::kBackslash) {
     return RunBackslash(ParseBackslash(piece.text, lookup_), this, splitter);
   }
-  return RunSql(piece.text);
+  if (conditionals_.active()) return RunSql(piece.text);
+  if (interactive_ && script_ == nullptr)
+    Remark("query ignored; use \\endif to leave the \\if block");
+  return true;
 }
 
 bool ShellSession::Prepare(const std::string& sql, bool* savepoint) {
@@ -213,6 +222,11 @@ bool ShellSession::ShowResult(const Result& result, const OnRows& on_rows) {
       return GiveCopyOut();
     default:
       break;
+  }
+  if (char* const verbose =
+          PQresultVerboseErrorMessage(result.get(), PQERRORS_VERBOSE, PQSHOW_CONTEXT_ALWAYS)) {
+    last_error_ = verbose;
+    PQfreemem(verbose);
   }
   const std::string message = PQresultErrorMessage(result.get());
   return Fail(message.empty() ? PQerrorMessage(connection_.raw()) : message.c_str());

@@ -13,10 +13,12 @@
 #include <utility>
 
 #include "shell/backslash.h"
+#include "shell/conditionals.h"
 #include "shell/connection.h"
 #include "shell/line_source.h"
 #include "shell/output.h"
 #include "shell/print_settings.h"
+#include "shell/shell.h"
 #include "shell/statement_splitter.h"
 #include "shell/variables.h"
 
@@ -64,6 +66,13 @@ class ShellSession {
   Variables& variables() { return variables_; }
   PrintSettings& print() { return print_; }
   Output& output() { return output_; }
+  Conditionals& conditionals() { return conditionals_; }
+  const ExtraCommand& extra_command() const { return extra_command_; }
+  void set_extra_command(ExtraCommand command) { extra_command_ = std::move(command); }
+  // The path of the script that is running; empty outside of one.
+  const std::string& source() const { return source_; }
+  // The server's last error with all its fields; empty if there was none.
+  const std::string& last_error() const { return last_error_; }
   // The statement before the one that is being typed.
   const std::string& last_sql() const { return last_sql_; }
   void set_timing(bool on) { timing_ = on; }
@@ -104,7 +113,10 @@ class ShellSession {
   std::string source_;            // the script's name, for errors
   int line_ = 0;
   int include_depth_ = 0;
+  Conditionals conditionals_;  // each file has its own
+  ExtraCommand extra_command_;
   std::string last_sql_;
+  std::string last_error_;
   std::string restrict_key_;
   bool timing_ = false;
   bool quit_ = false;

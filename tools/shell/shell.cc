@@ -74,6 +74,7 @@ int RunShell(const ShellOptions& options) {
   std::setlocale(LC_CTYPE, "");
   std::signal(SIGPIPE, &IgnorePipe);
   ShellSession session;
+  session.set_extra_command(options.extra_command);
   if (!Apply(options, &session)) return kExitCommandFailed;
   ConnectionOptions connection = options.connection;
   connection.url = UrlOrDefault(options.connection.url);

@@ -7,11 +7,13 @@
 // backslash commands are psql's where they exist. docs/shell.md is its manual.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "shell/backslash.h"
 #include "shell/connection.h"
 
 namespace steno::shell {
@@ -20,6 +22,16 @@ struct ShellInput {
   enum class Kind { kCommand, kFile };
   Kind kind = Kind::kCommand;
   std::string text;  // what to run, or the path of the file ("-" for standard input)
+};
+
+class ShellSession;
+
+// A backslash command that the program around the shell adds.
+struct ExtraCommand {
+  std::string name;
+  std::string help;  // lines for \?
+  // Returns false after it has written an error.
+  std::function<bool(const BackslashCommand&, ShellSession*)> run;
 };
 
 struct ShellOptions {
@@ -36,6 +48,7 @@ struct ShellOptions {
   // As \pset and \set take them, in order.
   std::vector<std::pair<std::string, std::optional<std::string>>> print;
   std::vector<std::pair<std::string, std::string>> variables;
+  ExtraCommand extra_command;
 };
 
 // Gives the program's exit code: 0; 1 where a -c command failed; 2 where the server cannot be

@@ -182,8 +182,7 @@ std::string EditorCommand() {
 
 // \e [FILE]: edits FILE, or the statement in a file that goes. What comes back is read as if it was
 // typed, so that it runs if it ends with a semicolon.
-bool Edit(const CommandCall& call) {
-  std::string path = call.command.Argument(0);
+bool EditFile(const CommandCall& call, std::string path, const std::string& statement) {
   const bool temporary = path.empty();
   if (temporary) {
     const char* const directory = std::getenv("TMPDIR");
@@ -192,7 +191,7 @@ bool Edit(const CommandCall& call) {
     const int file = mkstemps(path.data(), kSuffixBytes);
     if (file < 0) return call.session->Fail(fmt::format("{}: cannot be written", path));
     close(file);
-    std::ofstream(path) << TakeStatement(call) << "\n";
+    std::ofstream(path) << statement << "\n";
   }
   std::string quoted = path;
   for (size_t at = 0; (at = quoted.find('\'', at)) != std::string::npos; at += 4) {
@@ -208,6 +207,11 @@ bool Edit(const CommandCall& call) {
   if (call.session->interactive()) call.session->Remark(text);
   call.splitter->Insert(text);
   return true;
+}
+
+bool Edit(const CommandCall& call) {
+  const std::string path = call.command.Argument(0);
+  return EditFile(call, path, path.empty() ? TakeStatement(call) : "");
 }
 
 bool PrintPending(const CommandCall& call) {
@@ -237,6 +241,11 @@ constexpr CommandEntry kStatementCommands[] = {
 };
 
 }  // namespace
+
+bool EditStatement(const CommandCall& call, const std::string& text) {
+  call.splitter->TakePending();
+  return EditFile(call, "", text);
+}
 
 std::span<const CommandEntry> StatementCommands() {
   return kStatementCommands;

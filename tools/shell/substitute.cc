@@ -27,6 +27,12 @@ bool IsIdentifierPart(char c) {
 
 std::optional<std::string> TakeVariable(std::string_view* in, const VariableLookup& variables) {
   if (!variables || in->size() < 2 || (*in)[0] != ':') return std::nullopt;
+  if (in->starts_with(":{?") && in->find('}') != std::string_view::npos) {
+    const size_t close = in->find('}');
+    const bool defined = variables(in->substr(3, close - 3)).has_value();
+    in->remove_prefix(close + 1);
+    return defined ? "TRUE" : "FALSE";
+  }
   const char quote = (*in)[1];
   const bool quoted = quote == '\'' || quote == '"';
   const size_t begin = quoted ? 2 : 1;

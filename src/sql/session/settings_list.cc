@@ -336,6 +336,7 @@ transaction_deferrable|bool||user|off|||
 transaction_isolation|enum||user|serializable|||serializable,repeatable read,read committed,\
 read uncommitted
 transaction_read_only|bool||user|off|||
+transaction_timeout|integer|ms|user|0|0|2147483647|
 transform_null_equals|bool||user|off|||
 unix_socket_directories|string||postmaster||||
 unix_socket_group|string||postmaster||||

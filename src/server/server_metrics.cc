@@ -1,4 +1,5 @@
 // The half of Server that Prometheus sees.
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,6 +9,7 @@
 #include <system_error>
 
 #include "net/tls/credentials.h"
+#include "net/tls/inspect.h"
 #include "server/file_budget.h"
 #include "server/machine_budget.h"
 #include "server/server_impl.h"
@@ -22,6 +24,13 @@ int64_t ResidentBytes() {
   int64_t size = 0;
   int64_t resident = 0;
   return file >> size >> resident ? resident * sysconf(_SC_PAGESIZE) : 0;
+}
+
+double CpuSeconds() {
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return static_cast<double>(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+         static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
 int64_t OpenFiles() {
@@ -205,6 +214,20 @@ void Server::Impl::AddProcessMetrics() {
       "When the node's certificate expires; 0: it has none.", [this]() -> double {
         return credentials_ == nullptr ? 0 : static_cast<double>(credentials_->ExpiresAtS());
       });
+  metrics_.AddCallback(
+      "steno_ca_certificate_expiry_timestamp_seconds",
+      "When the CA of the node's certificate expires; 0 without TLS.", [this]() -> double {
+        return credentials_ == nullptr ? 0
+                                       : static_cast<double>(credentials_->AuthorityExpiresAtS());
+      });
+  metrics_.AddCallback(
+      "steno_client_certificate_expiry_timestamp_seconds",
+      "The earliest expiry of a client certificate used in the past week; 0 if there is none.",
+      [this]() -> double {
+        return static_cast<double>(tls::EarliestClientExpiry(clock_.WallUs() / 1'000'000));
+      });
+  metrics_.AddCounterCallback("steno_process_cpu_seconds_total", "CPU time of the process.",
+                              CpuSeconds);
   metrics_.AddCallback(
       "steno_open_to_all",
       "1 if whoever reaches the node can read and change all data: --insecure, off "

@@ -1,5 +1,6 @@
 // steno cert: the certificates of a cluster, and of who talks to it.
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,13 +11,16 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <set>
 #include <sstream>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "absl/time/time.h"
 #include "base/status_macros.h"
 #include "net/tls/credentials.h"
+#include "net/tls/inspect.h"
 #include "net/tls/issue.h"
 #include "steno/command.h"
 
@@ -30,6 +34,7 @@ struct CertFlags {
   std::string dir = "certs";
   std::vector<std::string> names;  // of the node
   std::string role;
+  std::string file;  // to revoke
 };
 
 // A file that is there stays as it is: somebody relies on it.
@@ -102,10 +107,59 @@ absl::Status CreateForClient(const CertFlags& flags) {
   return Write(client, files.certificate, files.key);
 }
 
+absl::Status RevokeCertificate(const CertFlags& flags) {
+  ASSIGN_OR_RETURN(const tls::Issued ca, ReadAuthority(flags.dir));
+  std::ifstream in(flags.file);
+  if (!in.good()) return absl::NotFoundError(flags.file + " cannot be read");
+  std::stringstream certificate;
+  certificate << in.rdbuf();
+  const std::string path = tls::RevocationListOf(flags.dir + "/ca.crt");
+  ASSIGN_OR_RETURN(const std::string list,
+                   tls::Revoke(ca, certificate.str(), path, std::time(nullptr)));
+  // A node that shares the directory must not see half of the list.
+  const std::string part = absl::StrCat(path, ".", getpid());
+  RETURN_IF_ERROR(WriteNew(part, list, kPublic));
+  if (std::rename(part.c_str(), path.c_str()) != 0) {
+    return absl::InternalError(absl::StrCat(path, ": ", std::strerror(errno)));
+  }
+  std::printf("%s\n", path.c_str());
+  std::fprintf(stderr, "Copy this file into the certificate directory of every node.\n");
+  return absl::OkStatus();
+}
+
+absl::Status ListCertificates(const CertFlags& flags) {
+  std::set<std::filesystem::path> paths;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(flags.dir, error)) {
+    if (entry.path().extension() == ".crt") paths.insert(entry.path());
+  }
+  if (paths.empty()) return absl::NotFoundError(flags.dir + " has no certificates");
+  for (const std::filesystem::path& path : paths) {
+    const auto facts = tls::InspectFile(path, tls::RevocationListOf(path));
+    if (!facts.ok()) {
+      return absl::InvalidArgumentError(
+          absl::StrCat(path.string(), ": ", facts.status().message()));
+    }
+    const int64_t left_s = facts->expires_at_s - std::time(nullptr);
+    const char* const state = facts->revoked                  ? "revoked"
+                              : left_s < 0                    ? "expired"
+                              : left_s < tls::kExpiryWarningS ? "expires soon"
+                                                              : "valid";
+    const std::string kind = facts->is_authority ? "CA"
+                             : facts->is_node    ? "node"
+                                                 : "role " + facts->name;
+    fmt::print("{:<24} {:<16} {}  {}\n", path.filename().string(), kind,
+               absl::FormatTime("%Y-%m-%d", absl::FromUnixSeconds(facts->expires_at_s),
+                                absl::UTCTimeZone()),
+               state);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 void AddCertCommand(CLI::App& app, int* exit_code) {
-  CLI::App* cert = app.add_subcommand("cert", "Create TLS certificates");
+  CLI::App* cert = app.add_subcommand("cert", "Create, list and revoke TLS certificates");
   cert->require_subcommand(1);
   auto flags = std::make_shared<CertFlags>();
   const auto add = [&](const char* name, const char* help, absl::Status (*run)(const CertFlags&)) {
@@ -132,6 +186,11 @@ void AddCertCommand(CLI::App& app, int* exit_code) {
       CreateForClient)
       ->add_option("role", flags->role, "Role that the certificate logs in as")
       ->required();
+  add("revoke", "Add a certificate to the revocation list ca.crl; needs the CA's key",
+      RevokeCertificate)
+      ->add_option("file", flags->file, "Certificate to revoke")
+      ->required();
+  add("ls", "List the certificates with their expiry dates", ListCertificates);
 }
 
 }  // namespace steno::tool

@@ -2,12 +2,14 @@
 
 #include <cctype>
 #include <cstdio>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <utility>
 
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
+#include "net/tls/inspect.h"
 
 namespace steno::tool {
 
@@ -50,6 +52,16 @@ int HostFlags::Check() const {
     std::fprintf(stderr, "steno: %s cannot be read: steno cert create-client root makes it\n",
                  file.c_str());
     return kExitUsage;
+  }
+  for (const std::string& file : {files.authorities, files.certificate}) {
+    const auto facts = tls::InspectFile(file, /*revocation_list=*/"");
+    if (!facts.ok()) continue;  // --insecure, or the connection will report it
+    const int64_t left_s = facts->expires_at_s - std::time(nullptr);
+    if (left_s >= tls::kExpiryWarningS) continue;
+    constexpr int64_t kDayS = 86'400;
+    const std::string when =
+        left_s < 0 ? "has expired" : "expires in " + std::to_string(left_s / kDayS) + " days";
+    std::fprintf(stderr, "steno: warning: %s %s\n", file.c_str(), when.c_str());
   }
   return 0;
 }

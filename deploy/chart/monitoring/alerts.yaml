@@ -44,6 +44,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within two weeks"
+      - alert: StenoCaExpires
+        expr: min by (namespace, job) (steno_ca_certificate_expiry_timestamp_seconds > 0) - time() < 5184000
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The CA certificate expires within 60 days
+      - alert: StenoClientCertificateExpires
+        expr: min by (namespace, job) (steno_client_certificate_expiry_timestamp_seconds > 0) - time() < 1209600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A client certificate expires within two weeks; the nodes' logs name its role
       - alert: StenoOpenToAll
         expr: steno_open_to_all > 0
         for: 1h

@@ -64,6 +64,10 @@ class Wire {
     co_return co_await socket_->Write(bytes);
   }
   bool encrypted() const { return stream_ != nullptr; }
+  std::string certified_role() const {
+    if (stream_ == nullptr || stream_->ClientIsNode()) return "";
+    return stream_->ClientName().value_or("");
+  }
   const std::string& peer() const { return socket_->peer(); }
 
  private:
@@ -290,7 +294,8 @@ class Server::Impl {
             .origin = header(beast::field::origin),
             .cookie = header(beast::field::cookie),
             .peer = wire.peer(),
-            .encrypted = wire.encrypted()};
+            .encrypted = wire.encrypted(),
+            .certified_role = wire.certified_role()};
   }
 
   Task<Response> AnswerPage(Request request) {

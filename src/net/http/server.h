@@ -52,6 +52,8 @@ struct Request {
   std::string cookie;
   std::string peer;  // address and port
   bool encrypted = false;
+  // The role of the client's verified certificate, or empty: see tls::kAdministrationServerName.
+  std::string certified_role;
 };
 // Called on the executor's threads, several at a time.
 using PageHandler = std::function<Task<Response>(Request request)>;

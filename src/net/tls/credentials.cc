@@ -3,20 +3,21 @@
 #include <openssl/x509_vfy.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <ctime>
+#include <limits>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
 #include "base/status_macros.h"
-#include "net/tls/openssl.h"
+#include "net/tls/x509.h"
 
 namespace steno::tls {
 namespace {
 
 constexpr int64_t kLookEveryNs = 1'000'000'000;
-constexpr int64_t kWarnBeforeS = 30 * 86'400;
 constexpr unsigned char kProtocol[] = "\x0apostgresql";
 
 using OwnedStoreContext = std::unique_ptr<X509_STORE_CTX, Freed<X509_STORE_CTX_free>>;
@@ -29,7 +30,8 @@ bool Exists(const std::string& path) {
 // Differs once a file is another one, or was written to.
 std::string StateOf(const Files& paths) {
   std::string out;
-  for (const std::string& path : {paths.authorities, paths.certificate, paths.key}) {
+  for (const std::string& path :
+       {paths.authorities, paths.certificate, paths.key, RevocationListOf(paths.authorities)}) {
     struct stat found{};
     if (::stat(path.c_str(), &found) != 0) found = {};
     absl::StrAppend(&out, path, " ", found.st_ino, " ", found.st_size, " ", found.st_mtim.tv_sec,
@@ -50,8 +52,9 @@ absl::Status CheckKeyFile(const std::string& path) {
 }
 
 // Whether clients that know the authorities believe the certificate, but for the time: that passes
-// while a node runs, too, and who does not check it is served still.
-absl::Status CheckChain(SSL_CTX* context, const Files& paths) {
+// while a node runs, too, and who does not check it is served still. Returns when the first
+// authority of the chain expires.
+absl::StatusOr<int64_t> CheckChain(SSL_CTX* context, const Files& paths) {
   const OwnedStoreContext check(X509_STORE_CTX_new());
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, &chain);
@@ -61,16 +64,51 @@ absl::Status CheckChain(SSL_CTX* context, const Files& paths) {
   }
   X509_STORE_CTX_set_default(check.get(), "ssl_server");
   X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
-  if (X509_verify_cert(check.get()) == 1) return absl::OkStatus();
+  if (X509_verify_cert(check.get()) == 1) {
+    STACK_OF(X509)* const verified = X509_STORE_CTX_get0_chain(check.get());
+    const int count = sk_X509_num(verified);
+    int64_t expires_at_s = std::numeric_limits<int64_t>::max();
+    for (int i = std::min(1, count - 1); i < count; ++i) {
+      expires_at_s = std::min(expires_at_s, FactsOf(sk_X509_value(verified, i)).expires_at_s);
+    }
+    return expires_at_s;
+  }
   ERR_clear_error();
   return Wrong(paths.certificate,
                absl::StrCat("clients that trust ", paths.authorities, " do not trust it: ",
                             X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()))));
 }
 
-int64_t SecondsOf(const ASN1_TIME* time) {
-  std::tm parts{};
-  return ASN1_TIME_to_tm(time, &parts) == 1 ? timegm(&parts) : 0;
+// OpenSSL's own revocation check refuses every certificate if its authority has no list, or an
+// outdated one. Here a list only adds refusals, so that a forgotten one cannot stop the cluster.
+int VerifyPeer(X509_STORE_CTX* check, void*) {
+  if (X509_verify_cert(check) != 1) return 0;
+  STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(check);
+  bool revoked = false;
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    X509* const certificate = sk_X509_value(chain, i);
+    STACK_OF(X509_CRL)* const lists =
+        X509_STORE_CTX_get1_crls(check, X509_get_issuer_name(certificate));
+    for (int j = 0; j < sk_X509_CRL_num(lists); ++j) {
+      revoked = revoked || Revokes(sk_X509_CRL_value(lists, j), certificate);
+    }
+    sk_X509_CRL_pop_free(lists, X509_CRL_free);
+  }
+  if (revoked) {
+    X509_STORE_CTX_set_error(check, X509_V_ERR_CERT_REVOKED);
+    return 0;
+  }
+  NoteClientCertificate(FactsOf(sk_X509_value(chain, 0)), std::time(nullptr));
+  return 1;
+}
+
+int AskAdministratorsForCertificate(SSL* ssl, int*, void*) {
+  const char* const name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+  if (name == nullptr || std::string_view(name) != kAdministrationServerName) {
+    return SSL_TLSEXT_ERR_NOACK;
+  }
+  SSL_set_verify(ssl, SSL_get_verify_mode(ssl) | SSL_VERIFY_PEER, nullptr);
+  return SSL_TLSEXT_ERR_OK;
 }
 
 // Clients that begin with TLS at once say which protocol they mean.
@@ -93,6 +131,7 @@ void SetCommonOptions(SSL_CTX* context) {
   // One call takes a record with its header.
   SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_default_passwd_cb(context, NoPassword);
+  SSL_CTX_set_cert_verify_callback(context, VerifyPeer, nullptr);
 }
 
 void SetOptions(SSL_CTX* context) {
@@ -100,6 +139,7 @@ void SetOptions(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
   SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
+  SSL_CTX_set_tlsext_servername_callback(context, AskAdministratorsForCertificate);
   // A client is asked for a certificate, and may have none.
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
 }
@@ -121,6 +161,11 @@ absl::Status UseFiles(const Files& paths, SSL_CTX* context) {
   }
   if (SSL_CTX_use_PrivateKey_file(context, paths.key.c_str(), SSL_FILETYPE_PEM) != 1) {
     return Wrong(paths.key, absl::StrCat("no key of ", paths.certificate, ": ", TakeReason()));
+  }
+  ASSIGN_OR_RETURN(const auto lists, ReadRevocationLists(RevocationListOf(paths.authorities)));
+  for (const OwnedRevocationList& list : lists) {
+    if (X509_STORE_add_crl(SSL_CTX_get_cert_store(context), list.get()) == 1) continue;
+    return Wrong(RevocationListOf(paths.authorities), TakeReason());
   }
   return absl::OkStatus();
 }
@@ -152,13 +197,21 @@ absl::StatusOr<Credentials::Loaded> Credentials::Read(const std::string& dir) {
   SetOptions(context.get());
   RETURN_IF_ERROR(UseFiles(paths, context.get()));
   SSL_CTX_set_client_CA_list(context.get(), SSL_load_client_CA_file(paths.authorities.c_str()));
-  RETURN_IF_ERROR(CheckChain(context.get(), paths));
+  ASSIGN_OR_RETURN(const int64_t authority_expires_at_s, CheckChain(context.get(), paths));
   const std::shared_ptr<SSL_CTX> for_nodes(SSL_CTX_new(TLS_method()), SSL_CTX_free);
   if (for_nodes == nullptr) return absl::InternalError(TakeReason());
   SetOptionsForNodes(for_nodes.get());
   RETURN_IF_ERROR(UseFiles(paths, for_nodes.get()));
-  return Loaded{context, for_nodes,
-                SecondsOf(X509_get0_notAfter(SSL_CTX_get0_certificate(context.get())))};
+  ASSIGN_OR_RETURN(const CertificateFacts own,
+                   InspectFile(paths.certificate, RevocationListOf(paths.authorities)));
+  if (!own.is_node) {
+    LOG_WARN(
+        "tls: other nodes will refuse this node, because its certificate lacks the subject "
+        "alternative name URI:steno:node file={}",
+        paths.certificate);
+  }
+  if (own.revoked) LOG_WARN("tls: the node's certificate is revoked file={}", paths.certificate);
+  return Loaded{context, for_nodes, own.expires_at_s, authority_expires_at_s};
 }
 
 absl::StatusOr<std::unique_ptr<Credentials>> Credentials::Load(std::string dir,
@@ -169,9 +222,13 @@ absl::StatusOr<std::unique_ptr<Credentials>> Credentials::Load(std::string dir,
   ASSIGN_OR_RETURN(out->loaded_, Read(out->dir_));
   out->looked_ns_ = clock->MonotonicNs();
   if (const int64_t left_s = out->loaded_.expires_at_s - clock->WallUs() / 1'000'000;
-      left_s < kWarnBeforeS) {
+      left_s < kExpiryWarningS) {
     LOG_WARN("tls: the certificate expires soon, or has expired dir={} days={}", out->dir_,
              left_s / 86'400);
+  }
+  if (const int64_t left_s = out->loaded_.authority_expires_at_s - clock->WallUs() / 1'000'000;
+      left_s < kExpiryWarningS) {
+    LOG_WARN("tls: the CA certificate expires soon, or has expired days={}", left_s / 86'400);
   }
   return out;
 }
@@ -209,6 +266,12 @@ int64_t Credentials::ExpiresAtS() {
   absl::MutexLock lock(&mu_);
   Look();
   return loaded_.expires_at_s;
+}
+
+int64_t Credentials::AuthorityExpiresAtS() {
+  absl::MutexLock lock(&mu_);
+  Look();
+  return loaded_.authority_expires_at_s;
 }
 
 bool Credentials::IsFor(const std::string& host) {

@@ -4,6 +4,7 @@
 //   ca.crt                  the authorities, one or several
 //   node.crt, node.key      the node's, with what leads from it to an authority; or tls.crt and
 //                           tls.key, as Kubernetes has them
+//   ca.crl                  optional: revoked certificates, which no handshake accepts
 //
 // Whoever replaces these files has nothing to restart: they are looked at before a connection is
 // encrypted, at most once a second. What does not fit together, such as half of a renewal, is told
@@ -22,6 +23,10 @@
 struct ssl_ctx_st;  // OpenSSL's SSL_CTX
 
 namespace steno::tls {
+
+// The HTTP port asks for a client certificate only if the client names this server, because
+// browsers would show a dialogue.
+inline constexpr char kAdministrationServerName[] = "admin.steno.invalid";
 
 struct Files {
   std::string authorities;
@@ -45,12 +50,15 @@ class Credentials {
   bool IsFor(const std::string& host) ABSL_LOCKS_EXCLUDED(mu_);
   // When the node's certificate expires, in seconds since 1970.
   int64_t ExpiresAtS() ABSL_LOCKS_EXCLUDED(mu_);
+  // The same for the first to expire of the authorities that its certificate depends on.
+  int64_t AuthorityExpiresAtS() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   struct Loaded {
     std::shared_ptr<ssl_ctx_st> context;
     std::shared_ptr<ssl_ctx_st> for_nodes;
     int64_t expires_at_s = 0;
+    int64_t authority_expires_at_s = 0;
   };
   static absl::StatusOr<Loaded> Read(const std::string& dir);
 

@@ -12,7 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/status_macros.h"
-#include "net/tls/openssl.h"
+#include "net/tls/x509.h"
 
 namespace steno::tls {
 namespace {
@@ -89,22 +89,43 @@ bool AddExtension(X509* certificate, X509* issuer, int nid, const std::string& v
   return extension != nullptr && X509_add_ext(certificate, extension.get(), -1) == 1;
 }
 
+std::string TakeText(BIO* bio) {
+  char* data = nullptr;
+  const long size = BIO_get_mem_data(bio, &data);
+  std::string text(data, static_cast<size_t>(size));
+  BIO_reset(bio);
+  return text;
+}
+
+// Adds the certificate to the authority's list, and signs the list again.
+bool AddToList(const Authority& ca, X509* certificate, int64_t now_s, X509_CRL* list) {
+  using OwnedTime = std::unique_ptr<ASN1_TIME, Freed<ASN1_TIME_free>>;
+  const OwnedTime now(ASN1_TIME_set(nullptr, now_s - kBackdatedS));
+  if (!Revokes(list, certificate)) {
+    X509_REVOKED* const entry = X509_REVOKED_new();
+    if (X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(certificate)) != 1 ||
+        X509_REVOKED_set_revocationDate(entry, now.get()) != 1 ||
+        X509_CRL_add0_revoked(list, entry) != 1) {
+      X509_REVOKED_free(entry);
+      return false;
+    }
+  }
+  return X509_CRL_set_version(list, X509_CRL_VERSION_2) == 1 &&
+         X509_CRL_set_issuer_name(list, X509_get_subject_name(ca.certificate.get())) == 1 &&
+         X509_CRL_set1_lastUpdate(list, now.get()) == 1 &&
+         X509_CRL_set1_nextUpdate(list, X509_get0_notAfter(ca.certificate.get())) == 1 &&
+         X509_CRL_sort(list) == 1 && X509_CRL_sign(list, ca.key.get(), EVP_sha256()) != 0;
+}
+
 absl::StatusOr<Issued> ToPem(X509* certificate, EVP_PKEY* key) {
   const OwnedBio bio(BIO_new(BIO_s_mem()));
-  const auto take = [&] {
-    char* data = nullptr;
-    const long size = BIO_get_mem_data(bio.get(), &data);
-    std::string text(data, static_cast<size_t>(size));
-    BIO_reset(bio.get());
-    return text;
-  };
   Issued out;
   if (PEM_write_bio_X509(bio.get(), certificate) != 1) return Failed("write a certificate");
-  out.certificate = take();
+  out.certificate = TakeText(bio.get());
   if (PEM_write_bio_PrivateKey(bio.get(), key, nullptr, nullptr, 0, nullptr, nullptr) != 1) {
     return Failed("write a key");
   }
-  out.key = take();
+  out.key = TakeText(bio.get());
   return out;
 }
 
@@ -196,6 +217,32 @@ absl::StatusOr<Issued> IssueForClient(const Issued& ca, const std::string& role,
   if (role.empty()) return absl::InvalidArgumentError("a client needs the name of a role");
   return Issue({.common_name = role, .days = kCertificateDays, .extensions = Shown("clientAuth")},
                &authority, now_s);
+}
+
+absl::StatusOr<std::string> Revoke(const Issued& ca, const std::string& certificate,
+                                   const std::string& path, int64_t now_s) {
+  ASSIGN_OR_RETURN(const Authority authority, Parse(ca));
+  const OwnedCertificate revoked(
+      PEM_read_bio_X509(BioOf(certificate).get(), nullptr, NoPassword, nullptr));
+  if (revoked == nullptr || X509_verify(revoked.get(), authority.key.get()) != 1) {
+    ERR_clear_error();
+    return absl::InvalidArgumentError("it is not a certificate that this CA has issued");
+  }
+  if (X509_cmp(revoked.get(), authority.certificate.get()) == 0) {
+    return absl::InvalidArgumentError("the CA cannot revoke itself; rotate it instead");
+  }
+  ASSIGN_OR_RETURN(auto lists, ReadRevocationLists(path));
+  auto own = std::ranges::find_if(lists, [&](const OwnedRevocationList& list) {
+    return X509_CRL_verify(list.get(), authority.key.get()) == 1;
+  });
+  ERR_clear_error();
+  if (own == lists.end()) own = lists.emplace(lists.end(), X509_CRL_new());
+  if (!AddToList(authority, revoked.get(), now_s, own->get())) return Failed("sign the list");
+  const OwnedBio bio(BIO_new(BIO_s_mem()));
+  for (const OwnedRevocationList& list : lists) {
+    if (PEM_write_bio_X509_CRL(bio.get(), list.get()) != 1) return Failed("write the list");
+  }
+  return TakeText(bio.get());
 }
 
 }  // namespace steno::tls

@@ -33,5 +33,9 @@ absl::StatusOr<Issued> IssueForNode(const Issued& ca, const std::vector<std::str
 // Whoever has the key may log in as `role`. InvalidArgument as above, or where no certificate has
 // room for the name.
 absl::StatusOr<Issued> IssueForClient(const Issued& ca, const std::string& role, int64_t now_s);
+// Returns the contents of the revocation list at `path`, which need not exist, with `certificate`
+// added. Lists of other authorities are kept. InvalidArgument if `ca` has not issued it.
+absl::StatusOr<std::string> Revoke(const Issued& ca, const std::string& certificate,
+                                   const std::string& path, int64_t now_s);
 
 }  // namespace steno::tls

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "net/tls/openssl.h"
 #include "net/tls/wire.h"
+#include "net/tls/x509.h"
 
 namespace steno::tls {
 namespace {
@@ -194,19 +194,8 @@ std::optional<std::string> Stream::ClientName() const {
 }
 
 bool Stream::ClientIsNode() const {
-  const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
-  if (certificate == nullptr) return false;
-  const std::unique_ptr<GENERAL_NAMES, Freed<GENERAL_NAMES_free>> names(static_cast<GENERAL_NAMES*>(
-      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
-  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-    const GENERAL_NAME* const name = sk_GENERAL_NAME_value(names.get(), i);
-    if (name->type != GEN_URI) continue;
-    const ASN1_IA5STRING* const uri = name->d.uniformResourceIdentifier;
-    const std::string_view text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)),
-                                static_cast<size_t>(ASN1_STRING_length(uri)));
-    if (text == kNodeUri) return true;
-  }
-  return false;
+  X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
+  return certificate != nullptr && FactsOf(certificate).is_node;
 }
 
 bool Stream::ProtocolAgreed() const {

@@ -1,0 +1,141 @@
+#include "net/tls/inspect.h"
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/synchronization/mutex.h"
+#include "base/log.h"
+#include "base/status_macros.h"
+#include "net/tls/x509.h"
+
+namespace steno::tls {
+namespace {
+
+constexpr int64_t kSecondsPerDay = 86'400;
+
+struct SeenClients {
+  struct Client {
+    int64_t expires_at_s = 0;
+    int64_t seen_s = 0;
+    int64_t warned_s = 0;
+  };
+  absl::Mutex mu;
+  std::map<std::string, Client> by_name ABSL_GUARDED_BY(mu);
+};
+
+SeenClients& ClientsOfProcess() {
+  static auto* const clients = new SeenClients();
+  return *clients;
+}
+
+bool HasNodeUri(X509* certificate) {
+  const std::unique_ptr<GENERAL_NAMES, Freed<GENERAL_NAMES_free>> names(static_cast<GENERAL_NAMES*>(
+      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    const GENERAL_NAME* const name = sk_GENERAL_NAME_value(names.get(), i);
+    if (name->type != GEN_URI) continue;
+    const ASN1_IA5STRING* const uri = name->d.uniformResourceIdentifier;
+    const std::string_view text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)),
+                                static_cast<size_t>(ASN1_STRING_length(uri)));
+    if (text == kNodeUri) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+CertificateFacts FactsOf(X509* certificate) {
+  constexpr int kNameBytesMax = 256;
+  char name[kNameBytesMax] = "";
+  X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name,
+                            kNameBytesMax);
+  std::tm expiry{};
+  const bool dated = ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &expiry) == 1;
+  return {.name = name,
+          .is_node = HasNodeUri(certificate),
+          .is_authority = X509_check_ca(certificate) != 0,
+          .expires_at_s = dated ? timegm(&expiry) : 0};
+}
+
+absl::StatusOr<std::vector<OwnedRevocationList>> ReadRevocationLists(const std::string& path) {
+  std::vector<OwnedRevocationList> lists;
+  std::error_code error;
+  if (!std::filesystem::exists(path, error) && !error) return lists;
+  const OwnedBio file(BIO_new_file(path.c_str(), "r"));
+  while (file != nullptr) {
+    OwnedRevocationList list(PEM_read_bio_X509_CRL(file.get(), nullptr, NoPassword, nullptr));
+    if (list == nullptr) break;
+    lists.push_back(std::move(list));
+  }
+  const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  const std::string reason = TakeReason();
+  if (at_end && !lists.empty()) return lists;
+  return absl::InvalidArgumentError(absl::StrCat(path, ": not a revocation list in PEM: ", reason));
+}
+
+bool Revokes(X509_CRL* list, X509* certificate) {
+  X509_REVOKED* entry = nullptr;
+  return X509_CRL_get0_by_cert(list, &entry, certificate) == 1;
+}
+
+std::string RevocationListOf(const std::string& authorities) {
+  return std::filesystem::path(authorities).replace_filename("ca.crl");
+}
+
+absl::StatusOr<CertificateFacts> Inspect(std::string_view pem, const std::string& revocation_list) {
+  const OwnedCertificate certificate(
+      PEM_read_bio_X509(BioOf(pem).get(), nullptr, NoPassword, nullptr));
+  if (certificate == nullptr) {
+    return absl::InvalidArgumentError(absl::StrCat("not a certificate in PEM: ", TakeReason()));
+  }
+  CertificateFacts facts = FactsOf(certificate.get());
+  ASSIGN_OR_RETURN(const auto lists, ReadRevocationLists(revocation_list));
+  facts.revoked = std::ranges::any_of(lists, [&](const OwnedRevocationList& list) {
+    return Revokes(list.get(), certificate.get());
+  });
+  return facts;
+}
+
+absl::StatusOr<CertificateFacts> InspectFile(const std::string& path,
+                                             const std::string& revocation_list) {
+  std::stringstream contents;
+  contents << std::ifstream(path).rdbuf();
+  return Inspect(contents.str(), revocation_list);
+}
+
+void NoteClientCertificate(const CertificateFacts& facts, int64_t now_s) {
+  constexpr size_t kClientsMax = 10'000;
+  if (facts.is_node) return;
+  SeenClients& clients = ClientsOfProcess();
+  absl::MutexLock lock(&clients.mu);
+  if (clients.by_name.size() >= kClientsMax && !clients.by_name.contains(facts.name)) return;
+  SeenClients::Client& client = clients.by_name[facts.name];
+  client.expires_at_s = facts.expires_at_s;
+  client.seen_s = now_s;
+  const int64_t left_s = facts.expires_at_s - now_s;
+  if (left_s >= kExpiryWarningS || now_s - client.warned_s < kSecondsPerDay) return;
+  client.warned_s = now_s;
+  LOG_WARN("tls: a client certificate expires soon days={} user={}", left_s / kSecondsPerDay,
+           absl::CEscape(facts.name));
+}
+
+int64_t EarliestClientExpiry(int64_t now_s) {
+  constexpr int64_t kRememberS = 7 * kSecondsPerDay;
+  SeenClients& clients = ClientsOfProcess();
+  absl::MutexLock lock(&clients.mu);
+  std::erase_if(clients.by_name,
+                [&](const auto& one) { return now_s - one.second.seen_s > kRememberS; });
+  int64_t earliest = 0;
+  for (const auto& [name, client] : clients.by_name) {
+    if (earliest == 0 || client.expires_at_s < earliest) earliest = client.expires_at_s;
+  }
+  return earliest;
+}
+
+}  // namespace steno::tls

@@ -28,7 +28,7 @@ set(CPACK_PACKAGE_DESCRIPTION
 whichever machine, serializable and durable. psql and the drivers of
 PostgreSQL are its clients.
 .
-`steno demo` shows a cluster in one process; steno.service runs a node.")
+`steno demo` starts a temporary cluster; steno.service runs a node.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_PACKAGE_SECTION database)

@@ -50,6 +50,12 @@ backup:
   # A Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for stores that are not
   # Amazon's, AWS_ENDPOINT_URL.
   secret: ""
+  # Instead of keys: an existing ServiceAccount that is bound to a role by web identity (IRSA) or by
+  # EKS Pod Identity.
+  serviceAccount: ""
+  # How far back restore points are kept, such as 30d. The full backups' job deletes the older ones.
+  # "": for ever.
+  keep: ""
   # When: all data, and what has changed since. Any time between two can be restored as long as the
   # latter come more often than each steno.gc_ttl. "": never.
   full: "17 3 * * *"

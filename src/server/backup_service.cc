@@ -69,7 +69,7 @@ bool IsRestored(kv::KeyView key) {
   const kv::Key nodes = kv::keys::IdCounter("node");
   const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
   if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
-      key == txn::BackupFenceKey()) {
+      key == sql::BackedUpToKey() || key == txn::BackupFenceKey()) {
     return false;
   }
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
@@ -214,7 +214,7 @@ Task<void> BackupService::Expire() {
 Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery query) {
   rpc::ExportAnswer answer{.upto = query.upto, .settled = {}, .page = {}};
   if (query.span.start == kv::keys::kGlobalMax) {
-    co_await NoteLast(clock_->WallUs() / kUsPerS);
+    co_await NoteLast(clock_->WallUs() / kUsPerS, query.upto);
     co_return answer;
   }
   if (answer.upto.empty()) {
@@ -234,9 +234,10 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   co_return answer;
 }
 
-Task<void> BackupService::NoteLast(int64_t now_s) {
+Task<void> BackupService::NoteLast(int64_t now_s, kv::Timestamp upto) {
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "backup"});
   txn->Put(LastBackupKey(), std::to_string(now_s));
+  txn->Put(sql::BackedUpToKey(), std::to_string(upto.wall_us()));
   // Where it fails the next backup notes it.
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) last_s_.store(now_s, std::memory_order_relaxed);

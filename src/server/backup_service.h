@@ -98,7 +98,7 @@ class BackupService {
   // Rows that are dropped meanwhile are not cleared for a while.
   Task<void> Hold();
   Task<void> LookForLast();
-  Task<void> NoteLast(int64_t now_s);
+  Task<void> NoteLast(int64_t now_s, kv::Timestamp upto);
   // Ends what nobody uses any more. Runs as long as there is anything.
   Task<void> Expire();
 

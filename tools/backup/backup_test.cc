@@ -11,8 +11,10 @@
 #include <string>
 #include <utility>
 
+#include "absl/synchronization/mutex.h"
 #include "backup/chain.h"
 #include "backup/restore.h"
+#include "backup/retention.h"
 #include "backup/take.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
@@ -56,7 +58,8 @@ class FakeCluster {
     }
     answer.page.cleared = cleared;
     int keys = 0;
-    for (auto it = versions_.lower_bound(query.span.start); it != versions_.end(); ++it) {
+    for (auto it = versions_.lower_bound(query.span.start);
+         it != versions_.lower_bound(query.span.end); ++it) {
       if (keys++ == kKeysInPage) {
         answer.page.resume = it->first;
         break;
@@ -111,9 +114,16 @@ class HookedPlace final : public Place {
     RETURN_IF_ERROR(Hook("remove " + name));
     return place_->Remove(name);
   }
-  absl::StatusOr<std::string> Read(const std::string& name) override { return place_->Read(name); }
-  absl::StatusOr<std::vector<std::string>> List() override { return place_->List(); }
+  absl::StatusOr<std::string> Read(const std::string& name) override {
+    ++reads;
+    return place_->Read(name);
+  }
+  absl::StatusOr<std::vector<std::string>> ListBetween(const std::string& after,
+                                                       const std::string& before) override {
+    return place_->ListBetween(after, before);
+  }
 
+  int reads = 0;
   std::function<absl::Status(const std::string& change)> hook;
 
  private:
@@ -144,9 +154,15 @@ class BackupTest : public testing::Test {
     TakeOptions options{.cluster = std::move(cluster), .program = "0", .incremental = incremental};
     options.file_bytes = file_bytes_;
     options.patience_ms = 0;
-    return TakeBackup(
-        place_.get(), [this](const rpc::ExportQuery& query) { return cluster_.Export(query); },
-        options, {.on_remark = [this](const std::string& text) { remarks_ += text + "\n"; }});
+    options.workers = workers_;
+    absl::Mutex mu;
+    return TakeBackup(place_.get(),
+                      [&](const rpc::ExportQuery& query) {
+                        absl::MutexLock lock(&mu);
+                        return cluster_.Export(query);
+                      },
+                      options,
+                      {.on_remark = [this](const std::string& text) { remarks_ += text + "\n"; }});
   }
 
   void Refuse(std::string what) {
@@ -196,6 +212,7 @@ class BackupTest : public testing::Test {
       fs::path(testing::TempDir()) / testing::UnitTest::GetInstance()->current_test_info()->name();
   std::unique_ptr<HookedPlace> place_;
   FakeCluster cluster_;
+  int workers_ = 1;
   size_t file_bytes_ = 100;
   std::string remarks_;
   std::vector<std::string> damaged_;  // manifests that were read
@@ -354,11 +371,67 @@ TEST_F(BackupTest, BeginsAnewWhereVersionsWereCollected) {
 
 TEST_F(BackupTest, SaysWhichTimesAClearedTableTakesAway) {
   ASSERT_TRUE(Take(50, false).ok());
-  cluster_.cleared = At(70);
+  cluster_.Put(kv::keys::DroppedSpan(Row(20001, 0)), 70, "end");
+  cluster_.cleared = At(90);
   ASSERT_TRUE(Take(100, true).ok());
   EXPECT_TRUE(Restore(50).ok());
   EXPECT_TRUE(absl::IsOutOfRange(Restore(60).status()));
   EXPECT_TRUE(Restore(70).ok());
+}
+
+TEST_F(BackupTest, LosesNoTimeIfTheDropWasBackedUpBeforeItsRowsWereCleared) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.Put(kv::keys::DroppedSpan(Row(20001, 0)), 70, "end");
+  ASSERT_TRUE(Take(80, true).ok());
+  cluster_.Delete(kv::keys::DroppedSpan(Row(20001, 0)), 91);
+  cluster_.cleared = At(90);
+  ASSERT_TRUE(Take(100, true).ok());
+  for (const int64_t at : {60, 75, 85, 95}) EXPECT_TRUE(Restore(at).ok()) << at;
+}
+
+TEST_F(BackupTest, ExportsRangesInParallelAndResumes) {
+  const auto expected = cluster_.StateAt(50);
+  for (const int i : {2, 7, 8, 15}) cluster_.Put(kv::keys::kGlobalMin + Row(20000, i), 5, "range");
+  workers_ = 3;
+  for (int pages = 0; pages < 14; ++pages) {
+    fs::remove_all(directory_);
+    fs::create_directory(directory_);
+    cluster_.fails_after = pages;
+    if (!Take(50, false).ok()) {
+      cluster_.fails_after = -1;
+      ASSERT_TRUE(Take(50, false).ok());
+    }
+    EXPECT_EQ(*Restore(50), expected) << pages;
+    ExpectAllFinishedBackupsWhole();
+  }
+}
+
+TEST_F(BackupTest, ReadsOnlyTheNewestManifests) {
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(Take(50 + i, true).ok());
+  place_->reads = 0;
+  ASSERT_TRUE(Take(100, true).ok());
+  EXPECT_LE(place_->reads, 4);
+}
+
+TEST_F(BackupTest, RetentionKeepsWhatRecentTimesNeed) {
+  for (int at = 50; at <= 130; at += 10) {
+    cluster_.Put(Row(20000, 1), at - 5, std::to_string(at));
+    ASSERT_TRUE(Take(at, /*incremental=*/at != 50 && at != 80 && at != 120).ok());
+  }
+  ASSERT_TRUE(place_->Write("0-notes/MANIFEST", "somebody else's").ok());
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(79)), 0);
+  Refuse("000050Z/MANIFEST");
+  EXPECT_FALSE(RemoveOldBackups(place_.get(), At(115)).ok());
+  ExpectAllFinishedBackupsWhole();
+  place_->hook = nullptr;
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(115)), 1);
+  EXPECT_FALSE(Restore(70).ok());
+  for (const int64_t at : {80, 105, 130}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at));
+  EXPECT_EQ(*place_->ListBetween("", NameOfTime(At(80))),
+            std::vector<std::string>{"0-notes/MANIFEST"});
+  // A full backup that lacks a file replaces nothing.
+  ASSERT_TRUE(place_->Remove(place_->ListBetween(NameOfTime(At(120)) + "/data", "")->front()).ok());
+  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(130)), 0);
 }
 
 TEST_F(BackupTest, LeavesOutRowsWithoutATable) {

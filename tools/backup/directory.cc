@@ -93,7 +93,8 @@ class Directory final : public Place {
     }
   }
 
-  absl::StatusOr<std::vector<std::string>> List() override {
+  absl::StatusOr<std::vector<std::string>> ListBetween(const std::string& after,
+                                                       const std::string& before) override {
     std::vector<std::string> names;
     std::error_code error;
     // At the root of a file system there is a lost+found, which only root reads.
@@ -101,7 +102,10 @@ class Directory final : public Place {
     for (fs::recursive_directory_iterator it(root_, kOptions, error), end; !error && it != end;
          it.increment(error)) {
       const std::string name = it->path().lexically_relative(root_).string();
-      if (it->is_regular_file(error) && !name.ends_with(kUnfinished)) names.push_back(name);
+      const bool too_late = !before.empty() && name >= before;
+      if (too_late || (name < after && !after.starts_with(name))) it.disable_recursion_pending();
+      if (too_late || name <= after || name.ends_with(kUnfinished)) continue;
+      if (it->is_regular_file(error)) names.push_back(name);
     }
     if (error) return ErrnoStatus(root_, error.value());
     std::ranges::sort(names);
@@ -126,20 +130,20 @@ class Directory final : public Place {
       RETURN_IF_ERROR(SyncDirectory(root_));
     }
     // Another process may be writing the same object.
-    const fs::path part = fmt::format("{}.{:x}{}", path.string(), rng_.Next(), kUnfinished);
+    const fs::path part =
+        fmt::format("{}.{:x}{}", path.string(), Rng::FromEntropy().Next(), kUnfinished);
     absl::Status status = WriteFile(part, bytes);
     if (status.ok() && move(part.c_str(), path.c_str()) != 0) status = ErrnoStatus(path, errno);
     fs::remove(part, error);
     return status.ok() ? SyncDirectory(path.parent_path()) : status;
   }
 
-  Rng rng_ = Rng::FromEntropy();
   const fs::path root_;
 };
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where) {
+absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where, bool create) {
   if (IsS3(where)) {
     ASSIGN_OR_RETURN(S3Address address, ParseS3Address(where));
     return OpenS3(std::move(address));
@@ -149,11 +153,11 @@ absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where) {
   }
   const fs::path root = fs::absolute(where);
   std::error_code error;
-  const bool made = fs::create_directory(root, error);
+  const bool made = create && fs::create_directory(root, error);
   if (error) return ErrnoStatus(root, error.value());
   if (made) RETURN_IF_ERROR(SyncDirectory(root / ".."));
   if (!fs::is_directory(root, error)) {
-    return absl::FailedPreconditionError(root.string() + ": it is no directory");
+    return absl::FailedPreconditionError(root.string() + ": there is no such directory");
   }
   return std::make_unique<Directory>(root);
 }

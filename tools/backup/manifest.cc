@@ -60,7 +60,11 @@ bool ReadLine(const std::vector<std::string>& words, Manifest* manifest) {
 }  // namespace
 
 std::string Manifest::Name() const {
-  return absl::FormatTime("%Y%m%dT%H%M%E6SZ", absl::FromUnixMicros(upto.wall_us()),
+  return NameOfTime(upto);
+}
+
+std::string NameOfTime(kv::Timestamp time) {
+  return absl::FormatTime("%Y%m%dT%H%M%E6SZ", absl::FromUnixMicros(time.wall_us()),
                           absl::UTCTimeZone());
 }
 
@@ -100,6 +104,21 @@ absl::StatusOr<Manifest> Manifest::Decode(std::string_view text) {
   return manifest;
 }
 
+absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::string& name,
+                                                     std::vector<std::string>* damaged) {
+  const absl::StatusOr<std::string> text = place->Read(name);
+  absl::StatusOr<Manifest> manifest = text.ok() ? Manifest::Decode(*text) : text.status();
+  if (manifest.ok()) return *std::move(manifest);
+  const absl::Status& status = manifest.status();
+  std::string why = fmt::format("{}: {}", name, std::string(status.message()));
+  if (!absl::IsDataLoss(status) && !absl::IsNotFound(status) &&
+      !absl::IsFailedPrecondition(status)) {
+    return absl::Status(status.code(), why);
+  }
+  damaged->push_back(std::move(why));
+  return std::nullopt;
+}
+
 absl::StatusOr<std::vector<Manifest>> ReadManifests(Place* place, bool finished,
                                                     std::vector<std::string>* damaged) {
   const std::string wanted = std::string("/") + (finished ? kManifest : kUnfinishedManifest);
@@ -107,15 +126,8 @@ absl::StatusOr<std::vector<Manifest>> ReadManifests(Place* place, bool finished,
   std::vector<Manifest> manifests;
   for (const std::string& name : names) {
     if (!name.ends_with(wanted)) continue;
-    ASSIGN_OR_RETURN(const std::string text, place->Read(name));
-    absl::StatusOr<Manifest> manifest = Manifest::Decode(text);
-    if (!manifest.ok()) {
-      std::string why = fmt::format("{}: {}", name, std::string(manifest.status().message()));
-      if (!absl::IsDataLoss(manifest.status())) return absl::Status(manifest.status().code(), why);
-      damaged->push_back(std::move(why));
-      continue;
-    }
-    manifests.push_back(*std::move(manifest));
+    ASSIGN_OR_RETURN(std::optional<Manifest> manifest, ReadManifest(place, name, damaged));
+    if (manifest.has_value()) manifests.push_back(*std::move(manifest));
   }
   std::ranges::sort(manifests, {}, &Manifest::upto);
   return manifests;

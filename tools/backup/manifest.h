@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -57,6 +58,13 @@ struct Manifest {
 inline constexpr char kManifest[] = "MANIFEST";
 inline constexpr char kUnfinishedManifest[] = "UNFINISHED";
 inline constexpr char kDiscarded[] = "DISCARDED";
+
+// Reads the manifest in the object `name`. Returns nullopt, and says why in `damaged`, if it is
+// corrupt, gone, or not accessible, as when a lifecycle rule has archived it.
+absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::string& name,
+                                                     std::vector<std::string>* damaged);
+// The name that a backup of that time would have. Names sort by time.
+std::string NameOfTime(kv::Timestamp time);
 
 // All finished backups, the oldest first, or all that are not finished. Those whose manifests are
 // damaged are left out, and `damaged` says why of each.

@@ -1,4 +1,5 @@
 // Place: where backups lie: objects with names, each written as a whole or not at all.
+// Thread-safe.
 #pragma once
 
 #include <memory>
@@ -21,13 +22,18 @@ class Place {
   // NotFound where there is none.
   virtual absl::StatusOr<std::string> Read(const std::string& name) = 0;
   // All names, in order.
-  virtual absl::StatusOr<std::vector<std::string>> List() = 0;
+  absl::StatusOr<std::vector<std::string>> List() { return ListBetween("", ""); }
+  // The names above `after` and, unless it is empty, below `before`, in order. Stores answer this
+  // without looking at the other backups.
+  virtual absl::StatusOr<std::vector<std::string>> ListBetween(const std::string& after,
+                                                               const std::string& before) = 0;
   // No error where there is none. Durable on return.
   virtual absl::Status Remove(const std::string& name) = 0;
 };
 
-// `where`: a directory, which is made where its parent exists, or `s3://BUCKET/PREFIX` (s3.h).
+// `where`: a directory or `s3://BUCKET/PREFIX` (s3.h). With `create`, a directory is created if its
+// parent exists.
 // Names may have one slash.
-absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where);
+absl::StatusOr<std::unique_ptr<Place>> OpenPlace(const std::string& where, bool create = true);
 
 }  // namespace steno::backup

@@ -1,22 +1,18 @@
 // Backups in a store that speaks Amazon's S3, by libcurl, which signs the requests.
 #include "backup/s3.h"
 
-#include <curl/curl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
-#include <cstdlib>
 #include <map>
-#include <sstream>
 #include <thread>
 #include <utility>
 
-#include <boost/property_tree/ptree.hpp>
-#include <boost/property_tree/xml_parser.hpp>
-
 #include "absl/strings/escaping.h"
 #include "auth/verifier.h"
+#include "backup/s3_credentials.h"
+#include "backup/web.h"
 #include "base/status_macros.h"
 
 namespace steno::backup {
@@ -25,85 +21,9 @@ namespace {
 constexpr std::string_view kScheme = "s3://";
 constexpr int kAttemptsMax = 8;
 constexpr auto kFirstPause = std::chrono::milliseconds(200);
-constexpr int64_t kConnectMsMax = 10'000;
-// A transfer that is slower than this for so long is given up, and tried again.
-constexpr int64_t kBytesASecondMin = 1'000;
-constexpr int64_t kSlowSecondsMax = 30;
 
 using Query = std::map<std::string, std::string>;  // in the order that is signed
-
-std::string Setting(const char* name, const char* otherwise = "") {
-  const char* const value = std::getenv(name);
-  return value == nullptr || *value == '\0' ? otherwise : value;
-}
-
-std::string Escape(std::string_view text, bool keep_slashes) {
-  std::string out;
-  for (const char c : text) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '.' || c == '_' || c == '~' || (keep_slashes && c == '/');
-    out += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return out;
-}
-
-struct Response {
-  long status = 0;
-  std::string body;
-};
-
-class Request {
- public:
-  Request() : curl_(curl_easy_init()) {}
-  ~Request() {
-    curl_slist_free_all(headers_);
-    curl_easy_cleanup(curl_);
-  }
-  Request(const Request&) = delete;
-
-  template <typename Value>
-  void Set(CURLoption option, Value value) {
-    curl_easy_setopt(curl_, option, value);
-  }
-  void AddHeader(const std::string& header) {
-    headers_ = curl_slist_append(headers_, header.c_str());
-  }
-  absl::StatusOr<Response> Send() {
-    Response response;
-    char why[CURL_ERROR_SIZE] = "";
-    Set(CURLOPT_HTTPHEADER, headers_);
-    Set(CURLOPT_ERRORBUFFER, why);
-    Set(CURLOPT_WRITEDATA, &response.body);
-    Set(
-        CURLOPT_WRITEFUNCTION, +[](char* data, size_t size, size_t count, std::string* body) {
-          body->append(data, size * count);
-          return size * count;
-        });
-    const CURLcode code = curl_easy_perform(curl_);
-    if (code != CURLE_OK) {
-      return absl::UnavailableError(*why == '\0' ? curl_easy_strerror(code) : why);
-    }
-    curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &response.status);
-    return response;
-  }
-
- private:
-  CURL* const curl_;
-  curl_slist* headers_ = nullptr;
-};
-
 using Tree = boost::property_tree::ptree;
-
-Tree ParseXml(const std::string& text) {
-  Tree tree;
-  std::istringstream in(text);
-  try {
-    boost::property_tree::read_xml(in, tree);
-  } catch (const boost::property_tree::xml_parser_error&) {
-    tree.clear();
-  }
-  return tree;
-}
 
 class S3Place final : public Place {
  public:
@@ -127,9 +47,13 @@ class S3Place final : public Place {
     const absl::Status status = Call("DELETE", name, {}, {}).status();
     return absl::IsNotFound(status) ? absl::OkStatus() : status;
   }
-  absl::StatusOr<std::vector<std::string>> List() override {
+  absl::StatusOr<std::vector<std::string>> ListBetween(const std::string& after,
+                                                       const std::string& before) override {
     std::vector<std::string> names;
     Query query = {{"list-type", "2"}, {"prefix", address_.prefix}};
+    query["prefix"].append(after.begin(), std::ranges::mismatch(after, before).in1);
+    if (!after.empty()) query["start-after"] = address_.prefix + after;
+    const auto is_late = [&](const std::string& name) { return !before.empty() && name >= before; };
     for (;;) {
       ASSIGN_OR_RETURN(const std::string text, Call("GET", std::nullopt, query, {}));
       const Tree tree = ParseXml(text);
@@ -141,9 +65,10 @@ class S3Place final : public Place {
         if (key.starts_with(address_.prefix)) names.push_back(key.substr(address_.prefix.size()));
       }
       const std::string next = result->get<std::string>("NextContinuationToken", "");
-      if (next.empty()) break;
+      if (next.empty() || (!names.empty() && is_late(names.back()))) break;
       query["continuation-token"] = next;
     }
+    std::erase_if(names, [&](const std::string& name) { return name <= after || is_late(name); });
     std::ranges::sort(names);
     return names;
   }
@@ -161,43 +86,38 @@ class S3Place final : public Place {
   }
 
   absl::StatusOr<Response> TryCall(const char* method, const std::string& url,
-                                   std::string_view body, const char* condition) const {
-    Request request;
+                                   std::string_view body, const char* condition) {
+    ASSIGN_OR_RETURN(const S3Keys keys, credentials_.Get());
+    Request request(url);
     if (condition != nullptr) request.AddHeader(condition);
-    const std::string user = address_.key_id + ":" + address_.secret;
     const std::string signature = "aws:amz:" + address_.region + ":s3";
-    request.AddHeader("x-amz-content-sha256: " + absl::BytesToHexString(auth::Sha256(body)));
-    if (!address_.token.empty()) request.AddHeader("x-amz-security-token: " + address_.token);
+    const std::string digest = auth::Sha256(body);
+    request.AddHeader("x-amz-content-sha256: " + absl::BytesToHexString(digest));
+    // Buckets with Object Lock require a checksum.
+    if (!body.empty()) request.AddHeader("x-amz-checksum-sha256: " + absl::Base64Escape(digest));
+    if (!keys.token.empty()) request.AddHeader("x-amz-security-token: " + keys.token);
     request.AddHeader("Content-Type: application/octet-stream");
-    request.Set(CURLOPT_URL, url.c_str());
     request.Set(CURLOPT_CUSTOMREQUEST, method);
-    request.Set(CURLOPT_USERPWD, user.c_str());
+    request.Set(CURLOPT_USERNAME, keys.id.c_str());
+    request.Set(CURLOPT_PASSWORD, keys.secret.c_str());
     request.Set(CURLOPT_AWS_SIGV4, signature.c_str());
-    request.Set(CURLOPT_NOSIGNAL, 1L);
     // A header that keeps curl from asking first would be signed, and not sent.
     request.Set(CURLOPT_EXPECT_100_TIMEOUT_MS, 1L);
-    request.Set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kConnectMsMax));
-    request.Set(CURLOPT_LOW_SPEED_LIMIT, static_cast<long>(kBytesASecondMin));
-    request.Set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(kSlowSecondsMax));
-    if (!address_.authorities.empty()) {
-      request.Set(CURLOPT_CAINFO, address_.authorities.c_str());
-    }
-    if (!body.empty()) {
-      request.Set(CURLOPT_POSTFIELDS, &body.front());
-      request.Set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
-    }
+    request.SetBody(body);
     return request.Send();
   }
 
   // The body of the answer. What may pass is tried again.
   absl::StatusOr<std::string> Call(const char* method, const std::optional<std::string>& name,
                                    const Query& query, std::string_view body,
-                                   const char* condition = nullptr) const {
+                                   const char* condition = nullptr) {
     const std::string url = UrlOf(name, query);
     auto pause = kFirstPause;
     for (int attempt = 1;; ++attempt, pause *= 2) {
       absl::StatusOr<Response> response = TryCall(method, url, body, condition);
+      if (!response.ok() && !absl::IsUnavailable(response.status())) return response.status();
       constexpr long kOk = 200;
+      constexpr long kTemporaryRedirect = 307;
       constexpr long kEndOfOk = 300;
       constexpr long kConflict = 409;
       constexpr long kPreconditionFailed = 412;
@@ -215,26 +135,36 @@ class S3Place final : public Place {
       // kConflict: another conditional write of that object is in flight.
       const bool passes = !response.ok() || response->status >= kServerErrors ||
                           (response->status == kConflict && condition != nullptr) ||
-                          response->status == kTooManyRequests;
+                          response->status == kTooManyRequests ||
+                          response->status == kTemporaryRedirect ||
+                          ParseXml(response->body).get("Error.Code", "") == "RequestTimeout";
       if (!passes || attempt == kAttemptsMax) return Explain(url, response);
       std::this_thread::sleep_for(pause);
     }
   }
 
-  static absl::Status Explain(const std::string& url, const absl::StatusOr<Response>& response) {
+  absl::Status Explain(const std::string& url, const absl::StatusOr<Response>& response) const {
     if (!response.ok()) {
       return absl::UnavailableError(
           fmt::format("{}: {}", url, std::string(response.status().message())));
     }
     const Tree tree = ParseXml(response->body);
-    const std::string text =
+    std::string text =
         fmt::format("{}: HTTP {} {}", url, response->status, tree.get("Error.Message", ""));
+    if (!response->bucket_region.empty() && response->bucket_region != address_.region) {
+      text += "; the bucket needs AWS_REGION=" + response->bucket_region;
+    }
     constexpr long kNotFound = 404;
+    constexpr long kTooManyRequests = 429;
+    constexpr long kServerErrors = 500;
+    if (response->status >= kServerErrors || response->status == kTooManyRequests)
+      return absl::UnavailableError(text);
     if (response->status == kNotFound) return absl::NotFoundError(text);
     return absl::FailedPreconditionError(text);
   }
 
   const S3Address address_;
+  S3Credentials credentials_{address_.region};
 };
 
 }  // namespace
@@ -250,19 +180,14 @@ absl::StatusOr<S3Address> ParseS3Address(std::string_view where) {
   rest.remove_prefix(std::min(bucket.size() + 1, rest.size()));
   S3Address address{.prefix = std::string(rest)};
   if (!address.prefix.empty() && !address.prefix.ends_with('/')) address.prefix += '/';
-  address.region = Setting("AWS_REGION", "us-east-1");
-  address.key_id = Setting("AWS_ACCESS_KEY_ID");
-  address.secret = Setting("AWS_SECRET_ACCESS_KEY");
-  address.token = Setting("AWS_SESSION_TOKEN");
-  address.authorities = Setting("AWS_CA_BUNDLE");
-  if (address.key_id.empty() || address.secret.empty()) {
-    return absl::InvalidArgumentError(
-        "an S3 store needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment");
-  }
+  address.region = Setting("AWS_REGION", Setting("AWS_DEFAULT_REGION", "us-east-1"));
   // Other stores than Amazon's have buckets in the path, as names below theirs would need a
-  // certificate and an address each.
-  std::string endpoint = Setting("AWS_ENDPOINT_URL");
+  // certificate and an address each. Amazon's certificate does not cover a bucket with a dot.
+  std::string endpoint = Setting("AWS_ENDPOINT_URL_S3", Setting("AWS_ENDPOINT_URL"));
   while (endpoint.ends_with('/')) endpoint.pop_back();
+  if (endpoint.empty() && bucket.find('.') != std::string_view::npos) {
+    endpoint = fmt::format("https://s3.{}.amazonaws.com", address.region);
+  }
   address.url = endpoint.empty()
                     ? fmt::format("https://{}.s3.{}.amazonaws.com", bucket, address.region)
                     : fmt::format("{}/{}", endpoint, bucket);

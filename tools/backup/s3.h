@@ -1,6 +1,6 @@
-// Stores that speak Amazon's S3. Who may write there, the environment says, as for other tools:
-// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL for
-// stores that are not Amazon's, and AWS_CA_BUNDLE for their certificates.
+// Stores that speak Amazon's S3. The environment configures them, as for other tools: AWS_REGION,
+// AWS_ENDPOINT_URL for stores that are not Amazon's, AWS_CA_BUNDLE for their certificates, and the
+// credentials of s3_credentials.h.
 #pragma once
 
 #include <memory>
@@ -16,10 +16,6 @@ struct S3Address {
   std::string url;     // of the bucket
   std::string prefix;  // of all names; ends with a slash, or is empty
   std::string region;
-  std::string key_id;
-  std::string secret;
-  std::string token;
-  std::string authorities;
 };
 
 bool IsS3(std::string_view where);

@@ -3,15 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
+#include <map>
 #include <set>
-#include <thread>
 #include <utility>
 #include <vector>
 
-#include "backup/data_file.h"
-#include "base/checksum.h"
-#include "base/rng.h"
+#include "absl/time/clock.h"
+#include "backup/exporter.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 
@@ -19,14 +17,22 @@ namespace steno::backup {
 namespace {
 
 using Names = std::set<std::string>;
-using SteadyClock = std::chrono::steady_clock;
 
-constexpr auto kPause = std::chrono::seconds(1);
 // Backups that a DROP or the collection of old versions has cut off are begun anew.
 constexpr int kBeginningsMax = 3;
 
-kv::Key FirstKey() {
-  return kv::Key(1, kv::keys::kSystemPrefix);
+// Returns the directories in which interrupted or concurrent runs may have left files.
+Names WithLeftovers(const Names& names) {
+  Names directories;
+  std::map<std::string, std::string> runs;
+  for (const std::string& name : names) {
+    const std::string directory = name.substr(0, name.find('/'));
+    if (name.ends_with(kUnfinishedManifest)) directories.insert(directory);
+    if (name.find("/data-") == std::string::npos) continue;
+    const std::string run = name.substr(name.rfind('-'));
+    if (runs.try_emplace(directory, run).first->second != run) directories.insert(directory);
+  }
+  return directories;
 }
 
 class Taker {
@@ -37,14 +43,14 @@ class Taker {
   absl::StatusOr<Manifest> Run() {
     RETURN_IF_ERROR(FindBeginning());
     for (int beginning = 1;; ++beginning) {
-      absl::Status status = ReadAll();
+      bool cut_off = false;
+      absl::Status status = ExportAll(place_, source_, options_, events_, &manifest_, &cut_off);
       if (status.ok()) break;
-      if (!cut_off_ || beginning == kBeginningsMax) return status;
+      if (!cut_off || beginning == kBeginningsMax) return status;
       events_.on_remark(fmt::format("{}: beginning anew{}", std::string(status.message()),
                                     manifest_.full() ? "" : ", with a full backup"));
       if (!manifest_.upto.empty()) Warn(Discard(manifest_));
       manifest_ = NewManifest();
-      next_manifest_ = 0;
     }
     RETURN_IF_ERROR(Finish());
     // So that the cluster can say when it was backed up last. The backup is there in any case.
@@ -59,11 +65,39 @@ class Taker {
     return {.cluster = options_.cluster, .program = options_.program, .files = {}, .resume = {}};
   }
 
+  // Reads the newest finished backups among `names`, and those that need cleaning up; oldest first.
+  absl::StatusOr<std::vector<Manifest>> ReadNewest(const Names& names,
+                                                   std::vector<std::string>* damaged) {
+    constexpr size_t kNewest = 3;
+    const Names untidy = WithLeftovers(names);
+    std::vector<Manifest> finished;
+    for (auto name = names.rbegin(); name != names.rend(); ++name) {
+      if (!name->ends_with(std::string("/") + kManifest)) continue;
+      if (finished.size() >= kNewest && !untidy.contains(name->substr(0, name->find('/'))))
+        continue;
+      ASSIGN_OR_RETURN(std::optional<Manifest> manifest, ReadManifest(place_, *name, damaged));
+      if (manifest.has_value()) finished.push_back(*std::move(manifest));
+    }
+    std::ranges::reverse(finished);
+    return finished;
+  }
+
   // What it builds on, and whether one like it was cut off.
   absl::Status FindBeginning() {
     manifest_ = NewManifest();
     std::vector<std::string> damaged;
-    ASSIGN_OR_RETURN(const std::vector<Manifest> finished, ReadManifests(place_, true, &damaged));
+    Names names;
+    std::vector<Manifest> finished;
+    if (options_.incremental) {
+      const int64_t hour_ago_us = absl::ToUnixMicros(absl::Now() - absl::Hours(1));
+      ASSIGN_OR_RETURN(names, ListNames(NameOfTime(kv::Timestamp::FromWall(hour_ago_us)), ""));
+      ASSIGN_OR_RETURN(finished, ReadNewest(names, &damaged));
+    }
+    if (finished.empty()) {
+      damaged.clear();
+      ASSIGN_OR_RETURN(names, ListNames("", ""));
+      ASSIGN_OR_RETURN(finished, ReadNewest(names, &damaged));
+    }
     for (const Manifest& other : finished) {
       if (other.cluster == options_.cluster) continue;
       return absl::FailedPreconditionError(
@@ -72,17 +106,24 @@ class Taker {
     }
     if (options_.incremental && !finished.empty() && !finished.back().settled.empty()) {
       manifest_.after = finished.back().settled;
+      events_.on_base(finished.back());
     } else if (options_.incremental) {
       events_.on_remark("there is nothing to build on yet: this is a full backup");
     }
-    ASSIGN_OR_RETURN(const std::vector<Manifest> unfinished,
-                     ReadManifests(place_, false, &damaged));
+    std::vector<Manifest> unfinished;
+    for (const std::string& name : names) {
+      if (!name.ends_with(std::string("/") + kUnfinishedManifest)) continue;
+      ASSIGN_OR_RETURN(std::optional<Manifest> manifest, ReadManifest(place_, name, &damaged));
+      if (manifest.has_value()) unfinished.push_back(*std::move(manifest));
+    }
     for (const std::string& why : damaged) events_.on_remark(why);
-    ASSIGN_OR_RETURN(const Names names, ListNames());
     for (const Manifest& other : finished) Warn(RemoveLeftovers(other, names));
     for (const Manifest& other : unfinished) {
       if (other.cluster != options_.cluster || names.contains(Path(other, kManifest))) continue;
-      if (!CheckComplete(other, names).ok()) {
+      // Its run may have written more files since they were listed.
+      ASSIGN_OR_RETURN(const Names own, FilesOf(other));
+      if (own.contains(Path(other, kManifest))) continue;
+      if (!CheckComplete(other, own).ok()) {
         Warn(Discard(other));
       } else if (other.after == manifest_.after) {
         manifest_ = other;
@@ -92,67 +133,9 @@ class Taker {
     return absl::OkStatus();
   }
 
-  absl::StatusOr<rpc::ExportAnswer> Ask(const rpc::ExportQuery& query) {
-    const auto deadline = SteadyClock::now() + std::chrono::milliseconds(options_.patience_ms);
-    for (bool told = false;; told = true) {
-      absl::StatusOr<rpc::ExportAnswer> answer = source_(query);
-      const bool passes =
-          absl::IsUnavailable(answer.status()) || absl::IsDeadlineExceeded(answer.status());
-      if (answer.ok() || !passes || SteadyClock::now() >= deadline) {
-        cut_off_ = absl::IsFailedPrecondition(answer.status());
-        return answer;
-      }
-      if (!told)
-        events_.on_remark(fmt::format("waiting: {}", std::string(answer.status().message())));
-      std::this_thread::sleep_for(kPause);
-    }
-  }
-
-  absl::Status ReadAll() {
-    kv::Key next = manifest_.resume.empty() ? FirstKey() : manifest_.resume;
-    std::string versions;
-    // One that has read all may have been cut off before its manifest.
-    for (bool more = next < kv::keys::kGlobalMax; more;) {
-      ASSIGN_OR_RETURN(rpc::ExportAnswer answer, Ask({.span = {next, kv::keys::kGlobalMax},
-                                                      .after = manifest_.after,
-                                                      .upto = manifest_.upto}));
-      if (manifest_.upto.empty()) manifest_.settled = answer.settled;
-      manifest_.upto = answer.upto;
-      manifest_.exact_from = std::max(manifest_.exact_from, answer.page.cleared);
-      events_.on_bytes(static_cast<int64_t>(answer.page.versions.size()));
-      versions += answer.page.versions;
-      more = answer.page.resume.has_value();
-      if (more) next = *std::move(answer.page.resume);
-      if (more && versions.size() < options_.file_bytes) continue;
-      manifest_.resume = more ? next : kv::keys::kGlobalMax;
-      RETURN_IF_ERROR(WriteData(std::exchange(versions, std::string())));
-    }
-    return absl::OkStatus();
-  }
-
-  absl::Status WriteData(const std::string& versions) {
-    if (!versions.empty()) {
-      DataFile file{.name = fmt::format("data-{:06}-{:012x}", manifest_.files.size() + 1, run_)};
-      kv::VersionReader reader(versions);
-      for (kv::KeyVersion version; reader.Next(&version);) ++file.versions;
-      if (reader.damaged()) return absl::InternalError("the node has sent damaged versions");
-      const std::string bytes = EncodeDataFile(versions);
-      file.bytes = bytes.size();
-      file.checksum = Checksum(bytes);
-      RETURN_IF_ERROR(place_->Write(Path(manifest_, file.name), bytes));
-      manifest_.files.push_back(std::move(file));
-    }
-    // It names all files, so that writing it with each would cost the more the more there are. What
-    // is behind it is read again by who goes on.
-    if (manifest_.files.size() < next_manifest_) return absl::OkStatus();
-    constexpr size_t kParts = 16;
-    next_manifest_ = manifest_.files.size() + manifest_.files.size() / kParts + 1;
-    return place_->Write(Path(manifest_, kUnfinishedManifest), manifest_.Encode());
-  }
-
   absl::Status Finish() {
     const std::string path = Path(manifest_, kManifest);
-    ASSIGN_OR_RETURN(Names names, ListNames());
+    ASSIGN_OR_RETURN(Names names, FilesOf(manifest_));
     absl::Status created = absl::AlreadyExistsError(path);
     if (!names.contains(path)) {
       RETURN_IF_ERROR(CheckComplete(manifest_, names));
@@ -169,7 +152,7 @@ class Taker {
     // The marker first: it goes only after the files.
     const absl::Status marker = place_->Read(Path(manifest_, kDiscarded)).status();
     if (!marker.ok() && !absl::IsNotFound(marker)) return marker;
-    ASSIGN_OR_RETURN(names, ListNames());
+    ASSIGN_OR_RETURN(names, FilesOf(manifest_));
     if (marker.ok()) names.insert(Path(manifest_, kDiscarded));
     if (const absl::Status complete = CheckComplete(manifest_, names); !complete.ok()) {
       if (created.ok()) Warn(place_->Remove(path));
@@ -194,7 +177,7 @@ class Taker {
   absl::Status Discard(const Manifest& manifest) {
     const std::string marker = Path(manifest, kDiscarded);
     RETURN_IF_ERROR(place_->Write(marker, "discarded\n"));
-    ASSIGN_OR_RETURN(const Names names, ListNames());
+    ASSIGN_OR_RETURN(const Names names, FilesOf(manifest));
     if (!names.contains(Path(manifest, kManifest))) {
       RETURN_IF_ERROR(RemoveDataFiles(manifest, names, /*keep=*/{}));
       RETURN_IF_ERROR(place_->Remove(Path(manifest, kUnfinishedManifest)));
@@ -226,9 +209,13 @@ class Taker {
                       std::string(cleanup.message()));
   }
 
-  absl::StatusOr<Names> ListNames() {
-    ASSIGN_OR_RETURN(const std::vector<std::string> names, place_->List());
+  absl::StatusOr<Names> ListNames(const std::string& after, const std::string& before) {
+    ASSIGN_OR_RETURN(const std::vector<std::string> names, place_->ListBetween(after, before));
     return Names(names.begin(), names.end());
+  }
+
+  absl::StatusOr<Names> FilesOf(const Manifest& manifest) {
+    return ListNames(manifest.Name() + "/", manifest.Name() + "0");
   }
 
   static std::string Path(const Manifest& manifest, std::string_view name) {
@@ -239,13 +226,8 @@ class Taker {
   const Source& source_;
   const TakeOptions& options_;
   const TakeEvents& events_;
-  const uint64_t run_ = Rng::FromEntropy().Next() >> 16;
   bool warned_ = false;
   Manifest manifest_;
-  size_t next_manifest_ = 0;  // files that there are when it is written next
-  // The cluster cannot go on as of the backup's time. A place that refuses is no such reason: what
-  // it has stays.
-  bool cut_off_ = false;
 };
 
 }  // namespace

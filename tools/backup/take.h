@@ -3,6 +3,9 @@
 // Whatever ends it in the middle, the next one goes on where it was, at the same time, as long as
 // the cluster has not collected what was to be read.
 //
+// An incremental run lists and reads only the newest backups, so its cost does not depend on how
+// many there are.
+//
 // A run cannot tell an interrupted backup from one that is still running, so two runs may work in
 // one directory. Each names its files for itself, and the first MANIFEST wins. A run that finishes
 // writes MANIFEST and then looks for DISCARDED; a run that discards writes DISCARDED and then looks
@@ -28,13 +31,18 @@ struct TakeOptions {
   std::string program;
   // Builds on the newest backup that is there, if there is one.
   bool incremental = false;
+  // How many groups of ranges are exported at once. The source must be thread-safe if above 1.
+  int workers = 1;
   size_t file_bytes = 16 << 20;  // of versions, before they are compressed
   int64_t patience_ms = 60'000;  // with a node that does not answer
 };
 
+// Called one at a time.
 struct TakeEvents {
   std::function<void(int64_t bytes)> on_bytes = [](int64_t) {};
   std::function<void(const std::string& text)> on_remark = [](const std::string&) {};
+  // The backup that an incremental one builds on.
+  std::function<void(const Manifest& base)> on_base = [](const Manifest&) {};
 };
 
 absl::StatusOr<Manifest> TakeBackup(Place* place, const Source& source, const TakeOptions& options,

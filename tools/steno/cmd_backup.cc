@@ -10,10 +10,12 @@
 #include "backup/chain.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
+#include "backup/retention.h"
 #include "backup/take.h"
 #include "net/rpc/rpc.h"
 #include "shell/copy_data.h"
 #include "steno/command.h"
+#include "steno/duration.h"
 #include "steno/sql_address.h"
 #include "steno/version.h"
 
@@ -26,6 +28,8 @@ struct BackupFlags {
   HostFlags host;
   std::string place;
   bool incremental = false;
+  int workers = 4;
+  int64_t keep_ms = -1;  // negative: for ever
   std::string at;
   std::string table;
   std::string as;
@@ -70,25 +74,36 @@ int Take(const BackupFlags& flags) {
   }
   const auto place = backup::OpenPlace(flags.place);
   if (!place.ok()) return Fail(kCommand, place.status());
-  shell::CopyProgress progress(0);
+  std::optional<shell::CopyProgress> progress(std::in_place, 0);
+  std::vector<backup::Manifest> base;
   const auto manifest = backup::TakeBackup(
       place->get(), [&](const rpc::ExportQuery& query) { return client.Export(query); },
-      {.cluster = report->cluster_id, .program = kVersionNumber, .incremental = flags.incremental},
-      {.on_bytes = [&](int64_t bytes) { progress.Add(bytes); },
+      {.cluster = report->cluster_id,
+       .program = kVersionNumber,
+       .incremental = flags.incremental,
+       .workers = flags.workers},
+      {.on_bytes = [&](int64_t bytes) { progress->Add(bytes); },
        .on_remark =
            [](const std::string& text) {
              std::fputs(fmt::format("steno backup: {}\n", text).c_str(), stderr);
-           }});
+           },
+       .on_base = [&](const backup::Manifest& one) { base = {one}; }});
+  progress.reset();  // clears its line
   if (!manifest.ok()) return Fail(kCommand, manifest.status());
-  std::vector<std::string> damaged;  // known already
-  const auto finished = backup::ReadManifests(place->get(), true, &damaged);
-  if (!finished.ok()) return Fail(kCommand, finished.status());
-  std::puts(Describe(*manifest, *finished).c_str());
+  std::puts(Describe(*manifest, base).c_str());
+  const int64_t now_ms = manifest->upto.wall_us() / 1000;
+  if (flags.keep_ms < 0 || flags.keep_ms >= now_ms) return 0;
+  const auto removed = backup::RemoveOldBackups(
+      place->get(), kv::Timestamp::FromWall(manifest->upto.wall_us() - flags.keep_ms * 1000));
+  if (!removed.ok())
+    return Fail("backup: the backup is complete, but --keep failed", removed.status());
+  if (*removed > 0)
+    std::fputs(fmt::format("steno backup: removed {} old backups\n", *removed).c_str(), stderr);
   return 0;
 }
 
 int List(const BackupFlags& flags) {
-  const auto place = backup::OpenPlace(flags.place);
+  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
   if (!place.ok()) return Fail("backup ls", place.status());
   int code = 0;
   const auto finished = ReadFinished("backup ls", place->get(), &code);
@@ -99,7 +114,7 @@ int List(const BackupFlags& flags) {
 }
 
 int Verify(const BackupFlags& flags) {
-  const auto place = backup::OpenPlace(flags.place);
+  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
   if (!place.ok()) return Fail("backup verify", place.status());
   int code = 0;
   const auto finished = ReadFinished("backup verify", place->get(), &code);
@@ -145,7 +160,7 @@ int Restore(const BackupFlags& flags) {
     if (!parsed.ok()) return Fail(kCommand, parsed.status());
     at = *parsed;
   }
-  const auto place = backup::OpenPlace(flags.place);
+  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
   if (!place.ok()) return Fail(kCommand, place.status());
   int damage = 0;
   const auto finished = ReadFinished(kCommand, place->get(), &damage);
@@ -185,6 +200,12 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   AddSwitch(backup, "incremental", flags->incremental,
             "Back up only the changes since the latest backup, for point-in-time recovery. Takes a "
             "full backup if the latest one is older than steno.gc_ttl");
+  AddDuration(
+      backup, "keep", &flags->keep_ms,
+      "Afterwards, delete the backups that no restore point within this time needs, such as 30d")
+      ->envname(EnvironmentName("keep"));
+  AddFlag(backup, "workers", flags->workers, "Number of ranges to export at once")
+      ->check(CLI::Range(1, 64));
   const auto add_for_place = [&](const char* name, const char* help,
                                  int (*run)(const BackupFlags&)) {
     CLI::App* command = backup->add_subcommand(name, help);

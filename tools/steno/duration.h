@@ -1,4 +1,4 @@
-// Flags that are a time: 500ms, 10s, 5m, 2h; a bare number is seconds.
+// Flags that are a time: 500ms, 10s, 5m, 2h, 30d; a bare number is seconds.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ inline CLI::Option* AddDuration(CLI::App* command, const std::string& name, int6
                                 const std::string& help) {
   const auto set = [ms](const std::string& text) {
     static const std::map<std::string, int64_t> units = {
-        {"ms", 1}, {"s", 1000}, {"", 1000}, {"m", 60'000}, {"h", 3'600'000}};
+        {"ms", 1}, {"s", 1000}, {"", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};
     constexpr size_t kDigitsMax = 9;
     const size_t digits = text.find_first_not_of("0123456789");
     const std::string number = text.substr(0, digits);

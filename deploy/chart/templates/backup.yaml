@@ -1,6 +1,6 @@
 {{- if .Values.backup.to }}
-{{- if not (and (hasPrefix "s3://" .Values.backup.to) .Values.backup.secret) }}
-{{- fail "backup.to is s3://BUCKET/PREFIX, and backup.secret names the Secret with the keys of that store" }}
+{{- if not (and (hasPrefix "s3://" .Values.backup.to) (or .Values.backup.secret .Values.backup.serviceAccount)) }}
+{{- fail "backup.to is s3://BUCKET/PREFIX, and backup.secret names the Secret with the keys of that store, or backup.serviceAccount an account that may use it" }}
 {{- end }}
 {{- range $kind, $schedule := dict "full" .Values.backup.full "incremental" .Values.backup.incremental }}
 {{- if $schedule }}
@@ -25,6 +25,9 @@ spec:
             {{- include "steno.labels" $ | nindent 12 }}
         spec:
           restartPolicy: OnFailure
+          {{- with $.Values.backup.serviceAccount }}
+          serviceAccountName: {{ . }}
+          {{- end }}
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:
@@ -33,11 +36,14 @@ spec:
             - name: backup
               image: {{ $.Values.image }}
               args: [backup, "--to={{ $.Values.backup.to }}", "--host={{ $.Release.Name }}:26257"
-                     {{- if eq $kind "incremental" }}, --incremental{{ end }}]
+                     {{- if eq $kind "incremental" }}, --incremental
+                     {{- else if $.Values.backup.keep }}, "--keep={{ $.Values.backup.keep }}"{{ end }}]
               env:
                 {{- include "steno.trust" $ | nindent 16 }}
+              {{- with $.Values.backup.secret }}
               envFrom:
-                - secretRef: {name: {{ $.Values.backup.secret }}}
+                - secretRef: {name: {{ . }}}
+              {{- end }}
               resources:
                 requests: {cpu: 100m, memory: 128Mi}
                 limits: {memory: 1Gi}

@@ -1,5 +1,6 @@
 #include "sql/services/dropped_rows.h"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -9,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "base/bytes.h"
 #include "base/log.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 
 namespace steno::sql {
@@ -63,6 +65,27 @@ Task<void> WaitForBackup(kv::Db* db) {
   }
 }
 
+// An incremental backup is possible until steno.gc_ttl after the last one. The wait is capped, so
+// that a DROP still frees a full disk.
+Task<void> WaitForNextBackup(kv::Db* db, kv::Timestamp dropped) {
+  constexpr int64_t kWaitUsMax = 1'800'000'000;
+  constexpr int64_t kLookAgainNs = 5'000'000'000;
+  for (;;) {
+    std::vector<kv::Key> keys = {BackedUpToKey(), kv::keys::Setting(kv::kGcTtl.name)};
+    const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
+    const auto read = co_await txn->MultiGet(std::move(keys), {});
+    co_await txn->Rollback();
+    int64_t upto_us = 0;
+    if (!read.has_value() || !absl::SimpleAtoi((*read)[0].value.value_or(""), &upto_us)) co_return;
+    int64_t ttl_ms = 0;
+    if (!absl::SimpleAtoi((*read)[1].value.value_or(""), &ttl_ms))
+      ttl_ms = kv::kGcTtl.default_value;
+    const int64_t until_us = upto_us + std::min(ttl_ms * 1000, kWaitUsMax);
+    if (upto_us > dropped.wall_us() || db->Now().wall_us() > until_us) co_return;
+    co_await Sleep(kLookAgainNs);
+  }
+}
+
 // Whether all are cleared. Best effort: who finds a record tries again.
 Task<bool> ClearSpans(kv::Db* db, std::vector<kv::Span> spans) {
   co_await WaitForBackup(db);
@@ -91,7 +114,9 @@ Task<void> ClearRecorded(kv::Db* db, std::vector<kv::Span> spans) {
 }
 
 Task<void> ClearRecordedAfter(kv::Db* db, std::vector<kv::Span> spans, int64_t delay_ns) {
+  const kv::Timestamp dropped = db->Now();
   co_await Sleep(delay_ns);
+  co_await WaitForNextBackup(db, dropped);
   co_await ClearRecorded(db, std::move(spans));
 }
 
@@ -127,6 +152,7 @@ Task<void> CollectForEver(kv::Db* db, DroppedRowsOptions options) {
     std::vector<kv::Span> spans = co_await FindDropped(db, before);
     if (spans.empty()) continue;
     LOG_INFO("sql: clears what was dropped and left spans={}", spans.size());
+    co_await WaitForNextBackup(db, before);
     co_await ClearRecorded(db, std::move(spans));
   }
 }
@@ -135,6 +161,10 @@ Task<void> CollectForEver(kv::Db* db, DroppedRowsOptions options) {
 
 kv::Key BackupHoldKey() {
   return kv::keys::Setting("backup_hold");
+}
+
+kv::Key BackedUpToKey() {
+  return kv::keys::Setting("backed_up_to");
 }
 
 DroppedRows::DroppedRows(kv::Db* db, Executor* executor, TaskScope* scope,

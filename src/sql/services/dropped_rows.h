@@ -10,7 +10,8 @@
 // record outlives it. Two nodes may clear the same span: ids of tables and indexes are never given
 // twice, so nothing comes to stand there again.
 //
-// Nothing is cleared while a backup is taken: it reads rows as of its beginning.
+// Nothing is cleared while a backup is taken: it reads rows as of its beginning. Nor are dropped
+// rows cleared before the next incremental backup has their last changes, if one is to be expected.
 //
 // What a transaction wrote in bulk without committing is cleared by its gateway at once, and stays
 // if that ends first: unreachable, it costs space alone. Thread-safe.
@@ -32,6 +33,8 @@ inline constexpr int64_t kDroppedCollectEveryNs = 600'000'000'000;
 // Until when no rows are cleared, as a backup reads them: microseconds since 1970, as text. Who
 // takes one writes it, again and again.
 kv::Key BackupHoldKey();
+// The time that the last finished backup holds, in the same form.
+kv::Key BackedUpToKey();
 
 struct DroppedRowsOptions {
   int64_t delay_ns = kDroppedDelayNs;

@@ -1,0 +1,165 @@
+"""Scheduled backups against a mock of S3 and of its credentials services, on loopback."""
+
+import base64
+import datetime
+import hashlib
+import http.server
+import json
+import os
+import subprocess
+import threading
+import unittest
+import urllib.parse
+
+import cluster as c
+
+
+class Store(http.server.ThreadingHTTPServer):
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.objects: dict[str, bytes] = {}
+        self.requests: list[tuple[str, str, int]] = []  # with the client's port
+        self.failures: list[bytes] = []
+        self.lifetime = datetime.timedelta(hours=1)
+        self.tokens = 0
+
+    def issue(self) -> dict[str, str]:
+        self.tokens += 1
+        expiry = datetime.datetime.now(datetime.timezone.utc) + self.lifetime
+        return {"AccessKeyId": "temporary", "SecretAccessKey": "secret", "Expiration": expiry.isoformat(),
+                "Token": f"token{self.tokens}", "SessionToken": f"token{self.tokens}"}
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+    server: Store
+
+    def answer(self) -> tuple[int, bytes]:
+        url = urllib.parse.urlsplit(self.path)
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        store, name = self.server, urllib.parse.unquote(url.path).removeprefix("/bucket/")
+        if url.path == "/sts":
+            form = dict(urllib.parse.parse_qsl(body.decode()))
+            if (form["WebIdentityToken"], form["RoleArn"]) != ("pod+token", "arn:role/backup"):
+                return 403, b"<ErrorResponse><Error><Message>not trusted</Message></Error></ErrorResponse>"
+            text = "".join(f"<{tag}>{value}</{tag}>" for tag, value in store.issue().items())
+            for tag in ("Credentials", "AssumeRoleWithWebIdentityResult",
+                        "AssumeRoleWithWebIdentityResponse"):
+                text = f"<{tag}>{text}</{tag}>"
+            return 200, text.encode()
+        if url.path == "/agent":
+            known = self.headers["Authorization"] == "pod+token"
+            return 200 if known else 403, json.dumps(store.issue()).encode()
+        store.requests.append((self.command, name, self.client_address[1]))
+        if "Credential=temporary/" not in self.headers["Authorization"] or "b/2001" in name or \
+                self.headers["x-amz-security-token"] != f"token{store.tokens}":
+            return 403, b""
+        if store.failures:
+            return 400, store.failures.pop()
+        if self.command == "PUT":
+            if base64.b64decode(self.headers["x-amz-checksum-sha256"]) != hashlib.sha256(body).digest():
+                return 400, b""
+            store.objects[name] = body
+        elif self.command == "DELETE":
+            store.objects.pop(name, None)
+        elif url.path == "/bucket":
+            query = dict(urllib.parse.parse_qsl(url.query))
+            keys = [key for key in sorted(store.objects) if key.startswith(query["prefix"])
+                    and key > query.get("continuation-token", query.get("start-after", ""))]
+            text = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in keys[:100])
+            if len(keys) > 100:
+                text += f"<NextContinuationToken>{keys[99]}</NextContinuationToken>"
+            return 200, f"<ListBucketResult>{text}</ListBucketResult>".encode()
+        else:
+            return (200, store.objects[name]) if name in store.objects else (404, b"")
+        return 200, b""
+
+    def do_GET(self) -> None:
+        status, body = self.answer()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    do_PUT = do_POST = do_DELETE = do_GET
+
+    def log_message(self, *_: object) -> None:
+        """Says nothing."""
+
+
+class ScheduledBackupTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.store = self.enterContext(Store())
+        threading.Thread(target=self.store.serve_forever, daemon=True).start()
+        self.addCleanup(self.store.shutdown)
+        self.cluster = self.enterContext(c.Cluster(nodes=1))
+        self.cluster.start()
+        self.cluster.sql("CREATE TABLE t (a int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 900)")
+        self.url = f"http://127.0.0.1:{self.store.server_port}"
+        self.token = self.cluster.directory / "token"
+        self.token.write_text("pod+token")
+        self.identity = {"AWS_WEB_IDENTITY_TOKEN_FILE": str(self.token), "AWS_ROLE_ARN": "arn:role/backup",
+                         "AWS_ENDPOINT_URL_STS": self.url + "/sts"}
+
+    def steno(self, *arguments: str, node: c.Node | None = None, code: int = 0) -> str:
+        inherited = {name: value for name, value in os.environ.items()
+                     if not name.startswith("AWS_") and not name.lower().endswith("_proxy")}
+        ran = subprocess.run(
+            [c.binary(), *arguments, "--insecure", f"--host={(node or self.cluster.nodes[0]).rpc}"],
+            env={**inherited, **self.identity, "AWS_ENDPOINT_URL_S3": self.url},
+            capture_output=True, text=True, timeout=120)
+        self.assertEqual(code, ran.returncode, ran.stderr)
+        return ran.stdout + ran.stderr
+
+    def back_up(self, *arguments: str, code: int = 0) -> str:
+        self.store.requests.clear()
+        return self.steno("backup", "--to=s3://bucket/b", *arguments, code=code)
+
+    def test_credentials(self) -> None:
+        self.store.failures.append(b"<Error><Code>RequestTimeout</Code></Error>")
+        self.back_up()
+        self.assertEqual(1, self.store.tokens)
+        self.token.write_text("another")
+        self.assertIn("not trusted", self.back_up(code=1))
+        self.token.write_text("pod+token")
+        self.identity = {"AWS_CONTAINER_CREDENTIALS_FULL_URI": self.url + "/agent",
+                         "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": str(self.token)}
+        # Credentials that are about to expire are renewed during the run.
+        self.store.lifetime = datetime.timedelta(minutes=1)
+        self.back_up("--workers=1")
+        self.assertGreater(self.store.tokens, 3)
+
+    def test_the_cost_does_not_grow_and_old_backups_go(self) -> None:
+        self.back_up()
+        self.back_up("--incremental", "--workers=1")
+        few = len(self.store.requests)
+        # Archived long ago: they are listed, but cannot be read.
+        archived = {f"b/20010101T000000.{i:06}Z/MANIFEST": b"" for i in range(1000)}
+        self.store.objects.update(archived)
+        self.back_up("--incremental", "--workers=1")
+        self.assertLessEqual(len(self.store.requests), few + 1)
+        self.assertEqual(1, len({port for *_, port in self.store.requests}))
+        self.back_up()
+        for name in archived:
+            del self.store.objects[name]
+        self.assertNotIn("removed", self.back_up("--incremental", "--keep=1d"))
+        self.assertIn("removed 3 old backups", self.back_up("--incremental", "--keep=0"))
+        self.assertEqual(3, sum(name.endswith("MANIFEST") for name in self.store.objects))
+
+    def test_ranges_and_settings_are_restored(self) -> None:
+        self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (200), (400), (600)")
+        self.cluster.sql("ALTER SYSTEM SET steno.gc_ttl = '2h'")
+        self.back_up()
+        self.assertGreater(sum("/data-" in name for name in self.store.objects), 2)
+        self.cluster.sql("DELETE FROM t WHERE a % 3 = 0")
+        self.back_up("--incremental")
+        with c.Cluster(nodes=1) as restored:
+            restored.start()
+            self.steno("restore", "--from=s3://bucket/b", node=restored.nodes[0])
+            self.assertEqual("600", restored.sql("SELECT count(*) FROM t"))
+            c.wait_until(lambda: restored.sql("SHOW steno.gc_ttl") == "2h", 20, "the setting")
+
+
+if __name__ == "__main__":
+    unittest.main()

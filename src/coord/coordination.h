@@ -11,6 +11,7 @@
 #include <functional>
 #include <string>
 
+#include "coord/directory.h"
 #include "coord/feed.h"
 #include "coord/hub.h"
 #include "coord/keys.h"
@@ -31,6 +32,7 @@ struct Coordination {
                Peers* peers = nullptr)
       : db(db_in),
         executor(executor_in),
+        directory(peers),
         hub(db, clock, executor, &scope, peers),
         keys(db, &hub, executor, &scope),
         relay(
@@ -54,6 +56,7 @@ struct Coordination {
 
   kv::Db* const db;
   Executor* const executor;
+  Directory directory;
   TaskScope scope;
   Hub hub;
   Keys keys;

@@ -122,7 +122,7 @@ class EtcdTest(unittest.TestCase):
 
     def test_the_cluster(self):
         self.assertIn("is healthy", self.ctl("endpoint", "health"))
-        self.assertIn("3.4.23", self.ctl("endpoint", "status"))
+        self.assertIn("3.5.21", self.ctl("endpoint", "status"))
         self.assertIn("n1", self.ctl("member", "list"))
 
     def test_python_library(self):

@@ -20,18 +20,18 @@ coord::Compare CompareOf(const pb::Condition& condition) {
     case pb::Condition::LESS:
       compare.result = coord::Compare::Result::kLess;
       break;
-    case pb::Condition::OTHER:
+    case pb::Condition::NOT_EQUAL:
       compare.result = coord::Compare::Result::kNotEqual;
       break;
     default:
       compare.result = coord::Compare::Result::kEqual;
   }
   switch (condition.target()) {
-    case pb::Condition::CREATED:
+    case pb::Condition::CREATE:
       compare.field = Field::kCreate;
       compare.number = condition.created();
       break;
-    case pb::Condition::MODIFIED:
+    case pb::Condition::MOD:
       compare.field = Field::kMod;
       compare.number = condition.modified();
       break;
@@ -67,13 +67,13 @@ coord::Op OpOf(const pb::Operation& operation) {
 
 Field FieldOf(pb::ReadRequest::Target target) {
   switch (target) {
-    case pb::ReadRequest::BY_VERSION:
+    case pb::ReadRequest::VERSION:
       return Field::kVersion;
-    case pb::ReadRequest::BY_CREATED:
+    case pb::ReadRequest::CREATE:
       return Field::kCreate;
-    case pb::ReadRequest::BY_MODIFIED:
+    case pb::ReadRequest::MOD:
       return Field::kMod;
-    case pb::ReadRequest::BY_VALUE:
+    case pb::ReadRequest::VALUE:
       return Field::kValue;
     default:
       return Field::kKey;
@@ -107,9 +107,9 @@ coord::RangeOp FromProto(const pb::ReadRequest& request) {
   op.range = {request.key(), request.end()};
   op.limit = request.limit();
   op.revision = request.revision();
-  op.order = request.order() == pb::ReadRequest::DESCENDING  ? coord::RangeOp::Order::kDescending
-             : request.order() == pb::ReadRequest::ASCENDING ? coord::RangeOp::Order::kAscending
-                                                             : coord::RangeOp::Order::kNone;
+  op.order = request.order() == pb::ReadRequest::DESCEND  ? coord::RangeOp::Order::kDescending
+             : request.order() == pb::ReadRequest::ASCEND ? coord::RangeOp::Order::kAscending
+                                                          : coord::RangeOp::Order::kNone;
   op.target = FieldOf(request.target());
   op.keys_only = request.keys_only();
   op.count_only = request.count_only();

@@ -35,7 +35,7 @@ TEST(Convert, TransactionsThereAndBack) {
   pb::KeysRequest request;
   pb::Condition* const condition = request.add_conditions();
   condition->set_key("a");
-  condition->set_target(pb::Condition::MODIFIED);
+  condition->set_target(pb::Condition::MOD);
   condition->set_result(pb::Condition::LESS);
   condition->set_modified(7);
   request.add_success()->mutable_write()->set_key("a");

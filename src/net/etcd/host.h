@@ -28,6 +28,10 @@ struct Host {
     return stopped.load() ? nullptr : options.coordination();
   }
 
+  std::string url() const {
+    return (options.credentials == nullptr ? "http://" : "https://") + options.advertised;
+  }
+
   void Fill(int64_t revision, pb::Header* header) const {
     if (member.load() == 0) {
       const Identity self = options.identity();

@@ -1,13 +1,11 @@
 // KV, Cluster and Maintenance.
+#include <map>
 #include <type_traits>
 
 #include "net/etcd/services.h"
 
 namespace steno::etcd {
 namespace {
-
-// The version whose clients and answers these are.
-constexpr char kVersion[] = "3.4.23";
 
 // Fills the header alone, as of now.
 Task<absl::Status> FillNow(const Host* host, coord::Coordination* all, pb::Header* header) {
@@ -97,15 +95,18 @@ void AddKv(Host* host, h2::Server* server) {
 
 // --- Cluster and Maintenance ---
 
-// Clients look here for other addresses, and get the one that they have.
+// Clients look here for other addresses to fail over to.
 Task<absl::Status> ListMembers(const Host* host, Asked<pb::ListMembers> asked, pb::Members* out) {
   const absl::Status filled = co_await FillNow(host, asked.all, out->mutable_header());
   if (!filled.ok()) co_return filled;
-  pb::Member* const self = out->add_members();
-  self->set_id(out->header().member());
-  self->set_name("n" + std::to_string(out->header().member()));
-  const ServerOptions& options = host->options;
-  self->add_clients((options.credentials == nullptr ? "http://" : "https://") + options.advertised);
+  std::map<kv::NodeId, std::string> urls = co_await asked.all->directory.OtherUrls();
+  urls[host->options.identity().node] = host->url();
+  for (const auto& [node, url] : urls) {
+    pb::Member* const member = out->add_members();
+    member->set_id(node.value());
+    member->set_name("n" + std::to_string(node.value()));
+    member->add_clients(url);
+  }
   co_return absl::OkStatus();
 }
 
@@ -113,7 +114,7 @@ Task<absl::Status> TellStatus(const Host* host, Asked<pb::StatusQuestion> asked,
                               pb::ServerStatus* out) {
   const absl::Status filled = co_await FillNow(host, asked.all, out->mutable_header());
   if (!filled.ok()) co_return filled;
-  out->set_version(kVersion);
+  out->set_version(kServerVersion);
   // Each node answers for the whole cluster, so each is its own leader.
   out->set_leader(out->header().member());
   out->set_term(out->header().term());

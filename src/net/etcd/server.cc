@@ -13,6 +13,17 @@ namespace {
 // What is under way may end in peace for so long.
 constexpr int kPeaceMs = 200;
 
+// Lets other nodes list this one as a member, once it serves.
+Task<void> PublishUrl(const Host* host) {
+  constexpr int64_t kAgainNs = 50'000'000;
+  while (!host->stopped.load()) {
+    if (coord::Coordination* const all = host->coordination()) {
+      co_return all->directory.set_own_url(host->url());
+    }
+    co_await Sleep(kAgainNs);
+  }
+}
+
 }  // namespace
 
 struct Server::Rep {
@@ -37,12 +48,14 @@ absl::StatusOr<std::unique_ptr<Server>> Server::Start(ServerOptions options) {
   AddLeaseServices(&rep->host, &rep->server);
   AddLockServices(&rep->host, &rep->server);
   AddWatchService(&rep->host, &rep->server);
+  AddGateway(&rep->host, &rep->server);
   if (const absl::Status started = rep->server.Start(); !started.ok()) {
     const ServerOptions& wanted = rep->host.options;
     return absl::Status(started.code(), absl::StrCat("cannot listen for etcd's clients on ",
                                                      tcp::FormatHostPort(wanted.host, wanted.port),
                                                      ": ", std::string(started.message())));
   }
+  rep->host.Spawn(PublishUrl(&rep->host));
   return std::unique_ptr<Server>(new Server(std::move(rep)));
 }
 

@@ -19,6 +19,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
 #include "net/etcd/services.h"
+#include "runtime/clock.h"
 
 namespace steno::etcd {
 namespace {
@@ -35,6 +36,8 @@ constexpr size_t kToldBytesMax = 16 << 20;
 // What the client has said and nobody has heard.
 constexpr size_t kCommandsMax = 1000;
 constexpr size_t kNewsBytesMax = 1 << 20;
+// Between progress notifications, and between checks for a leader.
+constexpr int64_t kTickNs = 5'000'000'000;
 
 class WatchStream final : public coord::Feed::Listener {
  public:
@@ -85,6 +88,8 @@ class WatchStream final : public coord::Feed::Listener {
     bool no_put = false;
     bool no_delete = false;
     bool wants_previous = false;
+    bool wants_progress = false;
+    bool takes_fragments = false;
   };
   using Watches = std::map<int64_t, Watch>;
 
@@ -137,6 +142,24 @@ class WatchStream final : public coord::Feed::Listener {
     return news;
   }
   void Send(const pb::WatchNews& news) { call_->Send(news.SerializeAsString()); }
+  void SendEvents(const pb::WatchNews& news) {
+    if (news.events_size() == 0) return;
+    if (!watches_[news.id()].takes_fragments) return Send(news);
+    pb::WatchNews part = NewsOf(news.id(), news.header().revision());
+    size_t bytes = 0;
+    for (const pb::KeyEvent& event : news.events()) {
+      if (bytes > 0 && bytes + event.ByteSizeLong() > kNewsBytesMax) {
+        part.set_fragment(true);
+        Send(part);
+        part.clear_events();
+        bytes = 0;
+      }
+      bytes += event.ByteSizeLong();
+      *part.add_events() = event;
+    }
+    part.set_fragment(false);
+    Send(part);
+  }
 
   void Leave(Watch* watch) {
     coord::Coordination* const all = host_->options.coordination();
@@ -182,8 +205,10 @@ class WatchStream final : public coord::Feed::Listener {
     watch.range = std::move(range);
     watch.after = begin.first() > 0 ? begin.first() - 1 : now.last;
     watch.wants_previous = begin.wants_previous();
+    watch.wants_progress = begin.progress();
+    watch.takes_fragments = begin.fragment();
     for (const int filter : begin.filters()) {
-      (filter == pb::BeginWatch::NO_PUT ? watch.no_put : watch.no_delete) = true;
+      (filter == pb::BeginWatch::NOPUT ? watch.no_put : watch.no_delete) = true;
     }
     Send(news);
     if (begin.first() > 0 && begin.first() < now.compacted) Cancel(id, now.last, now.compacted);
@@ -219,7 +244,7 @@ class WatchStream final : public coord::Feed::Listener {
     if (told) return;
     pb::KeyEvent* const out = news->add_events();
     ToProto(event.now, out->mutable_now());
-    if (event.deleted) out->set_kind(pb::KeyEvent::DELETED);
+    if (event.deleted) out->set_kind(pb::KeyEvent::DELETE);
     if (watch.wants_previous && previous.has_value()) ToProto(*previous, out->mutable_previous());
   }
 
@@ -234,7 +259,7 @@ class WatchStream final : public coord::Feed::Listener {
     if (joined->missed.has_value()) {
       pb::WatchNews news = NewsOf(id, joined->upto);
       for (const auto& change : *joined->missed) Add(change->event, change->previous, watch, &news);
-      if (news.events_size() > 0) Send(news);
+      SendEvents(news);
       watch.after = std::max(watch.after, joined->upto);
       co_return true;
     }
@@ -255,7 +280,7 @@ class WatchStream final : public coord::Feed::Listener {
       for (size_t i = 0; i < page->events.size(); ++i) {
         Add(page->events[i], watch.wants_previous ? page->previous[i] : std::nullopt, watch, &news);
       }
-      if (news.events_size() > 0) Send(news);
+      SendEvents(news);
       watch.after = page->upto;
       if (!co_await call_->Drained()) co_return false;
     }
@@ -310,18 +335,30 @@ class WatchStream final : public coord::Feed::Listener {
       const coord::Event& event = one.change->event;
       // A revision stays whole.
       if (now.bytes > kNewsBytesMax && event.now.mod_revision != now.revision) {
-        Send(std::exchange(now, {}).news);
+        SendEvents(std::exchange(now, {}).news);
       }
       if (now.bytes == 0) now.news = NewsOf(id->second, upto);
       Add(event, one.change->previous, watches_[id->second], &now.news);
       now.bytes += event.now.key.size() + event.now.value.size() + 1;
       now.revision = event.now.mod_revision;
     }
-    for (const auto& [id, now] : open) {
-      if (now.news.events_size() > 0) Send(now.news);
-    }
+    for (const auto& [id, now] : open) SendEvents(now.news);
     sent_upto_ = upto;
     return true;
+  }
+
+  // Tells quiet watches how far they are, so that they do not resume before a compaction. False:
+  // the client requires a leader, and there is none. REQUIRES: no watch is behind.
+  Task<bool> Tick(coord::Coordination* all) {
+    const int64_t now_ns = clock_.MonotonicNs();
+    if (now_ns < next_tick_ns_) co_return true;
+    next_tick_ns_ = now_ns + kTickNs;
+    for (const auto& [id, watch] : watches_) {
+      if (watch.wants_progress && watch.after <= sent_upto_) Send(NewsOf(id, sent_upto_));
+    }
+    if (!call_->requires_leader()) co_return true;
+    const auto last = co_await all->keys.Last();
+    co_return last.has_value();
   }
 
   bool HasHeardAll() {
@@ -348,8 +385,9 @@ class WatchStream final : public coord::Feed::Listener {
       good = good && SendTold(upto);
       if (good && progress_at_.has_value() && upto >= *progress_at_) {
         progress_at_.reset();
-        Send(NewsOf(-1, upto));
+        Send(NewsOf(-1, sent_upto_));
       }
+      if (good && !co_await Tick(all)) co_return NoLeader();
       if (!co_await call_->Drained()) break;
       if (good && said_all_.load() && HasHeardAll()) break;
       const int64_t wait_ns = good && !progress_at_.has_value() ? kWaitNs : kAgainNs;
@@ -376,6 +414,8 @@ class WatchStream final : public coord::Feed::Listener {
   absl::flat_hash_map<uint64_t, int64_t> ids_;  // by place
   int64_t next_id_ = 0;
   int64_t sent_upto_ = 0;
+  SystemClock clock_;
+  int64_t next_tick_ns_ = clock_.MonotonicNs() + kTickNs;
   std::optional<int64_t> progress_at_;  // the client wants to know once it was told up to there
 };
 

@@ -1,11 +1,13 @@
 #include "net/h2/server.h"
 
 #include <set>
+#include <type_traits>
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
 #include "base/status_macros.h"
+#include "net/h2/json_session.h"
 #include "net/h2/session.h"
 #include "net/tcp/address.h"
 #include "net/tcp/deadline.h"
@@ -17,6 +19,7 @@ namespace steno::h2 {
 namespace {
 
 constexpr size_t kReadBytes = 32 << 10;
+constexpr std::string_view kPreface = "PRI ";
 constexpr int64_t kHandshakeMs = 10'000;
 // A client that takes nothing for so long is gone.
 constexpr int64_t kSilenceMs = 60'000;
@@ -31,6 +34,9 @@ class Server::Impl {
       : options_(std::move(options)), executor_(executor), listener_(executor) {}
 
   void Handle(std::string path, Method method) { methods_[std::move(path)] = std::move(method); }
+  void HandleJson(std::string path, JsonRoute route) {
+    routes_[std::move(path)] = std::move(route);
+  }
 
   absl::Status Start() {
     RETURN_IF_ERROR(listener_.Listen(options_.host, options_.port));
@@ -99,14 +105,33 @@ class Server::Impl {
     co_return true;
   }
 
+  // Enough of the client's first bytes to tell HTTP/2's preface; fewer if it is gone.
+  Task<std::string> ReadOpening(Connection* connection) {
+    std::string opening(kPreface.size(), '\0');
+    size_t filled = 0;
+    while (filled < opening.size()) {
+      const ssize_t size = co_await connection->Read(&opening[filled], opening.size() - filled);
+      if (size <= 0) break;
+      filled += static_cast<size_t>(size);
+    }
+    opening.resize(filled);
+    co_return opening;
+  }
+
   Task<void> Serve(SharedSocket shared) {
     Connection connection{.socket = std::move(shared), .encrypted = nullptr, .admitted = {}};
-    if (co_await Begin(&connection)) {
-      const auto session =
-          std::make_shared<Session>([socket = connection.socket] { socket->Interrupt(); });
+    std::string opening;
+    if (co_await Begin(&connection)) opening = co_await ReadOpening(&connection);
+    const std::function<void()> wake = [socket = connection.socket] { socket->Interrupt(); };
+    if (opening == kPreface) {
+      const auto session = std::make_shared<Session>(wake);
       session->Begin();
-      co_await Exchange(&connection, session.get());
+      if (session->Receive(opening)) co_await Exchange(&connection, session.get());
       session->End();
+    } else if (opening.size() == kPreface.size()) {
+      JsonSession session(&routes_, wake);
+      if (session.Receive(opening)) co_await Exchange(&connection, &session);
+      session.End();
     }
     // Calls that are answered still keep it.
     connection.socket->Shutdown();
@@ -114,7 +139,8 @@ class Server::Impl {
     sockets_.erase(connection.socket);
   }
 
-  Task<void> Exchange(Connection* connection, Session* session) {
+  template <typename AnySession>
+  Task<void> Exchange(Connection* connection, AnySession* session) {
     const std::unique_ptr<char[]> input(new char[kReadBytes]);
     std::string output;
     while (session->Collect(&output)) {
@@ -125,16 +151,16 @@ class Server::Impl {
         continue;
       }
       const ssize_t size = co_await connection->Read(input.get(), kReadBytes);
-      if (size == tcp::Socket::kInterrupted) continue;
-      if (size <= 0) co_return;
-      if (!session->Receive({input.get(), static_cast<size_t>(size)})) co_return;
-      for (std::shared_ptr<Stream>& stream : session->TakeBegun()) {
-        Call(std::move(stream), connection->admitted);
-      }
+      if (size <= 0 && size != tcp::Socket::kInterrupted) co_return;
+      if (size > 0 && !session->Receive({input.get(), static_cast<size_t>(size)})) co_return;
+      // HTTP/2 begins calls only when bytes arrive.
+      if (size <= 0 && std::is_same_v<AnySession, Session>) continue;
+      for (auto& stream : session->TakeBegun()) Call(std::move(stream), connection->admitted);
     }
   }
 
-  void Call(std::shared_ptr<Stream> stream, const absl::Status& admitted) const {
+  template <typename AnyCall>
+  void Call(std::shared_ptr<AnyCall> stream, const absl::Status& admitted) const {
     const auto method = methods_.find(stream->path());
     if (!admitted.ok()) {
       stream->Finish(admitted, std::nullopt);
@@ -150,6 +176,7 @@ class Server::Impl {
   AsioExecutor* const executor_;
   tcp::Listener listener_;
   absl::flat_hash_map<std::string, Method> methods_;  // constant after Start
+  JsonRoutes routes_;                                 // likewise
   absl::Mutex mu_;
   std::set<SharedSocket> sockets_ ABSL_GUARDED_BY(mu_);
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
@@ -165,6 +192,9 @@ Server::~Server() {
 
 void Server::Handle(std::string path, Method method) {
   impl_->Handle(std::move(path), std::move(method));
+}
+void Server::HandleJson(std::string path, JsonRoute route) {
+  impl_->HandleJson(std::move(path), std::move(route));
 }
 absl::Status Server::Start() {
   return impl_->Start();

@@ -19,8 +19,10 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "net/tls/credentials.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"
@@ -49,11 +51,24 @@ class Call {
   virtual bool gone() const = 0;
   // Sets `woken` once that is so.
   virtual void WakeWhenGone(Promise<bool> woken) = 0;
+  // The client sent `hasleader: true`: it prefers an error to waiting on a node that is cut off.
+  virtual bool requires_leader() const { return false; }
 };
 
 // Called on the executor's threads, several at a time, with the client's first message. What comes
 // next on the connection waits until it returns.
 using Method = std::function<void(std::shared_ptr<Call> call, std::string message)>;
+
+// A method as clients of HTTP/1.1 call it on the same port, in the manner of gRPC's JSON gateway.
+struct JsonRoute {
+  std::string method;    // the path given to Handle
+  bool is_get = false;   // otherwise it takes POST
+  bool streams = false;  // each answer is sent at once, as {"result": ...}
+  bool lingers = false;  // the end of the request does not end the client's messages
+  // The messages in a request's body; at least one.
+  std::function<absl::StatusOr<std::vector<std::string>>(std::string_view body)> from_json;
+  std::function<std::string(const std::string& message)> to_json;
+};
 
 // Who a client is, by its certificate.
 struct Caller {
@@ -81,6 +96,7 @@ class Server {
 
   // Answers calls of exactly `path`. Before Start.
   void Handle(std::string path, Method method);
+  void HandleJson(std::string path, JsonRoute route);
   absl::Status Start();
   // REQUIRES: Start succeeded.
   uint16_t port() const;

@@ -93,9 +93,12 @@ struct Stream::Callbacks {
 
   static int OnHeader(nghttp2_session* session, const nghttp2_frame* frame, const uint8_t* name,
                       size_t name_size, const uint8_t* value, size_t value_size, uint8_t, void*) {
-    if (View(name, name_size) != ":path") return 0;
+    const std::string_view header = View(name, name_size);
+    if (header != ":path" && header != "hasleader") return 0;
     Stream* const stream = Find(session, frame->hd.stream_id);
-    if (stream != nullptr) stream->path_ = View(value, value_size);
+    if (stream == nullptr || stream->begun_) return 0;
+    if (header == ":path") stream->path_ = View(value, value_size);
+    if (header == "hasleader") stream->requires_leader_ = View(value, value_size) == "true";
     return 0;
   }
 

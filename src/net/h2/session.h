@@ -40,6 +40,7 @@ class Stream final : public Call {
   void Finish(const absl::Status& status, std::optional<std::string> message) override;
   bool gone() const override;
   void WakeWhenGone(Promise<bool> woken) override;
+  bool requires_leader() const override { return requires_leader_; }
 
   const std::string& path() const { return path_; }
   // The message that the call began with.
@@ -61,7 +62,9 @@ class Stream final : public Call {
 
   const std::shared_ptr<Session> session_;
   const int32_t id_;
-  std::string path_;  // constant once the call has begun
+  // Both are constant once the call has begun.
+  std::string path_;
+  bool requires_leader_ = false;
   // All below: under the lock of the session.
   std::string input_;  // the beginning of a message
   std::deque<std::string> messages_;

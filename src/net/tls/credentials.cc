@@ -117,8 +117,15 @@ int SelectProtocol(SSL* ssl, const unsigned char** out, unsigned char* out_size,
   unsigned char* selected = nullptr;
   const auto* const other = static_cast<const unsigned char*>(SSL_get_app_data(ssl));
   const unsigned char* const known = other == nullptr ? kProtocol : other;
-  const int found =
-      SSL_select_next_proto(&selected, out_size, known, known[0] + 1u, offered, offered_size);
+  const auto select = [&](const unsigned char* name) {
+    return SSL_select_next_proto(&selected, out_size, name, name[0] + 1u, offered, offered_size);
+  };
+  int found = select(known);
+  // The port of HTTP/2 also serves the JSON gateway.
+  const bool is_http2 = std::string_view(reinterpret_cast<const char*>(known)) == kHttp2Protocol;
+  if (found != OPENSSL_NPN_NEGOTIATED && is_http2) {
+    found = select(reinterpret_cast<const unsigned char*>(kHttpProtocol));
+  }
   *out = selected;
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }

@@ -1,0 +1,124 @@
+"""etcd's HTTP/JSON gateway, its member list and the options of watches, on three nodes."""
+
+import base64
+import http.client
+import json
+import threading
+import unittest
+
+import etcd3.etcdrpc as rpc
+import grpc
+
+import clients  # (finds cluster)
+import cluster as c
+
+assert clients
+
+
+def encoded(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
+class EtcdGatewayTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.ports = c.free_ports(3)
+        cls.cluster = c.Cluster(nodes=3)
+        cls.addClassCleanup(cls.cluster.__exit__, None)
+        for node, port in zip(cls.cluster.nodes, cls.ports):
+            node.environment["STENO_ETCD"] = f"127.0.0.1:{port}"
+        cls.cluster.start()
+
+    def setUp(self):
+        self.connection = self.connect()
+
+    def connect(self, node: int = 0) -> http.client.HTTPConnection:
+        connection = http.client.HTTPConnection("127.0.0.1", self.ports[node], timeout=30)
+        self.addCleanup(connection.close)
+        return connection
+
+    def request(self, method: str, path: str, body=None, status: int = 200, headers=None) -> dict:
+        self.connection.request(method, path, body, headers or {})
+        response = self.connection.getresponse()
+        answer = json.loads(response.read())
+        self.assertEqual(status, response.status, answer)
+        return answer
+
+    def post(self, path: str, status: int = 200, **fields) -> dict:
+        return self.request("POST", "/v3/" + path, json.dumps(fields), status)
+
+    def watch(self, **fields) -> http.client.HTTPResponse:
+        connection = self.connect(1)
+        connection.request("POST", "/v3/watch", json.dumps({"create_request": fields}))
+        response = connection.getresponse()
+        self.assertTrue(json.loads(response.readline())["result"]["created"])
+        return response
+
+    def test_version_health_and_members(self):
+        self.assertEqual("3.5.0", self.request("GET", "/version")["etcdcluster"])
+        self.assertEqual("true", self.request("GET", "/health")["health"])
+        members = self.post("cluster/member/list")["members"]
+        self.assertCountEqual([[f"http://127.0.0.1:{port}"] for port in self.ports],
+                              [member["clientURLs"] for member in members])
+
+    def test_a_leader_key_as_patroni_takes_it(self):
+        key = encoded("/service/leader")
+        lease = self.post("lease/grant", TTL=30)["ID"]
+        take = {"compare": [{"key": key, "target": "CREATE", "create_revision": 0}],
+                "success": [{"request_put": {"key": key, "value": encoded("a"), "lease": lease}}]}
+        self.assertTrue(self.post("kv/txn", **take)["succeeded"])
+        self.assertNotIn("succeeded", self.post("kv/txn", **take))
+        self.assertEqual("30", self.post("lease/keepalive", ID=int(lease))["result"]["TTL"])
+        found, = self.post("kv/range", key=encoded("/service/"), rangeEnd=encoded("/service0"))["kvs"]
+        self.assertEqual((encoded("a"), lease), (found["value"], found["lease"]))
+        events = self.watch(key=key, prev_kv=True)
+        self.post("lease/revoke", ID=lease)
+        event, = json.loads(events.readline())["result"]["events"]
+        self.assertEqual(("DELETE", encoded("a")), (event["type"], event["prev_kv"]["value"]))
+
+    def test_a_quiet_watch_learns_of_progress(self):
+        events = self.watch(key=encoded("quiet"), progress_notify=True)
+        revision = self.post("kv/put", key=encoded("other"))["header"]["revision"]
+        news = json.loads(events.readline())["result"]
+        self.assertEqual((revision, None), (news["header"]["revision"], news.get("events")))
+
+    def test_a_large_revision_comes_in_fragments(self):
+        for key in "abc":
+            self.post("kv/put", key=encoded("big/" + key), value=encoded("x" * 600_000))
+        span = {"key": encoded("big/"), "range_end": encoded("big0")}
+        events = self.watch(**span, prev_kv=True, fragment=True)
+        self.post("kv/deleterange", **span)
+        parts = [json.loads(events.readline())["result"] for _ in range(3)]
+        self.assertEqual([True, True, None], [part.get("fragment") for part in parts])
+
+    def test_wrong_requests_leave_the_connection_usable(self):
+        self.assertEqual("etcdserver: requested lease not found",
+                         self.post("lease/revoke", 404, ID=1)["message"])
+        self.assertEqual(3, self.post("kv/put", 400, key="")["code"])
+        self.post("kv/range", 400, key=encoded("a"), no_such_field=1)
+        self.post("no/such/path", 404)
+        for body in ['{"key": "', "}", "[]", '"', '{"key": 1}', "{" * 100_000]:
+            self.request("POST", "/v3/kv/range", body, 400)
+        self.request("POST", "/v3/kv/range", "{}", 403, {"Origin": "http://127.0.0.1"})
+        self.request("GET", "/v3/kv/range", status=501)
+
+    def test_without_a_quorum_a_watch_that_requires_a_leader_ends(self):
+        channel = self.enterContext(grpc.insecure_channel(f"127.0.0.1:{self.ports[0]}"))
+        ended = threading.Event()
+        self.addCleanup(ended.set)
+
+        def commands():
+            yield rpc.WatchRequest(create_request=rpc.WatchCreateRequest(key=b"k"))
+            ended.wait()
+
+        news = rpc.WatchStub(channel).Watch(commands(), timeout=60, metadata=[("hasleader", "true")])
+        self.assertTrue(next(news).created)
+        for node in self.cluster.nodes[1:]:
+            node.pause()
+            self.addCleanup(node.resume)
+        with self.assertRaisesRegex(grpc.RpcError, "etcdserver: no leader"):
+            next(news)
+
+
+if __name__ == "__main__":
+    unittest.main()

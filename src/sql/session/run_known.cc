@@ -15,10 +15,11 @@ const std::string& SessionImpl::KnownScope() {
   if (!known_scope_.empty() && known_scope_epoch_ == settings_.plan_epoch()) return known_scope_;
   const FormatSettings& format = settings_.format();
   known_scope_ =
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", database_.id, settings_.user().id,
+      fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", database_.id, settings_.user().id,
                   settings_.row_security(), JoinNames(settings_.search_path()),
                   settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
-                  static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style));
+                  static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
+                  static_cast<int>(format.date_order));
   known_scope_epoch_ = settings_.plan_epoch();
   return known_scope_;
 }

@@ -69,14 +69,18 @@ SqlResult<std::string> CheckDateStyle(std::string_view value) {
   if (!words.has_value()) return Invalid("DateStyle", value);
   for (const std::string& word : *words) {
     const std::string lower = absl::AsciiStrToLower(word);
-    if (lower == "iso" || lower == "default") continue;
-    if (lower == "mdy" || lower == "us" || lower.starts_with("noneuro")) continue;
-    if (lower == "postgres" || lower == "sql" || lower == "german" || lower == "dmy" ||
-        lower == "ymd" || lower.starts_with("euro")) {
+    if (lower == "mdy" || lower == "us" || lower == "default" || lower.starts_with("noneuro")) {
+      order = "MDY";
+    } else if (lower == "dmy" || lower.starts_with("euro")) {
+      order = "DMY";
+    } else if (lower == "ymd") {
+      order = "YMD";
+    } else if (lower == "postgres" || lower == "sql" || lower == "german") {
       return errors::FeatureNotSupported(
-          fmt::format("DateStyle \"{}\" is not supported, only \"ISO, MDY\"", value));
+          fmt::format("DateStyle \"{}\" is not supported, only the output format ISO", value));
+    } else if (lower != "iso") {
+      return Invalid("DateStyle", value);
     }
-    return Invalid("DateStyle", value);
   }
   return "ISO, " + order;
 }
@@ -280,6 +284,11 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
                                          "\"");
   }
   ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
+  // A DateStyle that names no order keeps the current one.
+  if (setting->name == "DateStyle") {
+    RETURN_IF_ERROR(CheckDateStyle(kept));
+    kept = Show("DateStyle").value_or("ISO") + ", " + kept;
+  }
   ASSIGN_OR_RETURN(kept, CheckSpecial(setting->name, std::move(kept)));
   const bool is_none = setting->name == "role" && kept == "none";
   const std::string& self = setting->name == "role" ? session_user_name_ : login_name_;
@@ -449,6 +458,11 @@ void Settings::Apply(const std::string& name) {
   } else if (name == "bytea_output") {
     format_.bytea_output = *value == "escape" ? FormatSettings::ByteaOutput::kEscape
                                               : FormatSettings::ByteaOutput::kHex;
+    ++plan_epoch_;
+  } else if (name == "DateStyle") {
+    format_.date_order = value->ends_with("DMY")   ? DateOrder::kDayFirst
+                         : value->ends_with("YMD") ? DateOrder::kYearFirst
+                                                   : DateOrder::kMonthFirst;
     ++plan_epoch_;
   } else if (name == "IntervalStyle") {
     format_.interval_style = IntervalStyleOf(*value);

@@ -25,6 +25,9 @@ class RegNames : public OwnTypes {
 // The setting IntervalStyle.
 enum class IntervalStyle { kPostgres, kPostgresVerbose, kSqlStandard, kIso8601 };
 
+// How DateStyle reads a date such as 01/02/03.
+enum class DateOrder { kMonthFirst, kDayFirst, kYearFirst };
+
 struct FormatSettings {
   enum class ByteaOutput { kHex, kEscape };
 
@@ -35,6 +38,7 @@ struct FormatSettings {
   int extra_float_digits = 1;
   ByteaOutput bytea_output = ByteaOutput::kHex;
   IntervalStyle interval_style = IntervalStyle::kPostgres;
+  DateOrder date_order = DateOrder::kMonthFirst;
   // nullptr: reg* types read and print numbers (regtype also knows the built-in types).
   const RegNames* reg_names = nullptr;
   // nullptr: values of enums read and print as markers.

@@ -11,11 +11,10 @@ namespace {
 
 using Error = DatetimeError;
 
-// Gives each field its meaning by what is known so far, month before day where nothing decides
-// (DateStyle MDY).
+// Gives each field its meaning by what is known so far, or else by the order of DateStyle.
 class Decoder {
  public:
-  explicit Decoder(ParsedDatetime* out) : out_(out) {}
+  Decoder(DateOrder order, ParsedDatetime* out) : out_(out), order_(order) {}
 
   Error Run(const std::vector<DatetimeField>& fields) {
     if (fields.empty()) return Error::kSyntax;
@@ -73,20 +72,24 @@ class Decoder {
     if (!AllDigits(digits)) return Error::kSyntax;
     if (!ParseInteger(digits, &value) || value > 999999999) return Error::kFieldOverflow;
     const bool wide = digits.size() >= 3;
+    const bool year_next = wide || order_ == DateOrder::kYearFirst;
     if (digits.size() == 3 && has_year_ && !has_month_ && !has_day_ && value >= 1 && value <= 366) {
       return SetDayOfYear(static_cast<int>(value));
     }
     if (!has_year_ && !has_month_ && !has_day_) {
-      if (wide) return SetYear(value, digits);
-      return SetMonth(value);
+      if (year_next) return SetYear(value, digits);
+      return order_ == DateOrder::kDayFirst ? SetDay(value) : SetMonth(value);
     }
     if (month_is_text_) {
-      if (!has_year_ && !has_day_) return wide ? SetYear(value, digits) : SetDay(value);
+      if (!has_year_ && !has_day_) return year_next ? SetYear(value, digits) : SetDay(value);
       if (has_day_ && !has_year_) return SetYear(value, digits);
-      if (has_year_ && !has_day_) return SetDay(value);
-      return Error::kSyntax;
+      if (has_day_) return Error::kSyntax;
+      // In 08 Jan 1999, what was taken for the year is the day.
+      if (!wide || !two_digit_year_) return SetDay(value);
+      SetDay(year_);
+      return SetYear(value, digits);
     }
-    if (has_year_ && !has_month_) return SetMonth(value);
+    if (!has_month_) return SetMonth(value);
     if (has_month_ && !has_day_) return SetDay(value);
     if (has_month_ && has_day_ && !has_year_) return SetYear(value, digits);
     return Error::kSyntax;
@@ -307,6 +310,7 @@ class Decoder {
   enum class HalfDay { kNone, kAm, kPm };
 
   ParsedDatetime* out_;
+  const DateOrder order_;
   int64_t year_ = 0;
   int64_t month_ = 0;
   int64_t day_ = 0;
@@ -324,10 +328,10 @@ class Decoder {
 
 }  // namespace
 
-DatetimeError ParseDatetime(std::string_view text, ParsedDatetime* out) {
+DatetimeError ParseDatetime(std::string_view text, DateOrder order, ParsedDatetime* out) {
   std::vector<DatetimeField> fields;
   if (!SplitDatetime(text, &fields)) return DatetimeError::kSyntax;
-  return Decoder(out).Run(fields);
+  return Decoder(order, out).Run(fields);
 }
 
 }  // namespace steno::sql::internal

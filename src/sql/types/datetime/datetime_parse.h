@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "sql/types/format_settings.h"
 
 namespace steno::sql::internal {
 
@@ -58,7 +59,7 @@ struct DatetimeField {
 // character fits nowhere.
 bool SplitDatetime(std::string_view text, std::vector<DatetimeField>* fields);
 
-DatetimeError ParseDatetime(std::string_view text, ParsedDatetime* out);
+DatetimeError ParseDatetime(std::string_view text, DateOrder order, ParsedDatetime* out);
 
 // 1 to 12 for a month's name or its first three letters; 0 for anything else.
 int MonthByName(std::string_view lower_case);

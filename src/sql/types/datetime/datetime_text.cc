@@ -37,10 +37,10 @@ SqlError ToSqlError(DatetimeError error, TypeId type, std::string_view text,
   return errors::InvalidDatetime(type, text);
 }
 
-SqlResult<ParsedDatetime> Parse(std::string_view text, TypeId type) {
+SqlResult<ParsedDatetime> Parse(std::string_view text, TypeId type, DateOrder order) {
   ParsedDatetime parsed;
   if (text.size() > kDatetimeBytesMax) return errors::InvalidDatetime(type, text);
-  const DatetimeError error = internal::ParseDatetime(text, &parsed);
+  const DatetimeError error = internal::ParseDatetime(text, order, &parsed);
   if (error != DatetimeError::kNone) return ToSqlError(error, type, text, parsed.bad_zone);
   return parsed;
 }
@@ -85,7 +85,7 @@ int32_t ZoneOf(const ParsedDatetime& parsed, int64_t local, const absl::TimeZone
 }  // namespace
 
 SqlResult<int64_t> ParseDate(std::string_view text, const FormatSettings& settings) {
-  ASSIGN_OR_RETURN(const ParsedDatetime parsed, Parse(text, TypeId::kDate));
+  ASSIGN_OR_RETURN(const ParsedDatetime parsed, Parse(text, TypeId::kDate, settings.date_order));
   switch (parsed.word) {
     case DatetimeWord::kInfinity:
       return kDateInfinity;
@@ -108,7 +108,8 @@ SqlResult<int64_t> ParseDate(std::string_view text, const FormatSettings& settin
 }
 
 SqlResult<int64_t> ParseTimestamp(std::string_view text, const FormatSettings& settings) {
-  ASSIGN_OR_RETURN(const ParsedDatetime parsed, Parse(text, TypeId::kTimestamp));
+  ASSIGN_OR_RETURN(const ParsedDatetime parsed,
+                   Parse(text, TypeId::kTimestamp, settings.date_order));
   if (parsed.word == DatetimeWord::kInfinity) return kTimestampInfinity;
   if (parsed.word == DatetimeWord::kNegInfinity) return kTimestampNegInfinity;
   if (parsed.word == DatetimeWord::kEpoch) return kUnixEpochDays * kMicrosPerDay;
@@ -120,7 +121,7 @@ SqlResult<int64_t> ParseTimestamp(std::string_view text, const FormatSettings& s
 
 SqlResult<int64_t> ParseTimestampTz(std::string_view text, const FormatSettings& settings) {
   constexpr TypeId kType = TypeId::kTimestampTz;
-  ASSIGN_OR_RETURN(const ParsedDatetime parsed, Parse(text, kType));
+  ASSIGN_OR_RETURN(const ParsedDatetime parsed, Parse(text, kType, settings.date_order));
   if (parsed.word == DatetimeWord::kInfinity) return kTimestampInfinity;
   if (parsed.word == DatetimeWord::kNegInfinity) return kTimestampNegInfinity;
   if (parsed.word == DatetimeWord::kEpoch) return kUnixEpochDays * kMicrosPerDay;
@@ -134,18 +135,18 @@ SqlResult<int64_t> ParseTimestampTz(std::string_view text, const FormatSettings&
 namespace {
 
 // Six or four digits alone are a time here, not a date.
-SqlResult<ParsedDatetime> ParseTimeOfDay(std::string_view text, TypeId type) {
+SqlResult<ParsedDatetime> ParseTimeOfDay(std::string_view text, TypeId type, DateOrder order) {
   const std::string_view trimmed = StripBlanks(text);
   const size_t digits = std::min(trimmed.find_first_not_of("0123456789"), trimmed.size());
   if ((digits == 6 || digits == 4) && trimmed.substr(digits).find(':') == std::string_view::npos) {
     const std::string_view rest = trimmed.substr(digits);
     if (rest.empty() || rest[0] == '.' || rest[0] == '+' || rest[0] == '-' || rest[0] == ' ') {
       ParsedDatetime parsed;
-      const DatetimeError error = internal::ParseDatetime(StrCat("T", trimmed), &parsed);
+      const DatetimeError error = internal::ParseDatetime(StrCat("T", trimmed), order, &parsed);
       if (error == DatetimeError::kNone && parsed.has_time && !parsed.has_date) return parsed;
     }
   }
-  ASSIGN_OR_RETURN(ParsedDatetime parsed, Parse(text, type));
+  ASSIGN_OR_RETURN(ParsedDatetime parsed, Parse(text, type, order));
   if (!parsed.has_time && parsed.word != DatetimeWord::kNow) {
     return errors::InvalidDatetime(type, text);
   }
@@ -159,7 +160,8 @@ int64_t LocalNow(const FormatSettings& settings) {
 }  // namespace
 
 SqlResult<int64_t> ParseTime(std::string_view text, const FormatSettings& settings) {
-  ASSIGN_OR_RETURN(const ParsedDatetime parsed, ParseTimeOfDay(text, TypeId::kTime));
+  ASSIGN_OR_RETURN(const ParsedDatetime parsed,
+                   ParseTimeOfDay(text, TypeId::kTime, settings.date_order));
   if (parsed.word == DatetimeWord::kNow) {
     const int64_t local = LocalNow(settings);
     return local - FloorDays(local) * kMicrosPerDay;
@@ -171,7 +173,7 @@ SqlResult<int64_t> ParseTime(std::string_view text, const FormatSettings& settin
 
 SqlResult<TimeTzValue> ParseTimeTz(std::string_view text, const FormatSettings& settings) {
   constexpr TypeId kType = TypeId::kTimeTz;
-  ASSIGN_OR_RETURN(const ParsedDatetime parsed, ParseTimeOfDay(text, kType));
+  ASSIGN_OR_RETURN(const ParsedDatetime parsed, ParseTimeOfDay(text, kType, settings.date_order));
   const int64_t now = LocalNow(settings);
   if (parsed.word == DatetimeWord::kNow) {
     return TimeTzValue{now - FloorDays(now) * kMicrosPerDay,

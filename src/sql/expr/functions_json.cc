@@ -19,6 +19,12 @@ Datum Get(CallFrame& f) {
   return Give(f, kGet(f.arg(0), f.arg(1), kIsJsonb, kAsText));
 }
 
+template <bool kIsJsonb, bool kAsText>
+Datum ExtractPath(CallFrame& f) {
+  const Datum path = Datum::FromArray(ArrayValue::Of(kText, {f.args + 1, f.args + f.size}));
+  return Give(f, JsonGetPath(f.arg(0), path, kIsJsonb, kAsText));
+}
+
 template <bool kIsJsonb>
 void AddGetters(FunctionList* out) {
   constexpr TypeId kType = kIsJsonb ? kJsonb : kJson;
@@ -28,6 +34,12 @@ void AddGetters(FunctionList* out) {
   out->push_back(Op("->>", {kType, kInt4}, kText, Get<JsonGetElement, kIsJsonb, true>));
   out->push_back(Op("#>", {kType, kTextArray}, kType, Get<JsonGetPath, kIsJsonb, false>));
   out->push_back(Op("#>>", {kType, kTextArray}, kText, Get<JsonGetPath, kIsJsonb, true>));
+  out->push_back(Fn(kIsJsonb ? "jsonb_extract_path" : "json_extract_path", {kType, kText}, kType,
+                    ExtractPath<kIsJsonb, false>));
+  out->back().variadic = true;
+  out->push_back(Fn(kIsJsonb ? "jsonb_extract_path_text" : "json_extract_path_text", {kType, kText},
+                    kText, ExtractPath<kIsJsonb, true>));
+  out->back().variadic = true;
 }
 
 Datum Contained(CallFrame& f) {
@@ -215,6 +227,16 @@ void AddChanges(FunctionList* out) {
   out->push_back(Op("#-", {kJsonb, kTextArray}, kJsonb, JsonbDeletePath));
   out->push_back(Op("?|", {kJsonb, kTextArray}, kBool, ExistKeys<false>));
   out->push_back(Op("?&", {kJsonb, kTextArray}, kBool, ExistKeys<true>));
+  // The functions behind the operators, for drivers that take ? for a parameter.
+  out->push_back(Fn("jsonb_exists", {kJsonb, kText}, kBool, Call<JsonbExists>));
+  out->push_back(Fn("jsonb_exists_any", {kJsonb, kTextArray}, kBool, ExistKeys<false>));
+  out->push_back(Fn("jsonb_exists_all", {kJsonb, kTextArray}, kBool, ExistKeys<true>));
+  out->push_back(Fn("jsonb_contains", {kJsonb, kJsonb}, kBool, Call<JsonbContains>));
+  out->push_back(Fn("jsonb_contained", {kJsonb, kJsonb}, kBool, Contained));
+  out->push_back(Fn("jsonb_concat", {kJsonb, kJsonb}, kJsonb, Call<JsonbConcat>));
+  out->push_back(Fn("jsonb_delete", {kJsonb, kText}, kJsonb, Call<JsonbDeleteKey>));
+  out->push_back(Fn("jsonb_delete", {kJsonb, kInt4}, kJsonb, Call<JsonbDeleteElement>));
+  out->push_back(Fn("jsonb_delete_path", {kJsonb, kTextArray}, kJsonb, JsonbDeletePath));
   out->push_back(Fn("json_strip_nulls", {kJson}, kJson, StripNulls<false>));
   out->push_back(Fn("jsonb_strip_nulls", {kJsonb}, kJsonb, StripNulls<true>));
   out->push_back(Fn("jsonb_pretty", {kJsonb}, kText, Call<JsonbPretty>));

@@ -15,6 +15,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/sort_direction.h"
 #include "sql/binder/windows.h"
 #include "sql/expr/collate.h"
 #include "sql/parser/ast_print.h"
@@ -285,11 +286,9 @@ class SelectBinder {
   SqlStatus BindOrderBy() {
     if (tail_ == nullptr) return {};
     for (const ast::SortItem& item : tail_->order_by) {
-      if (item.direction == ast::SortItem::Direction::kUsing) {
-        return Unsupported("ORDER BY .. USING is", item.expr->position);
-      }
       ASSIGN_OR_RETURN(SortRequest key, BindSortExpr(*item.expr, "ORDER BY"));
-      key.descending = item.direction == ast::SortItem::Direction::kDesc;
+      const Expr& sorted = key.expr != nullptr ? *key.expr : *items_[key.item];
+      ASSIGN_OR_RETURN(key.descending, IsDescending(item, sorted.type.id));
       key.nulls_first = item.nulls == ast::SortItem::Nulls::kDefault
                             ? key.descending
                             : item.nulls == ast::SortItem::Nulls::kFirst;

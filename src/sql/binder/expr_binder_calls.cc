@@ -8,6 +8,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/sort_direction.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -95,12 +96,12 @@ bool SameCall(const AggregateCall& a, const AggregateCall& b) {
                     });
 }
 
-AggregateCall::Order OrderOf(const ast::SortItem& item, ExprPtr key) {
-  const bool descending = item.direction == ast::SortItem::Direction::kDesc;
+SqlResult<AggregateCall::Order> OrderOf(const ast::SortItem& item, ExprPtr key) {
+  ASSIGN_OR_RETURN(const bool descending, IsDescending(item, key->type.id));
   const bool nulls_first = item.nulls == ast::SortItem::Nulls::kDefault
                                ? descending
                                : item.nulls == ast::SortItem::Nulls::kFirst;
-  return {std::move(key), descending, nulls_first};
+  return AggregateCall::Order{std::move(key), descending, nulls_first};
 }
 
 // rank(1, 'a') WITHIN GROUP (ORDER BY x, y): each argument and its key come to have one type.
@@ -133,7 +134,8 @@ SqlStatus AddOrder(BindContext& context, const ast::FunctionCall& e,
   for (size_t i = 0; i < e.order_by.size(); ++i) {
     const ast::SortItem& item = e.order_by[i];
     if (e.within_group) {
-      call->order_by.push_back(OrderOf(item, call->args[call->direct_args() + i]));
+      ASSIGN_OR_RETURN(call->order_by.emplace_back(),
+                       OrderOf(item, call->args[call->direct_args() + i]));
       continue;
     }
     ASSIGN_OR_RETURN(ExprPtr key, bind(*item.expr));
@@ -144,7 +146,7 @@ SqlStatus AddOrder(BindContext& context, const ast::FunctionCall& e,
                           "argument list")
           .At(item.expr->position);
     }
-    call->order_by.push_back(OrderOf(item, std::move(key)));
+    ASSIGN_OR_RETURN(call->order_by.emplace_back(), OrderOf(item, std::move(key)));
   }
   return {};
 }

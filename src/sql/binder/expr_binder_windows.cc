@@ -5,6 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/sort_direction.h"
 #include "sql/binder/windows.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
@@ -216,11 +217,8 @@ SqlStatus ExprBinder::BindOver(const ast::WindowSpec& over, PendingWindow* windo
     window->partition.push_back(std::move(key));
   }
   for (const ast::SortItem& item : *parts.order_by) {
-    if (item.direction == ast::SortItem::Direction::kUsing) {
-      return Unsupported("ORDER BY .. USING is", item.expr->position);
-    }
     ASSIGN_OR_RETURN(ExprPtr key, inner.BindTyped(*item.expr));
-    const bool descending = item.direction == ast::SortItem::Direction::kDesc;
+    ASSIGN_OR_RETURN(const bool descending, IsDescending(item, key->type.id));
     const bool nulls_first = item.nulls == ast::SortItem::Nulls::kDefault
                                  ? descending
                                  : item.nulls == ast::SortItem::Nulls::kFirst;

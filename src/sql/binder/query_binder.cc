@@ -10,6 +10,7 @@
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/sort_direction.h"
 #include "sql/binder/with_ties.h"
 #include "sql/types/evaluation_scope.h"
 
@@ -162,7 +163,8 @@ SqlStatus QueryBinder::OrderByOutput(const ast::Query& query, BoundQuery* bound)
       const auto at = std::ranges::find(bound->plan->columns, column);
       context_.log->items[&e] = static_cast<size_t>(at - bound->plan->columns.begin());
     }
-    const bool descending = item.direction == ast::SortItem::Direction::kDesc;
+    ASSIGN_OR_RETURN(const bool descending,
+                     IsDescending(item, context_.columns.Get(column).type.id));
     const bool nulls_first = item.nulls == ast::SortItem::Nulls::kDefault
                                  ? descending
                                  : item.nulls == ast::SortItem::Nulls::kFirst;

@@ -20,6 +20,9 @@ const ast::QueryBody& Unwrapped(const ast::QueryBody& body) {
 }
 
 bool IsDescending(const ast::SortItem& item) {
+  if (item.direction == ast::SortItem::Direction::kUsing) {
+    return item.using_op.name.find('>') != std::string::npos;
+  }
   return item.direction == ast::SortItem::Direction::kDesc;
 }
 

@@ -18,7 +18,6 @@ class DefinitionsTest(Psycopg3Test):
         self.addCleanup(self.conn.execute, "DROP FUNCTION public.same")
         for definition, warning in {
                 "(lower(s), id DESC NULLS FIRST)": None,
-                "USING gin (doc)": "will not speed up any query",
                 "USING gist (during)": "will not speed up searches for overlapping or contained ranges",
                 "(s DESC NULLS LAST)": "will not be used to sort with NULLS LAST",
                 "(public.same(s))": "will not be used for conditions that call a user-defined function",

@@ -134,9 +134,9 @@ class Dumps(unittest.TestCase):
             self.assertEqual("", ran.stderr)
         return ran.stdout + ran.stderr
 
-    def dump(self, *options: str) -> str:
-        ran = subprocess.run([str(BIN / "pg_dump"), *options, server_url()], capture_output=True,
-                             text=True, timeout=60, check=False)
+    def dump(self, *options: str, url: str = "") -> str:
+        ran = subprocess.run([str(BIN / "pg_dump"), *options, url or server_url()],
+                             capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual((0, ""), (ran.returncode, ran.stderr))
         # Each dump has a word of its own, by which psql refuses commands among the rows.
         return re.sub(r"^\\(un)?restrict .*\n", "", ran.stdout, flags=re.MULTILINE)
@@ -186,6 +186,55 @@ class DumpTest(Dumps):
             subprocess.run([str(BIN / "pg_restore"), f"--dbname={server_url()}", "--exit-on-error",
                             "--jobs=2", path], check=True, timeout=60)
         self.assertEqual("3\n", self.psql(server_url(), "SELECT count(*) FROM customer"))
+
+
+PARTITIONED = """
+CREATE EXTENSION IF NOT EXISTS hstore; CREATE EXTENSION IF NOT EXISTS pg_trgm;
+CREATE TABLE owner (id int PRIMARY KEY, place int UNIQUE DEFERRABLE INITIALLY DEFERRED,
+  name text, tags hstore DEFAULT 'a=>1', flags bit(3) DEFAULT B'101', UNIQUE NULLS NOT DISTINCT (name));
+CREATE INDEX ON owner USING gin (name gin_trgm_ops, tags);
+CREATE INDEX ON owner ((tags -> 'a'));
+CREATE TABLE event (id serial, day date, owner int REFERENCES owner, doc jsonb CHECK (doc <> '0'),
+  PRIMARY KEY (id, day)) PARTITION BY RANGE (day);
+CREATE TABLE event_old PARTITION OF event FOR VALUES FROM (MINVALUE) TO ('2024-01-01');
+CREATE TABLE event_rest PARTITION OF event DEFAULT PARTITION BY HASH (id);
+CREATE TABLE event_even PARTITION OF event_rest FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+CREATE TABLE event_odd PARTITION OF event_rest FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE INDEX ON event USING gin (doc jsonb_path_ops);
+CREATE TABLE remark (id int, day date, FOREIGN KEY (id, day) REFERENCES event);
+CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER keep BEFORE UPDATE ON event FOR EACH ROW EXECUTE FUNCTION keep();
+CREATE VIEW days AS SELECT DISTINCT day FROM event ORDER BY day USING >;
+INSERT INTO owner VALUES (1, 1, 'Ann');
+INSERT INTO event (day, owner, doc) SELECT date '2023-12-30' + i, 1, to_jsonb(i) FROM generate_series(1, 6) i;
+INSERT INTO remark SELECT id, day FROM event;
+"""
+
+DROP_PARTITIONED = """SET client_min_messages = warning; DROP TABLE remark, event, owner CASCADE;
+DROP FUNCTION keep; DROP EXTENSION hstore, pg_trgm;"""
+
+PARTITIONED_QUESTIONS = r"""
+SELECT tableoid::regclass, * FROM event ORDER BY id; SELECT * FROM owner; SELECT * FROM days;
+SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' ORDER BY indexname;
+SELECT inhrelid::regclass::text, inhparent::regclass FROM pg_inherits ORDER BY 1;
+SELECT count(*) FROM pg_index WHERE NOT indisvalid;
+SELECT tgrelid::regclass::text FROM pg_trigger WHERE tgname = 'keep' ORDER BY 1;
+"""
+
+
+class PartitionsTest(Dumps):
+    @steno_only
+    def test_each_restores_the_dumps_of_both(self) -> None:
+        peer = Postgres()
+        self.addCleanup(peer.stop)
+        self.psql(peer.url, PARTITIONED)
+        wanted = self.psql(peer.url, PARTITIONED_QUESTIONS)
+        self.psql(server_url(), PARTITIONED)
+        self.addCleanup(self.psql, server_url(), DROP_PARTITIONED)
+        for dumped in self.dump("--no-owner"), self.dump("--no-owner", url=peer.url):
+            for url in peer.url, server_url():
+                self.psql(url, DROP_PARTITIONED + "\n" + dumped)
+                self.assertEqual(wanted, self.psql(url, PARTITIONED_QUESTIONS))
 
 
 VIEWS = """

@@ -7,8 +7,8 @@ namespace steno::sql {
 
 SqlResult<BoundChange> BindDelete(BindContext* context, QueryBinder* queries,
                                   const ast::DeleteStatement& statement) {
-  ASSIGN_OR_RETURN(ChangeTarget target,
-                   BindTarget(context, queries, statement.table, statement.alias, "delete from"));
+  ASSIGN_OR_RETURN(ChangeTarget target, BindTarget(context, queries, statement.table,
+                                                   statement.alias, "delete from", statement.only));
   const TableInstance& instance = target.instance;
   auto node = std::make_unique<LogicalDelete>();
   node->table = instance.table;

@@ -5,11 +5,13 @@
 #include "sql/binder/combine.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/partitions.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/table_sample.h"
 #include "sql/catalog/key_versions.h"
+#include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
 
@@ -92,7 +94,7 @@ SqlResult<BoundFrom> QueryBinder::BindNamed(const ast::TableName& ref, const Sco
     ASSIGN_OR_RETURN(std::optional<BoundFrom> rows, BindVariableRows(ref));
     if (rows.has_value()) return *std::move(rows);
   }
-  SqlResult<BoundFrom> table = BindTable(ref.name, ref.alias, ref.position);
+  SqlResult<BoundFrom> table = BindTable(ref.name, ref.alias, ref.position, ref.only);
   if (table.has_value() && context_.names != nullptr) {
     const SqlResult<Relation> relation =
         context_.view->FindRelation(ref.name.catalog, ref.name.schema, ref.name.name);
@@ -118,7 +120,7 @@ SqlStatus CheckReadable(const TableDescriptor& table) {
 }  // namespace
 
 SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, const ast::Alias& alias,
-                                            int position) {
+                                            int position, bool only) {
   if (context_.view == nullptr) return errors::UndefinedTable(name.name).At(position);
   SqlResult<Relation> found = context_.view->FindRelation(name.catalog, name.schema, name.name);
   if (!found.has_value()) {
@@ -141,7 +143,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     }
     return shown;
   }
-  const TablePtr table = AsTable(*found);
+  ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, only));
   RETURN_IF_ERROR(CheckReadable(*table));
   if (table->is_virtual) context_.needs_system_catalog = true;
   context_.server_topics |= ServerTopicsOf(table->id);
@@ -164,9 +166,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     scan->columns.push_back(id);
     scan->ordinals.push_back(static_cast<int>(i));
     if (context_.user != kRootRoleId) context_.uses[use].columns.emplace(id, column.id);
-    const bool present =
-        table->is_virtual ? column.not_null : column.id == table->primary().columns[0].column_id;
-    if (present) entry.present = id;
+    if (table->is_virtual && column.not_null) entry.present = id;
     if (column.hidden || column.state != ElementState::kPublic) continue;
     const std::string& shown = named < alias.columns.size() ? alias.columns[named] : column.name;
     ++named;
@@ -176,6 +176,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     }
     out.scope.Add(std::move(named_column));
   }
+  if (!table->is_virtual) entry.present = entry.first + RowKeyOrdinals(*table)[0];
   out.scope.AddTable(std::move(entry));
   if (named < alias.columns.size()) return TooManyAliases(*scan, alias, named);
   out.tables.push_back({scan->alias, table, scan->columns});

@@ -329,6 +329,10 @@ class InsertBinder {
     using Action = InsertNode::OnConflict::Action;
     node_->conflict_action = conflict.update ? Action::kUpdate : Action::kNothing;
     RETURN_IF_ERROR(BindArbiter(conflict));
+    RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
+      return node_->conflict_indexes.empty() ||
+             std::ranges::count(node_->conflict_indexes, c.index_id) > 0;
+    }));
     if (!conflict.update) return {};
     node_->existing_columns = AddRowColumns(&context_, *table_, node_->alias);
     node_->excluded_columns = AddRowColumns(&context_, *table_, "excluded");
@@ -355,6 +359,17 @@ class InsertBinder {
     }
     if (!pending.subqueries.empty()) {
       return Unsupported("correlated subqueries in ON CONFLICT are", conflict.position);
+    }
+    return {};
+  }
+
+  SqlStatus RefuseDeferrable(
+      const std::function<bool(const ConstraintDescriptor&)>& arbitrates) const {
+    for (const ConstraintDescriptor& c : table_->constraints) {
+      if (!c.deferrable || c.index_id == 0 || !arbitrates(c)) continue;
+      return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                          "ON CONFLICT does not support deferrable unique constraints/exclusion "
+                          "constraints as arbiters");
     }
     return {};
   }
@@ -408,6 +423,9 @@ class InsertBinder {
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));
       if (matches) node_->conflict_indexes.push_back(index.id);
     }
+    RETURN_IF_ERROR(RefuseDeferrable([&](const ConstraintDescriptor& c) {
+      return c.is_deferrable_key() && std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
+    }));
     if (node_->conflict_indexes.empty()) {
       return errors::Make(sqlstate::kInvalidColumnReference,
                           "there is no unique or exclusion constraint matching the ON CONFLICT "

@@ -22,7 +22,7 @@ class MergeBinder {
   SqlResult<BoundChange> Bind() {
     RETURN_IF_ERROR(RefuseViews());
     ASSIGN_OR_RETURN(target_, BindTarget(&context_, &queries_, statement_.table, statement_.alias,
-                                         "merge into"));
+                                         "merge into", statement_.only));
     const TablePtr table = target_.instance.table;
     RETURN_IF_ERROR(CheckOrder());
     node_ = std::make_unique<LogicalMerge>();

@@ -4,7 +4,9 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/ast_print.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/errors.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
 
 namespace steno::sql {
@@ -41,6 +43,16 @@ SqlResult<int32_t> LengthModifier(TypeId id, const std::vector<int>& modifiers) 
   return VarcharTypmod(modifiers[0]);
 }
 
+SqlResult<int32_t> BitsModifier(TypeId id, const std::vector<int>& modifiers) {
+  const std::string length = id == kBitType ? "length for type bit" : "length for type varbit";
+  if (modifiers.size() != 1) return errors::InvalidParameterValue("invalid type modifier");
+  if (modifiers[0] < 1) return errors::InvalidParameterValue(length + " must be at least 1");
+  if (modifiers[0] > kBitsMax) {
+    return errors::InvalidParameterValue(length + " cannot exceed " + std::to_string(kBitsMax));
+  }
+  return modifiers[0];
+}
+
 SqlResult<int32_t> NumericModifier(const std::vector<int>& modifiers) {
   const int precision = modifiers[0];
   const int scale = modifiers.size() > 1 ? modifiers[1] : 0;
@@ -69,6 +81,7 @@ SqlResult<int32_t> Modifier(TypeId id, const ast::TypeName& name) {
     return IntervalTypmod(IntervalFieldMask(name.interval_fields), precision);
   }
   if (name.modifiers.empty()) return -1;
+  if (IsBitString(id)) return BitsModifier(id, name.modifiers);
   switch (id) {
     case TypeId::kVarchar:
     case TypeId::kBpchar:
@@ -138,9 +151,10 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   const std::string_view known = base == "char" ? std::string_view("\"char\"") : base;
   std::optional<TypeId> id = system ? TypeByName(known) : std::nullopt;
   // Extensions are in the schema public.
-  const bool citext = name.names.size() == 2 && name.names[0] == "public" &&
-                      (base == "citext" || base == "_citext");
-  if (citext) id = TypeByName(base);
+  if (name.names.size() == 2 && name.names[0] == "public" &&
+      IsExtensionType(TypeByName(base).value_or(TypeId::kInvalid))) {
+    id = TypeByName(base);
+  }
   Type type;
   if (id.has_value()) {
     type.id = *id;

@@ -9,8 +9,8 @@ namespace steno::sql {
 
 SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
                                   const ast::UpdateStatement& statement) {
-  ASSIGN_OR_RETURN(ChangeTarget target,
-                   BindTarget(context, queries, statement.table, statement.alias, "update"));
+  ASSIGN_OR_RETURN(ChangeTarget target, BindTarget(context, queries, statement.table,
+                                                   statement.alias, "update", statement.only));
   const TableInstance& instance = target.instance;
   auto node = std::make_unique<LogicalUpdate>();
   node->table = instance.table;

@@ -8,9 +8,11 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/domain.h"
+#include "sql/binder/partitions.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/key_versions.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 
@@ -121,7 +123,7 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
 
 SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
                                    const ast::QualifiedName& name, const std::string& alias,
-                                   std::string_view what) {
+                                   std::string_view what, bool only) {
   SqlResult<Relation> relation = context->view->FindRelation(name.catalog, name.schema, name.name);
   if (!relation.has_value()) {
     if (IsNeedsLoading(relation.error())) return std::move(relation).error();
@@ -154,8 +156,8 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   }
   // What a view with triggers reads is not written.
   const size_t own_uses = context->uses.size() + (context->user == kRootRoleId ? 0 : 1);
-  SqlResult<BoundFrom> from =
-      queries->BindTable(table, {.name = shown, .columns = {}}, name.position);
+  SqlResult<BoundFrom> from = queries->BindTable(table, {.name = shown, .columns = {}},
+                                                 name.position, only && !target.view.has_value());
   target.user = std::exchange(context->user, user);
   ASSIGN_OR_RETURN(target.from, std::move(from));
   const bool triggered = target.view.has_value() && target.view->table->is_view;
@@ -422,6 +424,12 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
 
 SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view) {
   RowRules rules;
+  if (table.tree != nullptr) {
+    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), IndexRulesOf(*leaf.table, view));
+    }
+    return rules;
+  }
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].only_in_indexes()) continue;
     ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view));
@@ -430,7 +438,17 @@ SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view
   return rules;
 }
 
-SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
+namespace {
+
+// Without the bounds of a partition.
+SqlResult<RowRules> OwnRulesOf(const TableDescriptor& table, CatalogView* view) {
+  if (table.tree != nullptr) {
+    RowRules rules;
+    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), OwnRulesOf(*leaf.table, view));
+    }
+    return rules;
+  }
   ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view));
   RETURN_IF_ERROR(AddDomainChecks(table, view, &rules.checks));
   for (size_t i = 0; i < table.columns.size(); ++i) {
@@ -443,6 +461,14 @@ SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
     ASSIGN_OR_RETURN(ExprPtr predicate, CheckOf(constraint, table, view));
     rules.checks.push_back({constraint.name, std::move(predicate)});
   }
+  return rules;
+}
+
+}  // namespace
+
+SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
+  ASSIGN_OR_RETURN(RowRules rules, OwnRulesOf(table, view));
+  ASSIGN_OR_RETURN(rules.bounds, PartitionChecksOf(table, view));
   return rules;
 }
 

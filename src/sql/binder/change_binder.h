@@ -81,7 +81,7 @@ struct ChangeTarget {
 // relations of the system.
 SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
                                    const ast::QualifiedName& name, const std::string& alias,
-                                   std::string_view what);
+                                   std::string_view what, bool only = false);
 
 // The full row that the INSERT of a MERGE adds, its values bound by `binder`.
 SqlResult<ExprList> BindInsertedRow(BindContext* context, QueryBinder* queries,

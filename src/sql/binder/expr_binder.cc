@@ -16,6 +16,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -173,8 +174,12 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
       break;
     }
     case LiteralType::kBits:
-    case LiteralType::kHexBits:
-      return Unsupported("bit strings are", e.position);
+    case LiteralType::kHexBits: {
+      const char prefix = e.type == LiteralType::kBits ? 'b' : 'x';
+      ASSIGN_OR_RETURN(value, WithPosition(ParseBits(prefix + e.text), e.position));
+      type = Type{kBitType};
+      break;
+    }
   }
   return At(MakeConstant(type, std::move(value)), e.position);
 }

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <array>
 #include <string>
 #include <utility>
@@ -7,6 +8,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {
@@ -19,9 +21,11 @@ SqlStatus CheckSchema(const ast::OperatorName& op, int position) {
   return errors::UndefinedSchema(op.schema).At(position);
 }
 
-// The schema public has the operators of citext alone; other names there find none.
+// The schema public has the operators of extensions alone; other names there find none.
 std::string NameFor(const ast::OperatorName& op, const Expr& left, const Expr& right) {
-  const bool found = op.schema != "public" || IsCitext(left.type.id) || IsCitext(right.type.id);
+  const bool found = op.schema != "public" || IsExtensionType(left.type.id) ||
+                     IsExtensionType(right.type.id) ||
+                     std::ranges::any_of(FindOperators(op.name), &FunctionDef::of_extension);
   return found ? op.name : "public." + op.name;
 }
 

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "sql/binder/expr_binder.h"
+#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
 namespace {
@@ -27,9 +29,7 @@ ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
   };
   const TableDescriptor& stored = *table.stored;
   if (key && !stored.is_virtual) {
-    for (const IndexColumn& part : stored.primary().columns) {
-      add(static_cast<size_t>(stored.OrdinalOf(part.column_id)));
-    }
+    for (const int ordinal : RowKeyOrdinals(stored)) add(static_cast<size_t>(ordinal));
     return fields;
   }
   for (size_t i = 0; i < stored.columns.size(); ++i) {
@@ -42,7 +42,10 @@ ExprList ExprBinder::FieldsOfRow(const ScopeTable& table, bool key) {
 SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string_view name,
                                             int position) {
   ExprPtr value;
-  if (name == "tableoid") {
+  if (name == "tableoid" && table.stored != nullptr && table.stored->tree != nullptr) {
+    const auto ordinal = static_cast<ColumnId>(table.stored->tree->tableoid());
+    value = context_.columns.Ref(table.first + ordinal);
+  } else if (name == "tableoid") {
     value = MakeConstant(Type{TypeId::kOid}, Datum::Int(table.oid));
   } else if (name == "cmin" || name == "cmax") {
     value = MakeConstant(Type{TypeId::kCid}, Datum::Int(0));

@@ -7,8 +7,10 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/limit_errors.h"
+#include "sql/binder/partitions.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/foreign_key_switch.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -29,6 +31,16 @@ std::vector<int> OrdinalsOf(const TableDescriptor& table, const std::vector<uint
 bool Meet(const std::set<int>& assigned, const std::vector<int>& ordinals) {
   return std::any_of(ordinals.begin(), ordinals.end(),
                      [&](int ordinal) { return assigned.contains(ordinal); });
+}
+
+// The foreign key to `above`, as one to `table`, which is that table or a partition of it.
+Constraint ReferringTo(const TableDescriptor& table, const TableDescriptor& above,
+                       Constraint constraint) {
+  constraint.referenced_table = table.id;
+  for (uint32_t& id : constraint.referenced_column_ids) {
+    id = table.FindColumn(above.columns[static_cast<size_t>(above.OrdinalOf(id))].name)->id;
+  }
+  return constraint;
 }
 
 // Whether the action writes rows of the child.
@@ -83,14 +95,21 @@ class Gatherer {
       const TableDescriptor& parent, const TableChange& change,
       const std::function<SqlStatus(const TablePtr&, const Constraint&, bool moves)>& visit) {
     if (!MovesKeys(parent, change) || !EnforcesForeignKeys(parent)) return {};
-    for (const DescriptorId id : parent.referencing_tables) {
-      ASSIGN_OR_RETURN(const TablePtr child, Find(id));
-      if (child == nullptr) continue;
-      for (const Constraint& constraint : child->constraints) {
-        if (!IsForeign(constraint) || constraint.referenced_table != parent.id) continue;
-        const bool moves =
-            Meet(change.assigned, OrdinalsOf(parent, constraint.referenced_column_ids));
-        if (change.deletes || moves) RETURN_IF_ERROR(visit(child, constraint, moves));
+    // A key to a partitioned table is one to each of its partitions.
+    ASSIGN_OR_RETURN(std::vector<TablePtr> referenced, AncestorsOf(parent, &view_));
+    referenced.push_back(tables_.at(parent.id));
+    for (const TablePtr& table : referenced) {
+      for (const DescriptorId id : table->referencing_tables) {
+        ASSIGN_OR_RETURN(const TablePtr child, Find(id));
+        // Its partitions have the key too, and all rows.
+        if (child == nullptr || child->is_partitioned()) continue;
+        for (const Constraint& declared : child->constraints) {
+          if (!IsForeign(declared) || declared.referenced_table != table->id) continue;
+          const Constraint constraint = ReferringTo(parent, *table, declared);
+          const bool moves =
+              Meet(change.assigned, OrdinalsOf(parent, constraint.referenced_column_ids));
+          if (change.deletes || moves) RETURN_IF_ERROR(visit(child, constraint, moves));
+        }
       }
     }
     return {};
@@ -166,7 +185,8 @@ class Gatherer {
 
   // The place of the key in out_->keys.
   SqlResult<size_t> KeyOf(const TablePtr& child, const Constraint& constraint) {
-    const auto known = places_.find(constraint.oid);
+    const std::pair name(constraint.oid, constraint.referenced_table);
+    const auto known = places_.find(name);
     if (known != places_.end()) return known->second;
     ForeignKey key;
     key.constraint = constraint;
@@ -175,6 +195,7 @@ class Gatherer {
     key.child_ordinals = OrdinalsOf(*child, constraint.column_ids);
     key.child_index = IndexBeginningWith(*child, constraint.column_ids);
     if (key.parent != nullptr) {
+      ASSIGN_OR_RETURN(key.parent, WithPartitions(key.parent, &view_));
       key.parent_ordinals = OrdinalsOf(*key.parent, constraint.referenced_column_ids);
       key.parent_index = ReferencedIndex(*key.parent, constraint.referenced_column_ids);
       if (key.parent_index == 0 || key.child_index == 0) {
@@ -182,14 +203,15 @@ class Gatherer {
       }
     }
     out_->keys.push_back(std::move(key));
-    places_[constraint.oid] = out_->keys.size() - 1;
+    places_[name] = out_->keys.size() - 1;
     return out_->keys.size() - 1;
   }
 
   CatalogView& view_;
   std::map<DescriptorId, TablePtr> tables_;
   std::map<DescriptorId, TableChange> changes_;
-  std::map<DescriptorId, size_t> places_;  // of constraints in out_->keys
+  // In out_->keys, by the constraint and the table that it refers to.
+  std::map<std::pair<DescriptorId, DescriptorId>, size_t> places_;
   std::shared_ptr<ForeignKeys> out_ = std::make_shared<ForeignKeys>();
   bool missing_ = false;
 };
@@ -211,7 +233,7 @@ uint32_t IndexBeginningWith(const TableDescriptor& table, const std::vector<uint
   const std::set<uint32_t> wanted(column_ids.begin(), column_ids.end());
   for (const IndexDescriptor& index : table.indexes) {
     if (index.columns.size() < wanted.size() || index.state != ElementState::kPublic) continue;
-    if (index.partial()) continue;
+    if (index.partial() || index.inverted) continue;
     std::set<uint32_t> first;
     for (size_t i = 0; i < wanted.size(); ++i) first.insert(index.columns[i].column_id);
     if (first == wanted) return index.id;
@@ -222,8 +244,22 @@ uint32_t IndexBeginningWith(const TableDescriptor& table, const std::vector<uint
 SqlResult<std::shared_ptr<const ForeignKeys>> ForeignKeysOf(CatalogView* view,
                                                             const TablePtr& table,
                                                             const TableChange& change) {
-  const bool references = std::ranges::any_of(table->constraints, IsForeign);
-  if (!references && table->referencing_tables.empty()) {
+  if (table->tree != nullptr) {
+    auto keys = std::make_shared<ForeignKeys>();
+    for (const PartitionTree::Leaf& leaf : table->tree->leaves()) {
+      // An update may move rows into the leaf.
+      TableChange of_leaf{.inserts = change.inserts || !change.assigned.empty(),
+                          .deletes = change.deletes};
+      for (const int ordinal : change.assigned) of_leaf.assigned.insert(leaf.OrdinalOf(ordinal));
+      ASSIGN_OR_RETURN(keys->leaves.emplace_back(), ForeignKeysOf(view, leaf.table, of_leaf));
+    }
+    return std::shared_ptr<const ForeignKeys>(std::move(keys));
+  }
+  ASSIGN_OR_RETURN(std::vector<TablePtr> tables, AncestorsOf(*table, view));
+  tables.push_back(table);
+  const auto is_referenced = [](const TablePtr& one) { return !one->referencing_tables.empty(); };
+  if (std::ranges::none_of(table->constraints, IsForeign) &&
+      std::ranges::none_of(tables, is_referenced)) {
     return std::shared_ptr<const ForeignKeys>();
   }
   return Gatherer(view).Run(table, change);

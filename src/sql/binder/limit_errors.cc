@@ -1,5 +1,6 @@
 #include "sql/binder/limit_errors.h"
 
+#include "sql/catalog/partition_tree.h"
 #include "sql/plan/told_columns.h"
 
 namespace steno::sql {
@@ -30,6 +31,13 @@ SqlStatus LimitErrors(CatalogView* view, const TablePtr& table, const std::set<u
     for (const uint32_t column : given) told.given.insert(table->OrdinalOf(column));
   }
   AddTo(rules, told);
+  for (size_t i = 0; i < rules->leaves.size(); ++i) {
+    const PartitionTree::Leaf& leaf = table->tree->leaves()[i];
+    ToldColumns of_leaf;
+    for (const int ordinal : told.readable) of_leaf.readable.insert(leaf.OrdinalOf(ordinal));
+    for (const int ordinal : told.given) of_leaf.given.insert(leaf.OrdinalOf(ordinal));
+    AddTo(&rules->leaves[i], of_leaf);
+  }
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/catalog/table_codec.h"
 #include "sql/expr/function.h"
 
 namespace steno::sql {
@@ -236,9 +237,8 @@ SqlResult<std::vector<LogicalLock::Target>> BindLocking(
     if (modes[i].strength == kv::LockStrength::kNone || instance.table->is_virtual) continue;
     LogicalLock::Target target{
         .table = instance.table, .alias = instance.alias, .key = {}, .lock = modes[i]};
-    for (const IndexColumn& part : instance.table->primary().columns) {
-      target.key.push_back(
-          instance.columns[static_cast<size_t>(instance.table->OrdinalOf(part.column_id))]);
+    for (const int ordinal : RowKeyOrdinals(*instance.table)) {
+      target.key.push_back(instance.columns[static_cast<size_t>(ordinal)]);
     }
     targets.push_back(std::move(target));
   }

@@ -67,7 +67,7 @@ class QueryBinder {
   // A table as the target of UPDATE and the like, or in FROM. A sequence gives its one row, and is
   // not among the tables of the result.
   SqlResult<BoundFrom> BindTable(const ast::QualifiedName& name, const ast::Alias& alias,
-                                 int position);
+                                 int position, bool only = false);
   // Joins the members of a FROM list; `first` may hold what stands before them.
   SqlResult<BoundFrom> BindFromList(const std::vector<ast::TableRefPtr>& from, BoundFrom first,
                                     const Scope* parent);

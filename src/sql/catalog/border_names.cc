@@ -68,6 +68,7 @@ std::string BorderName(kv::KeyView key, const NamedTableById& tables,
   const IndexDescriptor* const index = table.FindIndex(static_cast<uint32_t>(index_id));
   if (index == nullptr) return out + "/" + std::to_string(index_id);
   out += "/" + (index->primary ? "primary" : index->name);
+  if (index->inverted) return rest.empty() ? out : out + "/...";
   AppendColumns(table, *index, settings, &rest, &out);
   // Entries of other indexes end with the key of their row.
   if (!index->primary) AppendColumns(table, table.primary(), settings, &rest, &out);

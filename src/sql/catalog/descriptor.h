@@ -15,7 +15,8 @@
 //
 // Encoding: base/bytes.h with a version byte in front. Version 1 has no identity columns and no
 // foreign keys, 2 no computed columns, and of indexes only plain ones over all rows, 3 no types
-// that users made, 4 no composite ones, 5 no exclusion constraints and no collations. Each
+// that users made, 4 no composite ones, 5 no exclusion constraints and no collations, 6 no
+// partitions, inverted indexes, deferrable keys or NULLS NOT DISTINCT. Each
 // descriptor is written in the oldest version that can express it, for the nodes of a cluster that
 // is being updated.
 #pragma once
@@ -102,6 +103,11 @@ struct IndexDescriptor {
   std::vector<uint32_t> included;  // INCLUDE: columns that entries hold beside the key
   // A partial index has the rows for which this hidden column is true; 0: it has all.
   uint32_t predicate_column = 0;
+  // Has an entry for each token of a value, and no order (inverted_index.h).
+  bool inverted = false;
+  bool nulls_not_distinct = false;
+  // In a partition: the OID of the partitioned table's index that this one is attached to.
+  DescriptorId inherited_from = 0;
 
   bool partial() const { return predicate_column != 0; }
 
@@ -134,6 +140,13 @@ struct ConstraintDescriptor {
   bool validated = true;
   // Exclusion constraints: "=" or "&&", one for each of `column_ids`, which may be hidden columns.
   std::vector<std::string> operators;
+  // In a partition: the OID of the partitioned table's constraint that this one is a copy of.
+  DescriptorId inherited_from = 0;
+
+  // The index of such a key is not `unique`, because it holds duplicates until the check.
+  bool is_deferrable_key() const {
+    return deferrable && (kind == Kind::kPrimaryKey || kind == Kind::kUnique);
+  }
 
   friend bool operator==(const ConstraintDescriptor&, const ConstraintDescriptor&) = default;
 };
@@ -176,9 +189,35 @@ struct TriggerDescriptor {
   bool constraint = false;
   bool deferrable = false;
   bool initially_deferred = false;
+  // In a partition: the OID of the partitioned table's trigger that this one is a copy of.
+  DescriptorId inherited_from = 0;
 
   friend bool operator==(const TriggerDescriptor&, const TriggerDescriptor&) = default;
 };
+
+// A partition and its bound. Values are encoded as key columns (partition_bounds.h).
+struct Partition {
+  DescriptorId id = 0;
+  bool is_default = false;
+  std::vector<std::string> values;  // LIST
+  std::string lower;                // RANGE, inclusive
+  std::string upper;                // RANGE, exclusive
+  uint32_t modulus = 0;             // HASH
+  uint32_t remainder = 0;
+
+  friend bool operator==(const Partition&, const Partition&) = default;
+};
+
+// PARTITION BY. A partitioned table stores no rows; each partition is a table of its own.
+struct Partitioning {
+  char strategy = 0;                  // 'l'ist, 'r'ange, 'h'ash; 0: the table is not partitioned
+  std::vector<uint32_t> column_ids;   // an expression is a hidden column, as for an index
+  std::vector<Partition> partitions;  // ordered by bound, the default one last
+
+  friend bool operator==(const Partitioning&, const Partitioning&) = default;
+};
+
+class PartitionTree;  // partition_tree.h
 
 struct TableDescriptor {
   DescriptorId id = 0;
@@ -201,12 +240,17 @@ struct TableDescriptor {
   StoredQuery query;
   bool populated = true;
   std::vector<TriggerDescriptor> triggers;  // by name
+  Partitioning partitioning;
+  DescriptorId partition_of = 0;
+  // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
+  std::shared_ptr<const PartitionTree> tree;
   // Not stored: stands for a view that INSTEAD OF triggers write.
   bool is_view = false;
   // Not stored: a relation of pg_catalog or information_schema (virtual_table.h).
   bool is_virtual = false;
 
   bool is_materialized_view() const { return !query.text.empty(); }
+  bool is_partitioned() const { return partitioning.strategy != 0; }
   const IndexDescriptor& primary() const { return indexes[0]; }
   const ColumnDescriptor* FindColumn(std::string_view column_name) const;  // public ones
   // The position in `columns`; -1 where there is none.
@@ -423,6 +467,8 @@ RoutinePtr AsRoutine(const Relation& relation);
 std::optional<Relation> RelationOf(Descriptor descriptor);
 
 std::string EncodeDescriptor(const Descriptor& descriptor);
+// Returns whether only nodes of cluster format 6 can read the descriptor.
+bool NeedsFormat6(const Descriptor& descriptor);
 // nullopt: damaged, or of a format version that this build does not know.
 std::optional<Descriptor> DecodeDescriptor(std::string_view bytes);
 

@@ -4,9 +4,15 @@
 // While a cluster is updated node by node, older nodes read what newer ones write. So a descriptor
 // is written in the oldest version that holds all of it, and only those tables are closed to older
 // nodes that use what these do not have.
+#include <algorithm>
+
 #include "base/check.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/record_bytes.h"
+#include "sql/types/bit_string.h"
+#include "sql/types/hstore.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/text/citext.h"
@@ -16,7 +22,7 @@ namespace steno::sql {
 namespace {
 
 // The first byte of every descriptor: the version of the format, then the kind.
-constexpr uint8_t kNewestVersion = 6;
+constexpr uint8_t kNewestVersion = 7;
 constexpr uint8_t kOldestVersion = 1;
 constexpr uint8_t kEntryVersion = 1;  // of entries of the namespace
 enum class DescriptorKind : uint8_t {
@@ -58,8 +64,10 @@ bool WasWrittenEarly(TypeId id) {
 // The first version whose readers know the type.
 uint8_t FirstVersionOf(TypeId id) {
   if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
+  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
+  if (IsBitString(element) || element == kLsnType || element == kHstoreType) return 7;
   if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
-  if (IsMultirange(IsTrueArray(id) ? ElementOf(id) : id)) return 6;
+  if (IsMultirange(element)) return 6;
   if (WasWrittenEarly(id)) return 5;
   return id == TypeId::kJsonPath || id == TypeId::kJsonPathArray ? 3 : 1;
 }
@@ -122,6 +130,10 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
   if (version < 3) return;
   w.Ids(index.included);
   w.Varint(index.predicate_column);
+  if (version < 7) return;
+  w.Bool(index.inverted);
+  w.Bool(index.nulls_not_distinct);
+  w.Varint(index.inherited_from);
 }
 
 void WriteQuery(RecordWriter& w, const StoredQuery& query) {
@@ -153,9 +165,11 @@ void WriteConstraint(RecordWriter& w, uint8_t version, const ConstraintDescripto
   if (version < 6) return;
   w.Varint(c.operators.size());
   for (const std::string& name : c.operators) w.String(name);
+  if (version >= 7) w.Varint(c.inherited_from);
 }
 
-void WriteTriggers(RecordWriter& w, const std::vector<TriggerDescriptor>& triggers) {
+void WriteTriggers(RecordWriter& w, uint8_t version,
+                   const std::vector<TriggerDescriptor>& triggers) {
   w.Varint(triggers.size());
   for (const TriggerDescriptor& t : triggers) {
     w.Varint(t.oid);
@@ -174,6 +188,7 @@ void WriteTriggers(RecordWriter& w, const std::vector<TriggerDescriptor>& trigge
     w.String(t.old_table);
     w.String(t.new_table);
     w.U8(static_cast<uint8_t>(t.enabled));
+    if (version >= 7) w.Varint(t.inherited_from);
   }
 }
 
@@ -197,7 +212,8 @@ void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
   if (version < 3) return;
   WriteQuery(w, t.query);
   w.Bool(t.populated);
-  if (version >= 5) WriteTriggers(w, t.triggers);
+  if (version >= 5) WriteTriggers(w, version, t.triggers);
+  if (version >= 7) WritePartitioning(w, t);
 }
 
 void WriteSequence(RecordWriter& w, const SequenceDescriptor& s) {
@@ -222,7 +238,7 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   WriteQuery(w, v.query);
   w.U8(static_cast<uint8_t>(v.check));
   w.Bool(v.updatable);
-  if (version >= 5) WriteTriggers(w, v.triggers);
+  if (version >= 5) WriteTriggers(w, version, v.triggers);
 }
 
 void WriteRoutines(RecordWriter& w, const RoutineDescriptor& all) {
@@ -361,6 +377,10 @@ class Reader : public RecordReader {
     if (version_ < 3) return index;
     index.included = Ids();
     index.predicate_column = Id();
+    if (version_ < 7) return index;
+    index.inverted = Bool();
+    index.nulls_not_distinct = Bool();
+    index.inherited_from = Id();
     return index;
   }
   ConstraintDescriptor Constraint() {
@@ -385,6 +405,7 @@ class Reader : public RecordReader {
     c.deferrable = Bool();
     c.initially_deferred = Bool();
     if (version_ >= 6) c.operators = List([&] { return String(); });
+    if (version_ >= 7) c.inherited_from = Id();
     return c;
   }
   TableDescriptor Table() {
@@ -406,6 +427,8 @@ class Reader : public RecordReader {
       t.populated = Bool();
     }
     if (version_ >= 5) t.triggers = Triggers();
+    if (version_ >= 7) ReadPartitioning(*this, &t);
+    Require(version_ >= 7 || !UsesNewMeanings(t));
     Require(!t.indexes.empty() && t.indexes[0].primary);
     return t;
   }
@@ -451,6 +474,7 @@ class Reader : public RecordReader {
       t.old_table = String();
       t.new_table = String();
       t.enabled = static_cast<char>(U8());
+      if (version_ >= 7) t.inherited_from = Id();
       return t;
     });
   }
@@ -627,6 +651,10 @@ std::string EncodeDescriptor(const Descriptor& descriptor) {
     if (Decode(bytes, /*exact=*/true) == descriptor) return bytes;
   }
   return Encode(kNewestVersion, descriptor);
+}
+
+bool NeedsFormat6(const Descriptor& descriptor) {
+  return EncodeDescriptor(descriptor)[0] >= 7;
 }
 
 std::optional<Descriptor> DecodeDescriptor(std::string_view bytes) {

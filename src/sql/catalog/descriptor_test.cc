@@ -203,7 +203,10 @@ TEST(Descriptor, IsWrittenInTheOldestVersionThatHoldsItAll) {
   EXPECT_EQ(version_with([](Table&) {}), 1);
   EXPECT_EQ(version_with([](Table& t) { t.columns[0].identity = 'a'; }), 2);
   EXPECT_EQ(version_with([](Table& t) { t.indexes[1].hidden = true; }), 2);
-  EXPECT_EQ(version_with([](Table& t) { t.constraints[0].deferrable = true; }), 2);
+  EXPECT_EQ(version_with([](Table& t) { t.constraints[0].match_full = true; }), 2);
+  EXPECT_EQ(version_with([](Table& t) { t.constraints[0].deferrable = true; }), 7);
+  EXPECT_EQ(version_with([](Table& t) { t.indexes[1].inverted = true; }), 7);
+  EXPECT_EQ(version_with([](Table& t) { t.partition_of = 16400; }), 7);
   EXPECT_EQ(version_with([](Table& t) { t.referencing_tables = {t.id}; }), 2);
   EXPECT_EQ(version_with([](Table& t) { t.columns[1].computed = true; }), 3);
   EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{TypeId::kJsonPath}; }), 3);

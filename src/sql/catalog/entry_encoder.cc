@@ -12,6 +12,7 @@ namespace steno::sql {
 EntryEncoder::EntryEncoder(const TableDescriptor& table, const IndexDescriptor& index)
     : prefix_(kv::keys::IndexPrefix(table.id, index.id)),
       unique_(index.unique),
+      nulls_not_distinct_(index.nulls_not_distinct),
       parts_(PartsOf(table, index)) {
   const auto hold_column = [&](uint32_t id) {
     const auto ordinal = static_cast<size_t>(table.OrdinalOf(id));
@@ -76,7 +77,7 @@ bool EntryEncoder::EncodeKey(std::span<const Datum> row, std::string* key) const
   key->reserve(prefix_.size() + kColumnBytes * (parts_.size() + primary_.size()));
   key->append(prefix_);
   const bool has_null = Append(parts_, row, key);
-  const bool decides = unique_ && !has_null && !primary_.empty();
+  const bool decides = unique_ && (!has_null || nulls_not_distinct_) && !primary_.empty();
   if (!decides) Append(primary_, row, key);
   return decides;
 }

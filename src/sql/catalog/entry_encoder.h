@@ -48,6 +48,7 @@ class EntryEncoder {
 
   const std::string prefix_;
   const bool unique_;
+  const bool nulls_not_distinct_;
   const Parts parts_;
   Parts primary_;                      // of a secondary index: the primary key's columns
   absl::InlinedVector<Held, 8> held_;  // by id

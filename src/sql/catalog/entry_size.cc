@@ -44,7 +44,8 @@ SqlStatus CheckEntrySizes(const TableDescriptor& table, std::span<const Datum> r
     RETURN_IF_ERROR(CheckEntrySize(table.primary(), {}, PrimaryValueOf(table, row)));
   }
   for (const IndexDescriptor& index : table.indexes) {
-    if (index.state == ElementState::kDeleteOnly || !HasEntry(table, index, row)) continue;
+    if (index.state == ElementState::kDeleteOnly || index.inverted) continue;
+    if (!HasEntry(table, index, row)) continue;
     const EntryEncoder encoder(table, index);
     std::string key;
     encoder.EncodeKey(row, &key);

@@ -25,7 +25,12 @@ inline constexpr Extension kExtensions[] = {
     {"btree_gin", 13901, "1.3", "support for indexing common datatypes in GIN"},
     {"btree_gist", 13902, "1.7", "support for indexing common datatypes in GiST"},
     {"citext", 0x7fff'ff01, "1.6", "data type for case-insensitive character strings"},
+    {"hstore", 0x7fff'ff02, "1.8", "data type for storing sets of (key, value) pairs"},
+    {"pg_stat_statements", 13905, "1.10",
+     "track planning and execution statistics of all SQL statements executed"},
+    {"pg_trgm", 13906, "1.6", "text similarity measurement and index searching based on trigrams"},
     {"pgcrypto", 13903, "1.3", "cryptographic functions"},
+    {"unaccent", 13907, "1.1", "text search dictionary that removes accents"},
     {"uuid-ossp", 13904, "1.1", "generate universally unique identifiers (UUIDs)"},
 };
 

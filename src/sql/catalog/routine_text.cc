@@ -157,6 +157,7 @@ std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& rela
     update += (i == 0 ? " OF " : ", ") + QuoteIdentifier(ColumnName(relation, trigger.columns[i]));
   }
   add(trigger.updates, update);
+  add(trigger.truncates, "TRUNCATE");
   std::string out = std::string("CREATE ") + (trigger.constraint ? "CONSTRAINT " : "") +
                     "TRIGGER " + QuoteIdentifier(trigger.name);
   out += trigger.timing == 'b' ? " BEFORE" : trigger.timing == 'a' ? " AFTER" : " INSTEAD OF";

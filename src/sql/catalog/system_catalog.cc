@@ -5,20 +5,21 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
 #include "sql/catalog/asked_privileges.h"
 #include "sql/catalog/languages.h"
+#include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/routine_text.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
 #include "sql/types/text/citext.h"
 
@@ -65,6 +66,8 @@ class SnapshotCatalog final : public SystemCatalog {
     return it == types_.end() || !it->second.type->composite ? nullptr : &it->second.type->fields;
   }
   std::string OwnTypeName(TypeId type) const override {
+    const DescriptorId relation = RelationOfRowType(static_cast<uint32_t>(type));
+    if (relations_.contains(relation)) return RowTypeName(relation);
     const auto it = types_.find(static_cast<uint32_t>(EnumOf(type)));
     if (it == types_.end()) return "";
     std::string name = QuoteIdentifier(it->second.type->shown_name());
@@ -121,13 +124,12 @@ class SnapshotCatalog final : public SystemCatalog {
         if (const auto oid = RoleOid(parts.back()); oid.has_value()) return *oid;
         return errors::UndefinedRole(shown);
       case TypeId::kRegType: {
+        if (const auto builtin = BuiltinTypeOf(name)) return static_cast<uint32_t>(*builtin);
         if (const size_t open = name.find('('); open != name.npos) {
           // numeric(8,2) is numeric.
           const size_t close = std::min(name.find(')', open), name.size() - 1);
           const std::string bare =
               std::string(name.substr(0, open)) + std::string(name.substr(close + 1));
-          const std::optional<TypeId> type = TypeByName(bare);
-          if (type.has_value()) return static_cast<uint32_t>(*type);
           if (bare.find('(') != bare.npos) return UnknownType(shown);  // no type has two
           return OidOf(reg_type, bare);
         }
@@ -136,6 +138,11 @@ class SnapshotCatalog final : public SystemCatalog {
         if (type.has_value()) return static_cast<uint32_t>(*type);
         const uint32_t own = OwnTypeOid(parts);
         if (own != 0) return own;
+        std::vector<std::string> element = parts;
+        const bool array = element.back().ends_with("[]");
+        if (array) element.back().resize(element.back().size() - 2);
+        const SqlResult<uint32_t> id = RelationOid(element, shown);
+        if (id.has_value() && !indexes_.contains(*id)) return RowTypeOid(*id) + (array ? 1 : 0);
         return UnknownType(shown);
       }
       case TypeId::kRegProc:
@@ -168,7 +175,9 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   bool IsTypeVisible(uint32_t type_oid) const override {
-    if (IsCitext(TypeId{type_oid})) return std::ranges::count(session_.search_path(), "public") > 0;
+    if (IsExtensionType(TypeId{type_oid}))
+      return std::ranges::count(session_.search_path(), "public") > 0;
+    if (const DescriptorId relation = RelationOfRowType(type_oid)) return IsVisible(relation);
     // An array type is where its elements are.
     const auto it = types_.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
     if (it == types_.end()) return !IsOwnType(TypeId{type_oid});
@@ -414,6 +423,11 @@ class SnapshotCatalog final : public SystemCatalog {
     return std::optional<std::string>();
   }
 
+  const RelationFacts* relation_facts() const override {
+    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_);
+    return facts_.get();
+  }
+
   bool SchemaExists(std::string_view name) const override {
     const bool system = name == "pg_catalog" || name == "information_schema";
     return system || std::any_of(snapshot_.schemas.begin(), snapshot_.schemas.end(),
@@ -501,32 +515,11 @@ class SnapshotCatalog final : public SystemCatalog {
                            SchemaName(snapshot_, all->schema_id) == schema;
         if (!named) continue;
         for (const Routine& routine : all->routines) {
-          if (HasTypes(routine, text)) return &routine;
+          if (HasArgumentTypes(routine, text)) return &routine;
         }
       }
     }
     return nullptr;
-  }
-
-  // Whether the types in the text's parentheses, if it has any, are those of the arguments.
-  static bool HasTypes(const Routine& routine, std::string_view text) {
-    const size_t open = text.find('(');
-    if (open == std::string_view::npos) return true;
-    std::vector<TypeId> types;
-    const std::string inside(text.substr(open + 1, text.rfind(')') - open - 1));
-    const std::vector<std::string> names = absl::StrSplit(inside, ',', absl::SkipWhitespace());
-    for (const std::string& name : names) {
-      const std::string bare(absl::StripAsciiWhitespace(name));
-      types.push_back(TypeByName(bare).value_or(TypeId::kInvalid));
-    }
-    std::vector<TypeId> inputs;
-    for (const Routine::Parameter& parameter : routine.parameters) {
-      if (parameter.mode == 'o' || parameter.mode == 't') continue;
-      inputs.push_back(parameter.type.id);
-    }
-    return std::ranges::equal(inputs, types, [](TypeId a, TypeId b) {
-      return a == b || (b == TypeId::kInvalid && (IsOwnType(a) || a == TypeId::kRecord));
-    });
   }
 
   // Functions that are in the catalog alone.
@@ -681,6 +674,7 @@ class SnapshotCatalog final : public SystemCatalog {
   const FunctionHost& session_;
   const QueryTextsMaker make_texts_;
   mutable std::unique_ptr<QueryTexts> texts_;  // made when a view is looked at
+  mutable std::unique_ptr<RelationFacts> facts_;
   mutable std::optional<std::vector<std::string>> search_path_;
   std::map<uint32_t, Relation> relations_;
   std::map<uint32_t, OwnType> types_;

@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/check.h"
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/entry_encoder.h"
+#include "sql/catalog/inverted_index.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
@@ -42,9 +45,30 @@ bool IsKeyColumn(const IndexDescriptor& index, uint32_t column_id) {
 }  // namespace
 
 kv::Key PrimaryKeyOf(const TableDescriptor& table, std::span<const Datum> row) {
+  const PartitionTree::Leaf* leaf = table.tree == nullptr ? nullptr : table.tree->LeafNamedBy(row);
+  if (leaf != nullptr) return PrimaryKeyOf(*leaf->table, leaf->FromRoot(row));
   kv::Key key = kv::keys::IndexPrefix(table.id, table.primary().id);
   AppendKeyColumns(table, table.primary(), row, &key);
   return key;
+}
+
+std::vector<int> RowKeyOrdinals(const TableDescriptor& table) {
+  std::vector<int> ordinals;
+  if (table.tree == nullptr) {
+    for (const IndexColumn& part : table.primary().columns) {
+      ordinals.push_back(table.OrdinalOf(part.column_id));
+    }
+    return ordinals;
+  }
+  std::set<int> of_leaves;
+  for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+    for (const int ordinal : RowKeyOrdinals(*leaf.table)) {
+      of_leaves.insert(leaf.root_ordinals[static_cast<size_t>(ordinal)]);
+    }
+  }
+  ordinals.push_back(static_cast<int>(table.tree->tableoid()));
+  ordinals.insert(ordinals.end(), of_leaves.begin(), of_leaves.end());
+  return ordinals;
 }
 
 std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row) {
@@ -53,9 +77,21 @@ std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> 
   return value;
 }
 
+std::vector<IndexEntry> IndexEntriesOf(const TableDescriptor& table, const IndexDescriptor& index,
+                                       std::span<const Datum> row) {
+  std::vector<IndexEntry> entries;
+  if (!HasEntry(table, index, row)) return entries;
+  if (!index.inverted) {
+    entries.push_back(IndexEntryOf(table, index, row));
+    return entries;
+  }
+  for (kv::Key& key : InvertedKeysOf(table, index, row)) entries.push_back({std::move(key), {}});
+  return entries;
+}
+
 IndexEntry IndexEntryOf(const TableDescriptor& table, const IndexDescriptor& index,
                         std::span<const Datum> row) {
-  CHECK(!index.primary);
+  CHECK(!index.primary && !index.inverted);
   DCHECK(HasEntry(table, index, row));
   const EntryEncoder encoder(table, index);
   IndexEntry entry;
@@ -104,7 +140,7 @@ RowReader::RowReader(const TableDescriptor* table, const IndexDescriptor* index,
     }
     return parts;
   };
-  key_parts_ = parts_of(*index);
+  if (!index->inverted) key_parts_ = parts_of(*index);
   if (!index->primary) primary_parts_ = parts_of(table->primary());
   const auto last_wanted = [](const std::vector<KeyPart>& parts) {
     size_t end = parts.size();
@@ -146,7 +182,7 @@ bool RowReader::Decode(std::string_view key, std::string_view value,
                        std::span<Datum* const> columns, std::span<Datum* const> value_columns,
                        size_t row) const {
   if (key.size() < prefix_size_) return false;
-  key.remove_prefix(prefix_size_);
+  key = index_->inverted ? RowOfInvertedKey(key) : key.substr(prefix_size_);
   Datum ignored;
   const auto decode = [&](const std::vector<KeyPart>& parts, size_t count) {
     for (size_t i = 0; i < count; ++i) {
@@ -214,7 +250,7 @@ bool RowReader::PrimaryKey(std::string_view key, std::string_view value, kv::Key
     return true;
   }
   if (key.size() < prefix_size_) return false;
-  key.remove_prefix(prefix_size_);
+  key = index_->inverted ? RowOfInvertedKey(key) : key.substr(prefix_size_);
   for (const KeyPart& part : key_parts_) {
     if (!SkipKeyColumn(part.type, part.descending, &key)) return false;
   }

@@ -30,6 +30,8 @@ namespace steno::sql {
 
 // --- Writing ---
 kv::Key PrimaryKeyOf(const TableDescriptor& table, std::span<const Datum> row);
+// The columns that PrimaryKeyOf reads. The first one is never NULL.
+std::vector<int> RowKeyOrdinals(const TableDescriptor& table);
 std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row);
 
 struct IndexEntry {
@@ -39,7 +41,10 @@ struct IndexEntry {
   // for non-unique indexes and for NULLs in unique ones.
   bool must_be_unique = false;
 };
-// REQUIRES: HasEntry().
+// All entries of the row, ordered by key. Only an inverted index has several.
+std::vector<IndexEntry> IndexEntriesOf(const TableDescriptor& table, const IndexDescriptor& index,
+                                       std::span<const Datum> row);
+// REQUIRES: HasEntry(), and the index is not inverted.
 IndexEntry IndexEntryOf(const TableDescriptor& table, const IndexDescriptor& index,
                         std::span<const Datum> row);
 // Whether the row is in the index: a partial one has some alone.

@@ -8,6 +8,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
+#include "sql/catalog/inverted_index.h"
 
 namespace steno::sql {
 namespace {
@@ -60,11 +61,17 @@ void BulkWriter::ChargeMemory() {
 SqlStatus BulkWriter::Add(std::span<const Datum> row) {
   for (Index& index : indexes_) {
     if (!HasEntry(*table_, *index.descriptor, row)) continue;
-    index.encoder.EncodeKey(row, &key_);
-    index.encoder.EncodeValue(row, &value_);
-    RETURN_IF_ERROR(CheckEntrySize(*index.descriptor, key_, value_));
     const int64_t before = index.entries.bytes();
-    index.entries.Add(key_, value_);
+    if (index.descriptor->inverted) {
+      for (const kv::Key& key : InvertedKeysOf(*table_, *index.descriptor, row)) {
+        index.entries.Add(key, {});
+      }
+    } else {
+      index.encoder.EncodeKey(row, &key_);
+      index.encoder.EncodeValue(row, &value_);
+      RETURN_IF_ERROR(CheckEntrySize(*index.descriptor, key_, value_));
+      index.entries.Add(key_, value_);
+    }
     bytes_ += index.entries.bytes() - before;
   }
   if (2 * bytes_ + sent_bytes_ > charged_bytes_) ChargeMemory();
@@ -162,7 +169,8 @@ SqlError BulkWriter::DuplicateOf(const Index& index, const kv::SortedRows& entri
   }
   // Where an index lets its columns repeat, its keys end with those of the primary key: these do.
   kv::Key again;
-  const bool decides = index.descriptor->primary || index.encoder.EncodeKey(row, &again);
+  const bool decides = index.descriptor->primary ||
+                       (index.descriptor->unique && index.encoder.EncodeKey(row, &again));
   return duplicate_(decides ? *index.descriptor : table_->primary(), row);
 }
 

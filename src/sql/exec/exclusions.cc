@@ -45,7 +45,8 @@ bool AreRelated(std::string_view op, TypeId type, const Datum& a, const Datum& b
 Exclusions::Exclusions(TablePtr table, const RowRules* rules, ExecContext* context)
     : table_(std::move(table)), rules_(rules), context_(context) {
   for (const ConstraintDescriptor& constraint : table_->constraints) {
-    if (constraint.kind != ConstraintDescriptor::Kind::kExclusion) continue;
+    const bool key = constraint.is_deferrable_key();
+    if (!key && constraint.kind != ConstraintDescriptor::Kind::kExclusion) continue;
     const IndexDescriptor& index = *table_->FindIndex(constraint.index_id);
     std::vector<int> ordinals;
     ordinals.reserve(index.columns.size());
@@ -60,11 +61,13 @@ Exclusions::Exclusions(TablePtr table, const RowRules* rules, ExecContext* conte
     for (const IndexColumn& part : index.columns) {
       const auto place = std::ranges::find(constraint.column_ids, part.column_id);
       exclusion.operators.push_back(
-          constraint.operators[static_cast<size_t>(place - constraint.column_ids.begin())]);
+          key ? "="
+              : constraint.operators[static_cast<size_t>(place - constraint.column_ids.begin())]);
       exclusion.equal += exclusion.operators.back() == "=" ? 1 : 0;
     }
     const auto last = static_cast<size_t>(ordinals.back());
-    exclusion.in_line = exclusion.equal + 1 == ordinals.size() &&
+    // Until a deferred check, the ranges in the index may overlap.
+    exclusion.in_line = !constraint.deferrable && exclusion.equal + 1 == ordinals.size() &&
                         exclusion.operators.back() == "&&" &&
                         IsRange(table_->columns[last].type.id);
     constraints_.push_back(std::move(exclusion));
@@ -79,7 +82,7 @@ bool Exclusions::IsFree(const Exclusion& exclusion, const Row& row) const {
   if (!HasEntry(*table_, *exclusion.index, row)) return true;
   for (size_t i = 0; i < exclusion.ordinals.size(); ++i) {
     const auto ordinal = static_cast<size_t>(exclusion.ordinals[i]);
-    if (row[ordinal].is_null()) return true;
+    if (row[ordinal].is_null() && !exclusion.index->nulls_not_distinct) return true;
     // An empty range overlaps nothing, and is next to nothing.
     const bool of_ranges = exclusion.operators[i] == "&&" || exclusion.operators[i] == "-|-";
     if (of_ranges && ToRanges(table_->columns[ordinal].type.id, row[ordinal]).empty()) return true;
@@ -165,11 +168,18 @@ Task<SqlResult<std::optional<Row>>> Exclusions::Find(const Exclusion* exclusion,
   co_return std::optional<Row>();
 }
 
+bool Exclusions::TellsKey(const Exclusion& exclusion) const {
+  return rules_ == nullptr || MayTellKey(*rules_, exclusion.ordinals);
+}
+
 SqlError Exclusions::Violation(const Exclusion& exclusion, const Row& row, const Row& other) const {
+  if (exclusion.constraint->is_deferrable_key()) {
+    return DuplicateKeyError(*table_, *exclusion.index, row);
+  }
   const std::string& name = exclusion.constraint->name;
   SqlError error =
       errors::Make("23P01", "conflicting key value violates exclusion constraint \"" + name + "\"");
-  if (rules_ == nullptr || MayTellKey(*rules_, exclusion.ordinals)) {
+  if (TellsKey(exclusion)) {
     const KeyDescription key = Describe(*table_, *exclusion.constraint, *exclusion.index, row);
     const KeyDescription met = Describe(*table_, *exclusion.constraint, *exclusion.index, other);
     error.detail = "Key (" + key.columns + ")=(" + key.values + ") conflicts with existing key (" +
@@ -190,11 +200,88 @@ Task<SqlStatus> Exclusions::Check(std::span<const Row> rows, std::span<const Row
                          IndexEntryOf(*table_, *exclusion.index, old_rows[i]).key ==
                              IndexEntryOf(*table_, *exclusion.index, rows[i]).key;
       if (stays) continue;
+      if (exclusion.constraint->deferrable) {
+        CO_RETURN_IF_ERROR(AddPending(exclusion, rows[i]));
+        continue;
+      }
       CO_ASSIGN_OR_RETURN(const auto other, co_await Find(&exclusion, &rows[i], primary));
       if (other.has_value()) co_return Violation(exclusion, rows[i], *other);
     }
   }
   co_return SqlStatus();
+}
+
+SqlStatus Exclusions::AddPending(const Exclusion& exclusion, const Row& row) {
+  const auto place = static_cast<size_t>(exclusion.constraint - table_->constraints.data());
+  pending_.push_back({nullptr, place, row, false, table_, TellsKey(exclusion)});
+  return context_->memory.Charge(BytesOf(row));
+}
+
+SqlStatus Exclusions::NoteDeferrable(const Row& row) {
+  for (const Exclusion& exclusion : constraints_) {
+    if (!exclusion.constraint->deferrable || IsFree(exclusion, row)) continue;
+    RETURN_IF_ERROR(AddPending(exclusion, row));
+  }
+  return {};
+}
+
+Task<SqlStatus> Exclusions::Finish() {
+  std::vector<ReferenceCheck> now;
+  for (ReferenceCheck& check : std::exchange(pending_, {})) {
+    if (context_->is_deferred && context_->is_deferred(check.constraint())) {
+      CO_RETURN_IF_ERROR(context_->defer_check(std::move(check)));
+    } else {
+      now.push_back(std::move(check));
+    }
+  }
+  co_return co_await Recheck(now);
+}
+
+const Exclusions::Exclusion& Exclusions::ExclusionOf(const ReferenceCheck& check) const {
+  return *std::ranges::find(constraints_, &check.constraint(), &Exclusion::constraint);
+}
+
+Task<SqlStatus> Exclusions::Recheck(std::span<const ReferenceCheck> checks) {
+  std::vector<kv::Key> locks;
+  for (const ReferenceCheck& check : checks) {
+    const Exclusion& exclusion = ExclusionOf(check);
+    if (!exclusion.constraint->is_deferrable_key()) continue;
+    locks.push_back(EntriesWith(*table_, *exclusion.index, check.values, exclusion.equal).start);
+  }
+  if (!locks.empty()) {
+    const auto locked = co_await context_->txn->MultiGet(
+        std::move(locks), {.lock = kv::LockStrength::kExclusive, .newest = true});
+    if (!locked.has_value()) co_return FromKvError(locked.error());
+  }
+  for (const ReferenceCheck& check : checks) {
+    const Exclusion& exclusion = ExclusionOf(check);
+    kv::Key primary = PrimaryKeyOf(*table_, check.values);
+    CO_ASSIGN_OR_RETURN(const auto other,
+                        co_await Find(&exclusion, &check.values, std::move(primary)));
+    if (!other.has_value()) continue;
+    kv::Key entry = IndexEntryOf(*table_, *exclusion.index, check.values).key;
+    const auto own = co_await context_->txn->Get(std::move(entry), kv::GetOptions());
+    if (!own.has_value()) co_return FromKvError(own.error());
+    if (!own->value.has_value()) continue;
+    SqlError error = Violation(exclusion, check.values, *other);
+    if (!check.tells_key) error.detail.clear();
+    co_return error;
+  }
+  co_return SqlStatus();
+}
+
+SqlError Exclusions::ViolationByOldRow(const Exclusion& exclusion, const Row& row,
+                                       const Row& other) const {
+  SqlError error = Violation(exclusion, row, other);
+  const bool key = exclusion.constraint->is_deferrable_key();
+  error.message = std::string("could not create ") +
+                  (key ? "unique index" : "exclusion constraint") + " \"" +
+                  exclusion.constraint->name + "\"";
+  const std::string_view said = key ? "already exists" : "existing key ";
+  const size_t at = error.detail.rfind(said);
+  if (at != std::string::npos)
+    error.detail.replace(at, said.size(), key ? "is duplicated" : "key ");
+  return error;
 }
 
 Task<SqlResult<std::optional<Exclusions::Met>>> Exclusions::Meets(
@@ -203,7 +290,8 @@ Task<SqlResult<std::optional<Exclusions::Met>>> Exclusions::Meets(
   for (const Exclusion& exclusion : constraints_) {
     const bool arbitrates =
         arbiters.empty() || std::ranges::find(arbiters, exclusion.index->id) != arbiters.end();
-    if (IsFree(exclusion, *row) || (met.has_value() && !arbitrates)) continue;
+    if (exclusion.constraint->deferrable || IsFree(exclusion, *row)) continue;
+    if (met.has_value() && !arbitrates) continue;
     kv::Key nobody;
     CO_ASSIGN_OR_RETURN(const auto other, co_await Find(&exclusion, row, std::move(nobody)));
     if (!other.has_value()) continue;
@@ -226,9 +314,12 @@ Task<SqlStatus> Exclusions::CheckAll(uint32_t index_id) {
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
       CO_ASSIGN_OR_RETURN(Entry entry, Decode(exclusion, page->rows, i));
       const auto is_null = [&](int at) { return entry.row[static_cast<size_t>(at)].is_null(); };
-      if (std::ranges::any_of(exclusion.ordinals, is_null)) continue;
+      if (!exclusion.index->nulls_not_distinct &&
+          std::ranges::any_of(exclusion.ordinals, is_null)) {
+        continue;
+      }
       std::optional<Row> other;
-      if (!exclusion.in_line) {
+      if (!exclusion.in_line && exclusion.equal < exclusion.ordinals.size()) {
         CO_ASSIGN_OR_RETURN(other, co_await Find(&exclusion, &entry.row, entry.primary));
       } else if (last.has_value() &&
                  EntriesWith(*table_, *exclusion.index, last->row, exclusion.equal) ==
@@ -236,14 +327,7 @@ Task<SqlStatus> Exclusions::CheckAll(uint32_t index_id) {
                  Conflict(exclusion, last->row, entry.row)) {
         other = last->row;
       }
-      if (other.has_value()) {
-        SqlError error = Violation(exclusion, entry.row, *other);
-        error.message =
-            "could not create exclusion constraint \"" + exclusion.constraint->name + "\"";
-        const size_t at = error.detail.find("existing key ");
-        if (at != std::string::npos) error.detail.erase(at, std::string_view("existing ").size());
-        co_return error;
-      }
+      if (other.has_value()) co_return ViolationByOldRow(exclusion, entry.row, *other);
       last = std::move(entry);
     }
     if (!page->resume.has_value()) co_return SqlStatus();

@@ -7,7 +7,13 @@
 // are read; of other constraints all rows that agree in the columns with `=`.
 //
 // What was read has to stand until the commit, so that of two transactions that conflict one fails
-// there. Nobody waits before. Thread-compatible.
+// there. Nobody waits before.
+//
+// A deferrable key is kept in the same way, with `=` for all columns. Deferrable constraints are
+// checked by Finish or at the commit; a key is locked then, so that its writers wait for each
+// other.
+//
+// Thread-compatible.
 #pragma once
 
 #include <optional>
@@ -17,6 +23,7 @@
 
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/exec.h"
+#include "sql/exec/references.h"
 
 namespace steno::sql {
 
@@ -38,6 +45,13 @@ class Exclusions {
   Task<SqlResult<std::optional<Met>>> Meets(const Row* row, std::span<const uint32_t> arbiters);
   // Whether all rows of the table keep to the constraint with that index. 23P01.
   Task<SqlStatus> CheckAll(uint32_t index_id);
+  // What Check does for deferrable constraints, for a row that Meets has let through. 53200.
+  SqlStatus NoteDeferrable(const Row& row);
+  // Checks the deferrable constraints for the rows that Check has seen, or defers that.
+  Task<SqlStatus> Finish();
+  // 23505 or 23P01 if one of the rows is still there, and conflicts. REQUIRES: all are of its
+  // table.
+  Task<SqlStatus> Recheck(std::span<const ReferenceCheck> checks);
 
  private:
   struct Exclusion {
@@ -65,12 +79,17 @@ class Exclusions {
   // The row that it conflicts with, other than itself.
   Task<SqlResult<std::optional<Row>>> Find(const Exclusion* exclusion, const Row* row,
                                            kv::Key primary);
+  bool TellsKey(const Exclusion& exclusion) const;
+  SqlStatus AddPending(const Exclusion& exclusion, const Row& row);
   SqlError Violation(const Exclusion& exclusion, const Row& row, const Row& other) const;
+  SqlError ViolationByOldRow(const Exclusion& exclusion, const Row& row, const Row& other) const;
+  const Exclusion& ExclusionOf(const ReferenceCheck& check) const;
 
   const TablePtr table_;
   const RowRules* const rules_;
   ExecContext* const context_;
   std::vector<Exclusion> constraints_;
+  std::vector<ReferenceCheck> pending_;
 };
 
 }  // namespace steno::sql

@@ -124,6 +124,8 @@ CursorPtr MakeCursor(const PhysicalNode& node, ExecContext* context) {
       return MakeLimit(As<LimitNode>(node), context);
     case PhysicalKind::kSetOp:
       return MakeSetOp(As<SetOpNode>(node), context);
+    case PhysicalKind::kAppend:
+      return MakeAppend(As<AppendNode>(node), context);
     case PhysicalKind::kWindow:
       return MakeWindow(As<WindowNode>(node), context);
     case PhysicalKind::kRecursiveUnion:

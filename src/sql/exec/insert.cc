@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
@@ -16,12 +17,12 @@ namespace steno::sql {
 namespace {
 
 // Whether rows of the table may be among what the node reads.
-bool MayRead(const PhysicalNode& node, DescriptorId table) {
+bool MayRead(const PhysicalNode& node, const TableDescriptor& table) {
   switch (node.kind) {
     case PhysicalKind::kScan:
-      return As<ScanNode>(node).table->id == table;
+      return StoresRowsOf(As<ScanNode>(node).table->id, table);
     case PhysicalKind::kLookupJoin:
-      if (As<LookupJoinNode>(node).table->id == table) return true;
+      if (StoresRowsOf(As<LookupJoinNode>(node).table->id, table)) return true;
       break;
     case PhysicalKind::kCteScan:  // what it reads stands elsewhere
       return true;
@@ -50,7 +51,7 @@ class InsertCursor : public Cursor {
         update_triggers_(node.table, 'u',
                          WithGenerated(OrdinalsOf(node.on_conflict.assignments), node.rules),
                          context),
-        reads_target_(MayRead(*node.inputs[0], node.table->id)) {
+        reads_target_(MayRead(*node.inputs[0], *node.table)) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);

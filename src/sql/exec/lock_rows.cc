@@ -46,8 +46,9 @@ class LockRowsCursor : public Cursor {
                        std::vector<bool>* skipped) {
     std::vector<kv::Key> keys;
     std::vector<size_t> rows;
+    const std::vector<int> ordinals = RowKeyOrdinals(*target.table);
     for (size_t i = 0; i < batch.rows(); ++i) {
-      std::optional<kv::Key> key = KeyOf(target, batch, i);
+      std::optional<kv::Key> key = KeyOf(target, ordinals, batch, i);
       if (!key.has_value() || (*skipped)[i]) continue;
       keys.push_back(*std::move(key));
       rows.push_back(i);
@@ -63,14 +64,14 @@ class LockRowsCursor : public Cursor {
   }
 
   // The primary key of the target's row; none on the null side of an outer join.
-  static std::optional<kv::Key> KeyOf(const LockRowsNode::Target& target, const Batch& batch,
+  static std::optional<kv::Key> KeyOf(const LockRowsNode::Target& target,
+                                      const std::vector<int>& ordinals, const Batch& batch,
                                       size_t row) {
     Row full(target.table->columns.size());
-    const IndexDescriptor& primary = target.table->primary();
     for (size_t i = 0; i < target.key_slots.size(); ++i) {
       const Datum& value = batch.Get(static_cast<size_t>(target.key_slots[i]), row);
-      if (value.is_null()) return std::nullopt;
-      full[static_cast<size_t>(target.table->OrdinalOf(primary.columns[i].column_id))] = value;
+      if (i == 0 && value.is_null()) return std::nullopt;
+      full[static_cast<size_t>(ordinals[i])] = value;
     }
     return PrimaryKeyOf(*target.table, full);
   }

@@ -24,8 +24,7 @@ class MergeCursor : public Cursor {
         context_(context),
         input_(OpenNode(*node.inputs[0], context)),
         width_(node.table->columns.size()),
-        key_(
-            static_cast<size_t>(node.table->OrdinalOf(node.table->primary().columns[0].column_id))),
+        key_(static_cast<size_t>(RowKeyOrdinals(*node.table)[0])),
         writer_(node.table, &node.rules, node.foreign_keys, context),
         pending_(&writer_, context) {
     std::vector<int> assigned;

@@ -35,6 +35,7 @@ CursorPtr MakeSort(const SortNode& node, ExecContext* context);
 CursorPtr MakeTopN(const TopNNode& node, ExecContext* context);
 CursorPtr MakeLimit(const LimitNode& node, ExecContext* context);
 CursorPtr MakeSetOp(const SetOpNode& node, ExecContext* context);
+CursorPtr MakeAppend(const AppendNode& node, ExecContext* context);
 CursorPtr MakeWindow(const WindowNode& node, ExecContext* context);
 CursorPtr MakeRecursiveUnion(const RecursiveUnionNode& node, ExecContext* context);
 CursorPtr MakeWorkTableScan(const WorkTableScanNode& node, ExecContext* context);

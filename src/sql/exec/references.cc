@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
@@ -152,15 +153,38 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
 }  // namespace
 
 kv::Key ParentKey(const ForeignKey& key, const Row& values) {
-  const Row row = RowWith(*key.parent, key.parent_ordinals, values);
-  const IndexDescriptor& index = *key.parent->FindIndex(key.parent_index);
-  if (index.primary) return PrimaryKeyOf(*key.parent, row);
-  return IndexEntryOf(*key.parent, index, row).key;
+  Row row = RowWith(*key.parent, key.parent_ordinals, values);
+  const TableDescriptor* table = key.parent.get();
+  uint32_t index_id = key.parent_index;
+  if (table->tree != nullptr) {
+    // A unique key has all columns of the partition keys, and none of these is an expression.
+    // Without a partition the key is the parent's own, where no row is.
+    EvalContext eval;
+    const SqlResult<const PartitionTree::Leaf*> leaf = table->tree->Route(row, eval);
+    if (leaf.has_value()) {
+      table = (*leaf)->table.get();
+      index_id = (*leaf)->indexes.at(index_id);
+      row = (*leaf)->FromRoot(row);
+    }
+  }
+  const IndexDescriptor& index = *table->FindIndex(index_id);
+  if (index.primary) return PrimaryKeyOf(*table, row);
+  return IndexEntryOf(*table, index, row).key;
 }
 
 Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext* context) {
-  for (const ReferenceCheck& check : checks) {
+  for (auto next = checks.begin(); next != checks.end();) {
     CO_RETURN_IF_ERROR(CheckCancel(*context));
+    const ReferenceCheck& check = *next;
+    if (check.table != nullptr) {
+      const auto first = next;
+      while (next != checks.end() && next->table == check.table) ++next;
+      Exclusions exclusions(check.table, nullptr, context);
+      SqlStatus apart = co_await exclusions.Recheck(std::span(first, next));
+      CO_RETURN_IF_ERROR(apart);
+      continue;
+    }
+    ++next;
     const ForeignKey* const key = &check.foreign_key();
     const std::vector<Row> values = {check.values};
     CO_ASSIGN_OR_RETURN(const std::vector<bool> present, co_await Present(key, &values, context));
@@ -342,6 +366,8 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
     new_rows.push_back(std::move(changed[0]));
   }
   status = co_await pending.Write();
+  CO_RETURN_IF_ERROR(status);
+  status = co_await writer.Finish();
   CO_RETURN_IF_ERROR(status);
   co_return co_await Replaced(key->child.get(), old_rows, new_rows);
 }

@@ -27,14 +27,20 @@
 
 namespace steno::sql {
 
-// Asks that no row of the child refers to a key that the parent does not have.
+// Asks that no row of the child refers to a key that the parent does not have. With `table`, asks
+// instead that the row `values` conflicts with no other under a deferrable key or exclusion.
 struct ReferenceCheck {
   std::shared_ptr<const ForeignKeys> keys;
-  size_t key = 0;            // in keys->keys
+  size_t key = 0;            // in keys->keys; with `table`, in its constraints
   Row values;                // of the parent's columns
   bool parent_left = false;  // the parent's row was changed or removed: for the error's text
+  TablePtr table = nullptr;
+  bool tells_key = true;  // with `table`: the error may show the values
 
   const ForeignKey& foreign_key() const { return keys->keys[key]; }
+  const ConstraintDescriptor& constraint() const {
+    return table != nullptr ? table->constraints[key] : foreign_key().constraint;
+  }
 };
 
 // Returns the key under which the parent's index has a row with these values.

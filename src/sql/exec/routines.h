@@ -25,7 +25,7 @@ namespace steno::sql {
 // Rows that a statement changes: inserted ones have no old row, deleted ones no new one.
 struct ChangedRows {
   TablePtr table;
-  char event = 'i';                            // 'i'nsert, 'u'pdate, 'd'elete
+  char event = 'i';                            // 'i'nsert, 'u'pdate, 'd'elete, 't'runcate
   const std::vector<int>* assigned = nullptr;  // by UPDATE: ordinals
 };
 
@@ -34,7 +34,8 @@ inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) 
   const bool enabled = trigger.enabled == 'A' || trigger.enabled == (replica ? 'R' : 'O');
   return enabled && (event == 'i'   ? trigger.inserts
                      : event == 'u' ? trigger.updates
-                                    : trigger.deletes);
+                     : event == 'd' ? trigger.deletes
+                                    : trigger.truncates);
 }
 
 class RoutineHost {

@@ -5,9 +5,28 @@
 #include <set>
 #include <utility>
 
+#include "sql/catalog/partition_tree.h"
 #include "sql/exec/operators.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
+
+namespace {
+
+// Returns whether a partition has a row trigger that the event may fire. `before`: only such.
+bool PartitionsFire(const TableDescriptor& table, char event, bool before, bool replica) {
+  if (table.tree == nullptr) return false;
+  const auto fires = [&](const TriggerDescriptor& trigger) {
+    const auto on = [&](char one) { return FiresOn(trigger, one, replica); };
+    return trigger.each_row && (!before || trigger.timing == 'b') &&
+           (on(event) || (event == 'u' && (on('i') || on('d'))));
+  };
+  return std::ranges::any_of(table.tree->leaves(), [&](const PartitionTree::Leaf& leaf) {
+    return std::ranges::any_of(leaf.table->triggers, fires);
+  });
+}
+
+}  // namespace
 
 std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments) {
   std::vector<int> ordinals;
@@ -33,9 +52,71 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
       assigned_(std::move(assigned)),
       context_(*context),
       idle_(context->routines == nullptr ||
-            std::ranges::none_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
-              return FiresOn(trigger, event, context->replica);
-            })) {}
+            (!PartitionsFire(*table_, event, /*before=*/false, context->replica) &&
+             std::ranges::none_of(table_->triggers,
+                                  [&](const TriggerDescriptor& trigger) {
+                                    return FiresOn(trigger, event, context->replica);
+                                  }))),
+      fires_before_(!idle_ && (Has('b', true) || Has('i', true) ||
+                               PartitionsFire(*table_, event, /*before=*/true, context->replica))) {
+}
+
+RowTriggers& RowTriggers::OfLeaf(size_t leaf_number, char event) {
+  std::unique_ptr<RowTriggers>& triggers = leaves_[{leaf_number, event}];
+  if (triggers != nullptr) return *triggers;
+  const PartitionTree::Leaf& leaf = table_->tree->leaves()[leaf_number];
+  std::vector<int> assigned;
+  assigned.reserve(assigned_.size());
+  for (const int ordinal : assigned_) assigned.push_back(leaf.OrdinalOf(ordinal));
+  triggers = std::make_unique<RowTriggers>(leaf.table, event, std::move(assigned), &context_);
+  return *triggers;
+}
+
+Task<SqlResult<bool>> RowTriggers::BeforeInLeaf(size_t leaf_number, char event, const Row* old_row,
+                                                Row* new_row) {
+  const PartitionTree::Leaf& leaf = table_->tree->leaves()[leaf_number];
+  RowTriggers& triggers = OfLeaf(leaf_number, event);
+  if (!triggers.fires_before()) co_return true;
+  const Row before = old_row == nullptr ? Row() : leaf.FromRoot(*old_row);
+  Row after = new_row == nullptr ? Row() : leaf.FromRoot(*new_row);
+  CO_ASSIGN_OR_RETURN(const bool wanted,
+                      co_await triggers.Before(old_row == nullptr ? nullptr : &before,
+                                               new_row == nullptr ? nullptr : &after));
+  if (new_row != nullptr) leaf.ToRoot(after, new_row);
+  co_return wanted;
+}
+
+// A row that no partition takes fires nothing more: writing it fails.
+Task<SqlResult<bool>> RowTriggers::BeforeInPartitions(const Row* old_row, Row* new_row) {
+  const PartitionTree& tree = *table_->tree;
+  const PartitionTree::Leaf* const from = old_row == nullptr ? nullptr : tree.LeafNamedBy(*old_row);
+  SqlResult<bool> wanted = true;
+  if (from != nullptr) wanted = co_await BeforeInLeaf(from->number, event_, old_row, new_row);
+  if (!wanted.has_value() || !*wanted || new_row == nullptr) co_return wanted;
+  const auto to = tree.Route(*new_row, *context_.eval);
+  if (!to.has_value() || *to == from) co_return true;
+  if (from != nullptr) wanted = co_await BeforeInLeaf(from->number, 'd', old_row, nullptr);
+  if (!wanted.has_value() || !*wanted) co_return wanted;
+  wanted = co_await BeforeInLeaf((*to)->number, 'i', nullptr, new_row);
+  if (!wanted.has_value() || !*wanted) co_return wanted;
+  const auto now = tree.Route(*new_row, *context_.eval);
+  if (now.has_value() && *now == *to) co_return true;
+  co_return errors::FeatureNotSupported(
+      "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported");
+}
+
+SqlStatus RowTriggers::NoteInPartitions(const Row* old_row, const Row* new_row) {
+  const auto leaf_of = [&](const Row* row) {
+    return row == nullptr ? nullptr : table_->tree->LeafNamedBy(*row);
+  };
+  const PartitionTree::Leaf* const from = leaf_of(old_row);
+  const PartitionTree::Leaf* const to = leaf_of(new_row);
+  const Row before = from == nullptr ? Row() : from->FromRoot(*old_row);
+  const Row after = to == nullptr ? Row() : to->FromRoot(*new_row);
+  if (from != nullptr && from == to) return OfLeaf(to->number, 'u').Note(&before, &after);
+  if (from != nullptr) RETURN_IF_ERROR(OfLeaf(from->number, 'd').Note(&before, nullptr));
+  return to == nullptr ? SqlStatus() : OfLeaf(to->number, 'i').Note(nullptr, &after);
+}
 
 bool RowTriggers::Has(char timing, bool each_row) const {
   return std::ranges::any_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
@@ -64,10 +145,12 @@ Task<SqlStatus> RowTriggers::Begin() {
 Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row) {
   if (!fires_before()) co_return true;
   CO_RETURN_IF_ERROR(CheckCancel(context_));
+  if (table_->tree != nullptr) co_return co_await BeforeInPartitions(old_row, new_row);
   co_return co_await context_.routines->FireBefore(Change(), old_row, new_row);
 }
 
 SqlStatus RowTriggers::Note(const Row* old_row, const Row* new_row) {
+  if (!idle_ && table_->tree != nullptr) RETURN_IF_ERROR(NoteInPartitions(old_row, new_row));
   if (idle_ || !SeesWritten()) return {};
   for (const auto& [row, rows] : {std::pair(old_row, &old_rows_), std::pair(new_row, &new_rows_)}) {
     if (row == nullptr) continue;
@@ -83,19 +166,29 @@ SqlStatus RowTriggers::NoteInserted(const std::vector<Row>& rows) {
   return {};
 }
 
-Task<SqlStatus> RowTriggers::Finish() {
-  if (shared_ == nullptr) co_return SqlStatus();
-  const std::shared_ptr<TriggeredChange> shared = std::exchange(shared_, nullptr);
-  // What the triggers' own changes fire has its own turn.
-  std::vector<Row> old_rows = std::exchange(old_rows_, {});
-  std::vector<Row> new_rows = std::exchange(new_rows_, {});
-  for (size_t i = 0; Has('a', true) && i < std::max(old_rows.size(), new_rows.size()); ++i) {
+Task<SqlStatus> RowTriggers::FireAfterRows() {
+  for (const auto& [which, triggers] : std::exchange(leaves_, {})) {
+    SqlStatus fired = co_await triggers->FireAfterRows();
+    CO_RETURN_IF_ERROR(fired);
+  }
+  if (table_->tree != nullptr || !Has('a', true)) co_return SqlStatus();
+  for (size_t i = 0; i < std::max(old_rows_.size(), new_rows_.size()); ++i) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
-    const Row* const old_row = i < old_rows.size() ? &old_rows[i] : nullptr;
-    const Row* const new_row = i < new_rows.size() ? &new_rows[i] : nullptr;
+    const Row* const old_row = i < old_rows_.size() ? &old_rows_[i] : nullptr;
+    const Row* const new_row = i < new_rows_.size() ? &new_rows_[i] : nullptr;
     SqlStatus fired = co_await context_.routines->FireAfter(Change(), old_row, new_row);
     CO_RETURN_IF_ERROR(fired);
   }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RowTriggers::Finish() {
+  if (shared_ == nullptr) co_return SqlStatus();
+  const std::shared_ptr<TriggeredChange> shared = std::exchange(shared_, nullptr);
+  SqlStatus fired = co_await FireAfterRows();
+  CO_RETURN_IF_ERROR(fired);
+  std::vector<Row> old_rows = std::exchange(old_rows_, {});
+  std::vector<Row> new_rows = std::exchange(new_rows_, {});
   const bool last = --shared->open == 0;
   if (last) context_.triggered.erase({table_->id, event_});
   if (!Has('a', false)) co_return SqlStatus();

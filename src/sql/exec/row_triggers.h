@@ -8,9 +8,13 @@
 // Statement triggers fire once for a table and event, however many parts and cascades of the
 // statement change the table.
 //
+// A partitioned table fires its own statement triggers, and the row triggers of each row's
+// partition. A row that moves is deleted from one partition and inserted into another.
+//
 // Without triggers nothing costs more than a test. Thread-compatible.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -37,7 +41,7 @@ class RowTriggers {
   bool is_view() const { return table_->is_view; }
   Task<SqlStatus> Begin();
   // Returns whether there are BEFORE ROW or INSTEAD OF triggers.
-  bool fires_before() const { return !idle_ && (Has('b', true) || Has('i', true)); }
+  bool fires_before() const { return fires_before_; }
   // Returns whether the row may be written. Either row may be null.
   Task<SqlResult<bool>> Before(const Row* old_row, Row* new_row);
   // Remembers a row that is written. 53200.
@@ -50,12 +54,20 @@ class RowTriggers {
   bool Has(char timing, bool each_row) const;
   // Whether an AFTER trigger is shown the rows.
   bool SeesWritten() const;
+  Task<SqlStatus> FireAfterRows();
+  // For a partitioned table; see PartitionTree::Leaf::number.
+  RowTriggers& OfLeaf(size_t leaf, char event);
+  Task<SqlResult<bool>> BeforeInLeaf(size_t leaf, char event, const Row* old_row, Row* new_row);
+  Task<SqlResult<bool>> BeforeInPartitions(const Row* old_row, Row* new_row);
+  SqlStatus NoteInPartitions(const Row* old_row, const Row* new_row);
 
   const TablePtr table_;
   const char event_;
   const std::vector<int> assigned_;
   ExecContext& context_;
   const bool idle_;
+  const bool fires_before_;
+  std::map<std::pair<size_t, char>, std::unique_ptr<RowTriggers>> leaves_;  // by leaf and event
   std::shared_ptr<TriggeredChange> shared_;  // between Begin and Finish
   std::vector<Row> old_rows_;
   std::vector<Row> new_rows_;

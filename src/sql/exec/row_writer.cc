@@ -46,6 +46,22 @@ bool HasVolatileCheck(const RowRules& rules) {
   });
 }
 
+// Writes the entries of an inverted index in which two versions of a row differ.
+void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
+                     const Row& new_row, std::vector<kv::Key>* removed,
+                     std::vector<std::pair<kv::Key, std::string>>* puts) {
+  const std::vector<IndexEntry> before = IndexEntriesOf(table, index, old_row);
+  const std::vector<IndexEntry> after = IndexEntriesOf(table, index, new_row);
+  for (const IndexEntry& entry : before) {
+    if (std::ranges::binary_search(after, entry.key, {}, &IndexEntry::key)) continue;
+    removed->push_back(entry.key);
+  }
+  for (const IndexEntry& entry : after) {
+    if (std::ranges::binary_search(before, entry.key, {}, &IndexEntry::key)) continue;
+    if (Writable(index)) puts->emplace_back(entry.key, entry.value);
+  }
+}
+
 SqlError AlreadyModified(bool deletes) {
   return errors::Make("27000", std::string("tuple to be ") + (deletes ? "deleted" : "updated") +
                                    " was already modified by an operation triggered by the "
@@ -59,7 +75,12 @@ SqlError AlreadyModified(bool deletes) {
 
 RowWriter::RowWriter(const InsertNode& node, ExecContext* context)
     : RowWriter(node.table, &node.rules, node.foreign_keys, context) {
-  reads_own_rows_ = node.on_conflict.action != InsertNode::OnConflict::Action::kNone;
+  if (node.on_conflict.action != InsertNode::OnConflict::Action::kNone) ReadOwnRows();
+}
+
+void RowWriter::ReadOwnRows() {
+  reads_own_rows_ = true;
+  if (partitions_ != nullptr) partitions_->ReadOwnRows();
 }
 
 RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
@@ -67,9 +88,13 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
     : table_(std::move(table)),
       rules_(rules),
       context_(context),
+      partitions_(table_->tree == nullptr ? nullptr
+                                          : std::make_unique<PartitionWriter>(
+                                                table_->tree.get(), rules, keys.get(), context)),
       references_(context->replica ? nullptr : std::move(keys), context),
       exclusions_(table_, rules, context),
-      calls_(context->routines != nullptr && Call(*rules)),
+      calls_(context->routines != nullptr &&
+             (Call(*rules) || (partitions_ != nullptr && partitions_->calls()))),
       registration_(context->writers, table_->id, [this] { return EndBulk(); }) {}
 
 namespace {
@@ -85,6 +110,7 @@ SqlStatus Assign(const std::vector<Assignment>& assignments, EvalContext* eval, 
 }  // namespace
 
 SqlStatus RowWriter::Compute(Row* row) const {
+  if (partitions_ != nullptr) return partitions_->Compute(row);
   RETURN_IF_ERROR(Assign(rules_->computed, context_->eval, row));
   return Assign(rules_->indexed, context_->eval, row);
 }
@@ -164,7 +190,7 @@ SqlStatus RowWriter::CheckRow(const Row& row, char policy) const {
     error.detail = DescribeFailingRow(*rules_, *table_, row);
     return error;
   };
-  for (size_t i = 0; i < table_->columns.size(); ++i) {
+  for (size_t i = 0; partitions_ == nullptr && i < table_->columns.size(); ++i) {
     const ColumnDescriptor& column = table_->columns[i];
     if (column.not_null && row[i].is_null()) {
       return AtTable(failing(errors::NotNullViolation(table_->name, column.name, "")), *table_);
@@ -183,7 +209,11 @@ SqlStatus RowWriter::CheckRow(const Row& row, char policy) const {
       return AtTable(failing(errors::CheckViolation(table_->name, check.name, "")), *table_);
     }
   }
-  return {};
+  ASSIGN_OR_RETURN(const bool in_bounds, IsInBounds(rules_->bounds, row, *context_->eval));
+  if (in_bounds) return {};
+  const std::string message =
+      "new row for relation \"" + table_->name + "\" violates partition constraint";
+  return AtTable(failing(errors::Make(sqlstate::kCheckViolation, message)), *table_);
 }
 
 SqlError RowWriter::DuplicateError(const IndexDescriptor& index, const Row& row) const {
@@ -265,6 +295,7 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   SqlStatus checked = co_await CheckRows(rows, 'a');
   CO_RETURN_IF_ERROR(checked);
   inserted_ += static_cast<int64_t>(rows.size());
+  if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows);
   if (WritesInBulk()) {
     SqlStatus added = co_await AddBulk(rows);
     CO_RETURN_IF_ERROR(added);
@@ -299,6 +330,11 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
                                               std::vector<bool>* inserted) {
   SqlStatus checked = co_await CheckRows(rows, 'a');
   CO_RETURN_IF_ERROR(checked);
+  if (partitions_ != nullptr) {
+    SqlStatus taken = co_await partitions_->TakeUnlessConflict(rows, arbiters, writes, inserted);
+    if (writes) inserted_ += std::ranges::count(*inserted, true);
+    co_return taken;
+  }
   for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(rows);
   SqlResult<std::vector<bool>> exist = co_await Exist(entries, /*newest=*/false);
@@ -340,6 +376,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     }
     PutRow(rows[i]);
     ++inserted_;
+    if (!exclusions_.idle()) CO_RETURN_IF_ERROR(exclusions_.NoteDeferrable(rows[i]));
     if (!references_.idle()) added.push_back(rows[i]);
   }
   if (added.empty()) co_return SqlStatus();
@@ -348,6 +385,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
 
 Task<SqlResult<std::optional<Row>>> RowWriter::FindExisting(
     const Row& row, const std::vector<uint32_t>& index_ids) {
+  if (partitions_ != nullptr) co_return co_await partitions_->FindExisting(row, index_ids);
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(std::span(&row, 1));
   std::vector<int> ordinals(table_->columns.size());
   std::iota(ordinals.begin(), ordinals.end(), 0);
@@ -377,9 +415,10 @@ void RowWriter::PutRow(const Row& row) {
   kv::Txn* txn = context_->txn;
   txn->Put(PrimaryKeyOf(*table_, row), PrimaryValueOf(*table_, row));
   for (const IndexDescriptor& index : table_->indexes) {
-    if (index.primary || !Writable(index) || !HasEntry(*table_, index, row)) continue;
-    IndexEntry entry = IndexEntryOf(*table_, index, row);
-    txn->Put(std::move(entry.key), std::move(entry.value));
+    if (index.primary || !Writable(index)) continue;
+    for (IndexEntry& entry : IndexEntriesOf(*table_, index, row)) {
+      txn->Put(std::move(entry.key), std::move(entry.value));
+    }
   }
 }
 
@@ -420,6 +459,7 @@ Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows,
 Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
   SqlStatus checked = co_await CheckRows(new_rows, 'w');
   CO_RETURN_IF_ERROR(checked);
+  if (partitions_ != nullptr) co_return co_await partitions_->Update(old_rows, new_rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
     CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, /*deletes=*/false));
@@ -441,7 +481,9 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     if (key_changed) removed.push_back(std::move(old_key));
     puts.emplace_back(std::move(new_key), PrimaryValueOf(*table_, new_rows[i]));
     for (const IndexDescriptor& index : table_->indexes) {
-      if (index.primary) continue;
+      if (index.inverted)
+        ReplaceInverted(*table_, index, old_rows[i], new_rows[i], &removed, &puts);
+      if (index.primary || index.inverted) continue;
       const bool had = HasEntry(*table_, index, old_rows[i]);
       const bool has = HasEntry(*table_, index, new_rows[i]);
       IndexEntry old_entry;
@@ -498,6 +540,7 @@ std::vector<RowWriter::UniqueEntry> RowWriter::MovedEntriesOf(std::span<const Ro
 Task<SqlResult<bool>> RowWriter::NeedsTakenKey(std::span<const Row> old_rows,
                                                std::span<const Row> new_rows) {
   if (new_rows.empty()) co_return false;
+  if (partitions_ != nullptr) co_return co_await partitions_->NeedsTakenKey(old_rows, new_rows);
   CO_ASSIGN_OR_RETURN(const std::vector<Row> indexed, co_await WithIndexed(old_rows));
   const std::vector<UniqueEntry> entries = MovedEntriesOf(indexed, new_rows);
   CO_ASSIGN_OR_RETURN(const std::vector<bool> exist, co_await Exist(entries, /*newest=*/true));
@@ -547,30 +590,43 @@ Task<SqlStatus> RowWriter::RemoveOpen(std::vector<OpenEntry> entries, std::span<
 }
 
 Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
+  if (partitions_ != nullptr) co_return co_await partitions_->Delete(rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
     CO_ASSIGN_OR_RETURN(completed, co_await AsStored(rows, /*deletes=*/true));
     rows = completed;
   }
+  SqlStatus removed = co_await Remove(rows);
+  if (!removed.has_value() || references_.idle()) co_return removed;
+  co_return references_.Removed(table_.get(), rows);
+}
+
+Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows) {
+  CO_ASSIGN_OR_RETURN(const std::vector<Row> stored,
+                      co_await AsStored(old_rows, /*deletes=*/false));
+  SqlStatus removed = co_await Remove(stored);
+  if (!removed.has_value() || references_.idle()) co_return removed;
+  co_return co_await references_.Replaced(table_.get(), stored, new_rows);
+}
+
+Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
   registration_.NoteChange();
   std::vector<OpenEntry> open;
   for (size_t i = 0; i < rows.size(); ++i) {
     context_->txn->Delete(PrimaryKeyOf(*table_, rows[i]));
     for (const IndexDescriptor& index : table_->indexes) {
-      if (index.primary || !HasEntry(*table_, index, rows[i])) continue;
-      IndexEntry entry = IndexEntryOf(*table_, index, rows[i]);
-      if (entry.must_be_unique && IsOpen(index)) {
-        open.push_back({std::move(entry.key), std::move(entry.value), i, &index, false});
-      } else {
-        context_->txn->Delete(std::move(entry.key));
+      if (index.primary) continue;
+      for (IndexEntry& entry : IndexEntriesOf(*table_, index, rows[i])) {
+        if (entry.must_be_unique && IsOpen(index)) {
+          open.push_back({std::move(entry.key), std::move(entry.value), i, &index, false});
+        } else {
+          context_->txn->Delete(std::move(entry.key));
+        }
       }
     }
   }
-  if (!open.empty()) {
-    SqlStatus removed = co_await RemoveOpen(std::move(open), rows);
-    CO_RETURN_IF_ERROR(removed);
-  }
-  co_return references_.idle() ? SqlStatus() : references_.Removed(table_.get(), rows);
+  if (open.empty()) co_return SqlStatus();
+  co_return co_await RemoveOpen(std::move(open), rows);
 }
 
 Task<SqlStatus> RowWriter::AddBulk(std::span<const Row> rows) {
@@ -609,7 +665,9 @@ Task<SqlStatus> RowWriter::Finish() {
     CO_RETURN_IF_ERROR(sent);
   }
   SqlStatus finished;
-  if (!references_.idle()) finished = co_await references_.Finish();
+  if (partitions_ != nullptr) finished = co_await partitions_->Finish();
+  if (finished.has_value() && !references_.idle()) finished = co_await references_.Finish();
+  if (finished.has_value() && !exclusions_.idle()) finished = co_await exclusions_.Finish();
   registration_.Close();
   co_return finished;
 }

@@ -30,6 +30,7 @@
 #include "sql/exec/exclusions.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/open_writers.h"
+#include "sql/exec/partition_writer.h"
 #include "sql/exec/references.h"
 
 namespace steno::sql {
@@ -41,6 +42,9 @@ class RowWriter {
   // For UPDATE and DELETE: without a node of INSERT. `keys` may be null.
   RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
             ExecContext* context);
+
+  // For ON CONFLICT, which looks for the rows that it has written.
+  void ReadOwnRows();
 
   // Fills in the columns that follow from the others. REQUIRED of each row before it is written.
   SqlStatus Compute(Row* row) const;
@@ -72,6 +76,11 @@ class RowWriter {
   Task<SqlStatus> Update(std::span<const Row> old_rows, std::vector<Row> new_rows);
   // Removes locked rows. 27000 if another statement has updated one.
   Task<SqlStatus> Delete(std::span<const Row> rows);
+  // The same for rows of a partition that go on in another one, as `new_rows`. To the foreign keys
+  // that refer to them, this is an update.
+  Task<SqlStatus> MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  // Sends what waits for a bulk write; later rows are buffered.
+  Task<SqlStatus> EndBulk();
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask
   // for. 23503.
   Task<SqlStatus> Finish();
@@ -114,11 +123,12 @@ class RowWriter {
   bool WritesInBulk() const;
   void PutRow(const Row& row);
   Task<SqlStatus> AddBulk(std::span<const Row> rows);
-  Task<SqlStatus> EndBulk();
+  Task<SqlStatus> Remove(std::span<const Row> rows);
 
   const TablePtr table_;
   const RowRules* const rules_;
   ExecContext* const context_;
+  const std::unique_ptr<PartitionWriter> partitions_;  // null unless the table is partitioned
   ReferenceKeeper references_;
   Exclusions exclusions_;
   const bool calls_;

@@ -14,6 +14,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/row_sieve.h"
 #include "sql/exec/row_source.h"
@@ -38,6 +39,7 @@ class ScanCursor : public Cursor {
         context_(context),
         source_(node.table, node.index_id, OrdinalsRead(node), context, node.reader),
         queue_(&node.types),
+        points_(node.points),
         by_column_(source_.direct() && !node.points && node.first_of == 0 &&
                    node.lock.strength == kv::LockStrength::kNone),
         rows_at_once_(node.filter == nullptr ? static_cast<size_t>(kBatchRows)
@@ -52,6 +54,12 @@ class ScanCursor : public Cursor {
       SqlResult<std::vector<kv::Span>> spans = SpansOf(node_, *context_->eval);
       CO_RETURN_IF_ERROR(spans);
       spans_ = *std::move(spans);
+      if (node_.search.has_value()) {
+        CO_ASSIGN_OR_RETURN(auto candidates, co_await FindCandidates(&node_, context_));
+        points_ = candidates.has_value();
+        by_column_ = by_column_ && !points_;
+        if (points_) spans_ = *std::move(candidates);
+      }
     }
     while (queue_.empty() && (HasPage() || HasMore())) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
@@ -97,14 +105,17 @@ class ScanCursor : public Cursor {
 
   Task<SqlStatus> ReadPage() {
     LeavePage(/*to_end=*/true);
-    return node_.points ? ReadPoints() : ReadSpans();
+    return points_ ? ReadPoints() : ReadSpans();
   }
 
   Task<SqlStatus> ReadPoints() {
     // Not where some of many may not be wanted.
-    const bool lock_in_get = source_.is_primary() && (wanted_ == 0 || spans_.size() == 1);
+    const bool lock_in_get =
+        node_.points && source_.is_primary() && (wanted_ == 0 || spans_.size() == 1);
+    const auto page_rows = node_.points ? size_t{0} : static_cast<size_t>(PageRows());
+    const size_t most = page_rows == 0 ? kPointsPerGet : std::min(page_rows, kPointsPerGet);
     std::vector<kv::Key> keys;
-    while (next_span_ < spans_.size() && keys.size() < kPointsPerGet) {
+    while (next_span_ < spans_.size() && keys.size() < most) {
       keys.push_back(std::move(spans_[next_span_++].start));
     }
     SqlResult<RowSource::Rows> rows =
@@ -349,7 +360,8 @@ class ScanCursor : public Cursor {
   RowSource source_;
   ArrayLookups lookups_;
   RowQueue queue_;
-  const bool by_column_;
+  bool points_;  // spans_ are keys to get
+  bool by_column_;
   const RowSieve* sieve_ = nullptr;
   // Readers of the columns that the filter and the sieve ask for, and of the others.
   std::unique_ptr<const RowReader> first_;

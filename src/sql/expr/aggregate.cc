@@ -13,7 +13,7 @@ namespace steno::sql {
 namespace {
 
 // Where pg_proc's OIDs of aggregates begin, behind those of functions.
-constexpr uint32_t kFirstAggregateOid = 15500;
+constexpr uint32_t kFirstAggregateOid = 15800;
 
 class Aggregates {
  public:

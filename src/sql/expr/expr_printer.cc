@@ -9,6 +9,8 @@
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
+#include "sql/types/bit_string.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/io.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
@@ -18,6 +20,16 @@
 
 namespace steno::sql {
 namespace {
+
+// Without quotes, bit would be read back as bit(1).
+std::string TypeInExpression(Type type) {
+  const bool bits = type.id == kBitType || type.id == kBitArrayType;
+  if (bits && type.typmod < 0) return type.id == kBitType ? "\"bit\"" : "\"bit\"[]";
+  return FormatType(type);
+}
+std::string TypeInExpression(TypeId type) {
+  return TypeInExpression(Type{type});
+}
 
 constexpr int kPartIndent = 4;
 constexpr int kDeepest = 40;  // deeper levels begin at the margin again
@@ -235,7 +247,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kArray:
       Add("ARRAY[");
       PrintList(e.args, true);
-      return Add("]", e.args.empty() ? "::" + FormatType(e.type) : "");
+      return Add("]", e.args.empty() ? "::" + TypeInExpression(e.type) : "");
     case ExprKind::kSubscript:
     case ExprKind::kSlice:
       return Subscripts(e);
@@ -255,11 +267,12 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
 
 // `typed`: with its type, where its text alone does not tell it.
 void ExprPrinter::Constant(const Expr& e, bool typed) {
-  if (e.value.is_null()) return Add("NULL", typed ? "::" + FormatType(e.type) : "");
+  if (e.value.is_null()) return Add("NULL", typed ? "::" + TypeInExpression(e.type) : "");
   // A modifier belongs to the cast around a constant, which is not shown; but those of intervals
   // say how they were read.
   const bool interval = e.type.id == TypeId::kInterval;
-  const std::string type = typed ? "::" + FormatType(interval ? e.type : Type{e.type.id}) : "";
+  const std::string type =
+      typed ? "::" + TypeInExpression(interval ? e.type : Type{e.type.id}) : "";
   if (e.type.id == TypeId::kBpchar) {
     return Add(Quoted(StripTrailingBlanks(e.value.as_string())), typed ? "::bpchar" : "");
   }
@@ -291,7 +304,9 @@ std::string ExprPrinter::NameOfOperator(std::string_view name, bool of_citext) c
 }
 
 std::string ExprPrinter::NameOfOperator(const Expr& e) const {
-  return NameOfOperator(e.function->name, std::ranges::any_of(e.function->params, IsCitext));
+  return NameOfOperator(
+      e.function->name,
+      e.function->of_extension || std::ranges::any_of(e.function->params, IsExtensionType));
 }
 
 void ExprPrinter::Operator(const Expr& e) {
@@ -383,7 +398,7 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     PrintIn(e, arg, false);
     Close();
   }
-  Add("::", FormatType(e.type));
+  Add("::", TypeInExpression(e.type));
 }
 
 void ExprPrinter::Logic(const Expr& e) {
@@ -452,7 +467,7 @@ void ExprPrinter::InList(const Expr& e) {
   Open();
   PrintIn(e, *e.args[0], true);
   const TypeId element = e.args[1]->type.id;
-  Add(" ", NameOfOperator(e.negated ? "<>" : "=", IsCitext(element)));
+  Add(" ", NameOfOperator(e.negated ? "<>" : "=", IsExtensionType(element)));
   Add(e.negated ? " ALL (" : " ANY (");
   const TypeId array = ArrayOf(element);
   std::vector<Datum> values;
@@ -474,7 +489,7 @@ void ExprPrinter::InList(const Expr& e) {
     out_ += ']';
     if (before != TypeId::kInvalid) {
       Close();
-      Add("::", FormatType(array));
+      Add("::", TypeInExpression(array));
     }
   }
   out_ += ')';
@@ -489,7 +504,7 @@ void ExprPrinter::ArrayOperator(const Expr& e) {
   PrintIn(e, array, true);
   // Else ANY would look for the value among the rows, and not in the array that is the only one.
   if (IsPart(array) && KindOfPart(array) == PartKind::kValueQuery) {
-    Add("::", FormatType(array.type));
+    Add("::", TypeInExpression(array.type));
   }
   out_ += ')';
   Close();

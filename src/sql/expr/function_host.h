@@ -14,6 +14,7 @@
 namespace steno::sql {
 
 struct ServerView;
+class RelationFacts;  // relation_facts.h
 
 // Thread-compatible: belongs to one session. Times are microseconds since 2000-01-01 UTC.
 class FunctionHost {
@@ -29,6 +30,7 @@ class FunctionHost {
   virtual int64_t transaction_time() const = 0;  // now()
   virtual int64_t statement_time() const = 0;
   virtual int64_t clock_time() const = 0;
+  virtual int64_t server_start_time() const { return clock_time(); }
   // The text of a setting; none: 42704.
   virtual std::optional<std::string> setting(std::string_view name) const = 0;
   // set_config().
@@ -137,6 +139,8 @@ class SystemCatalog : public RegNames {
                                                                std::string_view column) const = 0;
   // The names of schemas that exist among `names`.
   virtual bool SchemaExists(std::string_view name) const = 0;
+  // Null only in tests.
+  virtual const RelationFacts* relation_facts() const { return nullptr; }
 
   // --- Who may do what ---
   // has_table_privilege() and its kin.

@@ -42,6 +42,10 @@ void AddCitextFunctions(FunctionList* out);
 void AddDegreeFunctions(FunctionList* out);
 void AddZoneFunctions(FunctionList* out);
 void AddReadingFunctions(FunctionList* out);
+void AddTrigramFunctions(FunctionList* out);
+void AddRelationFunctions(FunctionList* out);
+void AddBitFunctions(FunctionList* out);
+void AddHstoreFunctions(FunctionList* out);
 
 inline FunctionDef Fn(std::string_view name, std::vector<TypeId> params, TypeId result,
                       Kernel kernel, Volatility volatility = Volatility::kImmutable) {

@@ -259,9 +259,8 @@ void AddCatalogFunctions(FunctionList* out) {
   add("pg_get_triggerdef", {kOid}, kText, TriggerDefinition);
   add("pg_get_ruledef", {kOid}, kText, GetRuleDefinition);
   add("pg_get_ruledef", {kOid, kBool}, kText, GetRuleDefinition);
-  // Kinds of objects that do not exist here: statistics, partitions.
+  // There are no extended statistics.
   add("pg_get_statisticsobjdef_columns", {kOid}, kText, NullResult);
-  add("pg_get_partkeydef", {kOid}, kText, NullResult);
   add("pg_get_serial_sequence", {kText, kText}, kText, SerialSequence);
   add("obj_description", {kOid, kName}, kText, ObjectComment);
   add("obj_description", {kOid}, kText, ObjectComment);

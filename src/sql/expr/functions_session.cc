@@ -7,8 +7,10 @@
 #include "fmt/format.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/io.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
@@ -240,7 +242,8 @@ Datum FormatTypeFunction(CallFrame& f) {
   if (oid == 0) return Datum::String("-");
   const auto typmod = static_cast<int32_t>(f.arg(1).is_null() ? -1 : f.arg(1).as_int());
   const std::string name = FormatType(Type{TypeId{oid}, typmod});
-  if (IsCitext(TypeId{oid}) && f.context.catalog != nullptr &&
+  if (TypeId{oid} == kBitType && typmod < 0 && !f.arg(1).is_null()) return Datum::String("\"bit\"");
+  if (IsExtensionType(TypeId{oid}) && f.context.catalog != nullptr &&
       !f.context.catalog->IsTypeVisible(oid)) {
     return Datum::String("public." + name);
   }

@@ -289,14 +289,6 @@ void AddSetFunctions(FunctionList* out) {
   options.set_columns = {"option_name", "option_value"};
   options.set_types = {kText, kText};
   out->push_back(std::move(options));
-  // There are no partitions.
-  FunctionDef ancestors = Set("pg_partition_ancestors", {kRegClass}, kRegClass, Nothing);
-  ancestors.set_columns = {"relid"};
-  out->push_back(std::move(ancestors));
-  FunctionDef tree = Set("pg_partition_tree", {kRegClass}, kRecord, Nothing);
-  tree.set_columns = {"relid", "parentrelid", "isleaf", "level"};
-  tree.set_types = {kRegClass, kRegClass, kBool, kInt4};
-  out->push_back(std::move(tree));
   FunctionDef keywords = Set("pg_get_keywords", {}, kRecord, GetKeywords);
   keywords.set_columns = {"word", "catcode", "barelabel", "catdesc", "baredesc"};
   keywords.set_types = {kText, kChar, kBool, kText, kText};

@@ -1,6 +1,9 @@
 // =, <>, <, <=, >, >= of every type that has an order.
 #include "sql/expr/function_lists.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
+#include "sql/types/hstore.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
@@ -128,6 +131,14 @@ void AddComparisonOperators(FunctionList* out) {
   AddSix(out, kTstzMultirange, kTstzMultirange, KernelsAs<kTstzMultirange>());
   AddSix(out, kDateMultirange, kDateMultirange, KernelsAs<kDateMultirange>());
   AddSix(out, kInt8Multirange, kInt8Multirange, KernelsAs<kInt8Multirange>());
+  for (TypeId type : {kBitType, kVarbitType, kLsnType, kHstoreType}) {
+    AddSix(out, type, type, kStrings);
+  }
+  // The operators of text_pattern_ops compare bytes, whatever the collation.
+  out->push_back(Op("~<~", {kText, kText}, kBool, kStrings.lt, "~>~", "~>=~"));
+  out->push_back(Op("~<=~", {kText, kText}, kBool, kStrings.le, "~>=~", "~>~"));
+  out->push_back(Op("~>~", {kText, kText}, kBool, kStrings.gt, "~<~", "~<=~"));
+  out->push_back(Op("~>=~", {kText, kText}, kBool, kStrings.ge, "~<=~", "~<~"));
 }
 
 }  // namespace steno::sql

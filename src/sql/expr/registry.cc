@@ -10,6 +10,7 @@
 #include "sql/expr/missing_functions.h"
 #include "sql/expr/operator_table.h"
 #include "sql/types/errors.h"
+#include "sql/types/hstore.h"
 #include "sql/types/network.h"
 #include "sql/types/text/text_search.h"
 
@@ -18,6 +19,7 @@ namespace {
 
 // Where pg_proc's OIDs of Steno's functions begin: below those that users can create.
 constexpr uint32_t kFirstFunctionOid = 14000;
+constexpr uint32_t kFunctionOidLimit = 15780;  // window functions and aggregates follow
 
 class Registry {
  public:
@@ -70,8 +72,13 @@ class Registry {
     AddDegreeFunctions(&list_);
     AddZoneFunctions(&list_);
     AddReadingFunctions(&list_);
+    AddTrigramFunctions(&list_);
+    AddRelationFunctions(&list_);
+    AddBitFunctions(&list_);
+    AddHstoreFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     for (FunctionDef& def : list_) {
+      CHECK_LT(oid, kFunctionOidLimit);
       def.oid = oid++;
       (def.is_operator ? operators_ : functions_)[def.name].push_back(&def);
       (def.is_operator ? all_operators_ : all_).push_back(&def);
@@ -234,9 +241,14 @@ SqlResult<ResolvedCall> ResolveFunction(std::string_view name, std::span<const T
 SqlResult<ResolvedCall> ResolveOperatorCall(std::string_view name,
                                             std::span<const TypeId> arguments) {
   const std::string signature = OperatorSignature(name, arguments);
-  return Resolve(FindOperators(name), arguments, &ResolveOperator,
-                 errors::UndefinedOperator(signature), errors::AmbiguousOperator(signature),
-                 errors::AmbiguousOperator(signature));
+  // hstore's operators would make those of jsonb ambiguous, also where nobody uses the extension.
+  const bool on_hstore = std::ranges::count(arguments, kHstoreType) > 0;
+  std::vector<const FunctionDef*> candidates;
+  for (const FunctionDef* const def : FindOperators(name)) {
+    if (on_hstore || def->params[0] != kHstoreType) candidates.push_back(def);
+  }
+  return Resolve(candidates, arguments, &ResolveOperator, errors::UndefinedOperator(signature),
+                 errors::AmbiguousOperator(signature), errors::AmbiguousOperator(signature));
 }
 
 }  // namespace steno::sql

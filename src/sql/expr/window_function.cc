@@ -79,7 +79,7 @@ SqlResult<Datum> NthValue(const WindowRow& row) {
   return row.argument(0, row.frame_row(n.as_int() - 1));
 }
 
-constexpr uint32_t kFirstOid = 15400;
+constexpr uint32_t kFirstOid = 15780;
 
 const std::vector<WindowFunctionDef>& Definitions() {
   static const auto* const definitions = [] {

@@ -81,7 +81,8 @@ void TakeFirst(PhysicalNode* node, FirstOfEach first) {
   }
   if (node->kind != PhysicalKind::kScan) return;
   auto& scan = static_cast<ScanNode&>(*node);
-  if (scan.points || scan.lock.strength != kv::LockStrength::kNone) return;
+  if (scan.points || scan.search.has_value()) return;
+  if (scan.lock.strength != kv::LockStrength::kNone) return;
   if (first.not_null.has_value()) {
     const int ordinal = scan.ordinals[static_cast<size_t>(*first.not_null)];
     if (!scan.table->columns[static_cast<size_t>(ordinal)].not_null) return;

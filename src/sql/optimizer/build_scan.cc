@@ -2,8 +2,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/catalog/partition_tree.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/physical_builder.h"
+#include "sql/optimizer/search_selection.h"
 
 namespace steno::sql {
 
@@ -92,6 +94,25 @@ std::vector<std::unique_ptr<LogicalScan>> SplitScan(const LogicalScan& node,
   return parts;
 }
 
+// Returns whether the node gives just what scans of the table give, as they read it.
+bool FindScans(PhysicalNode* node, const TableDescriptor& table, std::vector<ScanNode*>* scans) {
+  if (node->kind == PhysicalKind::kScan) {
+    scans->push_back(static_cast<ScanNode*>(node));
+    return StoresRowsOf(scans->back()->table->id, table);
+  }
+  // A merge reads ahead in all of its inputs.
+  const bool passes = node->kind == PhysicalKind::kProject ||
+                      (node->kind == PhysicalKind::kAppend && As<AppendNode>(*node).keys.empty());
+  return passes && std::ranges::all_of(node->inputs, [&](const PhysicalPtr& input) {
+           return FindScans(input.get(), table, scans);
+         });
+}
+
+void ForEachValue(IndexSearch* search, const std::function<void(ExprPtr&)>& fn) {
+  fn(search->value);
+  for (IndexSearch& part : search->parts) ForEachValue(&part, fn);
+}
+
 }  // namespace
 
 std::optional<BuiltNode> PhysicalBuilder::TryUnion(const LogicalScan& node, const Demand& demand,
@@ -132,7 +153,16 @@ std::optional<BuiltNode> PhysicalBuilder::TryUnion(const LogicalScan& node, cons
   return all;
 }
 
+void PhysicalBuilder::ResolveRanges(std::vector<KeyRange>* ranges) const {
+  for (KeyRange& range : *ranges) {
+    range.equal = ResolveAll(range.equal, {});
+    range.low.value = Resolve(range.low.value, {});
+    range.high.value = Resolve(range.high.value, {});
+  }
+}
+
 BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& demand) {
+  if (node.table->tree != nullptr) return BuildPartitions(node, 0, demand);
   if (node.table->is_virtual) return BuildVirtualScan(node);
   IndexRequest request = RequestFor(node);
   for (const LogicalSortKey& key : demand.order) {
@@ -142,13 +172,19 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
   request.use = demand.use;
   request.limit = demand.rows;
   IndexChoice choice = Enabled("SelectIndex") ? ChooseIndex(request) : FullScan(request);
-  // Where an index has few rows left, there is nothing to gain.
-  if (choice.wanted_cost > kRequestCost * 4) {
+  std::optional<SearchChoice> search =
+      Enabled("SelectIndex") ? ChooseSearch(request, choice) : std::nullopt;
+  auto out = std::make_unique<ScanNode>();
+  if (search.has_value()) {
+    choice = std::move(search->scan);
+    out->search = std::move(search->search);
+    ForEachValue(&*out->search, [&](ExprPtr& value) { value = Resolve(value, {}); });
+    out->search_entries_max = static_cast<int64_t>(RowsOfTable(request.stats));
+  } else if (choice.wanted_cost > kRequestCost * 4) {
+    // Where an index has few rows left, there is nothing to gain.
     std::optional<BuiltNode> united = TryUnion(node, demand, choice);
     if (united.has_value()) return *std::move(united);
   }
-
-  auto out = std::make_unique<ScanNode>();
   out->table = node.table;
   out->index_id = choice.index->id;
   out->alias = node.alias;
@@ -160,11 +196,7 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
               request.order, request.use);
   const bool one_row = choice.points && choice.ranges.size() == 1 && choice.array_column < 0;
   out->reverse = direction.has_value() && direction->reverse;
-  for (KeyRange& range : choice.ranges) {
-    range.equal = ResolveAll(range.equal, {});
-    range.low.value = Resolve(range.low.value, {});
-    range.high.value = Resolve(range.high.value, {});
-  }
+  ResolveRanges(&choice.ranges);
   out->ranges = std::move(choice.ranges);
   ExprList rest;
   ExprList calling;  // scans do not wait for functions that users made
@@ -178,7 +210,8 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
     if (!consumed) rest.push_back(filter);
   }
   out->filter = ResolveConjuncts(rest, node.columns);
-  out->index_condition = ResolveConjuncts(choice.consumed, node.columns);
+  out->index_condition =
+      ResolveConjuncts(search.has_value() ? search->conditions : choice.consumed, node.columns);
   out->lock = node.lock;
   out->limit_hint = node.limit_hint;
   out->types = TypesOf(node.columns);
@@ -194,14 +227,10 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
 BuiltNode PhysicalBuilder::BuildLock(const LogicalLock& node, const Demand& demand) {
   BuiltNode input = BuildNode(*node.inputs[0], demand);
   // The only table: the scan itself can lock, and knows then which of its rows were skipped.
-  PhysicalNode* below = input.node.get();
-  while (below->kind == PhysicalKind::kProject) below = below->inputs[0].get();
-  if (below->kind == PhysicalKind::kScan && node.targets.size() == 1) {
-    auto& scan = static_cast<ScanNode&>(*below);
-    if (scan.table->id == node.targets[0].table->id) {
-      scan.lock = node.targets[0].lock;
-      return input;
-    }
+  std::vector<ScanNode*> scans;
+  if (node.targets.size() == 1 && FindScans(input.node.get(), *node.targets[0].table, &scans)) {
+    for (ScanNode* scan : scans) scan->lock = node.targets[0].lock;
+    return input;
   }
   auto out = std::make_unique<LockRowsNode>();
   for (const LogicalLock::Target& target : node.targets) {

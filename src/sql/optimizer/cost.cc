@@ -51,6 +51,11 @@ Costs CostsOf(const PhysicalNode& node) {
       if (apply.whole != nullptr) cost = std::min(cost, apply.whole->cost + runs * kHashCost);
       return {passed.start, passed.all + cost};
     }
+    case PhysicalKind::kAppend: {
+      double all = 0;
+      for (const PhysicalPtr& input : node.inputs) all += input->cost;
+      return {passed.start, all};
+    }
     case PhysicalKind::kSetOp:
     case PhysicalKind::kRecursiveUnion:
       return {passed.start, passed.all + node.inputs[1]->cost + node.rows * kRowCost};

@@ -233,7 +233,7 @@ class IndexChooser {
   IndexChoice Run() {
     choices_.push_back(FullScan(request_));
     for (const IndexDescriptor& index : request_.table->indexes) {
-      if (index.state != ElementState::kPublic) continue;
+      if (index.state != ElementState::kPublic || index.inverted) continue;
       if (!HasCurrentKeys(*request_.table, index)) continue;
       const double part = PartIn(index);
       if (part == 0) continue;
@@ -602,7 +602,7 @@ double DistinctValues(const TableDescriptor& table, const TableStats* stats, uin
   if (known != nullptr) return std::max(known->distinct, 1.0);
   double distinct = 1 / kEqualPart;
   for (const IndexDescriptor& index : table.indexes) {
-    if (index.columns[0].column_id != column_id) continue;
+    if (index.inverted || index.columns[0].column_id != column_id) continue;
     distinct = std::max(distinct, RowsOfTable(stats) / RowsOfEqual(stats, index, 1));
   }
   return distinct;

@@ -94,7 +94,7 @@ const LogicalScan* JoinBuilder::ScanOf(size_t relation) const {
       r.node->kind == LogicalKind::kScan && r.filters.empty() && r.distinct_by.empty();
   if (!plain) return nullptr;
   const auto& scan = As<LogicalScan>(*r.node);
-  return scan.table->is_virtual ? nullptr : &scan;
+  return scan.table->is_virtual || scan.table->is_partitioned() ? nullptr : &scan;
 }
 
 ExprList JoinBuilder::ConditionsOf(Set left, Set right) const {

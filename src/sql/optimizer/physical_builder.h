@@ -96,6 +96,13 @@ class PhysicalBuilder {
   // What an index of the scan's table is to answer. The scan outlives it.
   IndexRequest RequestFor(const LogicalScan& node);
   const TableStats* StatsOf(const TableDescriptor& table);
+  void ResolveRanges(std::vector<KeyRange>* ranges) const;
+
+  // build_partitions.cc. `place`: of a node in the PartitionTree of the scan's table.
+  BuiltNode BuildPartitions(const LogicalScan& node, size_t place, const Demand& demand);
+  BuiltNode BuildLeaf(const LogicalScan& node, size_t leaf, const Demand& demand);
+  // AppendNode::selector; null if the conditions say nothing of the key.
+  std::unique_ptr<ScanNode> SelectorFor(const LogicalScan& node, size_t place);
 
   // build_join.cc
   BuiltNode BuildJoin(const LogicalJoin& node, const Demand& demand);

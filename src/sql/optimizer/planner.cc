@@ -10,7 +10,9 @@
 #include "sql/binder/domain.h"
 #include "sql/binder/foreign_keys.h"
 #include "sql/binder/limit_errors.h"
+#include "sql/binder/partitions.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/optimizer/physical_builder.h"
@@ -37,16 +39,23 @@ void PrepareScans(PhysicalNode* node) {
       scan.table.get(), scan.table->FindIndex(scan.index_id), OrdinalsRead(scan));
 }
 
+SqlStatus AddIndexed(const TableDescriptor& table, CatalogView* view, IndexedColumns* out) {
+  const bool has = std::ranges::any_of(table.columns, &ColumnDescriptor::only_in_indexes);
+  if (!has || out->contains(table.id)) return {};
+  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view));
+  out->emplace(table.id, std::move(rules.indexed));
+  return {};
+}
+
 // For scans through indexes on expressions and partial ones.
 SqlStatus AddIndexed(const LogicalNode& node, CatalogView* view, IndexedColumns* out) {
   for (const LogicalPtr& input : node.inputs) RETURN_IF_ERROR(AddIndexed(*input, view, out));
   if (node.kind != LogicalKind::kScan) return {};
-  const auto& scan = As<LogicalScan>(node);
-  const bool known = out->contains(scan.table->id);
-  const bool has = std::ranges::any_of(scan.table->columns, &ColumnDescriptor::only_in_indexes);
-  if (known || !has) return {};
-  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(*scan.table, view));
-  out->emplace(scan.table->id, std::move(rules.indexed));
+  const TableDescriptor& table = *As<LogicalScan>(node).table;
+  if (table.tree == nullptr) return AddIndexed(table, view, out);
+  for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
+    RETURN_IF_ERROR(AddIndexed(*leaf.table, view, out));
+  }
   return {};
 }
 
@@ -162,7 +171,8 @@ SqlResult<PlannedCopy> PlanCopyFrom(const ast::QualifiedName& table,
                                     const std::vector<std::string>& columns, bool by_user,
                                     CatalogView* view) {
   view->BeginAttempt();
-  ASSIGN_OR_RETURN(const TablePtr found, view->FindTable(table.catalog, table.schema, table.name));
+  ASSIGN_OR_RETURN(TablePtr found, view->FindTable(table.catalog, table.schema, table.name));
+  ASSIGN_OR_RETURN(found, WithPartitions(found, view));
   if (found->is_virtual) {
     return errors::InsufficientPrivilege("permission denied: \"" + table.name +
                                          "\" is a system catalog");

@@ -115,7 +115,7 @@ class MinMaxSeeker {
     for (const AggregateCall& call : aggregate.calls) {
       const std::optional<End> end = EndOf(call, scan);
       const bool found = end.has_value() && std::ranges::any_of(scan.table->indexes, [&](auto& i) {
-                           return HasInOrder(i, scan, end->slot);
+                           return !i.inverted && HasInOrder(i, scan, end->slot);
                          });
       if (!found) return {};
       ends.push_back(*end);

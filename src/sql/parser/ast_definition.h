@@ -281,6 +281,9 @@ struct AlterTableAction {
     kResetOptions,        // options
     kSetTablespace,       // text
     kRowSecurity,         // text: "enable", "disable", "force", "no force"
+    kAttachPartition,     // partition, bound (none for an index)
+    kDetachPartition,     // partition, text: "concurrently", "finalize" or empty
+    kStorageHint,         // text: the action as written; name: the index that it names, if any
     kOther,               // text: the action as written, to be refused
   };
   Type type = Type::kAddColumn;
@@ -293,6 +296,8 @@ struct AlterTableAction {
   std::string text;
   std::vector<Option> options;
   DropBehavior behavior = DropBehavior::kDefault;
+  QualifiedName partition;
+  std::optional<PartitionBound> bound;
   int position = 0;
 };
 

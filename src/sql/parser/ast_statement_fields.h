@@ -218,6 +218,9 @@ void Fields(const AlterTableAction& n, V&& v) {
       n.type == Type::kSetIdentity || n.type == Type::kAlterConstraint) {
     v("constraint", n.constraint);
   }
+  if (n.type == Type::kAttachPartition || n.type == Type::kDetachPartition) {
+    v("partition", n.partition), v("bound", n.bound);
+  }
   v("always", n.always), v("option", n.options), v("", n.expr);
 }
 template <typename V>

@@ -188,9 +188,14 @@ ast::AlterTableAction TreeBuilder::Action(P::AlterActionContext* c) {
   } else if (c->storage != nullptr) {
     action.type = c->set != nullptr ? Type::kSetOptions : Type::kResetOptions;
     action.options = Storage(c->storage);
+  } else if (c->attach != nullptr || c->detach != nullptr) {
+    action.type = c->attach != nullptr ? Type::kAttachPartition : Type::kDetachPartition;
+    action.partition = Qualified(c->parent);
+    if (c->bound != nullptr) action.bound = PartitionBound(c->bound);
+    if (c->detach != nullptr && c->stop != c->parent->stop) action.text = Text(c->stop);
   } else {
-    action.type = Type::kOther;
-    action.name.clear();
+    const bool hint = c->logged != nullptr || c->cluster != nullptr || c->replica != nullptr;
+    action.type = hint ? Type::kStorageHint : Type::kOther;
     const size_t begin = Lex(c->start).begin;
     action.text = sql_.substr(begin, Lex(c->stop).end - begin);
     const bool rows = c->words.size() == 3 && Word(c->words[0]) == "row" &&
@@ -258,7 +263,7 @@ void TreeBuilder::ColumnAction(P::AlterColumnContext* c, ast::AlterTableAction* 
       action->text = Word(c->word);
       break;
     default:
-      action->type = Type::kOther;
+      action->type = Type::kStorageHint;
       action->text = "ALTER COLUMN " + QuoteIdentifier(action->name) + " SET COMPRESSION " +
                      QuoteIdentifier(Word(c->word));
       action->name.clear();

@@ -59,6 +59,13 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
       return Identifier(action.text);
     case Type::kRowSecurity:
       return Add(absl::AsciiStrToUpper(action.text), " ROW LEVEL SECURITY");
+    case Type::kAttachPartition:
+    case Type::kDetachPartition:
+      out_ += action.type == Type::kAttachPartition ? "ATTACH PARTITION " : "DETACH PARTITION ";
+      Name(action.partition);
+      if (action.bound.has_value()) PartitionBound(*action.bound);
+      return Add(action.text.empty() ? "" : " ", absl::AsciiStrToUpper(action.text));
+    case Type::kStorageHint:
     case Type::kOther:
       out_ += action.text;
       return;

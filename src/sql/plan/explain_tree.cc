@@ -99,6 +99,8 @@ class ColumnNames {
         const auto& scan = As<VirtualScanNode>(node);
         return OfTable(*scan.table, scan.alias, scan.ordinals[at]);
       }
+      case PhysicalKind::kAppend:
+        return Named(As<AppendNode>(node).alias, As<AppendNode>(node).labels[at]);
       case PhysicalKind::kCteScan: {
         const auto& scan = As<CteScanNode>(node);
         return Named(scan.alias, scan.labels[at]);
@@ -400,7 +402,11 @@ class TreeMaker {
   }
 
   void DescribeScan(const ScanNode& scan, ExplainNode* out) const {
-    NameScan(*scan.table, scan.index_id, scan.alias, scan.ranges.empty(), scan.reverse, out);
+    const bool searches = scan.search.has_value();
+    const IndexSearch* first = searches ? &*scan.search : nullptr;
+    while (searches && first->value == nullptr) first = first->parts.data();
+    NameScan(*scan.table, searches ? first->index_id : scan.index_id, scan.alias,
+             scan.ranges.empty(), scan.reverse, out);
     AddCondition("Index Cond", scan.index_condition, out);
     AddCondition(kFilter, scan.filter, out);
     if (scan.first_of == 0) return;
@@ -473,12 +479,25 @@ class TreeMaker {
   }
 
   // Names the step, and tells its conditions and keys.
+  void DescribeAggregate(const AggregateNode& node, ExplainNode* out) const {
+    const std::vector<int>& groups = node.group_slots;
+    const std::string_view title = groups.empty() ? "Aggregate"
+                                   : node.sorted  ? "GroupAggregate"
+                                                  : "HashAggregate";
+    Name("Aggregate", std::string(title), out);
+    AddSlots("Group Key", *node.inputs[0], groups, out);
+  }
+
   void Describe(const PhysicalNode& node, ExplainNode* out) const {
     switch (node.kind) {
       case PhysicalKind::kValues:
         return DescribeValues(As<ValuesNode>(node), out);
       case PhysicalKind::kScan:
         return DescribeScan(As<ScanNode>(node), out);
+      case PhysicalKind::kAppend: {
+        const char* const name = As<AppendNode>(node).keys.empty() ? "Append" : "Merge Append";
+        return Name(name, name, out);
+      }
       case PhysicalKind::kVirtualScan: {
         const auto& scan = As<VirtualScanNode>(node);
         NameOn("Seq Scan", scan.table->name, scan.alias, out);
@@ -503,15 +522,8 @@ class TreeMaker {
         return AddCondition("Join Filter", As<LookupJoinNode>(node).residual, out);
       case PhysicalKind::kApply:
         return DescribeApply(As<ApplyNode>(node), out);
-      case PhysicalKind::kAggregate: {
-        const auto& aggregate = As<AggregateNode>(node);
-        const std::vector<int>& groups = aggregate.group_slots;
-        const std::string_view title = groups.empty()     ? "Aggregate"
-                                       : aggregate.sorted ? "GroupAggregate"
-                                                          : "HashAggregate";
-        Name("Aggregate", std::string(title), out);
-        return AddSlots("Group Key", *node.inputs[0], groups, out);
-      }
+      case PhysicalKind::kAggregate:
+        return DescribeAggregate(As<AggregateNode>(node), out);
       case PhysicalKind::kSort:
         return DescribeSort(As<SortNode>(node), out);
       case PhysicalKind::kInsert:

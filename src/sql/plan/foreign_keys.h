@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <vector>
 
 #include "sql/catalog/descriptor.h"
@@ -38,6 +39,8 @@ struct ChangedTable {
 struct ForeignKeys {
   std::vector<ForeignKey> keys;
   std::map<DescriptorId, ChangedTable> tables;
+  // Instead of these, for a partitioned table: those of PartitionTree::leaves(), or null.
+  std::vector<std::shared_ptr<const ForeignKeys>> leaves;
 };
 
 }  // namespace steno::sql

@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,7 @@ enum class PhysicalKind {
   kTopN,
   kLimit,
   kSetOp,
+  kAppend,
   kLockRows,
   kWindow,
   kRecursiveUnion,
@@ -123,6 +125,16 @@ struct LockMode {
   kv::WaitPolicy wait = kv::WaitPolicy::kBlock;
 };
 
+// A condition that an inverted index can narrow down: `column op value`, or an AND or OR of such.
+struct IndexSearch {
+  uint32_t index_id = 0;
+  size_t column = 0;  // position in the index
+  std::string op;
+  ExprPtr value;     // row independent; null: this combines `parts`
+  bool any = false;  // OR, else AND
+  std::vector<IndexSearch> parts;
+};
+
 // Reads rows of a table through one of its indexes. Three forms:
 //   points      `ranges` each fix all columns of a unique index: gets (several: one MultiGet).
 //               Equal keys are read once.
@@ -155,6 +167,10 @@ struct ScanNode final : PhysicalNodeOf<PhysicalKind::kScan> {
   int64_t limit_hint = 0;  // at most that many rows will be wanted; 0: unknown
   // What `ranges` stand for, as EXPLAIN's "Index Cond:" prints it.
   ExprPtr index_condition;
+  // Only in a full scan of the primary index: reads just the rows that inverted indexes name as
+  // candidates, unless that takes more than `search_entries_max` entries. `filter` rechecks them.
+  std::optional<IndexSearch> search;
+  int64_t search_entries_max = 0;
   // For the index's entries and `ordinals` but for unread ones. Null: whoever scans makes one.
   std::shared_ptr<const RowReader> reader;
 };
@@ -270,7 +286,7 @@ struct WorkTableScanNode final : PhysicalNodeOf<PhysicalKind::kWorkTableScan> {
 struct LockRowsNode final : PhysicalNodeOf<PhysicalKind::kLockRows> {
   struct Target {
     TablePtr table;
-    std::vector<int> key_slots;  // in order of the primary index's columns
+    std::vector<int> key_slots;  // of RowKeyOrdinals (catalog/table_codec.h)
     LockMode lock;
   };
   std::vector<Target> targets;
@@ -370,6 +386,17 @@ struct SetOpNode final : PhysicalNodeOf<PhysicalKind::kSetOp> {
   bool all = false;
 };
 
+// The partitions of a table, one input each. Only those are read whose bounds meet the ranges of
+// `selector`, a scan of the partition key that is never run.
+struct AppendNode final : PhysicalNodeOf<PhysicalKind::kAppend> {
+  TablePtr table;
+  std::string alias;
+  std::vector<std::string> labels;           // of the output columns, for EXPLAIN
+  std::vector<size_t> partitions;            // of each input: its place in Partitioning::partitions
+  std::unique_ptr<const ScanNode> selector;  // null: all inputs are read
+  std::vector<SortKey> keys;                 // all inputs have this order, and are merged in it
+};
+
 // WITH RECURSIVE: the first input's rows, then those of the second one, which runs over and over:
 // each time it reads, as a work table, what the last round gave, until that is nothing. Without
 // `all` each row comes once.
@@ -396,6 +423,13 @@ struct Assignment {
   ExprPtr value;  // of the column's type
 };
 
+// A row of a partition has to be one that `parent` would route to it.
+struct PartitionCheck {
+  TablePtr parent;
+  DescriptorId partition = 0;
+  ExprList key;  // over the full row
+};
+
 // What each row of a table has to keep to, beside NOT NULL and its keys.
 struct RowRules {
   // Columns that follow from the others, over the full row: those that are stored, and those that
@@ -403,6 +437,8 @@ struct RowRules {
   std::vector<Assignment> computed;
   std::vector<Assignment> indexed;
   std::vector<CheckConstraint> checks;
+  std::vector<PartitionCheck> bounds;  // of a partition: one for each table above it
+  std::vector<RowRules> leaves;        // of a partitioned table: as PartitionTree::leaves()
 };
 
 // Input: full rows of the table, defaults filled in and values of the columns' types. Checks NOT

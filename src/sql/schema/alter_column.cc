@@ -252,6 +252,18 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
   co_return SqlStatus();
 }
 
+Task<SqlStatus> AddInheritedColumn(ColumnDescriptor column, TableDescriptor* table,
+                                   SchemaContext* context) {
+  if (column.identity != 0) {
+    co_return errors::Make(sqlstate::kInvalidTableDefinition,
+                           "cannot recursively add identity column to table that has child tables");
+  }
+  const TableDescriptor before = *table;
+  column.id = table->next_column_id++;
+  table->columns.push_back(std::move(column));
+  co_return co_await InitializeColumn(&before, table, context);
+}
+
 Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
                            SchemaContext* context) {
   const int ordinal = table->OrdinalOf(std::string_view(action->name));

@@ -12,18 +12,14 @@ namespace steno::sql {
 namespace {
 
 // Gives the index its name and OIDs, the constraint with it, and their place in the namespace.
-Task<SqlResult<ConstraintDescriptor>> NameKey(std::string name, ast::Names column_names,
-                                              const TableDescriptor* table, IndexDescriptor* index,
-                                              SchemaContext* context) {
-  ConstraintDescriptor made;
-  made.kind = index->primary ? ConstraintDescriptor::Kind::kPrimaryKey
-                             : ConstraintDescriptor::Kind::kUnique;
+Task<SqlResult<ConstraintDescriptor>> NameKey(ConstraintDescriptor made, std::string name,
+                                              ast::Names column_names, const TableDescriptor* table,
+                                              IndexDescriptor* index, SchemaContext* context) {
   const std::string columns = fmt::format("{}", fmt::join(column_names, "_"));
-  for (const IndexColumn& column : index->columns) made.column_ids.push_back(column.column_id);
   const std::vector<std::string> none;
   if (name.empty()) {
     NameParts parts = {table->name, columns, "key"};
-    if (index->primary) parts = {table->name, "", "pkey"};
+    if (made.kind == ConstraintDescriptor::Kind::kPrimaryKey) parts = {table->name, "", "pkey"};
     CO_ASSIGN_OR_RETURN(index->name,
                         co_await UnusedName(std::move(parts), table->schema_id, &none, context));
   } else {
@@ -161,26 +157,32 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
 
 Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names columns,
                                  TableDescriptor* table, SchemaContext* context) {
-  CO_RETURN_IF_ERROR(RefuseAttributes(*constraint));
   const bool primary = constraint->type == ast::Constraint::Type::kPrimaryKey;
-  if (primary && !table->HasHiddenKey()) {
+  if (primary && HasPrimaryKey(*table)) {
     co_return errors::Make(
         sqlstate::kInvalidTableDefinition,
         fmt::format("multiple primary keys for table \"{}\" are not allowed", table->name));
   }
   std::string name = constraint->name;
+  bool nulls_not_distinct = constraint->nulls_not_distinct;
   if (!constraint->using_index.empty()) {
     CO_ASSIGN_OR_RETURN(const IndexDescriptor* given, IndexForKey(constraint->using_index, *table));
-    if (!primary) co_return co_await AdoptIndex(constraint, *given, table, context);
+    const ast::ConstraintAttributes& attributes = constraint->attributes;
+    if (!primary && !attributes.deferrable && !attributes.initially_deferred) {
+      co_return co_await AdoptIndex(constraint, *given, table, context);
+    }
+    nulls_not_distinct = !primary && given->nulls_not_distinct;
     if (name.empty()) name = given->name;
     columns = TakeIndex(*given, table, context);
   }
   const TableDescriptor before = *table;
   CO_ASSIGN_OR_RETURN(IndexDescriptor index, IndexOver(*table, columns, primary));
   CO_RETURN_IF_ERROR(Include(constraint->include, *table, &index));
-  CO_ASSIGN_OR_RETURN(ConstraintDescriptor made,
-                      co_await NameKey(std::move(name), columns, &before, &index, context));
-  if (primary) {
+  ConstraintDescriptor made = KeyConstraintOf(*constraint, &index);
+  index.nulls_not_distinct = nulls_not_distinct;
+  CO_ASSIGN_OR_RETURN(
+      made, co_await NameKey(std::move(made), std::move(name), columns, &before, &index, context));
+  if (index.primary) {
     co_return co_await AddPrimaryKey(std::move(index), std::move(made), &before, table, context);
   }
   std::vector<uint32_t> ids = {index.id};
@@ -188,7 +190,15 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   table->indexes.push_back(std::move(index));
   table->constraints.push_back(std::move(made));
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
-  co_return co_await FillIndexes(&before, table, std::move(ids), std::move(same), context);
+  SqlStatus done = co_await FillIndexes(&before, table, std::move(ids), std::move(same), context);
+  const ConstraintDescriptor* const added = &table->constraints.back();
+  if (!done.has_value() || !added->deferrable) co_return done;
+  for (const uint32_t id : primary ? added->column_ids : std::vector<uint32_t>()) {
+    done = co_await CheckNoNulls(table, table->OrdinalOf(id), context);
+    CO_RETURN_IF_ERROR(done);
+    table->columns[static_cast<size_t>(table->OrdinalOf(id))].not_null = true;
+  }
+  co_return co_await CheckExclusion(added, table, context);
 }
 
 Task<SqlStatus> AddCheckConstraint(const ast::Constraint* constraint, TableDescriptor* table,
@@ -301,6 +311,11 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
     co_return SkipOrFail(NoSuchConstraint(*table, action->name), action->if_exists, context);
   }
   const ConstraintDescriptor constraint = *found;
+  if (constraint.inherited_from != 0) {
+    co_return errors::Make(sqlstate::kInvalidTableDefinition,
+                           fmt::format("cannot drop inherited constraint \"{}\" of relation \"{}\"",
+                                       constraint.name, table->name));
+  }
   if (constraint.kind == ConstraintDescriptor::Kind::kForeignKey) {
     co_return co_await RemoveForeignKey(table, constraint.oid, nullptr, context);
   }
@@ -314,7 +329,7 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
         &without, table, what, "index " + constraint.name, action->behavior, context);
     CO_RETURN_IF_ERROR(left);
   }
-  if (constraint.kind == ConstraintDescriptor::Kind::kPrimaryKey) {
+  if (constraint.index_id == table->primary().id) {
     std::string what = fmt::format("constraint {} on table {}", constraint.name, table->name);
     SqlStatus left = co_await DropViewsOverKey(table, std::move(what), action->behavior, context);
     CO_RETURN_IF_ERROR(left);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
@@ -12,9 +13,15 @@ namespace steno::sql {
 namespace {
 
 bool InPrimaryKey(const TableDescriptor& table, uint32_t column_id) {
-  const std::vector<IndexColumn>& columns = table.primary().columns;
-  return std::any_of(columns.begin(), columns.end(),
-                     [&](const IndexColumn& c) { return c.column_id == column_id; });
+  return std::ranges::any_of(table.constraints, [&](const ConstraintDescriptor& c) {
+    return c.kind == ConstraintDescriptor::Kind::kPrimaryKey &&
+           std::ranges::count(c.column_ids, column_id) > 0;
+  });
+}
+
+// For what only chooses how PostgreSQL lays out or logs rows.
+void NoteNoEffect(const std::string& what, SchemaContext* context) {
+  context->notice("NOTICE", errors::Make("00000", what + " has no effect in Steno"));
 }
 
 SqlError IsIdentity(const TableDescriptor& table, const ColumnDescriptor& column) {
@@ -117,6 +124,12 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
             co_return AlterConstraint(*what, target);
           case Type::kDropExpression:
             co_return DropExpression(*what, target, in);
+          case Type::kStorageHint:
+            if (!what->name.empty() && target->FindIndex(std::string_view(what->name)) == nullptr) {
+              co_return errors::UndefinedObject("index", what->name);
+            }
+            NoteNoEffect(what->text, in);
+            co_return SqlStatus();
           case Type::kSetStatistics:
           case Type::kSetStorage:
             co_return SqlStatus();
@@ -156,22 +169,51 @@ Pass PassOf(const AlterAction& action) {
   }
 }
 
+// Runs the actions, which are all of kAlterType or a single other one.
+Task<SqlStatus> RunStep(std::vector<const AlterAction*> step, TableDescriptor* table,
+                        SchemaContext* context) {
+  if (step[0]->type == AlterAction::Type::kAlterType) return ChangeTypes(step, table, context);
+  return RunAction(step[0], table, context);
+}
+
+// Changes the columns of the partitions likewise; SyncPartitions sees to all else.
+Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescriptor* table,
+                         SchemaContext* context) {
+  const AlterAction::Type type = step[0]->type;
+  const bool of_column = type <= AlterAction::Type::kDropExpression;
+  if (!of_column || type == AlterAction::Type::kSetNotNull) co_return SqlStatus();
+  const PartitionChange change = [&](const TableDescriptor* parent,
+                                     TableDescriptor* below) -> Task<SqlStatus> {
+    const std::string& name =
+        type == AlterAction::Type::kAddColumn ? step[0]->column.name : step[0]->name;
+    const bool has = below->FindColumn(name) != nullptr;
+    if (type != AlterAction::Type::kAddColumn) {
+      co_return has ? co_await RunStep(step, below, context) : SqlStatus();
+    }
+    if (has) co_return SqlStatus();
+    co_return co_await AddInheritedColumn(*parent->FindColumn(name), below, context);
+  };
+  co_return co_await ChangePartitions(table, &change, context);
+}
+
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
   for (const AlterAction& action : alter->actions) actions.push_back(&action);
   std::ranges::stable_sort(actions, {}, [](const AlterAction* a) { return PassOf(*a); });
-  const auto [first, last] = std::ranges::equal_range(
-      actions, Pass::kTypes, {}, [](const AlterAction* a) { return PassOf(*a); });
-  for (auto it = actions.begin(); it != actions.end(); ++it) {
-    SqlStatus done;
-    if (it == first && first != last) {
-      done = co_await ChangeTypes({first, last}, table, context);
-      it = last - 1;
-    } else {
-      done = co_await RunAction(*it, table, context);
-    }
+  std::vector<const AlterAction*> step;
+  for (size_t i = 0; i < actions.size(); ++i) {
+    SqlStatus done = co_await CheckPartitionAction(actions[i], alter->only, table, context);
     CO_RETURN_IF_ERROR(done);
+    step.push_back(actions[i]);
+    if (i + 1 < actions.size() && PassOf(*actions[i]) == Pass::kTypes &&
+        PassOf(*actions[i + 1]) == Pass::kTypes) {
+      continue;
+    }
+    done = co_await RunStep(step, table, context);
+    if (done.has_value() && !alter->only) done = co_await RunBelow(step, table, context);
+    CO_RETURN_IF_ERROR(done);
+    step.clear();
   }
   co_return SqlStatus();
 }
@@ -201,6 +243,17 @@ Task<SqlResult<std::string>> AlterRelation(const ast::AlterTableStatement* alter
     co_return errors::WrongObjectType(name, "a sequence");
   }
   for (const AlterAction& action : alter->actions) {
+    const bool options = action.type == AlterAction::Type::kSetOptions ||
+                         action.type == AlterAction::Type::kResetOptions;
+    if (options && !sequence) {
+      SqlStatus changed = co_await ChangeViewOptions(&action, IdOf(*relation), context);
+      CO_RETURN_IF_ERROR(changed);
+      continue;
+    }
+    if (action.type == AlterAction::Type::kDropDefault && !sequence) continue;
+    if (action.type == AlterAction::Type::kSetDefault && !sequence) {
+      co_return Unsupported("a default for a column of a view");
+    }
     if (action.type != AlterAction::Type::kOwnerTo) {
       co_return errors::Make(sqlstate::kWrongObjectType,
                              "ALTER action cannot be performed on relation \"" + name + "\"")
@@ -213,6 +266,52 @@ Task<SqlResult<std::string>> AlterRelation(const ast::AlterTableStatement* alter
   co_return SchemaStatementTag(*alter);
 }
 
+Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry found,
+                           SchemaContext* context) {
+  using Type = AlterAction::Type;
+  CO_ASSIGN_OR_RETURN(const Relation table, co_await LockRelation(found.entry.id, context));
+  SqlStatus done = co_await CheckOwns(table, "index " + alter->name.name, context);
+  for (const AlterAction& action : alter->actions) {
+    CO_RETURN_IF_ERROR(done);
+    if (action.type == Type::kAttachPartition) {
+      done = co_await AttachIndex(&action, found, context);
+    } else if (action.type == Type::kSetOptions || action.type == Type::kResetOptions ||
+               action.type == Type::kOwnerTo) {
+      NoteNoEffect("this form of ALTER INDEX", context);
+    } else {
+      done = Unsupported("this form of ALTER INDEX");
+    }
+  }
+  co_return done;
+}
+
+Task<SqlStatus> ChangeTable(const ast::AlterTableStatement* alter, TableDescriptor table,
+                            SchemaContext* context) {
+  CO_RETURN_IF_ERROR(CheckNotInUse(table, "ALTER TABLE", *context));
+  for (const AlterAction& action : alter->actions) {
+    const bool attaches = action.type == AlterAction::Type::kAttachPartition;
+    if (!attaches && action.type != AlterAction::Type::kDetachPartition) continue;
+    if (alter->actions.size() > 1) {
+      co_return errors::SyntaxError("ATTACH and DETACH must stand alone", action.position);
+    }
+    co_return co_await (attaches ? AttachPartition(&action, std::move(table), context)
+                                 : DetachPartition(&action, std::move(table), context));
+  }
+  const std::vector<IndexDescriptor> before = table.indexes;
+  SqlStatus done = co_await RunActions(alter, &table, context);
+  CO_RETURN_IF_ERROR(done);
+  // A key of ONLY a partitioned table is invalid until the partitions' keys are attached.
+  for (IndexDescriptor& index : table.indexes) {
+    const bool is_new = std::ranges::count(before, index.oid, &IndexDescriptor::oid) == 0;
+    if (is_new && alter->only && !table.partitioning.partitions.empty()) {
+      index.state = ElementState::kWriteOnly;
+    }
+  }
+  const DescriptorId partitioned = table.is_partitioned() ? table.id : 0;
+  PutTable(std::move(table), context);
+  co_return partitioned == 0 ? SqlStatus() : co_await SyncPartitions(partitioned, context);
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
@@ -223,7 +322,11 @@ Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
   if (view || (found.has_value() && found->entry.kind == NamespaceEntry::Kind::kSequence)) {
     co_return co_await AlterRelation(alter, context);
   }
-  if (alter->object != ast::ObjectType::kTable) co_return Unsupported(SchemaStatementTag(*alter));
+  if (found.has_value() && found->entry.kind == NamespaceEntry::Kind::kIndex) {
+    SqlStatus altered = co_await AlterIndex(alter, *found, context);
+    CO_RETURN_IF_ERROR(altered);
+    co_return SchemaStatementTag(*alter);
+  }
   CO_ASSIGN_OR_RETURN(std::optional<TableDescriptor> table,
                       co_await LockTable(alter->name, context));
   if (!table.has_value()) {
@@ -232,13 +335,18 @@ Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
     missing.message += ", skipping";
     missing.sqlstate = "00000";
     context->notice("NOTICE", missing);
-    co_return std::string("ALTER TABLE");
+    co_return SchemaStatementTag(*alter);
   }
-  CO_RETURN_IF_ERROR(CheckNotInUse(*table, "ALTER TABLE", *context));
-  SqlStatus done = co_await RunActions(alter, &*table, context);
+  const bool materialized = alter->object == ast::ObjectType::kMaterializedView;
+  if (materialized ? !table->is_materialized_view() : alter->object != ast::ObjectType::kTable) {
+    co_return errors::WrongObjectType(table->name, materialized ? "a materialized view"
+                                                   : alter->object == ast::ObjectType::kView
+                                                       ? "a view"
+                                                       : "an index");
+  }
+  SqlStatus done = co_await ChangeTable(alter, *std::move(table), context);
   CO_RETURN_IF_ERROR(done);
-  PutTable(*std::move(table), context);
-  co_return std::string("ALTER TABLE");
+  co_return SchemaStatementTag(*alter);
 }
 
 }  // namespace steno::sql

@@ -29,6 +29,9 @@ Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table
 Task<SqlStatus> DropPrimaryKey(TableDescriptor* table, SchemaContext* context);
 Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
                           SchemaContext* context);
+// Gives a partition the column that its parent has got.
+Task<SqlStatus> AddInheritedColumn(ColumnDescriptor column, TableDescriptor* table,
+                                   SchemaContext* context);
 Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
                            SchemaContext* context);
 // ALTER COLUMN TYPE, for all columns of a statement at once: USING sees the rows as they were.

@@ -95,14 +95,8 @@ class TypeChange {
     table_ = changed;
     checks_.clear();
     RETURN_IF_ERROR(ChangeComputed());
-    for (const IndexDescriptor& index : table_.indexes) {
-      for (const IndexColumn& column : index.columns) {
-        if (!Changes(column.column_id)) continue;
-        const ColumnDescriptor& changed =
-            table_.columns[static_cast<size_t>(table_.OrdinalOf(column.column_id))];
-        const std::string_view method = MethodOf(index).name;
-        RETURN_IF_ERROR(LooksInside(method) ? CheckInnerType(changed) : CheckKeyType(changed));
-      }
+    for (const ColumnDescriptor& column : table_.columns) {
+      if (Changes(column.id)) RETURN_IF_ERROR(CheckIndexesOver(table_, column));
     }
     for (ConstraintDescriptor& constraint : table_.constraints) {
       if (constraint.kind != ConstraintDescriptor::Kind::kCheck) continue;
@@ -140,7 +134,8 @@ class TypeChange {
   // Rows that were apart may be in each other's way with their new values.
   Task<SqlStatus> CheckExclusions() {
     for (const ConstraintDescriptor& constraint : table_.constraints) {
-      if (constraint.kind != ConstraintDescriptor::Kind::kExclusion) continue;
+      const bool excludes = constraint.kind == ConstraintDescriptor::Kind::kExclusion;
+      if (!excludes && !constraint.is_deferrable_key()) continue;
       if (!computed_ && !ChangesAny(constraint.column_ids)) continue;
       SqlStatus checked = co_await CheckExclusion(&constraint, &table_, &context_);
       CO_RETURN_IF_ERROR(checked);
@@ -212,7 +207,7 @@ class TypeChange {
           FormatSettings::Default(), &column, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
-      if (!predicate) RETURN_IF_ERROR(CheckKeyType(column));
+      RETURN_IF_ERROR(CheckIndexesOver(table_, column));
       computed_ = true;
     }
     return {};

@@ -12,12 +12,14 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/result_name.h"
 #include "sql/catalog/index_method.h"
+#include "sql/catalog/inverted_index.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/inner_index.h"
 #include "sql/schema/online_index.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
@@ -41,31 +43,17 @@ SqlResult<std::string> OperatorClass(const ast::Names& given, const ColumnDescri
   return errors::UndefinedObject("operator class", name);
 }
 
-// The same of a method that looks inside of values.
-SqlResult<std::string> InnerClass(const ast::Names& given, const ColumnDescriptor& column) {
-  RETURN_IF_ERROR(CheckInnerType(column));
-  if (given.empty()) return std::string();
-  const std::string& name = given.back();
-  const bool known = IsTrueArray(column.type.id) ? name == "array_ops"
-                     : IsOfTextSearch(column.type.id)
-                         ? name == "tsvector_ops" || name == "tsquery_ops"
-                         : name == "jsonb_ops" || name == "jsonb_path_ops";
-  if (known) return name == "jsonb_path_ops" ? name : std::string();
-  return errors::Make(sqlstate::kUndefinedObject,
-                      "operator class \"" + name + "\" does not exist for access method \"gin\"");
-}
-
-// Whether an index by the method over the column is about what is inside of its values.
-bool FindsInside(std::string_view method, const ColumnDescriptor& column) {
-  return LooksInside(method) || (method == "gist" && IsOfTextSearch(column.type.id));
-}
-
 class IndexBuilder {
  public:
   IndexBuilder(const ast::CreateIndexStatement& create, TableDescriptor* table,
                const SchemaContext& context)
-      : create_(create), table_(*table), settings_(*context.eval->settings), view_(context.view) {
+      : create_(create),
+        table_(*table),
+        settings_(*context.eval->settings),
+        view_(context.view),
+        has_format_6_(context.has_format_6) {
     index.unique = create.unique;
+    index.nulls_not_distinct = create.unique && create.nulls_not_distinct;
   }
 
   SqlStatus Build() {
@@ -74,10 +62,11 @@ class IndexBuilder {
     names_.insert(names_.end(), create_.include.begin(), create_.include.end());
     ColumnDescriptor holds;
     holds.type = Type{TypeId::kBool};
-    if (inside_) {
-      // It has no row.
-      Warn("will not speed up any query",
-           "Inverted indexes are not implemented, so it stays empty.");
+    if (index.inverted && !has_format_6_ && create_.where == nullptr && !has_trigrams_) {
+      // In the form that older nodes read: see ScheduleInvertedBuilds.
+      Warn("stays empty until the cluster upgrade is finalized",
+           "It is filled in the background after \"steno cluster finalize\".");
+      index.inverted = false;
       ast::Literal never;
       never.type = ast::Literal::Type::kBool;
       never.text = "false";
@@ -125,9 +114,11 @@ class IndexBuilder {
       Warn("will not speed up searches for overlapping or contained ranges",
            "It is stored as an ordered index, which serves equality and order only.");
     }
-    if (FindsInside(create_.method, column)) {
-      inside_ = true;
-      ASSIGN_OR_RETURN(part.operator_class, InnerClass(element.operator_class, column));
+    const std::string given = element.operator_class.empty() ? "" : element.operator_class.back();
+    if (NeedsInverted(create_.method, given, column.type.id)) {
+      index.inverted = true;
+      has_trigrams_ = has_trigrams_ || given.ends_with("_trgm_ops");
+      ASSIGN_OR_RETURN(part.operator_class, InvertedClass(create_.method, given, column.type.id));
     } else {
       RETURN_IF_ERROR(CheckKeyType(column));
       ASSIGN_OR_RETURN(part.operator_class, OperatorClass(element.operator_class, column));
@@ -197,7 +188,8 @@ class IndexBuilder {
   const FormatSettings& settings_;
   CatalogView* const view_;
   std::vector<std::string> names_;
-  bool inside_ = false;
+  const bool has_format_6_;
+  bool has_trigrams_ = false;
 };
 
 }  // namespace
@@ -216,10 +208,7 @@ SqlStatus CheckMethod(const ast::CreateIndexStatement& create) {
     return errors::FeatureNotSupported("access method \"" + create.method +
                                        "\" does not support multicolumn indexes");
   }
-  if (create.where != nullptr && LooksInside(create.method)) {
-    return Unsupported("a partial index by access method \"" + create.method + "\"");
-  }
-  if (create.nulls_not_distinct) return Unsupported("NULLS NOT DISTINCT");
+
   return {};
 }
 
@@ -232,22 +221,6 @@ SqlResult<IndexDescriptor> BuildIndex(const ast::CreateIndexStatement& create,
   return std::move(builder.index);
 }
 
-bool LooksInside(std::string_view method) {
-  return method == "gin";
-}
-
-SqlStatus CheckInnerType(const ColumnDescriptor& column) {
-  const TypeId type = column.type.id;
-  if (IsTrueArray(type) || type == TypeId::kJsonb || IsOfTextSearch(type)) return {};
-  return errors::Make(
-             sqlstate::kUndefinedObject,
-             fmt::format("data type {} has no default operator class for access method \"gin\"",
-                         FormatType(column.type.id)))
-      .WithHint(
-          "You must specify an operator class for the index or define a default operator class "
-          "for the data type.");
-}
-
 void DropUnusedComputed(TableDescriptor* table) {
   // An exclusion constraint may be over an expression or a condition, and goes with its index.
   std::erase_if(table->constraints, [&](const ConstraintDescriptor& constraint) {
@@ -255,6 +228,7 @@ void DropUnusedComputed(TableDescriptor* table) {
   });
   std::erase_if(table->columns, [&](const ColumnDescriptor& column) {
     return column.only_in_indexes() &&
+           std::ranges::count(table->partitioning.column_ids, column.id) == 0 &&
            std::ranges::none_of(table->indexes, [&](const IndexDescriptor& index) {
              return index.predicate_column == column.id ||
                     std::ranges::any_of(index.columns, [&](const IndexColumn& part) {
@@ -273,6 +247,10 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
                       co_await LockTable(create->table, context));
   if (!table.has_value()) co_return errors::UndefinedTable(Dotted(create->table));
   CO_RETURN_IF_ERROR(CheckNotInUse(*table, "CREATE INDEX", *context));
+  if (create->concurrently && table->is_partitioned()) {
+    co_return errors::FeatureNotSupported(
+        fmt::format("cannot create index on partitioned table \"{}\" concurrently", table->name));
+  }
   const TableDescriptor before = *table;
   std::optional<IndexBuilder> builder;
   std::function<SqlStatus()> build = [&] {
@@ -310,9 +288,12 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
       .table = table->id, .index = index.oid, .concurrently = create->concurrently};
   PutNamespaceEntry(context->txn, table->schema_id, index.name,
                     {NamespaceEntry::Kind::kIndex, table->id, index.oid});
-  if (online) index.state = ElementState::kWriteOnly;
+  // ON ONLY a partitioned table it is invalid until the partitions' indexes are attached.
+  const bool alone = create->only && !table->partitioning.partitions.empty();
+  if (online || alone) index.state = ElementState::kWriteOnly;
   table->indexes.push_back(std::move(index));
-  if (online || LooksInside(create->method)) {
+  CO_RETURN_IF_ERROR(CheckFormat(*table, *context));
+  if (online || IsUnfilledInverted(*table, table->indexes.back())) {
     PutTable(*std::move(table), context);
     co_return made;
   }
@@ -349,7 +330,8 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
                                            "the index is built as part of the transaction"));
   }
   const bool alone = context->alone && !context->changes->changed &&
-                     context->txn->buffered_bytes() == 0 && !LooksInside(create->method);
+                     context->txn->buffered_bytes() == 0 &&
+                     (context->has_format_6 || create->method != "gin");
   bool online = false;
   if (alone) {
     CO_ASSIGN_OR_RETURN(const bool temporary, co_await IsTemporaryTable(&create->table, context));
@@ -368,8 +350,11 @@ Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create
     CO_RETURN_IF_ERROR(built);
     co_return std::string("CREATE INDEX");
   }
-  auto added = co_await AddIndex(create, /*online=*/false, context);
-  CO_RETURN_IF_ERROR(added);
+  CO_ASSIGN_OR_RETURN(const IndexBuild added, co_await AddIndex(create, /*online=*/false, context));
+  if (added.index != 0) {
+    SqlStatus synced = co_await SyncPartitions(added.table, context);
+    CO_RETURN_IF_ERROR(synced);
+  }
   co_return std::string("CREATE INDEX");
 }
 

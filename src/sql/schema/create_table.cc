@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
 #include "sql/schema/table_like.h"
@@ -21,9 +22,6 @@ SqlStatus RefuseFeatures(const ast::CreateTableStatement& create, const SchemaCo
                         "ON COMMIT can only be used on temporary tables");
   }
   if (!create.inherits.empty()) return Unsupported("INHERITS");
-  if (create.partition_by.has_value() || create.partition_of.has_value()) {
-    return Unsupported("a partitioned table");
-  }
   if (!create.access_method.empty() && create.access_method != "heap") {
     return errors::UndefinedObject("access method", create.access_method);
   }
@@ -47,6 +45,10 @@ class TableBuilder {
   SqlStatus Columns(const SchemaContext& context) {
     table_.columns.clear();
     table_.next_column_id = 1;
+    if (create_.partition_of.has_value()) {
+      RETURN_IF_ERROR(CopyPatterns(0));
+      return SetColumnOptions(create_, &table_, context);
+    }
     if (create_.columns.size() > static_cast<size_t>(kColumnsMax)) {
       return errors::Make("54011", "tables can have at most 1600 columns");
     }
@@ -122,7 +124,6 @@ class TableBuilder {
     switch (constraint.type) {
       case Constraint::Type::kPrimaryKey:
       case Constraint::Type::kUnique:
-        RETURN_IF_ERROR(RefuseAttributes(constraint));
         if (!constraint.using_index.empty()) {
           return errors::FeatureNotSupported("cannot use an existing index in CREATE TABLE");
         }
@@ -155,9 +156,7 @@ Task<SqlStatus> AddKey(const Key* key, TableDescriptor* table, std::vector<std::
   CO_ASSIGN_OR_RETURN(IndexDescriptor index,
                       IndexOver(*table, key->columns, primary, key->constraint->position));
   CO_RETURN_IF_ERROR(Include(key->constraint->include, *table, &index));
-  ConstraintDescriptor constraint;
-  constraint.kind =
-      primary ? ConstraintDescriptor::Kind::kPrimaryKey : ConstraintDescriptor::Kind::kUnique;
+  ConstraintDescriptor constraint = KeyConstraintOf(*key->constraint, &index);
   std::string columns;
   for (const std::string& name : key->columns) columns += (columns.empty() ? "" : "_") + name;
   if (!key->constraint->name.empty()) {
@@ -178,7 +177,6 @@ Task<SqlStatus> AddKey(const Key* key, TableDescriptor* table, std::vector<std::
   constraint.name = index.name;
   constraint.index_id = index.id;
   for (const IndexColumn& column : index.columns) {
-    constraint.column_ids.push_back(column.column_id);
     const auto ordinal = static_cast<size_t>(table->OrdinalOf(column.column_id));
     if (primary) table->columns[ordinal].not_null = true;
   }
@@ -246,11 +244,26 @@ Task<SqlResult<bool>> IsThere(const ast::CreateTableStatement* create, Descripto
   co_return true;
 }
 
-}  // namespace
+// Also adds the hidden key, if there is no other.
+Task<SqlStatus> GiveIds(TableDescriptor* table, std::vector<SequenceDescriptor>* sequences,
+                        SchemaContext* context) {
+  const size_t count = 2 + table->indexes.size() + table->constraints.size() + sequences->size();
+  CO_ASSIGN_OR_RETURN(DescriptorId next,
+                      co_await AllocateDescriptorIds(context->db, static_cast<uint32_t>(count)));
+  table->id = next++;
+  for (IndexDescriptor& index : table->indexes) index.oid = next++;
+  for (ConstraintDescriptor& constraint : table->constraints) constraint.oid = next++;
+  for (SequenceDescriptor& sequence : *sequences) {
+    sequence.id = next++;
+    OwnSequence(&sequence, table);
+  }
+  if (table->indexes.empty() || !table->indexes[0].primary) AddHiddenKey(table, next);
+  co_return SqlStatus();
+}
 
-Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create,
-                                         SchemaContext* context) {
-  CO_RETURN_IF_ERROR(RefuseFeatures(*create, *context));
+// Returns the table's id; 0 if the name is taken and that is no error.
+Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
+                                        SchemaContext* context) {
   TableDescriptor table;
   table.name = create->name.name;
   table.database_id = context->scope.database_id;
@@ -262,10 +275,13 @@ Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create
   CO_RETURN_IF_ERROR(schema);
   table.schema_id = *schema;
   CO_ASSIGN_OR_RETURN(const bool there, co_await IsThere(create, table.schema_id, context));
-  if (there) co_return std::string("CREATE TABLE");
+  if (there) co_return DescriptorId{0};
   CO_ASSIGN_OR_RETURN(const std::vector<Pattern> patterns, co_await PatternsOf(create, context));
   TableBuilder builder(*create, &patterns, &table);
-  std::function<SqlStatus()> columns = [&] { return builder.Columns(*context); };
+  std::function<SqlStatus()> columns = [&]() -> SqlStatus {
+    RETURN_IF_ERROR(builder.Columns(*context));
+    return SetPartitionKey(*create, &table, *context);
+  };
   SqlStatus bound = co_await BindNames(std::move(columns), context);
   CO_RETURN_IF_ERROR(bound);
   CO_RETURN_IF_ERROR(builder.CollectKeys());
@@ -275,6 +291,7 @@ Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create
   std::vector<std::string> names = {table.name};
   std::vector<SequenceDescriptor> sequences;
   for (const ast::ColumnDef& definition : create->columns) {
+    if (create->partition_of.has_value()) break;
     CO_ASSIGN_OR_RETURN(auto sequence, co_await SequenceFor(&definition, &table, &names, context));
     if (sequence.has_value()) sequences.push_back(*std::move(sequence));
   }
@@ -285,18 +302,9 @@ Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create
     CO_RETURN_IF_ERROR(copied);
   }
   KeepOptions(*create, &table);
-  const bool keyless = table.indexes.empty() || !table.indexes[0].primary;
-  const size_t count = 2 + table.indexes.size() + table.constraints.size() + sequences.size();
-  CO_ASSIGN_OR_RETURN(DescriptorId next,
-                      co_await AllocateDescriptorIds(context->db, static_cast<uint32_t>(count)));
-  table.id = next++;
-  for (IndexDescriptor& index : table.indexes) index.oid = next++;
-  for (ConstraintDescriptor& constraint : table.constraints) constraint.oid = next++;
-  for (SequenceDescriptor& sequence : sequences) {
-    sequence.id = next++;
-    OwnSequence(&sequence, &table);
-  }
-  if (keyless) AddHiddenKey(&table, next);
+  SqlStatus numbered = co_await GiveIds(&table, &sequences, context);
+  CO_RETURN_IF_ERROR(numbered);
+  CO_RETURN_IF_ERROR(CheckPartitionedKeys(table));
   for (const Key& key : builder.references) {
     auto added = co_await AddForeignKey(key.constraint, key.columns, &table, context);
     CO_RETURN_IF_ERROR(added);
@@ -310,8 +318,22 @@ Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create
     CO_RETURN_IF_ERROR(copied);
   }
   if (context->set_on_commit) context->set_on_commit(table.id, create->on_commit);
+  const DescriptorId id = table.id;
   SqlStatus put = co_await PutAll(std::move(table), std::move(sequences), context);
   CO_RETURN_IF_ERROR(put);
+  co_return id;
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* create,
+                                         SchemaContext* context) {
+  CO_RETURN_IF_ERROR(RefuseFeatures(*create, *context));
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await MakeTable(create, context));
+  if (id != 0 && create->partition_of.has_value()) {
+    SqlStatus attached = co_await AttachNewPartition(create, id, context);
+    CO_RETURN_IF_ERROR(attached);
+  }
   co_return std::string("CREATE TABLE");
 }
 

@@ -11,6 +11,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 
@@ -95,6 +96,8 @@ class Dropping {
       const DescriptorId id = IdOf(relation);
       if (!going_.emplace(id, relation).second) continue;
       order_.push_back(id);
+      SqlStatus below = co_await AddPartitions(AsTable(relation), &relations);
+      CO_RETURN_IF_ERROR(below);
       CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context_.txn, id));
       if (entries.empty()) continue;
       CO_ASSIGN_OR_RETURN(const std::string name, co_await KindAndName(relation, &context_));
@@ -185,12 +188,27 @@ class Dropping {
   }
 
  private:
+  // `table` may be null.
+  Task<SqlStatus> AddPartitions(TablePtr table, std::vector<Relation>* relations) {
+    if (table == nullptr) co_return SqlStatus();
+    for (const Partition& partition : table->partitioning.partitions) {
+      CO_ASSIGN_OR_RETURN(relations->emplace_back(),
+                          co_await LockRelation(partition.id, &context_));
+    }
+    co_return SqlStatus();
+  }
+
   Task<SqlStatus> RemovePart(DependencyEntry entry, TableDescriptor* table) {
     if (entry.kind == DependencyKind::kColumnType) {
       AlterAction drop;
       drop.type = AlterAction::Type::kDropColumn;
       drop.name = ColumnName(*table, entry.dependent_part);
       drop.behavior = ast::DropBehavior::kCascade;
+      // Partitions depend on the type themselves, but a key cannot lose a column.
+      if (table->is_partitioned() && table->partition_of == 0) {
+        SqlStatus free = co_await CheckPartitionAction(&drop, /*only=*/false, table, &context_);
+        CO_RETURN_IF_ERROR(free);
+      }
       co_return co_await DropColumn(&drop, table, &context_);
     }
     if (entry.kind == DependencyKind::kDefault) {
@@ -234,6 +252,9 @@ class Dropping {
       CO_ASSIGN_OR_RETURN(const RelationAccess access, co_await ReadRelationAccess(txn, table->id));
       PutPolicyDependencies(txn, table->id, access.policies, {});
       SqlStatus left = co_await LeaveReferenced(*table);
+      if (left.has_value() && table->partition_of != 0 && !going_.contains(table->partition_of)) {
+        left = co_await LeaveParent(table, &context_);
+      }
       CO_RETURN_IF_ERROR(left);
       DeleteNamespaceEntry(txn, table->schema_id, table->name);
       for (const IndexDescriptor& index : table->indexes) {

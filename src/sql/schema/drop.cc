@@ -5,6 +5,7 @@
 
 #include "sql/parser/parser.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -97,6 +98,26 @@ Task<SqlResult<std::string>> DropRelations(const ast::DropStatement* drop, Schem
   co_return SchemaStatementTag(*drop);
 }
 
+Task<SqlStatus> DropIndex(std::string name, ast::DropBehavior behavior, TableDescriptor* table,
+                          SchemaContext* context) {
+  const IndexDescriptor index = *table->FindIndex(std::string_view(name));
+  const auto is_it = [&](const IndexDescriptor& other) { return other.id == index.id; };
+  PutComment(context->txn, {table->id, CommentedObject::Part::kIndex, index.oid}, std::nullopt);
+  const TableDescriptor before = *table;
+  TableDescriptor without = *table;
+  std::erase_if(without.indexes, is_it);
+  SqlStatus left = co_await DropReferencesWithoutIndex(&without, table, "index " + name,
+                                                       "index " + name, behavior, context);
+  CO_RETURN_IF_ERROR(left);
+  std::erase_if(table->indexes, is_it);
+  SqlStatus kept = co_await KeepReferenceIndexes(&before, table, context);
+  CO_RETURN_IF_ERROR(kept);
+  context->changes->DropIndex(table->id, index.id);
+  DropUnusedComputed(table);
+  DeleteNamespaceEntry(context->txn, table->schema_id, name);
+  co_return SqlStatus();
+}
+
 Task<SqlResult<std::string>> DropIndexes(const ast::DropStatement* drop, SchemaContext* context) {
   for (const ast::QualifiedName& name : drop->names) {
     CO_ASSIGN_OR_RETURN(const auto found, co_await Find(drop, name, "index", context));
@@ -115,9 +136,14 @@ Task<SqlResult<std::string>> DropIndexes(const ast::DropStatement* drop, SchemaC
     if (index == nullptr) {
       co_return errors::DataCorrupted("index \"" + name.name + "\" is not in its table");
     }
-    const uint32_t id = index->id;
+    if (index->inherited_from != 0) {
+      co_return errors::Make(
+          sqlstate::kDependentObjectsStillExist,
+          fmt::format("cannot drop index {} because the index of its partitioned table requires it",
+                      name.name));
+    }
     for (const ConstraintDescriptor& constraint : table.constraints) {
-      if (constraint.index_id != id) continue;
+      if (constraint.index_id != index->id) continue;
       co_return errors::Make(
           sqlstate::kDependentObjectsStillExist,
           fmt::format("cannot drop index {} because constraint {} on table {} requires it",
@@ -125,20 +151,11 @@ Task<SqlResult<std::string>> DropIndexes(const ast::DropStatement* drop, SchemaC
           .WithHint(fmt::format("You can drop constraint {} on table {} instead.", constraint.name,
                                 table.name));
     }
-    PutComment(context->txn, {table.id, CommentedObject::Part::kIndex, index->oid}, std::nullopt);
-    const TableDescriptor before = table;
-    TableDescriptor without = table;
-    std::erase_if(without.indexes, [&](const IndexDescriptor& other) { return other.id == id; });
-    SqlStatus left = co_await DropReferencesWithoutIndex(
-        &without, &table, "index " + name.name, "index " + name.name, drop->behavior, context);
-    CO_RETURN_IF_ERROR(left);
-    std::erase_if(table.indexes, [&](const IndexDescriptor& other) { return other.id == id; });
-    SqlStatus kept = co_await KeepReferenceIndexes(&before, &table, context);
-    CO_RETURN_IF_ERROR(kept);
-    context->changes->DropIndex(table.id, id);
-    DropUnusedComputed(&table);
-    DeleteNamespaceEntry(context->txn, found->schema_id, name.name);
+    SqlStatus dropped = co_await DropIndex(name.name, drop->behavior, &table, context);
+    CO_RETURN_IF_ERROR(dropped);
     PutTable(std::move(table), context);
+    dropped = co_await SyncPartitions(found->entry.id, context);
+    CO_RETURN_IF_ERROR(dropped);
   }
   co_return std::string("DROP INDEX");
 }

@@ -55,7 +55,6 @@ SqlStatus CheckOperator(const std::string& name, TypeId type, std::string_view m
 
 Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor* table,
                              std::vector<std::string>* names, SchemaContext* context) {
-  CO_RETURN_IF_ERROR(RefuseAttributes(*constraint));
   const ast::CreateIndexStatement& create = *constraint->exclusion;
   if (create.method == "gin" || create.method == "brin") {
     co_return errors::FeatureNotSupported("access method \"" + create.method +
@@ -82,6 +81,8 @@ Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor*
   ConstraintDescriptor made;
   made.kind = ConstraintDescriptor::Kind::kExclusion;
   made.operators = constraint->operators;
+  made.initially_deferred = constraint->attributes.initially_deferred;
+  made.deferrable = constraint->attributes.deferrable || made.initially_deferred;
   for (size_t i = 0; i < index.columns.size(); ++i) {
     IndexColumn& part = index.columns[i];
     if (std::ranges::count(made.column_ids, part.column_id) > 0) {
@@ -123,7 +124,7 @@ Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor*
 Task<SqlStatus> CheckExclusion(const ConstraintDescriptor* constraint, const TableDescriptor* table,
                                SchemaContext* context) {
   const std::string_view method = MethodOf(*table->FindIndex(constraint->index_id)).name;
-  for (size_t i = 0; i < constraint->column_ids.size(); ++i) {
+  for (size_t i = 0; i < constraint->operators.size(); ++i) {
     const auto ordinal = static_cast<size_t>(table->OrdinalOf(constraint->column_ids[i]));
     CO_RETURN_IF_ERROR(
         CheckOperator(constraint->operators[i], table->columns[ordinal].type.id, method));

@@ -2,6 +2,7 @@
 #include "sql/catalog/extensions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {
@@ -15,20 +16,20 @@ Task<SqlResult<bool>> IsCreated(const Extension* extension, SchemaContext* conte
 
 // 2BP01 where columns are of the type that the extension stands for.
 Task<SqlStatus> CheckUnused(const Extension* extension, SchemaContext* context) {
-  if (extension->name != "citext") co_return SqlStatus();
+  const std::string name(extension->name);
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
   std::string users;
   for (const TablePtr& table : catalog->tables) {
     if (table->database_id != context->scope.database_id) continue;
     for (const ColumnDescriptor& column : table->columns) {
-      if (!IsCitext(column.type.id)) continue;
+      if (ExtensionOfType(column.type.id) != name) continue;
       users += (users.empty() ? "column " : "\ncolumn ") + column.name + " of table " +
-               table->name + " depends on type citext";
+               table->name + " depends on type " + name;
     }
   }
   if (users.empty()) co_return SqlStatus();
   co_return errors::Make(sqlstate::kDependentObjectsStillExist,
-                         "cannot drop extension citext because other objects depend on it")
+                         "cannot drop extension " + name + " because other objects depend on it")
       .WithDetail(std::move(users))
       .WithHint("Use DROP ... CASCADE to drop the dependent objects too.");
 }

@@ -9,6 +9,7 @@
 #include "sql/binder/foreign_keys.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/references.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
@@ -63,14 +64,14 @@ bool SameKeys(TypeId a, TypeId b) {
 SqlStatus SetReferenced(const ast::References& references, const TableDescriptor& parent,
                         KeyConstraint* made) {
   if (references.columns.empty()) {
-    if (parent.HasHiddenKey()) {
+    const auto key = std::ranges::find(parent.constraints, KeyConstraint::Kind::kPrimaryKey,
+                                       &KeyConstraint::kind);
+    if (key == parent.constraints.end()) {
       return errors::Make(
           sqlstate::kUndefinedObject,
           fmt::format("there is no primary key for referenced table \"{}\"", parent.name));
     }
-    for (const IndexColumn& column : parent.primary().columns) {
-      made->referenced_column_ids.push_back(column.column_id);
-    }
+    made->referenced_column_ids = key->column_ids;
   } else {
     ASSIGN_OR_RETURN(made->referenced_column_ids, IdsOf(parent, references.columns));
   }
@@ -80,6 +81,14 @@ SqlStatus SetReferenced(const ast::References& references, const TableDescriptor
       return errors::Make(kInvalidForeignKey,
                           "number of referencing and referenced columns for foreign key disagree");
     }
+  }
+  for (const KeyConstraint& key : parent.constraints) {
+    const bool same = std::ranges::is_permutation(key.column_ids, made->referenced_column_ids);
+    if (!key.is_deferrable_key() || !same || ReferencedIndex(parent, key.column_ids) != 0) continue;
+    return errors::Make(
+        sqlstate::kObjectNotInPrerequisiteState,
+        fmt::format("cannot use a deferrable unique constraint for referenced table \"{}\"",
+                    parent.name));
   }
   if (ReferencedIndex(parent, made->referenced_column_ids) == 0) {
     return errors::Make(kInvalidForeignKey,
@@ -166,6 +175,13 @@ Task<SqlStatus> CheckMayReferTo(const TableDescriptor* parent, const std::vector
 
 }  // namespace
 
+bool AddReferencingTable(DescriptorId child, TableDescriptor* parent) {
+  std::vector<DescriptorId>& children = parent->referencing_tables;
+  if (std::ranges::binary_search(children, child)) return false;
+  children.insert(std::ranges::upper_bound(children, child), child);
+  return true;
+}
+
 SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& child,
                               const TableDescriptor& parent) {
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
@@ -229,10 +245,8 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
   made.validated = !constraint->attributes.not_valid;
   CO_ASSIGN_OR_RETURN(made.oid, co_await AllocateDescriptorIds(context->db, 1));
   const bool own = parent.id == table->id;
-  std::vector<DescriptorId>& children = own ? table->referencing_tables : parent.referencing_tables;
-  if (std::ranges::find(children, table->id) == children.end()) {
-    children.insert(std::ranges::upper_bound(children, table->id), table->id);
-    if (!own) PutTable(std::move(parent), context);
+  if (AddReferencingTable(table->id, own ? table : &parent) && !own) {
+    PutTable(std::move(parent), context);
   }
   table->constraints.push_back(std::move(made));
   co_return table->constraints.size() - 1;
@@ -293,6 +307,7 @@ Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId const
                         co_await LockTable(constraint->referenced_table, context));
     key.parent = std::make_shared<const TableDescriptor>(std::move(parent));
   }
+  CO_ASSIGN_OR_RETURN(key.parent, co_await LoadPartitions(key.parent, context));
   key.child_index = IndexBeginningWith(*child, constraint->column_ids);
   key.parent_index = ReferencedIndex(*key.parent, constraint->referenced_column_ids);
   for (const uint32_t id : constraint->column_ids) {

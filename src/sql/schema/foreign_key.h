@@ -17,6 +17,8 @@ namespace steno::sql {
 // 42P01, 42703, 42830, 42804. Gives the place in table->constraints. *table has its id.
 Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Names columns,
                                       TableDescriptor* table, SchemaContext* context);
+// Notes in *parent that the table `child` refers to it. Returns false if that was known.
+bool AddReferencingTable(DescriptorId child, TableDescriptor* parent);
 // 42804 where the columns of both cannot be compared.
 SqlStatus CheckReferenceTypes(const ConstraintDescriptor& made, const TableDescriptor& child,
                               const TableDescriptor& parent);

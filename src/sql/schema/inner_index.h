@@ -1,6 +1,7 @@
-// Indexes that find what is inside of a value, where there is no order to go by: those by "gin".
+// Operator classes of indexes that look inside of values (catalog/inverted_index.h). Internal.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "sql/catalog/descriptor.h"
@@ -8,9 +9,12 @@
 
 namespace steno::sql {
 
-// Whether indexes by the method are such.
-bool LooksInside(std::string_view method);
-// 42704 where the column has nothing inside.
-SqlStatus CheckInnerType(const ColumnDescriptor& column);
+// Returns whether a column with this method and class makes its index an inverted one.
+bool NeedsInverted(std::string_view method, std::string_view operator_class, TypeId type);
+// Returns the class as definitions show it: empty for the type's default. 42704, 42804.
+SqlResult<std::string> InvertedClass(std::string_view method, std::string_view operator_class,
+                                     TypeId type);
+// Checks that the indexes over the column can hold its type. 42704, 42804.
+SqlStatus CheckIndexesOver(const TableDescriptor& table, const ColumnDescriptor& column);
 
 }  // namespace steno::sql

@@ -286,6 +286,14 @@ void Put(Relation relation, SchemaContext* context) {
 
 }  // namespace
 
+SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context) {
+  if (context.has_format_6 || IsTemporary(IdOf(descriptor)) || !NeedsFormat6(descriptor)) return {};
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "this definition needs cluster format 6")
+      .WithDetail("Nodes of an older release could not read it.")
+      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
+}
+
 void PutTable(TableDescriptor table, SchemaContext* context) {
   ++table.version;
   NoteCollationVersions(&table);

@@ -7,7 +7,9 @@
 
 #include "base/bytes.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/dependencies.h"
 #include "sql/catalog/entry_size.h"
+#include "sql/catalog/inverted_index.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/index_expressions.h"
@@ -176,16 +178,18 @@ class Filler {
     std::vector<std::pair<const Row*, std::string>> values;  // of the keys that must be unique
     std::map<kv::Key, const Row*> seen;
     for (const Row& row : *rows) {
-      if (!HasEntry(*table, *index, row)) continue;
-      IndexEntry entry = IndexEntryOf(*table, *index, row);
-      CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
-      if (!entry.must_be_unique) {
-        context_.txn->Put(std::move(entry.key), std::move(entry.value));
-        continue;
+      for (IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
+        CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
+        if (!entry.must_be_unique) {
+          context_.txn->Put(std::move(entry.key), std::move(entry.value));
+          continue;
+        }
+        if (!seen.emplace(entry.key, &row).second) {
+          co_return CannotCreateUnique(*table, *index, row);
+        }
+        keys.push_back(std::move(entry.key));
+        values.emplace_back(&row, std::move(entry.value));
       }
-      if (!seen.emplace(entry.key, &row).second) co_return CannotCreateUnique(*table, *index, row);
-      keys.push_back(std::move(entry.key));
-      values.emplace_back(&row, std::move(entry.value));
     }
     if (keys.empty()) co_return SqlStatus();
     std::vector<kv::Key> wanted = keys;
@@ -280,6 +284,28 @@ Task<SqlResult<std::vector<IndexBuild>>> ReadIndexBuilds(kv::Txn* txn) {
     if (build.has_value()) builds.push_back(*std::move(build));
   }
   co_return builds;
+}
+
+Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table_id) {
+  CO_ASSIGN_OR_RETURN(const std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(txn, table_id, /*lock=*/true));
+  if (!descriptor.has_value()) co_return false;
+  const TableDescriptor& before = std::get<TableDescriptor>(*descriptor);
+  TableDescriptor table = before;
+  for (IndexDescriptor& index : table.indexes) {
+    if (!IsUnfilledInverted(table, index)) continue;
+    index.inverted = true;
+    index.predicate_column = 0;
+    index.state = ElementState::kWriteOnly;
+    const IndexBuild build = {
+        .database = table.database_id, .table = table.id, .index = index.oid, .user = table.owner};
+    txn->Put(KeyOf(build), Encode(build));
+  }
+  if (table == before) co_return false;
+  DropUnusedComputed(&table);
+  ++table.version;
+  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
+  co_return true;
 }
 
 Task<SqlResult<bool>> IsLarge(const ast::QualifiedName* name, SchemaContext* context) {

@@ -42,6 +42,10 @@ inline constexpr int64_t kIndexBuildSilentUs = 15'000'000;
 // All that are on record.
 Task<SqlResult<std::vector<IndexBuild>>> ReadIndexBuilds(kv::Txn* txn);
 
+// Turns the table's empty GIN indexes (IsUnfilledInverted) into inverted ones that are not read
+// yet, and records builds that any node may take up. Returns whether there were any.
+Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table);
+
 // Whether the table has so many rows that no transaction should read all of them at once. False
 // where there is no such table.
 Task<SqlResult<bool>> IsLarge(const ast::QualifiedName* table, SchemaContext* context);

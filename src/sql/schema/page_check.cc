@@ -9,6 +9,7 @@
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/references.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
@@ -24,7 +25,8 @@ Task<SqlResult<std::vector<kv::GetResult>>> PageCheck::Get(std::vector<kv::Key> 
 }
 
 std::string PageCheck::Describe(const IndexDescriptor& index, const Row& row) const {
-  const KeyDescription key = DescribeKey(table_, index, row);
+  // A token tells less than the row that has it.
+  const KeyDescription key = DescribeKey(table_, index.inverted ? table_.primary() : index, row);
   return "(" + key.columns + ")=(" + key.values + ")";
 }
 
@@ -53,10 +55,15 @@ Task<SqlStatus> PageCheck::Validate(const IndexDescriptor* index, std::vector<En
   }
   SqlStatus computed = co_await expressions_.Compute(rows);
   CO_RETURN_IF_ERROR(computed);
+  std::map<kv::Key, std::vector<IndexEntry>> entries_of;
   for (size_t i = 0; i < rows.size(); ++i) {
-    if (!HasEntry(table_, *index, rows[i])) continue;
-    const IndexEntry right = IndexEntryOf(table_, *index, rows[i]);
-    with_row[i]->valid = right.key == with_row[i]->key && right.value == with_row[i]->value;
+    // A page of an inverted index may name one long row many times.
+    auto [known, is_new] = entries_of.try_emplace(with_row[i]->row);
+    if (is_new) known->second = IndexEntriesOf(table_, *index, rows[i]);
+    const auto right =
+        std::ranges::lower_bound(known->second, with_row[i]->key, {}, &IndexEntry::key);
+    with_row[i]->valid = right != known->second.end() && right->key == with_row[i]->key &&
+                         right->value == with_row[i]->value;
   }
   co_return SqlStatus();
 }
@@ -93,8 +100,9 @@ Task<SqlStatus> PageCheck::FindMissing(const IndexDescriptor* index, const std::
   std::vector<std::pair<const Row*, IndexEntry>> wanted;
   std::vector<kv::Key> keys;
   for (const Row& row : *rows) {
-    if (!HasEntry(table_, *index, row)) continue;
-    keys.push_back(wanted.emplace_back(&row, IndexEntryOf(table_, *index, row)).second.key);
+    for (IndexEntry& entry : IndexEntriesOf(table_, *index, row)) {
+      keys.push_back(wanted.emplace_back(&row, std::move(entry)).second.key);
+    }
   }
   CO_ASSIGN_OR_RETURN(const auto stored, co_await Get(std::move(keys), /*lock=*/false));
   std::map<kv::Key, std::string> puts;
@@ -133,6 +141,7 @@ Task<SqlStatus> PageCheck::FindOrphans(const ConstraintDescriptor* constraint,
   ForeignKey key;
   if (descriptor.has_value() && std::holds_alternative<TableDescriptor>(*descriptor)) {
     key.parent = std::make_shared<const TableDescriptor>(std::get<TableDescriptor>(*descriptor));
+    CO_ASSIGN_OR_RETURN(key.parent, co_await LoadPartitions(key.parent, &context_));
     key.parent_index = ReferencedIndex(*key.parent, constraint->referenced_column_ids);
   }
   if (key.parent_index == 0) {

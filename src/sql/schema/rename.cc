@@ -4,6 +4,7 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
@@ -89,6 +90,26 @@ SqlStatus RenameColumn(const ast::RenameStatement& rename, TableDescriptor* tabl
   return {};
 }
 
+Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDescriptor* table,
+                                    SchemaContext* context) {
+  if (table->partition_of != 0 && table->FindColumn(rename->sub_name) != nullptr) {
+    co_return errors::Make(sqlstate::kInvalidTableDefinition,
+                           "cannot rename inherited column \"" + rename->sub_name + "\"");
+  }
+  const PartitionChange rename_in = [&](const TableDescriptor*,
+                                        TableDescriptor* one) -> Task<SqlStatus> {
+    const TableDescriptor before = *one;
+    std::function<SqlStatus()> change = [&] {
+      *one = before;
+      return RenameColumn(*rename, one, context->view);
+    };
+    co_return co_await BindNames(std::move(change), context);
+  };
+  SqlStatus renamed = co_await rename_in(nullptr, table);
+  CO_RETURN_IF_ERROR(renamed);
+  co_return co_await ChangePartitions(table, &rename_in, context);
+}
+
 Task<SqlStatus> RenameConstraint(const ast::RenameStatement* rename, TableDescriptor* table,
                                  SchemaContext* context) {
   const auto named = [&](const std::string& name) {
@@ -108,6 +129,10 @@ Task<SqlStatus> RenameConstraint(const ast::RenameStatement* rename, TableDescri
   }
   if (found->index_id != 0) {
     co_return co_await RenameIndex(found->index_id, rename->new_name, table, context);
+  }
+  if (found->inherited_from != 0 && found->kind == ConstraintDescriptor::Kind::kCheck) {
+    co_return errors::Make(sqlstate::kInvalidTableDefinition,
+                           "cannot rename inherited constraint \"" + found->name + "\"");
   }
   found->name = rename->new_name;
   co_return SqlStatus();
@@ -215,17 +240,12 @@ Task<SqlResult<std::string>> Rename(const ast::RenameStatement* rename, SchemaCo
   const TablePtr found = AsTable(*relation);
   if (found == nullptr) co_return errors::WrongObjectType(rename->name.name, "a table");
   TableDescriptor table = *found;
-  if (column) {
-    std::function<SqlStatus()> change = [&] {
-      table = *found;
-      return RenameColumn(*rename, &table, context->view);
-    };
-    renamed = co_await BindNames(std::move(change), context);
-  } else {
-    renamed = co_await RenameConstraint(rename, &table, context);
-  }
+  renamed = co_await (column ? RenameColumnOfTable(rename, &table, context)
+                             : RenameConstraint(rename, &table, context));
   CO_RETURN_IF_ERROR(renamed);
   PutTable(std::move(table), context);
+  if (found->is_partitioned()) renamed = co_await SyncPartitions(found->id, context);
+  CO_RETURN_IF_ERROR(renamed);
   co_return tag;
 }
 

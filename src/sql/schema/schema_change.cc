@@ -278,10 +278,7 @@ Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaCo
   }
 }
 
-}  // namespace
-
-Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
-                                                SchemaContext* context) {
+Task<SqlResult<std::string>> RunByKind(const ast::Statement* statement, SchemaContext* context) {
   switch (statement->kind) {
     case Kind::kTruncate:
       return Truncate(&ast::As<ast::TruncateStatement>(*statement), context);
@@ -348,6 +345,20 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
       return RunAccess(statement, context);
   }
   return Refuse(SchemaStatementTag(*statement));
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
+                                                SchemaContext* context) {
+  SqlResult<std::string> tag = co_await RunByKind(statement, context);
+  if (!tag.has_value() || context->has_format_6) co_return tag;
+  for (const auto& [id, relation] : context->relations) {
+    const Descriptor descriptor =
+        std::visit([](const auto& one) { return Descriptor(*one); }, relation);
+    CO_RETURN_IF_ERROR(CheckFormat(descriptor, *context));
+  }
+  co_return tag;
 }
 
 }  // namespace steno::sql

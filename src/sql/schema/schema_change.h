@@ -61,6 +61,8 @@ struct SchemaContext {
   // Whether no statement of the same transaction can come after it.
   bool last = true;
   bool alone = true;  // the statement is all that its transaction does
+  // Whether the cluster format allows descriptors that release 0.2 cannot read.
+  bool has_format_6 = true;
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows

@@ -21,6 +21,12 @@ Task<SqlResult<std::string>> DropRelations(const ast::DropStatement* statement,
                                            SchemaContext* context);
 Task<SqlResult<std::string>> DropIndexes(const ast::DropStatement* statement,
                                          SchemaContext* context);
+// Removes an index that no constraint rests on from *table. 2BP01.
+Task<SqlStatus> DropIndex(std::string name, ast::DropBehavior behavior, TableDescriptor* table,
+                          SchemaContext* context);
+// ALTER VIEW .. SET (..) and RESET (..).
+Task<SqlStatus> ChangeViewOptions(const ast::AlterTableAction* action, DescriptorId view,
+                                  SchemaContext* context);
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* statement,
                                         SchemaContext* context);
 Task<SqlResult<std::string>> Rename(const ast::RenameStatement* statement, SchemaContext* context);
@@ -171,7 +177,9 @@ using NameNumbers = std::map<std::string, int>;
 // table has too many.
 SqlStatus AddCheck(const ast::Constraint& constraint, TableDescriptor* table, NameNumbers* numbers,
                    const SchemaContext& context);
-SqlStatus RefuseAttributes(const ast::Constraint& constraint);
+// Returns the constraint of a key, and sets its index's attributes.
+ConstraintDescriptor KeyConstraintOf(const ast::Constraint& constraint, IndexDescriptor* index);
+bool HasPrimaryKey(const TableDescriptor& table);
 void AddHiddenKey(TableDescriptor* table, DescriptorId index_oid);
 
 // --- Rows ---
@@ -202,6 +210,8 @@ Task<SqlStatus> CheckNoNulls(const TableDescriptor* table, int ordinal, SchemaCo
 Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
                           SchemaContext* context);
 
+// 55000 if nodes of the cluster's format could not read the descriptor.
+SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context);
 // Writes the changed descriptor.
 void PutTable(TableDescriptor table, SchemaContext* context);
 void PutSequence(SequenceDescriptor sequence, SchemaContext* context);

@@ -22,7 +22,9 @@ std::vector<const IndexDescriptor*> TableCheck::Indexes() const {
   std::vector<const IndexDescriptor*> indexes;
   for (const IndexDescriptor& index : table_.indexes) {
     const bool complete = index.state == ElementState::kPublic;
-    const bool completed = options_.repairs && index.state == ElementState::kWriteOnly;
+    // One of a partitioned table is completed by attaching the partitions' indexes.
+    const bool completed =
+        options_.repairs && index.state == ElementState::kWriteOnly && !table_.is_partitioned();
     const bool wanted = options_.index == 0 || options_.index == index.oid;
     if (!index.primary && wanted && (complete || completed)) indexes.push_back(&index);
   }

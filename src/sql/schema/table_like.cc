@@ -19,14 +19,6 @@ uint32_t IdIn(const TableDescriptor& table, const TableDescriptor& source, uint3
   return column == nullptr ? 0 : column->id;
 }
 
-std::vector<uint32_t> IdsIn(const TableDescriptor& table, const TableDescriptor& source,
-                            const std::vector<uint32_t>& ids) {
-  std::vector<uint32_t> out;
-  out.reserve(ids.size());
-  for (const uint32_t id : ids) out.push_back(IdIn(table, source, id));
-  return out;
-}
-
 class IndexCopier {
  public:
   IndexCopier(const TableDescriptor& source, TableDescriptor* table)
@@ -34,6 +26,7 @@ class IndexCopier {
 
   IndexDescriptor Copy(const IndexDescriptor& from) {
     IndexDescriptor index = from;
+    index.inherited_from = 0;
     for (IndexColumn& part : index.columns) part.column_id = IdOf(part.column_id, true);
     for (uint32_t& id : index.included) id = IdOf(id, true);
     if (index.partial()) index.predicate_column = IdOf(index.predicate_column, false);
@@ -60,9 +53,30 @@ class IndexCopier {
 
 }  // namespace
 
+std::vector<uint32_t> IdsIn(const TableDescriptor& table, const TableDescriptor& source,
+                            const std::vector<uint32_t>& ids) {
+  std::vector<uint32_t> out;
+  out.reserve(ids.size());
+  for (const uint32_t id : ids) out.push_back(IdIn(table, source, id));
+  return out;
+}
+
+IndexDescriptor CopyIndex(const TableDescriptor& source, const IndexDescriptor& index,
+                          TableDescriptor* table, std::string* names) {
+  IndexCopier copier(source, table);
+  IndexDescriptor copy = copier.Copy(index);
+  *names = std::move(copier.names);
+  return copy;
+}
+
 Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement* create,
                                                  SchemaContext* context) {
   std::vector<Pattern> patterns;
+  if (create->partition_of.has_value()) {
+    CO_ASSIGN_OR_RETURN(auto parent, co_await LockTable(*create->partition_of, context));
+    if (!parent.has_value()) co_return errors::UndefinedTable(Dotted(*create->partition_of));
+    patterns.push_back({0, *std::move(parent), {"defaults", "generated"}});
+  }
   for (const ast::TableLike& like : create->likes) {
     Pattern& pattern = patterns.emplace_back();
     pattern.columns_before = like.columns_before;
@@ -126,6 +140,7 @@ SqlStatus CopyChecks(const Pattern& pattern, TableDescriptor* table) {
     ConstraintDescriptor check = from;
     check.column_ids = IdsIn(*table, pattern.table, from.column_ids);
     check.validated = true;
+    check.inherited_from = 0;
     table->constraints.push_back(std::move(check));
   }
   return {};
@@ -150,13 +165,15 @@ Task<SqlStatus> CopyIndexes(const Pattern* pattern, TableDescriptor* table,
     const bool constrained = key != source.constraints.end();
     const bool excludes = constrained && key->kind == ConstraintDescriptor::Kind::kExclusion;
     NameParts parts = {table->name, copier.names, excludes ? "excl" : constrained ? "key" : "idx"};
-    if (from.primary) parts = {table->name, "", "pkey"};
+    if (constrained && key->kind == ConstraintDescriptor::Kind::kPrimaryKey)
+      parts = {table->name, "", "pkey"};
     CO_ASSIGN_OR_RETURN(index.name,
                         co_await UnusedName(std::move(parts), table->schema_id, names, context));
     names->push_back(index.name);
     if (constrained) {
       ConstraintDescriptor constraint = *key;
       constraint.name = index.name;
+      constraint.inherited_from = 0;
       constraint.index_id = index.id;
       constraint.column_ids = IdsIn(*table, source, key->column_ids);
       // Columns for expressions have no name.

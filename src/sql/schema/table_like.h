@@ -18,7 +18,15 @@ struct Pattern {
   bool Includes(const std::string& what) const { return including.contains(what); }
 };
 
-// 42P01, 42809.
+// Returns a copy of an index of `source` for `table`, which gains the hidden columns that it needs.
+// `*names`: what its name is made of.
+IndexDescriptor CopyIndex(const TableDescriptor& source, const IndexDescriptor& index,
+                          TableDescriptor* table, std::string* names);
+// Returns the ids in `table` of the columns of `source` with the same names.
+std::vector<uint32_t> IdsIn(const TableDescriptor& table, const TableDescriptor& source,
+                            const std::vector<uint32_t>& ids);
+
+// The tables that LIKE names, or the parent of PARTITION OF. 42P01, 42809.
 Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement* create,
                                                  SchemaContext* context);
 

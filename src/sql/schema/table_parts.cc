@@ -201,17 +201,29 @@ SqlStatus Include(const ast::Names& columns, const TableDescriptor& table, Index
   return {};
 }
 
-SqlStatus RefuseAttributes(const Constraint& constraint) {
-  if (constraint.attributes.deferrable || constraint.attributes.initially_deferred) {
-    return Unsupported("a DEFERRABLE constraint that is no foreign key");
-  }
-  if (constraint.nulls_not_distinct) return Unsupported("NULLS NOT DISTINCT");
-  return {};
+ConstraintDescriptor KeyConstraintOf(const Constraint& constraint, IndexDescriptor* index) {
+  using Kind = ConstraintDescriptor::Kind;
+  ConstraintDescriptor made;
+  made.kind = constraint.type == Constraint::Type::kPrimaryKey ? Kind::kPrimaryKey : Kind::kUnique;
+  made.initially_deferred = constraint.attributes.initially_deferred;
+  made.deferrable = constraint.attributes.deferrable || made.initially_deferred;
+  for (const IndexColumn& column : index->columns) made.column_ids.push_back(column.column_id);
+  index->nulls_not_distinct = constraint.nulls_not_distinct;
+  // Rows that may share a key for a while are stored under a hidden one.
+  if (made.deferrable) index->unique = index->primary = false;
+  return made;
+}
+
+bool HasPrimaryKey(const TableDescriptor& table) {
+  return std::ranges::count(table.constraints, ConstraintDescriptor::Kind::kPrimaryKey,
+                            &ConstraintDescriptor::kind) > 0;
 }
 
 SqlStatus AddCheck(const Constraint& constraint, TableDescriptor* table, NameNumbers* numbers,
                    const SchemaContext& context) {
-  RETURN_IF_ERROR(RefuseAttributes(constraint));
+  if (constraint.attributes.deferrable || constraint.attributes.initially_deferred) {
+    return errors::FeatureNotSupported("CHECK constraints cannot be marked DEFERRABLE");
+  }
   if (table->constraints.size() >= kChecksMax) {
     return errors::ProgramLimitExceeded(
         fmt::format("tables can have at most {} constraints", kChecksMax));

@@ -5,6 +5,7 @@
 
 #include "sql/binder/check_routine.h"
 #include "sql/catalog/foreign_key_switch.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -43,8 +44,16 @@ SqlStatus CheckKind(const ast::TriggerStatement& create, const Relation& relatio
   if (table == nullptr && !instead && create.each_row) {
     return refuse("a view", "Views cannot have row-level BEFORE or AFTER triggers.");
   }
-  if (std::ranges::count(create.events, "truncate") > 0)
-    return Unsupported("a trigger on TRUNCATE");
+  if (std::ranges::count(create.events, "truncate") > 0) {
+    if (table == nullptr) return refuse("a view", "Views cannot have TRUNCATE triggers.");
+    if (create.each_row) {
+      return errors::FeatureNotSupported("TRUNCATE FOR EACH ROW triggers are not supported");
+    }
+    if (!create.old_table.empty() || !create.new_table.empty()) {
+      return errors::FeatureNotSupported(
+          "TRUNCATE triggers with transition tables are not supported");
+    }
+  }
   if (create.attributes.initially_deferred && !create.constraint) {
     return InvalidTrigger("only constraint triggers can be deferred");
   }
@@ -78,6 +87,7 @@ SqlResult<TriggerDescriptor> Define(const ast::TriggerStatement& create, const R
   out.inserts = on("insert");
   out.updates = on("update");
   out.deletes = on("delete");
+  out.truncates = on("truncate");
   for (const std::string& name : create.columns) {
     const uint32_t column = ColumnNumberOf(relation, name);
     if (column == 0) return errors::UndefinedColumnOfRelation(name, NameOf(relation));
@@ -147,7 +157,7 @@ Task<SqlStatus> Create(const ast::TriggerStatement* create, Relation relation,
   std::vector<TriggerDescriptor> triggers = *TriggersOf(relation);
   const auto before = std::ranges::find(triggers, create->name, &TriggerDescriptor::name);
   if (before != triggers.end()) {
-    if (!create->or_replace) {
+    if (!create->or_replace || before->inherited_from != 0) {
       co_return errors::Make(sqlstate::kDuplicateObject,
                              fmt::format("trigger \"{}\" for relation \"{}\" already exists",
                                          create->name, NameOf(relation)));
@@ -198,6 +208,25 @@ SqlStatus Switch(const ast::TriggerStatement& statement, Relation relation, bool
   return {};
 }
 
+// The copies in partitions follow the triggers of the table.
+Task<SqlStatus> SwitchInPartitions(const ast::TriggerStatement* statement, DescriptorId id,
+                                   SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(id, context));
+  const PartitionChange follow = [&](const TableDescriptor* parent,
+                                     TableDescriptor* below) -> Task<SqlStatus> {
+    const bool all = statement->name.empty();
+    for (TriggerDescriptor& trigger : below->triggers) {
+      const auto from =
+          std::ranges::find(parent->triggers, trigger.inherited_from, &TriggerDescriptor::oid);
+      if (from == parent->triggers.end() || (!all && from->name != statement->name)) continue;
+      trigger.enabled = from->enabled;
+    }
+    if (all && !statement->only_user) SetEnforcesForeignKeys(below, EnforcesForeignKeys(*parent));
+    co_return SqlStatus();
+  };
+  co_return co_await ChangePartitions(&table, &follow, context);
+}
+
 SqlStatus ChangeTrigger(const ast::TriggerStatement& statement, const Relation& relation,
                         SchemaContext* context) {
   std::vector<TriggerDescriptor> triggers = *TriggersOf(relation);
@@ -211,6 +240,14 @@ SqlStatus ChangeTrigger(const ast::TriggerStatement& statement, const Relation& 
     const bool none = !statement.text.has_value() || statement.text->empty();
     PutComment(context->txn, about, none ? std::nullopt : statement.text);
     return {};
+  }
+  if (found->inherited_from != 0) {
+    return errors::Make(
+        statement.op == TriggerOp::kDrop ? sqlstate::kDependentObjectsStillExist
+                                         : sqlstate::kFeatureNotSupported,
+        fmt::format("cannot {} trigger {} on table {} because its partitioned table requires it",
+                    statement.op == TriggerOp::kDrop ? "drop" : "rename", found->name,
+                    NameOf(relation)));
   }
   if (statement.op == TriggerOp::kDrop) {
     PutComment(context->txn, about, std::nullopt);
@@ -274,6 +311,12 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
     done = Switch(*statement, *relation, roles->IsSuperuser(context->scope.user), context);
   } else {
     done = ChangeTrigger(*statement, *relation, context);
+  }
+  const TablePtr table = AsTable(*relation);
+  if (done.has_value() && table != nullptr && table->is_partitioned()) {
+    done = co_await (statement->op == TriggerOp::kEnable
+                         ? SwitchInPartitions(statement, table->id, context)
+                         : SyncPartitions(table->id, context));
   }
   CO_RETURN_IF_ERROR(done);
   co_return tag;

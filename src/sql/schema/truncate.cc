@@ -2,9 +2,11 @@
 // nobody reads it any more.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "sql/catalog/dependencies.h"
+#include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
@@ -35,6 +37,30 @@ Task<SqlStatus> RestartOwned(DescriptorId table, SchemaContext* context) {
 
 namespace {
 
+Task<SqlStatus> AddWithPartitions(TableDescriptor table, std::set<DescriptorId>* known,
+                                  std::vector<TableDescriptor>* tables, SchemaContext* context) {
+  if (!known->insert(table.id).second) co_return SqlStatus();
+  tables->push_back(table);
+  for (const Partition& partition : table.partitioning.partitions) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor below, co_await LockTable(partition.id, context));
+    SqlStatus added = co_await AddWithPartitions(std::move(below), known, tables, context);
+    CO_RETURN_IF_ERROR(added);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> FireTruncateTriggers(const std::vector<TableDescriptor>* tables, char timing,
+                                     SchemaContext* context) {
+  for (const TableDescriptor& table : *tables) {
+    if (std::ranges::none_of(table.triggers, &TriggerDescriptor::truncates)) continue;
+    ChangedRows change = {std::make_shared<const TableDescriptor>(table), 't', nullptr};
+    SqlStatus fired =
+        co_await context->routines->FireStatement(std::move(change), timing, nullptr, nullptr);
+    CO_RETURN_IF_ERROR(fired);
+  }
+  co_return SqlStatus();
+}
+
 // The tables that are named, and with CASCADE those that refer to them. 0A000 where a table that
 // is left out refers to one of them.
 Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
@@ -45,12 +71,17 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
     CO_ASSIGN_OR_RETURN(std::optional<TableDescriptor> table,
                         co_await LockTable(target.name, context, privilege::kTruncate));
     if (!table.has_value()) co_return errors::UndefinedTable(Dotted(target.name));
-    if (known.insert(table->id).second) tables.push_back(*std::move(table));
+    if (target.only && table->is_partitioned()) {
+      co_return errors::Make(sqlstate::kWrongObjectType,
+                             "cannot truncate only a partitioned table");
+    }
+    SqlStatus added = co_await AddWithPartitions(*std::move(table), &known, &tables, context);
+    CO_RETURN_IF_ERROR(added);
   }
   for (size_t i = 0; i < tables.size(); ++i) {
-    const std::vector<DescriptorId> children = tables[i].referencing_tables;
+    CO_ASSIGN_OR_RETURN(const auto children, co_await TablesReferringTo(tables[i], context));
     for (const DescriptorId id : children) {
-      if (!known.insert(id).second) continue;
+      if (known.contains(id)) continue;
       CO_ASSIGN_OR_RETURN(TableDescriptor child, co_await LockTable(id, context));
       if (truncate->behavior != ast::DropBehavior::kCascade) {
         co_return errors::FeatureNotSupported(
@@ -66,7 +97,8 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
       context->notice(
           "NOTICE",
           errors::Make("00000", fmt::format("truncate cascades to table \"{}\"", child.name)));
-      tables.push_back(std::move(child));
+      SqlStatus added = co_await AddWithPartitions(std::move(child), &known, &tables, context);
+      CO_RETURN_IF_ERROR(added);
     }
   }
   co_return tables;
@@ -92,7 +124,11 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
                                       SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(std::vector<TableDescriptor> tables,
                       co_await TablesToTruncate(truncate, context));
-  for (TableDescriptor& table : tables) {
+  SqlStatus fired = co_await FireTruncateTriggers(&tables, 'b', context);
+  CO_RETURN_IF_ERROR(fired);
+  for (const TableDescriptor& listed : tables) {
+    // A trigger may have altered it.
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(listed.id, context));
     CO_RETURN_IF_ERROR(CheckNotInUse(table, "TRUNCATE", *context));
     SqlStatus cleared = co_await ClearRows(&table, context);
     CO_RETURN_IF_ERROR(cleared);
@@ -102,6 +138,8 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
     }
     PutTable(std::move(table), context);
   }
+  fired = co_await FireTruncateTriggers(&tables, 'a', context);
+  CO_RETURN_IF_ERROR(fired);
   co_return std::string("TRUNCATE TABLE");
 }
 

@@ -52,6 +52,20 @@ class UpkeepTargets {
     found_.push_back({std::move(table), named ? QuoteIdentifier(schema->name) + "." : "", index});
   }
 
+  void AddWithPartitions(const TablePtr& table, DescriptorId index) {
+    Add(table, index);
+    for (const TablePtr& other : catalog_->tables) {
+      if (other->partition_of != table->id) continue;
+      const auto attached =
+          std::ranges::find(other->indexes, index, &IndexDescriptor::inherited_from);
+      if (index == 0) {
+        AddWithPartitions(other, 0);
+      } else if (attached != other->indexes.end()) {
+        AddWithPartitions(other, attached->oid);
+      }
+    }
+  }
+
   Task<SqlStatus> FindOne(ast::ObjectType object, const ast::QualifiedName* name) {
     CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(*name, &context_));
     if (!found.has_value()) co_return errors::UndefinedTable(Dotted(*name));
@@ -63,7 +77,7 @@ class UpkeepTargets {
     }
     const auto table = std::ranges::find(catalog_->tables, found->entry.id, &TableDescriptor::id);
     if (table == catalog_->tables.end()) co_return errors::UndefinedTable(Dotted(*name));
-    Add(*table, found->entry.index_oid);
+    AddWithPartitions(*table, found->entry.index_oid);
     std::string what = (index ? "index " : "table ") + name->name;
     co_return co_await CheckOwns(*table, std::move(what), &context_);
   }

@@ -121,6 +121,28 @@ Task<SqlStatus> StoreSecurityOptions(DescriptorId view, const ast::CreateViewSta
 
 }  // namespace
 
+Task<SqlStatus> ChangeViewOptions(const ast::AlterTableAction* action, DescriptorId view_id,
+                                  SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(view_id, context));
+  ViewDescriptor view = *AsView(relation);
+  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, view_id));
+  ast::CreateViewStatement given;
+  if (action->type == ast::AlterTableAction::Type::kSetOptions) given.options = action->options;
+  CO_ASSIGN_OR_RETURN(const ViewDescriptor::Check check, CheckOptionOf(given));
+  for (const ast::Option& option : action->options) {
+    if (option.name == "check_option") view.check = check;
+    if (option.name == "security_invoker") access.as_invoker = HasOption(given, option.name);
+    if (option.name == "security_barrier") access.set_barrier(HasOption(given, option.name));
+  }
+  if (view.check != ViewDescriptor::Check::kNone && !view.updatable) {
+    co_return errors::FeatureNotSupported(
+        "WITH CHECK OPTION is supported only on automatically updatable views");
+  }
+  PutRelationAccess(context->txn, view_id, access);
+  PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
+  co_return SqlStatus();
+}
+
 Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
                                         SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> recursive, RecursiveQuery(*create));

@@ -183,7 +183,7 @@ Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_o
     return go_on();
   };
   for (const IndexDescriptor& index : table->indexes) {
-    if (index.state != ElementState::kPublic) continue;
+    if (index.state != ElementState::kPublic || index.inverted) continue;
     SqlStatus read = co_await ReadIndex(table, &index, &builder, check, rest_factor);
     CO_RETURN_IF_ERROR(read);
   }
@@ -242,6 +242,7 @@ bool Statistics::Known::due() const {
 }
 
 void Statistics::NoteChanges(const TablePtr& table, Change change, int64_t rows) {
+  if (table->is_partitioned()) return;
   absl::MutexLock lock(&mu_);
   Known& known = known_[table->id];
   known.changes += rows;

@@ -120,6 +120,10 @@ class ProgressScope {
 
 class Activities {
  public:
+  // When the node began to serve SQL. Set before the first session starts.
+  int64_t started_micros() const { return started_micros_; }
+  void set_started_micros(int64_t micros) { started_micros_ = micros; }
+
   void Add(int32_t process_id, std::shared_ptr<Activity> activity) ABSL_LOCKS_EXCLUDED(mu_);
   // When it returns, nobody uses the controls any more.
   void Remove(int32_t process_id) ABSL_LOCKS_EXCLUDED(mu_);
@@ -137,6 +141,7 @@ class Activities {
   void CancelByKey(int32_t process_id, uint32_t key) const ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
+  int64_t started_micros_ = 0;
   mutable absl::Mutex mu_;  // taken before whatever the controls take
   std::map<int32_t, std::shared_ptr<Activity>> all_ ABSL_GUARDED_BY(mu_);
   std::map<uint32_t, DatabaseActivity> of_ended_ ABSL_GUARDED_BY(mu_);  // sessions

@@ -63,13 +63,14 @@ std::optional<DeferredTrigger> DeferredChecks::TakeDue(size_t* place, bool at_co
 std::vector<ReferenceCheck> DeferredChecks::Due() const {
   std::vector<ReferenceCheck> due;
   for (const ReferenceCheck& check : checks_) {
-    if (!IsDeferred(check.foreign_key().constraint)) due.push_back(check);
+    if (!IsDeferred(check.constraint())) due.push_back(check);
   }
   return due;
 }
 
 bool DeferredChecks::Concern(DescriptorId table) const {
   return std::ranges::any_of(checks_, [&](const ReferenceCheck& check) {
+    if (check.table != nullptr) return check.table->id == table;
     const ForeignKey& key = check.foreign_key();
     return (check.parent_left ? key.parent->id : key.child->id) == table;
   });

@@ -81,9 +81,11 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .spill = options.spill,
                 .cluster_settings = options.cluster_settings},
       rng_(options.rng) {
-  own_sessions_.Spawn(options.executor, WatchIndexBuilds(db, [this](IndexBuild build) {
-                        return ContinueIndexBuild(std::move(build));
-                      }));
+  activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
+  own_sessions_.Spawn(
+      options.executor,
+      WatchIndexBuilds(db, catalog, options.cluster_settings,
+                       [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
 }
 
 Task<void> SessionFactoryImpl::ContinueIndexBuild(IndexBuild build) {

@@ -32,6 +32,7 @@ enum : size_t {
 };
 
 std::string_view OperationOf(char event) {
+  if (event == 't') return "TRUNCATE";
   return event == 'i' ? "INSERT" : event == 'u' ? "UPDATE" : "DELETE";
 }
 

@@ -4,13 +4,19 @@
 
 #include <functional>
 
+#include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 #include "sql/schema/online_index.h"
 
 namespace steno::sql {
 
-// Never ends. `go_on` builds, one at a time; `db` outlives the task.
-Task<void> WatchIndexBuilds(kv::Db* db, std::function<Task<void>(IndexBuild)> go_on);
+// Returns whether all nodes read descriptors of version 7. Without settings there is no cluster.
+bool HasFormat6(const kv::ClusterSettings* settings);
+
+// Never ends. `go_on` builds, one at a time. Also schedules builds of the empty GIN indexes of
+// older releases. The pointers outlive the task; `settings` may be null.
+Task<void> WatchIndexBuilds(kv::Db* db, Catalog* catalog, const kv::ClusterSettings* settings,
+                            std::function<Task<void>(IndexBuild)> go_on);
 
 }  // namespace steno::sql

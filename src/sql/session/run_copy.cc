@@ -52,6 +52,11 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
   ASSIGN_OR_RETURN(const TablePtr table,
                    view->FindTable(copy.table->catalog, copy.table->schema, copy.table->name));
   *relation = table->id;
+  if (table->is_partitioned()) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        fmt::format("cannot copy from partitioned table \"{}\"", table->name))
+        .WithHint("Try the COPY (SELECT ...) TO variant.");
+  }
   ASSIGN_OR_RETURN(std::vector<int> ordinals, ColumnsOfCopy(*table, copy.columns));
   if (view->scope().user == kRootRoleId) return PlanTableScan(table, std::move(ordinals));
   // A query minds privileges and policies.

@@ -101,6 +101,15 @@ void SessionImpl::PrepareWriting(ExecContext* context) {
   context->is_deferred = [this](const ConstraintDescriptor& constraint) {
     return txn_.deferred().IsDeferred(constraint);
   };
+  context->note_partition_rows = [this](const TablePtr& table, char event, int64_t rows) {
+    using Change = Statistics::Change;
+    if (IsTemporary(table->id)) return;
+    services_->statistics->NoteChanges(table,
+                                       event == 'i'   ? Change::kInsert
+                                       : event == 'u' ? Change::kUpdate
+                                                      : Change::kDelete,
+                                       rows);
+  };
   context->defer_check = [this](ReferenceCheck&& check) {
     return txn_.deferred().Add(std::move(check));
   };

@@ -5,6 +5,7 @@
 
 #include "sql/schema/online_index.h"
 #include "sql/schema/schema_change.h"
+#include "sql/session/index_builds.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
@@ -127,6 +128,7 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
     return InsertSource(run, source, table);
   };
   context->alone = run->alone && !txn_.is_explicit();
+  context->has_format_6 = HasFormat6(services_->cluster_settings);
   context->last = run->simple || run->out->IsBeforeSync();
   context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
   context->changes = &txn_.changes();

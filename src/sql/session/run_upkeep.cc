@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <span>
 
+#include "sql/binder/partitions.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
 
@@ -51,6 +53,7 @@ Task<SqlResult<std::vector<TablePtr>>> SessionImpl::TablesOf(const ast::VacuumSt
     std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
       ASSIGN_OR_RETURN(found,
                        view->FindTable(table.name.catalog, table.name.schema, table.name.name));
+      ASSIGN_OR_RETURN(found, WithPartitions(found, view));
       return {};
     };
     SqlStatus bound = co_await BindLoop(std::move(bind), [] { return true; });
@@ -59,7 +62,12 @@ Task<SqlResult<std::vector<TablePtr>>> SessionImpl::TablesOf(const ast::VacuumSt
       if (found->FindColumn(column) != nullptr) continue;
       co_return errors::UndefinedColumnOfRelation(column, found->name);
     }
-    if (!found->is_virtual && !IsTemporary(found->id)) tables.push_back(std::move(found));
+    if (found->is_virtual || IsTemporary(found->id)) continue;
+    if (found->tree == nullptr) {
+      tables.push_back(std::move(found));
+      continue;
+    }
+    for (const PartitionTree::Leaf& leaf : found->tree->leaves()) tables.push_back(leaf.table);
   }
   co_return tables;
 }

@@ -112,6 +112,10 @@ SessionImpl::~SessionImpl() {
   services_->activities->Remove(options_.process_id);
 }
 
+int64_t SessionImpl::server_start_time() const {
+  return services_->activities->started_micros();
+}
+
 int64_t SessionImpl::clock_time() const {
   return services_->db->Now().wall_us() - kPostgresEpochUs;
 }

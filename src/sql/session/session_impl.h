@@ -206,6 +206,7 @@ class SessionImpl final : public Session, public FunctionHost {
   int64_t transaction_time() const override { return txn_.start_micros(); }
   int64_t statement_time() const override { return statement_micros_; }
   int64_t clock_time() const override;
+  int64_t server_start_time() const override;
   std::optional<std::string> setting(std::string_view name) const override;
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override;
   uint64_t Random64() override { return rng_.Next(); }

@@ -1,5 +1,6 @@
 #include "sql/types/cast.h"
 
+#include "sql/types/bit_string.h"
 #include "sql/types/cast_functions.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -149,6 +150,7 @@ SqlResult<Datum> ApplyTypmod(Type type, Datum value, CastContext context) {
         context == kExplicit ? StringCoercion::kExplicit : StringCoercion::kAssignment);
   }
   if (type.typmod < 0) return value;
+  if (IsBitString(type.id)) return FitBits(type, std::move(value), context == kExplicit);
   const int precision = TimePrecisionOf(type).value_or(kTimePrecisionMax);
   switch (type.id) {
     case TypeId::kNumeric: {

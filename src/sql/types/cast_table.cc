@@ -1,11 +1,14 @@
 // PostgreSQL's pg_cast for the types that Steno has, and the functions for numbers, strings, JSON.
+#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <map>
 #include <utility>
 
+#include "sql/types/bit_string.h"
 #include "sql/types/cast_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/network.h"
@@ -146,6 +149,20 @@ SqlResult<Datum> InetToCidr(const Datum& value, const CastArgs&) {
   return kernels::NetworkPart(value);
 }
 
+SqlResult<Datum> IntToBits(const Datum& value, const CastArgs& args) {
+  return BitsOfInteger(value.as_int(), std::max(args.to.typmod, 1));
+}
+SqlResult<Datum> BitsToInt(const Datum& value, const CastArgs& args) {
+  return IntegerOfBits(value.as_string(), args.to.id);
+}
+
+SqlResult<Datum> ArrayToHstore(const Datum& value, const CastArgs&) {
+  return HstoreOfArray(value);
+}
+SqlResult<Datum> HstoreToJson(const Datum& value, const CastArgs&) {
+  return Datum::String(HstoreAsJson(value));
+}
+
 SqlResult<Datum> JsonToJsonb(const Datum& value, const CastArgs&) {
   ASSIGN_OR_RETURN(const std::string text, NormalizeJsonb(value.as_string()));
   return Datum::String(text);
@@ -262,6 +279,15 @@ constexpr Cast kCasts[] = {
     {T::kJsonb, T::kFloat4, kExplicit, JsonbToScalar},
     {T::kJsonb, T::kFloat8, kExplicit, JsonbToScalar},
     {T::kJsonb, T::kNumeric, kExplicit, JsonbToScalar},
+    {kBitType, kVarbitType, kImplicit, nullptr},
+    {kVarbitType, kBitType, kImplicit, nullptr},
+    {T::kInt4, kBitType, kExplicit, IntToBits},
+    {T::kInt8, kBitType, kExplicit, IntToBits},
+    {kBitType, T::kInt4, kExplicit, BitsToInt},
+    {kBitType, T::kInt8, kExplicit, BitsToInt},
+    {T::kTextArray, kHstoreType, kExplicit, ArrayToHstore},
+    {kHstoreType, T::kJson, kExplicit, HstoreToJson},
+    {kHstoreType, T::kJsonb, kExplicit, HstoreToJson},
 };
 
 }  // namespace

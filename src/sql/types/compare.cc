@@ -3,10 +3,13 @@
 #include <cmath>
 
 #include "absl/hash/hash.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/hstore.h"
 #include "sql/types/json/json.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
@@ -129,7 +132,7 @@ bool HaveSameOrder(TypeId a, TypeId b) {
          both([](TypeId t) {
            return IsStringType(t) || t == kCitextType || t == TypeId::kUnknown;
          }) ||
-         both(IsRowType) || both(IsNetwork);
+         both(IsRowType) || both(IsNetwork) || both(IsBitString);
 }
 
 int CompareRecord(TypeId type, const Datum& a, const Datum& b) {
@@ -249,6 +252,7 @@ Family FamilyOf(TypeId type) {
   if (IsReg(type) || IsSearchName(type)) return Family::kInt;
   if (type == kTsVectorType || type == kTsQueryType) return Family::kSearch;
   if (IsEnum(type) || IsNetwork(type)) return Family::kString;
+  if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Family::kString;
   if (IsRange(type)) return Family::kRange;
   if (IsMultirange(type)) return Family::kMultirange;
   if (IsComposite(type)) return Family::kRecord;

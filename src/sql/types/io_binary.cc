@@ -5,10 +5,13 @@
 #include <cstring>
 #include <vector>
 
+#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
+#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_binary.h"
@@ -317,6 +320,9 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
   if (IsComposite(type.id)) return CompositeFromWire(type, bytes, settings);
   if (ElementOf(type.id) != TypeId::kInvalid) return ArrayIn(type, bytes, settings);
   if (IsNetwork(type.id)) return NetworkFromWire(bytes, type.id);
+  if (IsBitString(type.id)) return BitsFromWire(type, bytes);
+  if (type.id == kLsnType) return LsnFromWire(bytes);
+  if (type.id == kHstoreType) return HstoreFromWire(bytes);
   if (IsRange(type.id)) return RangeFromWire(bytes, type.id, settings);
   if (IsMultirange(type.id)) return MultirangeFromWire(bytes, type.id, settings);
   if (type.id == kTsVectorType) return TsVectorFromWire(bytes);
@@ -328,6 +334,14 @@ namespace {
 
 // Values that are kept as strings.
 void StringToWire(Type type, const Datum& value, const FormatSettings& settings, std::string* out) {
+  if (IsBitString(type.id)) {
+    BitsToWire(value.as_string(), out);
+    return;
+  }
+  if (type.id == kHstoreType) {
+    HstoreToWire(value, out);
+    return;
+  }
   if (IsNetwork(type.id)) {
     NetworkToWire(value, type.id, out);
     return;

@@ -1,10 +1,13 @@
 #include <charconv>
 
+#include "sql/types/bit_string.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
+#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
+#include "sql/types/lsn.h"
 #include "sql/types/missing_types.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
@@ -228,6 +231,12 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
   if (IsReg(type.id)) return RegIn(type.id, text, settings);
   if (IsDatetime(type.id)) return DatetimeIn(type, text, settings);
   if (IsNetwork(type.id)) return ParseNetwork(text, type.id);
+  if (IsBitString(type.id)) {
+    ASSIGN_OR_RETURN(Datum bits, ParseBits(text));
+    return FitBits(type, std::move(bits), /*is_explicit=*/false);
+  }
+  if (type.id == kLsnType) return ParseLsn(text);
+  if (type.id == kHstoreType) return ParseHstore(text);
   if (IsRange(type.id)) return ParseRange(text, type.id, settings);
   if (IsMultirange(type.id)) return ParseMultirange(text, type.id, settings);
   if (IsSearchName(type.id)) return SearchNameIn(type.id, text);
@@ -276,6 +285,8 @@ SqlStatus StringOut(TypeId type, const Datum& datum, const FormatSettings& setti
   if (type == TypeId::kBytea) return BytesOut(value, settings, out);
   if (type == TypeId::kChar) {
     AppendChar(value, out);
+  } else if (type == kLsnType) {
+    out->append(LsnText(datum));
   } else if (IsEnum(type)) {
     EnumOut(type, value, settings, out);
   } else {

@@ -17,7 +17,6 @@ constexpr struct MissingType {
   uint32_t oid;
   uint32_t array_oid;  // 0: none
 } kMissing[] = {
-    {"bit", 1560, 1561},
     {"box", 603, 1020},
     {"circle", 718, 719},
     {"gtsvector", 3642, 3644},
@@ -30,7 +29,6 @@ constexpr struct MissingType {
     {"pg_brin_bloom_summary", 4600, 0},
     {"pg_brin_minmax_multi_summary", 4601, 0},
     {"pg_dependencies", 3402, 0},
-    {"pg_lsn", 3220, 3221},
     {"pg_mcv_list", 5017, 0},
     {"pg_ndistinct", 3361, 0},
     {"pg_snapshot", 5038, 5039},
@@ -38,7 +36,6 @@ constexpr struct MissingType {
     {"polygon", 604, 1027},
     {"refcursor", 1790, 2201},
     {"txid_snapshot", 2970, 2949},
-    {"varbit", 1562, 1563},
     {"xid8", 5069, 271},
     {"xml", 142, 143},
 };

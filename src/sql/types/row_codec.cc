@@ -8,8 +8,12 @@
 #include "base/check.h"
 #include "base/encoding.h"
 #include "base/utf8.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/hstore.h"
+#include "sql/types/json/json_key.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_key.h"
@@ -42,6 +46,7 @@ enum class Form {
   kUuid,
   kInterval,
   kTimeTz,
+  kJsonb,
   kArray,
   kNone
 };
@@ -68,6 +73,8 @@ Form FormOf(TypeId type) {
       return Form::kInterval;
     case TypeId::kTimeTz:
       return Form::kTimeTz;
+    case TypeId::kJsonb:
+      return Form::kJsonb;
     case TypeId::kInt2:
     case TypeId::kInt4:
     case TypeId::kInt8:
@@ -88,6 +95,7 @@ Form FormOf(TypeId type) {
   if (type == kCitextType) return Form::kCitext;
   if (IsReg(type) || IsSearchName(type)) return Form::kInt;
   if (IsEnum(type) || IsNetwork(type) || IsRange(type) || IsMultirange(type)) return Form::kBytes;
+  if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Form::kBytes;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FormOf(element) != Form::kNone) return Form::kArray;
   return Form::kNone;
@@ -184,6 +192,11 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
       EncodeInt64(value.timetz_micros() + value.timetz_zone_west_s() * kMicrosPerSecond, out);
       EncodeInt64(value.timetz_zone_west_s(), out);
       return;
+    case Form::kJsonb: {
+      const SqlResult<JsonValue> document = ParseJson(value.as_string());
+      CHECK(document.has_value());
+      return EncodeJsonKey(*document, out);
+    }
     case Form::kArray:
       EncodeArray(type, value.as_array(), out);
       return;
@@ -297,6 +310,13 @@ bool DecodeCollated(Type type, std::string_view* in, Datum* value) {
   return true;
 }
 
+bool DecodeJsonb(std::string_view* in, Datum* value) {
+  std::string text;
+  if (!DecodeJsonKey(in, &text)) return false;
+  *value = Datum::String(text);
+  return true;
+}
+
 bool DecodePayload(Type type, std::string_view* in, Datum* value) {
   type.id = KeyTypeOf(type.id);
   switch (FormOf(type.id)) {
@@ -357,6 +377,8 @@ bool DecodePayload(Type type, std::string_view* in, Datum* value) {
       return DecodeInterval(in, value);
     case Form::kTimeTz:
       return DecodeTimeTz(in, value);
+    case Form::kJsonb:
+      return DecodeJsonb(in, value);
     case Form::kArray:
       return DecodeArray(type, in, value);
     case Form::kNone:
@@ -437,6 +459,7 @@ bool KeyMayLose(Type type) {
     case Form::kInterval:
     case Form::kArray:
     case Form::kCitext:
+    case Form::kJsonb:
       return true;
     case Form::kCollated:
       return !IsDeterministic(CollationOf(type.id)) || Uncollated(type.id) == TypeId::kBpchar;
@@ -458,6 +481,8 @@ bool KeyLosesDatum(Type type, const Datum& value) {
   switch (FormOf(type.id)) {
     case Form::kCitext:
       return FoldCase(value.as_string()) != value.as_string();
+    case Form::kJsonb:
+      return value.as_string().find('.') != std::string_view::npos;
     case Form::kCollated:
       if (!IsDeterministic(CollationOf(type.id))) return true;
       return Uncollated(type.id) == TypeId::kBpchar && LosesBlanks(type, value.as_string());

@@ -43,7 +43,7 @@
 
 namespace steno::sql {
 
-// Whether values of `type` can be key columns: comparable types except jsonb and records.
+// Whether values of `type` can be key columns: comparable types except records.
 bool IsKeyType(TypeId type);
 // Whether all of their payloads are integers of 8 bytes.
 bool HasIntegerKey(TypeId type);

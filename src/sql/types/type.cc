@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/multirange.h"
 #include "sql/types/own_types.h"
 #include "sql/types/text/collation.h"
@@ -106,6 +107,8 @@ std::string FormatType(Type type) {
   if (info == nullptr) return "???";
   if (IsTrueArray(type.id)) return FormatType(Type{ElementOf(type.id), type.typmod}) + "[]";
   if (IsOwnType(type.id)) return TypeMarker(type.id);
+  if (IsBitString(type.id) && type.typmod >= 0)
+    return StrCat(info->sql_name, "(", type.typmod, ")");
   switch (type.id) {
     case TypeId::kVarchar:
     case TypeId::kBpchar:

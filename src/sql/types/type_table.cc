@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <iterator>
 
+#include "sql/types/bit_string.h"
+#include "sql/types/hstore.h"
+#include "sql/types/lsn.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
@@ -80,6 +83,10 @@ constexpr TypeInfo kTypes[] = {
     {T::kCstringArray, "_cstring", "cstring[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kCstring, T::kInvalid},
     {T::kTimeTz, "timetz", "time with time zone", 12, false, 'd', 'p', 'b', C::kDateTime, false, T::kInvalid, T::kTimeTzArray},
     {T::kTimeTzArray, "_timetz", "time with time zone[]", -1, false, 'd', 'x', 'b', C::kArray, false, T::kTimeTz, T::kInvalid},
+    {kBitType, "bit", "bit", -1, false, 'i', 'x', 'b', kBitCategory, false, T::kInvalid, kBitArrayType},
+    {kBitArrayType, "_bit", "bit[]", -1, false, 'i', 'x', 'b', C::kArray, false, kBitType, T::kInvalid},
+    {kVarbitType, "varbit", "bit varying", -1, false, 'i', 'x', 'b', kBitCategory, true, T::kInvalid, kVarbitArrayType},
+    {kVarbitArrayType, "_varbit", "bit varying[]", -1, false, 'i', 'x', 'b', C::kArray, false, kVarbitType, T::kInvalid},
     {T::kNumeric, "numeric", "numeric", -1, false, 'i', 'm', 'b', C::kNumeric, false, T::kInvalid, T::kNumericArray},
     {T::kRegProcedure, "regprocedure", "regprocedure", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kRegProcedureArray},
     {T::kRegOper, "regoper", "regoper", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kRegOperArray},
@@ -103,6 +110,8 @@ constexpr TypeInfo kTypes[] = {
     {T::kAnyNonArray, "anynonarray", "anynonarray", 4, true, 'i', 'p', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {T::kUuid, "uuid", "uuid", 16, false, 'c', 'p', 'b', C::kUser, false, T::kInvalid, T::kUuidArray},
     {T::kUuidArray, "_uuid", "uuid[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kUuid, T::kInvalid},
+    {kLsnType, "pg_lsn", "pg_lsn", 8, true, 'd', 'p', 'b', C::kUser, false, T::kInvalid, kLsnArrayType},
+    {kLsnArrayType, "_pg_lsn", "pg_lsn[]", -1, false, 'd', 'x', 'b', C::kArray, false, kLsnType, T::kInvalid},
     {T::kAnyEnum, "anyenum", "anyenum", 4, true, 'i', 'p', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {kTsVectorType, "tsvector", "tsvector", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kTsVectorArrayType},
     {kTsQueryType, "tsquery", "tsquery", -1, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, kTsQueryArrayType},
@@ -154,6 +163,8 @@ constexpr TypeInfo kTypes[] = {
     {T{6157}, "_int8multirange", "int8multirange[]", -1, false, 'd', 'x', 'b', C::kArray, false, kInt8Multirange, T::kInvalid},
     {kCitextType, "citext", "citext", -1, false, 'i', 'x', 'b', C::kString, false, T::kInvalid, kCitextArrayType},
     {kCitextArrayType, "_citext", "citext[]", -1, false, 'i', 'x', 'b', C::kArray, false, kCitextType, T::kInvalid},
+    {kHstoreType, "hstore", "hstore", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kHstoreArrayType},
+    {kHstoreArrayType, "_hstore", "hstore[]", -1, false, 'i', 'x', 'b', C::kArray, false, kHstoreType, T::kInvalid},
     // clang-format on
 };
 

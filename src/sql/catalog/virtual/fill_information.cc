@@ -158,7 +158,9 @@ void FillTableConstraints(const VirtualContext& context, RowMaker& row) {
           .Text("is_deferrable", c.deferrable ? "YES" : "NO")
           .Text("initially_deferred", c.initially_deferred ? "YES" : "NO")
           .Text("enforced", "YES");
-      if (c.kind == ConstraintDescriptor::Kind::kUnique) row.Text("nulls_distinct", "YES");
+      if (c.kind == ConstraintDescriptor::Kind::kUnique) {
+        row.Text("nulls_distinct", table.FindIndex(c.index_id)->nulls_not_distinct ? "NO" : "YES");
+      }
       row.Emit();
     }
     ForEachNotNull(table, [&](const std::string& name, const std::string&) {

@@ -2,9 +2,12 @@
 #include <algorithm>
 
 #include "sql/catalog/index_method.h"
+#include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
+#include "sql/types/datetime/datetime.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -21,10 +24,20 @@ uint32_t LastColumnNumber(const TableDescriptor& table) {
   return last;
 }
 
-Datum OidVector(const std::vector<int64_t>& oids) {
-  std::vector<Datum> elements;
-  for (const int64_t oid : oids) elements.push_back(Datum::Int(oid));
-  return Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(elements), 0));
+// pg_class.relpartbound of all partitions.
+std::map<DescriptorId, std::string> BoundTexts(const VirtualContext& context) {
+  FormatSettings settings;
+  settings.own_types = context.catalog;
+  if (const auto zone = FindTimeZone(context.session.setting("timezone").value_or("UTC"))) {
+    settings.time_zone = *zone;
+  }
+  std::map<DescriptorId, std::string> texts;
+  ForEachTable(context, [&](const TableDescriptor& table) {
+    for (const Partition& partition : table.partitioning.partitions) {
+      texts[partition.id] = BoundText(table, partition, settings);
+    }
+  });
+  return texts;
 }
 
 bool HasCheck(const ConstraintDescriptor& c) {
@@ -66,7 +79,9 @@ void FillIndexClasses(const TableDescriptor& table, RowMaker& row) {
         .Int("relam", MethodOf(index).oid)
         .Int("relfilenode", index.oid)
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
-        .Char("relkind", 'i')
+        .Char("relkind", table.is_partitioned() ? 'I' : 'i')
+        .Bool("relispartition", index.inherited_from != 0)
+        .Bool("relhassubclass", !table.partitioning.partitions.empty())
         .Int("relnatts", static_cast<int64_t>(index.columns.size() + index.included.size()))
         .Bool("relispopulated", true)
         .Char("relreplident", 'n')
@@ -90,23 +105,30 @@ void FillTypeClass(const TypeDescriptor& type, RowMaker& row) {
       .Emit();
 }
 
-void FillClass(const VirtualContext& context, RowMaker& row) {
+void FillTableClasses(const VirtualContext& context, RowMaker& row) {
+  const std::map<DescriptorId, std::string> bounds = BoundTexts(context);
   ForEachTable(context, [&](const TableDescriptor& table) {
+    if (table.partition_of != 0) row.Text("relpartbound", bounds.at(table.id));
     const auto shown = std::count_if(table.indexes.begin(), table.indexes.end(),
                                      [&](const auto& i) { return IsShown(table, i); });
     row.Int("oid", table.id)
         .Text("relname", table.name)
         .Int("relnamespace", table.schema_id)
         .Int("relowner", table.owner)
-        .Int("relam", kHeapAm)
-        .Int("relfilenode", table.id)
+        .Int("reltype", table.is_virtual ? 0 : RowTypeOid(table.id))
+        .Int("relam", table.is_partitioned() ? 0 : kHeapAm)
+        .Int("relfilenode", table.is_partitioned() ? 0 : table.id)
+        .Bool("relispartition", table.partition_of != 0)
+        .Bool("relhassubclass", !table.partitioning.partitions.empty())
         .Set("reltuples", Datum::Double(-1))
         .Set("relacl", AclDatum(context.snapshot, context.snapshot.AccessOf(table.id).acl))
         .Bool("relrowsecurity", context.snapshot.AccessOf(table.id).row_security)
         .Bool("relforcerowsecurity", context.snapshot.AccessOf(table.id).forced_row_security)
         .Bool("relhasindex", shown > 0)
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
-        .Char("relkind", table.is_materialized_view() ? 'm' : 'r')
+        .Char("relkind", table.is_materialized_view() ? 'm'
+                         : table.is_partitioned()     ? 'p'
+                                                      : 'r')
         .Int("relnatts", LastColumnNumber(table))
         .Int("relchecks",
              std::count_if(table.constraints.begin(), table.constraints.end(), HasCheck))
@@ -121,12 +143,17 @@ void FillClass(const VirtualContext& context, RowMaker& row) {
         .Emit();
     FillIndexClasses(table, row);
   });
+}
+
+void FillClass(const VirtualContext& context, RowMaker& row) {
+  FillTableClasses(context, row);
   ForEachType(context, [&](const TypeDescriptor& type) { FillTypeClass(type, row); });
   ForEachView(context, [&](const ViewDescriptor& view) {
     row.Int("oid", view.id)
         .Text("relname", view.name)
         .Int("relnamespace", view.schema_id)
         .Int("relowner", view.owner)
+        .Int("reltype", RowTypeOid(view.id))
         .Set("relacl", AclDatum(context.snapshot, context.snapshot.AccessOf(view.id).acl))
         .Char("relpersistence", IsTemporary(view.id) ? 't' : 'p')
         .Char("relkind", 'v')
@@ -197,7 +224,7 @@ void FillNamespace(const VirtualContext& context, RowMaker& row) {
 
 void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId relation,
                    int64_t number, const ColumnDescriptor& column, bool in_index,
-                   Datum acl = Datum::Null()) {
+                   Datum acl = Datum::Null(), bool inherited = false) {
   const TypeInfo* info = FindType(column.type.id);
   const bool identity = column.identity != 0 && !in_index;
   row.Int("attrelid", relation)
@@ -217,7 +244,8 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Bool("atthasdef", !column.default_expr.empty() && !in_index)
       .Text("attgenerated", column.computed && !in_index ? "s" : "")
       .Set("attidentity", Datum::String(std::string_view(&column.identity, identity ? 1 : 0)))
-      .Bool("attislocal", true)
+      .Bool("attislocal", !inherited)
+      .Int("attinhcount", inherited ? 1 : 0)
       .Set("attacl", std::move(acl))
       .Int("attcollation", CollationOidOf(snapshot, column.type.id, column.collation))
       .Emit();
@@ -251,7 +279,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       for (; next < column.id; ++next) EmitDroppedAttribute(row, table.id, next);
       next = column.id + 1;
       EmitAttribute(context.snapshot, row, table.id, column.id, column, false,
-                    acl_of(table.id, column.id));
+                    acl_of(table.id, column.id), table.partition_of != 0);
     }
     for (const IndexDescriptor& index : table.indexes) {
       if (!IsShown(table, index)) continue;
@@ -343,19 +371,19 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
       if (!expressions.empty()) row.Text("indexprs", expressions);
       // Nobody wrote the one of an index that cannot have a row.
       if (!predicate.empty() && predicate != "false") row.Text("indpred", predicate);
+      const auto key =
+          std::ranges::find(table.constraints, index.id, &ConstraintDescriptor::index_id);
+      const bool constrained = key != table.constraints.end();
       row.Int("indexrelid", index.oid)
           .Int("indrelid", table.id)
           .Int("indnatts", static_cast<int64_t>(keys.size()))
           .Int("indnkeyatts", width)
-          .Bool("indisunique", index.unique)
-          .Bool("indisprimary", index.primary)
+          .Bool("indisunique", IsShownUnique(table, index))
+          .Bool("indnullsnotdistinct", index.nulls_not_distinct)
+          .Bool("indisprimary", constrained && key->kind == ConstraintDescriptor::Kind::kPrimaryKey)
           .Bool("indisexclusion",
-                std::ranges::any_of(table.constraints,
-                                    [&](const ConstraintDescriptor& c) {
-                                      return c.kind == ConstraintDescriptor::Kind::kExclusion &&
-                                             c.index_id == index.id;
-                                    }))
-          .Bool("indimmediate", true)
+                constrained && key->kind == ConstraintDescriptor::Kind::kExclusion)
+          .Bool("indimmediate", !constrained || !key->deferrable)
           .Bool("indisvalid", index.state == ElementState::kPublic)
           .Bool("indisready", true)
           .Bool("indislive", true)
@@ -423,8 +451,12 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
           .Bool("convalidated", c.validated)
           .Int("conrelid", table.id)
           .Int("conindid", index == nullptr ? 0 : index->oid)
-          .Bool("conislocal", true)
-          .Bool("connoinherit", !HasCheck(c))
+          .Bool("conislocal", c.inherited_from == 0)
+          .Int("coninhcount", c.inherited_from == 0 ? 0 : 1)
+          .Int("conparentid", HasCheck(c) ? 0 : c.inherited_from)
+          .Bool("connoinherit", !HasCheck(c) && c.inherited_from == 0)
+          .Bool("condeferrable", c.deferrable)
+          .Bool("condeferred", c.initially_deferred)
           .Set("conkey", Int2Array(c.column_ids));
       if (foreign) {
         row.Int("confrelid", c.referenced_table)
@@ -432,8 +464,6 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
             .Char("confupdtype", c.on_update)
             .Char("confdeltype", c.on_delete)
             .Char("confmatchtype", c.match_full ? 'f' : 's')
-            .Bool("condeferrable", c.deferrable)
-            .Bool("condeferred", c.initially_deferred)
             .Set("confdelsetcols", Int2Array(c.on_delete_columns));
       } else {
         row.Char("confupdtype", ' ').Char("confdeltype", ' ').Char("confmatchtype", ' ');

@@ -95,11 +95,13 @@ void FillTrigger(const VirtualContext& context, RowMaker& row) {
   ForEachTrigger(context, [&](const Relation& relation, const TriggerDescriptor& trigger) {
     const int64_t type = (trigger.each_row ? 1 : 0) | (trigger.timing == 'b' ? 2 : 0) |
                          (trigger.inserts ? 4 : 0) | (trigger.deletes ? 8 : 0) |
-                         (trigger.updates ? 16 : 0) | (trigger.timing == 'i' ? 64 : 0);
+                         (trigger.updates ? 16 : 0) | (trigger.truncates ? 32 : 0) |
+                         (trigger.timing == 'i' ? 64 : 0);
     std::string arguments;
     for (const std::string& argument : trigger.arguments) arguments += argument + '\0';
     row.Int("oid", trigger.oid)
         .Int("tgrelid", IdOf(relation))
+        .Int("tgparentid", trigger.inherited_from)
         .Text("tgname", trigger.name)
         .Int("tgfoid", trigger.function_oid)
         .Int("tgtype", type)

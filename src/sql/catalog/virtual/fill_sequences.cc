@@ -5,6 +5,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/virtual/virtual_fill.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {
@@ -188,11 +189,12 @@ void EmitKeys(const VirtualContext& context, const TableDescriptor& table, RowMa
 }
 
 void FillDepend(const VirtualContext& context, RowMaker& row) {
-  const Extension& citext = *FindExtension("citext");
-  if (context.snapshot.comments.contains(MarkOf(citext, context.database_id))) {
+  for (const TypeId element : kExtensionTypes) {
+    const Extension& owner = *FindExtension(ExtensionOfType(element));
+    if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) continue;
     // Dumps leave out what comes with an extension.
-    for (const TypeId type : {kCitextType, kCitextArrayType}) {
-      EmitDependency({kTypeClass, static_cast<DescriptorId>(type)}, {kExtensionClass, citext.oid},
+    for (const TypeId type : {element, ArrayOf(element)}) {
+      EmitDependency({kTypeClass, static_cast<DescriptorId>(type)}, {kExtensionClass, owner.oid},
                      'e', row);
     }
   }

@@ -145,11 +145,24 @@ bool IsShown(const TableDescriptor& table, const IndexDescriptor& index) {
   return index.state != ElementState::kDeleteOnly && table.IsNamed(index);
 }
 
+bool IsShownUnique(const TableDescriptor& table, const IndexDescriptor& index) {
+  return index.unique || std::ranges::any_of(table.constraints, [&](const auto& constraint) {
+           return constraint.index_id == index.id && constraint.is_deferrable_key();
+         });
+}
+
 Datum Int2Vector(const std::vector<int64_t>& values) {
   std::vector<Datum> elements;
   elements.reserve(values.size());
   for (int64_t v : values) elements.push_back(Datum::Int(v));
   return Datum::FromArray(ArrayValue::Of(TypeId::kInt2, std::move(elements), 0));
+}
+
+Datum OidVector(const std::vector<int64_t>& oids) {
+  std::vector<Datum> elements;
+  elements.reserve(oids.size());
+  for (const int64_t oid : oids) elements.push_back(Datum::Int(oid));
+  return Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(elements), 0));
 }
 
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
@@ -167,14 +180,17 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   // Pretty printing leaves out the schema of what the search path finds.
   std::string relation = QuoteIdentifier(table.name);
   if (!pretty) relation = QuoteIdentifier(SchemaName(snapshot, table.schema_id)) + "." + relation;
+  if (table.is_partitioned()) relation.insert(0, "ONLY ");
   std::string predicate = PredicateOf(table, index);
   // Nobody wrote the one of an index that cannot have a row.
   if (predicate == "false") predicate.clear();
   if (pretty) predicate = PrettyText(predicate);
   if (!predicate.empty()) predicate = " WHERE " + predicate;
-  return fmt::format("CREATE {}INDEX {} ON {} USING {} ({}){}{}", index.unique ? "UNIQUE " : "",
-                     QuoteIdentifier(index.name), relation, MethodOf(index).name, columns,
-                     IncludeText(table, &index), predicate);
+  if (index.nulls_not_distinct) predicate.insert(0, " NULLS NOT DISTINCT");
+  return fmt::format("CREATE {}INDEX {} ON {} USING {} ({}){}{}",
+                     IsShownUnique(table, index) ? "UNIQUE " : "", QuoteIdentifier(index.name),
+                     relation, MethodOf(index).name, columns, IncludeText(table, &index),
+                     predicate);
 }
 
 namespace {
@@ -203,18 +219,21 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
                                    const ConstraintDescriptor& constraint, bool pretty,
                                    const RegNames& names) {
   const std::string columns = ColumnList(table, constraint.column_ids);
+  const std::string timing = std::string(constraint.deferrable ? " DEFERRABLE" : "") +
+                             (constraint.initially_deferred ? " INITIALLY DEFERRED" : "");
+  const IndexDescriptor* const index = table.FindIndex(constraint.index_id);
   switch (constraint.kind) {
     case ConstraintDescriptor::Kind::kPrimaryKey:
-      return "PRIMARY KEY (" + columns + ")" +
-             IncludeText(table, table.FindIndex(constraint.index_id));
+      return "PRIMARY KEY (" + columns + ")" + IncludeText(table, index) + timing;
     case ConstraintDescriptor::Kind::kUnique:
-      return "UNIQUE (" + columns + ")" + IncludeText(table, table.FindIndex(constraint.index_id));
+      return (index->nulls_not_distinct ? "UNIQUE NULLS NOT DISTINCT (" : "UNIQUE (") + columns +
+             ")" + IncludeText(table, index) + timing;
     case ConstraintDescriptor::Kind::kCheck:
       return "CHECK (" +
              OnLines(pretty ? PrettyText(constraint.check_expr) : constraint.check_expr) + ")" +
              (constraint.validated ? "" : " NOT VALID");
     case ConstraintDescriptor::Kind::kExclusion:
-      return ExclusionText(table, constraint, pretty);
+      return ExclusionText(table, constraint, pretty) + timing;
     case ConstraintDescriptor::Kind::kForeignKey:
       break;
   }
@@ -234,9 +253,7 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
       text += " (" + ColumnList(table, constraint.on_delete_columns) + ")";
     }
   }
-  if (constraint.deferrable) text += " DEFERRABLE";
-  if (constraint.initially_deferred) text += " INITIALLY DEFERRED";
-  return text + (constraint.validated ? "" : " NOT VALID");
+  return text + timing + (constraint.validated ? "" : " NOT VALID");
 }
 
 }  // namespace steno::sql

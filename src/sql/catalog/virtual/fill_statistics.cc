@@ -128,9 +128,31 @@ void FillStatements(const VirtualContext& context, RowMaker& row) {
   }
 }
 
+// Monitoring tools expect one row in each. There is no background writer or WAL archive to count.
+void FillBackgroundWriter(const VirtualContext& context, RowMaker& row) {
+  for (const char* const none :
+       {"checkpoints_timed", "checkpoints_req", "buffers_checkpoint", "buffers_clean",
+        "maxwritten_clean", "buffers_backend", "buffers_backend_fsync", "buffers_alloc"}) {
+    row.Int(none, 0);
+  }
+  row.Set("checkpoint_write_time", Datum::Double(0))
+      .Set("checkpoint_sync_time", Datum::Double(0))
+      .Int("stats_reset", context.session.server_start_time())
+      .Emit();
+}
+
+void FillArchiver(const VirtualContext& context, RowMaker& row) {
+  row.Int("archived_count", 0)
+      .Int("failed_count", 0)
+      .Int("stats_reset", context.session.server_start_time())
+      .Emit();
+}
+
 constexpr NamedFiller kStatisticsFillers[] = {
     {"pg_catalog", "pg_stat_database", FillDatabaseStats},
     {"pg_catalog", "pg_stat_ssl", FillEncryption},
+    {"pg_catalog", "pg_stat_bgwriter", FillBackgroundWriter},
+    {"pg_catalog", "pg_stat_archiver", FillArchiver},
     {"pg_catalog", "pg_stat_all_tables", FillTableStats},
     {"pg_catalog", "pg_stat_user_tables", FillTableStats},
     {"pg_catalog", "pg_stat_all_indexes", FillIndexStats},

@@ -7,12 +7,14 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/system_objects.h"
+#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/search/dictionary.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/multirange.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
@@ -36,6 +38,8 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
   SetFunctions(type.is_domain() ? FunctionsOfDomain(type.base.id) : FunctionsOfType(type.type_id()),
                row);
   const TypeInfo& info = GetType(type.is_domain() ? type.base.id : type.type_id());
+  const DescriptorId relation = RelationOfRowType(type.id);
+  const DescriptorId fields_of = relation != 0 ? relation : type.id;
   row.Int("oid", static_cast<int64_t>(type.type_id()))
       .Text("typname", type.name)
       .Int("typnamespace", type.schema_id)
@@ -46,7 +50,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Char("typtype", type.is_domain() ? 'd'
                        : type.composite ? 'c'
                                         : 'e')
-      .Int("typrelid", type.composite ? type.id : 0)
+      .Int("typrelid", type.composite ? fields_of : 0)
       .Char("typcategory", static_cast<char>(info.category))
       .Bool("typisdefined", true)
       .Char("typdelim", ',')
@@ -111,24 +115,38 @@ DescriptorId SchemaOfExtensions(const VirtualContext& context) {
   return kPgCatalogId;
 }
 
-// What is about citext is listed where that extension has been created.
-bool ShowsCitext(const VirtualContext& context) {
-  return IsCreated(context, *FindExtension("citext"));
+// What involves the type of an extension is listed only where that has been created.
+bool IsHiddenType(const VirtualContext& context, TypeId type) {
+  return IsExtensionType(type) && !IsCreated(context, *FindExtension(ExtensionOfType(type)));
 }
 
-bool IsAboutCitext(const std::vector<TypeId>& types) {
-  return std::ranges::any_of(types, IsCitext);
+bool HasHiddenType(const VirtualContext& context, const std::vector<TypeId>& types) {
+  return std::ranges::any_of(types, [&](TypeId type) { return IsHiddenType(context, type); });
+}
+
+template <typename Descriptor>
+void EmitRowType(const VirtualContext& context, const Descriptor& relation, RowMaker& row) {
+  TypeDescriptor type;
+  type.composite = true;
+  type.id = static_cast<DescriptorId>(EnumOf(TypeId{RowTypeOid(relation.id)}));
+  type.name = relation.name;
+  type.schema_id = relation.schema_id;
+  type.owner = relation.owner;
+  EmitOwnType(context, type, row);
 }
 
 void FillType(const VirtualContext& context, RowMaker& row) {
-  const bool citext = ShowsCitext(context);
   ForEachType(context, [&](const TypeDescriptor& type) { EmitOwnType(context, type, row); });
+  ForEachTable(context, [&](const TableDescriptor& table) {
+    if (!table.is_virtual) EmitRowType(context, table, row);
+  });
+  ForEachView(context, [&](const ViewDescriptor& view) { EmitRowType(context, view, row); });
   for (const TypeInfo& type : AllTypes()) {
-    if (IsCitext(type.id) && !citext) continue;
+    if (IsHiddenType(context, type.id)) continue;
     SetFunctions(FunctionsOfType(type.id), row);
     row.Int("oid", static_cast<int64_t>(type.id))
         .Text("typname", type.name)
-        .Int("typnamespace", IsCitext(type.id) ? SchemaOfExtensions(context) : kPgCatalogId)
+        .Int("typnamespace", IsExtensionType(type.id) ? SchemaOfExtensions(context) : kPgCatalogId)
         .Int("typowner", kRootRoleId)
         .Int("typlen", type.length)
         .Bool("typbyval", type.by_value)
@@ -170,14 +188,13 @@ void EmitProc(RowMaker& row, uint32_t oid, std::string_view name, const std::vec
 
 void FillProc(const VirtualContext& context, RowMaker& row) {
   FillOwnRoutines(context, row);
-  const bool citext = ShowsCitext(context);
   for (const FunctionDef* f : AllFunctions()) {
-    if (!citext && IsAboutCitext(f->params)) continue;
+    if (HasHiddenType(context, f->params) || IsHiddenType(context, f->result)) continue;
     EmitProc(row, f->oid, f->name, f->params, f->result, 'f', f->set_kernel != nullptr,
              f->volatility);
   }
   for (const AggregateDef* a : AllAggregates()) {
-    if (!citext && IsAboutCitext(a->params)) continue;
+    if (HasHiddenType(context, a->params)) continue;
     EmitProc(row, a->oid, a->name, a->params, a->result, 'a', false, Volatility::kImmutable);
   }
   for (const SystemFunction& f : SystemFunctions()) {
@@ -204,12 +221,11 @@ uint32_t OidOfOther(std::string_view name, TypeId left, TypeId right) {
 }
 
 void FillOperator(const VirtualContext& context, RowMaker& row) {
-  const bool citext = ShowsCitext(context);
   std::set<uint32_t> shown;  // an operator on any range is defined for each kind of them
   for (const FunctionDef* def : AllOperators()) {
-    const bool of_extension = IsAboutCitext(def->params);
+    const bool of_extension = std::ranges::any_of(def->params, IsExtensionType);
     const SystemOperator as = ShownOperator(*def);
-    if ((of_extension && !citext) || !shown.insert(as.oid).second) continue;
+    if (HasHiddenType(context, def->params) || !shown.insert(as.oid).second) continue;
     row.Int("oid", as.oid)
         .Text("oprname", def->name)
         .Int("oprnamespace", of_extension ? SchemaOfExtensions(context) : kPgCatalogId)
@@ -249,10 +265,9 @@ void FillLanguage(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillCast(const VirtualContext& context, RowMaker& row) {
-  const bool citext = ShowsCitext(context);
   int64_t oid = 10035;  // that of the first one in PostgreSQL
   for (const SystemCast& cast : SystemCasts()) {
-    if (!citext && IsAboutCitext({cast.source, cast.target})) continue;
+    if (HasHiddenType(context, {cast.source, cast.target})) continue;
     row.Int("oid", oid++)
         .Int("castsource", static_cast<int64_t>(cast.source))
         .Int("casttarget", static_cast<int64_t>(cast.target))

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sql/types/bit_string.h"
+#include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
 
@@ -76,9 +78,10 @@ void SetTypeFacts(const VirtualContext& context, Type type, DescriptorId domain,
     return;
   }
   // An extension has made it, as users do.
-  const bool own = type.id == kCitextType;
+  const bool own = IsExtensionType(type.id);
   row.Text("data_type", array ? "ARRAY" : own ? "USER-DEFINED" : FormatType(type.id));
   row.Text("udt_name", info == nullptr ? "" : info->name);
+  if (IsBitString(type.id) && type.typmod >= 0) row.Int("character_maximum_length", type.typmod);
   const bool character = type.id == TypeId::kVarchar || type.id == TypeId::kBpchar;
   if (character) {
     const std::optional<int> length = LengthOf(type);

@@ -53,6 +53,7 @@ struct NamedFiller {
 std::span<const NamedFiller> RelationFillers();     // pg_class, pg_attribute, pg_index, ...
 std::span<const NamedFiller> SequenceFillers();     // pg_sequence, pg_depend, pg_description, ...
 std::span<const NamedFiller> ViewFillers();         // pg_views, pg_matviews, ...
+std::span<const NamedFiller> PartitionFillers();    // pg_partitioned_table, pg_inherits
 std::span<const NamedFiller> TypeFillers();         // pg_type, pg_proc, pg_enum, ...
 std::span<const NamedFiller> CollationFillers();    // pg_collation, collations
 std::span<const NamedFiller> RoutineFillers();      // pg_trigger, triggers, routines, ...
@@ -133,7 +134,10 @@ const IndexDescriptor* ReferencedIndexOf(const CatalogSnapshot& snapshot,
 std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index);
 // The hidden key's index is nobody's business, nor are those made for foreign keys.
 bool IsShown(const TableDescriptor& table, const IndexDescriptor& index);
+// Also true of the index of a deferrable key.
+bool IsShownUnique(const TableDescriptor& table, const IndexDescriptor& index);
 Datum Int2Vector(const std::vector<int64_t>& values);
+Datum OidVector(const std::vector<int64_t>& oids);
 
 // CREATE UNIQUE INDEX .. / PRIMARY KEY (..): the texts of pg_get_indexdef and pg_get_constraintdef.
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,

@@ -55,7 +55,7 @@ class VirtualTables {
     for (const auto& list :
          {RelationFillers(), SequenceFillers(), ViewFillers(), TypeFillers(), CollationFillers(),
           ServerFillers(), StatisticsFillers(), RoutineFillers(), AccessFillers(),
-          InformationFillers(), DeclarationFillers()}) {
+          InformationFillers(), DeclarationFillers(), PartitionFillers()}) {
       for (const NamedFiller& f : list) {
         if (f.schema == schema && f.table == columns.table) entry->filler = f.fill;
       }

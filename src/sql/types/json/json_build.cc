@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "sql/types/cast.h"
 #include "sql/types/errors.h"
+#include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/record_in.h"
@@ -156,7 +157,8 @@ SqlStatus AppendAsJson(Type type, const Datum& value, const FormatSettings& sett
   RETURN_IF_ERROR(AppendText(type, value, settings, &text));
   const bool number = IsInteger(type.id) || type.id == TypeId::kNumeric ||
                       type.id == TypeId::kFloat4 || type.id == TypeId::kFloat8;
-  const bool json = type.id == TypeId::kJson || type.id == TypeId::kJsonb;
+  if (type.id == kHstoreType) text = HstoreAsJson(value);
+  const bool json = type.id == TypeId::kJson || type.id == TypeId::kJsonb || type.id == kHstoreType;
   if (json || (number && IsNumberText(text))) {
     *out += text;
     return {};

@@ -68,6 +68,7 @@ SqlResult<const SearchConfig*> SearchConfigOf(std::string_view name) {
 
 std::optional<std::string> SearchNameOf(TypeId type, uint32_t oid) {
   const bool dictionary = type == kRegDictionaryType;
+  if (dictionary && oid == kUnaccentDictionary) return "public.unaccent";
   const SearchConfig* const config = FindConfig(
       [&](const SearchConfig& one) { return (dictionary ? one.dictionary : one.oid) == oid; });
   if (config == nullptr) return std::nullopt;
@@ -79,6 +80,7 @@ SqlResult<uint32_t> SearchOidOf(TypeId type, std::string_view name) {
     ASSIGN_OR_RETURN(const SearchConfig* const config, SearchConfigOf(name));
     return config->oid;
   }
+  if (name == "unaccent" || name == "public.unaccent") return kUnaccentDictionary;
   const std::optional<std::string> bare = BareName(name);
   const SearchConfig* const config = FindConfig(
       [&](const SearchConfig& one) { return bare.has_value() && one.dictionary_name() == *bare; });

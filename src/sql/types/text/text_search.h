@@ -29,6 +29,9 @@ inline constexpr TypeId kRegConfigArrayType{3735};
 inline constexpr TypeId kRegDictionaryType{3769};
 inline constexpr TypeId kRegDictionaryArrayType{3770};
 
+// The dictionary of the extension unaccent; only unaccent() takes it.
+inline constexpr uint32_t kUnaccentDictionary = 13920;
+
 // Whether values are numbers that print as names, which are the same in every database.
 inline bool IsSearchName(TypeId type) {
   return type == kRegConfigType || type == kRegDictionaryType;

@@ -1,0 +1,22 @@
+// Loads the tables above and below one that takes part in partitioning. Pure.
+#pragma once
+
+#include <vector>
+
+#include "sql/catalog/catalog_view.h"
+#include "sql/plan/physical.h"
+
+namespace steno::sql {
+
+// Returns the root of a PartitionTree if the table is partitioned, else the table itself. `only`:
+// without its partitions, and so without rows.
+SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view, bool only = false);
+
+// The partitioned tables above the table, its parent first.
+SqlResult<std::vector<TablePtr>> AncestorsOf(const TableDescriptor& table, CatalogView* view);
+
+// What the bounds of the table, and of those above it, ask of its rows.
+SqlResult<std::vector<PartitionCheck>> PartitionChecksOf(const TableDescriptor& table,
+                                                         CatalogView* view);
+
+}  // namespace steno::sql

@@ -1,0 +1,64 @@
+#include "sql/catalog/descriptor_codec_v7.h"
+
+#include <algorithm>
+
+#include "sql/catalog/index_method.h"
+
+namespace steno::sql {
+
+void WritePartitioning(RecordWriter& w, const TableDescriptor& table) {
+  w.Varint(table.partition_of);
+  w.U8(static_cast<uint8_t>(table.partitioning.strategy));
+  w.Ids(table.partitioning.column_ids);
+  w.Varint(table.partitioning.partitions.size());
+  for (const Partition& partition : table.partitioning.partitions) {
+    w.Varint(partition.id);
+    w.Bool(partition.is_default);
+    w.Varint(partition.values.size());
+    for (const std::string& value : partition.values) w.String(value);
+    w.String(partition.lower);
+    w.String(partition.upper);
+    w.Varint(partition.modulus);
+    w.Varint(partition.remainder);
+  }
+}
+
+void ReadPartitioning(RecordReader& r, TableDescriptor* table) {
+  table->partition_of = r.Id();
+  const auto strategy = static_cast<char>(r.U8());
+  r.Require(strategy == 0 || strategy == 'l' || strategy == 'r' || strategy == 'h');
+  table->partitioning.strategy = strategy;
+  table->partitioning.column_ids = r.Ids();
+  table->partitioning.partitions = r.List([&] {
+    Partition partition;
+    partition.id = r.Id();
+    partition.is_default = r.Bool();
+    partition.values = r.List([&] { return r.String(); });
+    partition.lower = r.String();
+    partition.upper = r.String();
+    partition.modulus = r.Id();
+    partition.remainder = r.Id();
+    r.Require(strategy != 'h' || partition.remainder < partition.modulus);
+    return partition;
+  });
+}
+
+bool UsesNewMeanings(const TableDescriptor& table) {
+  const auto is_jsonb = [&](const IndexColumn& part) {
+    const int ordinal = table.OrdinalOf(part.column_id);
+    const TypeId type =
+        ordinal < 0 ? TypeId::kInvalid : table.columns[static_cast<size_t>(ordinal)].type.id;
+    return type == TypeId::kJsonb || type == TypeId::kJsonbArray;
+  };
+  const auto has_jsonb_key = [&](const IndexDescriptor& index) {
+    return MethodOf(index).name != "gin" && std::ranges::any_of(index.columns, is_jsonb);
+  };
+  const auto is_new_deferrable = [](const ConstraintDescriptor& constraint) {
+    return constraint.deferrable && constraint.index_id != 0;
+  };
+  return std::ranges::any_of(table.indexes, has_jsonb_key) ||
+         std::ranges::any_of(table.constraints, is_new_deferrable) ||
+         std::ranges::any_of(table.triggers, &TriggerDescriptor::truncates);
+}
+
+}  // namespace steno::sql

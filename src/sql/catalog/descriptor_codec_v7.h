@@ -1,0 +1,15 @@
+// What version 7 adds to the encoding of a table. Internal to descriptor_codec.cc.
+#pragma once
+
+#include "sql/catalog/descriptor.h"
+#include "sql/catalog/record_bytes.h"
+
+namespace steno::sql {
+
+void WritePartitioning(RecordWriter& w, const TableDescriptor& table);
+void ReadPartitioning(RecordReader& r, TableDescriptor* table);
+
+// Returns whether the table combines older fields in a way that older readers would misread.
+bool UsesNewMeanings(const TableDescriptor& table);
+
+}  // namespace steno::sql

@@ -1,0 +1,147 @@
+#include "sql/catalog/relation_facts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sql/catalog/index_method.h"
+#include "sql/catalog/partition_bounds.h"
+#include "sql/catalog/partition_hash.h"
+#include "sql/catalog/temporary.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+class SnapshotFacts final : public RelationFacts {
+ public:
+  explicit SnapshotFacts(const CatalogSnapshot* snapshot) : snapshot_(*snapshot) {
+    for (const TablePtr& table : snapshot_.tables) {
+      tables_[table->id] = table.get();
+      for (const IndexDescriptor& index : table->indexes)
+        indexes_[index.oid] = {table.get(), &index};
+    }
+  }
+
+  std::optional<TreePlace> PlaceInTree(uint32_t oid) const override {
+    const auto index = indexes_.find(oid);
+    const bool is_index = index != indexes_.end();
+    const TableDescriptor* const table = is_index ? index->second.first : Find(oid);
+    if (table == nullptr) return std::nullopt;
+    TreePlace place;
+    place.parent = is_index ? index->second.second->inherited_from : table->partition_of;
+    place.is_leaf = !table->is_partitioned();
+    if (place.is_leaf && place.parent == 0) return std::nullopt;
+    for (const Partition& partition : table->partitioning.partitions) {
+      if (!is_index) place.children.push_back(partition.id);
+      for (const IndexDescriptor& below : tables_.at(partition.id)->indexes) {
+        if (below.inherited_from == oid) place.children.push_back(below.oid);
+      }
+    }
+    std::ranges::sort(place.children);
+    return place;
+  }
+
+  std::optional<std::string> PartitionKey(uint32_t oid) const override {
+    const TableDescriptor* const table = Find(oid);
+    if (table == nullptr || !table->is_partitioned()) return std::nullopt;
+    return PartitionKeyText(*table);
+  }
+
+  std::optional<std::string> PartitionCondition(uint32_t oid,
+                                                const FormatSettings& settings) const override {
+    std::vector<std::string> parts;
+    for (const TableDescriptor* table = Find(oid); table != nullptr && table->partition_of != 0;) {
+      const TableDescriptor& parent = *tables_.at(table->partition_of);
+      const auto own = std::ranges::find(parent.partitioning.partitions, table->id, &Partition::id);
+      std::string condition = BoundCondition(parent, *own, settings);
+      if (!condition.empty()) parts.insert(parts.begin(), std::move(condition));
+      table = &parent;
+    }
+    if (parts.empty()) return std::nullopt;
+    return parts.size() == 1 ? parts[0] : fmt::format("({})", fmt::join(parts, " AND "));
+  }
+
+  SqlResult<uint64_t> HashOfKey(uint32_t oid, const std::vector<Type>& types,
+                                const std::vector<Datum>& key) const override {
+    const TableDescriptor* const table = Find(oid);
+    if (table == nullptr || table->partitioning.strategy != 'h') {
+      return errors::InvalidParameterValue("the relation is not a hash partitioned table");
+    }
+    const std::vector<Type> wanted = PartitionKeyTypes(*table);
+    if (!std::ranges::equal(wanted, types, {}, &Type::id, &Type::id)) {
+      return errors::InvalidParameterValue("the values do not match the partition key");
+    }
+    return PartitionHash(wanted, key);
+  }
+
+  int UpdatableEvents(uint32_t oid, bool with_triggers) const override {
+    constexpr int kUpdate = 4;
+    constexpr int kInsert = 8;
+    constexpr int kDelete = 16;
+    constexpr int kAll = kUpdate | kInsert | kDelete;
+    if (const TableDescriptor* table = Find(oid)) return table->is_materialized_view() ? 0 : kAll;
+    const auto view = std::ranges::find(snapshot_.views, oid, &ViewDescriptor::id);
+    if (view == snapshot_.views.end()) return 0;
+    int events = (*view)->updatable ? kAll : 0;
+    for (const TriggerDescriptor& trigger : (*view)->triggers) {
+      if (!with_triggers || trigger.timing != 'i') continue;
+      events |= (trigger.updates ? kUpdate : 0) | (trigger.inserts ? kInsert : 0) |
+                (trigger.deletes ? kDelete : 0);
+    }
+    return events;
+  }
+
+  std::optional<bool> IndexProperty(uint32_t oid, int column,
+                                    std::string_view property) const override {
+    const auto found = indexes_.find(oid);
+    if (found == indexes_.end()) return std::nullopt;
+    const IndexDescriptor& index = *found->second.second;
+    const bool ordered = MethodOf(index).name == "btree";
+    std::map<std::string_view, bool> known = {{"clusterable", ordered},
+                                              {"index_scan", !index.inverted},
+                                              {"bitmap_scan", true},
+                                              {"backward_scan", ordered}};
+    if (static_cast<size_t>(column) > index.columns.size()) return std::nullopt;
+    if (column > 0) {
+      const IndexColumn& part = index.columns[static_cast<size_t>(column) - 1];
+      const bool nulls_first = part.descending != part.nulls_moved;
+      known = {{"asc", ordered && !part.descending},
+               {"desc", ordered && part.descending},
+               {"nulls_first", ordered && nulls_first},
+               {"nulls_last", ordered && !nulls_first},
+               {"orderable", ordered},
+               {"distance_orderable", false},
+               {"returnable", ordered},
+               {"search_array", ordered},
+               {"search_nulls", ordered}};
+    }
+    const auto answer = known.find(property);
+    return answer == known.end() ? std::nullopt : std::optional(answer->second);
+  }
+
+  uint32_t TemporarySchema() const override {
+    const bool has =
+        std::ranges::count(snapshot_.schemas, kTemporarySchemaId, &SchemaDescriptor::id) > 0;
+    return has ? kTemporarySchemaId : 0;
+  }
+
+ private:
+  const TableDescriptor* Find(uint32_t oid) const {
+    const auto found = tables_.find(oid);
+    return found == tables_.end() ? nullptr : found->second;
+  }
+
+  const CatalogSnapshot& snapshot_;
+  std::map<uint32_t, const TableDescriptor*> tables_;
+  std::map<uint32_t, std::pair<const TableDescriptor*, const IndexDescriptor*>> indexes_;
+};
+
+}  // namespace
+
+std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot) {
+  return std::make_unique<SnapshotFacts>(snapshot);
+}
+
+}  // namespace steno::sql

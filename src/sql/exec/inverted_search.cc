@@ -1,0 +1,184 @@
+#include "sql/exec/inverted_search.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/inverted_index.h"
+#include "sql/exec/operators.h"
+#include "sql/optimizer/cost.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+SqlResult<TokenQuery> QueryOfSearch(const TableDescriptor& table, const IndexSearch& search,
+                                    EvalContext* eval) {
+  if (search.value != nullptr) {
+    ASSIGN_OR_RETURN(const Datum value, EvaluateConstant(*search.value, *eval));
+    return TokenQueryOf(table, *table.FindIndex(search.index_id), search.column, search.op, value,
+                        eval->session);
+  }
+  TokenQuery query;
+  query.at_least = search.any ? 1 : search.parts.size();
+  for (const IndexSearch& part : search.parts) {
+    ASSIGN_OR_RETURN(query.parts.emplace_back(), QueryOfSearch(table, part, eval));
+  }
+  return query;
+}
+
+class CandidateSearch {
+ public:
+  // Encoded primary key columns, sorted and distinct. None: any row may match.
+  using Rows = std::optional<std::vector<std::string_view>>;
+
+  CandidateSearch(const TokenQuery& query, ExecContext* context)
+      : query_(query), context_(*context) {
+    AddLists(query);
+  }
+  CandidateSearch(const CandidateSearch&) = delete;
+  ~CandidateSearch() { context_.memory.Release(charged_); }
+
+  // The result points into this object.
+  Task<SqlResult<Rows>> Run(int64_t entries_max) {
+    constexpr int64_t kFirstPageRows = 64;
+    constexpr int64_t kGrowth = 4;
+    if (!CanBound(query_)) co_return Rows();
+    for (int64_t page_rows = kFirstPageRows;; page_rows *= kGrowth) {
+      Rows rows = Evaluate(query_);
+      const auto open = static_cast<int64_t>(std::ranges::count_if(
+          lists_, [](const auto& list) { return list.second.rest.has_value(); }));
+      page_rows = std::min(page_rows, kScanPageRows);
+      // Reading on costs more than fetching the rows that it could rule out.
+      const bool enough = rows.has_value() && static_cast<double>(entries_ + open * page_rows) >
+                                                  static_cast<double>(rows->size()) * kGetCost;
+      if (open == 0 || enough || entries_ > entries_max || out_of_memory_) co_return rows;
+      SqlStatus read = co_await ReadPages(page_rows);
+      CO_RETURN_IF_ERROR(read);
+    }
+  }
+
+ private:
+  struct List {
+    std::optional<kv::Span> rest;
+    std::vector<std::string> rows;
+  };
+
+  static bool CanBound(const TokenQuery& query) {
+    const auto unbounded = static_cast<size_t>(
+        std::ranges::count_if(query.parts, [](const TokenQuery& part) { return !CanBound(part); }));
+    return query.has_span() || query.at_least > unbounded;
+  }
+
+  void AddLists(const TokenQuery& query) {
+    if (query.has_span()) lists_[query.span.start].rest = query.span;
+    for (const TokenQuery& part : query.parts) AddLists(part);
+  }
+
+  Task<SqlStatus> ReadPages(int64_t page_rows) {
+    constexpr size_t kSpansPerRead = 64;
+    for (auto next = lists_.begin(); next != lists_.end() && !out_of_memory_;) {
+      CO_RETURN_IF_ERROR(CheckCancel(context_));
+      std::vector<List*> open;
+      std::vector<kv::Span> spans;
+      for (; next != lists_.end() && open.size() < kSpansPerRead; ++next) {
+        if (!next->second.rest.has_value()) continue;
+        open.push_back(&next->second);
+        spans.push_back(*next->second.rest);
+      }
+      if (open.empty()) break;
+      const auto pages = co_await context_.txn->MultiScan(spans, {.max_rows = page_rows});
+      if (!pages.has_value()) co_return FromKvError(pages.error());
+      for (size_t i = 0; i < open.size(); ++i) CO_RETURN_IF_ERROR(Append((*pages)[i], open[i]));
+    }
+    co_return SqlStatus();
+  }
+
+  SqlStatus Append(const kv::ScanPage& page, List* list) {
+    int64_t bytes = 0;
+    for (size_t i = 0; i < page.rows.rows.size(); ++i) {
+      const std::string_view row = RowOfInvertedKey(page.rows.key(i));
+      if (row.empty()) return errors::DataCorrupted("a damaged entry of an inverted index");
+      bytes += static_cast<int64_t>(2 * sizeof(std::string) + row.size());
+      list->rows.emplace_back(row);
+    }
+    entries_ += static_cast<int64_t>(page.rows.rows.size());
+    charged_ += bytes;
+    out_of_memory_ = !context_.memory.Charge(bytes).has_value() || out_of_memory_;
+    if (page.resume.has_value()) {
+      list->rest->start = *page.resume;
+      return {};
+    }
+    list->rest.reset();
+    // A prefix covers several tokens.
+    if (!std::ranges::is_sorted(list->rows)) std::ranges::sort(list->rows);
+    list->rows.erase(std::unique(list->rows.begin(), list->rows.end()), list->rows.end());
+    return {};
+  }
+
+  // An unfinished list counts as having every row.
+  Rows Evaluate(const TokenQuery& query) const {
+    if (query.has_span()) {
+      const List& list = lists_.at(query.span.start);
+      if (list.rest.has_value()) return std::nullopt;
+      return std::vector<std::string_view>(list.rows.begin(), list.rows.end());
+    }
+    auto needed = static_cast<ptrdiff_t>(query.at_least);
+    std::vector<std::string_view> all;
+    for (const TokenQuery& part : query.parts) {
+      const Rows rows = Evaluate(part);
+      if (rows.has_value()) {
+        all.insert(all.end(), rows->begin(), rows->end());
+      } else {
+        --needed;
+      }
+    }
+    if (needed <= 0) return std::nullopt;
+    std::ranges::stable_sort(all);
+    std::vector<std::string_view> enough;
+    for (auto at = all.begin(); at != all.end();) {
+      const auto end = std::find_if(at, all.end(), [&](std::string_view r) { return r != *at; });
+      if (end - at >= needed) enough.push_back(*at);
+      at = end;
+    }
+    return enough;
+  }
+
+  const TokenQuery& query_;
+  ExecContext& context_;
+  std::map<kv::Key, List> lists_;  // by the start of their spans
+  int64_t entries_ = 0;
+  int64_t charged_ = 0;
+  bool out_of_memory_ = false;
+};
+
+}  // namespace
+
+Task<SqlResult<std::optional<std::vector<kv::Span>>>> FindCandidates(const ScanNode* scan,
+                                                                     ExecContext* context) {
+  using Points = std::optional<std::vector<kv::Span>>;
+  const SqlResult<TokenQuery> query = QueryOfSearch(*scan->table, *scan->search, context->eval);
+  // The filter raises the same error, if a row gets that far.
+  if (!query.has_value() && ConcernsReadersOnly(query.error())) co_return Points();
+  CO_RETURN_IF_ERROR(query);
+  CandidateSearch search(*query, context);
+  CO_ASSIGN_OR_RETURN(const CandidateSearch::Rows rows,
+                      co_await search.Run(scan->search_entries_max));
+  // Fetching a row costs several times as much as scanning and testing it.
+  constexpr int64_t kFetchPerScan = 4;
+  if (!rows.has_value() ||
+      static_cast<int64_t>(rows->size()) * kFetchPerScan > scan->search_entries_max) {
+    co_return Points();
+  }
+  const kv::Key prefix = kv::keys::IndexPrefix(scan->table->id, scan->index_id);
+  std::vector<kv::Span> points;
+  points.reserve(rows->size());
+  for (const std::string_view row : *rows)
+    points.push_back(kv::Span::Point(prefix + std::string(row)));
+  if (scan->reverse) std::ranges::reverse(points);
+  co_return Points(std::move(points));
+}
+
+}  // namespace steno::sql

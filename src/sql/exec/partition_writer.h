@@ -1,0 +1,67 @@
+// PartitionWriter: does for a partitioned table what RowWriter's methods of the same names say,
+// with a RowWriter for each leaf. It takes rows of the root (catalog/partition_tree.h), whose
+// policies and bounds the caller has checked. Thread-compatible.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "sql/catalog/partition_tree.h"
+#include "sql/exec/exec.h"
+
+namespace steno::sql {
+
+class RowWriter;
+
+// Returns whether the row is within the bounds.
+SqlResult<bool> IsInBounds(std::span<const PartitionCheck> bounds, std::span<const Datum> row,
+                           EvalContext& eval);
+
+class PartitionWriter {
+ public:
+  // The pointers outlive it. `keys` may be null.
+  PartitionWriter(const PartitionTree* tree, const RowRules* rules, const ForeignKeys* keys,
+                  ExecContext* context);
+  ~PartitionWriter();
+
+  void ReadOwnRows();
+  bool calls() const;
+  // Also names the row's partition in it. That there is none is an error only once it is written.
+  SqlStatus Compute(Row* row) const;
+  SqlStatus CheckHasPartition(const Row& row) const;
+
+  Task<SqlStatus> Insert(std::span<const Row> rows);
+  Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
+                                     bool writes, std::vector<bool>* free);
+  Task<SqlResult<std::optional<Row>>> FindExisting(const Row& row,
+                                                   std::span<const uint32_t> index_ids);
+  Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  Task<SqlStatus> Update(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  Task<SqlStatus> Delete(std::span<const Row> rows);
+  Task<SqlStatus> Finish();
+
+ private:
+  // Rows of one leaf, in its layout.
+  struct Share {
+    std::vector<size_t> places;  // among the caller's rows
+    std::vector<Row> rows;
+  };
+  using Shares = std::map<size_t, Share>;  // by the leaf's number
+
+  // The new rows, complete for their leaves.
+  Task<SqlResult<Shares>> SharesOf(std::span<const Row> rows);
+  Task<SqlStatus> Complete(size_t leaf, std::vector<Row>* rows);
+  std::vector<uint32_t> IndexesOf(size_t leaf, std::span<const uint32_t> root_ids) const;
+
+  const PartitionTree& tree_;
+  const RowRules& rules_;
+  ExecContext& context_;
+  std::vector<std::unique_ptr<RowWriter>> writers_;
+  std::map<std::pair<size_t, char>, int64_t> written_;  // rows by leaf and event
+  bool upserts_ = false;
+};
+
+}  // namespace steno::sql

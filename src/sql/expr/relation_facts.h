@@ -1,0 +1,44 @@
+// What catalog functions ask about tables, views and indexes. Part of SystemCatalog.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/types/datum.h"
+#include "sql/types/format_settings.h"
+#include "sql/types/sql_error.h"
+
+namespace steno::sql {
+
+class RelationFacts {
+ public:
+  virtual ~RelationFacts() = default;
+
+  // Where a table or an index stands in a tree of partitions.
+  struct TreePlace {
+    uint32_t parent = 0;
+    bool is_leaf = false;
+    std::vector<uint32_t> children;
+  };
+  // None if the relation is neither partitioned nor a partition.
+  virtual std::optional<TreePlace> PlaceInTree(uint32_t oid) const = 0;
+  virtual std::optional<std::string> PartitionKey(uint32_t oid) const = 0;
+  virtual std::optional<std::string> PartitionCondition(uint32_t oid,
+                                                        const FormatSettings& settings) const = 0;
+  // The hash of a key of the hash-partitioned table. 22023.
+  virtual SqlResult<uint64_t> HashOfKey(uint32_t oid, const std::vector<Type>& types,
+                                        const std::vector<Datum>& key) const = 0;
+
+  // As pg_relation_is_updatable: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
+  virtual int UpdatableEvents(uint32_t oid, bool with_triggers) const = 0;
+  // `column` counts from 1; 0 asks about the index. None if that does not exist or apply.
+  virtual std::optional<bool> IndexProperty(uint32_t oid, int column,
+                                            std::string_view property) const = 0;
+  // 0 if the session has no temporary objects.
+  virtual uint32_t TemporarySchema() const = 0;
+};
+
+}  // namespace steno::sql

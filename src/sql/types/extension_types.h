@@ -1,0 +1,24 @@
+// The built-in types that PostgreSQL has in extensions. The catalog shows them in the schema
+// public, and only where their extension has been created.
+#pragma once
+
+#include <string_view>
+
+#include "sql/types/hstore.h"
+#include "sql/types/text/citext.h"
+
+namespace steno::sql {
+
+// Each has the name of its extension.
+inline constexpr TypeId kExtensionTypes[] = {kCitextType, kHstoreType};
+
+// Empty if the type, or array type, belongs to none.
+inline std::string_view ExtensionOfType(TypeId type) {
+  if (IsCitext(type)) return "citext";
+  return type == kHstoreType || type == kHstoreArrayType ? "hstore" : "";
+}
+inline bool IsExtensionType(TypeId type) {
+  return !ExtensionOfType(type).empty();
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,21 @@
+// jsonb as a key column: bytes that order as CompareJson does. Pure.
+//
+//   value := kind payload
+//   null: nothing; string: escaped bytes; number: a numeric key; boolean: one byte;
+//   array: u64 count, values; object: u64 count, (escaped key, value) pairs
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sql/types/json/json.h"
+
+namespace steno::sql {
+
+// REQUIRES: normalised.
+void EncodeJsonKey(const JsonValue& value, std::string* out);
+// Appends the text of the value at the front of *in. Numbers lose trailing zeros. Returns false on
+// damage.
+bool DecodeJsonKey(std::string_view* in, std::string* text, int depth = 0);
+
+}  // namespace steno::sql

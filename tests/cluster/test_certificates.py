@@ -86,6 +86,42 @@ class CertificatesTest(unittest.TestCase):
         self.assertIn("takes the certificate of root",
                       steno(*status, f"--certs-dir={strangers}").stderr)
 
+    def test_revocation_and_expiry(self) -> None:
+        self.cluster.start()
+        node, certs = self.cluster.nodes[0], f"--certs-dir={self.certs}"
+        status = ("node", "ls", f"--host={node.rpc}")
+        leaked = self.cluster.directory / "leaked"
+        shutil.copytree(self.certs, leaked)
+        self.assertEqual(0, steno(*status, f"--certs-dir={leaked}").returncode)
+        for role in ("app", "root"):
+            self.assertEqual(0, steno("cert", "revoke", f"{leaked}/client.{role}.crt", certs).returncode)
+        self.assertEqual(2, steno("cert", "ls", certs).stdout.count("revoked"))
+        self.assertIn("cannot revoke itself", steno("cert", "revoke", f"{leaked}/ca.crt", certs).stderr)
+        self.assertIn("is revoked", steno(*status, f"--certs-dir={leaked}").stderr)
+        # Root's new certificate is valid for five days.
+        subprocess.run("openssl req -new -x509 -key client.app.key -subj /CN=root -days 5 -CA ca.crt "
+                       "-CAkey ca.key -addext basicConstraints=CA:FALSE -out client.root.crt".split(),
+                       cwd=self.certs, check=True, capture_output=True)
+        shutil.copy(self.certs / "client.app.key", self.certs / "client.root.key")
+        c.wait_until(lambda: node.sql("SELECT 1") == "1" and "was renewed" in node.log_text(), 20,
+                     "the reload")
+        for role in ("app", "root"):
+            self.assertRegex(self.refusal(node.url_as(role, leaked)), "revoked|SSL")
+        listed = steno(*status, certs)
+        self.assertEqual(0, listed.returncode)
+        self.assertRegex(listed.stderr, "client.root.crt expires in [45] days")
+        self.assertIn("a client certificate expires soon", node.log_text())
+        days = {name: (node.metric(f"steno_{name}_certificate_expiry_timestamp_seconds") - time.time())
+                / 86400 for name in ("client", "ca")}
+        self.assertEqual({"client": 5, "ca": 3650}, {name: round(n) for name, n in days.items()})
+        # `\password` works without a terminal, too.
+        changed = subprocess.run([c.binary(), "sql", f"--url={node.url}", "-c", "\\password"],
+                                 input="sesame\nsesame\n", capture_output=True, text=True, timeout=30,
+                                 start_new_session=True)
+        self.assertEqual(0, changed.returncode, changed.stderr)
+        url = f"postgresql://root:sesame@localhost:{node.sql_port}/defaultdb?sslmode=require"
+        self.assertEqual("1\n", steno("sql", f"--url={url}", "-tAc", "SELECT 1").stdout)
+
     def test_strangers_fill_no_log(self) -> None:
         first, last = self.cluster.nodes[0], self.cluster.nodes[2]
         last.certs = make_certificates(self.cluster.directory / "strangers")

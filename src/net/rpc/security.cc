@@ -17,6 +17,7 @@
 
 #include "absl/synchronization/mutex.h"
 #include "base/log.h"
+#include "net/tls/inspect.h"
 
 namespace steno::rpc {
 namespace {
@@ -56,18 +57,34 @@ std::string ReadFile(const std::string& path) {
   return out.str();
 }
 
+grpc::Status CheckNotRevoked(grpc::string_ref pem, const std::string& authorities) {
+  const auto facts =
+      steno::tls::Inspect({pem.data(), pem.size()}, steno::tls::RevocationListOf(authorities));
+  if (!facts.ok())
+    return {grpc::StatusCode::UNAUTHENTICATED, std::string(facts.status().message())};
+  if (facts->revoked) return {grpc::StatusCode::PERMISSION_DENIED, "the certificate is revoked"};
+  steno::tls::NoteClientCertificate(*facts, gpr_now(GPR_CLOCK_REALTIME).tv_sec);
+  return grpc::Status::OK;
+}
+
 // Names change, and proxies have others: the authorities and the URI are what counts.
 class IsNode : public tls::ExternalCertificateVerifier {
  public:
+  explicit IsNode(std::string authorities) : authorities_(std::move(authorities)) {}
   bool Verify(tls::TlsCustomVerificationCheckRequest* request, std::function<void(grpc::Status)>,
               grpc::Status* status) override {
     const std::vector<grpc::string_ref> uris = request->uri_names();
     if (std::ranges::find(uris, grpc::string_ref(kNodeUri)) == uris.end()) {
       *status = grpc::Status(grpc::StatusCode::UNAUTHENTICATED, "it is no node's certificate");
+    } else {
+      *status = CheckNotRevoked(request->peer_cert(), authorities_);
     }
     return true;
   }
   void Cancel(tls::TlsCustomVerificationCheckRequest*) override {}
+
+ private:
+  const std::string authorities_;
 };
 
 bool HasValue(const grpc::AuthContext& context, const char* property, const std::string& value) {
@@ -87,7 +104,8 @@ std::shared_ptr<grpc::ChannelCredentials> CredentialsForCalls(const Certificates
       ReadFile(certificates.authorities), own));
   options.watch_root_certs();
   options.watch_identity_key_cert_pairs();
-  options.set_certificate_verifier(tls::ExternalCertificateVerifier::Create<IsNode>());
+  options.set_certificate_verifier(
+      tls::ExternalCertificateVerifier::Create<IsNode>(certificates.authorities));
   options.set_check_call_host(false);
   return tls::TlsCredentials(options);
 }
@@ -108,6 +126,10 @@ grpc::Status CheckCaller(const grpc::CallbackServerContext& context,
                          const Certificates& certificates, Callers allowed) {
   if (certificates.empty()) return grpc::Status::OK;
   const std::shared_ptr<const grpc::AuthContext> caller = context.auth_context();
+  for (const grpc::string_ref& pem : caller->FindPropertyValues(GRPC_X509_PEM_CERT_PROPERTY_NAME)) {
+    if (grpc::Status status = CheckNotRevoked(pem, certificates.authorities); !status.ok())
+      return status;
+  }
   if (HasValue(*caller, GRPC_PEER_URI_PROPERTY_NAME, kNodeUri)) return grpc::Status::OK;
   if (allowed == Callers::kNodes) {
     return {grpc::StatusCode::PERMISSION_DENIED, "only nodes may ask for that"};

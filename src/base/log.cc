@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <fstream>
+#include <iterator>
 #include <memory>
 
 #include "base/recent_log.h"
@@ -36,15 +38,25 @@ spdlog::level::level_enum ToSpdlog(LogLevel level) {
   return spdlog::level::off;
 }
 
+using RingSink = std::shared_ptr<spdlog::sinks::ringbuffer_sink_mt>;
+
+const RingSink* NewRingSink(size_t lines, spdlog::level::level_enum level) {
+  auto made = std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(lines);
+  made->set_level(level);
+  made->set_formatter(std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %L %v",
+                                                                  spdlog::pattern_time_type::utc));
+  return new RingSink(std::move(made));
+}
+
 // Keeps the last warnings, beside the log, which may be anywhere.
-const std::shared_ptr<spdlog::sinks::ringbuffer_sink_mt>& RecentSink() {
-  static const auto* const sink = [] {
-    auto made = std::make_shared<spdlog::sinks::ringbuffer_sink_mt>(kRecentLinesMax);
-    made->set_level(spdlog::level::warn);
-    made->set_formatter(std::make_unique<spdlog::pattern_formatter>(
-        "%Y-%m-%dT%H:%M:%S.%eZ %L %v", spdlog::pattern_time_type::utc));
-    return new std::shared_ptr<spdlog::sinks::ringbuffer_sink_mt>(std::move(made));
-  }();
+const RingSink& RecentSink() {
+  static const auto* const sink = NewRingSink(kRecentLinesMax, spdlog::level::warn);
+  return *sink;
+}
+
+// Keeps the last lines of a log that goes to standard error.
+const RingSink& TailSink() {
+  static const auto* const sink = NewRingSink(2000, spdlog::level::info);
   return *sink;
 }
 
@@ -55,6 +67,7 @@ spdlog::logger& DefaultLogger() {
     created->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %^%L%$ %v", spdlog::pattern_time_type::utc);
     created->set_level(spdlog::level::trace);
     created->sinks().push_back(RecentSink());
+    created->sinks().push_back(TailSink());
     return created;
   }();
   return *logger;
@@ -87,6 +100,16 @@ std::vector<std::string> RecentWarnings() {
   }
   std::ranges::reverse(lines);
   return lines;
+}
+
+std::string LogTail() {
+  constexpr std::streamoff kTailBytes = 1 << 20;
+  const auto sink =
+      std::dynamic_pointer_cast<spdlog::sinks::rotating_file_sink_mt>(DefaultLogger().sinks()[0]);
+  if (sink == nullptr) return fmt::format("{}", fmt::join(TailSink()->last_formatted(), ""));
+  std::ifstream file(sink->filename(), std::ios::ate);
+  file.seekg(std::max<std::streamoff>(file.tellg() - kTailBytes, 0));
+  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 void LogMessage(LogLevel level, std::string_view message) {

@@ -1,4 +1,4 @@
-// The last warnings and errors of this process, for who has no log at hand.
+// The last log lines of this process, for who has no log at hand.
 #pragma once
 
 #include <string>
@@ -9,5 +9,8 @@ namespace steno {
 // Lines as the log has them, the newest first; so many at most.
 inline constexpr int kRecentLinesMax = 50;
 std::vector<std::string> RecentWarnings();
+// The end of the log: its last MiB if it is a file, which includes earlier runs, and otherwise the
+// last 2,000 lines. May block.
+std::string LogTail();
 
 }  // namespace steno

@@ -11,6 +11,7 @@
 #include "absl/time/clock.h"
 #include "auth/verifier.h"
 #include "base/log.h"
+#include "console/bundle.h"
 #include "console/visit.h"
 #include "sql/session/process_id.h"
 #include "sql/types/sqlstate.h"
@@ -20,19 +21,20 @@ namespace {
 
 constexpr int64_t kSecretNsMax = 1'000'000'000;
 
+constexpr std::string_view kBundlePath = "/debug/bundle";
+
 using Menu = std::vector<std::pair<std::string, std::string>>;
 
 const Menu& MenuOf() {
-  static const auto* const menu = new Menu{{"Overview", "/"},
-                                           {"Statements", "/statements"},
-                                           {"Sessions", "/sessions"},
-                                           {"Data", "/data"},
-                                           {"Operations", "/operations"}};
+  static const auto* const menu =
+      new Menu{{"Overview", "/"}, {"Charts", "/charts"},         {"Map", "/map"},
+               {"Keys", "/keys"}, {"Statements", "/statements"}, {"Sessions", "/sessions"},
+               {"Data", "/data"}, {"Operations", "/operations"}};
   return *menu;
 }
 
 bool IsKnown(std::string_view path) {
-  return path == "/login" || path == "/logout" || path == "/style.css" ||
+  return path == "/login" || path == "/logout" || path == "/style.css" || path == kBundlePath ||
          std::ranges::count(MenuOf(), path, &Menu::value_type::second) > 0;
 }
 
@@ -123,6 +125,12 @@ Task<http::Response> Console::Answer(http::Request request) {
     response = co_await LogIn(std::move(request));
   } else if (request.path == "/login") {
     response = LoginPage("");
+  } else if (request.path == kBundlePath) {
+    // With --insecure anyone can log in as root.
+    const bool root = options_.insecure || request.certified_role == "root" ||
+                      (login.has_value() && login->user == "root");
+    response = Refuse(403, "only root may download the debug bundle");
+    if (root) response = co_await Bundle();
   } else if (!login.has_value()) {
     response = Redirect("/login");
   } else if (request.posts && !auth::SameSecret(FieldOf(request.body, "token"), login->token)) {
@@ -136,6 +144,14 @@ Task<http::Response> Console::Answer(http::Request request) {
     response = co_await Show(std::move(visit));
   }
   Protect(&response);
+  co_return response;
+}
+
+Task<http::Response> Console::Bundle() {
+  monitor::Tables tables = co_await options_.monitor->Read(BundleTables(), /*window_s=*/0);
+  http::Response response{.content_type = "application/x-tar",
+                          .body = MakeBundle(std::move(tables), NowS())};
+  response.headers.emplace_back("Content-Disposition", "attachment; filename=steno-debug.tar");
   co_return response;
 }
 
@@ -271,6 +287,9 @@ Task<http::Response> Console::Show(Visit visit) {
   using Shower = Task<void> (Console::*)(Visit*);
   static const auto* const showers =
       new std::map<std::string, Shower, std::less<>>{{"/", &Console::ShowOverview},
+                                                     {"/charts", &Console::ShowCharts},
+                                                     {"/map", &Console::ShowMap},
+                                                     {"/keys", &Console::ShowKeys},
                                                      {"/statements", &Console::ShowStatements},
                                                      {"/sessions", &Console::ShowSessions},
                                                      {"/data", &Console::ShowData},
@@ -304,7 +323,9 @@ Task<http::Response> Console::Show(Visit visit) {
   } else {
     visit.page->Paragraph(queries.error().message, "bad");
     // What the nodes say helps most where no statement can be answered.
-    if (visit.request.path == "/" && visit.login.user == "root") co_await ShowOverview(&visit);
+    const std::string& path = visit.request.path;
+    const bool needs_no_sql = path == "/" || path == "/charts" || path == "/map";
+    if (needs_no_sql && visit.login.user == "root") co_await (this->*shower->second)(&visit);
   }
   co_return http::Response{
       .content_type = "text/html; charset=utf-8",

@@ -24,6 +24,7 @@
 #include "base/metrics.h"
 #include "console/logins.h"
 #include "console/node_report.h"
+#include "monitor/monitor.h"
 #include "net/http/server.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
@@ -44,6 +45,7 @@ struct ConsoleOptions {
   std::function<bool(const std::string& host)> is_own_host;
   // All nodes, this one included.
   std::function<Task<std::vector<NodeReport>>()> ask_nodes;
+  monitor::Monitor* monitor = nullptr;
 };
 
 class Console {
@@ -73,12 +75,21 @@ class Console {
   // The process id of one more session of the console's own.
   int32_t NextProcess();
   // pages.cc: each adds to the page of the visit.
-  Task<void> ShowOverview(Visit* visit);
   Task<void> ShowStatements(Visit* visit);
+  Task<void> ShowPlan(Visit* visit, int64_t query);
   Task<void> ShowSessions(Visit* visit);
   Task<void> ShowData(Visit* visit);
   Task<void> ShowOperations(Visit* visit);
   Task<std::vector<NodeReport>> AskNodes(Visit* visit);
+  // Whether the role is a member of pg_read_all_stats. If not, the page says so.
+  Task<bool> MayMonitor(Visit* visit);
+  // picture_pages.cc
+  Task<void> ShowOverview(Visit* visit);
+  Task<void> ShowCharts(Visit* visit);
+  Task<void> ShowMap(Visit* visit);
+  Task<void> ShowKeys(Visit* visit);
+  Task<http::Response> Bundle();
+  int64_t NowS() const { return options_.clock->WallUs() / 1'000'000; }
 
   const ConsoleOptions options_;
   metrics::Counter* const refused_;

@@ -48,8 +48,10 @@ std::string LinksOf(const std::vector<std::pair<std::string, std::string>>& link
 
 const char kStyleSheet[] =
     R"(
-:root { color-scheme: light dark; --line: #8884; --bad: #c62828; --good: #2e7d32; }
-@media (prefers-color-scheme: dark) { :root { --bad: #ff8a80; --good: #a5d6a7; } }
+:root { color-scheme: light dark; --line: #8884; --bad: #c62828; --good: #2e7d32;
+  --warn: #a65c00; --accent: #1565c0; }
+@media (prefers-color-scheme: dark) {
+  :root { --bad: #ff8a80; --good: #a5d6a7; --warn: #ffcc80; --accent: #64b5f6; } }
 * { box-sizing: border-box; }
 body { font: 15px/1.45 system-ui, sans-serif; margin: 0 auto; max-width: 1300px;
   padding: 0 1rem 3rem; }
@@ -79,6 +81,54 @@ td form { display: inline; }
 button, input { font: inherit; padding: .2rem .6rem; }
 form.login { display: grid; gap: .6rem; max-width: 20rem; margin: 2rem 0; }
 form.login input { width: 100%; }
+form.filter { margin: .6rem 0; }
+h1 a { font-size: .8rem; font-weight: 400; margin-left: .6rem; }
+.warn { color: var(--warn); font-weight: 600; }
+td.prose, td.advice { overflow-wrap: anywhere; }
+td.prose { min-width: 12rem; }
+td.short { white-space: nowrap; }
+@media (max-width: 600px) {
+  table:has(.advice) th { display: none; }
+  table:has(.advice) td:not(.advice) { display: inline; border: 0; }
+  td.advice { display: block; padding: 0 0 .5rem; margin-bottom: .5rem; }
+}
+.legend { display: flex; flex-wrap: wrap; gap: 0 1rem; font-size: .85rem; margin: .5rem 0; }
+.charts { display: grid; gap: .8rem 1.2rem;
+  grid-template-columns: repeat(auto-fill, minmax(min(100%, 340px), 1fr)); }
+figure { margin: 0; }
+figcaption { font-weight: 600; font-size: .9rem; }
+svg text { font-size: 11px; fill: currentColor; opacity: .7; }
+.grid { stroke: var(--line); }
+.line { fill: none; stroke: currentColor; stroke-width: 2; stroke-linejoin: round;
+  stroke-linecap: round; }
+.event { fill: #888; }
+.event path { stroke: #8888; stroke-dasharray: 2 3; }
+.event.failure { fill: var(--bad); }
+.c0 { color: #0072b2; } .c1 { color: #e69f00; } .c2 { color: #009e73; } .c3 { color: #cc79a7; }
+.c4 { color: #56b4e9; } .c5 { color: #d55e00; } .c6 { color: #8e6bbf; } .c7 { color: #999933; }
+.zones, .nodes { display: flex; flex-wrap: wrap; gap: .8rem; }
+.zone { flex: 1 1 auto; padding: .6rem; border: 1px dashed #888; border-radius: 8px; }
+.zone h3 { font-size: .95rem; margin: 0 0 .4rem; overflow-wrap: anywhere; }
+.node { flex: 1 1 15rem; padding: .6rem; border: 1px solid var(--line); border-radius: 6px; }
+.node p { margin: 0 0 .5rem; font-size: .85rem; }
+.node.down { border-color: var(--bad); }
+.node.down .ranges { opacity: .4; }
+.ranges { display: flex; flex-wrap: wrap; gap: 3px; list-style: none; padding: 0; margin: .4rem 0; }
+.node .ranges { width: 0; min-width: 100%; }
+.ranges li { min-width: 1.9rem; padding: 0 .3rem; text-align: center; font-size: .8rem;
+  border: 1px solid var(--accent); border-radius: 4px; }
+.ranges .leaseholder { background: var(--accent); color: Canvas; }
+.ranges .learner { border: 1px dashed var(--warn); color: var(--warn);
+  animation: arrive 1s infinite alternate; }
+.ranges .stuck { border-color: var(--bad); color: var(--bad); }
+@keyframes arrive { from { opacity: .3; transform: translateX(-4px); } }
+@media (prefers-reduced-motion) { .ranges .learner { animation: none; } }
+.heat { display: grid; grid-template-columns: fit-content(35%) minmax(0, 1fr); gap: 2px .6rem; }
+.heat > span { font: 13px/18px ui-monospace, monospace; overflow-wrap: anywhere; }
+.heat svg { width: 100%; height: 18px; background: #8881; fill: #e64a19;
+  shape-rendering: crispEdges; }
+.heat .legend { justify-content: space-between; }
+@media (max-width: 600px) { .heat { grid-template-columns: minmax(0, 1fr); } }
 )";
 
 std::string Escape(std::string_view text) {
@@ -194,6 +244,23 @@ void Page::AddTable(const std::vector<std::string>& columns, const std::vector<R
   body_ += "</table></div>\n";
 }
 
+void Page::FilterForm(std::string_view path, std::string_view filter, std::string_view order) {
+  body_ += fmt::format(
+      "<form class=\"filter\" action=\"{}\"><input type=\"hidden\" name=\"order\" value=\"{}\">"
+      "<input name=\"filter\" value=\"{}\" aria-label=\"Filter\"> <button>Filter</button></form>\n",
+      Escape(path), Escape(order), Escape(filter));
+}
+
+void Page::AutoRefresh(std::string_view path, std::string_view query) {
+  refreshes_ = FieldOf(query, "refresh") != "off";
+  std::string address = fmt::format("{}?refresh={}", path, refreshes_ ? "off" : "on");
+  for (const auto& [name, value] : ParseFields(query)) {
+    if (name != "refresh") address += fmt::format("&{}={}", EscapeUrl(name), EscapeUrl(value));
+  }
+  refresh_link_ = fmt::format(" <a href=\"{}\">{}</a>", Escape(address),
+                              refreshes_ ? "pause updates" : "resume updates");
+}
+
 void Page::LoginForm(bool needs_password) {
   body_ +=
       "<form class=\"login\" method=\"post\" action=\"/login\">\n"
@@ -212,8 +279,8 @@ std::string Page::Finish(const std::vector<std::pair<std::string, std::string>>&
       "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
       "<title>{} - Steno</title>\n<link rel=\"stylesheet\" href=\"/style.css\">\n"
-      "<link rel=\"icon\" href=\"data:,\"></head>\n<body><header><strong>Steno</strong>\n",
-      Escape(title_));
+      "<link rel=\"icon\" href=\"data:,\">{}</head>\n<body><header><strong>Steno</strong>\n",
+      Escape(title_), refreshes_ ? "<meta http-equiv=\"refresh\" content=\"10\">" : "");
   if (!user.empty()) {
     out += "<nav>\n" + LinksOf(menu, current) + "</nav>\n";
     out += fmt::format(
@@ -221,8 +288,8 @@ std::string Page::Finish(const std::vector<std::pair<std::string, std::string>>&
         "value=\"{}\">{} <button>Log out</button></form>\n",
         Escape(token_), Escape(user));
   }
-  return out + fmt::format("</header>\n<main><h1>{}</h1>\n", Escape(title_)) + body_ +
-         "</main></body></html>\n";
+  return out + fmt::format("</header>\n<main><h1>{}{}</h1>\n", Escape(title_), refresh_link_) +
+         body_ + "</main></body></html>\n";
 }
 
 }  // namespace steno::console

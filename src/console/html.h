@@ -32,6 +32,11 @@ struct Cell {
 };
 using Row = std::vector<Cell>;
 
+// HTML in which all text has been escaped, as console/pictures.h makes it.
+struct Markup {
+  std::string html;
+};
+
 class Page {
  public:
   // `token`: goes with every form.
@@ -46,6 +51,12 @@ class Page {
   // `actions_to`: where the cells' actions are posted.
   void AddTable(const std::vector<std::string>& columns, const std::vector<Row>& rows,
                 std::string_view actions_to = {});
+  void Add(const Markup& markup) { body_ += markup.html; }
+  // A form that reloads `path` with the field "filter".
+  void FilterForm(std::string_view path, std::string_view filter, std::string_view order);
+  // Makes the browser reload the page every ten seconds, unless `query` has refresh=off, and adds
+  // the link that switches this.
+  void AutoRefresh(std::string_view path, std::string_view query);
   void LoginForm(bool needs_password);
 
   // `menu`: as for Links. `user`: empty where nobody is logged in.
@@ -58,6 +69,8 @@ class Page {
   const std::string title_;
   const std::string token_;
   std::string body_;
+  bool refreshes_ = false;
+  std::string refresh_link_;
 };
 
 extern const char kStyleSheet[];

@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "base/bytes.h"
+#include "console/format.h"
 
 namespace steno::console {
 namespace {
@@ -40,53 +41,108 @@ double PartOf(const NodeReport& node, std::string_view part, std::string_view wh
   return all > 0 ? node.Get(part) / all : 0;
 }
 
+// Returns the words for an expiry within `days`, or an empty string.
+std::string DescribeExpiry(double expiry_s, int64_t now_s, int days) {
+  const double left = (expiry_s - static_cast<double>(now_s)) / static_cast<double>(kDayS);
+  if (expiry_s <= 0 || left >= days) return "";
+  return left < 0 ? "has expired" : fmt::format("expires in {:.0f} days", left);
+}
+
+void FindDiskProblem(const NodeReport& node, const std::string& name, std::vector<Problem>* out) {
+  constexpr double kFreePart = 0.15;
+  constexpr double kSoonMinutes = 120;
+  const double part = PartOf(node, "steno_disk_free_bytes", "steno_disk_size_bytes");
+  const double usable = node.Get("steno_disk_free_bytes") - node.Get("steno_disk_reserve_bytes");
+  const double rate = node.Get("steno_disk_fill_bytes_per_second");
+  if (node.Get("steno_disk_size_bytes") <= 0) return;
+  Problem problem{.remedy = "Enlarge the disk, or free space with DROP or TRUNCATE",
+                  .page = "/data"};
+  if (usable <= 0) {
+    problem.severity = Severity::kCritical;
+    problem.what = name + " has a full disk, and accepts no writes";
+  } else if (rate > 0 && usable / rate / 60 < kSoonMinutes) {
+    problem.what = fmt::format("{} fills its disk at {}/s: it will be full in {:.0f} minutes", name,
+                               FormatBytes(rate), usable / rate / 60);
+  } else if (part < kFreePart) {
+    problem.what = fmt::format("{} has {:.0f}% of its disk left", name, part * 100);
+  }
+  if (!problem.what.empty()) out->push_back(std::move(problem));
+}
+
 void FindNodeProblems(const NodeReport& node, int64_t now_s, std::vector<Problem>* out) {
   const std::string name = fmt::format("Node {} ({})", node.node, node.address);
-  const auto add = [&](const std::string& what, std::string remedy) {
-    out->push_back({name + " " + what, std::move(remedy)});
+  const auto add = [&](Severity severity, const std::string& what, std::string remedy,
+                       std::string page) {
+    out->push_back({severity, name + " " + what, std::move(remedy), std::move(page)});
   };
   if (!node.answers) {
     return add(
-        "is unreachable",
-        "Check its machine and its log. If it is permanently lost, run steno node decommission");
+        Severity::kCritical, "is unreachable",
+        "Check its machine and its log. If it is permanently lost, run steno node decommission",
+        "/map");
   }
   if (!node.not_serving.empty()) {
-    add("is not serving SQL: " + node.not_serving,
-        "It recovers automatically once the cause is resolved");
+    add(Severity::kCritical, "is not serving SQL: " + node.not_serving,
+        "It recovers automatically once the cause is resolved", "/map");
   }
   if (node.Get("steno_store_damaged") > 0) {
-    add("has corrupt data on its disk",
-        "It is rebuilt from the other replicas. Replace the disk if this happens again");
+    add(Severity::kCritical, "has corrupt data on its disk",
+        "It is rebuilt from the other replicas. Replace the disk if this happens again",
+        "/operations");
   }
-  constexpr double kFreePart = 0.15;
-  const double free = PartOf(node, "steno_disk_free_bytes", "steno_disk_size_bytes");
-  if (node.Get("steno_disk_size_bytes") > 0 && free < kFreePart) {
-    add(fmt::format("has {:.0f}% of its disk left", free * 100),
-        "Enlarge the disk, or free space with DROP or TRUNCATE, which takes a minute");
-  }
+  FindDiskProblem(node, name, out);
   constexpr double kMemoryPart = 0.9;
   if (PartOf(node, "steno_process_resident_bytes", "steno_memory_limit_bytes") > kMemoryPart) {
-    add("uses more than 90% of its memory", "Lower --cache or --sql-memory, or add memory");
+    add(Severity::kWarning, "uses more than 90% of its memory",
+        "Lower --cache or --sql-memory, or add memory", "/charts");
   }
   constexpr double kClientsPart = 0.8;
   if (PartOf(node, "steno_sql_connections", "steno_sql_connections_max") > kClientsPart) {
-    add("is close to its connection limit", "Use a connection pool");
+    add(Severity::kWarning, "is close to its connection limit", "Use a connection pool",
+        "/sessions");
   }
   if (PartOf(node, "steno_clock_offset_seconds", "steno_clock_offset_max_seconds") > 0.5) {
-    add(fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
-        "Fix time synchronization before the node stops serving");
+    add(Severity::kWarning,
+        fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
+        "Fix time synchronization before the node stops serving", "");
   }
-  constexpr int64_t kCertificateDays = 14;
-  const double expiry = node.Get("steno_certificate_expiry_timestamp_seconds");
-  const double days = (expiry - static_cast<double>(now_s)) / static_cast<double>(kDayS);
-  if (expiry > 0 && days < kCertificateDays) {
-    add(days < 0 ? "has an expired certificate"
-                 : fmt::format("has a certificate that expires in {:.0f} days", days),
-        "Create a new one with steno cert create-node; the node reloads it without a restart");
+  constexpr int kCertificateDays = 14;
+  const std::string expiry = DescribeExpiry(node.Get("steno_certificate_expiry_timestamp_seconds"),
+                                            now_s, kCertificateDays);
+  if (!expiry.empty()) {
+    add(Severity::kWarning, "has a certificate that " + expiry,
+        "Create a new one with steno cert create-node; the node reloads it without a restart",
+        "/operations");
   }
-  if (expiry == 0) {
-    add("runs with --insecure: anyone who can reach it can read and change all data",
-        "Restrict its ports to a trusted network, or enable TLS with --certs-dir");
+}
+
+void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
+                          std::vector<Problem>* out) {
+  const auto earliest = [&nodes](std::string_view metric) {
+    double time_s = 0;
+    for (const NodeReport& node : nodes) {
+      if (node.Get(metric) > 0 && (time_s == 0 || node.Get(metric) < time_s))
+        time_s = node.Get(metric);
+    }
+    return time_s;
+  };
+  std::string expiry =
+      DescribeExpiry(earliest("steno_ca_certificate_expiry_timestamp_seconds"), now_s, 60);
+  if (!expiry.empty()) {
+    out->push_back({Severity::kWarning, "The CA certificate " + expiry,
+                    "Add a new CA to every ca.crt, then reissue all certificates"});
+  }
+  expiry = DescribeExpiry(earliest("steno_client_certificate_expiry_timestamp_seconds"), now_s, 14);
+  if (!expiry.empty()) {
+    out->push_back({Severity::kWarning, "A client certificate " + expiry,
+                    "The recent warnings name its role. Renew it with steno cert create-client",
+                    "/operations"});
+  }
+  if (earliest("steno_open_to_all") > 0) {
+    out->push_back(
+        {Severity::kWarning,
+         "The cluster runs with --insecure: anyone who can reach it can read and change all data",
+         "Restrict its ports to a trusted network, or enable TLS with --certs-dir"});
   }
 }
 
@@ -95,6 +151,11 @@ void FindNodeProblems(const NodeReport& node, int64_t now_s, std::vector<Problem
 double NodeReport::Get(std::string_view metric) const {
   const auto found = metrics.find(metric);
   return found == metrics.end() ? 0 : found->second;
+}
+
+std::string NodeReport::State() const {
+  if (!answers) return "unreachable";
+  return not_serving.empty() ? "serving" : not_serving;
 }
 
 std::string EncodeReport(std::string_view not_serving, std::string_view metrics,
@@ -132,9 +193,11 @@ std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t 
     for (const NodeReport& node : nodes) most = std::max(most, node.Get(metric));
     return most;
   };
+  for (const NodeReport& node : nodes) FindNodeProblems(node, now_s, &problems);
   if (most("steno_ranges_unavailable") > 0) {
-    problems.push_back({"Some ranges are unavailable",
-                        "They have lost their quorum. Bring one of the failed nodes back"});
+    problems.insert(problems.begin(),
+                    {Severity::kCritical, "Some ranges are unavailable",
+                     "They have lost their quorum. Bring one of the failed nodes back", "/map"});
   }
   double missing = 0;
   std::set<std::string> versions;
@@ -143,23 +206,44 @@ std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t 
     if (!node.version.empty()) versions.insert(node.version);
   }
   if (missing > 0) {
-    problems.push_back({fmt::format("{:.0f} replicas are missing or behind", missing),
+    problems.push_back({Severity::kWarning,
+                        fmt::format("{:.0f} replicas are missing or behind", missing),
                         "They recover when their node returns or a spare replaces it. Until then, "
-                        "another failure could make data unavailable"});
+                        "another failure could make data unavailable",
+                        "/map"});
   }
-  for (const NodeReport& node : nodes) FindNodeProblems(node, now_s, &problems);
+  FindSecurityProblems(nodes, now_s, &problems);
   if (versions.size() > 1) {
-    problems.push_back(
-        {"Nodes run different versions", "Finish the rolling upgrade, one node at a time"});
+    problems.push_back({Severity::kHint, "Nodes run different versions",
+                        "Finish the rolling upgrade, one node at a time"});
   }
   const double backup = most("steno_backup_last_success_timestamp_seconds");
   if (backup == 0) {
-    problems.push_back({"No backup has been taken", "steno backup --to=DIRECTORY"});
+    problems.push_back(
+        {Severity::kHint, "No backup has been taken", "steno backup --to=DIRECTORY"});
   } else if (static_cast<double>(now_s) - backup > 2 * static_cast<double>(kDayS)) {
-    problems.push_back({"The last backup is older than two days",
+    problems.push_back({Severity::kWarning, "The last backup is older than two days",
                         "Check the scheduled job that runs steno backup"});
   }
+  std::ranges::stable_sort(problems, {}, &Problem::severity);
   return problems;
+}
+
+void AddNodeTables(const std::vector<NodeReport>& nodes, int64_t now_s, monitor::Tables* tables) {
+  for (const NodeReport& node : nodes) {
+    monitor::TextRow row = {std::to_string(node.node), node.address, node.locality, node.State(),
+                            node.version};
+    for (const char* metric :
+         {"steno_process_start_time_seconds", "steno_sql_connections", "steno_range_replicas",
+          "steno_ranges_led", "steno_process_resident_bytes", "steno_disk_free_bytes"}) {
+      row.push_back(node.answers ? fmt::format("{:.0f}", node.Get(metric)) : "");
+    }
+    (*tables)["nodes"].push_back(std::move(row));
+  }
+  for (const Problem& problem : FindProblems(nodes, now_s)) {
+    (*tables)["node_problems"].push_back({std::to_string(static_cast<int>(problem.severity)),
+                                          problem.what, problem.remedy, problem.page});
+  }
 }
 
 }  // namespace steno::console

@@ -69,5 +69,21 @@ TEST(FindProblems, NamesEach) {
   EXPECT_EQ(Problems({Node(), newer}), "Nodes run different versions\n");
 }
 
+TEST(FindProblems, PutsADeadNodeFirstAndMergesWhatAllShare) {
+  const NodeReport open = Node("steno_open_to_all 1\nsteno_range_replicas_missing 1\n");
+  EXPECT_EQ(
+      Problems({open, open, NodeReport{.node = 2, .address = "b:5433"}}),
+      "Node 2 (b:5433) is unreachable\n2 replicas are missing or behind\n"
+      "The cluster runs with --insecure: anyone who can reach it can read and change all data\n");
+}
+
+TEST(FindProblems, LooksAhead) {
+  EXPECT_EQ(Problems({Node("steno_disk_fill_bytes_per_second 1e8\n"
+                           "steno_ca_certificate_expiry_timestamp_seconds 1001728000\n"
+                           "steno_client_certificate_expiry_timestamp_seconds 999999999\n")}),
+            "Node 1 (a:5433) fills its disk at 95.4 MiB/s: it will be full in 13 minutes\n"
+            "The CA certificate expires in 20 days\nA client certificate has expired\n");
+}
+
 }  // namespace
 }  // namespace steno::console

@@ -1,45 +1,28 @@
-// The five pages.
+// The pages that consist of tables.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
-#include "absl/time/time.h"
+#include "absl/strings/str_replace.h"
+#include "console/format.h"
 #include "console/visit.h"
 
 namespace steno::console {
 namespace {
 
-std::string Bytes(double bytes) {
-  constexpr double kStep = 1024;
-  constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
-  size_t unit = 0;
-  for (; bytes >= kStep && unit + 1 < std::size(kUnits); ++unit) bytes /= kStep;
-  return fmt::format("{:.{}f} {}", bytes, unit == 0 || bytes >= 100 ? 0 : 1, kUnits[unit]);
-}
-
 std::string Time(double seconds) {
-  if (seconds <= 0) return "never";
-  return absl::FormatTime("%Y-%m-%d %H:%MZ", absl::FromUnixSeconds(static_cast<int64_t>(seconds)),
-                          absl::UTCTimeZone());
+  return seconds <= 0 ? "never" : FormatTime("%Y-%m-%d %H:%MZ", seconds);
 }
 
 std::string Number(double value) {
   return fmt::format("{:.0f}", value);
 }
 
-Cell Figure(std::string text) {
-  return {.text = std::move(text), .kind = "number"};
-}
-
-// What EXPLAIN takes.
-bool HasPlan(std::string_view sql) {
-  for (const char* verb : {"select", "insert", "update", "delete", "with", "values", "merge"}) {
-    if (absl::StartsWithIgnoreCase(absl::string_view(sql.data(), sql.size()), verb)) return true;
-  }
-  return false;
+void AddJobs(const Result& jobs, Page* page) {
+  page->Heading("Running jobs");
+  if (jobs.error.empty() && jobs.rows.empty()) return page->Paragraph("No jobs are running.");
+  AddResult(jobs, {"", "code", "number", ""}, page);
 }
 
 }  // namespace
@@ -57,101 +40,91 @@ void AddResult(const Result& result, const std::vector<std::string>& kinds, Page
   page->AddTable(result.columns, rows);
 }
 
-// Nothing for who may not see it.
-Task<std::vector<NodeReport>> Console::AskNodes(Visit* visit) {
+Task<bool> Console::MayMonitor(Visit* visit) {
   bool allowed = visit->login.user == "root";
   if (!allowed && visit->queries != nullptr) {
     const Result result =
         co_await visit->queries->Run("SELECT pg_has_role('pg_read_all_stats', 'USAGE')");
     allowed = result.Get(0, 0) == "t";
   }
-  if (allowed) co_return co_await options_.ask_nodes();
-  visit->page->Paragraph("Node status is visible only to members of pg_monitor.");
+  if (!allowed) visit->page->Paragraph("Node status is visible only to members of pg_monitor.");
+  co_return allowed;
+}
+
+// Nothing for who may not see it.
+Task<std::vector<NodeReport>> Console::AskNodes(Visit* visit) {
+  if (co_await MayMonitor(visit)) co_return co_await options_.ask_nodes();
   co_return std::vector<NodeReport>();
 }
 
-Task<void> Console::ShowOverview(Visit* visit) {
+Task<void> Console::ShowPlan(Visit* visit, int64_t query) {
   Page& page = *visit->page;
-  const std::vector<NodeReport> nodes = co_await AskNodes(visit);
-  if (nodes.empty()) co_return;
-  const std::vector<Problem> problems = FindProblems(nodes, options_.clock->WallUs() / 1'000'000);
-  page.Heading("Problems");
-  if (problems.empty()) page.Paragraph("No problems detected.", "good");
-  std::vector<Row> rows;
-  rows.reserve(problems.size());
-  for (const Problem& problem : problems) {
-    rows.push_back({{.text = problem.what, .kind = "bad"}, {.text = problem.remedy}});
+  std::string where = fmt::format("WHERE queryid = {}", query);
+  if (uint32_t database = 0; absl::SimpleAtoi(FieldOf(visit->request.query, "dbid"), &database)) {
+    where += fmt::format(" AND dbid = {}", database);
   }
-  if (!rows.empty()) page.AddTable({"Problem", "Suggested action"}, rows);
-  page.Heading("Nodes");
-  rows.clear();
-  for (const NodeReport& node : nodes) {
-    const bool good = node.answers && node.not_serving.empty();
-    rows.push_back(
-        {Figure(std::to_string(node.node)),
-         {.text = node.address},
-         {.text = good           ? "serving"
-                  : node.answers ? node.not_serving
-                                 : "unreachable",
-          .kind = good ? "good" : "bad"},
-         {.text = node.version},
-         {.text = node.answers ? Time(node.Get("steno_process_start_time_seconds")) : ""},
-         Figure(Number(node.Get("steno_sql_connections"))),
-         Figure(Number(node.Get("steno_range_replicas"))),
-         Figure(Number(node.Get("steno_ranges_led"))),
-         Figure(Bytes(node.Get("steno_process_resident_bytes"))),
-         Figure(Bytes(node.Get("steno_disk_free_bytes")))});
+  const Result text =
+      co_await visit->queries->Run("SELECT query FROM pg_stat_statements " + where + " LIMIT 1");
+  page.Code(text.Get(0, 0));
+  const Result run = co_await visit->queries->Run(
+      "SELECT plan, time, node, round(duration_ms::numeric, 2), round_trips, "
+      "round(waited_ms::numeric, 2), "
+      "round(locking_ms::numeric, 2) FROM steno.plans " +
+      where + " ORDER BY time DESC LIMIT 1");
+  if (!run.error.empty()) co_return page.Paragraph(run.error, "bad");
+  if (run.rows.empty()) {
+    co_return page.Paragraph(
+        "There is no sample of this statement: it has no plan, or has not run lately.");
   }
-  page.AddTable({"Node", "Address", "State", "Version", "Started", "Connections", "Replicas",
-                 "Leaders", "Memory", "Disk free"},
-                rows);
+  page.Heading("The plan that ran");
+  page.Code(run.Get(0, 0));
+  Row row = {{.text = run.Get(0, 1)}};
+  for (size_t column = 2; column < run.columns.size(); ++column)
+    row.push_back(Figure(run.Get(0, column)));
+  page.AddTable({"Sampled", "Node", "Duration ms", "Round trips", "Waiting for ranges ms",
+                 "Of that for locks ms"},
+                {row});
+  page.Paragraph("A write is buffered until the commit, whose round trips are not counted here.");
 }
 
 Task<void> Console::ShowStatements(Visit* visit) {
   Page& page = *visit->page;
-  int64_t query = 0;
-  if (absl::SimpleAtoi(FieldOf(visit->request.query, "plan"), &query)) {
-    const Result text = co_await visit->queries->Run(
-        fmt::format("SELECT query FROM pg_stat_statements WHERE queryid = {} LIMIT 1", query));
-    const std::string sql = text.Get(0, 0);
-    page.Code(sql);
-    if (!HasPlan(sql)) co_return page.Paragraph("This statement has no query plan.");
-    const Result plan = co_await visit->queries->Explain(sql);
-    if (!plan.error.empty()) co_return page.Paragraph(plan.error, "bad");
-    std::string lines;
-    for (size_t i = 0; i < plan.rows.size(); ++i) lines += plan.Get(i, 0) + "\n";
-    page.Heading("Plan");
-    co_return page.Code(lines);
+  if (int64_t query = 0; absl::SimpleAtoi(FieldOf(visit->request.query, "plan"), &query)) {
+    co_return co_await ShowPlan(visit, query);
   }
-  const std::vector<std::pair<std::string, std::string>> orders = {
-      {"by total time", "/statements"},
-      {"by mean time", "/statements?order=mean_exec_time"},
-      {"by calls", "/statements?order=calls"},
-      {"by retries", "/statements?order=restarts"}};
   std::string order = FieldOf(visit->request.query, "order");
-  if (order != "mean_exec_time" && order != "calls" && order != "restarts") order.clear();
-  page.Links(orders, order.empty() ? "/statements" : "/statements?order=" + order);
+  if (order != "mean_exec_time" && order != "calls" && order != "restarts")
+    order = "total_exec_time";
+  const std::string filter = FieldOf(visit->request.query, "filter");
+  const std::string address = "/statements?filter=" + EscapeUrl(filter) + "&order=";
+  page.Links({{"by total time", address + "total_exec_time"},
+              {"by mean time", address + "mean_exec_time"},
+              {"by calls", address + "calls"},
+              {"by retries", address + "restarts"}},
+             address + order);
+  page.FilterForm("/statements", filter, order);
   const Result result = co_await visit->queries->Run(fmt::format(
       "SELECT query, calls, rows, restarts, round(total_exec_time::numeric, 1), "
       "round(mean_exec_time::numeric, 2), round(max_exec_time::numeric, 1), "
-      "pg_get_userbyid(userid), queryid, datname FROM pg_stat_statements s LEFT JOIN pg_database d "
-      "ON d.oid = s.dbid WHERE queryid IS NOT NULL ORDER BY {} DESC LIMIT 50",
-      order.empty() ? "total_exec_time" : order));
+      "pg_get_userbyid(userid), datname, queryid, dbid FROM pg_stat_statements s LEFT JOIN "
+      "pg_database d "
+      "ON d.oid = s.dbid WHERE queryid IS NOT NULL AND strpos(lower(query), lower(E'{}')) > 0 "
+      "ORDER BY {} DESC LIMIT 50",
+      absl::StrReplaceAll(filter, {{"\\", "\\\\"}, {"'", "''"}}), order));
   if (!result.error.empty()) co_return page.Paragraph(result.error, "bad");
   for (const std::string& notice : result.notices) page.Paragraph(notice, "bad");
   std::vector<Row> rows;
   for (size_t i = 0; i < result.rows.size(); ++i) {
     Row& row = rows.emplace_back();
-    const std::string id = result.Get(i, 8);
-    row.push_back({.text = result.Get(i, 0),
-                   .kind = "code",
-                   .link = id.empty() ? ""
-                                      : "/statements?plan=" + EscapeUrl(id) +
-                                            "&database=" + EscapeUrl(result.Get(i, 9))});
+    row.push_back(
+        {.text = result.Get(i, 0),
+         .kind = "code",
+         .link = "/statements?plan=" + EscapeUrl(result.Get(i, 9)) + "&dbid=" + result.Get(i, 10)});
     for (size_t column = 1; column <= 6; ++column) row.push_back(Figure(result.Get(i, column)));
-    row.push_back({.text = result.Get(i, 7)});
+    for (const size_t column : {7, 8}) row.push_back({.text = result.Get(i, column)});
   }
-  page.AddTable({"Statement", "Calls", "Rows", "Retries", "Total ms", "Mean ms", "Max ms", "Role"},
+  page.AddTable({"Statement", "Calls", "Rows", "Retries", "Total ms", "Mean ms", "Max ms", "Role",
+                 "Database"},
                 rows);
 }
 
@@ -177,8 +150,9 @@ Task<void> Console::ShowSessions(Visit* visit) {
       "SELECT pid, usename, datname, application_name, client_addr, state, "
       "coalesce(wait_event_type || ': ' || wait_event, ''), "
       "array_to_string(pg_blocking_pids(pid), ', '), "
-      "date_trunc('second', clock_timestamp() - coalesce(xact_start, state_change)), query "
-      "FROM pg_stat_activity WHERE pid <> pg_backend_pid() "
+      "date_trunc('second', clock_timestamp() - coalesce(xact_start, state_change)), query, "
+      "(SELECT ' on ' || min(w.key) FROM steno.lock_waits w WHERE w.pid = a.pid) "
+      "FROM pg_stat_activity a WHERE pid <> pg_backend_pid() "
       "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
   if (!result.error.empty()) co_return page.Paragraph(result.error, "bad");
   for (const std::string& notice : result.notices) page.Paragraph(notice, "bad");
@@ -188,8 +162,9 @@ Task<void> Console::ShowSessions(Visit* visit) {
     Row& row = rows.emplace_back();
     row.push_back(Figure(result.Get(i, 0)));
     const std::string blockers = result.Get(i, 7);
-    row.push_back({.text = blockers.empty() ? result.Get(i, 6) : "session " + blockers,
-                   .kind = blockers.empty() ? "" : "bad"});
+    row.push_back(
+        {.text = blockers.empty() ? result.Get(i, 6) : "session " + blockers + result.Get(i, 10),
+         .kind = blockers.empty() ? "" : "bad"});
     row.push_back({.text = result.Get(i, 9), .kind = "code"});
     for (const size_t column : {5, 8, 1, 2, 3, 4}) row.push_back({.text = result.Get(i, column)});
     row.push_back({.text = "",
@@ -235,11 +210,12 @@ Task<void> Console::ShowData(Visit* visit) {
   std::vector<Row> rows;
   rows.reserve(nodes.size());
   for (const NodeReport& node : nodes) {
+    if (!node.answers) continue;
     rows.push_back({Figure(std::to_string(node.node)),
                     {.text = node.address},
-                    Figure(Bytes(node.Get("steno_engine_sst_bytes"))),
-                    Figure(Bytes(node.Get("steno_disk_free_bytes"))),
-                    Figure(Bytes(node.Get("steno_disk_size_bytes"))),
+                    Figure(FormatBytes(node.Get("steno_engine_sst_bytes"))),
+                    Figure(FormatBytes(node.Get("steno_disk_free_bytes"))),
+                    Figure(FormatBytes(node.Get("steno_disk_size_bytes"))),
                     Figure(Number(node.Get("steno_gc_garbage_versions")))});
   }
   page.AddTable({"Node", "Address", "Data", "Free", "Capacity", "Dead row versions"}, rows);
@@ -265,6 +241,12 @@ Task<void> Console::ShowOperations(Visit* visit) {
         events.push_back({Figure(std::to_string(node.node)), {.text = line, .kind = "code"}});
       }
     }
+    AddJobs(co_await visit->queries->Run("SELECT kind AS \"Job\", subject AS \"Subject\", "
+                                         "concat_ws(' ', done, 'of ' || total, unit, "
+                                         "'(' || 100 * done / total || '%)') AS \"Progress\", "
+                                         "date_trunc('second', started) AS \"Started\" "
+                                         "FROM steno.jobs ORDER BY started"),
+            &page);
     page.Heading("Backups");
     page.Paragraph("Last successful backup: " + Time(backup));
     page.Code(
@@ -278,6 +260,7 @@ Task<void> Console::ShowOperations(Visit* visit) {
                              [](const Row& row) { return row[1].text.substr(0, 24); });
     if (!events.empty()) page.AddTable({"Node", "Event"}, events);
   }
+  if (visit->login.user == "root") page.Links({{"Download a debug bundle", "/debug/bundle"}}, "");
   page.Heading("Cluster settings");
   AddResult(co_await visit->queries->Run(
                 "SELECT name AS \"Setting\", current_setting(name) AS \"Value\" FROM pg_settings "

@@ -7,19 +7,17 @@
 namespace steno::console {
 namespace {
 
-// A page is for people: what is beyond is cut off.
-constexpr size_t kRowsMax = 500;
-
 class Collector final : public sql::ResultSink {
  public:
-  Collector(const sql::Session* session, Result* result) : session_(*session), result_(*result) {}
+  Collector(const sql::Session* session, size_t rows_max, Result* result)
+      : session_(*session), rows_max_(rows_max), result_(*result) {}
 
   void OnColumns(const std::vector<sql::ResultColumn>& columns) override {
     result_.columns.clear();
     for (const sql::ResultColumn& column : columns) result_.columns.push_back(column.name);
   }
   Task<bool> OnRows(const sql::Batch& batch) override {
-    for (size_t row = 0; row < batch.rows() && result_.rows.size() < kRowsMax; ++row) {
+    for (size_t row = 0; row < batch.rows() && result_.rows.size() < rows_max_; ++row) {
       auto& out = result_.rows.emplace_back();
       for (size_t column = 0; column < batch.columns(); ++column) {
         const sql::Datum& value = batch.Get(column, row);
@@ -48,6 +46,7 @@ class Collector final : public sql::ResultSink {
 
  private:
   const sql::Session& session_;
+  const size_t rows_max_;
   Result& result_;
 };
 
@@ -77,39 +76,15 @@ void Queries::Cancel() {
   session_->Cancel();
 }
 
-Task<Result> Queries::Run(std::string sql) {
+Task<Result> Queries::Run(std::string sql, size_t rows_max) {
   Result result;
   if (cancelled_.load()) {
     result.error = "the node is shutting down";
     co_return result;
   }
-  Collector collector(session_.get(), &result);
+  Collector collector(session_.get(), rows_max, &result);
   const sql::SqlStatus status = co_await session_->Query(std::move(sql), &collector);
   if (!status.has_value()) result.error = status.error().message;
-  co_return result;
-}
-
-Task<Result> Queries::Explain(std::string sql) {
-  Result result;
-  const auto end = [&result](const sql::SqlError& error) { result.error = error.message; };
-  Collector collector(session_.get(), &result);
-  const sql::SqlStatus parsed = co_await session_->Parse("", "EXPLAIN " + sql, {});
-  if (!parsed.has_value()) {
-    end(parsed.error());
-  } else {
-    const auto described = co_await session_->DescribeStatement("");
-    const size_t parameters = described.has_value() ? described->parameters.size() : 0;
-    std::vector<sql::RawParameter> values(parameters);
-    const sql::SqlStatus bound = co_await session_->Bind("", "", {}, std::move(values));
-    if (!bound.has_value()) {
-      end(bound.error());
-    } else {
-      const auto run = co_await session_->Execute("", 0, &collector);
-      if (!run.has_value()) end(run.error());
-    }
-  }
-  const sql::SqlStatus synced = co_await session_->Sync();
-  if (!synced.has_value() && result.error.empty()) end(synced.error());
   co_return result;
 }
 

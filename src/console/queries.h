@@ -30,9 +30,8 @@ class Queries {
                                                              int32_t process_id, std::string peer);
   explicit Queries(std::unique_ptr<sql::Session> session) : session_(std::move(session)) {}
 
-  Task<Result> Run(std::string sql);
-  // How the statement would run. It may have parameters, whose values are taken for unknown.
-  Task<Result> Explain(std::string sql);
+  // A page is for people: rows beyond `rows_max` are cut off.
+  Task<Result> Run(std::string sql, size_t rows_max = 500);
   Task<void> Close() { return session_->Close(); }
   // Ends what runs; nothing runs after it. Thread-safe, until Close.
   void Cancel();

@@ -21,5 +21,8 @@ struct Console::Visit {
 
 // Adds the result as a table; its error or notices as text. `kinds`: of the columns' cells.
 void AddResult(const Result& result, const std::vector<std::string>& kinds, Page* page);
+inline Cell Figure(std::string text) {
+  return {.text = std::move(text), .kind = "number"};
+}
 
 }  // namespace steno::console

@@ -11,6 +11,7 @@
 #include "kv/store/node_features.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
+#include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/session/factory.h"
 
@@ -29,9 +30,10 @@ Task<void> RefreshRange(kv::Db* db, txn::RangeCache* cache, kv::Key key) {
   if (range.has_value()) cache->Learn({*range});
 }
 
-Task<void> AnswerInquiry(sql::SessionFactory* sessions, std::string question,
+template <typename Answerer>
+Task<void> AnswerInquiry(Answerer* answerer, std::string question,
                          std::function<void(std::string)> reply) {
-  reply(co_await sessions->Answer(std::move(question)));
+  reply(co_await answerer->Answer(std::move(question)));
 }
 
 }  // namespace
@@ -115,6 +117,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                              .thresholds = options_.thresholds});
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine);
+  access_->set_monitor(seams_.monitor);
   coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,
                                                         seams_.rng.Next() | 1, access_.get());
   sessions_ = std::make_unique<sql::SessionFactoryImpl>(
@@ -129,6 +132,10 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .cluster_settings = &cluster_settings_});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     if (question == kDescribeQuestion && seams_.describe) return reply(seams_.describe());
+    if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
+      return answers_.Spawn(seams_.executor,
+                            AnswerInquiry(seams_.monitor, std::move(question), std::move(reply)));
+    }
     if (question.starts_with(coord::kPeerMessage)) {
       return coordination_->Answer(question, std::move(reply));
     }
@@ -280,6 +287,7 @@ Task<std::optional<kv::BatchResponse>> Node::SendTo(kv::NodeId node, kv::BatchRe
     response.read_ts = request.txn.read_ts;
     co_return response;
   }
+  SampleKeys(seams_.monitor, request);
   if (node != options_.id) {
     co_return co_await messenger_->Call(node, std::move(request));
   }
@@ -294,13 +302,16 @@ Task<std::optional<kv::BatchResponse>> Node::SendTo(kv::NodeId node, kv::BatchRe
 Task<std::optional<kv::BatchResponse>> Node::SendBriefly(kv::NodeId node, kv::BatchRequest request,
                                                          int64_t patience_ns) {
   if (node == options_.id || CheckGatewayClock(request)) return SendTo(node, std::move(request));
+  SampleKeys(seams_.monitor, request);
   return messenger_->CallBriefly(node, std::move(request), patience_ns);
 }
 
 // The store looks at the clock itself.
 bool Node::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
   const bool distrusted = read.txn.valid() && read.read_ts <= clock_monitor_.distrusted_until();
-  return !distrusted && store_->TryRead(read, value);
+  if (distrusted || !store_->TryRead(read, value)) return false;
+  SampleKey(seams_.monitor, read.range, read.key);
+  return true;
 }
 
 std::vector<kv::Write> ClusterBootstrapWrites(const std::string& root_verifier) {

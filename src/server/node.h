@@ -89,6 +89,8 @@ struct NodeSeams {
   sql::SpillSpace* spill = nullptr;
   // What others are told who ask kDescribeQuestion; empty: nothing.
   std::function<std::string()> describe;
+  // Null: nothing is recorded.
+  monitor::Monitor* monitor = nullptr;
 };
 
 // To all nodes, by NodeAccess::AskOthers. SQL's questions begin with lower bytes.
@@ -135,6 +137,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   coord::Coordination& coordination() { return *coordination_; }
   store::Store& store() { return *store_; }
   BackupService& backups() { return *backups_; }
+  const kv::ClusterSettings& cluster_settings() const { return cluster_settings_; }
   NodeAccess& access() { return *access_; }
   const MemoryPool& statement_memory() const { return statement_memory_; }
   store::Messenger& messenger() { return *messenger_; }

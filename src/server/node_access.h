@@ -25,6 +25,9 @@ class NodeAccess final : public sql::ClusterAccess, public coord::Peers {
       : self_(self), inquiries_(inquiries), messenger_(messenger), store_(store), engine_(engine) {}
 
   uint32_t node() const override { return self_.value(); }
+  // Before the node starts.
+  void set_monitor(monitor::Monitor* monitor) { monitor_ = monitor; }
+  monitor::Monitor* monitor() const override { return monitor_; }
   Task<std::vector<Answer>> AskOthers(std::string question) override;
   void Tell(int32_t process_id, std::string message) override;
   std::vector<uint32_t> NotUpdated() const override;
@@ -45,6 +48,7 @@ class NodeAccess final : public sql::ClusterAccess, public coord::Peers {
   const store::Messenger* const messenger_;
   store::Store* const store_;
   const storage::Engine* const engine_;
+  monitor::Monitor* monitor_ = nullptr;
 };
 
 }  // namespace steno::server

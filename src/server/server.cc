@@ -25,6 +25,7 @@
 #include "server/file_budget.h"
 #include "server/machine_budget.h"
 #include "server/membership.h"
+#include "server/monitor_service.h"
 #include "server/node_store.h"
 #include "server/replaced_store.h"
 #include "server/server_impl.h"
@@ -126,6 +127,8 @@ absl::Status Server::Impl::Start() {
   background_ = std::make_unique<BlockingThread>();
   applier_ = std::make_unique<BlockingThread>();
   collector_ = std::make_unique<BlockingThread>();
+  monitor_ =
+      std::make_unique<MonitorService>(options_, &clock_, &metrics_, [this] { return AskNodes(); });
   // Calls of peers need it as soon as they are taken.
   membership_ = std::make_unique<Membership>(
       options_.join, certificates(),
@@ -244,7 +247,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
   identity_ = identity;
   transport_.SetIdentity(identity);
-  NodeSeams seams{.describe = [this] { return Describe(); }};
+  NodeSeams seams{.describe = [this] { return Describe(); }, .monitor = monitor_.get()};
   seams.clock = &clock_;
   seams.executor = executor_.get();
   seams.store_executor = store_executor_.get();
@@ -285,7 +288,9 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                                                 ? options_.sql_memory_mb << 20
                                                 : StatementMemoryOf(MemoryOfMachine())},
       std::move(seams));
+  monitor_->Attach(node_.get());
   node_->Start({});
+  tasks_.Spawn(executor_.get(), monitor_->Run());
   disk_watcher_ =
       std::make_unique<DiskWatcher>(DiskWatch(log_writer_.get(), applier_.get(),
                                               [store = &node_->store()] { return store->turns(); }),

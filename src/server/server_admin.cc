@@ -14,6 +14,7 @@
 #include "net/tls/credentials.h"
 #include "server/file_budget.h"
 #include "server/membership.h"
+#include "server/monitor_service.h"
 #include "server/server_impl.h"
 
 namespace steno::server {
@@ -99,6 +100,7 @@ void Server::Impl::HandleExport(rpc::ExportQuery query,
                                 rpc::AdminHandlers::Done<rpc::ExportAnswer> done) {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+  done = monitor_->TrackBackup(query, std::move(done));
   tasks_.Spawn(executor_.get(), ExportPage(&node_->backups(), std::move(query), std::move(done)));
 }
 
@@ -106,6 +108,7 @@ void Server::Impl::HandleRestore(std::string versions, bool last,
                                  std::function<void(absl::Status)> done) {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+  done = monitor_->TrackRestore(versions.size(), last, std::move(done));
   tasks_.Spawn(executor_.get(),
                RestoreVersions(&node_->backups(), std::move(versions), last, std::move(done)));
 }
@@ -272,7 +275,8 @@ absl::Status Server::Impl::StartHttp() {
       .registry = &metrics_,
       .insecure = options_.insecure,
       .is_own_host = [this](const std::string& host) { return IsOwnHost(host); },
-      .ask_nodes = [this] { return AskNodes(); }});
+      .ask_nodes = [this] { return AskNodes(); },
+      .monitor = monitor_.get()});
   http_server_->HandlePages(
       [this](http::Request request) { return console_->Answer(std::move(request)); });
   RETURN_IF_ERROR(http_server_->Start());

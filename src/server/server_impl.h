@@ -42,6 +42,7 @@ namespace steno::server {
 
 class DiskWatcher;
 class Membership;
+class MonitorService;
 class SpillDirectory;
 struct FileBudget;
 
@@ -145,6 +146,7 @@ class Server::Impl {
   PeerTransport transport_;
   std::unique_ptr<rpc::RpcServer> rpc_server_;
   SessionGate sessions_;
+  std::unique_ptr<MonitorService> monitor_;
   std::unique_ptr<console::Console> console_;
   std::unique_ptr<http::Server> http_server_;
   std::unique_ptr<etcd::Server> etcd_server_;  // null without options_.etcd

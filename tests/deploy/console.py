@@ -87,8 +87,9 @@ def main() -> None:
                 holder.run("BEGIN; UPDATE customer SET name = 'x' WHERE id = 1")
                 waiter.process.stdin.write("UPDATE customer SET name = 'y' WHERE id = 1;\n\\echo END\n")
                 waiter.process.stdin.flush()
-                time.sleep(1)
-                for page in ("Overview", "Statements", "Sessions", "Data", "Operations"):
+                time.sleep(21)  # two samples of the history
+                for page in ("Overview", "Charts", "Map", "Keys", "Statements",
+                             "Sessions", "Data", "Operations"):
                     browser.find_element(By.LINK_TEXT, page).click()
                     assert browser.title.startswith(page), browser.title
                     check_page(browser, page.lower())

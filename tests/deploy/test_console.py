@@ -5,9 +5,13 @@ import html
 import http.client
 import pathlib
 import re
+import shutil
 import ssl
 import subprocess
 import sys
+import tarfile
+import tempfile
+import threading
 import unittest
 import urllib.parse
 
@@ -17,7 +21,8 @@ sys.path.insert(0, str(ROOT / "tests/cluster"))
 import cluster as c  # noqa: E402
 from test_certificates import SecureNode, make_certificates  # noqa: E402
 
-PAGES = ["/", "/statements", "/sessions", "/data", "/operations"]
+PAGES = ["/", "/charts", "/charts?window=604800", "/map", "/keys", "/statements", "/sessions", "/data",
+         "/operations"]
 EVIL = "<script>alert('x')</script>"
 
 
@@ -77,10 +82,13 @@ class Console(unittest.TestCase):
                         status, text = browser.ask(path)
                         self.assertEqual(200, status)
                         self.assertNotIn("<script", text)
+                        self.assertNotIn('<p class="bad">', text)
                         self.assertIn("default-src 'none'", browser.headers["content-security-policy"])
                         self.assertEqual("no-store", browser.headers["cache-control"])
                 self.assertIn("&lt;script&gt;", browser.ask("/data")[1])
                 self.assertIn("&lt;script&gt;", browser.ask("/sessions")[1])
+                self.assertIn("CREATE TABLE &quot;&lt;script&gt;", browser.ask("/charts")[1])
+                self.assertNotIn("CREATE ROLE", browser.ask("/statements?filter=%27%5C")[1])
                 statements = browser.ask("/statements")[1]
                 self.assertIn("&lt;script&gt;", statements)
                 plan = re.search(r'href="(/statements\?plan=[^"]+)">SELECT \$1 FROM', statements)
@@ -114,6 +122,89 @@ class Console(unittest.TestCase):
             self.assertEqual((303, 200), (ann.log_in("ann"), ann.ask("/data")[0]))
             self.assertNotIn("permission denied", ann.ask("/data")[1])
 
+    def test_troubles_are_named(self) -> None:
+        with c.Cluster(nodes=3) as cluster:
+            cluster.start()
+            first, second, third = cluster.nodes
+            first.sql(f"""CREATE TABLE "{EVIL}" (id text PRIMARY KEY, n int);
+                INSERT INTO "{EVIL}" SELECT 'row' || i, i FROM generate_series(1, 12000) i;
+                CREATE ROLE ann LOGIN PASSWORD 'sesame'; CREATE ROLE mona LOGIN IN ROLE pg_monitor""")
+            first.sql(f"""ALTER TABLE "{EVIL}" SPLIT AT VALUES ('row4711')""")
+            browser = Browser(first)
+            browser.log_in("root")
+
+            def shows(path: str, text: str) -> str:
+                c.wait_until(lambda: text in browser.ask(path)[1], 60, f"{text} on {path}", 0.5)
+                page = browser.ask(path)[1]
+                self.assertNotIn("<script", page)
+                return page
+
+            second.sql(f'SET log_min_duration_statement = 0; SELECT * FROM "{EVIL}" WHERE n = 4711')
+            plan = re.search(r'href="([^"]+)">A query reads', shows("/", "discards 11999 rows"))
+            shows(html.unescape(plan.group(1)), "Rows Removed by Filter: 11999")
+            stopped = threading.Event()
+
+            def hammer() -> None:
+                with c.Client(second) as client:
+                    while not stopped.is_set():
+                        client.run(f"""UPDATE "{EVIL}" SET n = n + 1 WHERE id = 'row7'""")
+
+            writer = threading.Thread(target=hammer)
+            with c.Client(first) as holder, c.Client(second) as waiter:
+                writer.start()
+                try:
+                    waiter.run(f"""BEGIN; SELECT n FROM "{EVIL}" WHERE id = 'row2'""")
+                    first.sql(f"""UPDATE "{EVIL}" SET n = 0 WHERE id = 'row2'""")
+                    lost = waiter.run(f"""UPDATE "{EVIL}" SET n = 5 WHERE id = 'row2'; COMMIT""")
+                    self.assertIn("40001", lost)
+                    waiter.run("ROLLBACK")
+                    shows("/keys", "/primary/row2")
+                    holder.run(f"""BEGIN; UPDATE "{EVIL}" SET n = 0 WHERE id = 'row1'""")
+                    waiter.process.stdin.write(f"""UPDATE "{EVIL}" SET n = 1 WHERE id = 'row1';\n""")
+                    waiter.process.stdin.flush()
+                    shows("/", "and blocks 1 other session")
+                    shows("/sessions", "/primary/row1")
+                    shows("/", "/primary/row7 in database defaultdb is hot")
+                    self.assertIn("<rect", shows("/keys", "/primary/row7"))
+                finally:
+                    stopped.set()
+                    writer.join()
+                    holder.run("ROLLBACK")
+            for view in ("metrics", "events", "key_load", "conflicts", "plans", "nodes", "replicas",
+                         "problems"):
+                counts = [int(first.sql(f"SET ROLE {role}; SELECT count(*) FROM steno.{view}").split()[-1])
+                          for role in ("mona", "ann")]
+                # Everyone sees their own plans.
+                self.assertEqual([True, view == "plans"], [count > 0 for count in counts], view)
+            owners = first.sql("SET ROLE ann; SELECT DISTINCT userid::regrole FROM steno.plans")
+            self.assertEqual("ann", owners)
+            # The history outlives a crash.
+            number = third.number()
+            history = f"SELECT min(time) FROM steno.metrics WHERE node = {number} AND interval_s = 10"
+            oldest = first.sql(history)
+            third.kill()
+            self.assertRegex(shows("/", "is unreachable"),
+                             rf"What to do</th></tr>\n.*critical.*Node {number} ")
+            shows("/map", "node down")
+            third.start()
+            cluster.wait_serving(third)
+            self.assertEqual(oldest, third.sql(history))
+            shows("/charts", f"<title>node {number}, latest")
+            subprocess.run([c.binary(), "debug", "bundle", "--insecure",
+                            f"--http=127.0.0.1:{first.http_port}"],
+                           cwd=cluster.directory, check=True, capture_output=True, timeout=60)
+            with tarfile.open(cluster.directory / "steno-debug.tar.gz") as archive:
+                files = {one.name: archive.extractfile(one).read().decode() for one in archive}
+            self.assertEqual(3, sum(name.endswith("/log.txt") for name in files))
+            self.assertIn("steno.gc_ttl", files["steno-debug/settings.tsv"])
+            self.assertIn("WHERE n = 4711", second.log_text())
+            self.assertNotRegex("".join(files.values()), "sesame|n = 4711|row4711|row7|script")
+            # Without a quorum the console still says why.
+            second.kill()
+            third.kill()
+            shows("/", "Some ranges are unavailable")
+            shows("/map", "stuck")
+
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:
             node = cluster.nodes[0]
@@ -139,6 +230,18 @@ class Console(unittest.TestCase):
                 self.assertIn(word, cookie)
             self.assertEqual(200, browser.ask("/operations")[0])
             self.assertNotIn("--insecure:", browser.ask("/")[1])
+            self.assertEqual((200, 403), (browser.ask("/debug/bundle")[0],
+                                          Browser(node, f"{node.certs}/ca.crt").ask("/debug/bundle")[0]))
+            bundle = [c.binary(), "debug", "bundle", f"--certs-dir={node.certs}",
+                      f"--http=127.0.0.1:{node.http_port}"]
+            subprocess.run(bundle, cwd=cluster.directory, check=True, capture_output=True, timeout=60)
+            with tempfile.TemporaryDirectory() as other:
+                shutil.copy(node.certs / "ca.crt", other)
+                for suffix in ("crt", "key"):
+                    shutil.copy(node.certs / f"client.app.{suffix}", f"{other}/client.root.{suffix}")
+                bundle[3] = f"--certs-dir={other}"
+                self.assertIn("only root", subprocess.run(bundle, cwd=other, capture_output=True, text=True,
+                                                          timeout=60).stderr)
             self.assertIn("login refused user=root", node.log_text())
             # Logins end with the password, and with the role.
             node.sql("CREATE ROLE ann LOGIN PASSWORD 'one'")

@@ -6,6 +6,7 @@ namespace steno::tool {
 void AddDebugCommand(CLI::App& app, int* exit_code) {
   CLI::App* debug = app.add_subcommand("debug", "Diagnose and repair a cluster");
   debug->require_subcommand(1);
+  AddDebugBundleCommand(*debug, exit_code);
 }
 
 }  // namespace steno::tool

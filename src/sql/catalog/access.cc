@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/catalog/record_bytes.h"
+#include "sql/catalog/virtual/monitor_tables.h"
 
 namespace steno::sql {
 namespace {
@@ -110,9 +111,10 @@ bool IsConfidential(std::string_view name) {
 
 Acl AclOf(const Relation& relation, const RelationAccess& access) {
   const TablePtr table = AsTable(relation);
-  if (table != nullptr && table->is_virtual) {
+  // The tables below the monitoring views decide which rows a role sees.
+  if ((table != nullptr && table->is_virtual) || FindMonitorView(IdOf(relation)).has_value()) {
     Acl acl = DefaultAcl(ObjectClass::kTable, kRootRoleId);
-    if (!IsConfidential(table->name))
+    if (table == nullptr || !IsConfidential(table->name))
       acl.push_back({kPublicRole, kRootRoleId, privilege::kSelect, 0});
     return acl;
   }

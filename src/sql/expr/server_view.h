@@ -23,6 +23,8 @@ inline constexpr ServerTopics kSessionsTopic = 1;    // backends, locks, databas
 inline constexpr ServerTopics kStatementsTopic = 2;  // statements
 inline constexpr ServerTopics kTablesTopic = 4;      // tables, bytes
 inline constexpr ServerTopics kProgressTopic = 8;    // progress
+// This bit and the two above it: `monitor`, by monitor::Group.
+inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
 // A session.
 struct BackendInfo {
@@ -125,6 +127,8 @@ struct ServerView {
   std::map<uint32_t, uint64_t> relation_bytes;
   std::map<uint32_t, uint64_t> index_bytes;
   std::map<uint32_t, uint64_t> database_bytes;
+  // A monitor::Tables.
+  std::map<std::string, std::vector<std::vector<std::string>>> monitor;
 
   const BackendInfo* FindBackend(int32_t process_id) const;
   // Whom the session waits for.

@@ -29,7 +29,16 @@ void StatementCounts::AddRestart() {
 
 StatementInfo StatementCounts::Get() const {
   absl::MutexLock lock(&mu_);
-  return info_;
+  StatementInfo info = info_;
+  info.query = query_;
+  return info;
+}
+
+bool StatementCounts::TakeSampleTurn(int64_t now_us) {
+  constexpr int64_t kEveryUs = 10'000'000;
+  int64_t sampled_us = sampled_us_.load(std::memory_order_relaxed);
+  return now_us - sampled_us >= kEveryUs &&
+         sampled_us_.compare_exchange_strong(sampled_us, now_us, std::memory_order_relaxed);
 }
 
 StatementCountsPtr StatementStats::Find(uint32_t user, uint32_t database, std::string_view sql) {

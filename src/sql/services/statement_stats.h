@@ -24,13 +24,21 @@ namespace steno::sql {
 
 class StatementCounts {
  public:
-  explicit StatementCounts(StatementInfo info) : user_(info.user_id), info_(std::move(info)) {}
+  explicit StatementCounts(StatementInfo info)
+      : user_(info.user_id),
+        query_id_(info.query_id),
+        query_(std::move(info.query)),
+        info_(std::move(info)) {}
 
   void AddRun(int64_t began_us, int64_t micros, int64_t rows) ABSL_LOCKS_EXCLUDED(mu_);
   void AddRestart() ABSL_LOCKS_EXCLUDED(mu_);
   StatementInfo Get() const ABSL_LOCKS_EXCLUDED(mu_);
 
   uint32_t user() const { return user_; }
+  int64_t query_id() const { return query_id_; }
+  const std::string& query() const { return query_; }
+  // Returns true once in ten seconds.
+  bool TakeSampleTurn(int64_t now_us);
   int64_t last_run_us() const { return last_run_us_.load(std::memory_order_relaxed); }
   // Nobody looks at it any more: it is to be found anew.
   bool forgotten() const { return forgotten_.load(std::memory_order_relaxed); }
@@ -38,10 +46,13 @@ class StatementCounts {
 
  private:
   const uint32_t user_;
+  const int64_t query_id_;
+  const std::string query_;
+  std::atomic<int64_t> sampled_us_ = 0;
   std::atomic<int64_t> last_run_us_ = 0;
   std::atomic<bool> forgotten_ = false;
   mutable absl::Mutex mu_;
-  StatementInfo info_ ABSL_GUARDED_BY(mu_);
+  StatementInfo info_ ABSL_GUARDED_BY(mu_);  // without the query
 };
 using StatementCountsPtr = std::shared_ptr<StatementCounts>;
 

@@ -11,6 +11,9 @@
 #include "kv/api/types.h"
 #include "runtime/task.h"
 
+namespace steno::monitor {
+class Monitor;
+}
 namespace steno::sql {
 
 // Thread-safe.
@@ -23,6 +26,8 @@ class ClusterAccess {
 
   virtual ~ClusterAccess() = default;
   virtual uint32_t node() const = 0;
+  // Null if the node records nothing.
+  virtual monitor::Monitor* monitor() const { return nullptr; }
   // Asks all other nodes at once, which answer by SessionFactoryImpl::Answer.
   virtual Task<std::vector<Answer>> AskOthers(std::string question) = 0;
   // Tells those that may have the session, and does not wait.

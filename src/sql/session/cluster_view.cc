@@ -10,6 +10,7 @@
 #include "base/checksum.h"
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "monitor/monitor.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/statement_stats.h"
 #include "sql/services/statistics.h"
@@ -192,6 +193,11 @@ Task<ServerView> ClusterView::Look(Question question, std::vector<uint32_t>* sil
   if (sources_.access != nullptr) {
     answers = co_await sources_.access->AskOthers(Message(kLook, numbers));
   }
+  std::vector<std::string> monitored;
+  for (const monitor::TableSpec& spec : monitor::AllTableSpecs()) {
+    const int topic = kFirstMonitorTopic << static_cast<int>(spec.group);
+    if ((question.topics & topic) != 0) monitored.emplace_back(spec.name);
+  }
   ServerView view = co_await LookHere(std::move(question));
   for (const ClusterAccess::Answer& answer : answers) {
     ServerView theirs = view;
@@ -205,6 +211,9 @@ Task<ServerView> ClusterView::Look(Question question, std::vector<uint32_t>* sil
   FindAdvisoryBlockers(&view.locks);
   ShowWaits(&view);
   JoinStatements(&view.statements);
+  if (!monitored.empty() && monitor() != nullptr) {
+    view.monitor = co_await monitor()->Read(std::move(monitored), /*window_s=*/0);
+  }
   co_return view;
 }
 

@@ -41,6 +41,9 @@ class ClusterView {
   explicit ClusterView(const Sources& sources) : sources_(sources) {}
 
   // See ClusterAccess.
+  monitor::Monitor* monitor() const {
+    return sources_.access == nullptr ? nullptr : sources_.access->monitor();
+  }
   std::vector<uint32_t> NotUpdated() const {
     return sources_.access == nullptr ? std::vector<uint32_t>() : sources_.access->NotUpdated();
   }

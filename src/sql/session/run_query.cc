@@ -2,8 +2,10 @@
 #include <algorithm>
 
 #include "sql/exec/change_queue.h"
+#include "sql/session/cluster_view.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -238,30 +240,29 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     CO_ASSIGN_OR_RETURN(const PlanPtr plan, co_await PlanToRun(run));
     const int64_t began_micros = clock_time();
     answer_.Reset();
-    if (ChangesRows(*plan)) {
-      SqlStatus finished = co_await FinishOpenPortals(portal);
-      CO_RETURN_IF_ERROR(finished);
-    }
-    SessionTxn* const kv = txn_.BeginKvIfNeeded();
     const bool changes = ChangesRows(*plan);
+    if (changes) CO_RETURN_IF_ERROR(co_await FinishOpenPortals(portal));
+    SessionTxn* const kv = txn_.BeginKvIfNeeded();
     // A failed attempt's writes are taken back, also those of the functions that a SELECT calls.
     const bool takes_back = WritesUnread(*plan) || txn_.looks_again();
     const kv::SavepointToken before = takes_back ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = run->out->mark();
     const Transaction::Checkpoint checkpoint = txn_.Save();
     const int64_t inner_before = txn_.inner_statements();
-    const bool logs = settings_.log_min_duration_ms() >= 0;
     const kv::TxnCosts costs_before = kv->costs();
     std::vector<Datum> parameters =
         statement->variables == nullptr ? run->parameters : statement->variables->Values();
-    auto execution = co_await Begin(plan, std::move(parameters));
-    Outcome outcome = ExecuteOutcome::kComplete;
-    if (execution.has_value()) {
-      outcome = co_await Drain(execution->get(), run);
-    } else {
-      outcome = execution.error();
-    }
-    if (logs) {
+    // The execution of a portal that can be suspended would outlive the sampler.
+    const bool counted = statement->variables == nullptr && run->max_rows == 0;
+    StatementCounts* const counts = counted ? CountsOf(statement) : nullptr;
+    if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
+    PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
+    auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
+    Outcome outcome =
+        execution.has_value() ? Outcome(ExecuteOutcome::kComplete) : execution.error();
+    if (execution.has_value()) outcome = co_await Drain(execution->get(), run);
+    sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
+    if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;
       logged_costs_ = kv->costs();
       logged_costs_.waited_ns -= costs_before.waited_ns;

@@ -7,9 +7,11 @@
 #include "base/log.h"
 #include "base/utf8.h"
 #include "sql/plan/explain.h"
+#include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -123,6 +125,8 @@ void SessionImpl::CountRun(PreparedStatement* statement, bool well) {
   StatementCounts* const counts = well ? CountsOf(statement) : nullptr;
   if (counts == nullptr) return;
   counts->AddRun(statement_micros_, clock_time() - statement_micros_, statement_rows_);
+  if (statement->plan != nullptr) return;
+  NoteIfDdl(services_->cluster_view->monitor(), *counts, statement_micros_ + kPostgresEpochUs);
 }
 
 void SessionImpl::CountRestart(PreparedStatement* statement) {

@@ -9,6 +9,7 @@
 #include "sql/services/table_locks.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
+#include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -36,6 +37,7 @@ void Transaction::Enter(int64_t now_micros) {
   if (state_ != State::kIdle) return;
   state_ = State::kImplicit;
   start_micros_ = now_micros;
+  last_write_ = nullptr;
   settings_->BeginTransaction();
   MarkRestart();
 }
@@ -191,6 +193,9 @@ Task<SqlStatus> Transaction::Commit() {
     co_return SqlStatus();
   }
   const kv::Error error = committed.error();
+  if (monitor::Monitor* const monitor = services_->cluster_view->monitor()) {
+    NoteConflict(monitor, last_write_.get(), error, services_->db->Now().wall_us());
+  }
   NoteOldCatalog(error.kind);
   settings_->Rollback();
   ++ended_.rollbacks;

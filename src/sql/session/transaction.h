@@ -42,6 +42,7 @@ class SessionLocks;
 class SessionSequences;
 class KnownStatements;
 class SpillSpace;
+class StatementCounts;
 class StatementStats;
 class Statistics;
 class SharedNotifications;
@@ -116,6 +117,8 @@ class Transaction {
   }
   // Told when what it uses is free.
   void set_table_uses(TableUses* uses) { table_uses_ = uses; }
+  // The statement that a conflict at the commit is attributed to.
+  void set_last_write(std::shared_ptr<StatementCounts> counts) { last_write_ = std::move(counts); }
   State state() const { return state_; }
   bool is_explicit() const { return state_ == State::kExplicit || state_ == State::kFailed; }
   bool failed() const { return state_ == State::kFailed || state_ == State::kImplicitFailed; }
@@ -252,6 +255,7 @@ class Transaction {
   const std::function<void(Ends)> before_end_;
   CommitHooks* hooks_ = nullptr;  // null in tests
   DatabaseActivity ended_;
+  std::shared_ptr<StatementCounts> last_write_;
   TemporaryStore* temporary_ = nullptr;
   TableUses* table_uses_ = nullptr;
   SessionSequences* sequences_ = nullptr;

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/monitor_tables.h"
 
 namespace steno::sql {
 namespace {
@@ -161,11 +162,11 @@ std::optional<Relation> FindStenoRelation(std::string_view name) {
   for (const TablePtr& table : AllTables()) {
     if (table->name == name && table->id != kLeaseKeysId) return table;
   }
-  return std::nullopt;
+  return FindMonitorRelation(name);
 }
 
 std::optional<Relation> FindStenoRelation(DescriptorId id) {
-  if (id < kKeysId || id > kLocksId) return std::nullopt;
+  if (id < kKeysId || id > kLocksId) return FindMonitorView(id);
   if (id == kLocksId) return LocksView();
   for (const TablePtr& table : AllTables()) {
     if (table->id == id) return table;

@@ -6,6 +6,9 @@
 #include <utility>
 
 #include "base/check.h"
+#include "monitor/tables.h"
+#include "sql/catalog/virtual/monitor_tables.h"
+#include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_columns.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
@@ -44,6 +47,9 @@ class VirtualTables {
     for (const VirtualColumns& c : InformationSchemaColumns()) {
       Add(kInformationSchemaId, "information_schema", c);
     }
+    for (const monitor::TableSpec& spec : monitor::AllTableSpecs()) {
+      if (spec.oid != 0) Add(kStenoSchemaId, kStenoSchema, {spec.name, spec.oid, spec.columns});
+    }
   }
 
   void Add(DescriptorId schema_id, std::string_view schema, const VirtualColumns& columns) {
@@ -61,7 +67,7 @@ class VirtualTables {
       }
     }
     entry->descriptor = MakeDescriptor(*entry);
-    all_.push_back(&entry->table);
+    if (schema_id != kStenoSchemaId) all_.push_back(&entry->table);
     by_name_[{schema_id, entry->table.name}] = &entry->table;
     by_id_[columns.oid] = std::move(entry);
   }
@@ -179,6 +185,7 @@ const VirtualTable* FindVirtualTable(DescriptorId schema_id, std::string_view na
 
 uint8_t ServerTopicsOf(DescriptorId id) {
   const VirtualTable* const table = FindVirtualTable(id);
+  if (table != nullptr && table->schema_id == kStenoSchemaId) return MonitorTopicOf(*table);
   if (table == nullptr || !table->name.starts_with("pg_")) return 0;
   for (const std::string_view name :
        {"pg_stat_activity", "pg_stat_ssl", "pg_locks", "pg_stat_database"}) {
@@ -198,10 +205,10 @@ TablePtr DescriptorOf(const VirtualTable& table) {
 std::vector<Row> FillVirtualTable(const VirtualTable& table, const VirtualContext& context) {
   std::vector<Row> rows;
   const Filler filler = VirtualTables::Get().Find(table.id)->filler;
-  if (filler == nullptr) return rows;
   const std::function<void(Row)> emit = [&](Row row) { rows.push_back(std::move(row)); };
   RowMaker maker(table, emit);
-  filler(context, maker);
+  if (filler != nullptr) filler(context, maker);
+  if (table.schema_id == kStenoSchemaId) FillMonitorTable(table, context, maker);
   return rows;
 }
 

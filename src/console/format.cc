@@ -1,0 +1,31 @@
+#include "console/format.h"
+
+#include <fmt/format.h>
+
+#include <cmath>
+
+#include "absl/time/time.h"
+
+namespace steno::console {
+
+std::string FormatBytes(double bytes) {
+  constexpr double kStep = 1024;
+  constexpr const char* kUnits[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+  size_t unit = 0;
+  for (; bytes >= kStep && unit + 1 < std::size(kUnits); ++unit) bytes /= kStep;
+  return fmt::format("{:.{}f} {}", bytes, unit == 0 || bytes >= 100 ? 0 : 1, kUnits[unit]);
+}
+
+std::string FormatQuantity(double value) {
+  constexpr const char* kUnits[] = {"", "k", "M", "G", "T"};
+  size_t unit = 0;
+  for (; std::round(value) >= 1000 && unit + 1 < std::size(kUnits); ++unit) value /= 1000;
+  return fmt::format("{:.3g}{}", value, kUnits[unit]);
+}
+
+std::string FormatTime(const char* pattern, double unix_seconds) {
+  return absl::FormatTime(pattern, absl::FromUnixSeconds(static_cast<int64_t>(unix_seconds)),
+                          absl::UTCTimeZone());
+}
+
+}  // namespace steno::console

@@ -1,0 +1,3 @@
+steno_module(NAME monitor
+  DEPS steno_base steno_runtime absl::strings absl::synchronization
+  TEST_DEPS steno_testing)

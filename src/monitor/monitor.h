@@ -1,0 +1,30 @@
+// Monitor: how SQL, the console and other nodes reach what a node records. The server implements
+// it; the simulator has none. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "monitor/tables.h"
+#include "runtime/task.h"
+
+namespace steno::monitor {
+
+class Recorder;
+
+// The first byte of an inquiry that Answer takes.
+inline constexpr char kMonitorQuestion = '\x90';
+
+class Monitor {
+ public:
+  virtual ~Monitor() = default;
+  virtual Recorder& recorder() = 0;
+  // Returns the named tables with the rows of all nodes that answer. It reads no range, so it works
+  // without a quorum. `window_s` is that of History::Metrics.
+  virtual Task<Tables> Read(std::vector<std::string> names, int64_t window_s) = 0;
+  // Returns this node's rows for another node's Read.
+  virtual Task<std::string> Answer(std::string question) = 0;
+};
+
+}  // namespace steno::monitor

@@ -1,0 +1,85 @@
+// MonitorService: records a node's history, and reads monitor/tables.h from all nodes.
+//
+// Every ten seconds it reads the node's metrics and the state of its replicas, and writes a sample
+// to the file HISTORY in the store. It sends no request to any range. Thread-safe.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
+#include "base/metrics.h"
+#include "console/node_report.h"
+#include "kv/api/messages.h"
+#include "kv/store/range_status.h"
+#include "monitor/monitor.h"
+#include "monitor/recorder.h"
+#include "net/rpc/rpc.h"
+#include "runtime/asio_executor.h"
+#include "runtime/clock.h"
+#include "server/server.h"
+
+namespace steno::server {
+
+class Node;
+
+// Samples a request of this node's clients for the heat map. `monitor` may be null.
+void SampleKeys(monitor::Monitor* monitor, const kv::BatchRequest& request);
+void SampleKey(monitor::Monitor* monitor, kv::RangeId range, kv::KeyView key);
+
+class MonitorService final : public monitor::Monitor {
+ public:
+  using AskNodes = std::function<Task<std::vector<console::NodeReport>>()>;
+
+  // All arguments outlive it. It adds metrics, so the caller must hold no lock that metrics take.
+  MonitorService(const ServerOptions& options, const Clock* clock, metrics::Registry* registry,
+                 AskNodes ask_nodes);
+
+  // Set before the node starts, because its peers may ask at once.
+  void Attach(Node* node) { node_.store(node); }
+  // Records until the executor stops. REQUIRES: Attach was called.
+  Task<void> Run();
+
+  monitor::Recorder& recorder() override { return recorder_; }
+  Task<monitor::Tables> Read(std::vector<std::string> names, int64_t window_s) override;
+  Task<std::string> Answer(std::string question) override;
+
+  // Returns `done`, wrapped so that it counts the backup's progress.
+  rpc::AdminHandlers::Done<rpc::ExportAnswer> TrackBackup(
+      const rpc::ExportQuery& query, rpc::AdminHandlers::Done<rpc::ExportAnswer> done);
+  using RestoreDone = std::function<void(absl::Status)>;
+  RestoreDone TrackRestore(size_t bytes, bool last, RestoreDone done);
+
+ private:
+  int64_t NowS() const { return clock_.WallUs() / 1'000'000; }
+  Task<std::vector<store::RangeStatus>> Ranges();
+  Task<void> AskOthers(const std::vector<std::string>* names, int64_t window_s,
+                       monitor::Tables* tables);
+  Task<monitor::Tables> ReadHere(std::vector<std::string> names, int64_t window_s);
+  std::vector<monitor::TextRow> RecordedRows(const std::string& name, const std::string& node,
+                                             int64_t window_s) ABSL_LOCKS_EXCLUDED(mu_);
+  std::vector<monitor::TextRow> Settings(const std::string& node) const;
+  void Record(std::vector<monitor::Event> events) ABSL_LOCKS_EXCLUDED(mu_);
+
+  const ServerOptions& options_;
+  const std::string path_;
+  const Clock& clock_;
+  metrics::Registry* const registry_;
+  const AskNodes ask_nodes_;
+  std::atomic<Node*> node_ = nullptr;
+  monitor::Recorder recorder_;
+  metrics::Gauge* const lag_;
+  metrics::Gauge* const disk_fill_;
+  absl::Mutex mu_;
+  monitor::History history_ ABSL_GUARDED_BY(mu_);
+  bool write_failed_ = false;  // on `writer_`
+  BlockingThread writer_;      // the last member: it uses the others
+};
+
+}  // namespace steno::server

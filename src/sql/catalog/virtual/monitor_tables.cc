@@ -1,0 +1,197 @@
+#include "sql/catalog/virtual/monitor_tables.h"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "monitor/tables.h"
+#include "sql/catalog/border_names.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/steno_tables.h"
+#include "sql/expr/server_view.h"
+#include "sql/types/datetime/datetime.h"
+#include "sql/types/io.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr DescriptorId kFirstMonitorViewId = 16250;
+
+// In these queries {NAME} stands for the monitoring table of that name. Severity 1 is critical,
+// 2 a warning and 3 a hint.
+constexpr std::string_view kWorkloadProblems = R"(
+SELECT 2 AS severity, format('Session %s (%s) has been idle in a transaction for %s s%s', a.pid,
+    a.usename, round(extract(epoch FROM clock_timestamp() - a.state_change)),
+    CASE WHEN w.waiters > 0 THEN format(', and blocks %s other session(s)', w.waiters) END)
+  AS problem,
+  format('End it with pg_terminate_backend(%s), and set idle_in_transaction_session_timeout. '
+    'Its last statement: %s', a.pid, left(a.query, 200)) AS action, '/sessions'::text AS page
+FROM pg_catalog.pg_stat_activity a LEFT JOIN
+  (SELECT blocked_by, count(*) AS waiters FROM {lock_waits} AS l GROUP BY 1) w
+  ON w.blocked_by = a.pid
+WHERE a.state LIKE 'idle in transaction%' AND clock_timestamp() - a.state_change >
+  CASE WHEN w.waiters > 0 THEN interval '2 s' ELSE interval '30 s' END
+UNION ALL
+SELECT 2, format('Row %s in database %s is hot: %s writes per second, %s%% of its table''s', key,
+    database, round(writes / 30), round(100 * writes / all_writes)),
+  'Writers of one row take turns. Spread the value over several rows, or write it last in the '
+    'transaction', '/keys'
+FROM (SELECT key, database, hot, sum(writes) AS writes,
+    sum(sum(writes)) OVER (PARTITION BY database, table_name) AS all_writes
+  FROM {key_load} AS k WHERE time > clock_timestamp() - interval '30 s'
+  GROUP BY key, database, table_name, hot) h
+WHERE hot AND writes >= 150 AND 4 * writes >= all_writes
+UNION ALL
+SELECT 2, format('%s transactions have conflicted on %s', sum(conflicts), key),
+  format('Shorten them, or lock the row first with SELECT ... FOR UPDATE. One statement: %s',
+    left(min(query), 200)), '/keys'
+FROM {conflicts} AS c WHERE time > clock_timestamp() - interval '60 s' AND key IS NOT NULL
+GROUP BY database, key HAVING sum(conflicts) >= 50
+UNION ALL
+SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_discarded,
+    left(query, 200)),
+  'If it runs often, create an index on the columns in its filter',
+  '/statements?plan=' || queryid || '&dbid=' || dbid
+FROM (SELECT DISTINCT ON (dbid, queryid) * FROM {plans} AS s ORDER BY dbid, queryid, time DESC) p
+WHERE time > clock_timestamp() - interval '10 min' AND rows_discarded >= 10000)";
+
+constexpr std::string_view kRunningJobs = R"(
+SELECT 'index build'::text AS kind, format('%s in database %s', a.query, p.datname) AS subject,
+  p.tuples_done AS done, nullif(p.tuples_total, 0) AS total, 'rows'::text AS unit,
+  a.query_start AS started
+FROM pg_catalog.pg_stat_progress_create_index p JOIN pg_catalog.pg_stat_activity a ON a.pid = p.pid
+UNION ALL
+SELECT 'copy', format('%s in database %s', a.query, p.datname), p.tuples_processed, NULL,
+  'rows', a.query_start
+FROM pg_catalog.pg_stat_progress_copy p JOIN pg_catalog.pg_stat_activity a ON a.pid = p.pid
+UNION ALL
+SELECT kind, 'through node ' || node, bytes, NULL, 'bytes', started FROM {node_jobs} AS j
+UNION ALL
+SELECT 'replica move', format('range %s to node %s', range_id, node), NULL, NULL, NULL, NULL
+FROM {replicas} AS r WHERE role = 'learner')";
+
+ViewPtr MakeMonitorView(DescriptorId id, std::string name, std::string text,
+                        const std::vector<std::pair<std::string, TypeId>>& columns) {
+  auto view = std::make_shared<ViewDescriptor>();
+  view->id = id;
+  view->schema_id = kStenoSchemaId;
+  view->name = std::move(name);
+  for (const auto& [column, type] : columns) view->columns.push_back({column, Type{type}});
+  // By id, because users may have a schema steno of their own.
+  for (size_t open = 0; (open = text.find('{')) != std::string::npos;) {
+    const size_t length = text.find('}', open) - open;
+    const monitor::TableSpec* const spec =
+        monitor::FindTableSpec(text.substr(open + 1, length - 1));
+    text.replace(open, length + 1,
+                 NameById({.kind = StoredName::Kind::kRelation, .id = spec->oid}));
+  }
+  view->query.text = std::move(text);
+  return view;
+}
+
+const std::vector<ViewPtr>& MonitorViews() {
+  static const auto* const views = [] {
+    constexpr TypeId kText = TypeId::kText;
+    const std::vector<std::pair<std::string, TypeId>> problem = {
+        {"severity", TypeId::kInt4}, {"problem", kText}, {"action", kText}, {"page", kText}};
+    const std::string workload(kWorkloadProblems);
+    return new std::vector<ViewPtr>{
+        MakeMonitorView(kFirstMonitorViewId, "problems",
+                        "SELECT * FROM {node_problems} AS n UNION ALL" + workload + " ORDER BY 1",
+                        problem),
+        MakeMonitorView(kFirstMonitorViewId + 1, "workload_problems", workload, problem),
+        MakeMonitorView(kFirstMonitorViewId + 2, "jobs", std::string(kRunningJobs),
+                        {{"kind", kText},
+                         {"subject", kText},
+                         {"done", TypeId::kInt8},
+                         {"total", TypeId::kInt8},
+                         {"unit", kText},
+                         {"started", TypeId::kTimestampTz}})};
+  }();
+  return *views;
+}
+
+Datum DatumOfCell(TypeId type, const std::string& cell) {
+  if (cell.empty()) return Datum::Null();
+  if (type == TypeId::kTimestampTz) {
+    return Datum::Int((static_cast<int64_t>(monitor::NumberIn(cell)) - kPostgresEpochUnixSeconds) *
+                      1'000'000);
+  }
+  const SqlResult<Datum> value = TextIn(Type{type}, cell);
+  return value.has_value() ? *value : Datum::Null();
+}
+
+// Fills the columns database, table_name and key.
+class KeyNamer {
+ public:
+  explicit KeyNamer(const VirtualContext& context) : snapshot_(context.snapshot) {
+    format_.reg_names = context.catalog;
+    format_.own_types = context.catalog;
+    for (const TablePtr& table : snapshot_.tables) {
+      const std::string schema = SchemaName(snapshot_, table->schema_id);
+      tables_[table->id] = {table, schema == "public" ? table->name : schema + "." + table->name};
+    }
+  }
+
+  void Fill(const std::string& key, RowMaker& row) const {
+    if (key.empty()) return;
+    const NamedTableById find = [&](DescriptorId id) -> std::optional<NamedTable> {
+      const auto found = tables_.find(id);
+      if (found == tables_.end()) return std::nullopt;
+      row.Text("database", DatabaseName(snapshot_, found->second.table->database_id))
+          .Text("table_name", found->second.name);
+      return found->second;
+    };
+    row.Text("key", BorderName(key, find, format_));
+  }
+
+ private:
+  const CatalogSnapshot& snapshot_;
+  FormatSettings format_;
+  std::map<DescriptorId, NamedTable> tables_;
+};
+
+}  // namespace
+
+void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, RowMaker& row) {
+  constexpr size_t kUserCell = 2;
+  const monitor::Tables& tables = context.session.server().monitor;
+  const auto found = tables.find(std::string(table.name));
+  const Roles& roles = *context.snapshot.roles;
+  const RoleDescriptor* const reader = roles.Find(context.session.current_user());
+  if (found == tables.end() || reader == nullptr) return;
+  const bool sees_all = roles.Inherits(reader->id, kReadAllStatsRole);
+  const bool has_key = monitor::FindTableSpec(table.name)->has_key();
+  const KeyNamer keys(context);
+  for (const monitor::TextRow& cells : found->second) {
+    const bool visible =
+        sees_all || (table.name == "plans" && cells[kUserCell] == std::to_string(reader->id));
+    if (!visible) continue;
+    for (size_t i = 0; i < cells.size() - (has_key ? 1 : 0); ++i) {
+      row.Set(table.columns[i].name, DatumOfCell(table.columns[i].type, cells[i]));
+    }
+    if (has_key) keys.Fill(cells.back(), row);
+    row.Emit();
+  }
+}
+
+uint8_t MonitorTopicOf(const VirtualTable& table) {
+  return kFirstMonitorTopic << static_cast<int>(monitor::FindTableSpec(table.name)->group);
+}
+
+std::optional<Relation> FindMonitorRelation(std::string_view name) {
+  if (const VirtualTable* const table = FindVirtualTable(kStenoSchemaId, name))
+    return DescriptorOf(*table);
+  for (const ViewPtr& view : MonitorViews()) {
+    if (view->name == name) return view;
+  }
+  return std::nullopt;
+}
+
+std::optional<Relation> FindMonitorView(DescriptorId id) {
+  if (id < kFirstMonitorViewId || id >= kFirstMonitorViewId + MonitorViews().size())
+    return std::nullopt;
+  return MonitorViews()[id - kFirstMonitorViewId];
+}
+
+}  // namespace steno::sql

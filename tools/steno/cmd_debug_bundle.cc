@@ -1,0 +1,102 @@
+// steno debug bundle: downloads a node's /debug/bundle, which covers all nodes that it can reach.
+#include <curl/curl.h>
+#include <fmt/format.h>
+#include <zlib.h>
+
+#include <cerrno>
+#include <cstring>
+#include <memory>
+
+#include "absl/status/statusor.h"
+#include "base/status_macros.h"
+#include "net/tls/credentials.h"
+#include "steno/command.h"
+
+namespace steno::tool {
+namespace {
+
+struct BundleFlags {
+  HostFlags node{.host = "127.0.0.1:8080"};
+  std::string output = "steno-debug.tar.gz";
+};
+
+absl::StatusOr<std::string> DownloadBundle(const HostFlags& node) {
+  constexpr long kTimeoutS = 60;
+  constexpr long kOk = 200;
+  using List = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
+  const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
+                                                                 curl_easy_cleanup);
+  const auto set = [&curl](CURLoption option, auto value) {
+    curl_easy_setopt(curl.get(), option, value);
+  };
+  const rpc::Certificates files = node.certificates();
+  const std::string url = fmt::format("{}://{}/debug/bundle", files.empty() ? "http" : "https",
+                                      tls::kAdministrationServerName);
+  const List route(curl_slist_append(nullptr, ("::" + node.host).c_str()), curl_slist_free_all);
+  const List headers(curl_slist_append(nullptr, "Host: localhost"), curl_slist_free_all);
+  std::string body;
+  set(CURLOPT_URL, url.c_str());
+  set(CURLOPT_CONNECT_TO, route.get());
+  set(CURLOPT_HTTPHEADER, headers.get());
+  set(CURLOPT_PROXY, "");
+  set(CURLOPT_TIMEOUT, kTimeoutS);
+  set(CURLOPT_WRITEDATA, &body);
+  set(
+      CURLOPT_WRITEFUNCTION, +[](char* data, size_t size, size_t count, std::string* to) {
+        to->append(data, size * count);
+        return size * count;
+      });
+  if (!files.empty()) {
+    // As for other administrative commands, any node of this CA will do, whatever its name.
+    set(CURLOPT_CAINFO, files.authorities.c_str());
+    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    set(CURLOPT_SSL_VERIFYHOST, 0L);
+    set(CURLOPT_SSLCERT, files.certificate.c_str());
+    set(CURLOPT_SSLKEY, files.key.c_str());
+  }
+  if (const CURLcode code = curl_easy_perform(curl.get()); code != CURLE_OK) {
+    return absl::UnavailableError(fmt::format("{}: {}", node.host, curl_easy_strerror(code)));
+  }
+  long status = 0;
+  curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+  if (status == kOk) return body;
+  return absl::UnavailableError(
+      fmt::format("{}: HTTP {}: {:.200}", node.host, status, body.substr(0, body.find('\n'))));
+}
+
+absl::Status SaveBundle(const BundleFlags& flags) {
+  ASSIGN_OR_RETURN(const std::string tar, DownloadBundle(flags.node));
+  gzFile file = gzopen(flags.output.c_str(), "wb");
+  const bool written = file != nullptr && gzfwrite(tar.data(), 1, tar.size(), file) == tar.size();
+  if (gzclose(file) != Z_OK || !written)
+    return absl::InternalError(flags.output + ": " + std::strerror(errno));
+  fmt::print("{}\n", flags.output);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+void AddDebugBundleCommand(CLI::App& debug, int* exit_code) {
+  CLI::App* command = debug.add_subcommand("bundle",
+                                           "Save the logs, settings, metrics history and range "
+                                           "states of all nodes, without users' values");
+  auto flags = std::make_shared<BundleFlags>();
+  command->add_option("--http", flags->node.host, "HTTP address of any node, HOST:PORT")
+      ->capture_default_str();
+  AddFlag(command, "certs-dir", flags->node.certs_dir,
+          "Directory with ca.crt and root's client certificate")
+      ->type_name("DIR");
+  AddSwitch(command, "insecure", flags->node.insecure,
+            "Connect without TLS, to a node started with --insecure");
+  command->add_option("-o,--output", flags->output, "Archive to write")->capture_default_str();
+  command->callback([flags, exit_code] {
+    *exit_code = flags->node.Check();
+    if (*exit_code != 0) return;
+    const absl::Status status = SaveBundle(*flags);
+    if (status.ok()) return;
+    fmt::print(stderr, "steno debug bundle: {}\n", std::string(status.message()));
+    *exit_code = kExitFailed;
+  });
+}
+
+}  // namespace steno::tool

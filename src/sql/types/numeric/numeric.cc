@@ -349,16 +349,16 @@ SqlResult<Numeric> Numeric::Divide(const Numeric& a, const Numeric& b) {
   if (b.is_infinite()) return Numeric(0);
   if (b.is_zero()) return errors::DivisionByZero();
   const int scale = DivisionScale(a, b);
-  // scale >= a.scale(), so the shift is never negative.
+  // Negative only if `a` has more digits after the point than a quotient may have.
   const int shift = scale + b.scale() - a.scale();
-  if (BothSmall(a, b) && CountDigits(a) + shift <= 38) {
+  if (BothSmall(a, b) && shift >= 0 && CountDigits(a) + shift <= 38) {
     const Int128 divisor = A::Small(b);
     const Int128 dividend = Int128{A::Small(a)} * PowerOfTen128(shift);
     return A::Make(
         divisor < 0 ? DivideRounded(-dividend, -divisor) : DivideRounded(dividend, divisor), scale);
   }
-  BigInt dividend = A::Mantissa(a) * PowerOfTen(shift);
-  BigInt divisor = A::Mantissa(b);
+  BigInt dividend = A::Mantissa(a) * PowerOfTen(std::max(shift, 0));
+  BigInt divisor = A::Mantissa(b) * PowerOfTen(std::max(-shift, 0));
   if (divisor < 0) {
     dividend = -dividend;
     divisor = -divisor;

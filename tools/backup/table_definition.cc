@@ -149,6 +149,10 @@ absl::StatusOr<std::unique_ptr<TableDefinition>> TableDefinition::Find(
                        schema->name == from[1] && database != (*snapshot)->databases.end() &&
                        database->name == from[0];
     if (!found) continue;
+    if (one->partitioning.strategy != 0) {
+      return absl::InvalidArgumentError(fmt::format(
+          "{} is partitioned and has no rows of its own: restore each partition", from[2]));
+    }
     std::unique_ptr<TableDefinition> out(new TableDefinition(*snapshot, one));
     out->database_ = from[0];
     const std::string new_schema = has_schema ? to[to.size() - 2] : from[1];

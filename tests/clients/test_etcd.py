@@ -1,6 +1,8 @@
 """Clients of etcd, unchanged: Debian's etcdctl and python3-etcd3. They see the keys of SQL."""
 
+import http.client
 import os
+import ssl
 import subprocess
 import threading
 import time
@@ -165,6 +167,15 @@ class CertificatesTest(unittest.TestCase):
         with self.assertRaises(grpc.RpcError) as raised:
             read("app")
         self.assertEqual(grpc.StatusCode.PERMISSION_DENIED, raised.exception.code())
+
+        for user, status in ("root", 200), ("app", 403):
+            context = ssl.create_default_context(cafile=certs / "ca.crt")
+            context.load_cert_chain(certs / f"client.{user}.crt", certs / f"client.{user}.key")
+            context.set_alpn_protocols(["http/1.1"])
+            gateway = http.client.HTTPSConnection("localhost", port, timeout=30, context=context)
+            self.addCleanup(gateway.close)
+            gateway.request("POST", "/v3/kv/range", '{"key": "YQ=="}')
+            self.assertEqual(status, gateway.getresponse().status)
 
 
 if __name__ == "__main__":

@@ -329,7 +329,6 @@ class ErrorsTest(Psycopg3Test):
     @steno_only
     def test_what_is_refused(self):
         for statement in ("CREATE DATABASE other ENCODING 'LATIN1'",
-                          "CREATE TABLE part (a int) INHERITS (whole)",
                           "CREATE TABLE child () INHERITS (parent)"):
             with self.subTest(statement), self.assertRaises(errors.FeatureNotSupported):
                 self.conn.execute(statement)

@@ -24,6 +24,7 @@ sockaddr_in Loopback(uint16_t port) {
 // Returns the socket, or -1. Sets *port to the one that was bound.
 int Listen(uint16_t* port) {
   const int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  if (listener < 0) return -1;
   const int on = 1;
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   sockaddr_in address = Loopback(*port);
@@ -115,7 +116,7 @@ void Network::Accept(int node) {
   const int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const sockaddr_in target = Loopback(endpoint.port);
   // The port of a killed node may belong to another program by now.
-  if (endpoint.process == 0 ||
+  if (server < 0 || endpoint.process == 0 ||
       connect(server, reinterpret_cast<const sockaddr*>(&target), sizeof target) != 0) {
     close(client);
     close(server);

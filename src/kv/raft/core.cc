@@ -44,6 +44,7 @@ Core::Core(const Config& config, const LogStorage* storage, Rng rng)
 
 void Core::Advance(int64_t now_ns) {
   now_ns_ = std::max(now_ns_, now_ns);
+  RaiseLeaseUntil(supported_until_);
 }
 
 void Core::Tick(int64_t now_ns) {

@@ -60,10 +60,16 @@
 // are longer, and which the change removed, so that nobody can win. So two configurations in use
 // are never two steps apart.
 //
+// Quiescence. The shell may stop ticking an idle group, and let one heartbeat between two stores
+// stand for those of all their groups (kv/store/quiescer.h). It passes on what those heartbeats
+// established: ExtendPromise on a follower before anything else reaches it, and OnSupport on the
+// leader. The arguments above then hold as if the group had exchanged the heartbeats itself.
+//
 // Thread-compatible. `now_ns` is the node's monotonic time; a smaller value than before counts as
 // no progress.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -125,6 +131,26 @@ class Core {
   ReadIndexResult ReadIndex(uint64_t context, int64_t now_ns);
   // Raises lease_until to `value` (lower ones change nothing). False unless leader.
   bool ExtendLeaseUntil(uint64_t value, int64_t now_ns);
+
+  // Treats the log as committed, up to its first uncommitted change of the configuration. Only for
+  // an operator who recovers a group whose majority is lost for good.
+  void ForceCommit();
+
+  // --- Quiescence ---
+  // Whether everything in the log is durable, committed and applied, and nothing is in progress.
+  bool IsSettled() const;
+  // Follows `leader`, if that leads the current term and both logs end at `index`, and this replica
+  // is settled.
+  bool FollowQuiescent(ReplicaId leader, uint64_t leader_term, uint64_t index);
+  // Elects nobody before `until_ns`, and reports at least `lease_until` with its votes.
+  void ExtendPromise(int64_t until_ns, uint64_t lease_until);
+  // Leader: `from` is bound as if it had answered a heartbeat sent at `sent_at_ns`, and has
+  // `lease_until` on disk. `from` may be this replica. Causes no Ready.
+  void OnSupport(ReplicaId from, int64_t sent_at_ns, uint64_t lease_until);
+  // Ticks are about to resume.
+  void Resume(int64_t now_ns);
+  // At least every lease_until up to which this replica has served.
+  uint64_t lease_until() const { return std::max(hard_state_.lease_until, supported_until_); }
 
   // --- Output ---
   bool HasReady() const;
@@ -303,6 +329,9 @@ class Core {
   uint64_t votes_lease_until_ = 0;  // highest among the votes of this election
   uint64_t handed_over_at_ = 0;     // by the leader that asked for this election; 0: not known
   uint64_t persisted_lease_until_;
+  // A lease_until that the store has persisted for all its quiescent groups. It enters the hard
+  // state with the next input, so that reads cause no write.
+  uint64_t supported_until_ = 0;
   uint64_t last_persist_id_ = 0;
   std::deque<PersistInFlight> persists_;
 

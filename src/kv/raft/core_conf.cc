@@ -35,6 +35,14 @@ ProposeConfChangeResult Core::ProposeConfChange(const ConfChange& change, int64_
   return place;
 }
 
+void Core::ForceCommit() {
+  while (commit() < log_.persisted()) {
+    const std::vector<Entry> next = log_.Entries(commit() + 1, commit() + 2, 1);
+    if (next.empty() || next[0].type == EntryType::kConfChange) return;
+    CommitTo(next[0].index);
+  }
+}
+
 // Would all new voters be of use at once? One that is far behind would stall commits.
 bool Core::CaughtUp(const ConfChange& change) const {
   return std::all_of(change.steps.begin(), change.steps.end(), [this](const ConfChangeStep& step) {

@@ -101,11 +101,12 @@ void Core::MaybeCommit() {
 
 void Core::UpdateQuorumLeaseUntil() {
   const uint64_t acked = quorum::QuorumAcked(conf(), [this](ReplicaId id) {
-    return id == config_.id ? persisted_lease_until_ : tracker_.Find(id)->lease_until;
+    return id == config_.id ? std::max(persisted_lease_until_, supported_until_)
+                            : tracker_.Find(id)->lease_until;
   });
   // After a change of configuration a quorum of the new one may have less, for a while. What was
   // said stands: see core.h.
-  quorum_lease_until_ = std::max(quorum_lease_until_, std::min(acked, hard_state_.lease_until));
+  quorum_lease_until_ = std::max(quorum_lease_until_, std::min(acked, lease_until()));
 }
 
 void Core::MaybeSendTimeoutNow(ReplicaId to) {

@@ -88,7 +88,7 @@ inline constexpr ClusterSetting kSnapshotRate = {
     .name = "steno.snapshot_rate",
     .unit = "kB",
     .default_value = 64 << 10,
-    .lowest = 64,
+    .lowest = 1 << 10,
     .highest = 2'147'483'647,
     .description = "How much replica data a node receives per second, at most."};
 

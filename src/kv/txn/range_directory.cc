@@ -18,17 +18,30 @@ kv::Key PlaceOf(kv::KeyView start) {
 
 Task<bool> WriteRange(kv::Db* db, kv::RangeInfo range) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "map of ranges"});
-  kv::Key place = PlaceOf(range.span.start);
-  const auto row = co_await txn->Get(place, {});
-  if (!row.has_value()) co_return false;
+  // The entry that holds its first key, and those within it.
+  kv::Span before{kv::Key(1, kv::keys::kMetaPrefix), PlaceOf(range.span.start) + '\0'};
+  const auto first = co_await txn->Scan(std::move(before), {.reverse = true, .max_rows = 1});
+  if (!first.has_value()) co_return false;
   kv::RangeInfo known;
-  const bool is_known = row->value.has_value() && kv::DecodeRange(*row->value, &known) &&
-                        known.generation >= range.generation;
-  if (is_known) {
+  if (!first->rows.rows.empty() && kv::DecodeRange(first->rows.value(0), &known) &&
+      known.span.Contains(range.span.start) && known.generation >= range.generation) {
     co_await txn->Rollback();
     co_return true;
   }
-  txn->Put(std::move(place), kv::EncodeRange(range));
+  const kv::Key end = PlaceOf(range.span.end);
+  for (std::optional<kv::Key> next = PlaceOf(range.span.start) + '\0'; next && *next < end;) {
+    kv::Span within{*std::move(next), end};
+    auto page = co_await txn->Scan(std::move(within), {});
+    if (!page.has_value()) co_return false;
+    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+      kv::RangeInfo inner;
+      const bool is_newer =
+          kv::DecodeRange(page->rows.value(i), &inner) && inner.generation > range.generation;
+      if (!is_newer) txn->Delete(kv::Key(page->rows.key(i)));  // it was merged away
+    }
+    next = std::move(page->resume);
+  }
+  txn->Put(PlaceOf(range.span.start), kv::EncodeRange(range));
   const auto committed = co_await txn->Commit();
   co_return committed.has_value();
 }

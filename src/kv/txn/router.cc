@@ -24,8 +24,10 @@ constexpr int64_t kServedNs = 1'000 * kNsPerMs;
 constexpr int64_t kSilenceNs = 4'000 * kNsPerMs;
 // Hints that are followed at once, before pausing: two replicas may each take the other for it.
 constexpr int kHintsMax = 3;
-// Longer than most elections, so that a failover costs no look-ups.
-constexpr int64_t kRefreshNs = 1'500 * kNsPerMs;
+// After this long without a leaseholder the range may have moved, so the router looks it up; and
+// again at this interval.
+constexpr int64_t kRefreshAfterMs = 50;
+constexpr int64_t kRefreshNs = 500 * kNsPerMs;
 // Looking anew for a range that nobody has heard of.
 constexpr int64_t kLostPauseUs = 20'000;
 
@@ -191,7 +193,11 @@ Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch
       if (cached.valid()) options_.ranges->SetLeaseholder(range, NodeId());
       co_return RoutedResponse{.response = attempts.GiveUp(options_.timeout_ms), .clocks = {}};
     }
-    if (attempts.TimedOut(options_.clock->MonotonicNs(), kRefreshNs / kNsPerMs)) {
+    if (attempts.TimedOut(options_.clock->MonotonicNs(), kRefreshAfterMs)) {
+      // It was merged into another range, or has split.
+      if (options_.ranges->WholeRange(batch) != range) {
+        co_return RoutedResponse{.response = Refusal(kv::WrongRange{}), .clocks = {}};
+      }
       Refresh(range, batch);
       attempts.Update(options_.ranges->Find(range));
     }
@@ -251,7 +257,9 @@ Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* tim
     if (routed.ok()) co_return routed;
     const char* why = nullptr;
     if (const auto* wrong = std::get_if<kv::WrongRange>(&routed.refusal())) {
-      if (options_.ranges->Learn(wrong->ranges) || co_await LookUp(batch, wrong->ranges)) continue;
+      if (options_.ranges->Learn(wrong->ranges) || options_.ranges->WholeRange(batch) != range ||
+          co_await LookUp(batch, wrong->ranges))
+        continue;
       why = "no range is known to hold the key";
     } else {
       const auto* intent = std::get_if<kv::IntentInWay>(&routed.refusal());

@@ -19,8 +19,9 @@ namespace steno::server {
 
 namespace {
 
-Task<void> SplitAndTell(kv::Db* db, kv::Key key, absl::AnyInvocable<void(bool)> done) {
-  const auto split = co_await db->SplitAt(std::move(key));
+Task<void> SplitAndTell(kv::Db* db, kv::Key key, bool records,
+                        absl::AnyInvocable<void(bool)> done) {
+  const auto split = co_await (records ? kv::SplitForNow(db, key) : db->SplitAt(key));
   if (!split.has_value()) LOG_WARN("node: a range was not split reason={}", split.error().message);
   done(split.has_value());
 }
@@ -50,52 +51,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
                                                   &clock_, &clock_monitor_, seams_.rng.Fork());
   features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());
-  store::StoreOptions store;
-  store.node = options_.id;
-  store.engine = seams_.engine;
-  store.log = seams_.log;
-  store.clock = &clock_;
-  store.clock_monitor = &clock_monitor_;
-  store.executor = seams_.store_executor;
-  store.put_off = seams_.put_off;
-  store.log_writer = seams_.log_writer;
-  store.background = seams_.background;
-  store.applier = seams_.applier;
-  store.collector = seams_.collector;
-  store.messenger = messenger_.get();
-  store.on_fatal = seams_.on_fatal;
-  store.on_replaced = seams_.on_replaced;
-  store.on_replica = seams_.on_replica;
-  store.lost_replica = options_.lost_replica;
-  store.free_bytes = seams_.free_bytes;
-  store.reserve_bytes = options_.reserve_bytes;
-  store.rng = seams_.rng.Fork();
-  store.tuning = options_.tuning;
-  store.replace_after_ns = options_.replace_after_ns;
-  store.gc_ttl_us = [this]() -> std::optional<int64_t> {
-    if (!cluster_settings_.known()) return std::nullopt;
-    return cluster_settings_.Get(kv::kGcTtl) * 1000;
-  };
-  store.reads_from = [this] { return db_->ReadsFrom(); };
-  store.range_max_bytes = [this]() -> int64_t {
-    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
-    return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
-  };
-  store.features = features_.get();
-  store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
-    // By load, too: until the update is finalized there is a way back.
-    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);
-    range_map_.Spawn(seams_.executor, SplitAndTell(db_.get(), std::move(key), std::move(done)));
-  };
-  store.on_left_behind = [this](std::vector<kv::IntentInWay> intents) {
-    db_->SettleLeftBehind(std::move(intents));
-  };
-  store.on_intent_met = [this](const kv::IntentMet& met) { db_->OnIntentMet(met); };
-  store.write_down = [this](kv::RangeInfo range, absl::AnyInvocable<void(bool)> done) {
-    range_map_.Spawn(seams_.executor,
-                     txn::WriteRangeAndTell(db_.get(), std::move(range), std::move(done)));
-  };
-  store_ = std::make_unique<store::Store>(std::move(store));
+  store_ = std::make_unique<store::Store>(MakeStoreOptions());
   router_ = std::make_unique<txn::Router>(
       txn::RouterOptions{
           .nodes = this,
@@ -131,17 +87,21 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .cluster = access_.get(),
                                  .cluster_settings = &cluster_settings_});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
-    if (question == kDescribeQuestion && seams_.describe) return reply(seams_.describe());
-    if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
-      return answers_.Spawn(seams_.executor,
-                            AnswerInquiry(seams_.monitor, std::move(question), std::move(reply)));
-    }
-    if (question.starts_with(coord::kPeerMessage)) {
-      return coordination_->Answer(question, std::move(reply));
-    }
-    answers_.Spawn(seams_.executor,
-                   AnswerInquiry(sessions_.get(), std::move(question), std::move(reply)));
+    Answer(std::move(question), std::move(reply));
   });
+  registry_ = std::make_unique<NodeRegistry>(db_.get(), &cluster_settings_,
+                                             [this](kv::NodeId node) { OnRemoved(node); });
+  placement_ = std::make_unique<PlacementDriver>(
+      PlacementDriver::Context{.self = options_.id,
+                               .db = db_.get(),
+                               .clock = seams_.clock,
+                               .store = store_.get(),
+                               .messenger = messenger_.get(),
+                               .inquiries = &inquiries_,
+                               .settings = &cluster_settings_,
+                               .registry = registry_.get(),
+                               .replace_after_ns = options_.replace_after_ns},
+      seams_.rng.Fork());
   backups_ = std::make_unique<BackupService>(
       db_.get(), db_.get(),
       BackupService::OpenReads{.of_all = [this] { return store_->ReadsFrom(); },
@@ -157,6 +117,80 @@ Node::Node(NodeOptions options, NodeSeams seams)
 }
 
 Node::~Node() = default;
+
+store::StoreOptions Node::MakeStoreOptions() {
+  store::StoreOptions store;
+  store.node = options_.id;
+  store.engine = seams_.engine;
+  store.log = seams_.log;
+  store.clock = &clock_;
+  store.clock_monitor = &clock_monitor_;
+  store.executor = seams_.store_executor;
+  store.put_off = seams_.put_off;
+  store.log_writer = seams_.log_writer;
+  store.background = seams_.background;
+  store.applier = seams_.applier;
+  store.collector = seams_.collector;
+  store.messenger = messenger_.get();
+  store.on_fatal = seams_.on_fatal;
+  store.on_replaced = seams_.on_replaced;
+  store.on_replica = seams_.on_replica;
+  store.lost_replica = options_.lost_replica;
+  store.free_bytes = seams_.free_bytes;
+  store.reserve_bytes = options_.reserve_bytes;
+  store.rng = seams_.rng.Fork();
+  store.tuning = options_.tuning;
+  store.replace_after_ns = options_.replace_after_ns;
+  store.locality = options_.locality;
+  store.disk_bytes = seams_.disk_bytes;
+  store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
+  store.gc_ttl_us = [this]() -> std::optional<int64_t> {
+    if (!cluster_settings_.known()) return std::nullopt;
+    return cluster_settings_.Get(kv::kGcTtl) * 1000;
+  };
+  store.reads_from = [this] { return db_->ReadsFrom(); };
+  store.range_max_bytes = [this]() -> int64_t {
+    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
+    return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
+  };
+  store.features = features_.get();
+  store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
+    // By load, too: until the update is finalized there is a way back.
+    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);
+    const bool records = registry_->enabled();
+    range_map_.Spawn(seams_.executor,
+                     SplitAndTell(db_.get(), std::move(key), records, std::move(done)));
+  };
+  store.on_left_behind = [this](std::vector<kv::IntentInWay> intents) {
+    db_->SettleLeftBehind(std::move(intents));
+  };
+  store.on_intent_met = [this](const kv::IntentMet& met) { db_->OnIntentMet(met); };
+  store.write_down = [this](kv::RangeInfo range, absl::AnyInvocable<void(bool)> done) {
+    range_map_.Spawn(seams_.executor,
+                     txn::WriteRangeAndTell(db_.get(), std::move(range), std::move(done)));
+  };
+  return store;
+}
+
+void Node::Answer(std::string question, std::function<void(std::string)> reply) {
+  if (question.starts_with(kPlannerQuestion)) return placement_->Answer(question, std::move(reply));
+  if (question == kDescribeQuestion && seams_.describe) return reply(seams_.describe());
+  if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
+    return answers_.Spawn(seams_.executor,
+                          AnswerInquiry(seams_.monitor, std::move(question), std::move(reply)));
+  }
+  if (question.starts_with(coord::kPeerMessage)) {
+    return coordination_->Answer(question, std::move(reply));
+  }
+  answers_.Spawn(seams_.executor,
+                 AnswerInquiry(sessions_.get(), std::move(question), std::move(reply)));
+}
+
+void Node::OnRemoved(kv::NodeId node) {
+  if (node != options_.id) messenger_->BanPeer(node);
+  RemovePeer(node);
+  if (seams_.on_removed) seams_.on_removed(node);
+}
 
 void Node::Start(const std::vector<kv::NodeId>& peers) {
   for (kv::NodeId peer : peers) AddPeer(peer);
@@ -175,6 +209,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.on_snapshot_ack = [this](kv::NodeId from, store::SnapshotAck ack) {
     store_->OnSnapshotAck(from, ack);
   };
+  handlers.on_store_heartbeat = [this](kv::NodeId from, std::string heartbeat) {
+    store_->OnStoreHeartbeat(from, std::move(heartbeat));
+  };
   handlers.put_off = seams_.put_off;
   handlers.own_state = [this] {
     CheckClock().IgnoreError();  // an idle node, too, logs what becomes of its clock
@@ -185,12 +222,14 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
-  txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &settings_watch_,
+  txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &watches_,
                      [this, noted = int64_t{0}]() mutable {
                        const int64_t format = cluster_settings_.Get(kv::kFormat);
                        if (format > noted && seams_.on_format && seams_.on_format(format).ok())
                          noted = format;
                      });
+  watches_.Spawn(seams_.executor, registry_->Watch());
+  watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
 }
 

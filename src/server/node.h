@@ -40,7 +40,6 @@
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/storage/engine.h"
 #include "kv/storage/raft_log.h"
-#include "kv/store/messenger.h"
 #include "kv/store/store.h"
 #include "kv/txn/db.h"
 #include "kv/txn/range_cache.h"
@@ -48,8 +47,8 @@
 #include "runtime/clock.h"
 #include "runtime/executor.h"
 #include "server/backup_service.h"
-#include "server/inquiries.h"
 #include "server/node_access.h"
+#include "server/placement_driver.h"
 #include "server/txn_overflow.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/spill.h"
@@ -85,6 +84,11 @@ struct NodeSeams {
   std::function<absl::Status(int64_t format)> on_format;
   // Bytes left on the store's disk; empty: enough.
   std::function<int64_t()> free_bytes;
+  // The size of that disk. May be empty.
+  std::function<int64_t()> disk_bytes;
+  // The node, which may be this one, was decommissioned for good. Called again every second, on any
+  // thread. May be empty.
+  std::function<void(kv::NodeId)> on_removed;
   // For rows that statements have no memory for; null: those fail.
   sql::SpillSpace* spill = nullptr;
   // What others are told who ask kDescribeQuestion; empty: nothing.
@@ -108,6 +112,7 @@ struct NodeOptions {
   // See sql::SessionFactoryOptions.
   sql::DroppedRowsOptions dropped_rows;
   int64_t replace_after_ns = 0;
+  std::string locality = {};
   // What its statements and transactions may keep together.
   int64_t statement_memory_bytes = std::numeric_limits<int64_t>::max();
 };
@@ -136,6 +141,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   kv::Db* db() { return db_.get(); }
   coord::Coordination& coordination() { return *coordination_; }
   store::Store& store() { return *store_; }
+  NodeRegistry& registry() { return *registry_; }
+  const PlacementStats& placement_stats() const { return placement_->stats(); }
   BackupService& backups() { return *backups_; }
   const kv::ClusterSettings& cluster_settings() const { return cluster_settings_; }
   NodeAccess& access() { return *access_; }
@@ -160,6 +167,9 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) override;
 
  private:
+  store::StoreOptions MakeStoreOptions();
+  void Answer(std::string question, std::function<void(std::string)> reply);
+  void OnRemoved(kv::NodeId node);
   std::optional<kv::Refusal> CheckGatewayClock(const kv::BatchRequest& request);
 
   // Tells the log when the clock becomes bad and when it is good again.
@@ -184,7 +194,9 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<TxnOverflow> txn_overflow_;  // null: there is no space for it
   std::unique_ptr<txn::GatewayDb> db_;
   std::unique_ptr<BackupService> backups_;
-  TaskScope settings_watch_;
+  std::unique_ptr<NodeRegistry> registry_;
+  std::unique_ptr<PlacementDriver> placement_;
+  TaskScope watches_;    // the settings, the registry and the planner
   TaskScope range_map_;  // writes to it
   sql::Catalog catalog_;
   std::unique_ptr<NodeAccess> access_;

@@ -20,6 +20,7 @@
 #include "net/tls/credentials.h"
 #include "runtime/event.h"
 #include "server/advertise.h"
+#include "server/copied_store.h"
 #include "server/disk_failure.h"
 #include "server/disk_watch.h"
 #include "server/file_budget.h"
@@ -51,6 +52,14 @@ int64_t FreeBytes(const std::string& dir) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(dir, error);
   return error ? INT64_MAX : static_cast<int64_t>(space.available);
+}
+
+// 0 if it is not known.
+int64_t DiskBytes(const std::string& dir) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(dir, error);
+  // Without the blocks that are reserved for root, as df counts.
+  return error ? 0 : static_cast<int64_t>(space.capacity - space.free + space.available);
 }
 
 uint32_t StoreFormatOf(int64_t cluster_format) {
@@ -109,15 +118,7 @@ absl::Status Server::Impl::Start() {
   for (const std::string& address : options_.join) {
     RETURN_IF_ERROR(tcp::ParsePeerAddress(address).status());
   }
-  storage::FileSystem* fs = storage::PosixFileSystem();
-  ASSIGN_OR_RETURN(store_lock_, storage::LockStore(fs, options_.store_dir));
-  ASSIGN_OR_RETURN(const auto stored, storage::ReadStoreIdentity(fs, options_.store_dir));
-  if (stored.has_value()) {
-    RETURN_IF_ERROR(EndStore(options_.store_dir));
-  } else {
-    RETURN_IF_ERROR(ClearUnfinishedStore(options_.store_dir));
-    RETURN_IF_ERROR(storage::CheckStoreIsNew(fs, options_.store_dir));
-  }
+  ASSIGN_OR_RETURN(const auto stored, LockStore());
 
   const int workers =
       options_.worker_threads > 0 ? options_.worker_threads : std::max(CpusOfMachine(), 2);
@@ -157,6 +158,23 @@ absl::Status Server::Impl::Start() {
   }
   membership_->Start();
   return absl::OkStatus();
+}
+
+// Returns the identity, unless the store is new.
+absl::StatusOr<std::optional<storage::StoreIdentity>> Server::Impl::LockStore() {
+  storage::FileSystem* fs = storage::PosixFileSystem();
+  ASSIGN_OR_RETURN(store_lock_, storage::LockStore(fs, options_.store_dir));
+  ASSIGN_OR_RETURN(const auto stored, storage::ReadStoreIdentity(fs, options_.store_dir));
+  if (stored.has_value()) {
+    RETURN_IF_ERROR(EndStore(options_.store_dir));
+    const rpc::Identity self{stored->cluster_id,
+                             kv::NodeId(static_cast<uint32_t>(stored->node_id))};
+    RETURN_IF_ERROR(CheckNotRunning(self, options_.join, certificates()));
+  } else {
+    RETURN_IF_ERROR(ClearUnfinishedStore(options_.store_dir));
+    RETURN_IF_ERROR(storage::CheckStoreIsNew(fs, options_.store_dir));
+  }
+  return stored;
 }
 
 absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>& stored) {
@@ -243,10 +261,7 @@ absl::Status Server::Impl::RaiseStoreFormat(uint32_t version) {
   return storage::RaiseStoreFormat(storage::PosixFileSystem(), options_.store_dir, version);
 }
 
-absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
-  if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
-  identity_ = identity;
-  transport_.SetIdentity(identity);
+NodeSeams Server::Impl::MakeSeams() {
   NodeSeams seams{.describe = [this] { return Describe(); }, .monitor = monitor_.get()};
   seams.clock = &clock_;
   seams.executor = executor_.get();
@@ -272,11 +287,20 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
     DieOfDisk(status.ok() ? BeginAnew() : status);
   };
   seams.free_bytes = [this] { return FreeBytes(options_.store_dir); };
+  seams.disk_bytes = [this] { return DiskBytes(options_.store_dir); };
+  seams.on_removed = [this](kv::NodeId node) { OnRemoved(node); };
   spill_ = std::make_unique<SpillDirectory>(
       SpillOptions{.dir = options_.store_dir + "/spill",
                    .free_bytes = seams.free_bytes,
                    .reserve_bytes = 2 * (options_.disk_reserve_mb << 20)});
   seams.spill = spill_.get();
+  return seams;
+}
+
+absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
+  if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
+  identity_ = identity;
+  transport_.SetIdentity(identity);
   node_ = std::make_unique<Node>(
       NodeOptions{.id = identity.node,
                   .lost_replica = store_.lost_replica,
@@ -284,10 +308,11 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                   .tuning = TuningOf(MemoryOfMachine()),
                   .reserve_bytes = options_.disk_reserve_mb << 20,
                   .replace_after_ns = options_.replace_after_s * 1'000'000'000,
+                  .locality = options_.locality,
                   .statement_memory_bytes = options_.sql_memory_mb != 0
                                                 ? options_.sql_memory_mb << 20
                                                 : StatementMemoryOf(MemoryOfMachine())},
-      std::move(seams));
+      MakeSeams());
   monitor_->Attach(node_.get());
   node_->Start({});
   tasks_.Spawn(executor_.get(), monitor_->Run());
@@ -361,6 +386,21 @@ void Server::Impl::OnPeer(const rpc::NodeAddress& peer) {
   transport_.SetAddress(peer.node, peer.rpc);
   absl::MutexLock lock(&mu_);
   if (node_ != nullptr) node_->AddPeer(peer.node);
+}
+
+void Server::Impl::OnRemoved(kv::NodeId node) {
+  bool is_self;
+  {
+    absl::MutexLock lock(&mu_);
+    is_self = node == identity_.node;
+    if (is_self && std::exchange(removed_, true)) return;
+  }
+  if (!is_self) return membership_->Decommission(node);
+  const std::string advice =
+      absl::StrCat("node ", node.value(), " was decommissioned. To use this machine again, delete ",
+                   options_.store_dir, "; it then joins as a new node");
+  LOG_WARN("server: {}", advice);
+  if (options_.on_removed) options_.on_removed(advice);
 }
 
 void Server::Impl::OnForgotten(kv::NodeId node) {

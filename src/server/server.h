@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -46,6 +47,11 @@ struct ServerOptions {
   int64_t drain_wait_s = 0;
   // Silence after which a node's replica is given to another node; 0: never.
   int64_t replace_after_s = 300;
+  // Such as "region=a,zone=b", the widest tier first.
+  std::string locality;
+  // Called once, on any thread, when the node was decommissioned and must stop. The argument says
+  // what to do. May be empty.
+  std::function<void(std::string)> on_removed;
   int worker_threads = 0;  // 0: one for each processor that it may use
   // Files that may be open; 0: as many as the process may have, whose limit is raised.
   int64_t files_max = 0;
@@ -53,6 +59,8 @@ struct ServerOptions {
 
 // How a process ends when its disk fails, or hangs, so that a supervisor can tell.
 inline constexpr int kExitDiskFailed = 4;
+// Likewise after on_removed. Starting it again does not help.
+inline constexpr int kExitRemoved = 5;
 
 class Server {
  public:

@@ -15,6 +15,7 @@
 #include "server/file_budget.h"
 #include "server/membership.h"
 #include "server/monitor_service.h"
+#include "server/node_operations.h"
 #include "server/server_impl.h"
 
 namespace steno::server {
@@ -47,7 +48,10 @@ rpc::RangeReport ToReport(const store::RangeStatus& status) {
                           .leader_node = status.leader_node,
                           .voters = status.voters,
                           .voters_current = status.voters_current,
-                          .voters_wanted = status.voters_wanted};
+                          .voters_wanted = status.voters_wanted,
+                          .nodes = {},
+                          .last_index = status.last_index};
+  if (!status.descriptor.replicas.empty()) report.encoded_descriptor = status.descriptor.Encode();
   for (const range::ReplicaDescriptor& replica : status.descriptor.replicas) {
     report.nodes.push_back(replica.node);
   }
@@ -70,8 +74,11 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
     done(membership_->OnGossip(theirs));
   };
   handlers.status = [this](auto done) { HandleStatus(std::move(done)); };
-  handlers.decommission = [this](kv::NodeId node, auto done) {
-    HandleDecommission(node, std::move(done));
+  handlers.decommission = [this](kv::NodeId node, bool cancel, auto done) {
+    HandleDecommission(node, cancel, std::move(done));
+  };
+  handlers.recover = [this](rpc::RecoverStep step, auto done) {
+    HandleRecover(std::move(step), std::move(done));
   };
   handlers.export_page = [this](rpc::ExportQuery query, auto done) {
     HandleExport(std::move(query), std::move(done));
@@ -119,20 +126,31 @@ void Server::Impl::HandleJoin(rpc::AdminHandlers::Done<rpc::Identity> done) {
   tasks_.Spawn(executor_.get(), AllocateNodeId(node_->db(), identity_.cluster_id, std::move(done)));
 }
 
-void Server::Impl::HandleDecommission(kv::NodeId node, std::function<void(absl::Status)> done) {
+void Server::Impl::HandleRecover(rpc::RecoverStep step, std::function<void(absl::Status)> done) {
+  absl::MutexLock lock(&mu_);
+  if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+  auto forget = [this](kv::NodeId node) { membership_->Decommission(node); };
+  tasks_.Spawn(executor_.get(),
+               RunRecoverStep(node_.get(), std::move(step), forget, std::move(done)));
+}
+
+void Server::Impl::HandleDecommission(kv::NodeId node, bool cancel,
+                                      std::function<void(absl::Status)> done) {
   Node* own;
   {
     absl::MutexLock lock(&mu_);
     own = node_.get();
     if (own == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+    if (own->registry().enabled()) {
+      return tasks_.Spawn(executor_.get(), SetDecommissioning(own, node, cancel, std::move(done)));
+    }
+    if (cancel) return done(absl::OkStatus());
     const std::map<kv::NodeId, store::PeerStatus> peers = own->messenger().Peers();
     const auto peer = peers.find(node);
     if (node == identity_.node || (peer != peers.end() && peer->second.alive)) {
-      return done(absl::FailedPreconditionError(
-          absl::StrCat("node ", node.value(),
-                       " lives: only a node that is lost can be decommissioned. Stop it "
-                       "for good; another node, if there is one to spare, takes its data after "
-                       "--replace-after")));
+      return done(absl::FailedPreconditionError(absl::StrCat(
+          "node ", node.value(),
+          " is running: until steno cluster finalize, only a lost node can be decommissioned")));
     }
   }
   // Unlocked, as what is told here may be told on this thread.
@@ -167,6 +185,11 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
     report.not_serving = "its disk is full and takes no writes";
   }
   if (node_->store().state().damaged) report.not_serving = "data is lost on its disk, see its log";
+  report.locality = options_.locality;
+  report.has_planner = node_->registry().enabled();
+  for (const auto& [id, record] : node_->registry().records().value_or(kv::NodeRecords())) {
+    if (record.status == kv::NodeStatus::kDecommissioning) report.decommissioning.push_back(id);
+  }
   report.sessions = sql_server_->connections();
   report.expected_nodes = membership_->ExpectedNodes();
   const std::map<kv::NodeId, rpc::NodeAddress> known = membership_->Known();
@@ -239,7 +262,11 @@ Task<std::vector<console::NodeReport>> Server::Impl::AskNodes() {
     }
   }
   const std::map<kv::NodeId, rpc::NodeAddress> known = membership_->Known();
+  const kv::NodeRecords records =
+      node == nullptr ? kv::NodeRecords() : node->registry().records().value_or(kv::NodeRecords());
   for (console::NodeReport& report : reports) {
+    const auto record = records.find(kv::NodeId(report.node));
+    if (record != records.end()) report.locality = record->second.locality;
     const auto address = known.find(kv::NodeId(report.node));
     if (address != known.end()) report.address = address->second.sql;
   }

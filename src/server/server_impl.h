@@ -71,6 +71,7 @@ class Server::Impl {
   }
 
   // server.cc
+  absl::StatusOr<std::optional<storage::StoreIdentity>> LockStore();
   absl::Status ShareFiles();
   absl::Status StartSql();
   absl::Status StartNode(const std::optional<storage::StoreIdentity>& stored)
@@ -80,11 +81,13 @@ class Server::Impl {
   absl::StatusOr<NodeStore> StandIn(const absl::Status& damage);
   absl::Status Join(const rpc::Identity& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::Status RaiseStoreFormat(uint32_t version);
+  NodeSeams MakeSeams() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::Status RunNode(const rpc::Identity& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::StatusOr<rpc::Identity> InitLocked(const std::string& root_verifier)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void OnJoined(const rpc::Identity& identity) ABSL_LOCKS_EXCLUDED(mu_);
   void OnPeer(const rpc::NodeAddress& peer) ABSL_LOCKS_EXCLUDED(mu_);
+  void OnRemoved(kv::NodeId node) ABSL_LOCKS_EXCLUDED(mu_);
   void OnForgotten(kv::NodeId node) ABSL_LOCKS_EXCLUDED(mu_);
 
   // server_init.cc
@@ -97,7 +100,8 @@ class Server::Impl {
   absl::Status StartHttp();
   absl::Status StartEtcd() ABSL_LOCKS_EXCLUDED(mu_);
   void HandleJoin(rpc::AdminHandlers::Done<rpc::Identity> done);
-  void HandleDecommission(kv::NodeId node, std::function<void(absl::Status)> done);
+  void HandleDecommission(kv::NodeId node, bool cancel, std::function<void(absl::Status)> done);
+  void HandleRecover(rpc::RecoverStep step, std::function<void(absl::Status)> done);
   void HandleExport(rpc::ExportQuery query, rpc::AdminHandlers::Done<rpc::ExportAnswer> done)
       ABSL_LOCKS_EXCLUDED(mu_);
   void HandleRestore(std::string versions, bool last, std::function<void(absl::Status)> done)
@@ -166,6 +170,7 @@ class Server::Impl {
   bool started_ ABSL_GUARDED_BY(mu_) = false;  // all that the node runs on is there
   bool ready_ ABSL_GUARDED_BY(mu_) = false;
   bool draining_ ABSL_GUARDED_BY(mu_) = false;  // clients finish
+  bool removed_ ABSL_GUARDED_BY(mu_) = false;
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   // The first time after the start that this node's data had caught up, and nobody's was missing.
   bool recovered_ ABSL_GUARDED_BY(mu_) = false;

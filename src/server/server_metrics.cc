@@ -184,6 +184,26 @@ void Server::Impl::AddClusterMetrics() {
   metrics_.AddCallback("steno_ranges_unavailable",
                        "Ranges of which the node has a replica, and hears of no leader.",
                        ranges(&RangeCounts::unavailable));
+  metrics_.AddCallback("steno_range_replicas_quiescent",
+                       "Replicas of idle ranges, which cost no work.",
+                       ranges(&RangeCounts::quiescent));
+  const auto planner = [this](std::atomic<uint64_t> PlacementStats::* field) {
+    return [this, field]() -> double {
+      absl::MutexLock lock(&mu_);
+      return node_ == nullptr ? 0 : static_cast<double>(node_->placement_stats().*field);
+    };
+  };
+  metrics_.AddCounterCallback("steno_planner_orders_total",
+                              "Orders that the planner has given while it ran on this node.",
+                              planner(&PlacementStats::orders));
+  metrics_.AddCallback("steno_planner_changes_in_flight",
+                       "Moves and merges in progress, if the planner runs on this node.",
+                       planner(&PlacementStats::in_flight));
+  metrics_.AddCounterCallback("steno_audits_total", "Ranges whose replicas were compared.",
+                              planner(&PlacementStats::audits));
+  metrics_.AddCounterCallback("steno_audit_differences_total",
+                              "Audits that found replicas with different data.",
+                              planner(&PlacementStats::audit_differences));
   metrics_.AddCallback("steno_nodes_silent", "Nodes of the cluster that do not answer this one.",
                        [this]() -> double {
                          absl::MutexLock lock(&mu_);

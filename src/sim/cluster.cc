@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "kv/mvcc/mvcc.h"
 #include "server/membership.h"
 
 namespace steno::sim {
@@ -96,6 +97,14 @@ void SimCluster::FailDisk(int n, bool sync, uint64_t nth) {
   sync ? machine.files.FailSync(nth) : machine.files.FailWrite(nth);
 }
 
+void SimCluster::Corrupt(int n, const kv::Key& key) {
+  // Older than any version, and a deletion, so that no reader notices.
+  storage::WriteBatch batch;
+  mvcc::Delete(&batch, key, kv::Timestamp(1));
+  const absl::Status written = machines_[n]->life->engine->Write(std::move(batch));
+  CHECK(written.ok()) << written;
+}
+
 void SimCluster::SimulateBacklog(int n, bool backlog) {
   if (running(n)) machines_[n]->life->engine->SimulateBacklog(backlog);
 }
@@ -123,6 +132,12 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
   seams.on_fatal = [this, n, number = machines_[n]->lives](const absl::Status& status) {
     OnFatal(n, number, status);
   };
+  // A decommissioned node exits, and nobody starts it again.
+  seams.on_removed = [this, n](kv::NodeId node) {
+    if (node != id(n) || std::exchange(machines_[n]->lost, true)) return;
+    ++counters_["nodes decommissioned"];
+    scheduler_->After(0, kWorld, [this, n] { Lose(n); });
+  };
   seams.spill = &life->spill;
   return seams;
 }
@@ -149,18 +164,27 @@ void SimCluster::Restart(int n) {
   }
   if (n == 0 && number == 1) {
     std::vector<kv::Write> writes = server::ClusterBootstrapWrites();
-    writes.push_back({kv::keys::Setting(kv::kGcTtl.name), std::to_string(options_.gc_ttl_ms)});
+    for (const auto& [setting, value] :
+         {std::pair(&kv::kGcTtl, options_.gc_ttl_ms), std::pair(&kv::kFormat, options_.format),
+          std::pair(&kv::kMergeAfter, options_.merge_after_ms),
+          std::pair(&kv::kAuditInterval, options_.audit_interval_ms)}) {
+      kv::Key key = kv::keys::Setting(setting->name);
+      std::erase_if(writes, [&key](const kv::Write& write) { return write.key == key; });
+      writes.push_back({std::move(key), std::to_string(value)});
+    }
     const absl::Status status =
         store::BootstrapStore(life->engine.get(), life->log.get(), id(n), writes,
                               kv::Timestamp::FromWall(machine.clock.WallUs()));
     CHECK(status.ok()) << status;
   }
-  const server::NodeOptions options{.id = id(n),
-                                    .tuning = options_.tuning,
-                                    .thresholds = options_.thresholds,
-                                    .dropped_rows = options_.dropped_rows,
-                                    .replace_after_ns = options_.replace_after_ns,
-                                    .statement_memory_bytes = options_.statement_memory_bytes};
+  const server::NodeOptions options{
+      .id = id(n),
+      .tuning = options_.tuning,
+      .thresholds = options_.thresholds,
+      .dropped_rows = options_.dropped_rows,
+      .replace_after_ns = options_.replace_after_ns,
+      .locality = options_.zones == 0 ? "" : fmt::format("zone={}", zone(n)),
+      .statement_memory_bytes = options_.statement_memory_bytes};
   life->node = std::make_unique<server::Node>(options, SeamsOf(n, life.get()));
   life->book.SetSelf({.node = id(n), .started_at_us = machine.clock.WallUs()});
   life->disk_watch = std::make_unique<server::DiskWatch>(
@@ -308,9 +332,13 @@ std::optional<store::RangeStatus> SimCluster::Status(int n) {
 }
 
 void SimCluster::CollectStats(int n) {
-  const std::vector<store::RangeStatus> all = Statuses(n);
-  if (all.empty()) return;
-  for (const store::RangeStatus& status : all) {
+  const server::PlacementStats& placement = node(n).placement_stats();
+  counters_["planner orders"] += placement.orders;
+  counters_["audits"] += placement.audits;
+  counters_["audit differences"] += placement.audit_differences;
+  for (const store::RangeStatus& status : Statuses(n)) {
+    counters_["replicas of merged ranges"] += status.descriptor.has_merged;
+    counters_["quiescent replicas"] += status.quiescent;
     counters_["reads served"] += status.stats.reads;
     counters_["commits"] += status.stats.commits;
     counters_["refresh failures"] += status.stats.refresh_failures;

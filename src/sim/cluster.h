@@ -50,6 +50,12 @@ struct ClusterOptions {
                                  .reclaim_versions = 500}};
   txn::Thresholds thresholds = {};
   int64_t statement_memory_bytes = INT64_MAX;
+  // Nodes are spread over so many zones in turn; 0: they have no locality.
+  int zones = 0;
+  // Cluster settings, in their units.
+  int64_t format = kv::kFormat.highest;
+  int64_t merge_after_ms = kv::kMergeAfter.default_value;
+  int64_t audit_interval_ms = kv::kAuditInterval.default_value;
   // How long a node is unreachable before a spare one gets its replicas; 0: never.
   int64_t replace_after_ns = 0;
   uint64_t segment_bytes = 16 << 10;
@@ -93,6 +99,8 @@ class SimCluster {
   // Node `n` never runs again.
   void Lose(int n);
   bool lost(int n) const { return machines_[n]->lost; }
+  int zone(int n) const { return options_.zones == 0 ? 0 : n % options_.zones; }
+  const ClusterOptions& options() const { return options_; }
   // Starts a node with an empty store on a new machine.
   void AddMachine();
   bool paused(int n) const;
@@ -117,6 +125,8 @@ class SimCluster {
   void CancelStatements(int n);
   const storage::RocksEngine& engine(int n) const { return *machines_[n]->life->engine; }
   const storage::RaftLog& log(int n) const { return *machines_[n]->life->log; }
+  // Changes a row behind the back of its replica, as a bad disk or a bug might.
+  void Corrupt(int n, const kv::Key& key);
   // The nth write, or fsync, of the log from now on fails.
   void FailDisk(int n, bool sync, uint64_t nth);
   // See storage::Engine::MayStall. It ends with the node's life.

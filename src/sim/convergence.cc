@@ -6,9 +6,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "kv/cluster/placement.h"
+#include "kv/storage/mvcc_key.h"
 #include "kv/txn/range_directory.h"
 #include "sim/workload.h"
 
@@ -67,11 +70,12 @@ Task<bool> KnowsRanges(kv::Db* db, std::vector<store::RangeStatus> ranges) {
 }
 
 // The first key that the two engines do not agree on; empty if there is none.
-std::string FirstDifference(const storage::Engine& a, const storage::Engine& b, storage::Cf cf) {
-  const auto left = a.NewIterator(cf, {});
-  const auto right = b.NewIterator(cf, {});
-  left->Seek("");
-  right->Seek("");
+std::string FirstDifference(const storage::Engine& a, const storage::Engine& b,
+                            const storage::EngineSpan& span) {
+  const auto left = a.NewIterator(span.cf, {.lower = span.start, .upper = span.end});
+  const auto right = b.NewIterator(span.cf, {.lower = span.start, .upper = span.end});
+  left->Seek(span.start);
+  right->Seek(span.start);
   for (; left->Valid() && right->Valid(); left->Next(), right->Next()) {
     if (left->key() != right->key()) {
       return fmt::format("{} against {}", kv::Printable(left->key()), kv::Printable(right->key()));
@@ -85,10 +89,30 @@ std::string FirstDifference(const storage::Engine& a, const storage::Engine& b, 
   return "";
 }
 
+// The first key in the engine that is in none of `spans`; empty if there is none.
+std::string FirstStrayKey(const storage::Engine& engine,
+                          const std::vector<storage::EngineSpan>& spans) {
+  for (const storage::Cf cf : {storage::Cf::kData, storage::Cf::kLocal}) {
+    const auto less = [cf](std::string_view a, std::string_view b) {
+      return cf == storage::Cf::kData ? storage::CompareMvccKeys(a, b) < 0 : a < b;
+    };
+    const auto it = engine.NewIterator(cf, {});
+    for (it->Seek(""); it->Valid();) {
+      const auto holder = std::ranges::find_if(spans, [&](const storage::EngineSpan& span) {
+        return span.cf == cf && !less(it->key(), span.start) && less(it->key(), span.end);
+      });
+      if (holder == spans.end()) return kv::Printable(it->key());
+      it->Seek(holder->end);
+    }
+  }
+  return "";
+}
+
 }  // namespace
 
 bool Convergence::RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_ns) {
   while (scheduler_->now_ns() < deadline_ns) {
+    if (cluster_->lost(n)) n = first();
     if (!cluster_->running(n)) {
       scheduler_->RunUntil(scheduler_->now_ns() + kPollNs);
       continue;
@@ -106,20 +130,72 @@ bool Convergence::RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_n
   return false;
 }
 
-bool Convergence::ReplicasAgree() {
-  std::map<kv::RangeId, uint64_t> applied;
+Convergence::Replicas Convergence::AllReplicas() {
+  Replicas replicas;
   for (const int n : cluster_->members()) {
-    const std::vector<store::RangeStatus> all = cluster_->Statuses(n);
-    if (all.empty() || (n != first() && all.size() != applied.size())) return false;
-    for (const store::RangeStatus& status : all) {
-      const range::ReplicaDescriptor* self = status.descriptor.FindNode(SimCluster::id(n));
-      if (self == nullptr || self->learner || status.applied != status.last_index) return false;
+    for (store::RangeStatus& status : cluster_->Statuses(n))
+      replicas[status.range][n] = std::move(status);
+  }
+  return replicas;
+}
+
+bool Convergence::ReplicasAgree() {
+  const size_t nodes = cluster_->members().size();
+  const Replicas all = AllReplicas();
+  for (const auto& [range, replicas] : all) {
+    const store::RangeStatus& first = replicas.begin()->second;
+    const range::RangeDescriptor& descriptor = first.descriptor;
+    if (replicas.size() != std::min<size_t>(nodes, cluster::FactorOf(descriptor))) return false;
+    if (descriptor.frozen.has_value() || first.voters != descriptor.replicas.size()) return false;
+    // A lost node's replica stays only if no other node can take it.
+    if (first.voters != replicas.size() && replicas.size() != nodes) return false;
+    for (const auto& [n, status] : replicas) {
+      if (status.descriptor != descriptor || !descriptor.FindNode(SimCluster::id(n))) return false;
+      if (status.applied != first.applied || status.applied != status.last_index) return false;
       if (status.defers_writes) return false;
-      const auto [known, added] = applied.try_emplace(status.range, status.applied);
-      if ((added && n != first()) || known->second != status.applied) return false;
     }
   }
-  return true;
+  return !all.empty();
+}
+
+uint64_t Convergence::PlannerOrders() {
+  uint64_t orders = 0;
+  for (const int n : cluster_->members()) {
+    if (!cluster_->running(n)) continue;
+    const server::PlacementStats& stats = cluster_->node(n).placement_stats();
+    // An audit is no order, but a difference that it finds leads to some.
+    orders += stats.orders + stats.audit_differences;
+  }
+  return orders;
+}
+
+std::vector<std::string> Convergence::WaitForPlacement() {
+  constexpr int64_t kPlacedNs = 120 * kNsPerSecond;
+  const int64_t deadline_ns = scheduler_->now_ns() + kPlacedNs;
+  // Longer than a boundary waits before it is merged, and than the planner takes to notice.
+  constexpr int64_t kQuietNs = 6 * kNsPerSecond;
+  for (uint64_t orders = UINT64_MAX; std::exchange(orders, PlannerOrders()) != PlannerOrders();) {
+    if (!WaitForReplicas(deadline_ns))
+      return {"the planner does not come to rest:" + DescribeReplicas()};
+    scheduler_->RunUntil(scheduler_->now_ns() + kQuietNs);
+  }
+  std::vector<std::string> violations;
+  const auto records = cluster_->node(first()).registry().records();
+  std::set<int> zones;
+  for (const int n : cluster_->members()) {
+    zones.insert(cluster_->zone(n));
+    if (!records.has_value() || !records->contains(SimCluster::id(n))) continue;
+    if (records->at(SimCluster::id(n)).status == kv::NodeStatus::kActive) continue;
+    violations.push_back(fmt::format("n{} is not decommissioned:{}", n + 1, DescribeReplicas()));
+  }
+  for (const auto& [range, replicas] : AllReplicas()) {
+    std::set<int> used;
+    for (const auto& [n, status] : replicas) used.insert(cluster_->zone(n));
+    if (used.size() >= std::min(zones.size(), replicas.size())) continue;
+    violations.push_back(
+        fmt::format("r{} is in too few zones:{}", range.value(), DescribeReplicas()));
+  }
+  return violations;
 }
 
 bool Convergence::WaitForReplicas(int64_t deadline_ns) {
@@ -204,43 +280,62 @@ std::vector<std::string> Convergence::WaitForCommits() {
 std::vector<std::string> Convergence::WaitForMap() {
   // A node that has just joined may not have all its replicas yet.
   WaitForReplicas(scheduler_->now_ns() + kRecoveryNs);
-  if (cluster_->Statuses(first()).size() < 2) return {};
   auto right = [this](Gateway gateway) {
-    return KnowsRanges(gateway.db, cluster_->Statuses(first()));
+    std::vector<store::RangeStatus> ranges;
+    for (const auto& [range, replicas] : AllReplicas()) ranges.push_back(replicas.begin()->second);
+    if (ranges.size() == 1 && !ranges[0].descriptor.has_merged) ranges.clear();
+    return KnowsRanges(gateway.db, std::move(ranges));
   };
   if (RunUntilTrue(first(), right, scheduler_->now_ns() + kRecoveryNs)) return {};
   return {fmt::format("the map of ranges is not as they are {} s after all faults were over:{}",
                       kRecoveryNs / kNsPerSecond, DescribeReplicas())};
 }
 
-std::vector<std::string> Convergence::CompareReplicas() {
-  if (!WaitForReplicas(scheduler_->now_ns() + kRecoveryNs)) {
-    return {"the replicas do not come to the same index:" + DescribeReplicas()};
-  }
+std::vector<std::string> Convergence::FindDifferences() {
   std::vector<std::string> violations;
   std::map<kv::Key, kv::Key> spans;
-  for (const store::RangeStatus& status : cluster_->Statuses(first())) {
+  std::map<int, std::vector<storage::EngineSpan>> held;
+  for (const auto& [range, replicas] : AllReplicas()) {
+    const auto& [first, status] = *replicas.begin();
     spans[status.descriptor.span.start] = status.descriptor.span.end;
-  }
-  kv::Key next = kv::keys::kGlobalMin;
-  for (const auto& [start, end] : spans) {
-    if (start == next) next = end;
-  }
-  if (next != kv::keys::kGlobalMax) {
-    violations.push_back(fmt::format("the ranges leave keys out, or hold some twice, from {} on:{}",
-                                     kv::Printable(next), DescribeReplicas()));
-  }
-  for (const int n : cluster_->members()) {
-    if (n == first()) continue;
-    for (const storage::Cf cf : {storage::Cf::kData, storage::Cf::kLocal}) {
-      const std::string difference =
-          FirstDifference(cluster_->engine(first()), cluster_->engine(n), cf);
-      if (difference.empty()) continue;
-      violations.push_back(
-          fmt::format("the replicas of n{} and n{} differ: {}", first() + 1, n + 1, difference));
+    for (const storage::EngineSpan& span : store::SnapshotSpans(status.descriptor)) {
+      for (const auto& [n, other] : replicas) {
+        held[n].push_back(span);
+        const std::string difference =
+            FirstDifference(cluster_->engine(first), cluster_->engine(n), span);
+        if (difference.empty()) continue;
+        violations.push_back(fmt::format("the replicas of r{} on n{} and n{} differ: {}",
+                                         range.value(), first + 1, n + 1, difference));
+      }
     }
   }
+  kv::Key next = kv::keys::kGlobalMin;
+  for (const auto& [start, end] : spans) next = start == next ? end : "";
+  if (next != kv::keys::kGlobalMax) {
+    violations.push_back("the ranges leave keys out, or hold some twice:" + DescribeReplicas());
+  }
+  const kv::Span tombstones = store::TombstoneSpan();
+  for (const int n : cluster_->members()) {
+    held[n].push_back({storage::Cf::kLocal, tombstones.start, tombstones.end});
+    const std::string stray =
+        cluster_->running(n) ? FirstStrayKey(cluster_->engine(n), held[n]) : "";
+    if (!stray.empty()) violations.push_back(fmt::format("n{} has kept {}", n + 1, stray));
+  }
   return violations;
+}
+
+std::vector<std::string> Convergence::CompareReplicas() {
+  // A destroyed replica's data goes a moment later, and a corrupt one needs its audit.
+  const bool audits = cluster_->options().audit_interval_ms < kv::kAuditInterval.default_value;
+  const int64_t deadline_ns = scheduler_->now_ns() + (audits ? 60 : 3) * kNsPerSecond;
+  for (;;) {
+    if (!WaitForReplicas(scheduler_->now_ns() + kRecoveryNs)) {
+      return {"the replicas do not come to the same index:" + DescribeReplicas()};
+    }
+    std::vector<std::string> violations = FindDifferences();
+    if (violations.empty() || scheduler_->now_ns() >= deadline_ns) return violations;
+    scheduler_->RunUntil(scheduler_->now_ns() + kNsPerSecond);
+  }
 }
 
 }  // namespace steno::sim

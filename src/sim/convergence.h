@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,11 @@ class Convergence {
 
   // The first node that is not lost.
   int first() const { return cluster_->members().front(); }
-  // Runs `attempt` on node `n` until it says true. False if it has not by the deadline.
+  // Runs `attempt` on node `n`, or on another once that is decommissioned, until it says true.
+  // False if it has not by the deadline.
   bool RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_ns);
-  // Until every node has a voter of each range that has applied all that is committed.
+  // Until each range has its voters, all of them have applied its whole log, and no node holds any
+  // other replica.
   bool WaitForReplicas(int64_t deadline_ns);
   // A write through every node within kRecoveryNs; else what is wrong.
   std::vector<std::string> WriteEverywhere();
@@ -38,15 +41,23 @@ class Convergence {
   std::vector<std::string> CheckTables();
   // Transactions over several ranges leave neither intents nor records; else what they have left.
   std::vector<std::string> WaitForCommits();
+  // The planner comes to rest, with no node still decommissioning and each range spread over the
+  // zones; else what is wrong.
+  std::vector<std::string> WaitForPlacement();
   // The cluster's own map says of each range what that is; else what is wrong.
   std::vector<std::string> WaitForMap();
-  // Every replica holds the same bytes at the same applied index, and every key is in one range;
-  // else what is wrong.
+  // All replicas of a range hold the same bytes, every key is in one range, and no store holds
+  // anything outside its replicas; else what is wrong.
   std::vector<std::string> CompareReplicas();
 
  private:
-  // Whether every node has a voter of each range, and the same is applied everywhere.
+  // The replicas of each range, by machine.
+  using Replicas = std::map<kv::RangeId, std::map<int, store::RangeStatus>>;
+
+  Replicas AllReplicas();
   bool ReplicasAgree();
+  uint64_t PlannerOrders();
+  std::vector<std::string> FindDifferences();
   std::string DescribeReplicas();
 
   SimScheduler* const scheduler_;

@@ -8,7 +8,6 @@
 
 #include "base/log.h"
 #include "kv/api/keys.h"
-#include "kv/storage/mvcc_key.h"
 
 namespace steno::sim {
 namespace {
@@ -17,26 +16,6 @@ namespace {
 // that each of them counts as good.
 constexpr int64_t SkewMaxUs(int64_t max_offset_us) {
   return max_offset_us / 4 * 24 / 25;
-}
-
-// Keys of tables that have a version there.
-std::vector<kv::Key> RowsOf(const storage::Engine& engine) {
-  std::vector<kv::Key> rows;
-  const auto it = engine.NewIterator(storage::Cf::kData, {});
-  for (it->Seek(storage::MvccBound(kv::Key(1, kv::keys::kTablePrefix))); it->Valid(); it->Next()) {
-    const kv::KeyView key = storage::MvccUserKey(it->key());
-    if (rows.empty() || rows.back() != key) rows.emplace_back(key);
-  }
-  return rows;
-}
-
-// Whether every node knows of three voters in each of its ranges.
-bool CanLoseAnyNode(SimCluster* cluster) {
-  return std::ranges::all_of(cluster->members(), [cluster](int n) {
-    const std::vector<store::RangeStatus> ranges = cluster->Statuses(n);
-    return !ranges.empty() &&
-           std::ranges::all_of(ranges, [](const auto& range) { return range.voters >= 3; });
-  });
 }
 
 Task<bool> SplitAt(kv::Db* db, kv::Key key) {
@@ -54,9 +33,9 @@ Task<void> TrySplitAt(kv::Db* db, kv::Key key) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",   "pause",    "partition", "oneway", "weather",   "skew",
-      "jump",    "slowdisk", "diskfail",  "strobe", "stalldisk", "cancel",
-      "swizzle", "spread",   "drain",     "split",  "lose"};
+      "crash",    "pause",  "partition",    "oneway", "weather", "skew",   "jump",  "slowdisk",
+      "diskfail", "strobe", "stalldisk",    "cancel", "swizzle", "spread", "drain", "split",
+      "lose",     "join",   "decommission", "zone",   "merge",   "corrupt"};
   return names;
 }
 
@@ -68,7 +47,8 @@ Nemesis::Nemesis(SimScheduler* scheduler, SimNetwork* network, SimCluster* clust
       options_(std::move(options)),
       faults_(options_.faults.begin(), options_.faults.end()),
       print_(print),
-      rng_(rng) {
+      rng_(rng),
+      operator_(cluster, rng_.Fork()) {
   cluster_->SetOnFatal([this](int n) {
     cluster_->Crash(n, CrashKind::kPowerCut);
     RestartLater(n);
@@ -77,8 +57,8 @@ Nemesis::Nemesis(SimScheduler* scheduler, SimNetwork* network, SimCluster* clust
 
 bool Nemesis::SplitBetweenRows(int borders, Convergence* convergence, int64_t deadline_ns) {
   for (int i = 0; i < borders; ++i) {
-    const std::vector<kv::Key> rows = RowsOf(cluster_->engine(0));
-    if (rows.empty()) return true;
+    const std::vector<kv::Key> rows = RowsOf(cluster_->engine(i % cluster_->size()));
+    if (rows.empty()) continue;
     const kv::Key& key = rows[rng_.Below(rows.size())];
     const auto split = [&key](Gateway gateway) { return SplitAt(gateway.db, key); };
     if (!convergence->RunUntilTrue(0, split, deadline_ns)) return false;
@@ -149,7 +129,8 @@ void Nemesis::Begin(Fault fault, const std::string& what) {
 }
 
 void Nemesis::Strike() {
-  switch (faults_[rng_.Below(faults_.size())]) {
+  const Fault fault = faults_[rng_.Below(faults_.size())];
+  switch (fault) {
     case Fault::kCrash:
       return StrikeCrash();
     case Fault::kPause:
@@ -184,6 +165,13 @@ void Nemesis::Strike() {
       return StrikeSplit();
     case Fault::kLose:
       return StrikeLose();
+    case Fault::kZone:
+      return StrikeZone();
+    case Fault::kJoin:
+    case Fault::kDecommission:
+    case Fault::kMerge:
+    case Fault::kCorrupt:
+      return StrikeOperation(fault);
   }
 }
 
@@ -352,14 +340,34 @@ void Nemesis::StrikeLose() {
     }
     return;
   }
-  if (!CanLoseAnyNode(cluster_)) return;
+  if (!operator_.CanLose({victim})) return;
   Begin(Fault::kLose, fmt::format("n{} is lost", victim + 1));
   cluster_->Lose(victim);
   if (rng_.Chance(1, 2)) return;
-  Later(DurationNs(0, 15'000), [this] {
-    ++cluster_->counters()["nodes added"];
-    cluster_->AddMachine();
-  });
+  Later(DurationNs(0, 15'000), [this] { operator_.Join(); });
+}
+
+void Nemesis::StrikeZone() {
+  if (cluster_->options().zones == 0) return;
+  const int zone = cluster_->zone(Victim());
+  std::set<int> nodes;
+  for (const int n : cluster_->members()) {
+    if (cluster_->zone(n) == zone) nodes.insert(n);
+  }
+  const bool for_good = rng_.Chance(1, 3) && operator_.CanLose(nodes);
+  Begin(Fault::kZone, fmt::format("zone {} {}", zone, for_good ? "is lost" : "crashes"));
+  for (const int n : nodes) {
+    if (for_good) cluster_->Lose(n);
+    if (cluster_->running(n)) CrashForAWhile(n, CrashKind::kPowerCut);
+  }
+}
+
+void Nemesis::StrikeOperation(Fault fault) {
+  const std::string what = fault == Fault::kJoin           ? operator_.Join()
+                           : fault == Fault::kDecommission ? operator_.Decommission()
+                           : fault == Fault::kMerge        ? operator_.Unsplit()
+                                                           : operator_.Corrupt();
+  if (!what.empty()) Begin(fault, what);
 }
 
 void Nemesis::SetDiskSpeed(int n, DiskSpeed speed) {

@@ -17,28 +17,34 @@
 #include "sim/cluster.h"
 #include "sim/convergence.h"
 #include "sim/network.h"
+#include "sim/operator.h"
 #include "sim/scheduler.h"
 
 namespace steno::sim {
 
 enum class Fault {
-  kCrash,        // one node, now and then all of them; as a process or as a power cut
-  kPause,        // a node stops and goes on later
-  kPartition,    // a node, or a pair, is cut off both ways
-  kOneWay,       // frames pass one way only
-  kWeather,      // frames are lost, repeated, late, overtaken
-  kSkew,         // clocks differ, within the bound
-  kJump,         // a clock jumps beyond the bound, and back later
-  kSlowDisk,     // writes take long
-  kDiskFailure,  // a write or an fsync fails; the node has to end
-  kStrobe,       // a clock goes to and fro every few milliseconds, within the bound
-  kStallDisk,    // a write hangs; if it does for too long the node has to end
-  kCancel,       // clients cancel their statements, whatever these are at
-  kSwizzle,      // nodes' frames are held up, one node after another, and let go in another order
-  kSpread,       // clocks jump at once, each by less than the bound, some ahead and some back
-  kDrain,        // a node hands leadership over and is restarted, as for an upgrade
-  kSplit,        // a range is split between two rows
-  kLose,         // a node is gone for good, the others restart, and a new one may join
+  kCrash,         // one node, now and then all of them; as a process or as a power cut
+  kPause,         // a node stops and goes on later
+  kPartition,     // a node, or a pair, is cut off both ways
+  kOneWay,        // frames pass one way only
+  kWeather,       // frames are lost, repeated, late, overtaken
+  kSkew,          // clocks differ, within the bound
+  kJump,          // a clock jumps beyond the bound, and back later
+  kSlowDisk,      // writes take long
+  kDiskFailure,   // a write or an fsync fails; the node has to end
+  kStrobe,        // a clock goes to and fro every few milliseconds, within the bound
+  kStallDisk,     // a write hangs; if it does for too long the node has to end
+  kCancel,        // clients cancel their statements, whatever these are at
+  kSwizzle,       // nodes' frames are held up, one node after another, and let go in another order
+  kSpread,        // clocks jump at once, each by less than the bound, some ahead and some back
+  kDrain,         // a node hands leadership over and is restarted, as for an upgrade
+  kSplit,         // a range is split between two rows
+  kLose,          // a node is gone for good, the others restart, and a new one may join
+  kJoin,          // a new node joins
+  kDecommission,  // a node is decommissioned, which may be cancelled
+  kZone,          // all nodes of a zone crash for a while, or are lost for good
+  kMerge,         // a boundary is unsplit, so that its ranges merge
+  kCorrupt,       // one replica gets a version that the others lack
 };
 
 // "crash", "pause", ... in the order of the enumeration.
@@ -88,6 +94,8 @@ class Nemesis {
   void StrikeDrain();
   void StrikeSplit();
   void StrikeLose();
+  void StrikeZone();
+  void StrikeOperation(Fault fault);
   bool Drains(int n) const;
   // Until then.
   void Strobe(int victim, int64_t amplitude_us, int64_t end_ns);
@@ -110,6 +118,7 @@ class Nemesis {
   const std::vector<Fault> faults_;
   const bool print_;
   Rng rng_;
+  Operator operator_;
   bool stopped_ = false;
   std::set<int> stalled_;             // disks that may have a write hanging
   std::map<int, uint64_t> draining_;  // nodes, in which of their lives

@@ -12,6 +12,7 @@
 #include "base/allocation_meter.h"
 #include "base/log.h"
 #include "base/memory_pool.h"
+#include "kv/api/cluster_formats.h"
 #include "sim/clients.h"
 #include "sim/convergence.h"
 #include "sim/nemesis.h"
@@ -70,6 +71,34 @@ void ShrinkThresholds(Rng* rng, ClusterOptions* cluster) {
   shrink(&cluster->statement_memory_bytes, 1 << 20, 2 << 20);
 }
 
+// The faults behind kLose, and the shape of the cluster.
+void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
+  ClusterOptions& cluster = drawn->cluster;
+  cluster.tuning.quiesce_after_ns =
+      rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
+  const bool all_faults = Chosen(options.faults, "all");
+  // An upgraded cluster that is not finalized has no planner.
+  if (all_faults && rng->Chance(1, 8)) {
+    cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
+    return;
+  }
+  for (auto i = static_cast<size_t>(Fault::kJoin); i < FaultNames().size(); ++i) {
+    const bool lucky = rng->Chance(1, i == static_cast<size_t>(Fault::kCorrupt) ? 8 : 3);
+    if (!(all_faults ? lucky : Chosen(options.faults, FaultNames()[i]))) continue;
+    drawn->faults.insert(static_cast<Fault>(i));
+    drawn->fault_names.push_back(FaultNames()[i]);
+  }
+  const auto has = [drawn](Fault fault) { return drawn->faults.contains(fault); };
+  if (has(Fault::kDecommission) || has(Fault::kZone))
+    cluster.nodes = static_cast<int>(rng->Between(3, 6));
+  if (has(Fault::kZone)) cluster.zones = 3;
+  if (has(Fault::kMerge)) {
+    drawn->borders = static_cast<int>(rng->Between(2, 6));
+    cluster.merge_after_ms = rng->Between(0, 2'000);
+  }
+  if (has(Fault::kCorrupt)) cluster.audit_interval_ms = rng->Between(2, 10) * 1'000;
+}
+
 Drawn Draw(const SimOptions& options, Rng rng) {
   Drawn drawn;
   const bool all_workloads = Chosen(options.workloads, "all");
@@ -116,6 +145,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   draw_fault(static_cast<size_t>(Fault::kLose));
   drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
   ShrinkThresholds(&rng, &drawn.cluster);
+  DrawPlacement(options, &rng, &drawn);
   return drawn;
 }
 
@@ -253,6 +283,7 @@ class Run {
     }
     for (std::string& what : convergence.CheckTables()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForDroppedRows()) Violation(std::move(what));
+    for (std::string& what : convergence.WaitForPlacement()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForMap()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForCommits()) Violation(std::move(what));
     for (std::string& what : convergence.CompareReplicas()) Violation(std::move(what));

@@ -91,7 +91,8 @@ TEST(SimSeeds, DrawnFaults) {
   EXPECT_EQ(RunSeeds(1, 200, {"all"}, {"all"}, &counted), 0);
   for (const auto& [what, least] : SeenAtLeast()) EXPECT_GE(counted[what], least) << what;
   for (const std::string& fault : FaultNames()) {
-    EXPECT_GE(counted["faults: " + fault], 70u) << fault;
+    // It strikes once in a run at most.
+    EXPECT_GE(counted["faults: " + fault], fault == "corrupt" ? 3U : 15U) << fault;
   }
 }
 
@@ -135,6 +136,28 @@ TEST(SimSeeds, LargeCommitsWithANodeLost) {
   EXPECT_EQ(RunSeeds(9001, 20, {"lose", "split"}, {"sql_bulk"}, &counted), 0);
   EXPECT_GE(counted["sql_bulk: increments"], 400u);
   EXPECT_GE(counted["faults: lose"], 40u);
+}
+
+// Replicas move, and are destroyed, while ranges split and nodes crash.
+TEST(SimSeeds, NodesComeAndGo) {
+  const Names faults = {"join", "decommission", "zone", "split", "crash", "partition"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(10001, 20, faults, {"register", "sql_bank"}, &counted), 0);
+  EXPECT_GE(counted["nodes decommissioned"], 10U);
+  EXPECT_GE(counted["planner orders"], 200U);
+}
+
+TEST(SimSeeds, Merges) {
+  const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(11001, 25, faults, {"register", "bank"}, &counted), 0);
+  EXPECT_GE(counted["replicas of merged ranges"], 30U);
+}
+
+TEST(SimSeeds, AuditsReplaceACorruptReplica) {
+  Counters counted;
+  EXPECT_EQ(RunSeeds(12001, 6, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);
+  EXPECT_GE(counted["audit differences"], 2U);
 }
 
 // Transactions that wait for locks while their nodes stop to trust their clocks.

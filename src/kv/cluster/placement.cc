@@ -7,7 +7,7 @@ namespace steno::cluster {
 uint32_t CountVoters(const range::RangeDescriptor& descriptor) {
   return static_cast<uint32_t>(
       std::count_if(descriptor.replicas.begin(), descriptor.replicas.end(),
-                    [](const range::ReplicaDescriptor& replica) { return !replica.learner; }));
+                    [](const range::ReplicaDescriptor& replica) { return replica.is_voter(); }));
 }
 
 bool IsFullyReplicated(const range::RangeDescriptor& descriptor) {
@@ -19,20 +19,20 @@ VoterCount CountCurrentVoters(const range::RangeDescriptor& descriptor,
                               const std::set<raft::ReplicaId>& current, size_t nodes) {
   const auto present =
       std::ranges::count_if(descriptor.replicas, [&](const range::ReplicaDescriptor& replica) {
-        return !replica.learner && current.contains(replica.id);
+        return replica.is_voter() && current.contains(replica.id);
       });
-  const auto factor = static_cast<uint32_t>(std::min<size_t>(nodes, kReplicationFactor));
+  const auto factor = static_cast<uint32_t>(std::min<size_t>(nodes, FactorOf(descriptor)));
   return {.current = static_cast<uint32_t>(present),
           .wanted = std::max(CountVoters(descriptor), factor)};
 }
 
 namespace {
 
-const range::ReplicaDescriptor* FindLearner(const range::RangeDescriptor& descriptor) {
-  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    if (replica.learner) return &replica;
-  }
-  return nullptr;
+ReplicaChange NextGeneration(const range::RangeDescriptor& descriptor) {
+  ReplicaChange change;
+  change.after = descriptor;
+  ++change.after.generation;
+  return change;
 }
 
 const range::ReplicaDescriptor* FindVoterOn(const range::RangeDescriptor& descriptor,
@@ -93,14 +93,12 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
                                                const std::set<kv::NodeId>& live,
                                                const std::set<kv::NodeId>& gone,
                                                const std::set<kv::NodeId>& damaged) {
-  ReplicaChange change;
-  change.after = descriptor;
-  ++change.after.generation;
+  ReplicaChange change = NextGeneration(descriptor);
   const bool enough = CountVoters(descriptor) >= static_cast<uint32_t>(kReplicationFactor);
   const range::ReplicaDescriptor* const broken = FindVoterOn(descriptor, damaged);
   const range::ReplicaDescriptor* const lost =
       broken != nullptr ? broken : FindVoterOn(descriptor, gone);
-  if (const range::ReplicaDescriptor* learner = FindLearner(descriptor)) {
+  if (const range::ReplicaDescriptor* learner = descriptor.FindLearner()) {
     if (gone.contains(learner->node) || (enough && lost == nullptr)) {
       Remove(learner->id, &change);
     } else if (live.contains(learner->node)) {
@@ -121,6 +119,33 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
   } else {
     return std::nullopt;
   }
+  return change;
+}
+
+ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
+                          raft::ReplicaId replaces) {
+  ReplicaChange change = NextGeneration(descriptor);
+  AddLearner(node, &change);
+  change.after.replicas.back().replaces = replaces;
+  return change;
+}
+
+ReplicaChange WithLearnerPromoted(const range::RangeDescriptor& descriptor,
+                                  const range::ReplicaDescriptor& learner) {
+  ReplicaChange change = NextGeneration(descriptor);
+  Promote(learner.id, &change);
+  for (range::ReplicaDescriptor& replica : change.after.replicas) {
+    replica.replaces = {};
+    if (replica.id != learner.replaces) continue;
+    replica.outgoing = true;
+    change.steps.push_back({raft::ConfChangeStepType::kRemove, replica.id});
+  }
+  return change;
+}
+
+ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id) {
+  ReplicaChange change = NextGeneration(descriptor);
+  Remove(id, &change);
   return change;
 }
 

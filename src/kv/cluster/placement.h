@@ -1,4 +1,4 @@
-// Where replicas should be: pure decisions over what is known.
+// Membership changes of one range, as pure functions of its descriptor.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +13,18 @@ namespace steno::cluster {
 
 inline constexpr int kReplicationFactor = 3;
 
+inline constexpr int kReplicationFactorMax = 9;
+
+inline uint32_t FactorOf(const range::RangeDescriptor& descriptor) {
+  return descriptor.replication_factor != 0 ? descriptor.replication_factor : kReplicationFactor;
+}
 // Replicas that vote.
 uint32_t CountVoters(const range::RangeDescriptor& descriptor);
 // As many replicas as there should be, all of them voters.
 bool IsFullyReplicated(const range::RangeDescriptor& descriptor);
 
 // Voters of a range: one should be there for each that the descriptor has, and for each of the
-// cluster's `nodes` up to kReplicationFactor. Those in `current` are up to date.
+// cluster's `nodes` up to its replication factor. Those in `current` are up to date.
 struct VoterCount {
   uint32_t current = 0;
   uint32_t wanted = 0;
@@ -28,8 +33,9 @@ struct VoterCount {
 VoterCount CountCurrentVoters(const range::RangeDescriptor& descriptor,
                               const std::set<raft::ReplicaId>& current, size_t nodes);
 
-// The next change that brings `descriptor` nearer to kReplicationFactor voters on distinct nodes
-// that are not `gone`, or none. The descriptor after the change travels with it.
+// Before cluster format 6, each leader repairs its own range with this; afterwards planner.h
+// decides. Returns the next change that brings `descriptor` nearer to kReplicationFactor voters on
+// distinct nodes that are not `gone`, or none. The descriptor after the change travels with it.
 //
 //   too few            add a learner on a `live` node without a replica ► make it a voter
 //   a voter is lost    the same, but the learner becomes a voter as the lost one leaves (joint)
@@ -49,5 +55,12 @@ std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& des
                                                const std::set<kv::NodeId>& live,
                                                const std::set<kv::NodeId>& gone,
                                                const std::set<kv::NodeId>& damaged = {});
+
+// The steps of a move: add a learner, then promote it as the voter that it replaces leaves.
+ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
+                          raft::ReplicaId replaces);
+ReplicaChange WithLearnerPromoted(const range::RangeDescriptor& descriptor,
+                                  const range::ReplicaDescriptor& learner);
+ReplicaChange WithoutReplica(const range::RangeDescriptor& descriptor, raft::ReplicaId id);
 
 }  // namespace steno::cluster

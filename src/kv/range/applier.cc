@@ -12,7 +12,7 @@ namespace {
 // A split copies what the entries before it have left in the engine, and those behind it belong to
 // the left range. An SST is ingested ahead of the batch that goes with it.
 bool MustBeAppliedAlone(const raft::Entry& entry) {
-  return IsSplit(entry) || IsSst(entry);
+  return IsSplit(entry) || IsSst(entry) || IsAdminCommand(entry);
 }
 
 }  // namespace
@@ -39,8 +39,8 @@ void Applier::Apply(std::vector<raft::Entry> entries) {
 void Applier::CutAtExclusiveEntry(std::vector<raft::Entry>* entries) {
   const auto alone = std::ranges::find_if(*entries, MustBeAppliedAlone);
   if (alone == entries->end()) return;
-  // So that the other replicas start the right range at the same time.
-  if (IsSplit(*alone)) parts_.raft.SpreadCommit();
+  // So that the other replicas start the right range, or freeze, at the same time.
+  if (!IsSst(*alone)) parts_.raft.SpreadCommit();
   const auto end = alone == entries->begin() ? std::next(alone) : alone;
   queued_.assign(std::make_move_iterator(end), std::make_move_iterator(entries->end()));
   entries->erase(end, entries->end());

@@ -19,6 +19,9 @@ std::optional<kv::Refusal> CheckRead(const ReplicaParts& parts, kv::Timestamp ts
     return kv::Unavailable{std::string(status.message())};
   }
   if (!parts.lease.Serves()) return kv::NotLeaseholder{LeaderNode(parts)};
+  if (parts.state.descriptor().frozen.has_value()) {
+    return kv::Unavailable{"the range is being merged"};
+  }
   if (ts > parts.lease.Until()) {
     return kv::Unavailable{"the lease does not reach the transaction's timestamp yet"};
   }

@@ -34,6 +34,11 @@ void DecodedCommand::Decode() {
       CHECK(split.has_value()) << "entry " << entry.index << " is damaged";
       continue;
     }
+    if (IsAdminCommand(entry)) {
+      admin = AdminCommand::Decode(*entry.data);
+      CHECK(admin.has_value()) << "entry " << entry.index << " is damaged";
+      continue;
+    }
     absl::StatusOr<storage::WriteBatch> command = DecodeCommand(*entry.data);
     CHECK(command.ok()) << "entry " << entry.index << ": " << command.status();
     if (span.has_value()) CheckWritesWithin(*command, *span);
@@ -77,6 +82,7 @@ absl::Status DecodedCommand::WriteInBackground(storage::Engine* engine) {
 absl::Status DecodedCommand::Write(storage::Engine* engine) {
   if (sst.has_value()) RETURN_IF_ERROR(engine->Ingest(sst->sst));
   if (split.has_value()) batch.Append(SplitState(*engine, *split));
+  if (admin.has_value()) batch.Append(AdminWrites(*engine, *admin));
   RETURN_IF_ERROR(engine->Write(std::move(batch)));
   if (split.has_value()) {
     inherited = std::make_shared<Inherited>();

@@ -1,7 +1,8 @@
 // DecodedCommand: what consecutive committed entries do to a range, decoded once.
 //
 // It does not refer to the replica, so another thread can decode and write it, and it may outlive
-// the replica. RangeState begins it and applies it. A split or an SST is always the only entry.
+// the replica. RangeState begins it and applies it. A split, an SST or an AdminCommand is always
+// the only entry.
 #pragma once
 
 #include <memory>
@@ -13,6 +14,7 @@
 #include "absl/status/status.h"
 #include "kv/mvcc/garbage_estimate.h"
 #include "kv/raft/types.h"
+#include "kv/range/admin_command.h"
 #include "kv/range/cleared_spans.h"
 #include "kv/range/split.h"
 #include "kv/range/sst_command.h"
@@ -45,6 +47,7 @@ struct DecodedCommand {
   std::vector<CommittedTxns::Change> commits;
   std::optional<SplitCommand> split;
   std::optional<SstCommand> sst;
+  std::optional<AdminCommand> admin;
 
   // After a write in the background: a copy of the writes or, if they are large, their span.
   std::optional<storage::WriteBatch> cache_update;

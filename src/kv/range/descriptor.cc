@@ -9,6 +9,8 @@ namespace steno::range {
 namespace {
 
 constexpr uint8_t kVersion = 1;
+// Version 1 followed by the fields of cluster format 6. It is written only if one of them is set.
+constexpr uint8_t kVersionOfPlacement = 2;
 
 bool DecodeReplica(ByteReader* in, ReplicaDescriptor* out) {
   uint64_t node;
@@ -16,6 +18,49 @@ bool DecodeReplica(ByteReader* in, ReplicaDescriptor* out) {
   uint8_t learner;
   if (!in->Varint(&node) || !in->Varint(&id) || !in->U8(&learner)) return false;
   *out = {kv::NodeId(static_cast<uint32_t>(node)), raft::ReplicaId(id), learner == 1};
+  return true;
+}
+
+bool HasPlacementFields(const RangeDescriptor& range) {
+  return range.replication_factor != 0 || range.has_merged || range.frozen.has_value() ||
+         std::ranges::any_of(range.replicas, [](const ReplicaDescriptor& replica) {
+           return replica.outgoing || replica.replaces.valid();
+         });
+}
+
+void EncodePlacementFields(const RangeDescriptor& range, ByteWriter* w) {
+  for (const ReplicaDescriptor& replica : range.replicas) {
+    w->U8(replica.outgoing);
+    w->Varint(replica.replaces.value());
+  }
+  w->Varint(range.replication_factor);
+  w->U8(range.has_merged);
+  w->Varint(range.right_neighbor.value());
+  w->U8(range.frozen.has_value());
+  if (!range.frozen.has_value()) return;
+  w->Varint(range.frozen->left.value());
+  w->Varint(range.frozen->left_generation);
+  w->U64(range.frozen->served_until.raw());
+}
+
+bool DecodePlacementFields(ByteReader* in, RangeDescriptor* range) {
+  uint8_t flag;
+  uint64_t number;
+  for (ReplicaDescriptor& replica : range->replicas) {
+    if (!in->U8(&flag) || !in->Varint(&number)) return false;
+    replica.outgoing = flag == 1;
+    replica.replaces = raft::ReplicaId(number);
+  }
+  if (!in->Varint(&number) || !in->U8(&flag)) return false;
+  range->replication_factor = static_cast<uint32_t>(number);
+  range->has_merged = flag == 1;
+  if (!in->Varint(&number) || !in->U8(&flag)) return false;
+  range->right_neighbor = kv::RangeId(number);
+  if (flag == 0) return true;
+  uint64_t generation;
+  uint64_t served_until;
+  if (!in->Varint(&number) || !in->Varint(&generation) || !in->U64(&served_until)) return false;
+  range->frozen = Freeze{kv::RangeId(number), generation, kv::Timestamp(served_until)};
   return true;
 }
 
@@ -31,17 +76,23 @@ const ReplicaDescriptor* RangeDescriptor::FindNode(kv::NodeId node) const {
   return it == replicas.end() ? nullptr : &*it;
 }
 
+const ReplicaDescriptor* RangeDescriptor::FindLearner() const {
+  const auto it = std::ranges::find_if(replicas, &ReplicaDescriptor::learner);
+  return it == replicas.end() ? nullptr : &*it;
+}
+
 kv::RangeInfo RangeDescriptor::Info(kv::NodeId leaseholder) const {
   kv::RangeInfo info{.id = id, .span = span, .leaseholder = leaseholder, .generation = generation};
   for (const ReplicaDescriptor& replica : replicas) {
-    if (!replica.learner) info.replicas.push_back(replica.node);
+    if (replica.is_voter()) info.replicas.push_back(replica.node);
   }
   return info;
 }
 
 std::string RangeDescriptor::Encode() const {
   ByteWriter w;
-  w.U8(kVersion);
+  const bool extended = HasPlacementFields(*this);
+  w.U8(extended ? kVersionOfPlacement : kVersion);
   w.Varint(id.value());
   w.String(span.start);
   w.String(span.end);
@@ -53,6 +104,7 @@ std::string RangeDescriptor::Encode() const {
     w.Varint(replica.id.value());
     w.U8(replica.learner);
   }
+  if (extended) EncodePlacementFields(*this, &w);
   return w.Take();
 }
 
@@ -64,9 +116,9 @@ std::optional<RangeDescriptor> RangeDescriptor::Decode(std::string_view bytes) {
   std::string_view start;
   std::string_view end;
   RangeDescriptor out;
-  if (!in.U8(&version) || version != kVersion || !in.Varint(&id) || !in.String(&start) ||
-      !in.String(&end) || !in.Varint(&out.next_replica_id) || !in.Varint(&out.generation) ||
-      !in.Varint(&count)) {
+  if (!in.U8(&version) || version < kVersion || version > kVersionOfPlacement || !in.Varint(&id) ||
+      !in.String(&start) || !in.String(&end) || !in.Varint(&out.next_replica_id) ||
+      !in.Varint(&out.generation) || !in.Varint(&count)) {
     return std::nullopt;
   }
   out.id = kv::RangeId(id);
@@ -76,6 +128,7 @@ std::optional<RangeDescriptor> RangeDescriptor::Decode(std::string_view bytes) {
     if (!DecodeReplica(&in, &replica)) return std::nullopt;
     out.replicas.push_back(replica);
   }
+  if (version == kVersionOfPlacement && !DecodePlacementFields(&in, &out)) return std::nullopt;
   if (!in.empty()) return std::nullopt;
   return out;
 }
@@ -84,9 +137,9 @@ std::string RangeDescriptor::ToString() const {
   std::string out = absl::StrCat("r", id.value(), " ", span.ToString());
   for (const ReplicaDescriptor& replica : replicas) {
     absl::StrAppend(&out, " n", replica.node.value(), ":", replica.id.value(),
-                    replica.learner ? "(learner)" : "");
+                    replica.learner ? "(learner)" : "", replica.outgoing ? "(outgoing)" : "");
   }
-  absl::StrAppend(&out, " gen=", generation);
+  absl::StrAppend(&out, " gen=", generation, frozen.has_value() ? " frozen" : "");
   return out;
 }
 

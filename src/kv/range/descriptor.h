@@ -1,8 +1,9 @@
 // RangeDescriptor: which keys a range holds and where its replicas are.
 //
 // It is part of the range's replicated state: stored under keys::RangeDescriptor, changed only by
-// applying what carries the next one: a configuration change, or a split. `generation` grows with
-// each change, and a range that is split off begins with that of the other one.
+// applying what carries the next one: a configuration change, a split or an AdminCommand.
+// `generation` grows with each change, and a range that is split off begins with that of the other
+// one.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,23 @@ struct ReplicaDescriptor {
   // Never reused: a replica that was removed and added again is another one.
   raft::ReplicaId id;
   bool learner = false;
+  // It votes only in the old half of a joint configuration, and goes when that ends.
+  bool outgoing = false;
+  // The voter that leaves when this learner is promoted, so that any leader can finish the move.
+  raft::ReplicaId replaces = {};
+
+  bool is_voter() const { return !learner && !outgoing; }
   friend bool operator==(const ReplicaDescriptor&, const ReplicaDescriptor&) = default;
+};
+
+// The range serves nobody, because it is about to be merged into its left neighbor.
+struct Freeze {
+  kv::RangeId left;
+  // The merge is valid only while the left range has this generation.
+  uint64_t left_generation = 0;
+  // Nothing was read or written above it.
+  kv::Timestamp served_until;
+  friend bool operator==(const Freeze&, const Freeze&) = default;
 };
 
 struct RangeDescriptor {
@@ -31,9 +48,23 @@ struct RangeDescriptor {
   std::vector<ReplicaDescriptor> replicas;  // by replica id
   uint64_t next_replica_id = 1;
   uint64_t generation = 0;
+  // The number of voters that the planner wants; 0: the default.
+  uint32_t replication_factor = 0;
+  // Whether it, or a range that it was split from, has absorbed another.
+  bool has_merged = false;
+  // The range that begins at its end key. Invalid if no other range has ever begun there. A frozen
+  // range thaws only if its left neighbor names it, since it may have been merged and split again.
+  kv::RangeId right_neighbor = {};
+  std::optional<Freeze> frozen = std::nullopt;
 
   const ReplicaDescriptor* Find(raft::ReplicaId id) const;
   const ReplicaDescriptor* FindNode(kv::NodeId node) const;
+  const ReplicaDescriptor* FindLearner() const;
+  // Whether this descriptor proves that `other` was merged away. A range keeps its first key for
+  // life, so a later descriptor of another range can hold that key only after a merge.
+  bool Supersedes(const RangeDescriptor& other) const {
+    return id != other.id && generation > other.generation && span.Contains(other.span.start);
+  }
   // As those outside of ranges know it. `leaseholder`: none where it is not known.
   kv::RangeInfo Info(kv::NodeId leaseholder) const;
   std::string Encode() const;

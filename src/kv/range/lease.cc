@@ -10,6 +10,7 @@ namespace steno::range {
 bool Lease::Serves() {
   const std::optional<int64_t> expires_at_ns = raft_->LeaseExpiresAt();
   if (!expires_at_ns.has_value() || clock_->clock().MonotonicNs() >= *expires_at_ns) return false;
+  if (suspended_.first == raft_->term() && raft_->applied() < suspended_.second) return false;
   if (serving_term_ == raft_->term()) return true;
 
   const kv::Timestamp before(raft_->ServedUntil());
@@ -32,14 +33,21 @@ kv::Timestamp Lease::ServedUntil() const {
   return std::max(clock_->Latest(), concurrency_->timestamps().highest());
 }
 
-void Lease::Extend() {
-  const kv::Timestamp now = clock_->Latest();
-  const int64_t wall_us = std::max(now.wall_us(), clock_->clock().WallUs());
-  const int64_t needed_us = wall_us + clock_->max_offset_us() + kSpareUs;
-  if (kv::Timestamp(raft_->hard_state().lease_until).wall_us() >= needed_us) return;
+uint64_t Lease::Extended(uint64_t current, const hlc::HybridClock& clock) {
+  const int64_t wall_us = std::max(clock.Latest().wall_us(), clock.clock().WallUs());
+  const int64_t needed_us = wall_us + clock.max_offset_us() + kSpareUs;
+  if (kv::Timestamp(current).wall_us() >= needed_us) return current;
   // All ranges at the same time, so that one write of the log does for them.
-  const int64_t until_us = (needed_us + kStepUs) / kStepUs * kStepUs;
-  raft_->ExtendLeaseUntil(kv::Timestamp::FromWall(until_us).raw(), clock_->clock().MonotonicNs());
+  return kv::Timestamp::FromWall((needed_us + kStepUs) / kStepUs * kStepUs).raw();
+}
+
+void Lease::Extend() {
+  raft_->ExtendLeaseUntil(Extended(raft_->lease_until(), *clock_), clock_->clock().MonotonicNs());
+}
+
+void Lease::RaiseFloor(kv::Timestamp ts) {
+  concurrency_->SetLowWater(ts);
+  began_above_ = std::max(began_above_, ts);
 }
 
 }  // namespace steno::range

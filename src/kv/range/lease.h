@@ -33,6 +33,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/hlc/hybrid_clock.h"
@@ -61,6 +62,12 @@ class Lease {
   kv::Timestamp ServedUntil() const;
   // Extends lease_until where due. Called by each tick of a leader that may serve.
   void Extend();
+  // Returns the value that lease_until should have now, given that it is `current`.
+  static uint64_t Extended(uint64_t current, const hlc::HybridClock& clock);
+  // Serves nobody until the entry at `index` is applied, or the term ends.
+  void SuspendUntilApplied(uint64_t index) { suspended_ = {raft_->term(), index}; }
+  // Acts as if an earlier leader had served up to `ts`: for keys that a merge adds.
+  void RaiseFloor(kv::Timestamp ts);
 
  private:
   raft::Core* const raft_;
@@ -68,6 +75,7 @@ class Lease {
   concurrency::ConcurrencyManager* const concurrency_;
   uint64_t serving_term_ = 0;
   kv::Timestamp began_above_;
+  std::pair<uint64_t, uint64_t> suspended_;  // term and index
 };
 
 }  // namespace steno::range

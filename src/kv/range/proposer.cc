@@ -1,5 +1,6 @@
 #include "kv/range/proposer.h"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -16,7 +17,7 @@ raft::ProposeResult Proposer::Propose(std::string payload) {
 
 std::optional<uint64_t> Proposer::ProposeCommand(const storage::WriteBatch& command) {
   // Its keys may belong to the other half by the time it is applied.
-  if (splits()) return std::nullopt;
+  if (splits() || !parts_.lease.Serves() || parts_.state.descriptor().frozen) return std::nullopt;
   const raft::ProposeResult result = Propose(EncodeCommand(command));
   const auto* proposed = std::get_if<raft::Proposed>(&result);
   if (proposed == nullptr) return std::nullopt;
@@ -26,7 +27,7 @@ std::optional<uint64_t> Proposer::ProposeCommand(const storage::WriteBatch& comm
 
 bool Proposer::ProposeReplicaChange(std::vector<raft::ConfChangeStep> steps,
                                     const RangeDescriptor& after) {
-  if (parts_.raft.applied() < descriptor_change_) return false;
+  if (!MayChangeDescriptor() || parts_.state.descriptor().frozen) return false;
   raft::ConfChange change;
   change.steps = std::move(steps);
   change.context = after.Encode();
@@ -35,6 +36,70 @@ bool Proposer::ProposeReplicaChange(std::vector<raft::ConfChangeStep> steps,
   const auto* proposed = std::get_if<raft::Proposed>(&result);
   if (proposed != nullptr) descriptor_change_ = proposed->index;
   return proposed != nullptr;
+}
+
+// A new leader serves only once it has applied its predecessors' changes.
+bool Proposer::MayChangeDescriptor() const {
+  return parts_.lease.Serves() && parts_.host().CheckServing().ok() &&
+         !parts_.raft.conf().joint() && parts_.raft.applied() >= descriptor_change_;
+}
+
+bool Proposer::ProposeAdmin(const AdminCommand& command) {
+  const raft::ProposeResult result = Propose(command.Encode());
+  const auto* proposed = std::get_if<raft::Proposed>(&result);
+  if (proposed == nullptr) return false;
+  if (command.kind != AdminCommand::Kind::kChecksum) descriptor_change_ = proposed->index;
+  parts_.host().RaftHasWork(parts_.options.range);
+  return true;
+}
+
+bool Proposer::ProposeNextGeneration(uint32_t replication_factor) {
+  if (!MayChangeDescriptor()) return false;
+  AdminCommand command{.after = parts_.state.descriptor()};
+  ++command.after.generation;
+  command.after.replication_factor = replication_factor;
+  command.after.frozen.reset();
+  return ProposeAdmin(command);
+}
+
+bool Proposer::ProposeFreeze(kv::RangeId left, uint64_t left_generation) {
+  AdminCommand command{.after = parts_.state.descriptor()};
+  if (!MayChangeDescriptor() || command.after.frozen.has_value()) return false;
+  // The left range takes over no state of distributed transactions. An idle range soon has none.
+  const kv::Span by_key = kv::keys::ByKey(command.after.span);
+  const auto it = parts_.options.engine->NewIterator(storage::Cf::kLocal,
+                                                     {.lower = by_key.start, .upper = by_key.end});
+  it->Seek(by_key.start);
+  if (it->Valid() || !it->status().ok()) return false;
+  ++command.after.generation;
+  command.after.frozen = Freeze{left, left_generation, parts_.lease.ServedUntil()};
+  if (!ProposeAdmin(command)) return false;
+  parts_.lease.SuspendUntilApplied(descriptor_change_);
+  return true;
+}
+
+bool Proposer::ProposeMerge(const RangeDescriptor& right) {
+  AdminCommand command{
+      .kind = AdminCommand::Kind::kMerge, .after = parts_.state.descriptor(), .right = right};
+  RangeDescriptor& left = command.after;
+  if (!MayChangeDescriptor() || left.frozen.has_value() || !right.frozen.has_value()) return false;
+  const Freeze& freeze = *right.frozen;
+  if (freeze.left != left.id || freeze.left_generation != left.generation) return false;
+  if (left.span.end != right.span.start) return false;
+  // Later leaders then start above everything that the right range served, by either way.
+  if (freeze.served_until > std::min(parts_.clock().Now(), parts_.lease.Until())) return false;
+  left.span.end = right.span.end;
+  left.has_merged = true;
+  left.right_neighbor = right.right_neighbor;
+  left.generation = std::max(left.generation, right.generation) + 1;
+  if (!ProposeAdmin(command)) return false;
+  parts_.lease.RaiseFloor(freeze.served_until);
+  return true;
+}
+
+bool Proposer::ProposeChecksum(uint64_t audit) {
+  if (!MayChangeDescriptor() || parts_.state.descriptor().frozen.has_value()) return false;
+  return ProposeAdmin({.kind = AdminCommand::Kind::kChecksum, .audit = audit});
 }
 
 std::optional<kv::Refusal> Proposer::CheckSplit(const kv::SplitRequest& request) const {
@@ -60,10 +125,11 @@ std::string Proposer::EncodeSplit(const kv::SplitRequest& request) const {
   hlc::HybridClock& clock = parts_.clock();
   SplitCommand split{.left = parts_.state.descriptor(),
                      .right = parts_.state.descriptor(),
-                     .lease_until = parts_.raft.hard_state().lease_until,
+                     .lease_until = parts_.raft.lease_until(),
                      .records_from = clock.Now().Plus(-clock.max_offset_us())};
   split.left.span.end = split.right.span.start = request.key;
   split.right.id = request.right;
+  if (split.left.has_merged) split.left.right_neighbor = request.right;
   ++split.left.generation;
   ++split.right.generation;
   return split.Encode();

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "kv/range/admin_command.h"
 #include "kv/range/replica_parts.h"
 
 namespace steno::range {
@@ -17,9 +18,19 @@ class Proposer {
 
   // Proposes the encoded command of a client's request.
   raft::ProposeResult Propose(std::string payload);
-  // See Replica for these two.
+  // See Replica.
   std::optional<uint64_t> ProposeCommand(const storage::WriteBatch& command);
+
+  // These return false if the change is not possible now.
+  // Proposes the next descriptor with its Raft configuration change.
   bool ProposeReplicaChange(std::vector<raft::ConfChangeStep> steps, const RangeDescriptor& after);
+  // Raises the generation, sets the replication factor, and thaws a frozen range.
+  bool ProposeNextGeneration(uint32_t replication_factor);
+  // REQUIRES: the replica is idle.
+  bool ProposeFreeze(kv::RangeId left, uint64_t left_generation);
+  // REQUIRES: every replica of `right` has flushed that descriptor.
+  bool ProposeMerge(const RangeDescriptor& right);
+  bool ProposeChecksum(uint64_t audit);
 
   // Returns why the range cannot be split there, now or at all.
   std::optional<kv::Refusal> CheckSplit(const kv::SplitRequest& request) const;
@@ -31,6 +42,9 @@ class Proposer {
   void OnLeadershipChanged() { descriptor_change_ = split_ = 0; }
 
  private:
+  bool MayChangeDescriptor() const;
+  bool ProposeAdmin(const AdminCommand& command);
+
   const ReplicaParts& parts_;
   // The log indexes of this leader's latest descriptor change and split.
   uint64_t descriptor_change_ = 0;

@@ -52,12 +52,16 @@ std::shared_ptr<DecodedCommand> RangeState::Begin(
 }
 
 void RangeState::ChangeDescriptor(const raft::Entry& entry, storage::WriteBatch* batch) {
-  if (raft::PayloadBytes(entry.data) == 0) return;
   raft::ConfChange change;
-  ByteReader in(*entry.data);
-  CHECK(raft::DecodeConfChange(&in, &change)) << "entry " << entry.index;
-  if (change.context.empty()) return;  // leaving a joint configuration
-  std::optional<RangeDescriptor> next = RangeDescriptor::Decode(change.context);
+  ByteReader in(entry.data ? std::string_view(*entry.data) : std::string_view());
+  CHECK(in.empty() || raft::DecodeConfChange(&in, &change)) << "entry " << entry.index;
+  std::optional<RangeDescriptor> next = descriptor_;
+  if (change.context.empty()) {  // leaving a joint configuration
+    if (std::erase_if(next->replicas, [](const auto& r) { return r.outgoing; }) == 0) return;
+    ++next->generation;
+  } else {
+    next = RangeDescriptor::Decode(change.context);
+  }
   CHECK(next.has_value()) << "entry " << entry.index;
   // Raft takes one change at a time, so each is made from the one before it.
   CHECK_EQ(next->generation, descriptor_.generation + 1);
@@ -103,8 +107,21 @@ void RangeState::Apply(const DecodedCommand& command, int64_t now_ns,
 IntentTable RangeState::SplitOff(const SplitCommand& split) {
   CHECK_EQ(split.left.generation, descriptor_.generation + 1);
   descriptor_ = split.left;
-  cache_.scans().Forget(split.right.span);
+  cache_.OnSplitOff(split.right.span);
   return intents_.CutFrom(split.right.span.start);
+}
+
+void RangeState::Redescribe(const storage::Reader& reader, const RangeDescriptor& after) {
+  CHECK_GT(after.generation, descriptor_.generation);
+  const kv::Span added{descriptor_.span.end, after.span.end};
+  descriptor_ = after;
+  if (added.start == added.end) return;
+  // The cache may hold rows of these keys from before a split. They have no intents, or the right
+  // range would not have frozen.
+  cache_.Invalidate(added);
+  committed_.Load(reader, range_);
+  cleared_.Load(reader, range_);
+  gc_threshold_ = ReadGcThreshold(reader, range_);
 }
 
 absl::Status RangeState::WriteDeferred(storage::Engine* engine) {

@@ -56,6 +56,9 @@ class RangeState {
              std::vector<kv::Key>* released = nullptr);
   // Shrinks to the left half after a split was applied. Returns the right half's intents.
   IntentTable SplitOff(const SplitCommand& split);
+  // Takes the next descriptor after an AdminCommand was applied. If that adds keys, also loads what
+  // `reader` holds about them.
+  void Redescribe(const storage::Reader& reader, const RangeDescriptor& after);
   // Writes the deferred writes, unless another thread is doing so.
   absl::Status WriteDeferred(storage::Engine* engine);
 

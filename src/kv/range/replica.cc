@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/log.h"
+#include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/command.h"
 
 namespace steno::range {
@@ -20,10 +21,13 @@ Replica::Replica(Options options, std::unique_ptr<raft::LogStorage> log, Rng rng
 Replica::~Replica() = default;
 
 void Replica::LoadState(Inherited* inherited) {
-  if (!state_.Load(*options_.engine, parts_.NowNs(), inherited)) return;
+  if (state_.Load(*options_.engine, parts_.NowNs(), inherited)) BoundIndexWrites();
+}
+
+void Replica::BoundIndexWrites() {
   // No leader has written above what it had promised, nor above what a good clock may show now.
   const kv::Timestamp shown = options_.clock->Now().Plus(options_.clock->max_offset_us());
-  const kv::Timestamp promised(raft_.hard_state().lease_until);
+  const kv::Timestamp promised(raft_.lease_until());
   state_.cache().index_writes().Begin(std::max(shown, promised));
 }
 
@@ -32,7 +36,24 @@ void Replica::Execute(kv::BatchRequest request, Done done) {
 }
 
 bool Replica::ServesNow() {
-  return lease_.Serves() && options_.host->CheckServing().ok();
+  return lease_.Serves() && !descriptor().frozen && options_.host->CheckServing().ok();
+}
+
+bool Replica::IsIdle() const {
+  return requests_.size() == 0 && concurrency_.locks() == 0 && parts_.state.intents().empty() &&
+         !defers_writes();
+}
+
+void Replica::CollectRecords() {
+  if (!collector_.IsDue(parts_.NowNs()) || !ServesNow()) return;
+  const storage::WriteBatch removals = collector_.Collect();
+  if (!removals.empty()) ProposeCommand(removals);
+}
+
+void Replica::ShedMemory() {
+  static constexpr int64_t kKeptEntriesMax = 256;
+  concurrency::TimestampCache& timestamps = concurrency_.timestamps();
+  if (timestamps.entries() > kKeptEntriesMax) concurrency_.SetLowWater(timestamps.highest());
 }
 
 RangeView Replica::View() const {
@@ -83,10 +104,7 @@ void Replica::Tick() {
     if (may_serve) lease_.Extend();
     if (!may_lead) GiveLeadershipAway();
     raft_.Tick(now_ns);
-    if (may_serve && lease_.Serves() && collector_.IsDue(now_ns)) {
-      const storage::WriteBatch removals = collector_.Collect();
-      if (!removals.empty()) ProposeCommand(removals);
-    }
+    CollectRecords();
   } else if (may_lead) {
     // A follower that may not lead gets no ticks, so it never campaigns.
     raft_.Tick(now_ns);
@@ -162,6 +180,7 @@ void Replica::OnWritten(const DecodedCommand& command) {
   stats_.applied_entries += command.entries.size();
   raft_.OnApplied(command.entries.back().index);
   if (command.split.has_value()) OnSplitWritten(command);
+  if (command.admin.has_value()) OnAdminWritten(*command.admin, command.entries.back().index);
   requests_.CompleteProposals(command.entries);
 }
 
@@ -179,6 +198,16 @@ void Replica::OnSplitWritten(const DecodedCommand& command) {
     done.served_until = good ? lease_.ServedUntil() : kv::Timestamp();
   }
   options_.host->OnSplit(std::move(done));
+}
+
+void Replica::OnAdminWritten(const AdminCommand& command, uint64_t index) {
+  if (command.kind != AdminCommand::Kind::kChecksum) {
+    state_.Redescribe(*options_.engine, command.after);
+    const bool merged = command.kind == AdminCommand::Kind::kMerge;
+    if (merged) BoundIndexWrites();
+    LOG_INFO("range: {} {}", merged ? "merged" : "changed", descriptor().ToString());
+  }
+  options_.host->OnAdminCommand(command, index);
 }
 
 void Replica::OnSnapshotInstalled() {

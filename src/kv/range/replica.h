@@ -64,11 +64,8 @@ class Replica {
   void OnSoftState(const raft::SoftState& state);
 
   // --- For the store's policies ---
-  // Proposes the next descriptor with its Raft configuration change. Returns false if that is not
-  // possible now. Leader only.
-  bool ProposeReplicaChange(std::vector<raft::ConfChangeStep> steps, const RangeDescriptor& after) {
-    return proposer_.ProposeReplicaChange(std::move(steps), after);
-  }
+  // For changes of the descriptor.
+  Proposer& proposer() { return proposer_; }
   // Proposes a command for which no client waits. Returns its log index, which another leader's
   // entry may still take, or nothing if it cannot be proposed now.
   std::optional<uint64_t> ProposeCommand(const storage::WriteBatch& command) {
@@ -82,6 +79,10 @@ class Replica {
   // Campaigns for a range that was just split off, and whose keys this node has served up to
   // `served_until` (zero if unknown).
   void TakeOver(kv::Timestamp served_until);
+  // Removes expired transaction records, if a pass is due and this replica serves.
+  void CollectRecords();
+  // Frees the timestamp cache if it is large, at the price of pushing older writers.
+  void ShedMemory();
   void CountTruncation() { ++stats_.truncations; }
 
   // --- Status ---
@@ -91,6 +92,8 @@ class Replica {
   const RangeDescriptor& descriptor() const { return state_.descriptor(); }
   bool initialized() const { return state_.initialized(); }
   bool ServesNow();
+  // Whether it has no requests, locks, intents or deferred writes, and so needs no ticks for them.
+  bool IsIdle() const;
   kv::Timestamp gc_threshold() const { return state_.gc_threshold(); }
   // Whether the engine lacks some applied writes, as it may for a second (deferred_writes.h).
   bool defers_writes() const { return !state_.deferred().empty(); }
@@ -110,6 +113,8 @@ class Replica {
   void LoadState(Inherited* inherited);
   void OnWritten(const DecodedCommand& command);
   void OnSplitWritten(const DecodedCommand& command);
+  void OnAdminWritten(const AdminCommand& command, uint64_t index);
+  void BoundIndexWrites();
 
   const Options options_;
   const std::unique_ptr<raft::LogStorage> log_;

@@ -18,6 +18,7 @@ struct VersionChanges;
 namespace steno::range {
 
 class KeyBounds;
+struct AdminCommand;
 struct Split;
 
 // What a command does to the disk, in the end.
@@ -51,6 +52,8 @@ class ReplicaHost {
   virtual bool Has(kv::Feature feature) = 0;
   // The engine holds the state of a range that was split off, and nobody serves it yet.
   virtual void OnSplit(Split split) = 0;
+  // The command at `index` was applied, and no later one of the range has begun.
+  virtual void OnAdminCommand(const AdminCommand& /*command*/, uint64_t /*index*/) {}
   // These transactions over several ranges have ended without settling all that they staged.
   virtual void OnLeftBehind(std::vector<kv::IntentInWay> /*intents*/) {}
   // A request begins to wait for an intent, whose transaction may have committed.

@@ -25,6 +25,8 @@ class RowCache {
     points_.Clear();
     scans_.Forget(span);
   }
+  // The range no longer holds `span`. Cached points there are harmless, since nobody asks for them.
+  void OnSplitOff(const kv::Span& span) { scans_.Forget(span); }
   void Clear() {
     points_.Clear();
     scans_.Clear();

@@ -119,6 +119,7 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
     result.comparator = MvccKeyComparator();
     result.prefix_extractor = UserKeyExtractor();
   } else {
+    // With this, RocksDB 7.8 corrupts the memtable if a batch deletes a range of this family.
     result.memtable_insert_with_hint_prefix_extractor = LocalPlaceExtractor();
   }
   result.level_compaction_dynamic_level_bytes = true;

@@ -12,9 +12,15 @@
 #include "kv/api/range_ids.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/store/range_log.h"
+#include "kv/store/replica_reaper.h"
 
 namespace steno::store {
 namespace {
+
+// Its log may still be there after a crash.
+bool WasDestroyed(const storage::Engine& engine, kv::RangeId range) {
+  return ReadTombstone(engine, range).valid() && !range::ReadDescriptor(engine, range).has_value();
+}
 
 absl::Status CheckRange(const storage::Engine& engine, const storage::RaftLog& log,
                         kv::RangeId range) {
@@ -41,12 +47,14 @@ absl::Status CheckStore(const storage::Engine& engine, const storage::RaftLog& l
   for (const kv::RangeId range : range::RangesIn(engine)) ranges.insert(range);
   bool goes_on = false;  // some log has more than the state
   for (const kv::RangeId range : ranges) {
+    if (WasDestroyed(engine, range)) continue;
     RETURN_IF_ERROR(CheckRange(engine, log, range));
     const auto applied = range::AppliedState::Read(engine, range);
     goes_on = goes_on || log.LastIndex(range.value()) > (applied.has_value() ? applied->index : 0);
   }
   for (const uint64_t id : log.Ranges()) {
     if (ranges.contains(kv::RangeId(id)) || log.FirstIndex(id) == 1 || goes_on) continue;
+    if (WasDestroyed(engine, kv::RangeId(id))) continue;
     return absl::DataLossError(absl::StrCat("range ", id, " has a Raft log, and no state"));
   }
   return absl::OkStatus();

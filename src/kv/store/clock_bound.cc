@@ -17,8 +17,10 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log) : c
   if (!state.has_value() || !state->hard_state.has_value()) return;
   ByteReader in(*state->hard_state);
   uint64_t raw;
-  CHECK(in.U64(&raw) && in.empty()) << "the clock's bound is damaged";
+  CHECK(in.U64(&raw) && (in.empty() || in.U64(&previous_lease_)) && in.empty())
+      << "the clock's bound is damaged";
   previous_ = written_ = durable_ = hlc::Timestamp(raw);
+  written_lease_ = durable_lease_ = previous_lease_;
 }
 
 absl::Status ClockBound::Check() {
@@ -50,14 +52,28 @@ void ClockBound::Maintain(LogPipeline* pipeline, bool syncs_anyway) {
   const int64_t began_ns = clock_->clock().MonotonicNs();
   if (written_ == durable_) under_way_since_ns_ = began_ns;
   written_ = hlc::Timestamp::FromWall(wall_us + ahead_us);
-  ByteWriter w;
-  w.U64(written_.raw());
-  pipeline->batch().SetHardState(kPseudoRange, w.str());
+  Write(pipeline);
   pipeline->After(/*must_sync=*/true, [this, bound = written_, began_ns] {
     durable_ = std::max(durable_, bound);
     under_way_since_ns_ = clock_->clock().MonotonicNs();
     took_ns_ = under_way_since_ns_ - began_ns;
   });
+}
+
+void ClockBound::CoverLease(uint64_t lease_until, LogPipeline* pipeline) {
+  if (lease_until <= written_lease_) return;
+  written_lease_ = lease_until;
+  Maintain(pipeline, /*syncs_anyway=*/true);
+  Write(pipeline);
+  pipeline->After(/*must_sync=*/true, [this, lease_until] { durable_lease_ = lease_until; });
+}
+
+void ClockBound::Write(LogPipeline* pipeline) const {
+  ByteWriter w;
+  w.U64(written_.raw());
+  // Releases before cluster format 6 expect nothing here.
+  if (written_lease_ != 0) w.U64(written_lease_);
+  pipeline->batch().SetHardState(kPseudoRange, w.str());
 }
 
 }  // namespace steno::store

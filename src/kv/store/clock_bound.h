@@ -4,7 +4,10 @@
 // ahead of the clock in the Raft log, under the pseudo range 0: early with writes that are synced
 // anyway, and with one of its own only where there are none. It is the further ahead the longer the
 // disk takes, or the clock would be past it by the time that it is there. After a restart the node
-// serves nothing until its clock is past the bound of its previous life. Thread-compatible.
+// serves nothing until its clock is past the bound of its previous life.
+//
+// The same record holds the highest lease_until of quiescent ranges (quiescer.h).
+// Thread-compatible.
 #pragma once
 
 #include <optional>
@@ -34,7 +37,14 @@ class ClockBound {
   // batch `syncs_anyway`.
   void Maintain(LogPipeline* pipeline, bool syncs_anyway = false);
 
+  // Raises the recorded lease_until to at least `lease_until`, in the gathering batch.
+  void CoverLease(uint64_t lease_until, LogPipeline* pipeline);
+  uint64_t durable_lease() const { return durable_lease_; }
+  // The one that an earlier process has left.
+  uint64_t previous_lease() const { return previous_lease_; }
+
  private:
+  void Write(LogPipeline* pipeline) const;
   int64_t AheadUs() const;
 
   hlc::HybridClock* const clock_;
@@ -45,6 +55,9 @@ class ClockBound {
   // How long it took until the last bound was durable, and since when the next is on its way.
   int64_t took_ns_ = 0;
   int64_t under_way_since_ns_ = 0;
+  uint64_t previous_lease_ = 0;
+  uint64_t written_lease_ = 0;
+  uint64_t durable_lease_ = 0;
 };
 
 }  // namespace steno::store

@@ -115,9 +115,6 @@ void GcQueue::Tick(range::Replica* replica) {
 
 void GcQueue::Begin(const range::Replica& replica, Range* range) {
   if (replica.has_staged_versions()) return;
-  int64_t versions = 0;
-  for (const auto& [id, of] : ranges_) versions += of->estimate.versions();
-  garbage_versions_ = static_cast<uint64_t>(versions);
   // What was allowed to be collected before may be collected still.
   const kv::Timestamp horizon = std::max(context_.horizon(), replica.gc_threshold());
   if (horizon.empty()) return;
@@ -207,6 +204,17 @@ void GcQueue::End(const range::Replica& replica, Range* range) {
   LOG_INFO("gc: collected range={} span={} keys={} versions={} bytes={}", replica.range().value(),
            kv::keys::PrettyKey(pass.span.start), pass.keys, pass.removed_versions,
            pass.removed_bytes);
+}
+
+bool GcQueue::IsCollecting(kv::RangeId range) const {
+  const auto it = ranges_.find(range);
+  return it != ranges_.end() && it->second->pass.has_value();
+}
+
+void GcQueue::CountGarbage() {
+  int64_t versions = 0;
+  for (const auto& [id, of] : ranges_) versions += of->estimate.versions();
+  garbage_versions_ = static_cast<uint64_t>(versions);
 }
 
 GcStats GcQueue::stats() const {

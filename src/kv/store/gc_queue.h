@@ -36,7 +36,7 @@ namespace steno::store {
 struct GcStats {
   uint64_t collected_versions = 0;
   uint64_t collected_bytes = 0;
-  uint64_t garbage_versions = 0;  // at most; where this node holds a lease
+  uint64_t garbage_versions = 0;  // at most, in all replicas
 };
 
 class GcQueue {
@@ -65,6 +65,11 @@ class GcQueue {
   // `right` has taken over a part of `left`, with what is known of its versions.
   void OnSplit(kv::RangeId left, kv::RangeId right);
   void Tick(range::Replica* replica);
+
+  // Whether a pass over the range is running, which needs every tick.
+  bool IsCollecting(kv::RangeId range) const;
+  // Sums up the estimates of all ranges for stats().
+  void CountGarbage();
 
   GcStats stats() const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "kv/range/admin_command.h"
 #include "kv/range/split.h"
 
 namespace steno::store {
@@ -10,7 +11,8 @@ namespace steno::store {
 void LateApplies::OnAppended(const range::Replica& replica, std::span<const raft::Entry> entries) {
   const auto last =
       std::ranges::find_if(entries.rbegin(), entries.rend(), [](const raft::Entry& entry) {
-        return entry.type == raft::EntryType::kConfChange || range::IsSplit(entry);
+        return entry.type == raft::EntryType::kConfChange || range::IsSplit(entry) ||
+               range::IsAdminCommand(entry);
       });
   if (last != entries.rend()) late_[replica.range()].prompt_until = last->index;
 }

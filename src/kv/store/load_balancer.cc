@@ -19,7 +19,12 @@ constexpr int64_t kHandOverPauseNs = 3'000'000'000;
 constexpr uint32_t kLoadToTell = 10;
 constexpr int64_t kLoadPauseNs = 15'000'000'000;
 // Ranges that are transferred at once. Each is unavailable for some milliseconds.
-constexpr int kHandOversMax = 8;
+constexpr size_t kHandOversMin = 8;
+constexpr size_t kHandOversMax = 64;
+// Until the load of a range that is no longer used has been measured as zero.
+constexpr int64_t kInUseNs = 30'000'000'000;
+// A pass that finds nothing to transfer is followed by a pause of so much for each replica.
+constexpr int64_t kPausePerReplicaNs = 2'000'000;
 // Entries that a new leader may lack.
 constexpr uint64_t kLagMax = 64;
 // Sampled requests before a range follows its clients, and before it stays with them. The latter
@@ -32,7 +37,7 @@ std::vector<kv::NodeId> TransferTargets(const range::RangeView& view, int64_t no
   std::vector<kv::NodeId> nodes;
   for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
     const range::FollowerView* const follower = view.Follower(other.id);
-    if (other.learner || follower == nullptr || !follower->IsLive(now_ns)) continue;
+    if (!other.is_voter() || follower == nullptr || !follower->IsLive(now_ns)) continue;
     if (follower->match + kLagMax >= view.commit) nodes.push_back(other.node);
   }
   return nodes;
@@ -55,6 +60,7 @@ LoadBalancer::LoadBalancer(const StoreParts& parts)
 
 void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   split_queue_.Note(request);
+  used_ns_[request.range] = parts_.NowNs();
   const bool writes =
       std::ranges::any_of(request.requests, [](const auto& r) { return kv::InfoOf(r).writes; });
   gateways_.Note(request.range, gateway, writes);
@@ -68,6 +74,20 @@ void LoadBalancer::Tick(const range::Replica& replica) {
 void LoadBalancer::Forget(kv::RangeId range) {
   split_queue_.Forget(range);
   gateways_.Forget(range);
+}
+
+std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
+  const int64_t now_ns = parts_.NowNs();
+  std::erase_if(used_ns_, [now_ns](const auto& used) { return now_ns - used.second > kInUseNs; });
+  std::vector<kv::RangeId> ranges;
+  ranges.reserve(used_ns_.size() + 1);
+  for (const auto& [range, used_ns] : used_ns_) ranges.push_back(range);
+  if (const auto due = split_queue_.next_due()) ranges.push_back(*due);
+  return ranges;
+}
+
+kv::NodeId LoadBalancer::MainGatewayOf(kv::RangeId range) const {
+  return gateways_.Main(range, kRequestsToFollow).value_or(cluster::Gateway()).node;
 }
 
 bool LoadBalancer::HasOtherLeaders() const {
@@ -95,7 +115,7 @@ void LoadBalancer::LeaveFullDisk(range::Replica* replica) {
   });
 }
 
-void LoadBalancer::SpreadLeaders() {
+void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
   const int64_t now_ns = parts_.NowNs();
   if (parts_.replicas.all().size() < 2 || parts_.health.draining() || now_ns < next_transfer_ns_)
     return;
@@ -105,19 +125,26 @@ void LoadBalancer::SpreadLeaders() {
   }
   std::vector<cluster::LedRange> led;
   for (range::Replica* replica : parts_.replicas.all()) {
+    const kv::RangeId range = replica->range();
+    sync(range);
     const range::RangeView view = replica->View();
-    const kv::RangeId range = view.range;
     if (view.transfers_leadership) return;
-    if (!replica->ServesNow()) continue;
+    // A transfer would restart the snapshot of a move.
+    if (!replica->ServesNow() || view.joint || replica->descriptor().FindLearner()) continue;
     led.push_back({.id = range,
                    .index = kv::Key(kv::keys::IndexPrefixOf(replica->descriptor().span.start)),
                    .load = split_queue_.LoadOf(range),
                    .others = TransferTargets(view, now_ns),
                    .gateway = GatewayOf(range)});
   }
-  for (int i = 0; i < kHandOversMax; ++i) {
+  const size_t transfers_max = std::clamp(led.size() / 8, kHandOversMin, kHandOversMax);
+  for (size_t i = 0; i < transfers_max; ++i) {
     const auto next = cluster::NextHandOver(led, shares);
-    if (!next.has_value()) return;
+    if (!next.has_value()) {
+      const int64_t pause_ns = std::ssize(parts_.replicas.all()) * kPausePerReplicaNs;
+      next_transfer_ns_ = std::max(next_transfer_ns_, now_ns + pause_ns);
+      return;
+    }
     parts_.replicas.Find(next->range)->GiveLeadershipAway([&](kv::NodeId node) {
       return node == next->to;
     });

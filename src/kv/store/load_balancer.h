@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <vector>
 
 #include "kv/store/gateways.h"
 #include "kv/store/split_queue.h"
@@ -20,12 +22,17 @@ class LoadBalancer {
   void Note(const kv::BatchRequest& request, kv::NodeId gateway);
   void Spent(kv::RangeId range, int64_t ns) { split_queue_.Spent(range, ns); }
   uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
+  // The node that sends nearly all of the range's requests; invalid if there is none.
+  kv::NodeId MainGatewayOf(kv::RangeId range) const;
+  // The ranges that need a Tick() every second even if they are quiescent, because they are read.
+  std::vector<kv::RangeId> RangesInUse();
 
   // About once a second: Tick() for each range that this node serves, Forget() for the others, and
   // then SpreadLeaders().
   void Tick(const range::Replica& replica);
   void Forget(kv::RangeId range);
-  void SpreadLeaders();
+  // `sync` brings the lease of a quiescent replica up to date.
+  void SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync);
   // Pauses transfers, because what this node leads has just changed.
   void PauseTransfers();
   // Transfers leadership to a node that has space, if this node's disk is full.
@@ -38,6 +45,7 @@ class LoadBalancer {
   const StoreParts& parts_;
   SplitQueue split_queue_;
   Gateways gateways_;
+  std::map<kv::RangeId, int64_t> used_ns_;
   int64_t next_transfer_ns_ = 0;
 };
 

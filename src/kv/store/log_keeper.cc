@@ -26,6 +26,14 @@ void LogKeeper::Maintain() {
   const Tuning& tuning = parts_.options.tuning;
   const storage::RaftLog& log = *parts_.options.log;
   const uint64_t total = log.TotalBytes();
+  // A pass reads the engine for every replica. So unless the log grows, it gets one call for each
+  // kReplicasPerCall of them.
+  static constexpr size_t kReplicasPerCall = 100;
+  const uint64_t written = log.Stats().written_bytes;
+  const bool has_grown = written - passed_bytes_ >= tuning.keep_log_bytes / 4;
+  if (!has_grown && ++skipped_calls_ * kReplicasPerCall < parts_.replicas.all().size()) return;
+  passed_bytes_ = written;
+  skipped_calls_ = 0;
   std::set<uint64_t> pinning;
   if (total > tuning.keep_log_bytes + tuning.flush_log_bytes) {
     for (const uint64_t range : log.PinnedBy(parts_.replicas.all().size())) pinning.insert(range);

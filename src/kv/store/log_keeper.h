@@ -13,12 +13,15 @@ class LogKeeper {
 
   // Call it about once a second.
   void Maintain();
-
- private:
+  // Starts a flush in the background, unless one is running.
   void FlushEngine();
 
+ private:
   const StoreParts& parts_;
   bool flushing_ = false;
+  // The bytes written to the log until the last pass, and the calls since then.
+  uint64_t passed_bytes_ = 0;
+  size_t skipped_calls_ = 0;
 };
 
 }  // namespace steno::store

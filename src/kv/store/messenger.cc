@@ -1,5 +1,6 @@
 #include "kv/store/messenger.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/bytes.h"
@@ -27,6 +28,7 @@ enum Kind : uint8_t {
   kSnapshotChunk = 7,
   kSnapshotAck = 8,
   kReadsFrom = 9,
+  kStoreHeartbeat = 10,
 };
 
 uint8_t EncodeState(const NodeState& state) {
@@ -99,7 +101,13 @@ void Messenger::AddPeer(kv::NodeId peer) {
   if (peer == self_) return;
   clock_monitor_->ExpectPeers();
   absl::MutexLock lock(&mu_);
-  peers_.try_emplace(peer);
+  if (!IsBanned(peer)) peers_.try_emplace(peer);
+}
+
+void Messenger::BanPeer(kv::NodeId peer) {
+  absl::MutexLock lock(&mu_);
+  if (!IsBanned(peer)) banned_.push_back(peer);
+  peers_.erase(peer);
 }
 
 void Messenger::RemovePeer(kv::NodeId peer) {
@@ -111,6 +119,10 @@ void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
   std::erase(nodes, self_);
   absl::MutexLock lock(&mu_);
   replica_nodes_ = std::move(nodes);
+}
+
+bool Messenger::IsBanned(kv::NodeId peer) const {
+  return std::ranges::find(banned_, peer) != banned_.end();
 }
 
 bool Messenger::ReadsBundles(kv::NodeId peer) const {
@@ -240,6 +252,10 @@ void Messenger::SendSnapshotAck(kv::NodeId to, const SnapshotAck& ack) {
   transport_->Send(to, kv::Urgency::kUrgent, w.Take());
 }
 
+void Messenger::SendStoreHeartbeat(kv::NodeId to, std::string_view heartbeat) {
+  transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kStoreHeartbeat).append(heartbeat));
+}
+
 void Messenger::OnFrame(kv::NodeId from, std::string bytes) {
   ByteReader in(bytes);
   uint8_t version;
@@ -270,6 +286,9 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
       return OnSnapshotAck(from, body);
     case kReadsFrom:
       return OnReadsFrom(from, body);
+    case kStoreHeartbeat:
+      if (handlers_.on_store_heartbeat) handlers_.on_store_heartbeat(from, std::string(body));
+      return true;
     default:
       return false;
   }
@@ -376,6 +395,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
       static_cast<int64_t>(peer_wall_us) + rtt_us / 2 - clock_->clock().WallUs();
   clock_monitor_->Observe(from, offset_us, rtt_us, now_ns);
   absl::MutexLock lock(&mu_);
+  if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
   peer.last_heard_ns = now_ns;
   peer.state = DecodeState(state);
@@ -395,6 +415,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   if (has_burden && !in.Varint(&burden)) return false;
   if (!in.empty() && !in.Varint(&load)) return false;
   absl::MutexLock lock(&mu_);
+  if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
   peer.reads_from = kv::Timestamp(reads_from);
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
@@ -501,7 +522,9 @@ std::map<kv::NodeId, PeerStatus> Messenger::Peers() const {
   const int64_t now_ns = clock_->clock().MonotonicNs();
   absl::MutexLock lock(&mu_);
   std::map<kv::NodeId, PeerStatus> peers = peers_;
-  for (const kv::NodeId node : replica_nodes_) peers.try_emplace(node);
+  for (const kv::NodeId node : replica_nodes_) {
+    if (!IsBanned(node)) peers.try_emplace(node);
+  }
   for (auto& [peer, status] : peers) {
     status.alive = status.last_heard_ns != 0 && now_ns - status.last_heard_ns < kAliveNs;
   }

@@ -94,6 +94,8 @@ struct MessengerHandlers {
   std::function<void(kv::NodeId from, std::vector<RaftMessage> messages)> on_raft;
   std::function<void(kv::NodeId from, SnapshotChunk chunk)> on_snapshot_chunk;
   std::function<void(kv::NodeId from, SnapshotAck ack)> on_snapshot_ack;
+  // See store_heartbeats.h. May be empty.
+  std::function<void(kv::NodeId from, std::string heartbeat)> on_store_heartbeat;
   // This node's state, for its pings. May be empty.
   std::function<NodeState()> own_state;
   // No transaction of this node reads below it, now or later. May be empty.
@@ -141,6 +143,8 @@ class Messenger {
   // Peers that are pinged and reported; grows as nodes join.
   void AddPeer(kv::NodeId peer);
   void RemovePeer(kv::NodeId peer);
+  // Like RemovePeer, but the node never becomes a peer again, even if it speaks.
+  void BanPeer(kv::NodeId peer);
   // The nodes that range descriptors name. Peers() reports them even if they were never added:
   // after a restart of all nodes, nothing else remembers one that stays down.
   void SetReplicaNodes(std::vector<kv::NodeId> nodes);
@@ -155,6 +159,7 @@ class Messenger {
   void SendRaft(kv::NodeId to, const std::vector<RaftMessage>& messages);
   void SendSnapshotChunk(kv::NodeId to, const SnapshotChunk& chunk);
   void SendSnapshotAck(kv::NodeId to, const SnapshotAck& ack);
+  void SendStoreHeartbeat(kv::NodeId to, std::string_view heartbeat);
 
   std::map<kv::NodeId, PeerStatus> Peers() const;
   uint64_t malformed_frames() const;
@@ -179,6 +184,7 @@ class Messenger {
   void SendCalls();
   // Whoever made the call goes on, if he waits still.
   void EndCall(uint64_t id, CallResult result);
+  bool IsBanned(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
   bool ReadsBundles(kv::NodeId peer) const;
   // Small frames do not wait behind large ones.
   bool SendSmallFirst(kv::NodeId to, std::string frame);
@@ -213,6 +219,7 @@ class Messenger {
   ServedRequests served_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, PeerStatus> peers_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> replica_nodes_ ABSL_GUARDED_BY(mu_);
+  std::vector<kv::NodeId> banned_ ABSL_GUARDED_BY(mu_);
   uint64_t malformed_frames_ ABSL_GUARDED_BY(mu_) = 0;
 };
 

@@ -91,8 +91,8 @@ class PolicyRunner : public datadriven::Runner {
   std::string Replicate(const datadriven::Command& command) {
     cluster_.replace_after_ns = command.IntArg("after", 0) * kSecond;
     cluster_.started_ns = kNow - command.IntArg("uptime", 900) * kSecond;
-    std::map<raft::ReplicaId, int64_t> damaged_learners;
-    const auto change = PlanReplicaChange(view_, cluster_, &damaged_learners);
+    std::map<raft::ReplicaId, int64_t> stuck_learners;
+    const auto change = PlanReplicaChange(view_, cluster_, &stuck_learners);
     if (!change.has_value()) return "nothing\n";
     std::string nodes = "nodes";
     for (const range::ReplicaDescriptor& replica : change->after.replicas) {

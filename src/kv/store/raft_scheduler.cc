@@ -15,9 +15,11 @@ constexpr int64_t kGatherNsMax = 2'000'000;
 
 }  // namespace
 
-RaftScheduler::RaftScheduler(const StoreParts& parts, SnapshotExchange* snapshots, Hooks hooks)
+RaftScheduler::RaftScheduler(const StoreParts& parts, SnapshotExchange* snapshots,
+                             Quiescer* quiescer, Hooks hooks)
     : parts_(parts),
       snapshots_(snapshots),
+      quiescer_(quiescer),
       hooks_(std::move(hooks)),
       late_applies_(&parts.options.clock->clock(), parts.options.executor, &parts.strand,
                     [this](kv::RangeId range) { Wake(range); }) {}
@@ -28,8 +30,8 @@ void RaftScheduler::Post(ReplicaHandle replica, Work work) {
   });
 }
 
-void RaftScheduler::TickAll() {
-  for (range::Replica* replica : parts_.replicas.all()) replica->Tick();
+void RaftScheduler::TickAwake() {
+  for (range::Replica* replica : std::vector(parts_.replicas.awake())) replica->Tick();
 }
 
 // The leader resends what is dropped. Commands that are applied on the strand need no limit, since
@@ -46,7 +48,10 @@ bool RaftScheduler::AcceptsAppends(const range::Replica& replica) const {
 
 void RaftScheduler::Deliver(kv::NodeId from, range::Replica* replica, raft::Message message) {
   if (message.type == raft::MessageType::kAppend && !AcceptsAppends(*replica)) return;
-  parts_.replicas.RecordOf(replica->range()).heard_from[message.from] = from;
+  RangeRecord& record = parts_.replicas.RecordOf(replica->range());
+  record.heard_from[message.from] = from;
+  if (raft::FromLeader(message.type) || !replica->initialized()) record.heard_ns = parts_.NowNs();
+  quiescer_->BeforeStep(&record, message);
   replica->Step(std::move(message));
 }
 
@@ -55,8 +60,18 @@ void RaftScheduler::PersistCommit(range::Replica* replica) {
   Wake(replica->range());
 }
 
+void RaftScheduler::ForceCommit(range::Replica* replica) {
+  quiescer_->Wake(&parts_.replicas.RecordOf(replica->range()));
+  replica->raft().ForceCommit();
+  PersistCommit(replica);
+}
+
 bool RaftScheduler::IsQuiet(const range::Replica& replica) const {
   return parts_.pipeline.idle() && !replica.raft().HasReady() && !replica.raft().applying();
+}
+
+void RaftScheduler::RaiseLeaseUntil(range::Replica* replica, uint64_t lease_until) {
+  replica->raft().ExtendPromise(INT64_MIN, lease_until);
 }
 
 raft::HardState RaftScheduler::HardStateOf(const range::Replica& replica) {
@@ -147,6 +162,7 @@ void RaftScheduler::TakeTurns(std::vector<Turn>* round) {
     range::Replica* const replica = parts_.replicas.Find(range);
     if (replica == nullptr || !replica->raft().HasReady()) continue;
     round->push_back({parts_.replicas.HandleOf(range), replica->TakeReady()});
+    quiescer_->OnReady(&parts_.replicas.RecordOf(range), round->back().ready);
     NoteReady(range);  // this may lead to more
   }
   ranges.clear();
@@ -154,6 +170,7 @@ void RaftScheduler::TakeTurns(std::vector<Turn>* round) {
 }
 
 void RaftScheduler::Persist(Turn* turn) {
+  if (parts_.replicas.Find(turn->replica) == nullptr) return;
   const range::Replica& replica = *parts_.replicas.Find(turn->replica);
   raft::Ready& ready = turn->ready;
   const uint64_t range = replica.range().value();
@@ -161,6 +178,7 @@ void RaftScheduler::Persist(Turn* turn) {
   if (ready.snapshot.has_value()) {
     const absl::Status installed = snapshots_->Install(replica);
     if (!installed.ok()) return parts_.options.on_fatal(installed);
+    hooks_.on_snapshot_ingested(replica);
     batch.Reset(range, ready.snapshot->index, ready.snapshot->term);
   }
   if (!ready.entries.empty()) {

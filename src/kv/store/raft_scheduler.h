@@ -1,5 +1,5 @@
 // RaftScheduler: drives the Raft groups of a store. It alone calls Replica::raft(), together with
-// its LateApplies.
+// its LateApplies and the Quiescer.
 //
 //   requests ─┐                         1 ┌─► LogPipeline (one fsync a round) ─► acknowledged
 //   messages ─┼─► Replica / raft::Core ─► Ready ─► messages ─► RaftOutbox ─► Messenger
@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "kv/store/late_applies.h"
+#include "kv/store/quiescer.h"
 #include "kv/store/raft_outbox.h"
 #include "kv/store/snapshot_exchange.h"
 #include "kv/store/store_parts.h"
@@ -32,10 +33,13 @@ class RaftScheduler {
     // May add to the round's log batch, and may remove replicas.
     std::function<void()> before_log_write;
     std::function<void()> on_elected;
+    // The engine holds the snapshot, and the replica still has its old state. May remove others.
+    std::function<void(const range::Replica&)> on_snapshot_ingested;
     std::function<void(kv::RangeId)> on_snapshot_installed;
   };
 
-  RaftScheduler(const StoreParts& parts, SnapshotExchange* snapshots, Hooks hooks);
+  RaftScheduler(const StoreParts& parts, SnapshotExchange* snapshots, Quiescer* quiescer,
+                Hooks hooks);
 
   // Runs `work` on the strand, unless the replica has been removed by then. Thread-safe.
   void Post(ReplicaHandle replica, Work work);
@@ -43,14 +47,18 @@ class RaftScheduler {
   void Wake(kv::RangeId range);
   // The same for a client's proposal, which may wait for others.
   void OnProposed(kv::RangeId range);
-  void TickAll();
+  void TickAwake();
   // Steps a message into its replica, or drops it if the replica cannot keep up.
   void Deliver(kv::NodeId from, range::Replica* replica, raft::Message message);
 
   // Makes the next round persist the replica's commit index.
   void PersistCommit(range::Replica* replica);
+  // See raft::Core::ForceCommit.
+  void ForceCommit(range::Replica* replica);
   // Whether no log write is pending, and the replica has nothing to persist, send or apply.
   bool IsQuiet(const range::Replica& replica) const;
+  // Makes a new replica report at least `lease_until` with its votes.
+  static void RaiseLeaseUntil(range::Replica* replica, uint64_t lease_until);
   static raft::HardState HardStateOf(const range::Replica& replica);
   // Call it before the range's replica is removed.
   void Forget(kv::RangeId range) { late_applies_.Forget(range); }
@@ -74,6 +82,7 @@ class RaftScheduler {
 
   const StoreParts& parts_;
   SnapshotExchange* const snapshots_;
+  Quiescer* const quiescer_;
   const Hooks hooks_;
   RaftOutbox outbox_;
   LateApplies late_applies_;

@@ -86,6 +86,7 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
     const bool led = view.leads ? view.has_lease : view.knows_leader;
     all_led = all_led && led;
     if (view.range == kFirstRange) first_led = led;
+    if (view.range == kFirstRange) counts.leads_first = view.leads && led;
     counts.unavailable += led || led_elsewhere ? 0 : 1;
     counts.behind += LagsBehind(view, cluster, led_elsewhere) ? 1 : 0;
   }

@@ -18,6 +18,7 @@ struct RangeStatus {
   bool leader = false;
   bool serves = false;
   bool defers_writes = false;  // see range::Replica
+  bool quiescent = false;
   uint64_t term = 0;
   uint64_t commit = 0;
   uint64_t applied = 0;

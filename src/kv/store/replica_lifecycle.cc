@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/log.h"
+#include "kv/api/keys.h"
 #include "kv/raft/codec.h"
 #include "kv/range/key_bounds.h"
 #include "kv/store/range_log.h"
@@ -15,6 +16,8 @@ namespace {
 
 // Messages that are kept for a starting range.
 constexpr size_t kWaitingMessagesMax = 256;
+// An uninitialized replica that has had no message for this long is freed.
+constexpr int64_t kUnwantedNs = 10'000'000'000;
 
 bool IsFromLeader(const raft::Message& message) {
   return message.type == raft::MessageType::kAppend ||
@@ -38,8 +41,12 @@ bool ReplicaLifecycle::Load() {
   if (*ranges.rbegin() > kFirstRange || (first.has_value() && !range::HoldsAllKeys(first->span))) {
     marker_->NoteSeveralRanges();
   }
+  ranges.erase(kv::RangeId());  // the pseudo range of clock_bound.h
+  for (const auto& [range, tombstone] : FindObsolete(ranges)) {
+    ranges.erase(range);
+    reaper_.Add(range, tombstone);
+  }
   for (const kv::RangeId range : ranges) {
-    if (!range.valid()) continue;  // the pseudo range of clock_bound.h
     RepairLogAfterSnapshot(range);
     const auto applied = range::AppliedState::Read(engine, range);
     if (applied.has_value() && applied->index > log.LastIndex(range.value())) return false;
@@ -49,7 +56,41 @@ bool ReplicaLifecycle::Load() {
       parts_.replicas.RecordOf(range).awaits_split = true;
     }
   }
+  reaper_.Sweep({kv::keys::kGlobalMin, kv::keys::kGlobalMax});
+  reaper_.Run();
   return true;
+}
+
+// Returns the ranges whose destruction a crash has interrupted, with their tombstones.
+std::map<kv::RangeId, raft::ReplicaId> ReplicaLifecycle::FindObsolete(
+    const std::set<kv::RangeId>& ranges) const {
+  const storage::Engine& engine = *parts_.options.engine;
+  std::map<kv::RangeId, raft::ReplicaId> obsolete;
+  std::vector<range::RangeDescriptor> held;
+  for (const kv::RangeId range : ranges) {
+    const raft::ReplicaId tombstone = ReadTombstone(engine, range);
+    std::optional<range::RangeDescriptor> descriptor = range::ReadDescriptor(engine, range);
+    if (!descriptor.has_value()) {
+      const bool has_log = parts_.options.log->FirstIndex(range.value()) > 1;
+      const bool has_rest = has_log || range::AppliedState::Read(engine, range).has_value();
+      if (tombstone.valid() && has_rest) obsolete[range] = tombstone;
+      continue;
+    }
+    const range::ReplicaDescriptor* const self = descriptor->FindNode(parts_.options.node);
+    if (self == nullptr) {
+      obsolete[range] = raft::ReplicaId(descriptor->next_replica_id);
+    } else if (self->id < tombstone) {
+      obsolete[range] = tombstone;
+    } else {
+      held.push_back(*std::move(descriptor));
+    }
+  }
+  for (const range::RangeDescriptor& right : held) {
+    if (!right.frozen.has_value()) continue;
+    const auto absorbs = [&right](const auto& left) { return left.Supersedes(right); };
+    if (std::ranges::any_of(held, absorbs)) obsolete[right.id] = kMergedAway;
+  }
+  return obsolete;
 }
 
 // Returns this node's replica id from the descriptor, or from what EmptyStore left. If there is
@@ -120,6 +161,11 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   auto replica = std::make_unique<range::Replica>(options, std::move(log), rng_->Fork());
   LOG_INFO("store: replica loaded range={} replica={} applied={}", range.value(), id.value(),
            applied.has_value() ? applied->index : 0);
+  // It may have been quiescent before a restart.
+  RaftScheduler::RaiseLeaseUntil(replica.get(), parts_.health.clock_bound().previous_lease());
+  RangeRecord& record = parts_.replicas.RecordOf(range);
+  record.heard_ns = parts_.NowNs();
+  record.loaded_index = parts_.options.log->LastIndex(range.value());
   return parts_.replicas.Add(handle, std::move(host), std::move(replica));
 }
 
@@ -127,7 +173,9 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
 // A candidate may need its vote, although this node has not applied the range's split.
 range::Replica* ReplicaLifecycle::CreateFor(kv::RangeId range, const raft::Message& message) {
   // A split has put the state into the engine, or is doing so, and will create the replica.
-  if (ReplicaIdOf(range).valid() || parts_.replicas.IsWritingSplit()) return nullptr;
+  const storage::Engine& engine = *parts_.options.engine;
+  if (parts_.replicas.IsWritingSplit() || range::ReadDescriptor(engine, range)) return nullptr;
+  if (message.to < std::max(ReplicaIdOf(range), ReadTombstone(engine, range))) return nullptr;
   const bool from_candidate =
       message.type == raft::MessageType::kVote || message.type == raft::MessageType::kPreVote;
   if (!IsFromLeader(message) && (range == kFirstRange || !from_candidate)) return nullptr;
@@ -148,6 +196,7 @@ void ReplicaLifecycle::OnMessage(kv::NodeId from, kv::RangeId range, raft::Messa
   range::Replica* replica = nullptr;
   switch (parts_.replicas.PhaseOf(range)) {
     case RangePhase::kAwaitingSplit:
+    case RangePhase::kDestroying:
       return;
     case RangePhase::kStarting: {
       auto& waiting = parts_.replicas.RecordOf(range).starting->messages;
@@ -164,16 +213,27 @@ void ReplicaLifecycle::OnMessage(kv::NodeId from, kv::RangeId range, raft::Messa
       break;
   }
   if (replica == nullptr) return;
-  if (message.to > replica->id()) replica = Successor(replica, message);
-  if (message.to == replica->id()) scheduler_->Deliver(from, replica, std::move(message));
+  if (message.to > replica->id()) replica = OnHigherId(replica, message);
+  if (replica == nullptr || message.to != replica->id()) return;
+  scheduler_->Deliver(from, replica, std::move(message));
 }
 
 void ReplicaLifecycle::OnSplit(range::Split split) {
   const kv::RangeId right = split.right.id;
   const range::ReplicaDescriptor* const self = split.right.FindNode(parts_.options.node);
-  if (self == nullptr) return;  // a removed replica is applying the rest of its log
   range::Replica* const left = parts_.replicas.Find(split.left);
   CHECK(left != nullptr);
+  const range::Replica* const early = parts_.replicas.Find(right);
+  // While the left replica lagged, the right range may have dropped this node, and added it again.
+  const bool is_dropped = self == nullptr ||
+                          self->id < ReadTombstone(*parts_.options.engine, right) ||
+                          parts_.replicas.PhaseOf(right) == RangePhase::kDestroying ||
+                          (early != nullptr && early->id() > self->id);
+  if (is_dropped && !parts_.replicas.RecordOf(right).awaits_split) {
+    reaper_.Sweep(split.right.span);
+    return Destroy(right, raft::ReplicaId(split.right.next_replica_id));
+  }
+  if (self == nullptr) return;
   RangeRecord& record = parts_.replicas.RecordOf(right);
   record.starting = std::make_unique<StartingRange>();
   record.starting->replica = self->id;
@@ -193,7 +253,6 @@ void ReplicaLifecycle::StartLogs() {
       // A message arrived before the split, and the replica that it created may have voted.
       CHECK(!early->initialized()) << "range " << range << " was there before the split";
       promised = RaftScheduler::HardStateOf(*early);
-      starting.replica = std::max(starting.replica, early->id());
       Remove(range);
     } else {
       promised = RangeLog(parts_.options.log, range, raft::ConfState()).InitialState().hard_state;
@@ -217,26 +276,131 @@ void ReplicaLifecycle::CreateAfterSplit(kv::RangeId range) {
   scheduler_->Wake(range);
 }
 
-// This node's replica was removed from the range while the node was away, and a leader now
-// addresses a new one here. The new one starts with the old one's state and log, which are as good
-// as part of a snapshot: its id has never voted, and it is a member only once it has applied the
-// change that says so. Returns `replica` if it cannot be replaced now.
-range::Replica* ReplicaLifecycle::Successor(range::Replica* replica, const raft::Message& message) {
+// The replica was removed from its range, and a leader now addresses a new one on this node.
+// Returns that one if it can be created at once, and otherwise null.
+range::Replica* ReplicaLifecycle::OnHigherId(range::Replica* replica,
+                                             const raft::Message& message) {
   const kv::RangeId range = replica->range();
-  if (!IsFromLeader(message)) return replica;
-  if (parts_.health.damage_watch().damaged() && parts_.options.on_replaced) {
-    OnReplaced(range, message.to);
-    return replica;
+  if (!IsFromLeader(message)) return nullptr;
+  const range::ReplicaDescriptor* const self = replica->descriptor().FindNode(parts_.options.node);
+  // Release 0.2 let a new replica continue with the state and the log of the old one.
+  const bool continues = self != nullptr && self->id == message.to;
+  if (parts_.health.damage_watch().damaged() || (replica->initialized() && !continues)) {
+    Retire(replica, message.to);
+    return nullptr;
   }
   // The split that brings its state is being applied.
   const bool has_state = range::ReadDescriptor(*parts_.options.engine, range).has_value();
-  if (!replica->initialized() && (has_state || parts_.replicas.IsWritingSplit())) return replica;
+  if (!replica->initialized() && (has_state || parts_.replicas.IsWritingSplit())) return nullptr;
   // The new replica reads the engine and the log, so no write of the old one may be in flight.
-  if (!scheduler_->IsQuiet(*replica) || replica->View().leads) return replica;
-  LOG_INFO("store: replica succeeded range={} replica={} by={}", range.value(),
-           replica->id().value(), message.to.value());
+  if (!scheduler_->IsQuiet(*replica) || replica->defers_writes()) return nullptr;
   Remove(range);
   return Create(range, message.to);
+}
+
+void ReplicaLifecycle::Review(kv::RangeId range) {
+  RangeRecord* const record = parts_.replicas.FindRecord(range);
+  if (record == nullptr) return;
+  range::Replica* const replica = record->replica.get();
+  if (record->phase() == RangePhase::kUninitialized) {
+    // Its hard state stays in the log, so it can be created again.
+    const bool is_unwanted = parts_.NowNs() - record->heard_ns > kUnwantedNs;
+    if (is_unwanted && !record->awaits_split) Remove(range);
+  } else if (record->phase() == RangePhase::kActive && !replica->View().joint &&
+             replica->descriptor().FindNode(parts_.options.node) == nullptr) {
+    Retire(replica, raft::ReplicaId(replica->descriptor().next_replica_id));
+  }
+}
+
+void ReplicaLifecycle::OnNotice(kv::RangeId range, const range::RangeDescriptor& proof) {
+  if (parts_.replicas.PhaseOf(range) != RangePhase::kActive) return;
+  range::Replica* const replica = parts_.replicas.Find(range);
+  const range::RangeDescriptor& own = replica->descriptor();
+  if (proof.id == range && proof.generation > own.generation && !proof.Find(replica->id())) {
+    const range::ReplicaDescriptor* const successor = proof.FindNode(parts_.options.node);
+    return Retire(replica, successor ? successor->id : raft::ReplicaId(proof.next_replica_id));
+  }
+  if (!proof.Supersedes(own)) return;
+  if (own.frozen.has_value()) {
+    // The left replica here may yet apply the merge, and then needs this one's data.
+    const RangePhase phase = parts_.replicas.PhaseOf(own.frozen->left);
+    const bool is_past_it = phase == RangePhase::kAbsent || phase == RangePhase::kDestroying ||
+                            (phase == RangePhase::kActive &&
+                             parts_.replicas.Find(own.frozen->left)->descriptor().generation >
+                                 own.frozen->left_generation);
+    if (!is_past_it) return;
+  }
+  Retire(replica, kMergedAway);
+}
+
+void ReplicaLifecycle::OnSnapshotIngested(const range::Replica& replica) {
+  const auto descriptor = range::ReadDescriptor(*parts_.options.engine, replica.range());
+  CHECK(descriptor.has_value());
+  for (const kv::RangeId right : parts_.replicas.AbsorbedBy(*descriptor))
+    Destroy(right, kMergedAway);
+  // The snapshot may have skipped a split.
+  if (replica.initialized()) reaper_.Sweep(replica.descriptor().span);
+}
+
+absl::Status ReplicaLifecycle::Adopt(const range::RangeDescriptor& descriptor) {
+  const kv::RangeId range = descriptor.id;
+  std::map<kv::RangeId, raft::ReplicaId> sources;
+  bool is_busy = !parts_.pipeline.idle() || parts_.replicas.AnyAwaitsSplit() ||
+                 parts_.replicas.PhaseOf(range) == RangePhase::kDestroying;
+  for (const range::Replica* replica : parts_.replicas.all()) {
+    const range::RangeDescriptor& own = replica->descriptor();
+    if (own == descriptor) return absl::OkStatus();
+    if (replica->range() != range &&
+        !(replica->initialized() && own.span.Overlaps(descriptor.span)))
+      continue;
+    is_busy = is_busy || !scheduler_->IsQuiet(*replica) || replica->defers_writes();
+    sources[replica->range()] = raft::ReplicaId(own.next_replica_id);
+  }
+  if (is_busy) return absl::UnavailableError("the replica is busy");
+  for (const auto& [source, tombstone] : sources) {
+    Remove(source);
+    if (source != range) reaper_.Add(source, tombstone);
+  }
+  // As after a snapshot from a later term, so that the old log is dropped.
+  const raft::HardState hard_state =
+      RangeLog(parts_.options.log, range, raft::ConfState()).InitialState().hard_state;
+  range::AppliedState applied{.index = parts_.options.log->LastIndex(range.value()) + 2,
+                              .term = hard_state.term + 1,
+                              .conf = {}};
+  applied.conf.voters = {descriptor.replicas[0].id};
+  storage::WriteBatch batch;
+  batch.Put(storage::Cf::kLocal, kv::keys::RangeDescriptor(range), descriptor.Encode());
+  batch.Put(storage::Cf::kLocal, kv::keys::RangeApplied(range), applied.Encode());
+  absl::Status status = parts_.options.engine->Write(std::move(batch));
+  if (status.ok()) status = parts_.options.engine->Flush();
+  if (!status.ok()) {
+    parts_.options.on_fatal(status);
+    return status;
+  }
+  LOG_WARN("store: recovered by an operator {}", descriptor.ToString());
+  Create(range, descriptor.replicas[0].id);
+  return absl::OkStatus();
+}
+
+// Destroys the replica unless it is busy. The proof will come again.
+void ReplicaLifecycle::Retire(range::Replica* replica, raft::ReplicaId tombstone) {
+  if (parts_.health.damage_watch().damaged()) {
+    if (parts_.options.on_replaced) OnReplaced(replica->range(), tombstone);
+    return;
+  }
+  // Its committed entries may include a split that another range is waiting for.
+  const range::RangeView view = replica->View();
+  if (view.applying || view.applied < view.commit || parts_.replicas.AnyAwaitsSplit()) return;
+  if (parts_.replicas.PhaseOf(view.range) == RangePhase::kActive) Destroy(view.range, tombstone);
+}
+
+void ReplicaLifecycle::Destroy(kv::RangeId range, raft::ReplicaId tombstone) {
+  if (const range::Replica* const replica = parts_.replicas.Find(range)) {
+    LOG_INFO("store: replica destroyed range={} replica={}", range.value(), replica->id().value());
+    if (replica->initialized()) reaper_.Sweep(replica->descriptor().span);
+    Remove(range);
+  }
+  reaper_.Add(range, tombstone);
 }
 
 // A damaged store is emptied as a whole, and only once all of its replicas have been replaced.

@@ -1,5 +1,8 @@
-// ReplicaLifecycle: creates and removes the replicas of a store: at startup, for a message from a
-// leader, and after a split.
+// ReplicaLifecycle: creates the replicas of a store (at startup, for a message from a leader, and
+// after a split) and destroys them.
+//
+// A replica is destroyed only on proof: a committed descriptor that has dropped it or absorbed its
+// range, or a leader's message for a higher replica id on this node.
 //
 // A split's engine write is durable only with the next flush. So the new range's log starts in the
 // same log write that marks the split as committed, and after a crash the split is applied again
@@ -11,11 +14,13 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 
 #include "kv/store/raft_scheduler.h"
 #include "kv/store/replica_marker.h"
+#include "kv/store/replica_reaper.h"
 #include "kv/store/store_parts.h"
 
 namespace steno::store {
@@ -26,6 +31,8 @@ class ReplicaLifecycle {
     std::function<std::unique_ptr<range::ReplicaHost>(ReplicaHandle)> new_host;
     // Frees what other components keep of a replica that is about to be removed.
     std::function<void(kv::RangeId)> before_remove;
+    // Frees the disk space of deleted keys.
+    std::function<void(const kv::Span&)> reclaim;
   };
 
   // `rng` seeds the replicas.
@@ -43,14 +50,32 @@ class ReplicaLifecycle {
   // begun still completes.
   void Remove(kv::RangeId range);
 
+  // Destroys the replica if its own descriptor has dropped it, and frees an uninitialized one that
+  // no leader wants. Call it about once a second for each awake replica.
+  void Review(kv::RangeId range);
+  // Destroys the range's replica if `proof`, a committed descriptor, shows that it is obsolete.
+  void OnNotice(kv::RangeId range, const range::RangeDescriptor& proof);
+  // The left range has applied the merge.
+  void OnMerged(kv::RangeId right) { Destroy(right, kMergedAway); }
+  // Cleans up what the snapshot in the engine has made obsolete; `replica` has its old state.
+  void OnSnapshotIngested(const range::Replica& replica);
+  // Makes this node the only replica of `descriptor`, with whatever the engine holds of its keys,
+  // in place of the replicas that hold them now (kv/cluster/recovery.h). Unavailable: try again.
+  absl::Status Adopt(const range::RangeDescriptor& descriptor);
+  // Call it about once a second.
+  void DeleteRemains() { reaper_.Run(); }
+
  private:
+  std::map<kv::RangeId, raft::ReplicaId> FindObsolete(const std::set<kv::RangeId>& ranges) const;
   raft::ReplicaId ReplicaIdOf(kv::RangeId range) const;
   void RepairLogAfterSnapshot(kv::RangeId range);
   range::Replica* Create(kv::RangeId range, raft::ReplicaId id,
                          std::shared_ptr<range::Inherited> inherited = nullptr);
   range::Replica* CreateFor(kv::RangeId range, const raft::Message& message);
   void CreateAfterSplit(kv::RangeId range);
-  range::Replica* Successor(range::Replica* replica, const raft::Message& message);
+  range::Replica* OnHigherId(range::Replica* replica, const raft::Message& message);
+  void Retire(range::Replica* replica, raft::ReplicaId tombstone);
+  void Destroy(kv::RangeId range, raft::ReplicaId tombstone);
   void OnReplaced(kv::RangeId range, raft::ReplicaId id);
 
   const StoreParts& parts_;
@@ -58,6 +83,7 @@ class ReplicaLifecycle {
   ReplicaMarker* const marker_;
   Rng* const rng_;
   const Hooks hooks_;
+  ReplicaReaper reaper_{parts_, hooks_.reclaim};
   std::set<kv::RangeId> logs_to_start_;
 };
 

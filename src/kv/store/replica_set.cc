@@ -6,8 +6,26 @@
 #include "kv/range/key_bounds.h"
 
 namespace steno::store {
+namespace {
+
+void AddClaims(const RangeRecord& record, std::vector<const kv::Span*>* claims) {
+  if (record.installing.has_value()) claims->push_back(&*record.installing);
+  if (record.starting != nullptr) claims->push_back(&record.starting->split.right.span);
+  if (record.replica != nullptr && record.replica->initialized()) {
+    claims->push_back(&record.replica->descriptor().span);
+  }
+}
+
+bool IsAbsorbedBy(const RangeRecord& record, const range::RangeDescriptor& left) {
+  if (record.phase() != RangePhase::kActive) return false;
+  const range::RangeDescriptor& right = record.replica->descriptor();
+  return right.frozen.has_value() && right.frozen->left == left.id && left.Supersedes(right);
+}
+
+}  // namespace
 
 RangePhase RangeRecord::phase() const {
+  if (remains.has_value()) return RangePhase::kDestroying;
   if (starting != nullptr) return RangePhase::kStarting;
   if (replica == nullptr) return awaits_split ? RangePhase::kAwaitingSplit : RangePhase::kAbsent;
   if (installing.has_value()) return RangePhase::kInstallingSnapshot;
@@ -23,6 +41,18 @@ range::Replica* ReplicaSet::Find(ReplicaHandle handle) const {
   const auto it = records_.find(handle.range);
   const bool same = it != records_.end() && it->second.serial == handle.serial;
   return same ? it->second.replica.get() : nullptr;
+}
+
+RangeRecord* ReplicaSet::FindRecord(kv::RangeId range) {
+  const auto it = records_.find(range);
+  return it == records_.end() ? nullptr : &it->second;
+}
+
+void ReplicaSet::SetAwake(range::Replica* replica, bool awake) {
+  const auto at = std::ranges::lower_bound(awake_, replica->range(), {}, &range::Replica::range);
+  const bool listed = at != awake_.end() && *at == replica;
+  if (awake && !listed) awake_.insert(at, replica);
+  if (!awake && listed) awake_.erase(at);
 }
 
 RangePhase ReplicaSet::PhaseOf(kv::RangeId range) const {
@@ -44,6 +74,7 @@ range::Replica* ReplicaSet::Add(ReplicaHandle handle, std::unique_ptr<range::Rep
   record.replica = std::move(replica);
   all_.insert(std::ranges::lower_bound(all_, handle.range, {}, &range::Replica::range),
               record.replica.get());
+  SetAwake(record.replica.get(), true);
   return record.replica.get();
 }
 
@@ -52,6 +83,7 @@ void ReplicaSet::Remove(kv::RangeId range) {
   if (node.empty()) return;
   RangeRecord& removed = node.mapped();
   std::erase(all_, removed.replica.get());
+  std::erase(awake_, removed.replica.get());
   if (removed.starting != nullptr || removed.awaits_split) {
     RangeRecord& kept = records_[range];
     kept.starting = std::move(removed.starting);
@@ -79,17 +111,49 @@ std::vector<kv::RangeInfo> ReplicaSet::RangesWith(const range::KeyBounds& keys,
 
 bool ReplicaSet::Overlaps(const range::RangeDescriptor& descriptor) const {
   const kv::Span& span = descriptor.span;
-  return AnyRecord([&](kv::RangeId range, const RangeRecord& other) {
-    if (range == descriptor.id) return false;
-    if (other.installing.has_value() && other.installing->Overlaps(span)) return true;
-    if (other.starting != nullptr && other.starting->split.right.span.Overlaps(span)) return true;
-    return other.replica != nullptr && other.replica->initialized() &&
-           other.replica->descriptor().span.Overlaps(span);
-  });
+  const auto overlaps = [&span](const kv::Span& other) { return other.Overlaps(span); };
+  if (std::ranges::any_of(reserved_, overlaps)) return true;
+  std::vector<const kv::Span*> claims;
+  for (const auto& [range, other] : records_) {
+    if (range != descriptor.id && !IsAbsorbedBy(other, descriptor)) AddClaims(other, &claims);
+  }
+  return std::ranges::any_of(claims, [&](const kv::Span* claim) { return overlaps(*claim); });
+}
+
+std::vector<kv::RangeId> ReplicaSet::AbsorbedBy(const range::RangeDescriptor& descriptor) const {
+  std::vector<kv::RangeId> absorbed;
+  for (const auto& [range, record] : records_) {
+    if (IsAbsorbedBy(record, descriptor)) absorbed.push_back(range);
+  }
+  return absorbed;
+}
+
+std::vector<kv::Span> ReplicaSet::ReserveUnclaimed(std::vector<kv::Span> spans) {
+  reserved_.clear();
+  if (spans.empty()) return {};
+  std::vector<const kv::Span*> claims;
+  for (const auto& [range, record] : records_) AddClaims(record, &claims);
+  std::ranges::sort(claims, {}, &kv::Span::start);
+  std::ranges::sort(spans, {}, &kv::Span::start);
+  kv::Key next;  // everything below it is claimed or reserved
+  auto claim = claims.begin();
+  for (const kv::Span& span : spans) {
+    next = std::max(next, span.start);
+    for (; claim != claims.end() && (*claim)->start < span.end; ++claim) {
+      if (next < (*claim)->start) reserved_.push_back({next, (*claim)->start});
+      next = std::max(next, (*claim)->end);
+    }
+    if (next < span.end) reserved_.push_back({std::exchange(next, span.end), span.end});
+  }
+  return reserved_;
+}
+
+bool ReplicaSet::AnyAwaitsSplit() const {
+  return AnyRecord([](kv::RangeId, const RangeRecord& record) { return record.awaits_split; });
 }
 
 bool ReplicaSet::IsWritingSplit() const {
-  return std::ranges::any_of(all_, &range::Replica::writes_split);
+  return std::ranges::any_of(awake_, &range::Replica::writes_split);
 }
 
 }  // namespace steno::store

@@ -1,6 +1,6 @@
 // ReplicaSet: owns a store's replicas, and keeps all per-range state in one record per range.
 //
-//   absent ──message──► uninitialized ──► installing snapshot ──► active ──Remove──► absent
+//   absent ──message──► uninitialized ──► installing snapshot ──► active ──► destroying ──► absent
 //     │                      │                                      ▲
 //     └── a split is applied here ──► starting ── its log is durable ┘
 //
@@ -20,6 +20,7 @@
 #include "absl/functional/function_ref.h"
 #include "kv/range/replica.h"
 #include "kv/range/split.h"
+#include "kv/store/quiescence.h"
 
 namespace steno::store {
 
@@ -37,6 +38,7 @@ enum class RangePhase : uint8_t {
   kUninitialized,
   kInstallingSnapshot,
   kActive,
+  kDestroying,
 };
 
 // A range that was split off, until its replica is created.
@@ -69,10 +71,18 @@ struct RangeRecord {
   // The nodes of replicas that the descriptor may not list yet.
   std::map<raft::ReplicaId, kv::NodeId> heard_from;
   // On a leader: since when followers ask for a state that their own split should bring, and since
-  // when learners are on nodes that have lost data.
+  // when learners are on nodes that cannot take them.
   std::map<raft::ReplicaId, int64_t> asked_for_state;
-  std::map<raft::ReplicaId, int64_t> damaged_learners;
+  std::map<raft::ReplicaId, int64_t> stuck_learners;
   PublishedDescriptor published;
+  // When the replica was created or woken, or last had a message; once it is initialized, only a
+  // leader's messages count.
+  int64_t heard_ns = 0;
+  // The log's last index when the replica was created. Entries up to it may be replayed.
+  uint64_t loaded_index = 0;
+  Quiescence quiescence;
+  // While it is being destroyed: the tombstone that it will leave (replica_reaper.h).
+  std::optional<raft::ReplicaId> remains;
 };
 
 class ReplicaSet {
@@ -86,22 +96,33 @@ class ReplicaSet {
   RangePhase PhaseOf(kv::RangeId range) const;
   // Creates the record if there is none.
   RangeRecord& RecordOf(kv::RangeId range) { return records_[range]; }
+  RangeRecord* FindRecord(kv::RangeId range);
   // By ascending range id. Add and Remove invalidate iterators.
   const std::vector<range::Replica*>& all() const { return all_; }
+  // The replicas that are not quiescent, in the same order.
+  const std::vector<range::Replica*>& awake() const { return awake_; }
+  void SetAwake(range::Replica* replica, bool awake);
   bool AnyRecord(absl::FunctionRef<bool(kv::RangeId, const RangeRecord&)> matches) const;
 
   ReplicaHandle NewHandle(kv::RangeId range) { return {range, ++last_serial_}; }
   // REQUIRES: the range has no replica here.
   range::Replica* Add(ReplicaHandle handle, std::unique_ptr<range::ReplicaHost> host,
                       std::unique_ptr<range::Replica> replica);
-  // Refuses the replica's pending requests, and frees it and its record. Only what is known of a
-  // split that is to bring the range stays. The engine and the log are not touched.
+  // Refuses the replica's pending requests, and frees it and its record. A pending split that will
+  // create the range is kept. The engine and the log are not touched.
   void Remove(kv::RangeId range);
 
   // The ranges here that hold some of `keys`. `self` is this node.
   std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys, kv::NodeId self) const;
-  // Whether another range here holds, or is about to hold, some keys of `descriptor`.
+  // Whether a snapshot of `descriptor` conflicts with keys that another range here holds or is
+  // about to hold, or that are being deleted. Frozen ranges that it has absorbed do not conflict.
   bool Overlaps(const range::RangeDescriptor& descriptor) const;
+  // The frozen ranges here that `descriptor` has absorbed.
+  std::vector<kv::RangeId> AbsorbedBy(const range::RangeDescriptor& descriptor) const;
+  // Returns the parts of `spans` that no range here holds or is about to hold, in order, and keeps
+  // snapshots out of them until the next call.
+  std::vector<kv::Span> ReserveUnclaimed(std::vector<kv::Span> spans);
+  bool AnyAwaitsSplit() const;
   // Whether another thread is writing the state of a range that has no record yet.
   bool IsWritingSplit() const;
 
@@ -111,6 +132,8 @@ class ReplicaSet {
   range::VersionMemory row_cache_memory_;  // outlives the replicas
   std::map<kv::RangeId, RangeRecord> records_;
   std::vector<range::Replica*> all_;
+  std::vector<range::Replica*> awake_;
+  std::vector<kv::Span> reserved_;
   uint64_t last_serial_ = 0;
 };
 

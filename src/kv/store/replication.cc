@@ -1,5 +1,6 @@
 #include "kv/store/replication.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -48,9 +49,48 @@ bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t no
   return follower != nullptr && follower->IsLive(now_ns);
 }
 
+std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns) {
+  // Entries that are in flight while clients write.
+  static constexpr uint64_t kInFlightMax = 1024;
+  std::vector<kv::NodeId> nodes;
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    const range::FollowerView* const follower = view.Follower(other.id);
+    if (follower == nullptr) continue;
+    const bool is_behind = follower->match == 0 || follower->match + kInFlightMax < view.commit;
+    if (is_behind || !follower->IsLive(now_ns)) nodes.push_back(other.node);
+  }
+  return nodes;
+}
+
+MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
+                      std::map<raft::ReplicaId, int64_t>* stuck_learners) {
+  const range::ReplicaDescriptor* const learner = view.descriptor->FindLearner();
+  const range::FollowerView* const follower = learner ? view.Follower(learner->id) : nullptr;
+  if (follower == nullptr) return {};
+  const auto peer = cluster.peers.find(learner->node);
+  if (peer == cluster.peers.end() || !peer->second.CanTakeWrites() ||
+      !follower->IsLive(cluster.now_ns)) {
+    const int64_t since_ns = stuck_learners->try_emplace(learner->id, cluster.now_ns).first->second;
+    if (cluster.now_ns - since_ns < kEmptiesStoreNs) return {};
+    return {.change = cluster::WithoutReplica(*view.descriptor, learner->id)};
+  }
+  stuck_learners->clear();
+  // A voter that has yet to catch up would make every write wait for it.
+  if (follower->match == 0 || follower->match + kPromoteLagMax < view.commit) return {};
+  const auto could_lead = [&](const range::ReplicaDescriptor& other) {
+    const auto status = cluster.peers.find(other.node);
+    return other.is_voter() && HasLiveFollowerOn(view, other.node, cluster.now_ns) &&
+           status != cluster.peers.end() && status->second.MayLead();
+  };
+  if (learner->replaces == view.id && std::ranges::any_of(view.descriptor->replicas, could_lead)) {
+    return {.transfers_lease = true};
+  }
+  return {.change = cluster::WithLearnerPromoted(*view.descriptor, *learner)};
+}
+
 std::optional<cluster::ReplicaChange> PlanReplicaChange(
     const range::RangeView& view, const ClusterView& cluster,
-    std::map<raft::ReplicaId, int64_t>* damaged_learners) {
+    std::map<raft::ReplicaId, int64_t>* stuck_learners) {
   std::set<kv::NodeId> live = {cluster.self};
   std::set<kv::NodeId> damaged;
   std::set<kv::NodeId> damaged_and_silent;
@@ -67,7 +107,7 @@ std::optional<cluster::ReplicaChange> PlanReplicaChange(
     damaged = std::move(damaged_and_silent);
   }
   std::set<kv::NodeId> lost = LostNodes(view, cluster);
-  if (const kv::NodeId node = StuckLearner(view, cluster, damaged_learners); node.valid()) {
+  if (const kv::NodeId node = StuckLearner(view, cluster, stuck_learners); node.valid()) {
     lost.insert(node);
   }
   auto change = cluster::NextReplicaChange(*view.descriptor, live, lost, damaged);

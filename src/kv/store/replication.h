@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "kv/cluster/placement.h"
 #include "kv/range/range_view.h"
@@ -24,9 +25,24 @@ struct ClusterView {
 // Whether the range's replica on `node` has answered its leader lately.
 bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t now_ns);
 
-// `damaged_learners` keeps, between calls, since when each learner's node has lost data.
+// The nodes of the replicas that do not answer the leader, or are far behind it.
+std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns);
+
+// How a leader goes on with a learner that the planner has added: it promotes the learner once that
+// has caught up, and drops it if its node cannot take it for some time. `stuck_learners` keeps,
+// between calls, since when that is so.
+struct MoveStep {
+  std::optional<cluster::ReplicaChange> change = std::nullopt;
+  // The leader is the replica that leaves, so another voter should finish the move.
+  bool transfers_lease = false;
+};
+MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
+                      std::map<raft::ReplicaId, int64_t>* stuck_learners);
+
+// Before cluster format 6. `stuck_learners` keeps, between calls, since when each learner's node
+// has lost data.
 std::optional<cluster::ReplicaChange> PlanReplicaChange(
     const range::RangeView& view, const ClusterView& cluster,
-    std::map<raft::ReplicaId, int64_t>* damaged_learners);
+    std::map<raft::ReplicaId, int64_t>* stuck_learners);
 
 }  // namespace steno::store

@@ -1,5 +1,6 @@
 #include "kv/store/snapshot_exchange.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -11,6 +12,8 @@ namespace {
 
 // A replica that has not applied a split by then may never do so.
 constexpr int64_t kWaitForSplitNs = 10'000'000'000;
+constexpr size_t kStreamsMax = 2;
+constexpr int kSilentSecondsMax = 5;
 
 }  // namespace
 
@@ -22,7 +25,8 @@ SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marke
 
 void SnapshotExchange::Send(range::Replica* replica, const raft::Message& request, kv::NodeId to) {
   // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
-  if (!to.valid() || replica->defers_writes() || WillSplitItself(*replica, request.to)) {
+  if (!to.valid() || replica->defers_writes() || senders_.StreamsTo(to) >= kStreamsMax ||
+      WillSplitItself(*replica, request.to)) {
     return replica->Step(SnapshotSenders::StatusOf(request, /*reject=*/true));
   }
   senders_.Start(*replica, request, to, parts_.NowNs());
@@ -49,6 +53,9 @@ void SnapshotExchange::Expire() {
   for (auto& [range, status] : senders_.Expire(parts_.NowNs())) {
     if (range::Replica* replica = parts_.replicas.Find(range)) replica->Step(std::move(status));
   }
+  receivers_.DropSilent(kSilentSecondsMax, [this](kv::RangeId range) {
+    return parts_.replicas.PhaseOf(range) == RangePhase::kInstallingSnapshot;
+  });
 }
 
 bool SnapshotExchange::MayAccept(const range::Replica& replica, const SnapshotChunk& chunk,
@@ -58,15 +65,36 @@ bool SnapshotExchange::MayAccept(const range::Replica& replica, const SnapshotCh
   if (replicas.PhaseOf(chunk.range) == RangePhase::kStarting) return false;
   const range::RangeView view = replica.View();
   if (chunk.sequence == 0 && view.applying) return false;
+  const bool needs_slot = chunk.sequence == 0 && !chunk.last;
+  if (needs_slot && receivers_.OpenStreamsBeside(chunk.range) >= kStreamsMax) return false;
+  // A quiescent follower is up to date, unless the message that wakes it was lost.
+  if (!std::ranges::binary_search(replicas.awake(), chunk.range, {}, &range::Replica::range)) {
+    return false;
+  }
   // The other replica has yet to apply the split that gave those keys away, and would overwrite
   // them on its way there.
   if (descriptor.has_value() && replicas.Overlaps(*descriptor)) return false;
   // The snapshot would skip committed entries, which may include a split that a range waits for.
-  return view.applied >= view.commit ||
-         !replicas.AnyRecord([](kv::RangeId, const RangeRecord& r) { return r.awaits_split; });
+  return view.applied >= view.commit || !replicas.AnyAwaitsSplit();
 }
 
 void SnapshotExchange::OnChunk(kv::NodeId from, SnapshotChunk chunk) {
+  const int64_t rate = parts_.options.snapshot_rate ? parts_.options.snapshot_rate() : 0;
+  const int64_t now_ns = parts_.NowNs();
+  const int64_t delay_ns = next_chunk_ns_ - now_ns;
+  if (rate > 0) {
+    next_chunk_ns_ =
+        std::max(next_chunk_ns_, now_ns) + std::ssize(chunk.data) * 1'000'000'000 / rate;
+  }
+  if (delay_ns <= 0) return Receive(from, std::move(chunk));
+  // Each stream has one chunk in flight, so few wait here.
+  parts_.options.executor->PostAfter(delay_ns, [this, from, chunk = std::move(chunk)]() mutable {
+    parts_.strand.Dispatch(
+        [this, from, chunk = std::move(chunk)]() mutable { Receive(from, std::move(chunk)); });
+  });
+}
+
+void SnapshotExchange::Receive(kv::NodeId from, SnapshotChunk chunk) {
   const kv::RangeId range = chunk.range;
   range::Replica* const replica = parts_.replicas.Find(range);
   if (replica == nullptr || parts_.health.disk_space().exhausted()) return;

@@ -1,5 +1,8 @@
 // SnapshotExchange: decides which snapshots a store sends and accepts, and connects their streams
-// (snapshots.h) with the replicas. On the store's strand.
+// (snapshots.h) with the replicas.
+//
+// The receiver bounds the work: it takes two streams at a time, and delays chunks to keep the rate
+// of steno.snapshot_rate. A sender that is turned away tries again. On the store's strand.
 #pragma once
 
 #include "kv/store/replica_marker.h"
@@ -16,7 +19,7 @@ class SnapshotExchange {
   // invalid if the receiver's node is not known.
   void Send(range::Replica* replica, const raft::Message& request, kv::NodeId to);
   void OnAck(kv::NodeId from, const SnapshotAck& ack);
-  // Gives up streams whose receiver is silent.
+  // Gives up streams whose other end is silent. Call it about once a second.
   void Expire();
 
   void OnChunk(kv::NodeId from, SnapshotChunk chunk);
@@ -27,6 +30,7 @@ class SnapshotExchange {
   void Forget(kv::RangeId range);
 
  private:
+  void Receive(kv::NodeId from, SnapshotChunk chunk);
   bool WillSplitItself(const range::Replica& leader, raft::ReplicaId follower);
   bool MayAccept(const range::Replica& replica, const SnapshotChunk& chunk,
                  const std::optional<range::RangeDescriptor>& descriptor) const;
@@ -35,6 +39,7 @@ class SnapshotExchange {
   ReplicaMarker* const marker_;
   SnapshotSenders senders_;
   SnapshotReceivers receivers_;
+  int64_t next_chunk_ns_ = 0;
 };
 
 }  // namespace steno::store

@@ -1,5 +1,6 @@
 #include "kv/store/snapshots.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/bytes.h"
@@ -149,7 +150,26 @@ bool SnapshotReceivers::Add(Stream* stream, const SnapshotChunk& chunk) {
     return false;
   }
   ++stream->next_sequence;
+  stream->silent_calls = 0;
   return true;
+}
+
+size_t SnapshotSenders::StreamsTo(kv::NodeId node) const {
+  return static_cast<size_t>(
+      std::ranges::count(streams_, node, [](const auto& entry) { return entry.first.second; }));
+}
+
+size_t SnapshotReceivers::OpenStreamsBeside(kv::RangeId range) const {
+  return static_cast<size_t>(std::ranges::count_if(streams_, [range](const auto& entry) {
+    return entry.first != range && !entry.second.complete;
+  }));
+}
+
+void SnapshotReceivers::DropSilent(int calls, absl::FunctionRef<bool(kv::RangeId)> keep) {
+  for (auto& [range, stream] : streams_) ++stream.silent_calls;
+  std::erase_if(streams_, [&](const auto& entry) {
+    return entry.second.silent_calls > calls && !keep(entry.first);
+  });
 }
 
 absl::Status SnapshotReceivers::Install(kv::RangeId range) {

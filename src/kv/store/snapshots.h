@@ -45,6 +45,7 @@ class SnapshotSenders {
   static raft::Message StatusOf(const raft::Message& request, bool reject);
   // Statuses of streams that were given up.
   std::vector<std::pair<kv::RangeId, raft::Message>> Expire(int64_t now_ns);
+  size_t StreamsTo(kv::NodeId node) const;
   void Drop(kv::RangeId range) {
     std::erase_if(streams_, [range](const auto& entry) { return entry.first.first == range; });
   }
@@ -81,6 +82,10 @@ class SnapshotReceivers {
   // Swaps the staged data of the range in, atomically and durably.
   absl::Status Install(kv::RangeId range);
   void Drop(kv::RangeId range) { streams_.erase(range); }
+  // The streams of other ranges that are still receiving.
+  size_t OpenStreamsBeside(kv::RangeId range) const;
+  // Drops streams that have had no chunk during so many calls, unless `keep` accepts their range.
+  void DropSilent(int calls, absl::FunctionRef<bool(kv::RangeId)> keep);
 
  private:
   struct Stream {
@@ -89,6 +94,7 @@ class SnapshotReceivers {
     uint64_t next_sequence = 0;
     // Its last chunk is here: what follows is Install(), or another stream.
     bool complete = false;
+    int silent_calls = 0;
     std::unique_ptr<storage::SnapshotIngester> ingester;
   };
   bool Add(Stream* stream, const SnapshotChunk& chunk);

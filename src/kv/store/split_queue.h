@@ -63,6 +63,10 @@ class SplitQueue {
   // Another node leads it: what was asked here says nothing of what is asked now.
   void Forget(kv::RangeId range);
 
+  // The range whose split is next; it must get a Tick() for that.
+  std::optional<kv::RangeId> next_due() const {
+    return due_.empty() ? std::nullopt : std::optional(due_.front().range);
+  }
   // The part of a core that the range's requests took lately, in thousandths.
   uint32_t LoadOf(kv::RangeId range) const;
 

@@ -1,6 +1,7 @@
 #include "kv/store/store.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "kv/api/local_reads.h"
@@ -22,23 +23,28 @@ bool IsUse(const kv::BatchRequest& batch) {
 
 Store::Store(StoreOptions options)
     : options_(std::move(options)),
-      started_ns_(options_.clock->clock().MonotonicNs()),
       strand_(options_.executor),
       pipeline_(options_.log, options_.log_writer, &strand_, options_.on_fatal),
       replicas_(options_.tuning.newest_versions_bytes),
       health_(&options_, &strand_, &replicas_),
       marker_(options_.on_replica),
       snapshots_(parts_, &marker_, options_.rng.Fork()),
-      scheduler_(parts_, &snapshots_,
-                 {.before_log_write = [this] { lifecycle_.StartLogs(); },
-                  .on_elected = [this] { balancer_.PauseTransfers(); },
-                  .on_snapshot_installed = [this](kv::RangeId range) { gc_queue_.Forget(range); }}),
+      quiescer_(parts_, options_.rng.Fork(),
+                [this](kv::RangeId range) { return gc_queue_.IsCollecting(range); }),
+      scheduler_(
+          parts_, &snapshots_, &quiescer_,
+          {.before_log_write = [this] { lifecycle_.StartLogs(); },
+           .on_elected = [this] { balancer_.PauseTransfers(); },
+           .on_snapshot_ingested =
+               [this](const range::Replica& replica) { lifecycle_.OnSnapshotIngested(replica); },
+           .on_snapshot_installed = [this](kv::RangeId range) { gc_queue_.Forget(range); }}),
       lifecycle_(parts_, &scheduler_, &marker_, &options_.rng,
                  {.new_host =
                       [this](ReplicaHandle replica) {
                         return std::make_unique<StoreHost>(&services_, replica);
                       },
-                  .before_remove = [this](kv::RangeId range) { Forget(range); }}),
+                  .before_remove = [this](kv::RangeId range) { Forget(range); },
+                  .reclaim = [this](const kv::Span& span) { Reclaim(span); }}),
       space_reclaimer_(options_.engine, options_.collector, &strand_),
       gc_queue_(options_.tuning.gc,
                 {.engine = options_.engine,
@@ -48,17 +54,27 @@ Store::Store(StoreOptions options)
                  .horizon = [this] { return CollectableUpTo(); },
                  .replica = [this](kv::RangeId range) { return replicas_.Find(range); },
                  .reclaim = [this](const kv::Span& span) { Reclaim(span); }}),
+      agent_(
+          parts_, &lifecycle_, &quiescer_, &balancer_, [this] { log_keeper_.FlushEngine(); },
+          options_.rng.Next() | 1),
       services_{.parts = parts_,
                 .scheduler = scheduler_,
                 .gc_queue = gc_queue_,
                 .reclaim = [this](const kv::Span& span) { Reclaim(span); },
-                .on_split = [this](range::Split split) { OnSplit(std::move(split)); }} {}
+                .on_split = [this](range::Split split) { OnSplit(std::move(split)); },
+                .on_admin_command =
+                    [this](kv::RangeId range, const range::AdminCommand& command, uint64_t index) {
+                      if (command.kind == range::AdminCommand::Kind::kMerge)
+                        gc_queue_.Forget(range);
+                      agent_.OnAdminCommand(range, command, index);
+                    }} {}
 
 Store::~Store() = default;
 
 void Store::Start() {
   strand_.Dispatch([this] {
     if (!lifecycle_.Load()) return;
+    quiescer_.Start();
     health_.clock_bound().Maintain(&pipeline_);
     pipeline_.Flush();
     Tick(parts_.NowNs());
@@ -68,7 +84,8 @@ void Store::Start() {
 void Store::Drain() {
   strand_.Dispatch([this] {
     health_.Drain();
-    for (range::Replica* replica : replicas_.all()) replica->GiveLeadershipAway();
+    // The Quiescer wakes the other leaders at a bounded rate, and their ticks do the same.
+    for (range::Replica* replica : replicas_.awake()) replica->GiveLeadershipAway();
   });
 }
 
@@ -80,7 +97,7 @@ void Store::WhenDrained(Work done) {
     });
     if (!leads) return done();
     // A transfer may have been refused, or have failed.
-    for (range::Replica* replica : replicas_.all()) replica->GiveLeadershipAway();
+    for (range::Replica* replica : replicas_.awake()) replica->GiveLeadershipAway();
     options_.executor->PostAfter(options_.tick_ns, [this, done = std::move(done)]() mutable {
       WhenDrained(std::move(done));
     });
@@ -90,23 +107,39 @@ void Store::WhenDrained(Work done) {
 void Store::Execute(kv::BatchRequest request, range::Replica::Done done,
                     std::optional<kv::NodeId> from) {
   strand_.Dispatch([this, from, request = std::move(request), done = std::move(done)]() mutable {
-    range::Replica* const replica = replicas_.Find(request.range);
-    if (replica == nullptr) return done({.result = kv::Refusal(kv::NotLeaseholder{})});
+    RangeRecord* const record = replicas_.FindRecord(request.range);
+    range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
+    if (replica == nullptr) return done({.result = RefusalWithoutReplica(request)});
+    quiescer_.BeforeRequest(record);
     if (!IsUse(request) || !balancer_.IsSampled()) {
-      return replica->Execute(std::move(request), std::move(done));
+      replica->Execute(std::move(request), std::move(done));
+    } else {
+      balancer_.Note(request, from.value_or(options_.node));
+      const int64_t began_ns = parts_.NowNs();
+      replica->Execute(std::move(request), std::move(done));
+      balancer_.Spent(replica->range(), parts_.NowNs() - began_ns);
     }
-    balancer_.Note(request, from.value_or(options_.node));
-    const int64_t began_ns = parts_.NowNs();
-    replica->Execute(std::move(request), std::move(done));
-    balancer_.Spent(replica->range(), parts_.NowNs() - began_ns);
+    quiescer_.AfterRequest(record);
   });
+}
+
+// Only a range that is gone for good makes the gateway look for another one. Otherwise the replicas
+// here may simply be behind.
+kv::Refusal Store::RefusalWithoutReplica(const kv::BatchRequest& request) {
+  const RangeRecord* const record = replicas_.FindRecord(request.range);
+  const bool is_merged = (record != nullptr && record->remains == kMergedAway) ||
+                         ReadTombstone(*options_.engine, request.range) == kMergedAway;
+  if (!is_merged) return kv::NotLeaseholder{};
+  return kv::WrongRange{replicas_.RangesWith(range::KeyBounds(request), options_.node)};
 }
 
 bool Store::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
   bool answered = false;
   strand_.TryRun([&] {
-    range::Replica* const replica = replicas_.Find(read.range);
+    RangeRecord* const record = replicas_.FindRecord(read.range);
+    range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
     if (replica == nullptr) return;
+    quiescer_.Sync(record);
     if (!balancer_.IsSampled()) {
       answered = replica->TryRead(read, value);
       return;
@@ -137,12 +170,49 @@ void Store::OnSnapshotAck(kv::NodeId from, SnapshotAck ack) {
   strand_.Dispatch([this, from, ack] { snapshots_.OnAck(from, ack); });
 }
 
+void Store::OnStoreHeartbeat(kv::NodeId from, std::string heartbeat) {
+  strand_.Dispatch(
+      [this, from, heartbeat = std::move(heartbeat)] { quiescer_.OnHeartbeat(from, heartbeat); });
+}
+
+void Store::OnPlannerRequest(cluster::PlannerRequest request,
+                             absl::AnyInvocable<void(cluster::StoreReport)> done) {
+  strand_.Dispatch([this, request = std::move(request), done = std::move(done)]() mutable {
+    done(agent_.Exchange(request));
+  });
+}
+
+void Store::ForceCommit(kv::RangeId range, std::function<void(absl::Status)> done) {
+  strand_.Dispatch([this, range, done = std::move(done)] {
+    range::Replica* const replica = replicas_.Find(range);
+    if (replica == nullptr) return done(absl::NotFoundError("the node has no such replica"));
+    scheduler_.ForceCommit(replica);
+    done(absl::OkStatus());
+  });
+}
+
+void Store::Adopt(range::RangeDescriptor descriptor, std::function<void(absl::Status)> done) {
+  if (descriptor.replicas.size() != 1 || descriptor.replicas[0].node != options_.node) {
+    return done(absl::InvalidArgumentError("the descriptor is for another node"));
+  }
+  strand_.Dispatch([this, descriptor = std::move(descriptor), done = std::move(done)] {
+    done(lifecycle_.Adopt(descriptor));
+  });
+}
+
 void Store::RemoveReplica(kv::RangeId range) {
-  strand_.Dispatch([this, range] { lifecycle_.Remove(range); });
+  strand_.Dispatch([this, range] {
+    lifecycle_.Remove(range);
+    // The reaper must not take its keys for garbage.
+    const auto descriptor = range::ReadDescriptor(*options_.engine, range);
+    if (descriptor.has_value()) replicas_.RecordOf(range).installing = descriptor->span;
+  });
 }
 
 void Store::Forget(kv::RangeId range) {
   snapshots_.Forget(range);
+  quiescer_.Forget(range);
+  agent_.Forget(range);
   balancer_.Forget(range);
   // A starting range keeps the garbage estimate that it has from the split.
   if (replicas_.PhaseOf(range) != RangePhase::kStarting) gc_queue_.Forget(range);
@@ -161,18 +231,21 @@ void Store::Reclaim(const kv::Span& span) {
 }
 
 void Store::Tick(int64_t due_ns) {
-  published_.CountTurn(parts_.NowNs(), parts_.NowNs() - due_ns);
-  scheduler_.TickAll();
+  survey_.published().CountTurn(parts_.NowNs(), parts_.NowNs() - due_ns);
+  // Before the replicas' ticks, which leave them with messages to send.
+  quiescer_.Tick();
+  scheduler_.TickAwake();
   const bool maintenance_is_due =
-      ++ticks_ % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;
+      turns() % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;
   if (maintenance_is_due) Maintain();
   health_.damage_watch().Poll(parts_.NowNs());
-  for (range::Replica* replica : replicas_.all()) {
+  const ClusterView cluster = survey_.ViewOfCluster();
+  for (range::Replica* replica : replicas_.awake()) {
     balancer_.LeaveFullDisk(replica);
-    Replicate(replica, maintenance_is_due);
+    agent_.Replicate(replica, maintenance_is_due, cluster);
     gc_queue_.Tick(replica);
   }
-  PublishState();
+  survey_.Tick(cluster);
   health_.PollDiskSpace();
   health_.clock_bound().Maintain(&pipeline_);
   pipeline_.Flush();
@@ -185,39 +258,41 @@ void Store::Tick(int64_t due_ns) {
 void Store::Maintain() {
   snapshots_.Expire();
   log_keeper_.Maintain();
-  for (range::Replica* replica : replicas_.all()) {
-    if (replica->ServesNow()) {
-      PublishDescriptor(*replica);
-      balancer_.Tick(*replica);
-    } else {
-      balancer_.Forget(replica->range());
-    }
+  std::map<kv::RangeId, bool> measures;
+  for (const range::Replica* replica : replicas_.awake()) measures[replica->range()] = false;
+  for (const kv::RangeId range : balancer_.RangesInUse()) measures[range] = false;
+  for (const kv::RangeId range : quiescer_.NextToVisit()) measures[range] = true;
+  for (const auto& [range, measure] : measures) Visit(range, measure);
+  lifecycle_.DeleteRemains();
+  balancer_.SpreadLeaders(
+      [this](kv::RangeId range) { quiescer_.Sync(&replicas_.RecordOf(range)); });
+}
+
+// Runs the background jobs of one range. A job that proposes something wakes the range by that.
+void Store::Visit(kv::RangeId range, bool measures) {
+  lifecycle_.Review(range);
+  range::Replica* const replica = replicas_.Find(range);
+  if (replica == nullptr) return balancer_.Forget(range);
+  RangeRecord& record = replicas_.RecordOf(range);
+  quiescer_.Sync(&record);
+  if (record.quiescence.state != Quiescence::State::kAwake) {
+    gc_queue_.Tick(replica);
+    replica->CollectRecords();
+    const bool leads = record.quiescence.state == Quiescence::State::kLeader;
+    if (leads && (gc_queue_.IsCollecting(range) || !replica->ServesNow())) quiescer_.Wake(&record);
   }
-  balancer_.SpreadLeaders();
+  if (!replica->ServesNow()) return balancer_.Forget(range);
+  PublishDescriptor(*replica);
+  balancer_.Tick(*replica);
+  if (measures) agent_.Observe(replica, /*measures=*/true);
 }
 
-ClusterView Store::ViewOfCluster() const {
-  return {.self = options_.node,
-          .peers = options_.messenger->Peers(),
-          .now_ns = parts_.NowNs(),
-          .started_ns = started_ns_,
-          .replace_after_ns = options_.replace_after_ns};
-}
-
-void Store::Replicate(range::Replica* replica, bool maintenance_is_due) {
-  if (!replica->ServesNow()) return;
-  // A full set changes only if a node is lost, which need not be noticed at once.
-  if (!maintenance_is_due && cluster::IsFullyReplicated(replica->descriptor())) return;
-  auto change = PlanReplicaChange(replica->View(), ViewOfCluster(),
-                                  &replicas_.RecordOf(replica->range()).damaged_learners);
-  if (change.has_value()) replica->ProposeReplicaChange(std::move(change->steps), change->after);
-}
-
-// Nobody needs to look up a range that holds all keys. A new leader publishes again, because its
-// predecessor may not have got that far.
+// Nobody needs to look up a range that has always held all keys. A new leader publishes again,
+// because its predecessor may not have got that far.
 void Store::PublishDescriptor(const range::Replica& replica) {
   const range::RangeDescriptor& descriptor = replica.descriptor();
-  if (!options_.write_down || range::HoldsAllKeys(descriptor.span)) return;
+  if (!options_.write_down || (range::HoldsAllKeys(descriptor.span) && !descriptor.has_merged))
+    return;
   PublishedDescriptor& last = replicas_.RecordOf(replica.range()).published;
   const PublishedDescriptor next{.term = replica.View().term, .generation = descriptor.generation};
   if (last.in_flight || (last.term == next.term && last.generation == next.generation)) return;
@@ -232,23 +307,6 @@ void Store::PublishDescriptor(const range::Replica& replica) {
   });
 }
 
-void Store::PublishState() {
-  NodeState state;
-  std::vector<range::RangeView> views;
-  views.reserve(replicas_.all().size());
-  for (const range::Replica* replica : replicas_.all()) {
-    const range::RangeView& view = views.emplace_back(replica->View());
-    if (view.leads) state.leads.load += balancer_.LoadOf(view.range);
-  }
-  options_.messenger->SetReplicaNodes(NodesOfLedRanges(views));
-  state.disk_full = health_.disk_space().full();
-  state.draining = health_.draining();
-  state.damaged = health_.damage_watch().damaged();
-  state.clock_bad = !health_.CheckServing().ok();
-  const RangeCounts counts = Summarize(views, ViewOfCluster(), &state);
-  published_.Publish(state, counts);
-}
-
 std::optional<GcHorizonInput> Store::HorizonInput() const {
   const std::optional<int64_t> ttl_us =
       options_.gc_ttl_us ? options_.gc_ttl_us() : std::optional<int64_t>();
@@ -258,7 +316,7 @@ std::optional<GcHorizonInput> Store::HorizonInput() const {
                         .max_offset_us = options_.clock->max_offset_us(),
                         .reads_from = options_.reads_from(),
                         .now_ns = options_.clock->clock().MonotonicNs(),
-                        .started_ns = started_ns_};
+                        .started_ns = survey_.started_ns()};
 }
 
 kv::Timestamp Store::CollectableUpTo() const {
@@ -274,7 +332,7 @@ kv::Timestamp Store::ReadsFrom() const {
 void Store::LockClaims(int64_t max, std::function<void(std::vector<kv::LockClaim>)> done) {
   strand_.Dispatch([this, max = static_cast<size_t>(max), done = std::move(done)] {
     std::vector<kv::LockClaim> all;
-    for (const range::Replica* replica : replicas_.all()) {
+    for (const range::Replica* replica : replicas_.awake()) {
       if (all.size() >= max) break;
       for (kv::LockClaim& claim : replica->LockClaims(max - all.size())) {
         all.push_back(std::move(claim));
@@ -286,11 +344,14 @@ void Store::LockClaims(int64_t max, std::function<void(std::vector<kv::LockClaim
 
 void Store::Status(std::function<void(std::vector<RangeStatus>)> done) {
   strand_.Dispatch([this, done = std::move(done)] {
-    const ClusterView cluster = ViewOfCluster();
+    const ClusterView cluster = survey_.ViewOfCluster();
     std::vector<RangeStatus> all;
     all.reserve(replicas_.all().size());
     for (range::Replica* replica : replicas_.all()) {
+      RangeRecord& record = replicas_.RecordOf(replica->range());
+      quiescer_.Sync(&record);
       RangeStatus& status = all.emplace_back(StatusOf(replica->View(), cluster));
+      status.quiescent = record.quiescence.state != Quiescence::State::kAwake;
       status.serves = status.leader && !replica->splits() && replica->ServesNow();
       status.defers_writes = replica->defers_writes();
       status.log_bytes = options_.log->BytesUpTo(status.range.value(), status.last_index);

@@ -3,7 +3,9 @@
 //   ReplicaSet         owns the replicas; ReplicaLifecycle creates and removes them
 //   RaftScheduler      ticks, the Ready loop, group commit; SnapshotExchange streams snapshots
 //   StoreHealth        whether the clock and the disk allow serving and writing
-//   LogKeeper, GcQueue, LoadBalancer, replication.h     background policies, run by the tick
+//   Quiescer           stops the ticks of idle ranges
+//   PlacementAgent     carries out the planner's orders
+//   LogKeeper, GcQueue, LoadBalancer, Survey     background jobs, run by the tick
 //
 // Everything that touches a replica runs on one strand, so replicas need no locks. If the strand is
 // idle, a request runs on the caller's thread.
@@ -15,6 +17,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "kv/store/bootstrap.h"
@@ -25,6 +28,7 @@
 #include "kv/store/replica_lifecycle.h"
 #include "kv/store/space_reclaimer.h"
 #include "kv/store/store_host.h"
+#include "kv/store/survey.h"
 
 namespace steno::store {
 
@@ -52,6 +56,14 @@ class Store {
   void OnRaft(kv::NodeId from, std::vector<RaftMessage> messages);
   void OnSnapshotChunk(kv::NodeId from, SnapshotChunk chunk);
   void OnSnapshotAck(kv::NodeId from, SnapshotAck ack);
+  void OnStoreHeartbeat(kv::NodeId from, std::string heartbeat);
+  // Calls `done` on the strand.
+  void OnPlannerRequest(cluster::PlannerRequest request,
+                        absl::AnyInvocable<void(cluster::StoreReport)> done);
+
+  // The steps of a recovery from a lost quorum (kv/cluster/recovery.h). Call `done` on the strand.
+  void ForceCommit(kv::RangeId range, std::function<void(absl::Status)> done);
+  void Adopt(range::RangeDescriptor descriptor, std::function<void(absl::Status)> done);
 
   // Frees the range's replica, with work in flight or not. Its data and its log stay on disk, so
   // the next start loads it again.
@@ -59,10 +71,10 @@ class Store {
 
   // What peers are told and what metrics are, as of the last tick, and how often the loop has
   // turned. Thread-safe, and wait for neither the strand nor the disk.
-  NodeState state() const { return published_.state(); }
-  RangeCounts range_counts() const { return published_.counts(); }
-  uint64_t turns() const { return published_.turns(); }
-  int64_t longest_delay_ns() const { return published_.longest_delay_ns(); }
+  NodeState state() const { return survey_.published().state(); }
+  RangeCounts range_counts() const { return survey_.published().counts(); }
+  uint64_t turns() const { return survey_.published().turns(); }
+  int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.
   kv::Timestamp ReadsFrom() const;
@@ -75,20 +87,17 @@ class Store {
  private:
   void Tick(int64_t due_ns);
   void Maintain();
-  void Replicate(range::Replica* replica, bool maintenance_is_due);
+  void Visit(kv::RangeId range, bool measures);
+  kv::Refusal RefusalWithoutReplica(const kv::BatchRequest& request);
   void PublishDescriptor(const range::Replica& replica);
-  void PublishState();
   void OnSplit(range::Split split);
   void Forget(kv::RangeId range);
   void Reclaim(const kv::Span& span);
-  ClusterView ViewOfCluster() const;
   std::optional<GcHorizonInput> HorizonInput() const;
   kv::Timestamp CollectableUpTo() const;
 
   StoreOptions options_;
-  const int64_t started_ns_;
   Strand strand_;
-  PublishedState published_;
   // All below: on the strand.
   LogPipeline pipeline_;
   ReplicaSet replicas_;
@@ -96,14 +105,16 @@ class Store {
   const StoreParts parts_{options_, strand_, pipeline_, replicas_, health_};
   ReplicaMarker marker_;
   SnapshotExchange snapshots_;
+  Quiescer quiescer_;
   RaftScheduler scheduler_;
   ReplicaLifecycle lifecycle_;
   LogKeeper log_keeper_{parts_};
   LoadBalancer balancer_{parts_};
   SpaceReclaimer space_reclaimer_;
   GcQueue gc_queue_;
+  PlacementAgent agent_;
+  Survey survey_{parts_, &quiescer_, &agent_, &balancer_, &gc_queue_};
   const StoreHost::Services services_;
-  uint64_t ticks_ = 0;
 };
 
 }  // namespace steno::store

@@ -470,8 +470,10 @@ inline std::string StoreGroup::LeftBehind() {
 
 inline std::string StoreGroup::Difference(int a, int b) const {
   for (const storage::Cf cf : {storage::Cf::kData, storage::Cf::kLocal}) {
-    const auto left = engine(a).NewIterator(cf, {});
-    const auto right = engine(b).NewIterator(cf, {});
+    // Tombstones come last, and belong to one store.
+    const std::string end = cf == storage::Cf::kLocal ? TombstoneSpan().start : "";
+    const auto left = engine(a).NewIterator(cf, {.upper = end});
+    const auto right = engine(b).NewIterator(cf, {.upper = end});
     left->Seek("");
     right->Seek("");
     for (; left->Valid() && right->Valid(); left->Next(), right->Next()) {

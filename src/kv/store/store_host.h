@@ -19,6 +19,7 @@ class StoreHost final : public range::ReplicaHost {
     GcQueue& gc_queue;
     std::function<void(const kv::Span&)> reclaim;
     std::function<void(range::Split)> on_split;
+    std::function<void(kv::RangeId, const range::AdminCommand&, uint64_t index)> on_admin_command;
   };
 
   // `services` outlive the host, and the work that it has started.
@@ -43,6 +44,9 @@ class StoreHost final : public range::ReplicaHost {
   }
   bool Has(kv::Feature feature) override { return options().features->Has(feature); }
   void OnSplit(range::Split split) override;
+  void OnAdminCommand(const range::AdminCommand& command, uint64_t index) override {
+    services_.on_admin_command(replica_.range, command, index);
+  }
   void OnLeftBehind(std::vector<kv::IntentInWay> intents) override;
   void OnIntentMet(const kv::IntentMet& met) override;
   bool Leaves() override { return health().draining(); }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/rng.h"
@@ -62,7 +63,7 @@ struct StoreOptions {
   std::function<std::optional<int64_t>()> gc_ttl_us;
   // No transaction of this node reads below it, now or later.
   std::function<kv::Timestamp()> reads_from;
-  // Writes down what a range is, for those who look for it, and tells whether it did. Called on the
+  // Updates the range metadata for lookups, and reports whether it did. Called on the
   // strand, and must not block; `done` may come on any thread. May be empty.
   std::function<void(kv::RangeInfo range, absl::AnyInvocable<void(bool)> done)> write_down;
   // Runs work once those are done with what waits now who may propose something, or after a
@@ -73,7 +74,13 @@ struct StoreOptions {
   std::function<int64_t()> range_max_bytes;
   std::function<void(kv::Key, absl::AnyInvocable<void(bool)> done)> split;
   const kv::ClusterFeatures* features = kv::AllFeatures();
-  // How long a node is silent before its replica is given to another; 0: never.
+  // Bytes per second that the store receives in snapshots. May be empty: no limit.
+  std::function<int64_t()> snapshot_rate;
+  // The size of the disk that free_bytes describes. May be empty.
+  std::function<int64_t()> disk_bytes;
+  std::string locality;
+  // Before cluster format 6: how long a node is unreachable before its replicas are replaced; 0:
+  // never.
   int64_t replace_after_ns = 0;
   // Transactions over several ranges have left these intents, and their gateways seem to have
   // ended: somebody has to settle them. Must not block. May be empty: who meets one does.

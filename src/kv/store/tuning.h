@@ -41,6 +41,8 @@ struct Tuning {
   // A replica whose engine is so much behind its log takes no more in: the leader sends it again.
   // More than the largest command, which is one transaction.
   uint64_t apply_backlog_bytes_max = uint64_t{128} << 20;
+  // How long a leader is idle before it quiesces (quiescer.h).
+  int64_t quiesce_after_ns = 1'000'000'000;
   GcOptions gc;
 };
 

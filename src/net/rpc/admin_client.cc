@@ -104,13 +104,25 @@ absl::StatusOr<GossipReport> AdminClient::Gossip(const GossipReport& known) {
   return GossipFromProto(response);
 }
 
-absl::Status AdminClient::Decommission(kv::NodeId node) {
+absl::Status AdminClient::Decommission(kv::NodeId node, bool cancel) {
   grpc::ClientContext context;
   rep_->SetDeadline(&context);
   v1::DecommissionRequest request;
   request.set_node_id(node.value());
+  request.set_cancel(cancel);
   v1::DecommissionResponse response;
   return Explain(rep_->stub->Decommission(&context, request, &response));
+}
+
+absl::Status AdminClient::Recover(const RecoverStep& step) {
+  grpc::ClientContext context;
+  rep_->SetDeadline(&context);
+  v1::RecoverRequest request;
+  request.set_commit_range(step.commit_range.value());
+  request.set_adopt(step.adopt);
+  for (const kv::NodeId node : step.lost_nodes) request.add_lost_nodes(node.value());
+  v1::RecoverResponse response;
+  return Explain(rep_->stub->Recover(&context, request, &response));
 }
 
 absl::StatusOr<ExportAnswer> AdminClient::Export(const ExportQuery& query) {

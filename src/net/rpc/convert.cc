@@ -27,6 +27,9 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
   to->set_not_serving(from.not_serving);
   to->set_sessions(from.sessions);
   to->set_expected_nodes(from.expected_nodes);
+  to->set_locality(from.locality);
+  to->set_has_planner(from.has_planner);
+  for (kv::NodeId node : from.decommissioning) to->add_decommissioning(node.value());
   for (const PeerReport& peer : from.peers) {
     v1::PeerStatus* out = to->add_peers();
     ToProto(peer.address, out->mutable_address());
@@ -48,6 +51,8 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
     out->set_voters(range.voters);
     out->set_voters_current(range.voters_current);
     out->set_voters_wanted(range.voters_wanted);
+    out->set_encoded_descriptor(range.encoded_descriptor);
+    out->set_last_index(range.last_index);
     for (kv::NodeId node : range.nodes) out->add_node_ids(node.value());
   }
 }
@@ -60,6 +65,9 @@ StatusReport FromProto(const v1::StatusResponse& from) {
   to.not_serving = from.not_serving();
   to.sessions = from.sessions();
   to.expected_nodes = from.expected_nodes();
+  to.locality = from.locality();
+  to.has_planner = from.has_planner();
+  for (uint32_t node : from.decommissioning()) to.decommissioning.emplace_back(node);
   for (const v1::PeerStatus& peer : from.peers()) {
     to.peers.push_back({.address = FromProto(peer.address()),
                         .alive = peer.alive(),
@@ -78,7 +86,10 @@ StatusReport FromProto(const v1::StatusResponse& from) {
                          .leader_node = kv::NodeId(range.leader_node_id()),
                          .voters = range.voters(),
                          .voters_current = range.voters_current(),
-                         .voters_wanted = range.voters_wanted()});
+                         .voters_wanted = range.voters_wanted(),
+                         .nodes = {},
+                         .encoded_descriptor = range.encoded_descriptor(),
+                         .last_index = range.last_index()});
     for (uint32_t node : range.node_ids()) to.ranges.back().nodes.emplace_back(node);
   }
   return to;

@@ -115,7 +115,9 @@ struct RangeReport {
   // The leader's to tell, else 0: voters that are up to date, and that there should be.
   uint32_t voters_current = 0;
   uint32_t voters_wanted = 0;
-  std::vector<kv::NodeId> nodes;  // with a replica
+  std::vector<kv::NodeId> nodes;        // with a replica
+  std::string encoded_descriptor = {};  // empty from release 0.2
+  uint64_t last_index = 0;
 };
 struct StatusReport {
   std::string cluster_id;
@@ -126,6 +128,15 @@ struct StatusReport {
   std::vector<RangeReport> ranges;
   int64_t sessions = 0;
   uint32_t expected_nodes = 0;  // known or to be joined, this one included
+  std::string locality;
+  bool has_planner = false;
+  std::vector<kv::NodeId> decommissioning;
+};
+// One step of `steno debug recover`; see rpc.proto.
+struct RecoverStep {
+  kv::RangeId commit_range = {};
+  std::string adopt = {};
+  std::vector<kv::NodeId> lost_nodes = {};
 };
 struct GossipReport {
   std::string cluster_id;
@@ -154,7 +165,8 @@ struct AdminHandlers {
   std::function<void(Done<Identity>)> join;
   std::function<void(GossipReport, Done<GossipReport>)> gossip;
   std::function<void(Done<StatusReport>)> status;
-  std::function<void(kv::NodeId, std::function<void(absl::Status)>)> decommission;
+  std::function<void(kv::NodeId, bool cancel, std::function<void(absl::Status)>)> decommission;
+  std::function<void(RecoverStep, std::function<void(absl::Status)>)> recover;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
   // `last`: the versions are those of the catalog and the settings.
   std::function<void(std::string versions, bool last, std::function<void(absl::Status)>)> restore;
@@ -220,7 +232,8 @@ class AdminClient {
   absl::StatusOr<Identity> Join();
   absl::StatusOr<GossipReport> Gossip(const GossipReport& known);
   absl::StatusOr<StatusReport> Status();
-  absl::Status Decommission(kv::NodeId node);
+  absl::Status Decommission(kv::NodeId node, bool cancel = false);
+  absl::Status Recover(const RecoverStep& step);
   absl::StatusOr<ExportAnswer> Export(const ExportQuery& query);
   absl::Status Restore(std::string versions, bool last);
 

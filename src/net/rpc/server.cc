@@ -223,9 +223,20 @@ class AdminService : public v1::Admin::CallbackService {
                                          v1::DecommissionResponse*) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-    handlers_.decommission(kv::NodeId(request->node_id()), [reactor](const absl::Status& status) {
-      reactor->Finish(ToGrpc(status));
-    });
+    handlers_.decommission(
+        kv::NodeId(request->node_id()), request->cancel(),
+        [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });
+    return reactor;
+  }
+  grpc::ServerUnaryReactor* Recover(grpc::CallbackServerContext* context,
+                                    const v1::RecoverRequest* request,
+                                    v1::RecoverResponse*) override {
+    if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
+    grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
+    RecoverStep step{kv::RangeId(request->commit_range()), request->adopt()};
+    for (const uint32_t node : request->lost_nodes()) step.lost_nodes.emplace_back(node);
+    handlers_.recover(std::move(step),
+                      [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });
     return reactor;
   }
   grpc::ServerUnaryReactor* Export(grpc::CallbackServerContext* context,

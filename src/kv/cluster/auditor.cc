@@ -1,0 +1,89 @@
+#include "kv/cluster/auditor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+
+namespace steno::cluster {
+namespace {
+
+// An audit is given up after this, plus a microsecond for every 4 bytes of the range.
+constexpr int64_t kAuditPatienceUs = 10'000'000;
+
+}  // namespace
+
+void Auditor::OnReport(kv::NodeId node, const StoreReport& report) {
+  if (current_.has_value() && report.audit == last_id_) current_->checksums[node] = report.checksum;
+}
+
+std::optional<PlannedOrder> Auditor::Begin(const RangeFacts& range, int64_t wall_us,
+                                           bool confirms) {
+  const range::RangeDescriptor& descriptor = range.descriptor();
+  const bool changes = descriptor.frozen || CountVoters(descriptor) != descriptor.replicas.size();
+  if (changes || descriptor.replicas.size() < 2 || !range.report.lagging.empty()) {
+    return std::nullopt;
+  }
+  current_ = {
+      .range = descriptor.id,
+      .generation = descriptor.generation,
+      .deadline_us = wall_us + kAuditPatienceUs + static_cast<int64_t>(range.report.bytes / 4),
+      .confirms = confirms};
+  return PlannedOrder{.leader = range.leader,
+                      .order = {.kind = Order::Kind::kAudit,
+                                .range = descriptor.id,
+                                .generation = descriptor.generation,
+                                .audit = ++last_id_},
+                      .reason = "audit"};
+}
+
+void Auditor::Blame(const Audit& audit, RangeFacts* range) {
+  std::map<uint64_t, size_t> votes;
+  for (const auto& [node, checksum] : audit.checksums) ++votes[checksum];
+  const auto most = std::ranges::max_element(votes, {}, [](const auto& v) { return v.second; });
+  if (2 * most->second <= audit.checksums.size()) {
+    LOG_ERROR("audit: the replicas differ and none has a majority; run steno check range={}",
+              audit.range.value());
+    return;
+  }
+  for (const auto& [node, checksum] : audit.checksums) {
+    const range::ReplicaDescriptor* const replica = range->descriptor().FindNode(node);
+    if (checksum == most->first || replica == nullptr) continue;
+    LOG_ERROR("audit: a replica differs from the others and is replaced range={} node={}",
+              audit.range.value(), node.value());
+    range->corrupt = replica->id;
+    return;
+  }
+}
+
+std::optional<PlannedOrder> Auditor::Advance(RangeTable* table, int64_t wall_us,
+                                             int64_t interval_us, AuditStats* stats) {
+  if (current_.has_value()) {
+    RangeFacts* const range = table->Find(current_->range);
+    const bool stands = range != nullptr && range->descriptor().generation == current_->generation;
+    const bool complete =
+        stands && current_->checksums.size() == range->descriptor().replicas.size();
+    if (stands && !complete && wall_us < current_->deadline_us) return std::nullopt;
+    const Audit audit = *std::exchange(current_, std::nullopt);
+    if (!complete) return std::nullopt;
+    ++stats->audits;
+    const uint64_t first = audit.checksums.begin()->second;
+    if (std::ranges::any_of(audit.checksums,
+                            [first](const auto& c) { return c.second != first; })) {
+      if (!audit.confirms) return Begin(*range, wall_us, /*confirms=*/true);
+      ++stats->differences;
+      Blame(audit, range);
+    }
+  }
+  if (interval_us == 0 || table->size() == 0) return std::nullopt;
+  const auto ranges = static_cast<int64_t>(table->size());
+  const int64_t due = wall_us / std::max<int64_t>(1, interval_us / ranges);
+  // If audits take longer than their slots, they follow each other and skip no range. A slot that
+  // is far off comes from a change of the interval or of the number of ranges.
+  if (!slot_.has_value() || *slot_ > due) slot_ = due;
+  if (due - *slot_ > ranges) *slot_ += (due - *slot_ - 1) / ranges * ranges;
+  if (*slot_ == due) return std::nullopt;
+  return Begin(*table->All()[static_cast<size_t>(++*slot_ % ranges)], wall_us, /*confirms=*/false);
+}
+
+}  // namespace steno::cluster

@@ -1,0 +1,167 @@
+#include "kv/cluster/layout.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_split.h"
+
+namespace steno::cluster {
+namespace {
+
+// Smaller amounts count as nothing, so that small, idle ranges can always move.
+constexpr int64_t kLoadUnit = 10;
+constexpr int64_t kBytesUnit = 1 << 20;
+
+// A difference in a wider tier outweighs all differences in narrower ones.
+int64_t DistanceBetween(const std::string& a, const std::string& b) {
+  if (a == b) return 0;
+  const std::vector<std::string> left = absl::StrSplit(a, ',');
+  const std::vector<std::string> right = absl::StrSplit(b, ',');
+  const auto shared = std::ranges::mismatch(left, right).in1 - left.begin();
+  return int64_t{1} << (6 * std::max<int64_t>(0, 6 - shared));
+}
+
+}  // namespace
+
+bool Layout::Range::Has(const Node* node) const {
+  return std::ranges::find(voters, node) != voters.end();
+}
+
+bool Layout::Range::Lags(const Node* node) const {
+  const std::vector<kv::NodeId>& lagging = facts->report.lagging;
+  return std::ranges::find(lagging, node->facts.id) != lagging.end();
+}
+
+raft::ReplicaId Layout::Range::ReplicaOn(const Node* node) const {
+  return descriptor().FindNode(node->facts.id)->id;
+}
+
+bool Layout::Range::IsStable() const {
+  return !busy && facts->report.lagging.empty() && !facts->corrupt.valid() &&
+         voters.size() <= facts->factor && std::ranges::all_of(voters, &Node::IsHealthy);
+}
+
+Layout::Layout(const PlannerInput& input) {
+  AddNodes(input);
+  ranges_.reserve(input.ranges.size());
+  for (const RangeFacts* facts : input.ranges) AddRange(*facts);
+}
+
+void Layout::AddNodes(const PlannerInput& input) {
+  const auto add = [this](const NodeFacts& facts) {
+    if (node_index_.try_emplace(facts.id, nodes_.size()).second) nodes_.push_back({.facts = facts});
+  };
+  for (const NodeFacts& facts : input.nodes) add(facts);
+  for (const RangeFacts* range : input.ranges) {
+    for (const range::ReplicaDescriptor& replica : range->descriptor().replicas) {
+      if (!node_index_.contains(replica.node)) add({.id = replica.node, .reachable = false});
+    }
+  }
+  std::vector<std::string> zones;
+  for (Node& node : nodes_) {
+    node.zone = static_cast<size_t>(std::ranges::find(zones, node.facts.locality) - zones.begin());
+    if (node.zone == zones.size()) zones.push_back(node.facts.locality);
+  }
+  for (const std::string& from : zones) {
+    std::vector<int64_t>& row = zone_distance_.emplace_back();
+    for (const std::string& to : zones) row.push_back(DistanceBetween(from, to));
+  }
+}
+
+void Layout::AddRange(const RangeFacts& facts) {
+  Range& range = ranges_.emplace_back();
+  range.facts = &facts;
+  range.weights = {facts.report.load / kLoadUnit,
+                   static_cast<int64_t>(facts.report.bytes) / kBytesUnit, 1};
+  const range::ReplicaDescriptor* const learner = range.descriptor().FindLearner();
+  Node* const arriving = Find(learner != nullptr ? learner->node : facts.adding);
+  const raft::ReplicaId departing = learner != nullptr ? learner->replaces : facts.adding_for;
+  bool changes = arriving != nullptr || range.descriptor().frozen.has_value();
+  for (const range::ReplicaDescriptor& replica : range.descriptor().replicas) {
+    changes = changes || replica.outgoing;
+    if (!replica.is_voter()) continue;
+    Node* const node = range.voters.emplace_back(Find(replica.node));
+    node->ranges.push_back(&range);
+    if (replica.id != departing) Count(range, node, 1);
+  }
+  if (arriving != nullptr) {
+    ++arriving->learners;
+    Count(range, arriving, 1);
+  }
+  const Node* const leader = Find(facts.leader);
+  const bool is_led = leader != nullptr && leader->facts.reachable;
+  if (changes && is_led) ++plan_.in_flight;
+  range.busy = changes || !is_led;
+}
+
+Layout::Node* Layout::Find(kv::NodeId id) {
+  const auto it = id.valid() ? node_index_.find(id) : node_index_.end();
+  return it == node_index_.end() ? nullptr : &nodes_[it->second];
+}
+
+void Layout::Count(const Range& range, Node* node, int64_t sign) {
+  for (size_t m = 0; m < kMeasures; ++m) node->total[m] += sign * range.weights[m];
+}
+
+int64_t Layout::Spread(const Range& range, const Node* node, const Node* without) const {
+  int64_t sum = 0;
+  for (const Node* other : range.voters) {
+    if (other != without) sum += zone_distance_[node->zone][other->zone];
+  }
+  return sum;
+}
+
+// Picks nodes greedily, each as far as possible from the earlier ones.
+int64_t Layout::BestSpread(size_t voters) const {
+  std::vector<const Node*> chosen;
+  int64_t total = 0;
+  while (chosen.size() < voters) {
+    std::pair<int64_t, const Node*> best(-1, nullptr);
+    for (const Node& node : nodes_) {
+      if (!node.IsEligible() || std::ranges::find(chosen, &node) != chosen.end()) continue;
+      int64_t sum = 0;
+      for (const Node* other : chosen) sum += zone_distance_[node.zone][other->zone];
+      if (sum > best.first) best = {sum, &node};
+    }
+    if (best.second == nullptr) break;
+    chosen.push_back(best.second);
+    total += best.first;
+  }
+  return total;
+}
+
+bool Layout::IsBestSpread(const Range& range) {
+  if (zone_distance_.size() == 1) return true;
+  const auto [best, added] = best_spread_.try_emplace(range.voters.size());
+  if (added) best->second = BestSpread(range.voters.size());
+  int64_t twice = 0;
+  for (const Node* node : range.voters) twice += Spread(range, node, node);
+  return twice >= 2 * best->second;
+}
+
+void Layout::Move(Range* range, Node* from, Node* to, const char* reason) {
+  Order order{.kind = Order::Kind::kAdd, .node = to->facts.id};
+  if (from != nullptr) {
+    order.replica = range->ReplicaOn(from);
+    Count(*range, from, -1);
+  }
+  ++to->learners;
+  Count(*range, to, 1);
+  Give(range, std::move(order), reason);
+}
+
+void Layout::Remove(Range* range, raft::ReplicaId replica, const char* reason) {
+  Count(*range, Find(range->descriptor().Find(replica)->node), -1);
+  Give(range, {.kind = Order::Kind::kRemove, .replica = replica}, reason);
+}
+
+void Layout::Give(Range* range, Order order, const char* reason) {
+  order.range = range->descriptor().id;
+  order.generation = range->descriptor().generation;
+  order.replication_factor = range->facts->factor == kReplicationFactor ? 0 : range->facts->factor;
+  range->busy = true;
+  plan_.orders.push_back({range->facts->leader, std::move(order), reason});
+}
+
+}  // namespace steno::cluster

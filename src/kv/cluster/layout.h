@@ -1,0 +1,103 @@
+// Layout: the planner's working copy of the cluster, as it will be once all moves in flight and all
+// orders so far have ended. Internal to the planner.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/inlined_vector.h"
+#include "kv/cluster/planner.h"
+
+namespace steno::cluster {
+
+// What is balanced, in order of priority.
+enum Measure : uint8_t { kLoad, kBytes, kCount, kMeasures };
+using Weights = std::array<int64_t, kMeasures>;
+
+class Layout {
+ public:
+  // Replicas leave a disk that is fuller than this, and go only to disks well below it.
+  static constexpr uint32_t kDiskPercentMax = 85;
+  static constexpr uint32_t kDiskPercentToFill = 80;
+  // Learners on one node. Repairs may use all slots, other moves half of them.
+  static constexpr int kRepairSlots = 8;
+  static constexpr int kMoveSlots = 4;
+
+  struct Range;
+  struct Node {
+    NodeFacts facts;
+    size_t zone = 0;
+    Weights total = {};
+    int learners = 0;
+    std::vector<Range*> ranges = {};
+
+    bool IsHealthy() const { return facts.reachable && !facts.leaving && !facts.damaged; }
+    bool IsEligible() const { return IsHealthy() && facts.accepts; }
+    // Whether to move a replica here that could as well stay where it is.
+    bool HasRoom() const {
+      return IsEligible() && facts.disk_percent < kDiskPercentToFill && learners < kMoveSlots;
+    }
+  };
+  struct Range {
+    const RangeFacts* facts = nullptr;
+    absl::InlinedVector<Node*, 3> voters = {};
+    Weights weights = {};
+    // It is changing, has an order, or has no reachable leader.
+    bool busy = false;
+
+    const range::RangeDescriptor& descriptor() const { return facts->descriptor(); }
+    bool Has(const Node* node) const;
+    bool Lags(const Node* node) const;
+    raft::ReplicaId ReplicaOn(const Node* node) const;
+    // Whether it is idle, and has its number of voters, all healthy and up to date.
+    bool IsStable() const;
+  };
+
+  explicit Layout(const PlannerInput& input);
+
+  std::vector<Node>& nodes() { return nodes_; }
+  std::vector<Range>& ranges() { return ranges_; }
+  // Null if no descriptor or report names it.
+  Node* Find(kv::NodeId id);
+
+  // How far `node` is from the range's voters other than `without`. More is safer.
+  int64_t Spread(const Range& range, const Node* node, const Node* without) const;
+  // How much safer the range gets if `to` replaces `from`; negative if it gets less safe.
+  int64_t SpreadGain(const Range& range, const Node* from, const Node* to) const {
+    return Spread(range, to, from) - Spread(range, from, from);
+  }
+  // Whether no set of as many eligible nodes is spread wider.
+  bool IsBestSpread(const Range& range);
+
+  // Each of these adds an order, and makes the range busy. `from` may be null.
+  void Move(Range* range, Node* from, Node* to, const char* reason);
+  void Remove(Range* range, raft::ReplicaId replica, const char* reason);
+  void Give(Range* range, Order order, const char* reason);
+
+  Plan TakePlan() { return std::move(plan_); }
+
+ private:
+  void AddNodes(const PlannerInput& input);
+  void AddRange(const RangeFacts& facts);
+  static void Count(const Range& range, Node* node, int64_t sign);
+  int64_t BestSpread(size_t voters) const;
+
+  std::vector<Node> nodes_;
+  absl::flat_hash_map<kv::NodeId, size_t> node_index_;
+  std::vector<std::vector<int64_t>> zone_distance_;
+  std::map<size_t, int64_t> best_spread_;  // by number of voters
+  std::vector<Range> ranges_;
+  Plan plan_;
+};
+
+// The planner's steps, in repair.cc, merges.cc and balance.cc.
+void PlanRepairs(Layout* layout);
+void PlanSpread(Layout* layout);
+void FinishMerges(Layout* layout, kv::Timestamp now);
+void StartMerges(Layout* layout, uint64_t merged_bytes_max);
+void PlanBalance(Layout* layout);
+
+}  // namespace steno::cluster

@@ -1,0 +1,91 @@
+#include "kv/cluster/recovery.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "kv/api/keys.h"
+
+namespace steno::cluster {
+namespace {
+
+// More changes than a survivor can have missed.
+constexpr uint64_t kUnseenChanges = 1000;
+// The cluster's counter of range ids never gets here.
+constexpr uint64_t kRecoveredRangeIdMin = uint64_t{1} << 40;
+
+// Checks both halves of a joint configuration. Which of its voters is new is not known here, so
+// the old half is taken to lack a surviving one.
+bool HasQuorum(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& survivors) {
+  int voters = 0;
+  int live = 0;
+  int outgoing_lost = 0;
+  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
+    voters += replica.is_voter() ? 1 : 0;
+    live += replica.is_voter() && survivors.contains(replica.node) ? 1 : 0;
+    outgoing_lost += replica.outgoing && !survivors.contains(replica.node) ? 1 : 0;
+  }
+  return 2 * (live - outgoing_lost) > voters;
+}
+
+// Returns the parts of `span` that are not in `taken`, and adds them to it.
+std::vector<kv::Span> TakeRest(const kv::Span& span, std::map<kv::Key, kv::Key>* taken) {
+  std::vector<kv::Span> rest;
+  kv::Key next = span.start;
+  auto it = taken->upper_bound(next);
+  if (it != taken->begin()) --it;
+  for (; it != taken->end() && it->first < span.end; ++it) {
+    if (next < it->first) rest.push_back({next, it->first});
+    next = std::max(next, it->second);
+  }
+  if (next < span.end) rest.push_back({next, span.end});
+  for (const kv::Span& part : rest) (*taken)[part.start] = part.end;
+  return rest;
+}
+
+}  // namespace
+
+std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
+                                         const std::set<kv::NodeId>& survivors) {
+  std::vector<const SurvivingReplica*> best_first;
+  uint64_t generation = 0;
+  uint64_t range_id = kRecoveredRangeIdMin;
+  for (const SurvivingReplica& replica : replicas) {
+    best_first.push_back(&replica);
+    generation = std::max(generation, replica.descriptor.generation + kUnseenChanges);
+    range_id = std::max(range_id, replica.descriptor.id.value());
+  }
+  std::ranges::stable_sort(best_first, std::greater<>(), [](const SurvivingReplica* replica) {
+    return std::tuple(replica->descriptor.generation, replica->commit, replica->last_index);
+  });
+  std::vector<RecoveredRange> plan;
+  const auto add = [&](range::RangeDescriptor descriptor, const kv::Span& span, kv::NodeId node,
+                       const SurvivingReplica* source) {
+    // A range keeps its first key for life.
+    if (descriptor.span.start != span.start) descriptor.id = kv::RangeId(++range_id);
+    const raft::ReplicaId id(descriptor.next_replica_id + kUnseenChanges);
+    descriptor.span = span;
+    descriptor.replicas = {{.node = node, .id = id}};
+    descriptor.next_replica_id = id.value() + 1;
+    descriptor.generation = generation;
+    descriptor.right_neighbor = {};
+    descriptor.frozen.reset();
+    plan.push_back({std::move(descriptor), source});
+  };
+  std::map<kv::Key, kv::Key> taken;
+  for (const SurvivingReplica* replica : best_first) {
+    const range::RangeDescriptor& descriptor = replica->descriptor;
+    // If it has a quorum, it catches up by itself with the splits that it has missed.
+    const bool recovers = HasQuorum(descriptor, survivors);
+    for (const kv::Span& span : TakeRest(descriptor.span, &taken)) {
+      if (!recovers) add(descriptor, span, replica->node, replica);
+    }
+  }
+  for (const kv::Span& gap : TakeRest({kv::keys::kGlobalMin, kv::keys::kGlobalMax}, &taken)) {
+    add({}, gap, *survivors.begin(), nullptr);
+  }
+  return plan;
+}
+
+}  // namespace steno::cluster

@@ -1,0 +1,35 @@
+// Recovery from the permanent loss of a majority: a pure plan, made from the surviving replicas.
+//
+// For each key it takes the replica with the highest generation, and then the longest log. If that
+// range has no quorum left, the replica's node becomes its only voter, under a replica id and a
+// generation that the lost nodes cannot have reached. Keys that no survivor holds get an empty
+// range. Writes that only the lost nodes had are gone.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <vector>
+
+#include "kv/range/descriptor.h"
+
+namespace steno::cluster {
+
+struct SurvivingReplica {
+  kv::NodeId node;
+  range::RangeDescriptor descriptor;
+  uint64_t commit = 0;
+  uint64_t last_index = 0;
+};
+
+struct RecoveredRange {
+  // Its one replica is on the node that is to adopt it.
+  range::RangeDescriptor descriptor;
+  // Where the data comes from; null if no survivor has any. Points into the plan's input.
+  const SurvivingReplica* source = nullptr;
+};
+
+// Returns the ranges to adopt, in the order in which to do so. `survivors` is not empty.
+std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
+                                         const std::set<kv::NodeId>& survivors);
+
+}  // namespace steno::cluster

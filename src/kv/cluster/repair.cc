@@ -1,0 +1,192 @@
+// The planner's steps that protect data: repair, decommissioning, localities and full disks.
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "kv/cluster/layout.h"
+
+namespace steno::cluster {
+namespace {
+
+// Why a voter should go, the most urgent reason last.
+enum class Defect : uint8_t { kNone, kLeaving, kDamaged, kCorrupt, kLost };
+
+// The leader may reach a node that the planner does not, and then nothing is lost.
+Defect DefectOf(const Layout::Range& range, const Layout::Node* node) {
+  const NodeFacts& facts = node->facts;
+  if (range.Lags(node) && (facts.lost || (facts.damaged && facts.reachable))) return Defect::kLost;
+  if (range.facts->corrupt.valid() && range.facts->corrupt == range.ReplicaOn(node)) {
+    return Defect::kCorrupt;
+  }
+  if (facts.damaged) return Defect::kDamaged;
+  return facts.leaving ? Defect::kLeaving : Defect::kNone;
+}
+
+const char* ReasonFor(Defect defect) {
+  switch (defect) {
+    case Defect::kNone:
+      return "too many replicas";
+    case Defect::kLeaving:
+      return "decommission";
+    case Defect::kDamaged:
+    case Defect::kCorrupt:
+      return "corrupt replica";
+    case Defect::kLost:
+      break;
+  }
+  return "lost replica";
+}
+
+// The voter that the range would miss least.
+Layout::Node* WorstVoter(const Layout& layout, const Layout::Range& range) {
+  return *std::ranges::max_element(range.voters, {}, [&](const Layout::Node* node) {
+    return std::tuple(DefectOf(range, node), range.Lags(node), -layout.Spread(range, node, node),
+                      node->facts.id != range.facts->leader, node->total[kCount]);
+  });
+}
+
+// The best node for a new replica, whether or not it has a free slot: a worse locality would only
+// cause another move. `from` is the voter that it replaces, or null.
+Layout::Node* BestTarget(Layout* layout, const Layout::Range& range, const Layout::Node* from) {
+  const auto rank = [&](const Layout::Node& node) {
+    return std::tuple(layout->Spread(range, &node, from),
+                      node.facts.disk_percent < Layout::kDiskPercentToFill,
+                      node.learners < Layout::kRepairSlots, -node.total[kCount]);
+  };
+  Layout::Node* best = nullptr;
+  for (Layout::Node& node : layout->nodes()) {
+    if (!node.IsEligible() || range.Has(&node)) continue;
+    if (best == nullptr || rank(node) > rank(*best)) best = &node;
+  }
+  return best;
+}
+
+// Whether the other voters all answer, and one of them has intact data. A damaged node still has
+// its log, which counts for a quorum.
+bool OthersSuffice(const Layout::Range& range, const Layout::Node* voter) {
+  bool intact = false;
+  for (const Layout::Node* other : range.voters) {
+    if (other == voter) continue;
+    if (range.Lags(other)) return false;
+    intact = intact || !other->facts.damaged;
+  }
+  return intact;
+}
+
+bool KeepsQuorumWithout(const Layout::Range& range, const Layout::Node* voter) {
+  const auto live = std::ranges::count_if(range.voters, [&](const Layout::Node* other) {
+    return other != voter && !range.Lags(other);
+  });
+  return 2 * live > std::ssize(range.voters) - 1;
+}
+
+void AddMissingReplica(Layout* layout, Layout::Range* range, Layout::Node* target) {
+  // A damaged node empties its store once all its replicas have successors.
+  for (Layout::Node& node : layout->nodes()) {
+    const bool can_start_over = node.facts.damaged && node.facts.reachable && !node.facts.leaving;
+    if (target == nullptr && can_start_over && !range->Has(&node)) {
+      return layout->Move(range, nullptr, &node, "missing replica");
+    }
+  }
+  if (target != nullptr && target->learners < Layout::kRepairSlots) {
+    layout->Move(range, nullptr, target, "missing replica");
+  }
+}
+
+void RepairRange(Layout* layout, Layout::Range* range) {
+  Layout::Node* const worst = WorstVoter(*layout, *range);
+  const Defect defect = DefectOf(*range, worst);
+  const auto remove = [&] { layout->Remove(range, range->ReplicaOn(worst), ReasonFor(defect)); };
+  if (range->voters.size() > range->facts->factor) {
+    if (KeepsQuorumWithout(*range, worst)) remove();
+    return;
+  }
+  // It goes first, because it might lead and then send its data to the new replica.
+  if (defect == Defect::kCorrupt) {
+    if (OthersSuffice(*range, worst)) remove();
+    return;
+  }
+  const bool is_short = range->voters.size() < range->facts->factor;
+  Layout::Node* const target =
+      BestTarget(layout, *range, defect == Defect::kNone ? nullptr : worst);
+  if (is_short) AddMissingReplica(layout, range, target);
+  if (range->busy || defect == Defect::kNone) return;
+  if (target == nullptr) {
+    if (worst->facts.damaged && OthersSuffice(*range, worst)) remove();
+  } else if (target->learners < Layout::kRepairSlots) {
+    layout->Move(range, worst, target, ReasonFor(defect));
+  }
+}
+
+// How many more failures the range survives. Nothing if it needs no repair.
+std::optional<int64_t> RepairMargin(const Layout::Range& range) {
+  int64_t sound = 0;
+  bool needs_repair = range.voters.size() != range.facts->factor;
+  for (const Layout::Node* node : range.voters) {
+    const Defect defect = DefectOf(range, node);
+    needs_repair = needs_repair || defect != Defect::kNone;
+    sound += defect <= Defect::kLeaving ? 1 : 0;
+  }
+  if (!needs_repair) return std::nullopt;
+  return sound - (std::ssize(range.voters) / 2 + 1);
+}
+
+void ImproveSpread(Layout* layout, Layout::Range* range) {
+  std::tuple<int64_t, int64_t> best;
+  std::pair<Layout::Node*, Layout::Node*> move;
+  for (Layout::Node& to : layout->nodes()) {
+    if (!to.HasRoom() || range->Has(&to)) continue;
+    for (Layout::Node* from : range->voters) {
+      const int64_t gain = layout->SpreadGain(*range, from, &to);
+      const std::tuple rank(gain, from->total[kCount] - to.total[kCount]);
+      if (gain <= 0 || (move.first != nullptr && rank <= best)) continue;
+      best = rank;
+      move = {from, &to};
+    }
+  }
+  if (move.first != nullptr) layout->Move(range, move.first, move.second, "locality");
+}
+
+void RelieveDisk(Layout* layout, Layout::Node* full) {
+  // The report of its disk lags behind, so only a few ranges leave at a time.
+  int moves = 0;
+  for (Layout::Range* range : full->ranges) {
+    if (!range->IsStable() || range->weights[kBytes] == 0) continue;
+    Layout::Node* const to = BestTarget(layout, *range, full);
+    if (to == nullptr || !to->HasRoom() || layout->SpreadGain(*range, full, to) < 0) continue;
+    layout->Move(range, full, to, "disk space");
+    if (++moves == Layout::kMoveSlots) return;
+  }
+}
+
+}  // namespace
+
+void PlanRepairs(Layout* layout) {
+  std::vector<std::pair<int64_t, Layout::Range*>> due;
+  for (Layout::Range& range : layout->ranges()) {
+    const range::ReplicaDescriptor* const learner = range.descriptor().FindLearner();
+    if (learner != nullptr && layout->Find(learner->node)->facts.leaving) {
+      layout->Remove(&range, learner->id, "decommission");
+    }
+    if (range.busy) continue;
+    if (const auto margin = RepairMargin(range)) due.emplace_back(*margin, &range);
+  }
+  std::ranges::sort(due);
+  for (const auto& [margin, range] : due) RepairRange(layout, range);
+}
+
+void PlanSpread(Layout* layout) {
+  const auto has_room = [layout] {
+    return std::ranges::any_of(layout->nodes(), &Layout::Node::HasRoom);
+  };
+  for (Layout::Range& range : layout->ranges()) {
+    if (!range.IsStable() || layout->IsBestSpread(range)) continue;
+    if (!has_room()) return;
+    ImproveSpread(layout, &range);
+  }
+  for (Layout::Node& node : layout->nodes()) {
+    if (node.facts.disk_percent > Layout::kDiskPercentMax && has_room()) RelieveDisk(layout, &node);
+  }
+}
+
+}  // namespace steno::cluster

@@ -1,0 +1,54 @@
+// PlacementAgent: the store's side of the planner (kv/cluster/reports.h). It carries out orders,
+// finishes moves, and reports the ranges that this store leads. On the store's strand.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "kv/cluster/reports.h"
+#include "kv/store/checksummer.h"
+#include "kv/store/load_balancer.h"
+#include "kv/store/quiescer.h"
+#include "kv/store/replica_lifecycle.h"
+#include "kv/store/replication.h"
+
+namespace steno::store {
+
+class PlacementAgent {
+ public:
+  // All outlive it. `flush` starts a flush of the engine.
+  PlacementAgent(const StoreParts& parts, ReplicaLifecycle* lifecycle, Quiescer* quiescer,
+                 const LoadBalancer* balancer, std::function<void()> flush, uint64_t life);
+
+  cluster::StoreReport Exchange(const cluster::PlannerRequest& request);
+  // Updates the range's report. If `measures`, also its size.
+  void Observe(range::Replica* replica, bool measures);
+  // Proposes the next membership change that needs no order, if there is one. Call it every tick.
+  void Replicate(range::Replica* replica, bool maintenance_is_due, const ClusterView& cluster);
+  void OnAdminCommand(kv::RangeId range, const range::AdminCommand& command, uint64_t index);
+  // Call it before the range's replica is removed.
+  void Forget(kv::RangeId range) { led_.erase(range); }
+
+ private:
+  struct Led {
+    cluster::RangeReport report;
+    uint64_t version = 0;
+  };
+
+  void Execute(const cluster::Order& order);
+  void AddReplicas(cluster::StoreReport* report);
+
+  const StoreParts& parts_;
+  ReplicaLifecycle* const lifecycle_;
+  Quiescer* const quiescer_;
+  const LoadBalancer* const balancer_;
+  const std::function<void()> flush_;
+  const uint64_t life_;
+  Checksummer checksummer_{parts_};
+  std::map<kv::RangeId, Led> led_;
+  uint64_t version_ = 0;
+  size_t next_held_ = 0;
+};
+
+}  // namespace steno::store

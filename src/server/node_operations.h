@@ -1,0 +1,20 @@
+// What `steno node decommission` and `steno debug recover` ask of a node.
+#pragma once
+
+#include <functional>
+
+#include "absl/status/status.h"
+#include "net/rpc/rpc.h"
+#include "server/node.h"
+
+namespace steno::server {
+
+// Starts or cancels the decommissioning of `target`. REQUIRES: the node's registry is enabled.
+Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
+                              std::function<void(absl::Status)> done);
+
+// `forget` takes a node out of the gossip, which is all there is before cluster format 6.
+Task<void> RunRecoverStep(Node* node, rpc::RecoverStep step, std::function<void(kv::NodeId)> forget,
+                          std::function<void(absl::Status)> done);
+
+}  // namespace steno::server

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/num_replicas.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
@@ -77,6 +78,7 @@ SqlStatus ChangeOptions(const AlterAction& action, TableDescriptor* table) {
   for (const ast::Option& option : action.options) {
     std::erase_if(table->options, [&](const auto& other) { return other.first == option.name; });
     if (action.type == AlterAction::Type::kSetOptions) {
+      RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
       table->options.emplace_back(option.name, option.text);
     }
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/limits.h"
+#include "sql/catalog/num_replicas.h"
 #include "sql/schema/foreign_key.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
@@ -198,10 +199,12 @@ Task<SqlStatus> AddKeys(const TableBuilder* builder, TableDescriptor* table,
   co_return SqlStatus();
 }
 
-void KeepOptions(const ast::CreateTableStatement& create, TableDescriptor* table) {
+SqlStatus KeepOptions(const ast::CreateTableStatement& create, TableDescriptor* table) {
   for (const ast::Option& option : create.storage) {
+    RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
     table->options.emplace_back(option.name, option.text);
   }
+  return {};
 }
 
 }  // namespace
@@ -301,7 +304,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
     SqlStatus copied = co_await CopyIndexes(&pattern, &table, &names, context);
     CO_RETURN_IF_ERROR(copied);
   }
-  KeepOptions(*create, &table);
+  CO_RETURN_IF_ERROR(KeepOptions(*create, &table));
   SqlStatus numbered = co_await GiveIds(&table, &sequences, context);
   CO_RETURN_IF_ERROR(numbered);
   CO_RETURN_IF_ERROR(CheckPartitionedKeys(table));

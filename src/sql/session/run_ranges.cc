@@ -1,12 +1,14 @@
-// SPLIT AT and SHOW RANGES: where ranges of tables begin and end, and who holds
-// them. A split moves no rows and is no part of a transaction: it happens at
-// once, and stays.
+// SPLIT AT, UNSPLIT and SHOW RANGES: where the ranges of tables begin and end, and which nodes hold
+// them. A split moves no rows and is not part of a transaction.
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/border_names.h"
 #include "sql/catalog/catalog.h"
@@ -19,7 +21,7 @@
 namespace steno::sql {
 namespace {
 
-// What one statement may ask for. Each costs a round of consensus, and a range for ever.
+// What one statement may ask for. Each costs a round of consensus.
 constexpr size_t kSplitPointsMax = 1000;
 
 // An index, and whether its table as a whole was named.
@@ -72,7 +74,7 @@ SqlResult<Place> FindPlace(const ast::QualifiedName& name, ast::ObjectType objec
 SqlStatus CheckPoints(const ast::SplitAtStatement& split, const Place& place) {
   const TableDescriptor& table = *place.table;
   const IndexDescriptor& index = *place.index;
-  if (index.primary && table.HasHiddenKey()) {
+  if (index.primary && table.HasHiddenKey() && !split.points.empty()) {
     return errors::FeatureNotSupported("table \"" + table.name +
                                        "\" has no primary key to be split by")
         .WithHint("Add one, or split an index of the table.");
@@ -93,6 +95,53 @@ SqlStatus CheckPoints(const ast::SplitAtStatement& split, const Place& place) {
 const ColumnDescriptor& ColumnAt(const Place& place, size_t part) {
   const int ordinal = place.table->OrdinalOf(place.index->columns[part].column_id);
   return place.table->columns[static_cast<size_t>(ordinal)];
+}
+
+bool HasPlacement(const kv::ClusterSettings* cluster) {
+  return cluster != nullptr && kv::HasFormat(*cluster, kv::ClusterFormat::kPlacement);
+}
+
+SqlStatus CheckFormatFor(const ast::SplitAtStatement& split, const kv::ClusterSettings* cluster) {
+  const auto needed =
+      split.unsplit ? kv::ClusterFormat::kPlacement : kv::ClusterFormat::kSeveralRanges;
+  if (cluster == nullptr || !cluster->known() || kv::HasFormat(*cluster, needed)) return {};
+  return errors::Make("55000", "the cluster still writes what its earlier release can read")
+      .WithHint(std::string("Once all nodes run this release, steno cluster finalize lets ") +
+                (split.unsplit ? "ranges be merged." : "tables be split."));
+}
+
+// If `records`, also marks the boundaries as kept.
+Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys, bool records,
+                           const std::function<SqlStatus()>* go_on) {
+  // The planner makes a recorded boundary that is missing, so a cancelled statement must not have
+  // recorded many.
+  constexpr size_t kRecordedTogether = 16;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    CO_RETURN_IF_ERROR((*go_on)());
+    if (records && i % kRecordedTogether == 0) {
+      const auto next = std::span(keys).subspan(i, std::min(kRecordedTogether, keys.size() - i));
+      std::vector<kv::Key> batch(next.begin(), next.end());
+      const auto written = co_await kv::WriteBoundaryRecords(db, std::move(batch), /*kept=*/true);
+      if (!written.has_value()) co_return FromKvError(written.error());
+    }
+    const auto done = co_await db->SplitAt(keys[i]);
+    if (!done.has_value()) co_return FromKvError(done.error());
+  }
+  co_return SqlStatus();
+}
+
+// Lets the planner merge at these keys; if there are none, at all boundaries inside `span`.
+Task<SqlStatus> Unsplit(kv::Db* db, kv::Span span, std::vector<kv::Key> keys) {
+  if (keys.empty()) {
+    const auto ranges = co_await db->Ranges(span);
+    if (!ranges.has_value()) co_return FromKvError(ranges.error());
+    for (const kv::RangeInfo& range : *ranges) {
+      if (range.span.start >= span.start) keys.push_back(range.span.start);
+    }
+  }
+  const auto written = co_await kv::WriteBoundaryRecords(db, std::move(keys), /*kept=*/false);
+  if (!written.has_value()) co_return FromKvError(written.error());
+  co_return SqlStatus();
 }
 
 Datum Number(uint64_t value) {
@@ -141,10 +190,10 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSplitAt(const StatementCall* run
   const auto& split = ast::As<ast::SplitAtStatement>(*run->statement->statement());
   const bool of_index = split.object == ast::ObjectType::kIndex;
   const std::string tag = of_index ? "ALTER INDEX" : "ALTER TABLE";
-  if (split.unsplit) co_return errors::FeatureNotSupported("UNSPLIT is not supported");
   if (txn_.read_only()) co_return errors::ReadOnlyTransaction(tag);
   // It would stay where the transaction is rolled back.
-  if (txn_.is_explicit() || !run->alone) co_return errors::ActiveTransaction(tag + " SPLIT AT");
+  if (txn_.is_explicit() || !run->alone)
+    co_return errors::ActiveTransaction(tag + (split.unsplit ? " UNSPLIT" : " SPLIT AT"));
   CO_ASSIGN_OR_RETURN(catalog_, co_await LoadCatalog());
   const std::shared_ptr<const LoadedCatalog> catalog = catalog_;
   SqlResult<Place> place = FindPlace(split.name, split.object, database_.name, *catalog);
@@ -165,21 +214,19 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSplitAt(const StatementCall* run
         (of_index ? "index " + place->index->name : "table " + place->table->name));
   }
   CO_RETURN_IF_ERROR(CheckPoints(split, *place));
-  const kv::ClusterSettings* const cluster = services_->cluster_settings;
-  if (cluster != nullptr && cluster->known() &&
-      !kv::HasFormat(*cluster, kv::ClusterFormat::kSeveralRanges)) {
-    co_return errors::Make("55000", "the cluster still writes what its earlier release can read")
-        .WithHint("Once all nodes run this release, steno cluster finalize lets tables be split.");
-  }
+  CO_RETURN_IF_ERROR(CheckFormatFor(split, services_->cluster_settings));
   format_.reg_names = catalog->functions.get();
   std::vector<kv::Key> keys;
   for (const ast::ExprList& point : split.points) {
     CO_ASSIGN_OR_RETURN(keys.emplace_back(), co_await SplitKey(&point, place->index, place->table));
   }
-  for (kv::Key& key : keys) {
-    CO_RETURN_IF_ERROR(CheckGoOn());
-    const auto done = co_await services_->db->SplitAt(std::move(key));
-    if (!done.has_value()) co_return FromKvError(done.error());
+  const kv::Span span = place->span();
+  const std::function<SqlStatus()> go_on = [this] { return CheckGoOn(); };
+  if (split.unsplit) {
+    CO_RETURN_IF_ERROR(co_await Unsplit(services_->db, span, std::move(keys)));
+  } else {
+    const bool records = HasPlacement(services_->cluster_settings);
+    CO_RETURN_IF_ERROR(co_await SplitAtAll(services_->db, std::move(keys), records, &go_on));
   }
   run->out->OnComplete(tag);
   co_return ExecuteOutcome::kComplete;

@@ -12,7 +12,7 @@ if(TARGET steno)
   endforeach()
   # They wait for more than they work: begun first, they run beside what takes the processors.
   set_tests_properties(cluster_certificates cluster_damage cluster_garbage_collection
-                       cluster_index_builds cluster_vanished_client
+                       cluster_index_builds cluster_scaling cluster_vanished_client
                        PROPERTIES RUN_SERIAL OFF COST 100)
   # These assert no duration, rate, memory use or stable leader, so another test may run beside them.
   set_tests_properties(cluster_addresses cluster_backup cluster_disk_hang cluster_init

@@ -291,7 +291,7 @@ class Cluster:
     def ranges(self):
         """What each node that answers says of the range: {node number: RangeState}."""
         host = self.alive()[0].rpc
-        result = subprocess.run([binary(), "node", "status", "--insecure", f"--host={host}"],
+        result = subprocess.run([binary(), "node", "status", "--ranges", "--insecure", f"--host={host}"],
                                 capture_output=True, text=True, timeout=60)
         found = {}
         for node, rest in re.findall(r"^node (\d+)  version (.*?)(?=^node |\Z)", result.stdout,
@@ -304,7 +304,8 @@ class Cluster:
     def replicas(self):
         """The numbers of the nodes that hold the range, as one that does says; empty if none does."""
         for node in self.alive():
-            result = subprocess.run([binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
+            result = subprocess.run([binary(), "node", "status", "--ranges", "--insecure",
+                                     f"--host={node.rpc}"],
                                     capture_output=True, text=True, timeout=60)
             match = re.search(r"^    r1 \[.*?\)(( n\d+:\d+(\(learner\))?)+) gen=", result.stdout,
                               re.MULTILINE)

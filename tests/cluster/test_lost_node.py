@@ -87,7 +87,7 @@ class LostNodeTest(unittest.TestCase):
         self.assertEqual(1, status.stdout.count(f"node {successor}  version"), status.stdout)
         refused = self.node_command("decommission", str(successor))
         self.assertEqual(1, refused.returncode, refused.stdout)
-        self.assertIn(f"node {successor} lives", refused.stderr)
+        self.assertIn(f"node {successor} has a replica of range 1", refused.stderr)
         for answer in (f"node {lost} is decommissioned", "nothing to do"):
             result = self.node_command("decommission", str(lost))
             self.assertEqual(0, result.returncode, result.stderr)

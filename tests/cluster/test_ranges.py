@@ -135,7 +135,8 @@ class RangesTest(unittest.TestCase):
         cluster.wait_serving(node)
         self.assertEqual((STORES / "expected.txt").read_text(), dump(node))
         self.assertEqual(2 * len(tables) + 1, len(ranges(node, "")))
-        status = subprocess.run([c.binary(), "node", "status", "--insecure", f"--host={node.rpc}"],
+        status = subprocess.run([c.binary(), "node", "status", "--ranges", "--insecure",
+                                 f"--host={node.rpc}"],
                                 capture_output=True, text=True, timeout=60, check=True).stdout
         self.assertEqual(2 * len(tables) + 1, len(re.findall(r"^  range \d+ ", status, re.MULTILINE)))
         self.assertEqual(2 * len(tables) + 1, node.metric("steno_ranges_led"))

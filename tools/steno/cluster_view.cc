@@ -1,8 +1,11 @@
 #include "steno/cluster_view.h"
 
 #include <algorithm>
+#include <span>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "kv/cluster/placement.h"
 
 namespace steno::tool {
 namespace {
@@ -21,6 +24,38 @@ NodeView AskNode(const rpc::NodeAddress& address, const rpc::Certificates& certi
     view.report = absl::NotFoundError("another node is there");
   }
   return view;
+}
+
+// A release before cluster format 6 reports only the nodes.
+range::RangeDescriptor DescriptorOf(const rpc::RangeReport& range) {
+  return range::RangeDescriptor::Decode(range.encoded_descriptor)
+      .value_or(range::RangeDescriptor());
+}
+
+// Range 1 has more replicas only while there are enough nodes.
+uint32_t ReplicasNeeded(const rpc::RangeReport& range) {
+  return range.range_id == 1 ? cluster::kReplicationFactor : cluster::FactorOf(DescriptorOf(range));
+}
+
+std::string ProblemOf(const rpc::RangeReport& range, size_t nodes) {
+  const range::RangeDescriptor descriptor = DescriptorOf(range);
+  if (range.leader && descriptor.frozen.has_value()) return "";  // for a moment, during a merge
+  if (!range.serves) return "no node serves it";
+  if (range.voters_current < range.voters_wanted) {
+    return absl::StrCat(range.voters_current, " of ", range.voters_wanted,
+                        " replicas are up to date");
+  }
+  if (descriptor.replication_factor == 0 || ReplicasNeeded(range) <= nodes) return "";
+  return absl::StrCat("num_replicas is ", descriptor.replication_factor,
+                      ", but the cluster has only ", nodes, " nodes; add nodes or lower it");
+}
+
+std::string NameRanges(const std::vector<uint64_t>& ids) {
+  constexpr size_t kNamedMax = 5;
+  if (ids.size() == 1) return absl::StrCat("range ", ids[0]);
+  const auto named = std::span(ids).first(std::min(ids.size(), kNamedMax));
+  return absl::StrCat(ids.size(), " ranges (", absl::StrJoin(named, ", "),
+                      ids.size() > kNamedMax ? ", ...)" : ")");
 }
 
 }  // namespace
@@ -43,9 +78,21 @@ std::map<uint64_t, rpc::RangeReport> ClusterView::Ranges() const {
     if (!node.report.ok()) continue;
     for (const rpc::RangeReport& range : node.report->ranges) {
       rpc::RangeReport& known = ranges[range.range_id];
-      if (known.nodes.empty() || range.serves) known = range;
+      if (known.nodes.empty() || range.serves || (range.leader && !known.serves)) known = range;
     }
   }
+  // A store keeps the replica of a range that was merged away for a moment.
+  std::map<kv::Key, range::RangeDescriptor> served;
+  for (const auto& [id, range] : ranges) {
+    if (range::RangeDescriptor descriptor = DescriptorOf(range); range.serves) {
+      served[descriptor.span.start] = std::move(descriptor);
+    }
+  }
+  std::erase_if(ranges, [&served](const auto& entry) {
+    const range::RangeDescriptor descriptor = DescriptorOf(entry.second);
+    const auto after = served.upper_bound(descriptor.span.start);
+    return after != served.begin() && std::prev(after)->second.Supersedes(descriptor);
+  });
   return ranges;
 }
 
@@ -54,38 +101,65 @@ std::vector<std::string> ClusterView::Problems() const {
   for (const NodeView& node : nodes) {
     const uint32_t number = node.node.value();
     if (node.successor.valid()) {
-      out.push_back(absl::StrCat("node ", number, " is lost: node ", node.successor.value(),
-                                 " answers at its address. Once it has no replica any more: steno "
-                                 "node decommission ",
-                                 number));
+      out.push_back(absl::StrCat(
+          "node ", number, " is lost: node ", node.successor.value(),
+          " answers at its address. Remove it with: steno node decommission ", number));
     } else if (!node.report.ok()) {
       out.push_back(absl::StrCat("node ", number, " does not answer"));
     } else if (!node.report->not_serving.empty()) {
       out.push_back(absl::StrCat("node ", number, " does not serve: ", node.report->not_serving));
     }
   }
-  for (const auto& [id, range] : Ranges()) {
-    if (!range.serves) {
-      out.push_back(absl::StrCat("range ", id, ": no node serves it"));
-    } else if (range.voters_current < range.voters_wanted) {
-      out.push_back(absl::StrCat("range ", id, ": ", range.voters_current, " of ",
-                                 range.voters_wanted, " replicas are up to date"));
-    }
-  }
+  std::map<std::string, std::vector<uint64_t>> ranges;
+  for (const auto& [id, range] : Ranges()) ranges[ProblemOf(range, nodes.size())].push_back(id);
+  ranges.erase("");
+  for (const auto& [problem, ids] : ranges)
+    out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));
   return out;
 }
 
-std::string ClusterView::WhyNotDecommission(kv::NodeId node) const {
+bool ClusterView::HasPlanner() const {
+  return std::ranges::any_of(
+      nodes, [](const NodeView& node) { return node.report.ok() && node.report->has_planner; });
+}
+
+std::set<kv::NodeId> ClusterView::Decommissioning() const {
+  std::set<kv::NodeId> leaving;
+  for (const NodeView& node : nodes) {
+    if (!node.report.ok()) continue;
+    leaving.insert(node.report->decommissioning.begin(), node.report->decommissioning.end());
+  }
+  return leaving;
+}
+
+size_t ClusterView::ReplicasOn(kv::NodeId node) const {
+  return static_cast<size_t>(std::ranges::count_if(Ranges(), [node](const auto& entry) {
+    return std::ranges::find(entry.second.nodes, node) != entry.second.nodes.end();
+  }));
+}
+
+std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const {
+  leaving.merge(Decommissioning());
+  const auto staying =
+      static_cast<uint32_t>(std::ranges::count_if(nodes, [&](const NodeView& node) {
+        return node.report.ok() && !leaving.contains(node.node);
+      }));
+  const bool has_planner = HasPlanner();
   for (const auto& [id, range] : Ranges()) {
-    if (!range.serves) {
-      return absl::StrCat("no node serves range ", id, ", so nobody can tell whether node ",
-                          node.value(), " has a replica of it");
+    if (!range.serves && !has_planner) {
+      return absl::StrCat("no node serves range ", id, ", so its replicas are not known");
     }
-    if (std::ranges::find(range.nodes, node) == range.nodes.end()) continue;
-    return absl::StrCat(
-        "node ", node.value(), " has a replica of range ", id,
-        ". Another node takes its place after --replace-after of silence; where there is none to "
-        "spare, start one with --join");
+    const auto node =
+        std::ranges::find_if(range.nodes, [&](kv::NodeId n) { return leaving.contains(n); });
+    if (node == range.nodes.end() || (has_planner && staying >= ReplicasNeeded(range))) continue;
+    const std::string holds = absl::StrCat("node ", node->value(), " has a replica of range ", id);
+    if (!has_planner) {
+      return holds +
+             ". Until steno cluster finalize, replicas move only off a node that has been "
+             "unreachable for --replace-after, and only if there is a spare node";
+    }
+    return absl::StrCat(holds, ", which needs ", ReplicasNeeded(range), " replicas, but only ",
+                        staying, " running nodes would remain. Add a node first");
   }
   return "";
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,11 +25,16 @@ struct ClusterView {
 
   // What the leaseholder of each range says; without one a range has a report of another node.
   std::map<uint64_t, rpc::RangeReport> Ranges() const;
-  // A line for each thing that an operator has to see to, in terms of what to do where that is
-  // known. Empty: all is well.
+  // A line for each thing that an operator has to see to, with what to do if that is known. Ranges
+  // that have the same problem share a line. Empty: all is well.
   std::vector<std::string> Problems() const;
-  // Why the cluster cannot forget `node`; empty if it can.
-  std::string WhyNotDecommission(kv::NodeId node) const;
+  // Whether the cluster can move replicas off a node by itself.
+  bool HasPlanner() const;
+  std::set<kv::NodeId> Decommissioning() const;
+  // How many ranges have a replica on the node.
+  size_t ReplicasOn(kv::NodeId node) const;
+  // Why `leaving` cannot be decommissioned together; empty if they can.
+  std::string WhyNotDecommission(std::set<kv::NodeId> leaving) const;
 };
 
 // Asks the node at `host` who there is, and then everybody.

@@ -7,6 +7,7 @@ void AddDebugCommand(CLI::App& app, int* exit_code) {
   CLI::App* debug = app.add_subcommand("debug", "Diagnose and repair a cluster");
   debug->require_subcommand(1);
   AddDebugBundleCommand(*debug, exit_code);
+  AddDebugRecoverCommand(*debug, exit_code);
 }
 
 }  // namespace steno::tool

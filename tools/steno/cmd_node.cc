@@ -1,8 +1,10 @@
-// steno node: what the nodes of a cluster say of themselves, and forgetting those that are lost.
+// steno node: lists the nodes of a cluster, reports their state, and decommissions them.
 #include <algorithm>
 #include <cstdio>
 #include <functional>
 #include <memory>
+#include <set>
+#include <span>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -10,11 +12,14 @@
 #include "net/tcp/address.h"
 #include "steno/cluster_view.h"
 #include "steno/command.h"
+#include "steno/decommission.h"
 
 namespace steno::tool {
 namespace {
 
 constexpr int64_t kNodeTimeoutMs = 5000;
+// A cluster with no more replicas than this has them listed without --ranges.
+constexpr size_t kListedReplicasMax = 32;
 
 void PrintRow(const std::vector<std::string>& cells) {
   static constexpr int kWidths[] = {4, 22, 22, 22, 8, 14, 10, 10, 40};
@@ -47,12 +52,20 @@ int List(const HostFlags& flags) {
   return 0;
 }
 
-void PrintStatus(const rpc::StatusReport& report) {
-  const bool serving = report.not_serving.empty();
-  std::printf("node %u  version %s  sessions %lld  %s\n", report.self.node.value(),
-              report.version.c_str(), static_cast<long long>(report.sessions),
-              serving ? "serving" : absl::StrCat("NOT SERVING: ", report.not_serving).c_str());
-  for (const rpc::RangeReport& range : report.ranges) {
+void PrintSummary(const rpc::StatusReport& report, bool is_leaving) {
+  const auto leases = std::ranges::count_if(report.ranges, &rpc::RangeReport::serves);
+  const std::string line = absl::StrCat(
+      "node ", report.self.node.value(), "  version ", report.version, "  sessions ",
+      report.sessions, "  ",
+      report.not_serving.empty() ? "serving" : "NOT SERVING: " + report.not_serving, "  replicas ",
+      report.ranges.size(), "  leases ", leases,
+      report.locality.empty() ? "" : "  " + report.locality, is_leaving ? "  decommissioning" : "");
+  std::puts(line.c_str());
+}
+
+void PrintReplicas(const rpc::StatusReport& report, size_t max) {
+  for (const rpc::RangeReport& range :
+       std::span(report.ranges).first(std::min(max, report.ranges.size()))) {
     std::printf(
         "  range %llu  %s  term %llu  commit %llu  applied %llu  log %llu KiB  leader n%u\n",
         static_cast<unsigned long long>(range.range_id),
@@ -82,44 +95,29 @@ void WarnOfOpenPorts(const ClusterView& cluster) {
       open.c_str());
 }
 
-int Status(const HostFlags& flags) {
+int Status(const HostFlags& flags, bool lists_ranges) {
   const auto cluster = AskCluster(flags.host, flags.certificates());
   if (!cluster.ok()) return Fail(flags, cluster.status());
+  size_t replicas = 0;
+  for (const NodeView& node : cluster->nodes)
+    replicas += node.report.ok() ? node.report->ranges.size() : 0;
+  const std::vector<std::string> problems = cluster->Problems();
+  // If there is a problem, the chart's preStop hook looks for a replica of its own node.
+  size_t listed = problems.empty() ? 0 : 1;
+  if (lists_ranges || replicas <= kListedReplicasMax) listed = SIZE_MAX;
+  const std::set<kv::NodeId> leaving = cluster->Decommissioning();
   for (const NodeView& node : cluster->nodes) {
     if (node.report.ok()) {
-      PrintStatus(*node.report);
+      PrintSummary(*node.report, leaving.contains(node.node));
+      PrintReplicas(*node.report, listed);
     } else if (!node.successor.valid()) {
       std::printf("node %u  NO ANSWER at %s: %s\n", node.node.value(), node.address.c_str(),
                   std::string(node.report.status().message()).c_str());
     }
   }
   if (flags.insecure) WarnOfOpenPorts(*cluster);
-  const std::vector<std::string> problems = cluster->Problems();
   for (const std::string& problem : problems) std::printf("! %s\n", problem.c_str());
   return problems.empty() ? 0 : kExitFailed;
-}
-
-int Decommission(const HostFlags& flags, const std::vector<uint32_t>& numbers) {
-  const auto cluster = AskCluster(flags.host, flags.certificates());
-  if (!cluster.ok()) return Fail(flags, cluster.status());
-  for (const uint32_t number : numbers) {
-    const kv::NodeId node(number);
-    const auto known = std::ranges::find(cluster->nodes, node, &NodeView::node);
-    if (known == cluster->nodes.end()) {
-      std::printf("node %u is none of the cluster's nodes: nothing to do\n", number);
-      continue;
-    }
-    // A living node is refused by the one that is asked.
-    if (const std::string why = cluster->WhyNotDecommission(node);
-        !known->report.ok() && !why.empty()) {
-      return Fail(flags, absl::FailedPreconditionError(why));
-    }
-    const absl::Status status =
-        rpc::AdminClient(flags.host, kNodeTimeoutMs, flags.certificates()).Decommission(node);
-    if (!status.ok()) return Fail(flags, status);
-    std::printf("node %u is decommissioned\n", number);
-  }
-  return 0;
 }
 
 }  // namespace
@@ -142,14 +140,22 @@ void AddNodeCommand(CLI::App& app, int* exit_code) {
   };
   add("ls", "List the nodes with their addresses, liveness and clock offsets",
       [](const HostFlags& flags) { return List(flags); });
-  add("status", "Show each node's replicas and any problems; exits with 1 if there is a problem",
-      [](const HostFlags& flags) { return Status(flags); });
-  auto numbers = std::make_shared<std::vector<uint32_t>>();
-  add("decommission", "Remove permanently lost nodes that no longer hold replicas",
-      [numbers](const HostFlags& flags) { return Decommission(flags, *numbers); })
-      ->add_option("node", *numbers, "Node ids, as listed by steno node ls")
-      ->required()
-      ->check(CLI::PositiveNumber);
+  auto lists_ranges = std::make_shared<bool>(false);
+  add("status", "Show each node's state and any problems; exits with 1 if there is a problem",
+      [lists_ranges](const HostFlags& flags) { return Status(flags, *lists_ranges); })
+      ->add_flag("--ranges", *lists_ranges, "List every replica, also in a cluster that has many");
+  auto options = std::make_shared<DecommissionOptions>();
+  CLI::App* decommission =
+      add("decommission",
+          "Move all replicas off nodes, running or lost, and remove them from the cluster",
+          [options](const HostFlags& flags) { return Decommission(flags, *options); });
+  decommission
+      ->add_option("node", options->nodes, "Node ids or addresses, as listed by steno node ls")
+      ->required();
+  CLI::Option* wait =
+      decommission->add_flag("--wait", options->wait, "Show progress until the nodes are removed");
+  decommission->add_flag("--cancel", options->cancel, "Stop decommissioning the nodes")
+      ->excludes(wait);
 }
 
 }  // namespace steno::tool

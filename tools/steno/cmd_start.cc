@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cstdio>
 #include <map>
 #include <memory>
@@ -22,7 +23,6 @@ namespace {
 struct StartFlags {
   server::ServerOptions server;
   std::string join;
-  std::string locality;
   std::string log_file;
   std::string log_level = "info";
 };
@@ -76,9 +76,9 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
             "Addresses of the cluster's nodes, HOST:PORT,HOST:PORT,...")
         ->check(CheckJoin);
   }
-  AddFlag(command, "locality", flags->locality,
-          "Location of the node, such as region=a,zone=b (reserved for replica placement; has no "
-          "effect yet)")
+  AddFlag(command, "locality", server.locality,
+          "Location of the node, widest tier first, such as region=a,zone=b; replicas are spread "
+          "over locations")
       ->check(CheckLocality);
   AddFlag(command, "certs-dir", server.certs_dir,
           "Directory with ca.crt, node.crt and node.key (see steno cert); enables TLS and "
@@ -108,8 +108,8 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
       ->check(CLI::Range(0, 3600));
   if (!single) {
     AddFlag(command, "replace-after", server.replace_after_s,
-            "How long a node must be unreachable before its data is re-replicated to a spare node, "
-            "in seconds; 0: never")
+            "How long a node must be unreachable before its data is re-replicated, in seconds; 0: "
+            "never. The setting steno.replace_after overrides it")
         ->check(CLI::Range(0, 1 << 30));
   }
   AddFlag(command, "threads", server.worker_threads,
@@ -143,6 +143,12 @@ int Run(const CLI::App& app, StartFlags* flags) {
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   signal(SIGPIPE, SIG_IGN);
 
+  static std::atomic<int> exit_code = 0;
+  flags->server.on_removed = [](const std::string& advice) {
+    std::fprintf(stderr, "steno: %s\n", advice.c_str());
+    exit_code = server::kExitRemoved;
+    kill(getpid(), SIGTERM);
+  };
   auto server = server::Server::Start(flags->server);
   if (!server.ok()) {
     std::fprintf(stderr, "steno: %s\n", std::string(server.status().message()).c_str());
@@ -157,7 +163,7 @@ int Run(const CLI::App& app, StartFlags* flags) {
   (*server)->Drain();
   // The process ends without tearing down what idle coroutines still hold.
   std::fflush(nullptr);
-  _exit(0);
+  _exit(exit_code);
 }
 
 }  // namespace

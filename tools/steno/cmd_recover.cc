@@ -1,0 +1,183 @@
+// steno debug recover: brings back ranges that have lost their majority for good
+// (kv/cluster/recovery.h). Without --apply it only shows what it would do, and what would be lost.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cstdio>
+#include <map>
+#include <memory>
+#include <set>
+
+#include "base/status_macros.h"
+#include "kv/api/keys.h"
+#include "kv/cluster/recovery.h"
+#include "runtime/event.h"
+#include "steno/cluster_view.h"
+#include "steno/command.h"
+
+namespace steno::tool {
+namespace {
+
+constexpr int64_t kRecoverTimeoutMs = 20'000;
+constexpr int kRecoverAttemptsMax = 200;
+constexpr int64_t kRecoverPauseMs = 100;
+
+struct Survivors {
+  std::map<kv::NodeId, std::string> addresses;
+  std::set<kv::NodeId> lost;
+  std::vector<cluster::SurvivingReplica> replicas;
+  bool is_applying = false;
+
+  std::vector<cluster::RecoveredRange> Plan() const {
+    std::set<kv::NodeId> nodes;
+    for (const auto& [node, address] : addresses) nodes.insert(node);
+    return cluster::PlanRecovery(replicas, nodes);
+  }
+};
+
+absl::Status AddReplicas(kv::NodeId node, const rpc::StatusReport& report, Survivors* survivors) {
+  for (const rpc::RangeReport& range : report.ranges) {
+    if (range.nodes.empty()) continue;  // it waits for a snapshot
+    auto descriptor = range::RangeDescriptor::Decode(range.encoded_descriptor);
+    if (!descriptor.has_value()) {
+      return absl::FailedPreconditionError(
+          fmt::format("node {} runs an earlier release; upgrade it first", node.value()));
+    }
+    survivors->lost.insert(range.nodes.begin(), range.nodes.end());
+    survivors->is_applying =
+        survivors->is_applying || (!range.serves && range.applied < range.commit);
+    survivors->replicas.push_back({.node = node,
+                                   .descriptor = *std::move(descriptor),
+                                   .commit = range.commit,
+                                   .last_index = range.last_index});
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
+  ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(flags.host, flags.certificates()));
+  Survivors survivors;
+  for (const NodeView& node : cluster.nodes) {
+    survivors.lost.insert(node.node);
+    if (!node.report.ok()) continue;
+    survivors.addresses[node.node] = node.address;
+    RETURN_IF_ERROR(AddReplicas(node.node, *node.report, &survivors));
+  }
+  for (const auto& [node, address] : survivors.addresses) survivors.lost.erase(node);
+  return survivors;
+}
+
+std::vector<uint32_t> NumbersOf(const std::set<kv::NodeId>& nodes) {
+  std::vector<uint32_t> numbers;
+  numbers.reserve(nodes.size());
+  for (const kv::NodeId node : nodes) numbers.push_back(node.value());
+  return numbers;
+}
+
+std::string DescribeKeys(const kv::Span& span) {
+  return fmt::format(
+      "{} to {}",
+      span.start == kv::keys::kGlobalMin ? "the start" : kv::keys::PrettyKey(span.start),
+      span.end == kv::keys::kGlobalMax ? "the end" : kv::keys::PrettyKey(span.end));
+}
+
+void PrintPlan(const Survivors& survivors, const std::vector<cluster::RecoveredRange>& plan) {
+  fmt::print("Nodes that do not answer: {}\n", fmt::join(NumbersOf(survivors.lost), ", "));
+  for (const auto& [descriptor, source] : plan) {
+    if (source == nullptr) {
+      fmt::print("keys {}: no replica has survived; ALL OF THEIR DATA IS LOST\n",
+                 DescribeKeys(descriptor.span));
+      continue;
+    }
+    fmt::print(
+        "range {}, keys {}: continues from node {}, whose log ends at entry {} ({} not known "
+        "to be committed); any later writes are lost\n",
+        source->descriptor.id.value(), DescribeKeys(descriptor.span), source->node.value(),
+        source->last_index, source->last_index - source->commit);
+  }
+  fmt::print("In /table/N, N is the table's OID: SELECT N::regclass shows its name.\n");
+}
+
+absl::Status RunStep(const HostFlags& flags, const std::string& address,
+                     const rpc::RecoverStep& step) {
+  rpc::AdminClient client(address, kRecoverTimeoutMs, flags.certificates());
+  absl::Status status = client.Recover(step);
+  for (int attempt = 1; absl::IsUnavailable(status) && attempt < kRecoverAttemptsMax; ++attempt) {
+    Event().WaitMs(kRecoverPauseMs);
+    status = client.Recover(step);
+  }
+  return status;
+}
+
+// The entries behind a survivor's commit index may have been acknowledged, so they are kept. They
+// may split ranges, so the plan is made again afterwards.
+absl::Status ApplyLogTails(const HostFlags& flags, Survivors* survivors) {
+  for (const auto& [descriptor, source] : survivors->Plan()) {
+    if (source == nullptr || source->descriptor.span != descriptor.span) continue;
+    RETURN_IF_ERROR(RunStep(flags, survivors->addresses.at(source->node),
+                            {.commit_range = source->descriptor.id}));
+  }
+  const std::set<kv::NodeId> lost = survivors->lost;
+  for (int attempt = 0; attempt == 0 || (survivors->is_applying && attempt < kRecoverAttemptsMax);
+       ++attempt) {
+    Event().WaitMs(kRecoverPauseMs);
+    ASSIGN_OR_RETURN(*survivors, AskSurvivors(flags));
+  }
+  if (survivors->lost == lost) return absl::OkStatus();
+  return absl::AbortedError("the set of nodes that answer has changed; run the command again");
+}
+
+absl::Status Recover(const HostFlags& flags, bool applies) {
+  ASSIGN_OR_RETURN(Survivors survivors, AskSurvivors(flags));
+  std::vector<cluster::RecoveredRange> plan = survivors.Plan();
+  if (plan.empty()) {
+    fmt::print("Every range has a quorum: there is nothing to recover.\n");
+    return absl::OkStatus();
+  }
+  PrintPlan(survivors, plan);
+  for (const auto& [descriptor, source] : plan) {
+    if (source != nullptr || descriptor.span.start != kv::keys::kGlobalMin) continue;
+    return absl::DataLossError("no replica of the catalog has survived; restore a backup");
+  }
+  if (!applies) {
+    fmt::print(
+        "Nothing was changed. If those nodes can come back, start them instead. Otherwise run this "
+        "again with --apply.\n");
+    return absl::OkStatus();
+  }
+  RETURN_IF_ERROR(ApplyLogTails(flags, &survivors));
+  for (const auto& [descriptor, source] : survivors.Plan()) {
+    RETURN_IF_ERROR(RunStep(flags, survivors.addresses.at(descriptor.replicas[0].node),
+                            {.adopt = descriptor.Encode()}));
+  }
+  RETURN_IF_ERROR(
+      RunStep(flags, flags.host, {.lost_nodes = {survivors.lost.begin(), survivors.lost.end()}}));
+  fmt::print(
+      "Recovered. Never start nodes {} with their old stores again. Add new nodes, and run steno "
+      "check: indexes and foreign keys may disagree with the rows.\n",
+      fmt::join(NumbersOf(survivors.lost), ", "));
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+void AddDebugRecoverCommand(CLI::App& debug, int* exit_code) {
+  CLI::App* command = debug.add_subcommand(
+      "recover", "Bring back ranges that have permanently lost a majority of their replicas");
+  auto flags = std::make_shared<HostFlags>();
+  auto applies = std::make_shared<bool>(false);
+  flags->AddTo(command);
+  command->add_flag("--apply", *applies,
+                    "Make the changes, which may lose data; otherwise they are only shown");
+  command->callback([flags, applies, exit_code] {
+    *exit_code = flags->Check();
+    if (*exit_code != 0) return;
+    const absl::Status status = Recover(*flags, *applies);
+    if (status.ok()) return;
+    std::fflush(stdout);
+    fmt::print(stderr, "steno debug recover: {}\n", std::string(status.message()));
+    *exit_code = kExitFailed;
+  });
+}
+
+}  // namespace steno::tool

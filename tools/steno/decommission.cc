@@ -1,0 +1,132 @@
+#include "steno/decommission.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <set>
+
+#include "absl/strings/numbers.h"
+#include "runtime/event.h"
+#include "steno/cluster_view.h"
+
+namespace steno::tool {
+namespace {
+
+constexpr int64_t kDecommissionTimeoutMs = 15'000;
+constexpr int64_t kProgressIntervalMs = 500;
+// Polls without progress before the reasons are shown, and without any answer before giving up.
+constexpr int kStalledPolls = 30;
+
+int Refuse(const std::string& why) {
+  fmt::print(stderr, "steno node decommission: {}\n", why);
+  return kExitFailed;
+}
+
+bool IsMember(const ClusterView& cluster, kv::NodeId node) {
+  return std::ranges::find(cluster.nodes, node, &NodeView::node) != cluster.nodes.end();
+}
+
+// An address names every node that has had it.
+std::set<kv::NodeId> NodesNamed(const ClusterView& cluster, const std::string& name) {
+  std::set<kv::NodeId> found;
+  for (const NodeView& node : cluster.nodes) {
+    const std::string& address = node.report.ok() ? node.report->self.rpc : node.address;
+    if (name == address || name == std::to_string(node.node.value())) found.insert(node.node);
+  }
+  if (found.empty()) fmt::print("node {} is none of the cluster's nodes: nothing to do\n", name);
+  return found;
+}
+
+// Asks a node that stays, since the one at --host may be among those that leave.
+absl::StatusOr<ClusterView> AskAgain(const ClusterView& before, const std::set<kv::NodeId>& leaving,
+                                     const rpc::Certificates& certificates) {
+  absl::StatusOr<ClusterView> view = absl::UnavailableError("no other node is known");
+  for (const NodeView& node : before.nodes) {
+    if (leaving.contains(node.node) || node.address.empty()) continue;
+    view = AskCluster(node.address, certificates);
+    if (view.ok() && view->HasPlanner()) break;
+  }
+  return view;
+}
+
+void ExplainStall(const ClusterView& cluster, const std::set<kv::NodeId>& leaving) {
+  std::vector<std::string> reasons = cluster.Problems();
+  if (std::string why = cluster.WhyNotDecommission(leaving); !why.empty())
+    reasons.push_back(std::move(why));
+  for (const std::string& reason : reasons) fmt::print("! {}\n", reason);
+}
+
+int WaitUntilRemoved(ClusterView cluster, const std::set<kv::NodeId>& leaving,
+                     const rpc::Certificates& certificates) {
+  std::map<kv::NodeId, size_t> left;
+  for (const kv::NodeId node : leaving) left[node] = SIZE_MAX;
+  for (int stalled = 0, unanswered = 0, unlisted = 0; !left.empty();
+       Event().WaitMs(kProgressIntervalMs)) {
+    absl::StatusOr<ClusterView> view = AskAgain(cluster, leaving, certificates);
+    unanswered = view.ok() ? 0 : unanswered + 1;
+    if (unanswered == kStalledPolls) return Refuse(std::string(view.status().message()));
+    if (!view.ok()) continue;
+    cluster = *std::move(view);
+    const std::set<kv::NodeId> listed = cluster.Decommissioning();
+    ++stalled;
+    ++unlisted;
+    for (const kv::NodeId node : leaving) {
+      if (!left.contains(node)) continue;
+      if (listed.contains(node)) unlisted = 0;
+      const size_t replicas = cluster.ReplicasOn(node);
+      if (!IsMember(cluster, node)) {
+        fmt::print("node {} is decommissioned\n", node.value());
+        left.erase(node);
+      } else if (std::exchange(left[node], replicas) != replicas) {
+        fmt::print("node {}: {} replicas left\n", node.value(), replicas);
+        stalled = 0;
+      }
+    }
+    // Every node reads the records each second.
+    if (!left.empty() && unlisted == kStalledPolls / 3) return Refuse("it was cancelled");
+    if (stalled == kStalledPolls) ExplainStall(cluster, leaving);
+    std::fflush(stdout);
+  }
+  return 0;
+}
+
+}  // namespace
+
+int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
+  for (const std::string& name : options.nodes) {
+    uint32_t id = 0;
+    if (name.find(':') != std::string::npos || (absl::SimpleAtoi(name, &id) && id > 0)) continue;
+    Refuse(fmt::format("\"{}\" is neither a node id nor HOST:PORT", name));
+    return kExitUsage;
+  }
+  const auto cluster = AskCluster(flags.host, flags.certificates());
+  if (!cluster.ok())
+    return Refuse(fmt::format("{}: {}", flags.host, std::string(cluster.status().message())));
+  std::set<kv::NodeId> nodes;
+  for (const std::string& name : options.nodes) nodes.merge(NodesNamed(*cluster, name));
+  if (nodes.empty()) return 0;
+  if (const std::string why = cluster->WhyNotDecommission(nodes); !why.empty() && !options.cancel) {
+    return Refuse(why);
+  }
+  rpc::AdminClient client(flags.host, kDecommissionTimeoutMs, flags.certificates());
+  bool holds_replicas = false;
+  for (const kv::NodeId node : nodes) {
+    const absl::Status status = client.Decommission(node, options.cancel);
+    if (!status.ok()) return Refuse(std::string(status.message()));
+    holds_replicas = holds_replicas || cluster->ReplicasOn(node) > 0;
+    fmt::print("node {} is {}\n", node.value(),
+               options.cancel          ? "active"
+               : cluster->HasPlanner() ? "decommissioning"
+                                       : "decommissioned");
+  }
+  if (options.cancel || !cluster->HasPlanner()) return 0;
+  // Removing an empty node takes only a moment.
+  if (options.wait || !holds_replicas)
+    return WaitUntilRemoved(*cluster, nodes, flags.certificates());
+  fmt::print("The replicas move in the background. Add --wait to follow them.\n");
+  return 0;
+}
+
+}  // namespace steno::tool

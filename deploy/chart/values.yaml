@@ -1,6 +1,7 @@
 # Values of the chart. `helm install steno deploy/chart --set image=... --set tls.nodeSecret=...`
 
-# Machines that hold data, one pod each. Odd numbers; 1 is for trials.
+# Machines that hold data, one pod each: at least 3, or 1 for trials. Lowering it decommissions the
+# highest pods first.
 nodes: 3
 # Built from the Dockerfile, and pushed to where the cluster finds it.
 image: steno:0.2.0

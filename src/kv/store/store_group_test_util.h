@@ -69,6 +69,8 @@ class StoreGroup {
   }
 
   VirtualTime& time() { return time_; }
+  // Enables cluster format 6. There is no planner, so replicas stay where they are.
+  void Finalize() { finalized_ = true; }
   bool running(int n) const { return nodes_.at(n)->life != nullptr; }
   Store& store(int n) { return *nodes_.at(n)->life->store; }
   const storage::Engine& engine(int n) const { return *nodes_.at(n)->life->engine; }
@@ -147,9 +149,11 @@ class StoreGroup {
   // A cluster that is not finalized, but writes traces of intents.
   struct Features final : kv::ClusterFeatures {
     bool Has(kv::Feature feature) const override {
+      if (feature == kv::Feature::kPlacement) return *finalized;
       return feature == kv::Feature::kIntentTraces || PeersAllow(feature, messenger->Peers());
     }
     const Messenger* messenger = nullptr;
+    const bool* finalized = nullptr;
   };
   struct Life {
     Features features;
@@ -197,6 +201,7 @@ class StoreGroup {
   std::map<int, std::unique_ptr<Node>> nodes_;
   std::map<kv::Key, kv::RangeInfo> ranges_;  // by first key, as far as was told
   VirtualTime::Life last_life_ = 0;
+  bool finalized_ = false;
   uint64_t last_txn_ = 0;
   uint64_t next_range_ = 1000;  // of those that the stores split off by themselves
 };
@@ -290,6 +295,7 @@ inline void StoreGroup::Start(int n) {
   options.reads_from = reads_from;
   options.messenger = life->messenger.get();
   life->features.messenger = options.messenger;
+  life->features.finalized = &finalized_;
   options.features = &life->features;
   if (std::exchange(node.lost, false)) options.lost_replica = node.replica;
   options.on_replica = [&node](raft::ReplicaId id) {
@@ -335,6 +341,9 @@ inline MessengerHandlers StoreGroup::HandlersOf(Store* store) {
   };
   handlers.on_snapshot_ack = [store](kv::NodeId from, SnapshotAck ack) {
     store->OnSnapshotAck(from, ack);
+  };
+  handlers.on_store_heartbeat = [store](kv::NodeId from, std::string heartbeat) {
+    store->OnStoreHeartbeat(from, std::move(heartbeat));
   };
   handlers.own_state = [store] { return store->state(); };
   return handlers;

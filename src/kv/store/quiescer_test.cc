@@ -1,0 +1,87 @@
+// Quiescent ranges, in stores on virtual time. The simulator tries them under all faults.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "kv/store/range_log.h"
+#include "kv/store/store_rows_test_util.h"
+
+namespace steno::store {
+namespace {
+
+GroupOptions ThreeWithRanges(int ranges) {
+  GroupOptions options{.nodes = 3};
+  for (int i = 1; i < ranges; ++i) options.borders.push_back(absl::StrCat("range", 1000 + i));
+  return options;
+}
+
+bool AllQuiescent(StoreGroup* group, int node) {
+  return std::ranges::all_of(group->Statuses(node), &RangeStatus::quiescent);
+}
+
+void Quiesce(StoreGroup* group) {
+  ASSERT_TRUE(group->WaitForVoters(3));
+  group->Finalize();
+  // Until the leases are balanced, too.
+  group->time().Run(40'000);
+  for (int node = 1; node <= 3; ++node) ASSERT_TRUE(AllQuiescent(group, node)) << node;
+}
+
+// The bytes that node 1 receives and logs in ten seconds.
+uint64_t IdleBytes(StoreGroup* group) {
+  const auto total = [group] {
+    return group->received_bytes(1) + group->log(1).Stats().written_bytes;
+  };
+  const uint64_t before = total();
+  group->time().Run(10'000);
+  return total() - before;
+}
+
+TEST(Quiescer, IdleWorkDoesNotGrowWithTheRangesEvenIfANodeIsDown) {
+  StoreGroup few(ThreeWithRanges(6));
+  StoreGroup many(ThreeWithRanges(60));
+  Quiesce(&few);
+  Quiesce(&many);
+  EXPECT_LE(IdleBytes(&many), IdleBytes(&few) * 11 / 10);
+  for (StoreGroup* group : {&few, &many}) {
+    group->Kill(3);
+    group->time().Run(30'000);
+    EXPECT_TRUE(AllQuiescent(group, 1));
+  }
+  EXPECT_LE(IdleBytes(&many), IdleBytes(&few) * 11 / 10);
+}
+
+TEST(Quiescer, AReadWakesNothingAndAWriteWakesItsRange) {
+  StoreGroup group({.nodes = 3});
+  Quiesce(&group);
+  EXPECT_EQ(group.Get("first"), "row");
+  EXPECT_TRUE(AllQuiescent(&group, 1));
+  ASSERT_TRUE(group.Put("first", "again"));
+  for (int node = 1; node <= 3; ++node) EXPECT_FALSE(AllQuiescent(&group, node)) << node;
+}
+
+TEST(Quiescer, AnIsolatedLeaderStopsServingBeforeItsSuccessorBegins) {
+  StoreGroup group({.nodes = 3});
+  Quiesce(&group);
+  ASSERT_TRUE(group.Status(1)->serves);
+  group.Cut(1, true);
+  const auto has_successor = [&] { return group.Status(2)->leader || group.Status(3)->leader; };
+  ASSERT_TRUE(group.time().RunUntil(2'000, has_successor));
+  EXPECT_FALSE(group.Status(1)->serves);
+}
+
+// Otherwise a later leader could write below a read of the quiescent one.
+TEST(Quiescer, AFollowerKnowsUpToWhenItsLeaderServedAfterAPowerCut) {
+  StoreGroup group({.nodes = 3});
+  Quiesce(&group);
+  const kv::Timestamp served = group.Now(1);
+  ASSERT_EQ(group.Get("first"), "row");
+  for (int node = 1; node <= 3; ++node) group.CutPower(node);
+  group.Start(2);
+  group.time().Run(5'000);
+  const RangeLog log(&group.log(2), kFirstRange, raft::ConfState());
+  EXPECT_GT(log.InitialState().hard_state.lease_until, served.raw());
+}
+
+}  // namespace
+}  // namespace steno::store

@@ -92,7 +92,7 @@ TEST(SimSeeds, DrawnFaults) {
   for (const auto& [what, least] : SeenAtLeast()) EXPECT_GE(counted[what], least) << what;
   for (const std::string& fault : FaultNames()) {
     // It strikes once in a run at most.
-    EXPECT_GE(counted["faults: " + fault], fault == "corrupt" ? 3U : 15U) << fault;
+    EXPECT_GE(counted["faults: " + fault], fault == "corrupt" ? 4U : 17U) << fault;
   }
 }
 

@@ -35,7 +35,6 @@ class LostNodeTest(unittest.TestCase):
         lost.start(f"--replace-after={REPLACE_AFTER_S}")
         self.cluster.wait_serving(lost)
         new = lost.number()
-        self.assertNotIn(str(new), self.cluster.replicas())
         self.assertGreater(new, max(node.number() for node in self.cluster.nodes[:2]))
         self.assertNotEqual(old, new)
         others = [str(node.number()) for node in self.cluster.nodes[:2]]

@@ -78,7 +78,8 @@ TEST(Quiescer, AFollowerKnowsUpToWhenItsLeaderServedAfterAPowerCut) {
   ASSERT_EQ(group.Get("first"), "row");
   for (int node = 1; node <= 3; ++node) group.CutPower(node);
   group.Start(2);
-  group.time().Run(5'000);
+  // Alone, it trusts its clock only after a while. Then it campaigns, which writes its hard state.
+  group.time().Run(2 * cluster::ClockMonitor::kAloneNs / kMs);
   const RangeLog log(&group.log(2), kFirstRange, raft::ConfState());
   EXPECT_GT(log.InitialState().hard_state.lease_until, served.raw());
 }

@@ -33,7 +33,7 @@ AdminHandlers NoAdmin() {
   handlers.join = [](auto done) { done(absl::UnavailableError("no cluster")); };
   handlers.gossip = [](GossipReport report, auto done) { done(std::move(report)); };
   handlers.status = [](auto done) { done(StatusReport{.cluster_id = "c1", .version = "x"}); };
-  handlers.decommission = [](kv::NodeId node, auto done) {
+  handlers.decommission = [](kv::NodeId node, bool, auto done) {
     done(node == kv::NodeId(2) ? absl::OkStatus() : absl::FailedPreconditionError("it lives"));
   };
   return handlers;

@@ -57,7 +57,7 @@ node 2 disk=90
 node 4 disk=82
 plan
 ----
-no orders
+r1: add n5 for n2 (disk space)
 
 # A range gets a replica on its clients' node, and keeps it.
 reset

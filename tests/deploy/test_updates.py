@@ -22,6 +22,8 @@ GETENT = """\
 #!/bin/sh
 cd "$(dirname "$0")" && echo "$2" >>lookups && grep -qxF "$2" names
 """
+# A node with this flag gets no replicas.
+NO_SPACE = f"--disk-reserve={1 << 20}"
 
 
 class Updates(unittest.TestCase):
@@ -97,13 +99,13 @@ class Updates(unittest.TestCase):
         spare = c.Node(self.cluster.directory, "spare", c.free_ports(3))
         spare.join = first.join
         self.cluster.nodes.append(spare)
-        spare.start()
+        spare.start(NO_SPACE)
         self.cluster.wait_serving(spare)
         spare.kill()
         c.wait_until(lambda: not self.cluster.whole() and not self.would_wait(first), TIMEOUT_S,
                      "the hook ignores a spare that is down")
 
-        spare.start()
+        spare.start(NO_SPACE)
         self.cluster.wait_serving(spare)
         third.kill()
         # A node that answers but is behind shows only in the ranges; a draining one only in the nodes.

@@ -54,12 +54,13 @@ int List(const HostFlags& flags) {
 
 void PrintSummary(const rpc::StatusReport& report, bool is_leaving) {
   const auto leases = std::ranges::count_if(report.ranges, &rpc::RangeReport::serves);
-  const std::string line = absl::StrCat(
-      "node ", report.self.node.value(), "  version ", report.version, "  sessions ",
-      report.sessions, "  ",
-      report.not_serving.empty() ? "serving" : "NOT SERVING: " + report.not_serving, "  replicas ",
-      report.ranges.size(), "  leases ", leases,
-      report.locality.empty() ? "" : "  " + report.locality, is_leaving ? "  decommissioning" : "");
+  // Scripts expect the state at the end of the line.
+  const std::string line =
+      absl::StrCat("node ", report.self.node.value(), "  version ", report.version, "  sessions ",
+                   report.sessions, "  replicas ", report.ranges.size(), "  leases ", leases,
+                   report.locality.empty() ? "" : "  " + report.locality,
+                   is_leaving ? "  decommissioning  " : "  ",
+                   report.not_serving.empty() ? "serving" : "NOT SERVING: " + report.not_serving);
   std::puts(line.c_str());
 }
 

@@ -15,8 +15,9 @@ void PlanForManyRanges(benchmark::State& state) {
     model.AddRange({r % 33 * 3 + 1, (r + r / 33) % 33 * 3 + 2, (r + 2 * (r / 33)) % 33 * 3 + 3});
   }
   const PlannerInput input = model.Input();
-  for (auto _ : state)
+  while (state.KeepRunning()) {
     state.counters["orders"] = static_cast<double>(MakePlan(input).orders.size());
+  }
 }
 BENCHMARK(PlanForManyRanges)->Arg(0)->Arg(10)->Unit(benchmark::kMillisecond);
 

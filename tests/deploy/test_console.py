@@ -170,6 +170,8 @@ class Console(unittest.TestCase):
                     stopped.set()
                     writer.join()
                     holder.run("ROLLBACK")
+            c.wait_until(lambda: first.sql("SELECT count(*) > 0 FROM steno.metrics") == "t", 30,
+                         "the first sample")
             for view in ("metrics", "events", "key_load", "conflicts", "plans", "nodes", "replicas",
                          "problems"):
                 counts = [int(first.sql(f"SET ROLE {role}; SELECT count(*) FROM steno.{view}").split()[-1])

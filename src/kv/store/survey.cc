@@ -8,7 +8,7 @@
 namespace steno::store {
 namespace {
 
-constexpr int64_t kBusyPeriodPerReplicaNs = 250'000;
+constexpr int64_t kBusyPeriodPerReplicaNs = 1'000'000;
 constexpr int64_t kBusyPeriodNsMax = 2'000'000'000;
 constexpr int64_t kCalmPeriodPerReplicaNs = 2'000'000;
 // Until a follower's silence, or its return, shows in all views.

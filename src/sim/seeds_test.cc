@@ -147,6 +147,11 @@ TEST(SimSeeds, NodesComeAndGo) {
   EXPECT_GE(counted["planner orders"], 200U);
 }
 
+// The gateways learn of range 1 while it has one replica, and then that node is lost.
+TEST(SimSeeds, TheFirstRangeIsFoundAfterItsKnownReplicasAreGone) {
+  EXPECT_EQ(RunSeeds(200174, 1), 0);
+}
+
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;

@@ -112,8 +112,15 @@ RangeEntry RangeCache::Find(kv::RangeId range) {
 
 bool RangeCache::Learn(const std::vector<kv::RangeInfo>& ranges) {
   absl::MutexLock lock(&mu_);
+  // The first range holds the range metadata, so it cannot be looked up if its replicas move. Every
+  // known node therefore stays in its list, behind its replicas.
+  const std::vector<kv::NodeId> nodes = map_.Entry(first_)->replicas;
   bool told = false;
   for (const kv::RangeInfo& range : ranges) told |= map_.Learn(range);
+  std::vector<kv::NodeId>& asked = map_.Entry(first_)->replicas;
+  for (const kv::NodeId node : nodes) {
+    if (std::ranges::find(asked, node) == asked.end()) asked.push_back(node);
+  }
   return told;
 }
 

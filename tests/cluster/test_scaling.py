@@ -184,6 +184,9 @@ class ScalingTest(unittest.TestCase):
         self.cluster.wait_serving(survivor)
         numbers = {survivor.number(), add_node(self.cluster).number(), add_node(self.cluster).number()}
         c.wait_until(lambda: replicas(survivor) == [numbers] * 4, TIMEOUT_S, "three replicas again")
+        # A promotion counts for an election only once the followers know that it is committed.
+        c.wait_until(lambda: "(learner)" not in steno(survivor, "node", "status", "--ranges").stdout,
+                     TIMEOUT_S, "every node has applied the promotions")
         survivor.kill()
         self.assertEqual(expected, self.cluster.nodes[-1].sql("SELECT count(*), sum(v) FROM t"))
 

@@ -107,6 +107,9 @@ class Updates(unittest.TestCase):
 
         spare.start(NO_SPACE)
         self.cluster.wait_serving(spare)
+        # Ranges with the same problem share a line.
+        first.sql("CREATE TABLE t (id int PRIMARY KEY)")
+        first.sql("ALTER TABLE t SPLIT AT VALUES (1)")
         third.kill()
         # A node that answers but is behind shows only in the ranges; a draining one only in the nodes.
         for hidden in ("node", "range"):

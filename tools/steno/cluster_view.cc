@@ -50,12 +50,13 @@ std::string ProblemOf(const rpc::RangeReport& range, size_t nodes) {
                       ", but the cluster has only ", nodes, " nodes; add nodes or lower it");
 }
 
+// The chart's preStop hook looks for lines that begin with "range ".
 std::string NameRanges(const std::vector<uint64_t>& ids) {
   constexpr size_t kNamedMax = 5;
-  if (ids.size() == 1) return absl::StrCat("range ", ids[0]);
   const auto named = std::span(ids).first(std::min(ids.size(), kNamedMax));
-  return absl::StrCat(ids.size(), " ranges (", absl::StrJoin(named, ", "),
-                      ids.size() > kNamedMax ? ", ...)" : ")");
+  std::string text = absl::StrCat("range ", absl::StrJoin(named, ", "));
+  if (ids.size() > kNamedMax) absl::StrAppend(&text, " and ", ids.size() - kNamedMax, " more");
+  return text;
 }
 
 }  // namespace

@@ -146,7 +146,7 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
   store.gc_ttl_us = [this]() -> std::optional<int64_t> {
     if (!cluster_settings_.known()) return std::nullopt;
-    return cluster_settings_.Get(kv::kGcTtl) * 1000;
+    return kv::HistoryKeptUs(cluster_settings_, clock_.Now().wall_us());
   };
   store.reads_from = [this] { return db_->ReadsFrom(); };
   store.range_max_bytes = [this]() -> int64_t {

@@ -16,6 +16,7 @@ enum class Feature : uint8_t {
   kSstsInLog,      // SSTs as Raft commands
   kIntentTraces,   // traces of intents that another transaction has resolved
   kPlacement,      // the planner moves and merges ranges, and idle ranges are quiesced
+  kClosedTime,     // leaseholders close timestamps, and followers serve reads below them
   kLeaderRepairs,  // the format is known to be older, so each leader repairs its own range
 };
 

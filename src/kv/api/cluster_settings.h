@@ -7,11 +7,14 @@
 // and in docs/operations.md. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+
+#include "kv/api/types.h"
 
 namespace steno::kv {
 
@@ -101,9 +104,29 @@ inline constexpr ClusterSetting kAuditInterval = {
     .highest = 2'147'483'647,
     .description = "How often the replicas of each range are compared; 0: never."};
 
-inline constexpr std::array kClusterSettings = {&kGcTtl,        &kLogMinDuration, &kRangeMaxSize,
-                                                &kFormat,       &kReplaceAfter,   &kMergeAfter,
-                                                &kSnapshotRate, &kAuditInterval};
+inline constexpr ClusterSetting kClosedTimestampLag = {
+    .index = 8,
+    .name = "steno.closed_timestamp_lag",
+    .unit = "ms",
+    .default_value = 1'000,
+    .lowest = 100,
+    .highest = 3'600'000,
+    .description = "How far behind the present any replica can serve reads."};
+
+inline constexpr ClusterSetting kSlotRetention = {
+    .index = 9,
+    .name = "steno.slot_retention",
+    .unit = "ms",
+    .default_value = 43'200'000,
+    .lowest = 1'000,
+    .highest = 82'800'000,
+    .description = "How far a replication slot may lag before it is marked as lost."};
+
+inline constexpr std::array kClusterSettings = {
+    &kGcTtl,        &kLogMinDuration, &kRangeMaxSize,
+    &kFormat,       &kReplaceAfter,   &kMergeAfter,
+    &kSnapshotRate, &kAuditInterval,  &kClosedTimestampLag,
+    &kSlotRetention};
 
 class ClusterSettings {
  public:
@@ -119,9 +142,23 @@ class ClusterSettings {
   bool known() const { return known_; }
   void SetKnown() { known_ = true; }
 
+  // The raw timestamp of the oldest keys::ProtectedTime, or 0 if there is none.
+  uint64_t protected_time() const { return protected_time_; }
+  void SetProtectedTime(uint64_t raw) { protected_time_ = raw; }
+
  private:
+  std::atomic<uint64_t> protected_time_ = 0;
   std::array<std::atomic<int64_t>, kClusterSettings.size()> values_;
   std::atomic<bool> known_ = false;
 };
+
+// Returns how far back old versions are needed: steno.gc_ttl, or more for a protected time.
+inline int64_t HistoryKeptUs(const ClusterSettings& settings, int64_t now_us) {
+  int64_t ttl_us = settings.Get(kGcTtl) * 1000;
+  if (const Timestamp oldest(settings.protected_time()); !oldest.empty()) {
+    ttl_us = std::max(ttl_us, now_us - oldest.wall_us() + 1);
+  }
+  return std::min(ttl_us, kGcTtl.highest * 1000);
+}
 
 }  // namespace steno::kv

@@ -147,6 +147,8 @@ void LateFields(A& a, M& m) {
     if (a.Continues(holds)) Put(a, m.held);
   } else if constexpr (std::is_same_v<Message, RefreshRequest>) {
     if (a.Continues(!m.held.keys.empty())) Put(a, m.held);
+  } else if constexpr (std::is_same_v<Message, ExportRequest>) {
+    if (a.Continues(m.with_previous)) Put(a, m.with_previous);
   } else if constexpr (std::is_same_v<Message, BulkWriteRequest>) {
     if (!a.Continues(m.staged || !m.rows.empty())) return;
     Put(a, m.staged);

@@ -121,6 +121,12 @@ bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind) {
 Key Setting(std::string_view name) {
   return WithName(Prefix(kSystemPrefix, kSettingTag), name);
 }
+Key ProtectedTime(std::string_view owner) {
+  return Setting("protected/" + std::string(owner));
+}
+Span ProtectedTimes() {
+  return {Setting("protected/"), Setting("protected0")};
+}
 Key IdCounter(std::string_view name) {
   return WithName(Prefix(kSystemPrefix, kIdCounterTag), name);
 }

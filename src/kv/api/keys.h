@@ -61,6 +61,10 @@ bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind);
 
 // --- system ---
 Key Setting(std::string_view name);
+// The value is a Timestamp::raw() in decimal. Until the key is deleted, and for a day at most, the
+// garbage collector keeps what is needed to read at that time or later.
+Key ProtectedTime(std::string_view owner);
+Span ProtectedTimes();
 Key IdCounter(std::string_view name);  // the next unused id of a kind
 Span IdCounters();
 Key NodeEntry(NodeId node);

@@ -64,6 +64,8 @@ struct ScanRequest {
 struct ExportRequest {
   Span span;
   Timestamp after;
+  // Each changed key also gets its newest version at or below `after` (changes.h).
+  bool with_previous = false;
 };
 
 // Keys whose newest versions have to stand until the commit: what a transaction of a weaker

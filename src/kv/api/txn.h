@@ -35,6 +35,7 @@
 #include <vector>
 
 #include "kv/api/access.h"
+#include "kv/api/changes.h"
 #include "kv/api/error.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
@@ -96,6 +97,9 @@ struct TxnOptions {
   std::string label;
   bool read_only = false;
   Isolation isolation = Isolation::kSerializable;
+  // If set, the transaction reads the state at exactly this time, from any replica that has closed
+  // it. It must not write or lock, and the time must not be ahead of Db::Now.
+  Timestamp as_of = {};
 };
 
 // One state of the map that a transaction reads.
@@ -220,6 +224,20 @@ class Db {
   virtual Task<KvResult<bool>> SplitAt(Key key) = 0;
   // This node's hybrid time: what now() and CURRENT_TIMESTAMP are made of.
   virtual Timestamp Now() = 0;
+
+  // Returns a page of the changes to `span` in (after, upto]; see changes.h. Fails with
+  // kSnapshotTooOld if versions above `after` were collected (see keys::ProtectedTime) or cleared.
+  // REQUIRES: `after` is not empty, `upto` is not ahead of Now, and ClusterFormat::kPlacement.
+  virtual Task<KvResult<ChangePage>> Changes(Span /*span*/, Timestamp /*after*/,
+                                             Timestamp /*upto*/) {
+    co_return Error{.message = "this store has no history"};
+  }
+  // Returns the newest time, at most `max_staleness_us` ago, that this node's replicas can serve.
+  virtual Timestamp StaleReadTime(int64_t /*max_staleness_us*/) { return Now(); }
+  // Returns once every transaction that begins later, on any node, gets a timestamp above `ts`.
+  virtual Task<void> AwaitClocksPast(Timestamp /*ts*/) { co_return; }
+  // Starts that wait for the present time, so that it overlaps with a commit.
+  virtual void AnnounceClock() {}
 };
 
 }  // namespace steno::kv

@@ -31,11 +31,16 @@ absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::S
     cursor.DescendTo(options.upto);
     // From the beginning, only what is seen in the end counts.
     const bool whole = options.after.empty();
+    const size_t size_before = page.versions.size();
     for (; cursor.OnVersion() && cursor.ts() > options.after; cursor.NextVersion()) {
       RETURN_IF_ERROR(CheckVersionBytes(cursor.bytes()));
       const kv::KeyVersion version = VersionAt(cursor);
       if (!whole || version.value.has_value()) AppendVersion(version, &page.versions);
       if (whole) break;
+    }
+    if (options.with_previous && cursor.OnVersion() && page.versions.size() > size_before) {
+      RETURN_IF_ERROR(CheckVersionBytes(cursor.bytes()));
+      AppendVersion(VersionAt(cursor), &page.versions);
     }
   }
   RETURN_IF_ERROR(cursor.status());

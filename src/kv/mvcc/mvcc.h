@@ -75,6 +75,7 @@ absl::StatusOr<ScanResult> Scan(const storage::Reader& reader, const kv::Span& s
 struct ExportOptions {
   Timestamp after;  // empty: from the beginning
   Timestamp upto;
+  bool with_previous = false;  // see kv::ExportRequest
   int64_t max_bytes = 1 << 20;
   Deadline deadline = {};
 };

@@ -19,6 +19,7 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
                    mvcc::Export(*context.reader, request.span,
                                 {.after = request.after,
                                  .upto = txn.read_ts,
+                                 .with_previous = request.with_previous,
                                  .deadline = context.deadline.Plus(kPageGraceNs)}));
   kv::Span seen = request.span;
   if (page.resume.has_value()) seen.end = *page.resume;

@@ -16,6 +16,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kSstsInLog:
       return kv::ClusterFormat::kSstsInLog;
     case kv::Feature::kPlacement:
+    case kv::Feature::kClosedTime:
     case kv::Feature::kLeaderRepairs:
       return kv::ClusterFormat::kPlacement;
     case kv::Feature::kCommitNews:
@@ -48,6 +49,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kSstsInLog:
     case kv::Feature::kIntentTraces:
     case kv::Feature::kPlacement:
+    case kv::Feature::kClosedTime:
       break;  // they rule out a downgrade
   }
   return false;

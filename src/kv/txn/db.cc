@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
+#include "kv/txn/change_reader.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/txn_ids.h"
 
@@ -167,6 +168,15 @@ Task<KvResult<bool>> GatewayDb::SplitAt(kv::Key key) {
   const kv::RangeId right(static_cast<uint64_t>(id) + 1);
   CO_RETURN_IF_ERROR(co_await AskRange(kv::SplitRequest{std::move(key), right}));
   co_return true;
+}
+
+Task<KvResult<kv::ChangePage>> GatewayDb::Changes(kv::Span span, kv::Timestamp after,
+                                                  kv::Timestamp upto) {
+  CHECK(!after.empty());
+  return ReadChanges(
+      context_.router,
+      {.id = NewTxnId(), .read_ts = upto, .uncertainty_limit = upto, .label = "change feed"},
+      std::move(span), after);
 }
 
 Task<KvResult<kv::ExportPage>> GatewayDb::Export(kv::Span span, kv::Timestamp after,

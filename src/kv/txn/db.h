@@ -52,6 +52,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   Task<kv::KvResult<kv::ExportPage>> Export(kv::Span span, kv::Timestamp after,
                                             kv::Timestamp upto) override;
   kv::Timestamp Now() override { return clock_->Now(); }
+  Task<kv::KvResult<kv::ChangePage>> Changes(kv::Span span, kv::Timestamp after,
+                                             kv::Timestamp upto) override;
   // Settles these transactions over several ranges, whose gateways have ended, in the background.
   void SettleLeftBehind(std::vector<kv::IntentInWay> intents);
   // Somebody waits for an intent. It may be any gateway's. Does not block.

@@ -6,10 +6,30 @@
 
 #include "absl/strings/numbers.h"
 #include "base/log.h"
+#include "base/status_macros.h"
 #include "kv/api/keys.h"
 
 namespace steno::txn {
 namespace {
+
+// Returns the raw timestamp of the oldest record, or 0.
+Task<kv::KvResult<uint64_t>> ReadProtectedTime(kv::Txn* txn) {
+  uint64_t oldest = 0;
+  for (kv::Span rest = kv::keys::ProtectedTimes();;) {
+    CO_ASSIGN_OR_RETURN(kv::ScanPage page, co_await txn->Scan(rest, {}));
+    for (size_t i = 0; i < page.rows.rows.size(); ++i) {
+      uint64_t raw = 0;
+      if (!absl::SimpleAtoi(std::string(page.rows.value(i)), &raw)) {
+        LOG_ERROR("settings: a corrupt protected time key={}",
+                  kv::keys::PrettyKey(page.rows.key(i)));
+      } else if (oldest == 0 || raw < oldest) {
+        oldest = raw;
+      }
+    }
+    if (!page.resume.has_value()) co_return oldest;
+    rest.start = *std::move(page.resume);
+  }
+}
 
 Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
   std::vector<kv::Key> keys;
@@ -19,8 +39,11 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
   }
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "settings", .read_only = true});
   const auto read = co_await txn->MultiGet(std::move(keys), {});
+  kv::KvResult<uint64_t> protected_time = 0;
+  if (read.has_value()) protected_time = co_await ReadProtectedTime(txn.get());
   co_await txn->Rollback();
-  if (!read.has_value()) co_return;
+  if (!read.has_value() || !protected_time.has_value()) co_return;
+  settings->SetProtectedTime(*protected_time);
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     const std::optional<std::string>& text = (*read)[setting->index].value;
     int64_t value = setting->default_value;

@@ -1,0 +1,15 @@
+// Reads the changes of a span from its ranges (kv/api/changes.h).
+#pragma once
+
+#include "kv/api/changes.h"
+#include "kv/api/error.h"
+#include "kv/txn/router.h"
+#include "runtime/task.h"
+
+namespace steno::txn {
+
+// See kv::Db::Changes. `reader` has the end of the window as its read timestamp.
+Task<kv::KvResult<kv::ChangePage>> ReadChanges(Router* router, kv::TxnMeta reader, kv::Span span,
+                                               kv::Timestamp after);
+
+}  // namespace steno::txn

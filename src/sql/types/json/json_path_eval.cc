@@ -354,7 +354,15 @@ class Evaluator {
     return is_string ? MakeNumber(Numeric::FromDouble(*value)) : &item;
   }
 
+  // A filter runs once per item, and no value that it makes outlives it.
   Truth Holds(const Node& node) {
+    const size_t made_before = made_.size();
+    const Truth truth = Test(node);
+    made_.resize(made_before);
+    return truth;
+  }
+
+  Truth Test(const Node& node) {
     switch (node.kind) {
       case Kind::kAnd: {
         const Truth left = Holds(node.args[0]);

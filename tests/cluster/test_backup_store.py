@@ -150,8 +150,13 @@ class ScheduledBackupTest(unittest.TestCase):
     def test_ranges_and_settings_are_restored(self) -> None:
         self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (200), (400), (600)")
         self.cluster.sql("ALTER SYSTEM SET steno.gc_ttl = '2h'")
-        self.back_up()
-        self.assertGreater(sum("/data-" in name for name in self.store.objects), 2)
+
+        def backs_up_by_range() -> bool:
+            self.store.objects.clear()
+            self.back_up()
+            return sum("/data-" in name for name in self.store.objects) > 2
+        # The backup divides its work by the range map, which leaseholders update within seconds.
+        c.wait_until(backs_up_by_range, 60, "a backup with a file for each range")
         self.cluster.sql("DELETE FROM t WHERE a % 3 = 0")
         self.back_up("--incremental")
         with c.Cluster(nodes=1) as restored:

@@ -56,11 +56,16 @@ selectCore
     (all=K_ALL | distinct=K_DISTINCT (on=K_ON LPAREN keys=exprList RPAREN)?)?
     (items+=selectItem (COMMA items+=selectItem)*)?
     (K_INTO into=intoTarget)?
-    (K_FROM from+=tableRef (COMMA from+=tableRef)*)?
+    (K_FROM from+=tableRef (COMMA from+=tableRef)* past=asOfClause?)?
     (K_WHERE where=expr)?
     (K_GROUP K_BY quant=(K_ALL | K_DISTINCT)? groups+=groupItem (COMMA groups+=groupItem)*)?
     (K_HAVING having=expr)?
     (K_WINDOW windows+=namedWindow (COMMA windows+=namedWindow)*)?
+  ;
+
+// The token pass marks the first word, and makes plain words of the others.
+asOfClause
+  : AS_OF IDENT IDENT IDENT time=expr
   ;
 
 selectItem

@@ -34,6 +34,7 @@ transactionModes
 transactionMode
   : K_ISOLATION K_LEVEL level=isolationLevel
   | K_READ access=(K_ONLY | K_WRITE)
+  | past=asOfClause
   | deferrable=K_DEFERRABLE
   | NOT_DEFERRABLE notDeferrable=K_DEFERRABLE
   ;

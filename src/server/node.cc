@@ -62,15 +62,16 @@ Node::Node(NodeOptions options, NodeSeams seams)
               [this](kv::Key key) {
                 range_map_.Spawn(seams_.executor,
                                  RefreshRange(db_.get(), &ranges_, std::move(key)));
+              },
+          .nearest =
+              [this](const std::vector<kv::NodeId>& replicas) {
+                if (std::ranges::count(replicas, options_.id) > 0) return options_.id;
+                return clock_monitor_.Nearest(replicas, seams_.clock->MonotonicNs());
               }},
       seams_.rng.Fork());
   if (seams_.spill != nullptr) txn_overflow_ = std::make_unique<TxnOverflow>(seams_.spill);
   db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),
-                                         txn::GatewayOptions{.node = options_.id,
-                                                             .overflow = txn_overflow_.get(),
-                                                             .local = this,
-                                                             .features = features_.get(),
-                                                             .thresholds = options_.thresholds});
+                                         MakeGatewayOptions());
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine);
   access_->set_monitor(seams_.monitor);
@@ -80,7 +81,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       db_.get(), &catalog_,
       sql::SessionFactoryOptions{.rng = seams_.rng.Fork(),
                                  .executor = seams_.executor,
-                                 .dropped_rows = options_.dropped_rows,
+                                 .dropped_rows = MakeDroppedRowsOptions(),
                                  .memory = &statement_memory_,
                                  .spill = seams_.spill,
                                  .coordination = coordination_.get(),
@@ -118,6 +119,39 @@ Node::Node(NodeOptions options, NodeSeams seams)
 
 Node::~Node() = default;
 
+txn::GatewayOptions Node::MakeGatewayOptions() {
+  return {.node = options_.id,
+          .overflow = txn_overflow_.get(),
+          .local = this,
+          .features = features_.get(),
+          .thresholds = options_.thresholds,
+          .peers =
+              [this] {
+                std::vector<kv::NodeId> peers;
+                for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
+                return peers;
+              },
+          .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); }};
+}
+
+// Dropped tables are history too, but a DROP must still free a disk that is filling up.
+sql::DroppedRowsOptions Node::MakeDroppedRowsOptions() {
+  sql::DroppedRowsOptions dropped = options_.dropped_rows;
+  dropped.keeps = [this](kv::Timestamp dropped_at) {
+    const bool is_short = seams_.free_bytes && seams_.disk_bytes &&
+                          seams_.free_bytes() - options_.reserve_bytes < seams_.disk_bytes() / 10;
+    const bool is_full =
+        store_->state().disk_full || std::ranges::any_of(messenger_->Peers(), [](const auto& peer) {
+          return peer.second.alive && peer.second.state.disk_full;
+        });
+    if (is_short || is_full) return false;
+    const int64_t now_us = clock_.Now().wall_us();
+    return !cluster_settings_.known() ||
+           now_us - dropped_at.wall_us() < kv::HistoryKeptUs(cluster_settings_, now_us);
+  };
+  return dropped;
+}
+
 store::StoreOptions Node::MakeStoreOptions() {
   store::StoreOptions store;
   store.node = options_.id;
@@ -149,6 +183,7 @@ store::StoreOptions Node::MakeStoreOptions() {
     return kv::HistoryKeptUs(cluster_settings_, clock_.Now().wall_us());
   };
   store.reads_from = [this] { return db_->ReadsFrom(); };
+  store.closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; };
   store.range_max_bytes = [this]() -> int64_t {
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
     return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
@@ -211,6 +246,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   };
   handlers.on_store_heartbeat = [this](kv::NodeId from, std::string heartbeat) {
     store_->OnStoreHeartbeat(from, std::move(heartbeat));
+  };
+  handlers.on_closed_update = [this](kv::NodeId from, std::string update) {
+    store_->OnClosedUpdate(from, std::move(update));
   };
   handlers.put_off = seams_.put_off;
   handlers.own_state = [this] {
@@ -313,7 +351,7 @@ std::optional<kv::Refusal> Node::CheckGatewayClock(const kv::BatchRequest& reque
   if (const absl::Status status = CheckClock(); !status.ok()) {
     return kv::Unavailable{std::string(status.message())};
   }
-  if (request.txn.read_ts <= clock_monitor_.distrusted_until()) {
+  if (!request.txn.is_historical() && request.txn.read_ts <= clock_monitor_.distrusted_until()) {
     return kv::TxnAborted{"it began while the clock of its node was out of bounds"};
   }
   return std::nullopt;

@@ -167,6 +167,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) override;
 
  private:
+  txn::GatewayOptions MakeGatewayOptions();
+  sql::DroppedRowsOptions MakeDroppedRowsOptions();
   store::StoreOptions MakeStoreOptions();
   void Answer(std::string question, std::function<void(std::string)> reply);
   void OnRemoved(kv::NodeId node);

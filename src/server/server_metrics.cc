@@ -187,6 +187,12 @@ void Server::Impl::AddClusterMetrics() {
   metrics_.AddCallback("steno_range_replicas_quiescent",
                        "Replicas of idle ranges, which cost no work.",
                        ranges(&RangeCounts::quiescent));
+  metrics_.AddCallback(
+      "steno_follower_reads_total", "Requests that replicas here have served without the lease.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->store().follower_reads());
+      });
   const auto planner = [this](std::atomic<uint64_t> PlacementStats::* field) {
     return [this, field]() -> double {
       absl::MutexLock lock(&mu_);

@@ -31,6 +31,9 @@ class AppendChecker {
       if (history_[txn].outcome != Outcome::kOk) continue;
       for (const auto& [list, seen] : history_[txn].reads) CheckRead(txn, list, seen, false);
       for (const auto& [list, seen] : history_[txn].locked) CheckRead(txn, list, seen, true);
+      for (size_t later = 0; later < history_.size(); ++later) {
+        if (history_[txn].ended_ns < history_[later].began_ns) Edge(txn, later);
+      }
     }
     if (violations_.empty()) FindCycle(Graph());
     return std::move(violations_);

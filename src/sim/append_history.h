@@ -3,6 +3,7 @@
 //   ww  T1 appended x, T2 appended the next element of the same list
 //   wr  T1 appended the last element that T2 saw
 //   rw  T1 saw a list up to an element, T2 appended the next one
+//   rt  T1 was acknowledged before T2 began; only for strict serializability
 //
 // Serializable: these edges form no cycle. At the weaker levels some cycles may be:
 //
@@ -34,6 +35,9 @@ struct AppendTxn {
   std::vector<std::pair<int64_t, std::vector<int64_t>>> locked = {};
   // (list, value); a value is appended once in a history.
   std::vector<std::pair<int64_t, int64_t>> appends;
+  // If `ended_ns` is set, it comes before all that began later.
+  int64_t began_ns = 0;
+  int64_t ended_ns = INT64_MAX;
 };
 
 // "1,2,3", the form in which lists are stored; -1 for what is no number. None: an empty list.

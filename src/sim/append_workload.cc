@@ -9,8 +9,13 @@ namespace steno::sim {
 namespace {
 
 constexpr uint64_t kAppendTable = 104;
+constexpr uint64_t kStrictAppendTable = 107;
 
 }  // namespace
+
+kv::Key AppendWorkload::KeyOf(int64_t list) const {
+  return WorkloadKey(is_strict() ? kStrictAppendTable : kAppendTable, list);
+}
 
 Task<bool> AppendWorkload::Setup(Gateway) {
   co_return true;
@@ -19,15 +24,18 @@ Task<bool> AppendWorkload::Setup(Gateway) {
 Task<void> AppendWorkload::RunOp(OpContext context) {
   const size_t at = history_.size();
   history_.emplace_back();
+  history_[at].began_ns = context.now_ns();
   Rng& rng = context.rng;
   const std::unique_ptr<kv::Txn> txn = context.gateway.db->Begin({.label = "append"});
   const int64_t steps = rng.Between(1, 4);
   for (int64_t step = 0; step < steps; ++step) {
+    // A reader must outlast two other transactions to see them in the wrong order.
+    if (is_strict() && step > 0 && rng.Chance(1, 4)) co_await Sleep(rng.Between(0, 500'000'000));
     const int64_t list = rng.Between(0, lists_ - 1);
     const bool append = rng.Chance(1, 2);
     const kv::GetOptions options{.lock = append && rng.Chance(1, 2) ? kv::LockStrength::kExclusive
                                                                     : kv::LockStrength::kNone};
-    const auto read = co_await txn->Get(WorkloadKey(kAppendTable, list), options);
+    const auto read = co_await txn->Get(KeyOf(list), options);
     if (!read.has_value()) {
       Count(read.error());
       history_[at].outcome = Outcome::kFailed;
@@ -37,11 +45,14 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
     if (!append) continue;
     const int64_t value = next_value_++;
     history_[at].appends.push_back({list, value});
-    txn->Put(WorkloadKey(kAppendTable, list),
+    txn->Put(KeyOf(list),
              absl::StrCat(read->value.value_or(""), read->value.has_value() ? "," : "", value));
   }
+  if (order_ == Order::kStrict) context.gateway.db->AnnounceClock();
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
+    if (order_ == Order::kStrict) co_await context.gateway.db->AwaitClocksPast(*committed);
+    if (is_strict()) history_[at].ended_ns = context.now_ns();
     ++counters()["append: transactions"];
     history_[at].outcome = Outcome::kOk;
   } else {
@@ -52,7 +63,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
 Task<bool> AppendWorkload::ReadFinal(Gateway gateway) {
   const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "append end"});
   for (int64_t list = 0; list < lists_; ++list) {
-    const auto read = co_await txn->Get(WorkloadKey(kAppendTable, list), {});
+    const auto read = co_await txn->Get(KeyOf(list), {});
     if (!read.has_value()) co_return false;
     final_[list] = ParseList(read->value);
   }

@@ -14,16 +14,26 @@ namespace steno::sim {
 
 class AppendWorkload : public Workload {
  public:
-  explicit AppendWorkload(int lists) : lists_(lists) {}
+  enum class Order {
+    kSerializable,
+    kStrict,             // commits wait for the clocks, and the check adds real-time edges
+    kStrictWithoutWait,  // only the check, which must then find an anomaly
+  };
+  explicit AppendWorkload(int lists, Order order = Order::kSerializable)
+      : lists_(lists), order_(order) {}
 
-  std::string_view name() const override { return "append"; }
+  std::string_view name() const override { return is_strict() ? "append_strict" : "append"; }
   Task<bool> Setup(Gateway gateway) override;
   Task<void> RunOp(OpContext context) override;
   Task<bool> ReadFinal(Gateway gateway) override;
   std::vector<std::string> Check() override;
 
  private:
+  bool is_strict() const { return order_ != Order::kSerializable; }
+  kv::Key KeyOf(int64_t list) const;
+
   const int lists_;
+  const Order order_;
   std::vector<AppendTxn> history_;
   std::map<int64_t, std::vector<int64_t>> final_;
   int64_t next_value_ = 1;

@@ -167,6 +167,7 @@ void SimCluster::Restart(int n) {
     for (const auto& [setting, value] :
          {std::pair(&kv::kGcTtl, options_.gc_ttl_ms), std::pair(&kv::kFormat, options_.format),
           std::pair(&kv::kMergeAfter, options_.merge_after_ms),
+          std::pair(&kv::kClosedTimestampLag, options_.closed_lag_ms),
           std::pair(&kv::kAuditInterval, options_.audit_interval_ms)}) {
       kv::Key key = kv::keys::Setting(setting->name);
       std::erase_if(writes, [&key](const kv::Write& write) { return write.key == key; });
@@ -333,6 +334,7 @@ std::optional<store::RangeStatus> SimCluster::Status(int n) {
 
 void SimCluster::CollectStats(int n) {
   const server::PlacementStats& placement = node(n).placement_stats();
+  counters_["follower reads"] += node(n).store().follower_reads();
   counters_["planner orders"] += placement.orders;
   counters_["audits"] += placement.audits;
   counters_["audit differences"] += placement.audit_differences;

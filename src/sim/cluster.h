@@ -56,6 +56,7 @@ struct ClusterOptions {
   int64_t format = kv::kFormat.highest;
   int64_t merge_after_ms = kv::kMergeAfter.default_value;
   int64_t audit_interval_ms = kv::kAuditInterval.default_value;
+  int64_t closed_lag_ms = kv::kClosedTimestampLag.default_value;
   // How long a node is unreachable before a spare one gets its replicas; 0: never.
   int64_t replace_after_ns = 0;
   uint64_t segment_bytes = 16 << 10;

@@ -146,6 +146,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
   ShrinkThresholds(&rng, &drawn.cluster);
   DrawPlacement(options, &rng, &drawn);
+  drawn.cluster.closed_lag_ms = rng.Between(kv::kClosedTimestampLag.lowest, 1'000);
   return drawn;
 }
 

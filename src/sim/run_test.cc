@@ -103,6 +103,8 @@ TEST(Sim, FindsMistakesOfWhoCoordinates) {
   for (const auto& [wrong, right, counter] :
        {std::tuple("unfenced", "fence", "fence: written"),
         std::tuple("keys_unchecked", "keys", "keys: operations"),
+        std::tuple("history_skipping", "history", "history: changes consumed"),
+        std::tuple("history_mistimed", "history", "follower reads"),
         std::tuple("watch_forgetful", "watch", "watch: seen")}) {
     options.workloads = {wrong};
     size_t found = 0;
@@ -115,6 +117,18 @@ TEST(Sim, FindsMistakesOfWhoCoordinates) {
       EXPECT_GT(report.counters.at(counter), 0u);
     }
   }
+}
+
+// With skewed clocks, about one seed in ten has the anomaly that the commit wait prevents.
+TEST(Sim, FindsCommitsOutOfRealTimeOrder) {
+  SimOptions options = Quiet();
+  options.ops = 400;
+  options.faults = {"skew"};
+  options.workloads = {"append_impatient"};
+  uint64_t seed = 1;
+  while (RunSeed(options, seed).violations.empty()) ASSERT_LT(++seed, 100u);
+  options.workloads = {"append_strict"};
+  EXPECT_THAT(RunSeed(options, seed).violations, IsEmpty());
 }
 
 TEST(Sim, RefusesNamesThatDoNotExist) {

@@ -5,6 +5,7 @@
 #include "sim/append_workload.h"
 #include "sim/bank_workload.h"
 #include "sim/fence_workload.h"
+#include "sim/history_workload.h"
 #include "sim/keys_workload.h"
 #include "sim/register_workload.h"
 #include "sim/ring_workload.h"
@@ -71,14 +72,19 @@ const std::vector<std::string>& WorkloadNames() {
   static const auto& names = *new std::vector<std::string>{
       "bank",       "ring",         "append",     "register",  "unique",        "sql_bank",
       "sql_append", "sql_register", "sql_unique", "sql_index", "sql_predicate", "sql_replace",
-      "sql_bulk",   "keys",         "fence",      "watch"};
+      "sql_bulk",   "keys",         "fence",      "watch",     "history",       "append_strict"};
   return names;
 }
 
 const std::vector<std::string>& SpecialWorkloadNames() {
-  static const auto& names =
-      *new std::vector<std::string>{"sql_append_repeatable_read", "sql_append_read_committed",
-                                    "unfenced", "keys_unchecked", "watch_forgetful"};
+  static const auto& names = *new std::vector<std::string>{"sql_append_repeatable_read",
+                                                           "sql_append_read_committed",
+                                                           "unfenced",
+                                                           "keys_unchecked",
+                                                           "watch_forgetful",
+                                                           "history_skipping",
+                                                           "history_mistimed",
+                                                           "append_impatient"};
   return names;
 }
 
@@ -86,6 +92,18 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "bank") return std::make_unique<BankWorkload>(keys, std::move(fail));
   if (name == "ring") return std::make_unique<RingWorkload>(keys, std::move(fail));
   if (name == "append") return std::make_unique<AppendWorkload>(keys);
+  if (name == "append_strict" || name == "append_impatient") {
+    using Order = AppendWorkload::Order;
+    return std::make_unique<AppendWorkload>(
+        keys, name == "append_strict" ? Order::kStrict : Order::kStrictWithoutWait);
+  }
+  if (name == "history" || name == "history_skipping" || name == "history_mistimed") {
+    using Mistake = HistoryWorkload::Mistake;
+    const Mistake mistake = name == "history_skipping"   ? Mistake::kSkipsTime
+                            : name == "history_mistimed" ? Mistake::kWrongTime
+                                                         : Mistake::kNone;
+    return std::make_unique<HistoryWorkload>(keys, mistake, std::move(fail));
+  }
   if (name == "register") return std::make_unique<RegisterWorkload>(keys);
   if (name == "unique") return std::make_unique<UniqueWorkload>();
   if (name == "sql_bank") return std::make_unique<SqlBankWorkload>(keys, std::move(fail));

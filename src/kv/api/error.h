@@ -16,6 +16,10 @@ enum class ErrorKind {
   kOldView,
   // The transaction reads at a time whose versions were collected. SQL: 40001.
   kSnapshotTooOld,
+  // A historical transaction reads at a time whose versions were collected or cleared. SQL: 72000.
+  kHistoryGone,
+  // A historical transaction has tried to write or to lock. SQL: 25006.
+  kReadOnly,
   // Chosen to break a cycle of waits. SQL: 40P01.
   kDeadlock,
   // WaitPolicy::kError met a lock. SQL: 55P03.

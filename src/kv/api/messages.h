@@ -35,7 +35,12 @@
 
 namespace steno::kv {
 
+// TxnMeta::uncertainty_limit of a read at a chosen time in the past, for which nothing is uncertain.
+inline constexpr Timestamp kHistorical = Timestamp(1);
+
 struct TxnMeta {
+  bool is_historical() const { return uncertainty_limit == kHistorical; }
+
   TxnId id;
   Timestamp read_ts;
   // Values in (read_ts, uncertainty_limit] may be older than the transaction's begin.

@@ -1,5 +1,6 @@
 #include "kv/api/request_info.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <variant>
@@ -96,6 +97,14 @@ struct Visitor {
 const RequestInfo& InfoOf(const Request& request) {
   const auto* bulk = std::get_if<BulkWriteRequest>(&request);
   return bulk != nullptr && bulk->must_be_absent ? kBulkWriteOfAbsent : kInfos[request.index()];
+}
+
+bool IsPlainRead(const BatchRequest& batch) {
+  return std::ranges::all_of(batch.requests, [](const Request& request) {
+    const auto* get = std::get_if<GetRequest>(&request);
+    return get == nullptr ? std::holds_alternative<ScanRequest>(request)
+                          : get->lock == LockStrength::kNone;
+  });
 }
 
 void VisitSpans(const Request& request, VisitSpan visit) {

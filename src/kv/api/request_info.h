@@ -30,6 +30,9 @@ struct RequestInfo {
 
 const RequestInfo& InfoOf(const Request& request);
 
+// Whether the batch consists of gets and scans that take no locks.
+bool IsPlainRead(const BatchRequest& batch);
+
 // Calls `visit` with each key and span that the request is about. An empty `end` means the one key
 // `start`. A transaction's end and heartbeats may be about none.
 using VisitSpan = absl::FunctionRef<void(KeyView start, KeyView end)>;

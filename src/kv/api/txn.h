@@ -98,7 +98,7 @@ struct TxnOptions {
   bool read_only = false;
   Isolation isolation = Isolation::kSerializable;
   // If set, the transaction reads the state at exactly this time, from any replica that has closed
-  // it. It must not write or lock, and the time must not be ahead of Db::Now.
+  // it. Writes and locks fail with kReadOnly. Guards are checked against the versions of that time.
   Timestamp as_of = {};
 };
 
@@ -181,6 +181,10 @@ class Txn {
   // Locks the key beside the operation that may be under way, if nobody has it in a way that is in
   // the way. Thread-safe; whoever calls it keeps the transaction alive until it is done.
   virtual Task<void> LockBeside(Key key, LockStrength lock) = 0;
+
+  // Moves past everything that is uncertain, and returns the read timestamp. Plain reads stay at
+  // that time from then on, so a historical transaction at it sees the same state.
+  virtual Task<KvResult<Timestamp>> FixReadTime() = 0;
 
   virtual SavepointToken CreateSavepoint() = 0;
   // Undoes the writes since the savepoint, which stays. Locks stay too.

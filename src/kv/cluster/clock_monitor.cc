@@ -104,4 +104,19 @@ std::map<kv::NodeId, ClockSample> ClockMonitor::Samples() const {
   return samples_;
 }
 
+kv::NodeId ClockMonitor::Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const {
+  constexpr int64_t kLatelyNs = 2'000'000'000;
+  absl::MutexLock lock(&mu_);
+  kv::NodeId nearest;
+  int64_t shortest_us = INT64_MAX;
+  for (const kv::NodeId node : nodes) {
+    const auto it = samples_.find(node);
+    if (it == samples_.end() || now_ns - it->second.at_ns > kLatelyNs) continue;
+    if (it->second.rtt_us >= shortest_us) continue;
+    nearest = node;
+    shortest_us = it->second.rtt_us;
+  }
+  return nearest;
+}
+
 }  // namespace steno::cluster

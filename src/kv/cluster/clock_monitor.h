@@ -29,6 +29,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -60,6 +61,8 @@ class ClockMonitor {
   void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns);
 
   std::map<kv::NodeId, ClockSample> Samples() const;
+  // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
+  kv::NodeId Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const;
 
   // Samples older than this count no more.
   static constexpr int64_t kSampleLifeNs = 5'000'000'000;

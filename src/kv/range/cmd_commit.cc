@@ -147,8 +147,7 @@ class CommitEvaluation : public Evaluation {
         search_.Skip();
         continue;
       }
-      ASSIGN_OR_RETURN(auto changed,
-                       search_.Go(context.txn->read_ts, commit_ts_, *context.reader, steps));
+      ASSIGN_OR_RETURN(auto changed, search_.Go(context.txn->read_ts, commit_ts_, context, steps));
       if (!changed.has_value()) continue;
       return kv::Refusal(kv::RefreshFailed{std::move(changed->key), changed->ts});
     }

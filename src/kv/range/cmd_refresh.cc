@@ -41,8 +41,7 @@ class RefreshEvaluation : public Evaluation {
         search_.Skip();
         continue;
       }
-      ASSIGN_OR_RETURN(auto changed,
-                       search_.Go(request_.from, txn.read_ts, *context.reader, &steps));
+      ASSIGN_OR_RETURN(auto changed, search_.Go(request_.from, txn.read_ts, context, &steps));
       if (!changed.has_value()) continue;
       return kv::Refusal(kv::RefreshFailed{std::move(changed->key), changed->ts});
     }

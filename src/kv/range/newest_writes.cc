@@ -7,7 +7,7 @@
 namespace steno::range {
 
 void NewestWrites::Begin(kv::Timestamp upto) {
-  before_ = upto;
+  before_ = newest_ = upto;
   indexes_.clear();
 }
 
@@ -16,6 +16,7 @@ void NewestWrites::OnApplied(const mvcc::VersionChanges& changes) {
     if (change.newest.empty()) continue;
     kv::Timestamp& newest = indexes_[change.prefix];
     newest = std::max(newest, change.newest);
+    newest_ = std::max(newest_, change.newest);
   }
 }
 

@@ -18,8 +18,11 @@ class NewestWrites {
   void OnApplied(const mvcc::VersionChanges& changes);
   // No version in the span is newer.
   kv::Timestamp NewestIn(const kv::Span& span) const;
+  // The same for the whole range.
+  kv::Timestamp newest() const { return newest_; }
 
  private:
+  kv::Timestamp newest_ = kv::Timestamp::Max();
   kv::Timestamp before_ = kv::Timestamp::Max();
   absl::btree_map<kv::Key, kv::Timestamp> indexes_;  // by their prefixes: those written since
 };

@@ -32,7 +32,17 @@ void Replica::BoundIndexWrites() {
 }
 
 void Replica::Execute(kv::BatchRequest request, Done done) {
+  // The leaseholder has the row cache, and can wait for intents.
+  if (request.txn.is_historical() && !ServesNow() && follower_reads_.CanServe(request)) {
+    return follower_reads_.Execute(std::move(request), std::move(done));
+  }
   requests_.Execute(std::move(request), std::move(done));
+}
+
+// A successor writes only above lease_until, which CheckRead compares with `closed`.
+std::optional<uint64_t> Replica::IndexThatCloses(kv::Timestamp closed) const {
+  if (CheckRead(parts_, closed).has_value() || requests_.IsEvaluatingWrite()) return std::nullopt;
+  return raft_.last_index();
 }
 
 bool Replica::ServesNow() {
@@ -52,6 +62,7 @@ void Replica::CollectRecords() {
 
 void Replica::ShedMemory() {
   static constexpr int64_t kKeptEntriesMax = 256;
+  state_.cache().ShedRecentWrites();
   concurrency::TimestampCache& timestamps = concurrency_.timestamps();
   if (timestamps.entries() > kKeptEntriesMax) concurrency_.SetLowWater(timestamps.highest());
 }

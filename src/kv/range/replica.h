@@ -22,6 +22,7 @@
 #include "absl/functional/function_ref.h"
 #include "kv/range/applier.h"
 #include "kv/range/check_read.h"
+#include "kv/range/follower_reads.h"
 #include "kv/range/point_read.h"
 #include "kv/range/range_view.h"
 #include "kv/range/record_collector.h"
@@ -47,7 +48,10 @@ class Replica {
     return TryPointRead(parts_, read, value);
   }
   // Answers all pending requests. Only the destructor may follow.
-  void Close() { requests_.Close(); }
+  void Close() {
+    requests_.Close();
+    follower_reads_.Close();
+  }
 
   // --- For the store's scheduler ---
   raft::Core& raft() { return raft_; }
@@ -81,6 +85,9 @@ class Replica {
   void TakeOver(kv::Timestamp served_until);
   // Removes expired transaction records, if a pass is due and this replica serves.
   void CollectRecords();
+  // Returns a log index after which no entry writes at or below `closed`, the store's closed
+  // timestamp. Returns nothing if this replica cannot promise that now.
+  std::optional<uint64_t> IndexThatCloses(kv::Timestamp closed) const;
   // Frees the timestamp cache if it is large, at the price of pushing older writers.
   void ShedMemory();
   void CountTruncation() { ++stats_.truncations; }
@@ -126,6 +133,7 @@ class Replica {
   const ReplicaParts parts_{options_, raft_, lease_, concurrency_, state_, stats_};
   Proposer proposer_{parts_};
   RequestPath requests_{parts_, &proposer_};
+  FollowerReads follower_reads_{parts_};
   Applier applier_;
   RecordCollector collector_{parts_};
 };

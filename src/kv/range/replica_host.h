@@ -58,6 +58,11 @@ class ReplicaHost {
   virtual void OnLeftBehind(std::vector<kv::IntentInWay> /*intents*/) {}
   // A request begins to wait for an intent, whose transaction may have committed.
   virtual void OnIntentMet(const kv::IntentMet& /*met*/) {}
+  // The store's closed timestamp: no write that starts now may get a timestamp at or below it.
+  virtual kv::Timestamp ClosedTime() { return {}; }
+  // Up to which time this replica has all writes, if it has applied the log up to `applied`.
+  virtual kv::Timestamp ClosedTimeAt(uint64_t /*applied*/) { return {}; }
+  virtual void OnFollowerRead() {}
   // The node is about to end: it serves on, hands leadership over, and does not ask for it again.
   virtual bool Leaves() = 0;
   // Whether `node` could serve at once if it led, as far as is known.

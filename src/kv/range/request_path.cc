@@ -30,13 +30,10 @@ struct ToRefusal {
   }
 };
 
-// Whether the batch only reads, and takes no locks.
-bool IsPlainRead(const kv::BatchRequest& batch) {
-  return std::ranges::all_of(batch.requests, [](const kv::Request& request) {
-    const auto* get = std::get_if<kv::GetRequest>(&request);
-    return get == nullptr ? std::holds_alternative<kv::ScanRequest>(request)
-                          : get->lock == kv::LockStrength::kNone;
-  });
+// See lease.h.
+void WidenUncertainty(const Lease& lease, kv::TxnMeta* txn) {
+  if (txn->is_historical()) return;
+  txn->uncertainty_limit = std::max(txn->uncertainty_limit, lease.BeganAbove());
 }
 
 std::vector<kv::Reply> OneReply(kv::Reply reply) {
@@ -62,13 +59,13 @@ void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
 bool RequestPath::ReadWithoutLatches(PendingRequest* pending) {
   const kv::BatchRequest& batch = pending->request;
   const bool is_alone =
-      IsPlainRead(batch) && parts_.concurrency.requests() == 0 && parts_.state.intents().empty() &&
-      !CheckRead(parts_, batch) &&
+      kv::IsPlainRead(batch) && parts_.concurrency.requests() == 0 &&
+      parts_.state.intents().empty() && !CheckRead(parts_, batch) &&
       parts_.concurrency.Heartbeat(batch.txn.id, parts_.NowNs()) == concurrency::Liveness::kAlive;
   if (!is_alone) return false;
   kv::TxnMeta& txn = pending->request.txn;
   const kv::Timestamp asked_limit = txn.uncertainty_limit;
-  txn.uncertainty_limit = std::max(asked_limit, parts_.lease.BeganAbove());
+  WidenUncertainty(parts_.lease, &txn);
   ReadBatch reads;
   if (!evaluator_.ContinueReads(*pending, &reads) || reads.refusal() || !parts_.lease.Serves()) {
     txn.uncertainty_limit = asked_limit;
@@ -188,10 +185,13 @@ void RequestPath::Evaluate(PendingRequest* pending) {
     refusal = kv::NotLeaseholder{LeaderNode(parts_)};
   }
   if (refusal) return Finish(id, *std::move(refusal));
-  txn.uncertainty_limit = std::max(txn.uncertainty_limit, parts_.lease.BeganAbove());
+  WidenUncertainty(parts_.lease, &txn);
   if (!started) {
     if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
     if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
+    if (kv::InfoOf(pending->first()).writes) {
+      parts_.concurrency.SetLowWater(parts_.host().ClosedTime());
+    }
     Evaluator::Begin(pending);
     pending->term = leader_term_;
   }
@@ -276,6 +276,11 @@ void RequestPath::FinishWrite(PendingRequest* pending, EvalResult result) {
   if (!std::holds_alternative<kv::StageSpansRequest>(pending->first())) {
     parts_.clock().Forward(written_at);
   }
+  if (std::holds_alternative<kv::BulkWriteRequest>(pending->first())) {
+    // A follower may lack these rows up to the closed timestamp, so the commit that makes them
+    // reachable has to be above it. The response tells the gateway.
+    pending->request.txn.read_ts = std::max(written_at, parts_.host().ClosedTime().Next());
+  }
   Propose(pending, std::move(reply),
           pending->sst.empty() ? EncodeCommand(std::exchange(pending->batch, storage::WriteBatch()))
                                : std::exchange(pending->sst, {}));
@@ -359,6 +364,13 @@ void RequestPath::Close() {
   for (const auto& [id, pending] : requests_) ids.push_back(id);
   std::ranges::sort(ids);
   for (const RequestId id : ids) Respond(id, kv::Refusal(kv::NotLeaseholder{}));
+}
+
+bool RequestPath::IsEvaluatingWrite() const {
+  return std::ranges::any_of(requests_, [](const auto& entry) {
+    const PendingRequest& pending = *entry.second;
+    return pending.evaluation != nullptr && !pending.reply && kv::InfoOf(pending.first()).writes;
+  });
 }
 
 void RequestPath::Tick(int64_t now_ns) {

@@ -56,6 +56,8 @@ class RequestPath {
   // Refuses every request. The replica is about to be destroyed.
   void Close();
 
+  // Whether a write has started, and may have its timestamp, but is not in the log yet.
+  bool IsEvaluatingWrite() const;
   size_t size() const { return requests_.size() + parked_.size(); }
 
  private:

@@ -29,6 +29,7 @@ enum Kind : uint8_t {
   kSnapshotAck = 8,
   kReadsFrom = 9,
   kStoreHeartbeat = 10,
+  kClosedUpdate = 11,
 };
 
 uint8_t EncodeState(const NodeState& state) {
@@ -256,6 +257,10 @@ void Messenger::SendStoreHeartbeat(kv::NodeId to, std::string_view heartbeat) {
   transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kStoreHeartbeat).append(heartbeat));
 }
 
+void Messenger::SendClosedUpdate(kv::NodeId to, std::string_view update) {
+  transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kClosedUpdate).append(update));
+}
+
 void Messenger::OnFrame(kv::NodeId from, std::string bytes) {
   ByteReader in(bytes);
   uint8_t version;
@@ -286,6 +291,9 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
       return OnSnapshotAck(from, body);
     case kReadsFrom:
       return OnReadsFrom(from, body);
+    case kClosedUpdate:
+      if (handlers_.on_closed_update) handlers_.on_closed_update(from, std::string(body));
+      return true;
     case kStoreHeartbeat:
       if (handlers_.on_store_heartbeat) handlers_.on_store_heartbeat(from, std::string(body));
       return true;

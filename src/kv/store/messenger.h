@@ -96,6 +96,8 @@ struct MessengerHandlers {
   std::function<void(kv::NodeId from, SnapshotAck ack)> on_snapshot_ack;
   // See store_heartbeats.h. May be empty.
   std::function<void(kv::NodeId from, std::string heartbeat)> on_store_heartbeat;
+  // See closed_times.h. May be empty.
+  std::function<void(kv::NodeId from, std::string update)> on_closed_update;
   // This node's state, for its pings. May be empty.
   std::function<NodeState()> own_state;
   // No transaction of this node reads below it, now or later. May be empty.
@@ -160,6 +162,7 @@ class Messenger {
   void SendSnapshotChunk(kv::NodeId to, const SnapshotChunk& chunk);
   void SendSnapshotAck(kv::NodeId to, const SnapshotAck& ack);
   void SendStoreHeartbeat(kv::NodeId to, std::string_view heartbeat);
+  void SendClosedUpdate(kv::NodeId to, std::string_view update);
 
   std::map<kv::NodeId, PeerStatus> Peers() const;
   uint64_t malformed_frames() const;

@@ -98,6 +98,7 @@ void Quiescer::MaybeQuiesce(RangeRecord* record, int64_t now_ns) {
       .state = QuiescenceState::kLeader, .term = view.term, .index = index, .since_ns = now_ns};
   parts_.replicas.SetAwake(&replica, false);
   replica.ShedMemory();
+  changed_.insert(view.range);
   for (const range::ReplicaDescriptor& other : replica.descriptor().replicas) {
     if (other.id == replica.id()) continue;
     const auto [it, added] = heartbeats_.followers().try_emplace(other.node);
@@ -243,8 +244,7 @@ void Quiescer::Sync(RangeRecord* record) {
     return raft.ExtendPromise(quiescence.support->promised_until_ns,
                               quiescence.support->lease_until);
   }
-  const uint64_t durable = parts_.health.clock_bound().durable_lease();
-  raft.OnSupport(raft.id(), 0, std::min(lease_until_, durable));
+  raft.OnSupport(raft.id(), 0, own_lease_until().raw());
   for (const auto& [id, credit] : quiescence.credits) {
     raft.OnSupport(id, credit->acked_sent_at_ns, credit->lease_until);
   }
@@ -262,7 +262,27 @@ void Quiescer::Wake(RangeRecord* record) {
   replica->raft().Resume(now_ns);
 }
 
+kv::Timestamp Quiescer::own_lease_until() const {
+  return kv::Timestamp(std::min(lease_until_, parts_.health.clock_bound().durable_lease()));
+}
+
+std::set<kv::RangeId> Quiescer::TakeRangesToCheck(kv::Timestamp ts) {
+  std::set<kv::RangeId> ranges = std::exchange(changed_, {});
+  // One store that is down must not cost any work per range, so the largest one is skipped.
+  const std::set<kv::RangeId>* skipped = nullptr;
+  for (const auto& [node, follower] : heartbeats_.followers()) {
+    const std::set<kv::RangeId>* doubtful = &follower.unconfirmed;
+    if (follower.credit->lease_until < ts.raw()) {
+      doubtful = &follower.quiescent;
+      if (skipped == nullptr || skipped->size() < doubtful->size()) std::swap(skipped, doubtful);
+    }
+    if (doubtful != nullptr) ranges.insert(doubtful->begin(), doubtful->end());
+  }
+  return ranges;
+}
+
 void Quiescer::Forget(kv::RangeId range) {
+  changed_.insert(range);
   for (auto& [node, follower] : heartbeats_.followers()) {
     follower.quiescent.erase(range);
     follower.unconfirmed.erase(range);

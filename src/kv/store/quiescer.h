@@ -19,6 +19,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -52,6 +53,12 @@ class Quiescer {
   // The next few ranges in turn, so that background jobs reach the quiescent ones. Once a second.
   std::vector<kv::RangeId> NextToVisit();
 
+  // The lease_until that this store has on disk for all its quiescent leaders.
+  kv::Timestamp own_lease_until() const;
+  // Returns the ranges that have quiesced, woken or gone since the last call, and the quiescent
+  // leaders of which more than one follower may lack a lease_until of `ts`.
+  std::set<kv::RangeId> TakeRangesToCheck(kv::Timestamp ts);
+
  private:
   bool MayLead() const;
   bool IsIdle(const range::Replica& replica) const;
@@ -74,6 +81,7 @@ class Quiescer {
   // Ranges that wake at a bounded rate, and their `since_ns` at the time.
   std::deque<std::pair<kv::RangeId, int64_t>> waking_;
   kv::RangeId visited_;
+  std::set<kv::RangeId> changed_;
 };
 
 }  // namespace steno::store

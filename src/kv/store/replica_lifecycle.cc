@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "kv/raft/codec.h"
 #include "kv/range/key_bounds.h"
+#include "kv/storage/mvcc_key.h"
 #include "kv/store/range_log.h"
 
 namespace steno::store {
@@ -29,6 +30,12 @@ bool IsFromLeader(const raft::Message& message) {
 ReplicaLifecycle::ReplicaLifecycle(const StoreParts& parts, RaftScheduler* scheduler,
                                    ReplicaMarker* marker, Rng* rng, Hooks hooks)
     : parts_(parts), scheduler_(scheduler), marker_(marker), rng_(rng), hooks_(std::move(hooks)) {}
+
+void ReplicaLifecycle::Reclaim(const kv::Span& span) {
+  space_reclaimer_.Add({.cf = storage::Cf::kData,
+                        .start = storage::MvccBound(span.start),
+                        .end = storage::MvccBound(span.end)});
+}
 
 bool ReplicaLifecycle::Load() {
   const storage::Engine& engine = *parts_.options.engine;

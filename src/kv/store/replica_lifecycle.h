@@ -21,6 +21,7 @@
 #include "kv/store/raft_scheduler.h"
 #include "kv/store/replica_marker.h"
 #include "kv/store/replica_reaper.h"
+#include "kv/store/space_reclaimer.h"
 #include "kv/store/store_parts.h"
 
 namespace steno::store {
@@ -32,7 +33,6 @@ class ReplicaLifecycle {
     // Frees what other components keep of a replica that is about to be removed.
     std::function<void(kv::RangeId)> before_remove;
     // Frees the disk space of deleted keys.
-    std::function<void(const kv::Span&)> reclaim;
   };
 
   // `rng` seeds the replicas.
@@ -64,6 +64,8 @@ class ReplicaLifecycle {
   absl::Status Adopt(const range::RangeDescriptor& descriptor);
   // Call it about once a second.
   void DeleteRemains() { reaper_.Run(); }
+  // Frees the disk space of deleted keys.
+  void Reclaim(const kv::Span& span);
 
  private:
   std::map<kv::RangeId, raft::ReplicaId> FindObsolete(const std::set<kv::RangeId>& ranges) const;
@@ -83,7 +85,8 @@ class ReplicaLifecycle {
   ReplicaMarker* const marker_;
   Rng* const rng_;
   const Hooks hooks_;
-  ReplicaReaper reaper_{parts_, hooks_.reclaim};
+  SpaceReclaimer space_reclaimer_{parts_.options.engine, parts_.options.collector, &parts_.strand};
+  ReplicaReaper reaper_{parts_, [this](const kv::Span& span) { Reclaim(span); }};
   std::set<kv::RangeId> logs_to_start_;
 };
 

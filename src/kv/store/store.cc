@@ -6,7 +6,6 @@
 
 #include "kv/api/local_reads.h"
 #include "kv/range/key_bounds.h"
-#include "kv/storage/mvcc_key.h"
 #include "kv/store/gc_horizon.h"
 
 namespace steno::store {
@@ -43,9 +42,8 @@ Store::Store(StoreOptions options)
                       [this](ReplicaHandle replica) {
                         return std::make_unique<StoreHost>(&services_, replica);
                       },
-                  .before_remove = [this](kv::RangeId range) { Forget(range); },
-                  .reclaim = [this](const kv::Span& span) { Reclaim(span); }}),
-      space_reclaimer_(options_.engine, options_.collector, &strand_),
+                  .before_remove = [this](kv::RangeId range) { Forget(range); }}),
+      closer_(parts_, &quiescer_, options_.rng.Fork()),
       gc_queue_(options_.tuning.gc,
                 {.engine = options_.engine,
                  .clock = options_.clock,
@@ -53,14 +51,15 @@ Store::Store(StoreOptions options)
                  .post = [this](Work work) { strand_.Post(std::move(work)); },
                  .horizon = [this] { return CollectableUpTo(); },
                  .replica = [this](kv::RangeId range) { return replicas_.Find(range); },
-                 .reclaim = [this](const kv::Span& span) { Reclaim(span); }}),
+                 .reclaim = [this](const kv::Span& span) { lifecycle_.Reclaim(span); }}),
       agent_(
           parts_, &lifecycle_, &quiescer_, &balancer_, [this] { log_keeper_.FlushEngine(); },
           options_.rng.Next() | 1),
       services_{.parts = parts_,
                 .scheduler = scheduler_,
                 .gc_queue = gc_queue_,
-                .reclaim = [this](const kv::Span& span) { Reclaim(span); },
+                .closer = closer_,
+                .reclaim = [this](const kv::Span& span) { lifecycle_.Reclaim(span); },
                 .on_split = [this](range::Split split) { OnSplit(std::move(split)); },
                 .on_admin_command =
                     [this](kv::RangeId range, const range::AdminCommand& command, uint64_t index) {
@@ -175,6 +174,10 @@ void Store::OnStoreHeartbeat(kv::NodeId from, std::string heartbeat) {
       [this, from, heartbeat = std::move(heartbeat)] { quiescer_.OnHeartbeat(from, heartbeat); });
 }
 
+void Store::OnClosedUpdate(kv::NodeId from, std::string update) {
+  strand_.Dispatch([this, from, update = std::move(update)] { closer_.OnUpdate(from, update); });
+}
+
 void Store::OnPlannerRequest(cluster::PlannerRequest request,
                              absl::AnyInvocable<void(cluster::StoreReport)> done) {
   strand_.Dispatch([this, request = std::move(request), done = std::move(done)]() mutable {
@@ -224,16 +227,11 @@ void Store::OnSplit(range::Split split) {
   lifecycle_.OnSplit(std::move(split));
 }
 
-void Store::Reclaim(const kv::Span& span) {
-  space_reclaimer_.Add({.cf = storage::Cf::kData,
-                        .start = storage::MvccBound(span.start),
-                        .end = storage::MvccBound(span.end)});
-}
-
 void Store::Tick(int64_t due_ns) {
   survey_.published().CountTurn(parts_.NowNs(), parts_.NowNs() - due_ns);
   // Before the replicas' ticks, which leave them with messages to send.
   quiescer_.Tick();
+  closer_.Tick();
   scheduler_.TickAwake();
   const bool maintenance_is_due =
       turns() % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;

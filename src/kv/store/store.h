@@ -4,6 +4,7 @@
 //   RaftScheduler      ticks, the Ready loop, group commit; SnapshotExchange streams snapshots
 //   StoreHealth        whether the clock and the disk allow serving and writing
 //   Quiescer           stops the ticks of idle ranges
+//   TimeCloser         closed timestamps, for reads at followers
 //   PlacementAgent     carries out the planner's orders
 //   LogKeeper, GcQueue, LoadBalancer, Survey     background jobs, run by the tick
 //
@@ -26,7 +27,6 @@
 #include "kv/store/log_keeper.h"
 #include "kv/store/range_status.h"
 #include "kv/store/replica_lifecycle.h"
-#include "kv/store/space_reclaimer.h"
 #include "kv/store/store_host.h"
 #include "kv/store/survey.h"
 
@@ -57,6 +57,11 @@ class Store {
   void OnSnapshotChunk(kv::NodeId from, SnapshotChunk chunk);
   void OnSnapshotAck(kv::NodeId from, SnapshotAck ack);
   void OnStoreHeartbeat(kv::NodeId from, std::string heartbeat);
+  void OnClosedUpdate(kv::NodeId from, std::string update);
+  // See kv::Db.
+  kv::Timestamp StaleReadTime(int64_t max_staleness_us) {
+    return closer_.StaleReadTime(max_staleness_us);
+  }
   // Calls `done` on the strand.
   void OnPlannerRequest(cluster::PlannerRequest request,
                         absl::AnyInvocable<void(cluster::StoreReport)> done);
@@ -75,6 +80,7 @@ class Store {
   RangeCounts range_counts() const { return survey_.published().counts(); }
   uint64_t turns() const { return survey_.published().turns(); }
   int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
+  uint64_t follower_reads() const { return closer_.follower_reads(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.
   kv::Timestamp ReadsFrom() const;
@@ -92,7 +98,6 @@ class Store {
   void PublishDescriptor(const range::Replica& replica);
   void OnSplit(range::Split split);
   void Forget(kv::RangeId range);
-  void Reclaim(const kv::Span& span);
   std::optional<GcHorizonInput> HorizonInput() const;
   kv::Timestamp CollectableUpTo() const;
 
@@ -110,7 +115,7 @@ class Store {
   ReplicaLifecycle lifecycle_;
   LogKeeper log_keeper_{parts_};
   LoadBalancer balancer_{parts_};
-  SpaceReclaimer space_reclaimer_;
+  TimeCloser closer_;
   GcQueue gc_queue_;
   PlacementAgent agent_;
   Survey survey_{parts_, &quiescer_, &agent_, &balancer_, &gc_queue_};

@@ -8,6 +8,7 @@
 #include "kv/store/gc_queue.h"
 #include "kv/store/raft_scheduler.h"
 #include "kv/store/store_parts.h"
+#include "kv/store/time_closer.h"
 
 namespace steno::store {
 
@@ -17,6 +18,7 @@ class StoreHost final : public range::ReplicaHost {
     const StoreParts& parts;
     RaftScheduler& scheduler;
     GcQueue& gc_queue;
+    TimeCloser& closer;
     std::function<void(const kv::Span&)> reclaim;
     std::function<void(range::Split)> on_split;
     std::function<void(kv::RangeId, const range::AdminCommand&, uint64_t index)> on_admin_command;
@@ -49,6 +51,11 @@ class StoreHost final : public range::ReplicaHost {
   }
   void OnLeftBehind(std::vector<kv::IntentInWay> intents) override;
   void OnIntentMet(const kv::IntentMet& met) override;
+  kv::Timestamp ClosedTime() override { return services_.closer.closed(); }
+  kv::Timestamp ClosedTimeAt(uint64_t applied) override {
+    return services_.closer.ClosedAt(replica_.range, applied);
+  }
+  void OnFollowerRead() override { services_.closer.CountFollowerRead(); }
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
 

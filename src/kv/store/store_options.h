@@ -63,6 +63,8 @@ struct StoreOptions {
   std::function<std::optional<int64_t>()> gc_ttl_us;
   // No transaction of this node reads below it, now or later.
   std::function<kv::Timestamp()> reads_from;
+  // How far the closed timestamp lags. May be empty: the store closes nothing.
+  std::function<int64_t()> closed_lag_us;
   // Updates the range metadata for lookups, and reports whether it did. Called on the
   // strand, and must not block; `done` may come on any thread. May be empty.
   std::function<void(kv::RangeInfo range, absl::AnyInvocable<void(bool)> done)> write_down;

@@ -10,6 +10,7 @@
 #include "kv/api/local_reads.h"
 #include "kv/txn/clock_round.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/scan_requests.h"
 
 namespace steno::txn {
 namespace {
@@ -411,22 +412,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
                                                              kv::ScanOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   const auto count = static_cast<int64_t>(spans.size());
-  int64_t max_bytes = 0;
-  if (count > 1) {
-    // All pages together are as large as one.
-    const int64_t fair = std::max<int64_t>(kScanPageRows / count, 1);
-    options.max_rows = options.max_rows > 0 ? std::min(options.max_rows, fair) : fair;
-    max_bytes = std::max<int64_t>(kScanPageBytes / count, 1);
-  }
-  std::vector<kv::Request> requests;
-  requests.reserve(spans.size());
-  for (Span& span : spans) {
-    if (span.point()) span.end = span.start + '\0';
-    requests.emplace_back(kv::ScanRequest{.span = span,
-                                          .reverse = options.reverse,
-                                          .max_rows = options.max_rows,
-                                          .max_bytes = max_bytes});
-  }
+  std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewForChecks());

@@ -144,6 +144,7 @@ class Coordinator final : public kv::Txn {
 
   Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override;
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override;
+  Task<kv::KvResult<kv::Timestamp>> FixReadTime() override;
 
   kv::SavepointToken CreateSavepoint() override { return writes_.CreateSavepoint(); }
   void RollbackTo(kv::SavepointToken savepoint) override { writes_.RollbackTo(savepoint); }
@@ -288,9 +289,11 @@ class Coordinator final : public kv::Txn {
   struct Chunk {
     kv::Span span;
     Future<RoutedResponse> response;
+    kv::Timestamp written_at;
   };
   std::optional<Chunk> chunk_;
   kv::Timestamp oldest_chunk_at_;  // empty: there was no bulk write
+  kv::Timestamp bulk_floor_;       // the commit must not be below it
   bool has_read_ = false;
   int64_t locks_ = 0;        // asked for
   bool has_locked_ = false;  // an answer has come to a request for locks

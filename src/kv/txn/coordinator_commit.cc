@@ -342,7 +342,7 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
   span.end.push_back('\0');
   batch.requests.emplace_back(std::move(chunk));
   Promise<RoutedResponse> response;
-  chunk_.emplace(Chunk{std::move(span), response.GetFuture()});
+  chunk_.emplace(Chunk{std::move(span), response.GetFuture(), batch.txn.read_ts});
   context_->background->Spawn(context_->executor,
                               send(context_->router, std::move(batch), std::move(response)));
   co_return true;
@@ -351,15 +351,24 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
 Task<KvResult<bool>> Coordinator::ChunkArrived() {
   if (!chunk_.has_value()) co_return true;
   Future<RoutedResponse> future = std::move(chunk_->response);
+  const Timestamp written_at = chunk_->written_at;
   chunk_.reset();
   const RoutedResponse response = co_await std::move(future);
   if (!response.ok()) co_return Fail(HiddenRefusalToError(response.refusal()));
+  // The range had closed that time, so its followers have these rows only for later reads.
+  if (response.response.read_ts > written_at) {
+    bulk_floor_ = std::max(bulk_floor_, response.response.read_ts);
+  }
   co_return true;
 }
 
 Task<KvResult<bool>> Coordinator::FinishBulkWrites() {
   if (oldest_chunk_at_.empty()) co_return true;
   CO_RETURN_IF_ERROR(co_await ChunkArrived());
+  if (!is_weak() && !writes_.empty() && bulk_floor_ > view_->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await MoveTo(view_, bulk_floor_));
+  }
+  highest_read_ = std::max(highest_read_, bulk_floor_);
   co_return co_await CheckBackupFence(context_->db, oldest_chunk_at_);
 }
 

@@ -120,6 +120,19 @@ Task<KvResult<bool>> Coordinator::CatchUp(Span kept) {
   co_return true;
 }
 
+Task<KvResult<Timestamp>> Coordinator::FixReadTime() {
+  if (auto error = CheckUsable()) co_return Fail(*std::move(error));
+  const ReadViewPtr view = view_;
+  BeginTime(view.get());
+  // The answers move this node's clock past all others, and so past every acknowledged commit.
+  co_await context_->db->AwaitClocksPast(context_->clock->Now());
+  const Timestamp certain =
+      std::min(context_->clock->Now(), view->time.uncertainty_limit(kv::RangeId()));
+  if (certain > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, certain));
+  view->time = ReadTime(view->time.read_ts(), /*max_offset_us=*/0);
+  co_return view->time.read_ts();
+}
+
 Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
   std::vector<std::pair<Timestamp, SpanSet>> parts;
   for (const PastReads& past : past_) parts.emplace_back(past.at, past.reads);

@@ -11,6 +11,7 @@
 #include "kv/api/range_ids.h"
 #include "kv/txn/change_reader.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/historical_txn.h"
 #include "kv/txn/txn_ids.h"
 
 namespace steno::txn {
@@ -38,6 +39,8 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       open_reads_(clock),
       commit_news_(router, executor, &background_, options.features),
       settle_together_(router, &clock->clock(), executor, &background_, options.features),
+      clock_exchange_(router, clock, executor, &background_, options.peers),
+      stale_read_time_(options.stale_read_time),
       context_{.db = this,
                .router = router,
                .clock = clock,
@@ -66,6 +69,9 @@ kv::TxnId GatewayDb::NewTxnId() {
 }
 
 std::unique_ptr<kv::Txn> GatewayDb::Begin(kv::TxnOptions options) {
+  if (!options.as_of.empty()) {
+    return std::make_unique<HistoricalTxn>(&context_, NewTxnId(), std::move(options));
+  }
   const bool earlier = !context_.features->Has(kv::Feature::kWeakIsolation);
   if (earlier) options.isolation = kv::Isolation::kSerializable;
   return std::make_unique<Coordinator>(earlier ? &earlier_context_ : &context_, NewTxnId(),
@@ -113,8 +119,9 @@ std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& reque
   const kv::TxnId& txn = request.txn.id;
   kv::WantsReply wants{deadlocks_.Wants(txn), open_commits_.Has(txn)};
   // It may have committed, and somebody has met what is left of that.
-  if (wants.keys.empty()) OnOwnIntentMet({txn, {}, request.txn.read_ts});
+  if (wants.keys.empty() && txn != kNoTxn) OnOwnIntentMet({txn, {}, request.txn.read_ts});
   response.result = std::vector<kv::Reply>{std::move(wants)};
+  response.observed_now = clock_->Now();
   return response;
 }
 
@@ -173,10 +180,12 @@ Task<KvResult<bool>> GatewayDb::SplitAt(kv::Key key) {
 Task<KvResult<kv::ChangePage>> GatewayDb::Changes(kv::Span span, kv::Timestamp after,
                                                   kv::Timestamp upto) {
   CHECK(!after.empty());
-  return ReadChanges(
-      context_.router,
-      {.id = NewTxnId(), .read_ts = upto, .uncertainty_limit = upto, .label = "change feed"},
-      std::move(span), after);
+  return ReadChanges(context_.router,
+                     {.id = NewTxnId(),
+                      .read_ts = upto,
+                      .uncertainty_limit = kv::kHistorical,
+                      .label = "change feed"},
+                     std::move(span), after);
 }
 
 Task<KvResult<kv::ExportPage>> GatewayDb::Export(kv::Span span, kv::Timestamp after,

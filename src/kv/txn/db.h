@@ -7,6 +7,7 @@
 // Thread-safe.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +18,7 @@
 #include "base/rng.h"
 #include "kv/api/export.h"
 #include "kv/api/txn.h"
+#include "kv/txn/clock_exchange.h"
 #include "kv/txn/commit_news.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/settle_together.h"
@@ -32,6 +34,9 @@ struct GatewayOptions {
   kv::LocalReads* local = nullptr;
   const kv::ClusterFeatures* features = kv::AllFeatures();
   Thresholds thresholds = {};
+  ClockExchange::Peers peers = nullptr;
+  // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
+  std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {
@@ -54,6 +59,11 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   kv::Timestamp Now() override { return clock_->Now(); }
   Task<kv::KvResult<kv::ChangePage>> Changes(kv::Span span, kv::Timestamp after,
                                              kv::Timestamp upto) override;
+  kv::Timestamp StaleReadTime(int64_t max_staleness_us) override {
+    return stale_read_time_ ? stale_read_time_(max_staleness_us) : Now().Plus(-max_staleness_us);
+  }
+  Task<void> AwaitClocksPast(kv::Timestamp ts) override { return clock_exchange_.AwaitPast(ts); }
+  void AnnounceClock() override { clock_exchange_.Announce(); }
   // Settles these transactions over several ranges, whose gateways have ended, in the background.
   void SettleLeftBehind(std::vector<kv::IntentInWay> intents);
   // Somebody waits for an intent. It may be any gateway's. Does not block.
@@ -83,6 +93,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   OpenCommits open_commits_;
   CommitNews commit_news_;
   SettleTogether settle_together_;
+  ClockExchange clock_exchange_;
+  const std::function<kv::Timestamp(int64_t)> stale_read_time_;
   const TxnContext context_;
   const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;

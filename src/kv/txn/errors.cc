@@ -111,6 +111,8 @@ bool EndsTxn(ErrorKind kind) {
     case ErrorKind::kRetry:
     case ErrorKind::kReliedGuardFailed:
     case ErrorKind::kSnapshotTooOld:
+    case ErrorKind::kHistoryGone:
+    case ErrorKind::kReadOnly:
     case ErrorKind::kDeadlock:
     case ErrorKind::kAmbiguous:
     case ErrorKind::kUnavailable:

@@ -10,6 +10,7 @@
 // the lock, so pins stand in their order and the oldest is the first. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <list>
 #include <optional>
 #include <utility>
@@ -46,6 +47,13 @@ class OpenReads {
     pin->reads_ = this;
     pin->at_ = pins_.insert(pins_.end(), clock_->Now());
     return *pin->at_;
+  }
+  // The same for a reader that has chosen its time.
+  void BeginAt(hlc::Timestamp ts, Pin* pin) {
+    absl::MutexLock lock(&mu_);
+    ts = std::min(ts, clock_->Now());
+    pin->reads_ = this;
+    pin->at_ = pins_.insert(std::ranges::upper_bound(pins_, ts), ts);
   }
   hlc::Timestamp From() {
     absl::MutexLock lock(&mu_);

@@ -163,9 +163,24 @@ int64_t Router::PauseNs(int64_t pause_us) {
   return rng_.Between(pause_us / 2, pause_us) * 1000;
 }
 
+Task<std::optional<RoutedResponse>> Router::TryNearest(const RangeEntry& entry,
+                                                       BatchRequest batch) {
+  const NodeId nearest = options_.nearest(entry.replicas);
+  if (!nearest.valid() || nearest == entry.leaseholder) co_return std::nullopt;
+  batch.range = entry.range;
+  std::optional<BatchResponse> response =
+      co_await options_.nodes->SendTo(nearest, std::move(batch));
+  if (!response.has_value() || !response->ok()) co_return std::nullopt;
+  co_return RoutedResponse{.response = *std::move(response),
+                           .clocks = {{entry.range, kv::Timestamp()}}};
+}
+
 Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch,
                                     const ReadTime* time, bool* maybe_executed) {
   RangeEntry entry = options_.ranges->Find(range);
+  if (batch.txn.is_historical() && options_.nearest && kv::IsPlainRead(batch)) {
+    if (auto served = co_await TryNearest(entry, batch)) co_return *std::move(served);
+  }
   const NodeId cached = entry.leaseholder;
   Attempts attempts(std::move(entry), batch, options_.clock->MonotonicNs(), maybe_executed);
   int64_t pause_us = options_.pause_min_us;

@@ -90,6 +90,8 @@ struct RouterOptions {
   // Starts the same look-up in the background and puts its result into `ranges`. Called if none of
   // the cached replicas serves a range: all of them may have been replaced. May be empty.
   std::function<void(kv::Key key)> refresh = nullptr;
+  // Picks the replica that historical reads try before the leaseholder. May be empty.
+  std::function<kv::NodeId(const std::vector<kv::NodeId>& replicas)> nearest = nullptr;
 };
 
 struct RoutedResponse {
@@ -144,6 +146,7 @@ class Router {
 
   Task<RoutedResponse> SendTo(kv::RangeId range, const kv::BatchRequest& batch,
                               const ReadTime* time, bool* maybe_executed);
+  Task<std::optional<RoutedResponse>> TryNearest(const RangeEntry& entry, kv::BatchRequest batch);
   Task<RoutedResponse> SendParts(const kv::BatchRequest& batch, std::vector<BatchPart> parts,
                                  const ReadTime* time);
   Task<void> SendPart(const kv::BatchRequest* part, const ReadTime* time, RoutedResponse* response,

@@ -280,6 +280,7 @@ kv::BatchResponse JoinResponses(const kv::BatchRequest& batch, const std::vector
       *refused = i;
       continue;
     }
+    whole.read_ts = std::max(whole.read_ts, response.read_ts);
     for (size_t k = 0; k < parts[i].places.size() && k < response.replies().size(); ++k) {
       const BatchPart::Place& place = parts[i].places[k];
       TakeReply(place, std::move(response.replies()[k]), &replies[place.request]);

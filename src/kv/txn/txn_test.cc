@@ -39,6 +39,10 @@ constexpr int64_t kMaxOffsetUs = 500'000;
 
 std::string Name(kv::ErrorKind kind) {
   switch (kind) {
+    case kv::ErrorKind::kHistoryGone:
+      return "history gone";
+    case kv::ErrorKind::kReadOnly:
+      return "read only";
     case kv::ErrorKind::kRetry:
       return "retry";
     case kv::ErrorKind::kOldView:

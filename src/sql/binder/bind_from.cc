@@ -108,6 +108,17 @@ SqlResult<BoundFrom> QueryBinder::BindNamed(const ast::TableName& ref, const Sco
 
 namespace {
 
+SqlStatus CheckHasHistory(const Relation& relation, int position) {
+  const TablePtr table = AsTable(relation);
+  if (AsSequence(relation) != nullptr) {
+    return errors::FeatureNotSupported("sequences cannot be read AS OF SYSTEM TIME").At(position);
+  }
+  if (table == nullptr || !table->is_virtual) return {};
+  return errors::FeatureNotSupported("a query cannot read system catalogs AS OF SYSTEM TIME")
+      .WithHint("Use BEGIN AS OF SYSTEM TIME.")
+      .At(position);
+}
+
 SqlStatus CheckReadable(const TableDescriptor& table) {
   if (!table.populated) {
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
@@ -127,6 +138,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     return IsNeedsLoading(found.error()) ? std::move(found).error()
                                          : Positioned(std::move(found).error(), position);
   }
+  if (!context_.view->as_of().empty()) RETURN_IF_ERROR(CheckHasHistory(*found, position));
   const size_t use = context_.uses.size();
   if (context_.user != kRootRoleId) context_.uses.push_back({*found, context_.user});
   if (const SequencePtr sequence = AsSequence(*found)) return BindSequence(*sequence, alias);

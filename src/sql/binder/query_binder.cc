@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/as_of.h"
 #include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/locking.h"
@@ -26,6 +27,11 @@ bool NamesOutput(const ast::ColumnRef& e) {
 
 SqlResult<BoundQuery> QueryBinder::BindQuery(const ast::Query& query, const Scope* parent,
                                              Options options) {
+  return BindAsOf(*query.body, &context_, [&] { return BindClauses(query, parent, options); });
+}
+
+SqlResult<BoundQuery> QueryBinder::BindClauses(const ast::Query& query, const Scope* parent,
+                                               Options options) {
   AbortIfCancelled();
   RETURN_IF_ERROR(CheckColumnCount(query.order_by.size()));
   ASSIGN_OR_RETURN(const size_t pushed, PushWith(query.with, parent));
@@ -56,7 +62,9 @@ SqlResult<BoundQuery> QueryBinder::BindBody(const ast::QueryBody& body, const Sc
                                             Options options) {
   switch (body.kind) {
     case ast::QueryBodyKind::kSelect:
-      return BindSelect(ast::As<ast::Select>(body), nullptr, parent, options);
+      return BindAsOf(body, &context_, [&] {
+        return BindSelect(ast::As<ast::Select>(body), nullptr, parent, options);
+      });
     case ast::QueryBodyKind::kValues:
       return BindValues(ast::As<ast::Values>(body), parent, options);
     case ast::QueryBodyKind::kSetOperation:

@@ -106,6 +106,7 @@ class QueryBinder {
   };
 
   SqlResult<BoundQuery> BindBody(const ast::QueryBody& body, const Scope* parent, Options options);
+  SqlResult<BoundQuery> BindClauses(const ast::Query& query, const Scope* parent, Options options);
   SqlResult<BoundQuery> BindSelect(const ast::Select& select, const ast::Query* tail,
                                    const Scope* parent, Options options);
   SqlResult<BoundQuery> BindValues(const ast::Values& values, const Scope* parent, Options options);

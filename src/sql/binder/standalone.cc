@@ -181,6 +181,19 @@ SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& 
                 "::" + FormatType(type) + "\".");
 }
 
+SqlResult<ExprPtr> BindSystemTime(const ast::Expr& expr, const FormatSettings& settings) {
+  BindContext context(nullptr);
+  context.settings = &settings;
+  const Scope nothing;
+  SqlResult<ExprPtr> bound = BindAlone(&context, expr, &nothing, "AS OF SYSTEM TIME");
+  if (!bound.has_value()) {
+    if (bound.error().sqlstate != sqlstate::kUndefinedParameter) return bound;
+    return errors::FeatureNotSupported("parameters in AS OF SYSTEM TIME are not supported")
+        .WithHint("The time decides what the names mean, so it must be part of the text.");
+  }
+  return TryCoerce(context, *std::move(bound), Type{TypeId::kText}, CastContext::kAssignment, true);
+}
+
 SqlResult<ExprPtr> BindConstantExpr(const ast::Expr& expr, Type type,
                                     const FormatSettings& settings, CatalogView* view) {
   BindContext context(view);

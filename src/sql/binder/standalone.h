@@ -62,6 +62,9 @@ std::string StoredText(const ExprPtr& e);
 // The expression, over ordinals of the table, with the names that its columns have there.
 ExprPtr WithColumnNames(const ExprPtr& e, const TableDescriptor& table);
 
+// The argument of AS OF SYSTEM TIME, as text. 0A000 if it has parameters.
+SqlResult<ExprPtr> BindSystemTime(const ast::Expr& expr, const FormatSettings& settings);
+
 // An expression without columns, cast to `type` in an assignment (EXECUTE's arguments); kInvalid:
 // whatever type it has (then unknown becomes text).
 SqlResult<ExprPtr> BindConstantExpr(const ast::Expr& expr, Type type,

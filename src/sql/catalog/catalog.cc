@@ -47,6 +47,19 @@ SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRo
   return {};
 }
 
+Relation WithOwnerOf(const Relation& relation, const Relation& other) {
+  return std::visit(
+      [&other]<typename T>(const std::shared_ptr<const T>& descriptor) -> Relation {
+        if constexpr (requires { descriptor->owner; }) {
+          auto copy = std::make_shared<T>(*descriptor);
+          copy->owner = std::get<std::shared_ptr<const T>>(other)->owner;
+          return std::shared_ptr<const T>(std::move(copy));
+        }
+        return descriptor;
+      },
+      relation);
+}
+
 }  // namespace
 
 SqlError FromKvError(const kv::Error& error) {
@@ -61,6 +74,12 @@ SqlError FromKvError(const kv::Error& error) {
           .WithHint(
               "Run the transaction again. What reads for longer than a day has to be split into "
               "several transactions.");
+    case kv::ErrorKind::kHistoryGone:
+      return errors::Make("72000", "snapshot too old")
+          .WithDetail(error.message)
+          .WithHint("Row versions are kept for steno.gc_ttl.");
+    case kv::ErrorKind::kReadOnly:
+      return errors::Make(sqlstate::kReadOnlySqlTransaction, error.message);
     case kv::ErrorKind::kDeadlock:
       return errors::DeadlockDetected(error.message);
     case kv::ErrorKind::kLockNotAvailable:
@@ -173,7 +192,31 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
   co_return loaded;
 }
 
+Task<SqlStatus> Catalog::LoadPast(kv::Db* db, CatalogView* view) {
+  for (CatalogView* past : view->past_views()) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "catalog", .as_of = past->as_of()});
+    Catalog catalog(db);
+    CO_RETURN_IF_ERROR(co_await catalog.Load(txn.get(), past));
+  }
+  co_return SqlStatus();
+}
+
+std::unique_ptr<kv::Txn> Catalog::BeginPresent() const {
+  return present_->Begin({.label = "privileges", .read_only = true});
+}
+
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadById(kv::Txn* txn, DescriptorId id) {
+  CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadStored(txn, id));
+  if (present_ == nullptr || !loaded.relation.has_value()) co_return loaded;
+  const std::unique_ptr<kv::Txn> present = BeginPresent();
+  CO_ASSIGN_OR_RETURN(CatalogView::Loaded now, co_await ReadStored(present.get(), id));
+  if (!now.relation.has_value()) co_return loaded;
+  loaded.access = std::move(now.access);
+  loaded.relation = WithOwnerOf(*loaded.relation, *now.relation);
+  co_return loaded;
+}
+
+Task<SqlResult<CatalogView::Loaded>> Catalog::ReadStored(kv::Txn* txn, DescriptorId id) {
   std::vector<kv::Key> keys = {kv::keys::Descriptor(id), kv::keys::Access(kRelation, id)};
   auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
   if (!read.has_value()) co_return FromKvError(read.error());
@@ -194,6 +237,8 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadById(kv::Txn* txn, DescriptorI
 }
 
 Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
+  const std::unique_ptr<kv::Txn> present = present_ == nullptr ? nullptr : BeginPresent();
+  if (present != nullptr) txn = present.get();
   std::vector<kv::Key> keys = {kv::keys::Access(kRolesVersion, 0),
                                kv::keys::Access(kRolesVersion, 1)};
   auto versions = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
@@ -336,6 +381,9 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(kv
     span.start = *page->resume;
   }
   snapshot->roles = std::make_shared<const Roles>(std::move(roles));
+  if (present_ != nullptr) {
+    CO_ASSIGN_OR_RETURN(snapshot->roles, co_await LoadRoles(txn));
+  }
   CO_ASSIGN_OR_RETURN(InitialSettings settings,
                       co_await LoadInitialSettings(txn, /*to_change=*/false));
   snapshot->initial_settings = std::make_shared<const InitialSettings>(std::move(settings));

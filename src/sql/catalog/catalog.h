@@ -53,6 +53,14 @@ SqlError FromKvError(const kv::Error& error);
 
 class Catalog {
  public:
+  Catalog() = default;
+  // A cache for the transactions of one time in the past. Roles, owners, privileges and policies
+  // are read from `present` instead, so that the past gives nobody back what was revoked. A
+  // relation that was dropped keeps those of its time.
+  explicit Catalog(kv::Db* present) : present_(present) {}
+
+  // Loads what the past views of `view` need.
+  static Task<SqlStatus> LoadPast(kv::Db* db, CatalogView* view);
   // Reads what the view needs, from the cache where it may, else through `txn`.
   Task<SqlStatus> Load(kv::Txn* txn, CatalogView* view);
   // Everything, through `txn`: for statements whose plan says needs_system_catalog.
@@ -109,7 +117,10 @@ class Catalog {
   Task<SqlResult<CatalogView::Loaded>> ReadByName(kv::Txn* txn, const CatalogScope* scope,
                                                   CatalogView::RelationName name);
   Task<SqlResult<CatalogView::Loaded>> ReadById(kv::Txn* txn, DescriptorId id);
+  static Task<SqlResult<CatalogView::Loaded>> ReadStored(kv::Txn* txn, DescriptorId id);
+  std::unique_ptr<kv::Txn> BeginPresent() const;
 
+  kv::Db* const present_ = nullptr;
   // (database id, schema, name)
   using NameKey = std::tuple<DescriptorId, std::string, std::string>;
   absl::Mutex mu_;

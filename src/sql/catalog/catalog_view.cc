@@ -1,5 +1,6 @@
 #include "sql/catalog/catalog_view.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "base/status_macros.h"
@@ -7,6 +8,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/parser/ast.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -33,7 +35,56 @@ bool IsNeedsLoading(const SqlError& error) {
   return error.sqlstate == kNeedsLoading;
 }
 
+SqlResult<CatalogView*> CatalogView::At(const ast::Expr& time) {
+  if (!scope_.resolve_time) {
+    return errors::FeatureNotSupported("AS OF SYSTEM TIME is not supported in this place");
+  }
+  kv::Timestamp& at = times_[{&time, time.position}];
+  if (at.empty()) {
+    ASSIGN_OR_RETURN(at, scope_.resolve_time(time));
+  }
+  std::shared_ptr<CatalogView>& past = past_[at];
+  if (past == nullptr) {
+    past = std::make_shared<CatalogView>(scope_);
+    past->as_of_ = at;
+  }
+  past->scope_.user = scope_.user;
+  return past.get();
+}
+
+CatalogView* CatalogView::ViewOf(const TableDescriptor& table) {
+  for (CatalogView* past : past_views()) {
+    if (past->as_of_ == table.as_of) return past;
+  }
+  return this;
+}
+
+std::vector<CatalogView*> CatalogView::past_views() const {
+  std::vector<CatalogView*> views;
+  for (const auto& [at, past] : past_) {
+    views.push_back(past.get());
+    for (CatalogView* nested : past->past_views()) views.push_back(nested);
+  }
+  return views;
+}
+
+CatalogView::Loaded CatalogView::WithTime(Loaded loaded) const {
+  if (as_of_.empty() || !loaded.relation.has_value()) return loaded;
+  if (const TablePtr table = AsTable(*loaded.relation)) {
+    auto marked = std::make_shared<TableDescriptor>(*table);
+    marked->as_of = as_of_;
+    loaded.relation = TablePtr(std::move(marked));
+  }
+  return loaded;
+}
+
+bool CatalogView::has_needs() const {
+  return !needed_names_.empty() || !needed_ids_.empty() || need_snapshot_ || need_roles_ ||
+         std::ranges::any_of(past_, [](const auto& past) { return past.second->has_needs(); });
+}
+
 void CatalogView::BeginAttempt() {
+  for (const auto& [at, past] : past_) past->BeginAttempt();
   used_.clear();
   used_cached_.clear();
   needed_names_.clear();
@@ -254,11 +305,20 @@ SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
 TypePtr CatalogView::KnownType(DescriptorId id) const {
   const auto it = by_id_.find(id);
   const bool known = it != by_id_.end() && it->second.relation.has_value();
-  return known ? AsType(*it->second.relation) : nullptr;
+  if (known) return AsType(*it->second.relation);
+  for (const auto& [at, past] : past_) {
+    if (TypePtr type = past->KnownType(id)) return type;
+  }
+  return nullptr;
 }
 
 std::vector<TypePtr> CatalogView::types() const {
   std::vector<TypePtr> out;
+  for (const auto& [at, past] : past_) {
+    for (TypePtr& type : past->types()) {
+      if (!by_id_.contains(type->id)) out.push_back(std::move(type));
+    }
+  }
   for (const auto& [id, loaded] : by_id_) {
     if (!loaded.relation.has_value()) continue;
     if (TypePtr type = AsType(*loaded.relation)) out.push_back(std::move(type));
@@ -313,6 +373,7 @@ std::vector<Dependency> CatalogView::cached_dependencies() const {
 }
 
 void CatalogView::Provide(RelationName name, Loaded loaded) {
+  loaded = WithTime(std::move(loaded));
   if (loaded.relation.has_value()) {
     by_id_[IdOf(*loaded.relation)] = loaded;
     schema_names_[SchemaOf(*loaded.relation)] = name.first;
@@ -321,6 +382,7 @@ void CatalogView::Provide(RelationName name, Loaded loaded) {
 }
 
 void CatalogView::Provide(DescriptorId id, Loaded loaded) {
+  loaded = WithTime(std::move(loaded));
   by_id_[id] = std::move(loaded);
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,6 +21,10 @@
 
 namespace steno::sql {
 
+namespace ast {
+struct Expr;
+}
+
 // In place of a role that nobody has set. It is not the id of any role, and is no superuser.
 inline constexpr DescriptorId kNoRole = UINT32_MAX;
 
@@ -31,6 +36,8 @@ struct CatalogScope {
   // The role whose privileges count.
   DescriptorId user = kNoRole;
   bool row_security = true;  // the setting: off refuses what policies would change
+  // Evaluates the argument of AS OF SYSTEM TIME. If empty, the clause is not allowed.
+  std::function<SqlResult<kv::Timestamp>(const ast::Expr&)> resolve_time = nullptr;
 };
 
 // In place of a descriptor's id: what the roles may do (roles.h), and who they are.
@@ -127,9 +134,15 @@ class CatalogView {
   // The complete catalog, for constants such as 'a'::regclass; null and a need while not loaded.
   const CatalogSnapshot* Snapshot();
 
-  bool has_needs() const {
-    return !needed_names_.empty() || !needed_ids_.empty() || need_snapshot_ || need_roles_;
-  }
+  // The catalog at the time that `time` names, for AS OF SYSTEM TIME. Its needs count as needs of
+  // this view. It adds no dependencies, since the past does not change.
+  SqlResult<CatalogView*> At(const ast::Expr& time);
+  // The view that `table` was found in: this one, or one of the past.
+  CatalogView* ViewOf(const TableDescriptor& table);
+  // Empty for the present.
+  kv::Timestamp as_of() const { return as_of_; }
+
+  bool has_needs() const;
   // Forgets what binding noted, for another attempt (what was loaded stays).
   void BeginAttempt();
   // The relations that were used since BeginAttempt, in order of id.
@@ -162,6 +175,8 @@ class CatalogView {
   std::shared_ptr<const CatalogSnapshot> snapshot() const { return snapshot_; }
   // All types that users made which were loaded.
   std::vector<TypePtr> types() const;
+  // The views that At() has made, however deeply nested.
+  std::vector<CatalogView*> past_views() const;
 
  private:
   // With the types of its columns, which who reads the relation needs too.
@@ -172,7 +187,14 @@ class CatalogView {
   // What the name stands for in one schema; null and a need while not loaded.
   const Loaded* Look(std::string_view schema, std::string_view name);
 
+  // Marks a table as one of the past, if this view is.
+  Loaded WithTime(Loaded loaded) const;
+
   CatalogScope scope_;
+  kv::Timestamp as_of_;
+  std::map<kv::Timestamp, std::shared_ptr<CatalogView>> past_;
+  // Binding is repeated, and each attempt must get the same time. By expression and position.
+  std::map<std::pair<const ast::Expr*, int>, kv::Timestamp> times_;
   std::map<RelationName, Loaded> by_name_;
   std::map<DescriptorId, Loaded> by_id_;
   std::map<DescriptorId, std::string> schema_names_;

@@ -30,6 +30,7 @@
 #include <variant>
 #include <vector>
 
+#include "kv/api/types.h"
 #include "sql/types/own_types.h"
 #include "sql/types/type.h"
 
@@ -248,6 +249,8 @@ struct TableDescriptor {
   bool is_view = false;
   // Not stored: a relation of pg_catalog or information_schema (virtual_table.h).
   bool is_virtual = false;
+  // Not stored: if set, this is the table of that time, and its rows are read at that time.
+  kv::Timestamp as_of;
 
   bool is_materialized_view() const { return !query.text.empty(); }
   bool is_partitioned() const { return partitioning.strategy != 0; }

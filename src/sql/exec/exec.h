@@ -50,7 +50,13 @@ struct WorkTable;
 
 // What one execution of a statement runs with. Outlives its cursors.
 struct ExecContext {
+  // The transaction that reads the rows of `table`.
+  kv::Txn* TxnFor(const TableDescriptor& table) const {
+    return table.as_of.empty() ? txn : txn_at(table.as_of);
+  }
+
   kv::Txn* txn = nullptr;
+  std::function<kv::Txn*(kv::Timestamp)> txn_at;  // for AS OF SYSTEM TIME
   EvalContext* eval = nullptr;
   FunctionHost* session = nullptr;
   // For virtual tables; null if the plan reads none.

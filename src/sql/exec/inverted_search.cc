@@ -34,8 +34,8 @@ class CandidateSearch {
   // Encoded primary key columns, sorted and distinct. None: any row may match.
   using Rows = std::optional<std::vector<std::string_view>>;
 
-  CandidateSearch(const TokenQuery& query, ExecContext* context)
-      : query_(query), context_(*context) {
+  CandidateSearch(const TableDescriptor& table, const TokenQuery& query, ExecContext* context)
+      : table_(table), query_(query), context_(*context) {
     AddLists(query);
   }
   CandidateSearch(const CandidateSearch&) = delete;
@@ -89,7 +89,8 @@ class CandidateSearch {
         spans.push_back(*next->second.rest);
       }
       if (open.empty()) break;
-      const auto pages = co_await context_.txn->MultiScan(spans, {.max_rows = page_rows});
+      const auto pages =
+          co_await context_.TxnFor(table_)->MultiScan(spans, {.max_rows = page_rows});
       if (!pages.has_value()) co_return FromKvError(pages.error());
       for (size_t i = 0; i < open.size(); ++i) CO_RETURN_IF_ERROR(Append((*pages)[i], open[i]));
     }
@@ -146,6 +147,7 @@ class CandidateSearch {
     return enough;
   }
 
+  const TableDescriptor& table_;
   const TokenQuery& query_;
   ExecContext& context_;
   std::map<kv::Key, List> lists_;  // by the start of their spans
@@ -163,7 +165,7 @@ Task<SqlResult<std::optional<std::vector<kv::Span>>>> FindCandidates(const ScanN
   // The filter raises the same error, if a row gets that far.
   if (!query.has_value() && ConcernsReadersOnly(query.error())) co_return Points();
   CO_RETURN_IF_ERROR(query);
-  CandidateSearch search(*query, context);
+  CandidateSearch search(*scan->table, *query, context);
   CO_ASSIGN_OR_RETURN(const CandidateSearch::Rows rows,
                       co_await search.Run(scan->search_entries_max));
   // Fetching a row costs several times as much as scanning and testing it.

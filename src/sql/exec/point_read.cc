@@ -32,9 +32,10 @@ class PointReadCursor : public Cursor {
     if (spans->empty()) co_return false;  // no key is NULL
     const kv::Key& key = spans->front().start;
     std::string value;
-    std::optional<bool> found = context_->txn->TryGet(key, {}, &value);
+    kv::Txn* const txn = context_->TxnFor(*scan_.table);
+    std::optional<bool> found = txn->TryGet(key, {}, &value);
     if (!found.has_value()) {
-      auto got = co_await context_->txn->Get(key, kv::GetOptions());
+      auto got = co_await txn->Get(key, kv::GetOptions());
       if (!got.has_value()) co_return FromKvError(got.error());
       found = got->value.has_value();
       if (*found) value = *std::move(got->value);

@@ -33,7 +33,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockM
     options.lock = lock.strength;
     options.wait = lock.wait;
   }
-  auto got = co_await context_->txn->MultiGet(keys, options);
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   Rows out;
   std::vector<kv::Key> primary_keys;
@@ -70,7 +70,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockM
 Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<kv::Key> keys) {
   std::vector<std::optional<Row>> out(keys.size());
   if (keys.empty()) co_return out;
-  auto got = co_await context_->txn->MultiGet(keys, kv::GetOptions());
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, kv::GetOptions());
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<kv::Key> primary_keys;
   std::vector<size_t> places;  // of the rows that the entries lead to
@@ -94,7 +94,7 @@ Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<
 Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
-  auto got = co_await context_->txn->MultiGet(primary_keys, {.newest = newest_});
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, {.newest = newest_});
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < primary_keys.size(); ++i) {
     Row row;
@@ -106,7 +106,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
     out.rows.push_back(std::move(row));
   }
   out.keys = std::move(primary_keys);
-  out.rows_read = context_->txn->last_read();
+  out.rows_read = context_->TxnFor(*table_)->last_read();
   co_return out;
 }
 
@@ -124,9 +124,9 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   options.reverse = reverse;
   options.max_rows = max_rows;
   options.newest = newest_;
-  auto read = co_await context_->txn->MultiScan(spans, options);
+  auto read = co_await context_->TxnFor(*table_)->MultiScan(spans, options);
   if (!read.has_value()) co_return FromKvError(read.error());
-  const kv::ReadId last = context_->txn->last_read();
+  const kv::ReadId last = context_->TxnFor(*table_)->last_read();
   std::vector<Page> pages(spans.size());
   for (size_t i = 0; i < spans.size(); ++i) {
     Page& page = pages[i];
@@ -207,14 +207,14 @@ void RowSource::Use(const Rows& page, size_t used, bool to_end,
     if (i < used) entries.unused.emplace_back(page.entries.key(i));
     if (page.rows_read != 0) fetched.unused.push_back(std::move(primary));
   }
-  context_->txn->Use(page.entries_read, std::move(entries));
-  if (page.rows_read != 0) context_->txn->Use(page.rows_read, std::move(fetched));
+  context_->TxnFor(*table_)->Use(page.entries_read, std::move(entries));
+  if (page.rows_read != 0) context_->TxnFor(*table_)->Use(page.rows_read, std::move(fetched));
 }
 
 Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped) {
   if (rows->keys.empty()) co_return SqlStatus();
   kv::GetOptions options{.lock = lock.strength, .wait = lock.wait, .newest = newest_};
-  auto got = co_await context_->txn->MultiGet(rows->keys, options);
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(rows->keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   size_t kept = 0;
   for (size_t i = 0; i < rows->keys.size(); ++i) {

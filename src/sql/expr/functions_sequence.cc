@@ -3,6 +3,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/sequence_calls.h"
+#include "sql/expr/snapshot_id.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -40,6 +41,10 @@ Datum SetValue(CallFrame& f) {
                  .value = f.arg(1).as_int(),
                  .is_called = is_called});
 }
+Datum ExportSnapshot(CallFrame& f) {
+  const Datum raw = Ask(f, {.kind = SequenceKind::kExportSnapshot});
+  return raw.is_null() ? raw : Datum::String(FormatSnapshotId(static_cast<uint64_t>(raw.as_int())));
+}
 Datum IsCalled(CallFrame& f) {
   const Datum called = AskSequence<SequenceKind::kReadCalled>(f);
   return called.is_null() ? called : Datum::Bool(called.as_int() != 0);
@@ -70,6 +75,7 @@ void AddSequenceFunctions(FunctionList* out) {
   add("lastval", {}, kInt8, LastValue);
   add("setval", {kRegClass, kInt8}, kInt8, SetValue);
   add("setval", {kRegClass, kInt8, kBool}, kInt8, SetValue);
+  add("pg_export_snapshot", {}, kText, ExportSnapshot);
   // The columns of SELECT .. FROM sequence.
   add("steno_sequence_value", {kRegClass}, kInt8, AskSequence<SequenceKind::kReadValue>);
   add("steno_sequence_is_called", {kRegClass}, kBool, IsCalled);

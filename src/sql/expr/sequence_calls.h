@@ -67,14 +67,15 @@ using SharedRows = std::shared_ptr<const std::vector<Row>>;
 
 struct SequenceCall {
   enum class Kind : uint8_t {
-    kNext,          // nextval
-    kCurrent,       // currval
-    kLast,          // lastval; without a sequence
-    kSet,           // setval: value, is_called
-    kReadValue,     // last_value of the sequence as a table
-    kReadCalled,    // is_called of the same: 0 or 1
-    kAdvisory,      // `advisory`, without a sequence: 1 if it did what it is for, else 0
-    kCoordination,  // `coordination`, without a sequence: a number, or rows
+    kNext,            // nextval
+    kCurrent,         // currval
+    kLast,            // lastval; without a sequence
+    kSet,             // setval: value, is_called
+    kReadValue,       // last_value of the sequence as a table
+    kReadCalled,      // is_called of the same: 0 or 1
+    kAdvisory,        // `advisory`, without a sequence: 1 if it did what it is for, else 0
+    kCoordination,    // `coordination`, without a sequence: a number, or rows
+    kExportSnapshot,  // without a sequence: the raw timestamp at which the transaction reads
   };
   Kind kind = Kind::kNext;
   uint32_t sequence = 0;

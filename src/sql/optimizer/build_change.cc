@@ -30,7 +30,7 @@ bool PhysicalBuilder::LockScan(PhysicalNode* node, const TableDescriptor& table)
   while (node->kind == PhysicalKind::kProject) node = node->inputs[0].get();
   if (node->kind != PhysicalKind::kScan) return false;
   auto& scan = static_cast<ScanNode&>(*node);
-  if (scan.table->id != table.id) return false;
+  if (scan.table->id != table.id || !scan.table->as_of.empty()) return false;
   scan.lock.strength = kv::LockStrength::kExclusive;
   return true;
 }

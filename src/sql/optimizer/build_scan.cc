@@ -45,7 +45,7 @@ IndexRequest PhysicalBuilder::RequestFor(const LogicalScan& node) {
                : node.columns[static_cast<size_t>(it - node.ordinals.begin())];
   };
   request.is_value = [this](const Expr& e) { return IsOuterValue(e); };
-  const auto indexed = indexed_.find(node.table->id);
+  const auto indexed = indexed_.find({node.table->id, node.table->as_of});
   if (indexed == indexed_.end()) return request;
   for (const Assignment& column : indexed->second) {
     std::set<int> used;

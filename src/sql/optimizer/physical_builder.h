@@ -41,7 +41,7 @@ struct Demand {
 };
 
 // What hidden columns of tables hold, over ordinals, by the table's id.
-using IndexedColumns = std::map<DescriptorId, std::vector<Assignment>>;
+using IndexedColumns = std::map<std::pair<DescriptorId, kv::Timestamp>, std::vector<Assignment>>;
 
 class PhysicalBuilder {
  public:

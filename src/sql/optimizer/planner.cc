@@ -41,9 +41,9 @@ void PrepareScans(PhysicalNode* node) {
 
 SqlStatus AddIndexed(const TableDescriptor& table, CatalogView* view, IndexedColumns* out) {
   const bool has = std::ranges::any_of(table.columns, &ColumnDescriptor::only_in_indexes);
-  if (!has || out->contains(table.id)) return {};
-  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view));
-  out->emplace(table.id, std::move(rules.indexed));
+  if (!has || out->contains({table.id, table.as_of})) return {};
+  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view->ViewOf(table)));
+  out->emplace(std::pair(table.id, table.as_of), std::move(rules.indexed));
   return {};
 }
 

@@ -210,6 +210,7 @@ template <typename V>
 void Fields(const Select& n, V&& v) {
   v("distinct", n.distinct), v("on", n.distinct_on), v("into", n.into);
   v("into-temporary", n.into_temporary), v("item", n.items), v("from", n.from);
+  v("as-of", n.as_of);
   v("where", n.where), v("group-distinct", n.group_by_distinct), v("group", n.group_by);
   v("having", n.having), v("window", n.windows);
 }

@@ -189,6 +189,7 @@ struct Select final : QueryBodyNode<QueryBodyKind::kSelect> {
   std::optional<QualifiedName> into;  // SELECT .. INTO [TEMP] table
   bool into_temporary = false;
   std::vector<TableRefPtr> from;
+  ExprPtr as_of;  // AS OF SYSTEM TIME
   ExprPtr where;
   ExprList group_by;
   bool group_by_distinct = false;

@@ -11,6 +11,7 @@ struct TransactionModes {
   std::optional<Isolation> isolation;
   std::optional<bool> read_only;
   std::optional<bool> deferrable;
+  ExprPtr as_of;  // AS OF SYSTEM TIME
 };
 
 struct TransactionStatement final : StatementNode<StatementKind::kTransaction> {

@@ -348,6 +348,7 @@ void Fields(const CallStatement& n, V&& v) {
 template <typename V>
 void Fields(const TransactionModes& n, V&& v) {
   v("isolation", n.isolation), v("read-only", n.read_only), v("deferrable", n.deferrable);
+  v("as-of", n.as_of);
 }
 template <typename V>
 void Fields(const TransactionStatement& n, V&& v) {

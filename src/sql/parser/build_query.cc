@@ -146,6 +146,7 @@ ast::QueryBodyPtr TreeBuilder::SelectBody(P::SelectCoreContext* c) {
     node->into_temporary = c->into->temp != nullptr;
   }
   node->from = From(c->from);
+  if (c->past != nullptr) node->as_of = Expr(c->past->time);
   if (c->where != nullptr) node->where = Expr(c->where);
   node->group_by_distinct = Is(c->quant, P::K_DISTINCT);
   for (auto* item : c->groups) node->group_by.push_back(GroupItem(item));

@@ -108,6 +108,8 @@ ast::TransactionModes TreeBuilder::Modes(P::TransactionModesContext* c) {
           modes.isolation = Isolation::kReadUncommitted;
           break;
       }
+    } else if (item->past != nullptr) {
+      modes.as_of = Expr(item->past->time);
     } else if (item->access != nullptr) {
       modes.read_only = Is(item->access, P::K_ONLY);
     } else {

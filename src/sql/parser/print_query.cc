@@ -195,6 +195,7 @@ void SqlPrinter::Node(const ast::Select& n) {
     Name(*n.into);
   }
   Tables(" FROM ", n.from);
+  OptionalExpr(" AS OF SYSTEM TIME ", n.as_of);
   if (n.where != nullptr) {
     out_ += " WHERE ";
     Expr(*n.where);

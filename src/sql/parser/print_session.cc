@@ -16,6 +16,10 @@ void SqlPrinter::Modes(const ast::TransactionModes& modes) {
   if (modes.deferrable.has_value()) {
     Add(std::exchange(separator, ", "), *modes.deferrable ? "DEFERRABLE" : "NOT DEFERRABLE");
   }
+  if (modes.as_of != nullptr) {
+    Add(separator, "AS OF SYSTEM TIME ");
+    Expr(*modes.as_of);
+  }
 }
 
 void SqlPrinter::Node(const ast::TransactionStatement& n) {

@@ -28,6 +28,8 @@ class TokenPass {
         CountJoin(token);
       } else if (token.type == P::K_VALUES) {
         MarkSplit();
+      } else if (token.type == P::K_AS) {
+        MarkAsOf();
       } else if (token.type == P::K_ALL) {
         MarkUnsplitAll();
       } else {
@@ -144,6 +146,13 @@ class TokenPass {
     if (tokens_[at_ - 1].value != "at") return;
     if (split.value == "split") split.type = P::SPLIT_AT;
     if (split.value == "unsplit") split.type = P::UNSPLIT;
+  }
+
+  // AS OF SYSTEM TIME. Otherwise `AS of` is an alias.
+  void MarkAsOf() {
+    if (Next() != P::K_OF || Next(2) != P::K_SYSTEM || Next(3) != P::K_TIME) return;
+    tokens_[at_].type = P::AS_OF;
+    for (size_t i = 1; i <= 3; ++i) tokens_[at_ + i].type = P::IDENT;
   }
 
   // UNSPLIT ALL, behind the name in ALTER TABLE or ALTER INDEX.

@@ -113,9 +113,11 @@ Task<void> ClearRecorded(kv::Db* db, std::vector<kv::Span> spans) {
   (void)co_await txn->Commit();
 }
 
-Task<void> ClearRecordedAfter(kv::Db* db, std::vector<kv::Span> spans, int64_t delay_ns) {
+Task<void> ClearRecordedAfter(kv::Db* db, std::vector<kv::Span> spans, DroppedRowsOptions options) {
+  constexpr int64_t kKeptPollNs = 5'000'000'000;
   const kv::Timestamp dropped = db->Now();
-  co_await Sleep(delay_ns);
+  co_await Sleep(options.delay_ns);
+  while (options.keeps && options.keeps(dropped)) co_await Sleep(kKeptPollNs);
   co_await WaitForNextBackup(db, dropped);
   co_await ClearRecorded(db, std::move(spans));
 }
@@ -125,7 +127,8 @@ Task<void> ClearUnrecorded(kv::Db* db, std::vector<kv::Span> spans) {
 }
 
 // Spans that were dropped before `before`; some of them, if there are many.
-Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before) {
+Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before,
+                                        const DroppedRowsOptions* options) {
   std::vector<kv::Span> found;
   const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
   kv::Span records = kv::keys::DroppedSpans();
@@ -138,6 +141,7 @@ Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before) {
       LOG_ERROR("sql: a damaged record of a dropped span key={}", kv::Printable(page->rows.key(i)));
       continue;
     }
+    if (options->keeps && options->keeps(dropped->dropped_at)) continue;
     if (dropped->dropped_at < before) found.push_back(std::move(dropped->span));
   }
   co_return found;
@@ -149,7 +153,7 @@ Task<void> CollectForEver(kv::Db* db, DroppedRowsOptions options) {
   for (;;) {
     co_await Sleep(options.collect_every_ns);
     const kv::Timestamp before = kv::Timestamp::FromWall(db->Now().wall_us() - age_us);
-    std::vector<kv::Span> spans = co_await FindDropped(db, before);
+    std::vector<kv::Span> spans = co_await FindDropped(db, before, &options);
     if (spans.empty()) continue;
     LOG_INFO("sql: clears what was dropped and left spans={}", spans.size());
     co_await WaitForNextBackup(db, before);
@@ -169,7 +173,7 @@ kv::Key BackedUpToKey() {
 
 DroppedRows::DroppedRows(kv::Db* db, Executor* executor, TaskScope* scope,
                          DroppedRowsOptions options)
-    : db_(db), executor_(executor), scope_(scope), options_(options) {
+    : db_(db), executor_(executor), scope_(scope), options_(std::move(options)) {
   scope_->Spawn(executor_, CollectForEver(db_, options_));
 }
 
@@ -181,7 +185,7 @@ void DroppedRows::Record(const std::vector<kv::Span>& spans, kv::Txn* txn) const
 
 void DroppedRows::ClearLater(std::vector<kv::Span> spans) const {
   if (spans.empty()) return;
-  scope_->Spawn(executor_, ClearRecordedAfter(db_, std::move(spans), options_.delay_ns));
+  scope_->Spawn(executor_, ClearRecordedAfter(db_, std::move(spans), options_));
 }
 
 void DroppedRows::ClearNow(std::vector<kv::Span> spans) const {

@@ -3,7 +3,7 @@
 //
 //   DROP ... COMMIT ─► keys::DroppedSpan(start) = end, when     written by the same transaction
 //        │
-//        └─ `delay_ns` later, here ─► ClearSpan ─► the record goes
+//        └─ `delay_ns` later, and once `keeps` allows it ─► ClearSpan ─► the record goes
 //   any node, every `collect_every_ns`: the same for records that nobody has seen to
 //
 // The gateway of the DROP may end before its delay does, or not hear that it has committed; its
@@ -18,6 +18,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "kv/api/txn.h"
@@ -39,6 +40,8 @@ kv::Key BackedUpToKey();
 struct DroppedRowsOptions {
   int64_t delay_ns = kDroppedDelayNs;
   int64_t collect_every_ns = kDroppedCollectEveryNs;
+  // Whether historical reads may still want rows that were dropped at that time. May be empty.
+  std::function<bool(kv::Timestamp dropped_at)> keeps = nullptr;
 };
 
 class DroppedRows {

@@ -360,6 +360,7 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       co_return co_await Set(call);
     case SequenceKind::kAdvisory:
     case SequenceKind::kCoordination:
+    case SequenceKind::kExportSnapshot:
       co_return errors::Internal("a lock is no sequence");
     case SequenceKind::kReadValue:
     case SequenceKind::kReadCalled:

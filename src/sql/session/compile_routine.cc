@@ -165,7 +165,7 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
   for (const Dependency& use : compiled->uses) {
     if (use.id == compiled->all->id || use.id == kRolesId) continue;
     if (use.version.empty()) co_return false;
-    CO_ASSIGN_OR_RETURN(const auto loaded, co_await session_.services_->catalog->LoadRelation(
+    CO_ASSIGN_OR_RETURN(const auto loaded, co_await session_.txn_.catalog()->LoadRelation(
                                                session_.txn_.BeginKvIfNeeded(), use.id));
     if (loaded.version != use.version) co_return false;
   }
@@ -178,7 +178,7 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
 
 Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId oid,
                                                  TablePtr of_trigger) {
-  CO_ASSIGN_OR_RETURN(const auto loaded, co_await session_.services_->catalog->LoadRelation(
+  CO_ASSIGN_OR_RETURN(const auto loaded, co_await session_.txn_.catalog()->LoadRelation(
                                              session_.txn_.BeginKvIfNeeded(), id));
   const RoutinePtr all = loaded.relation.has_value() ? AsRoutine(*loaded.relation) : nullptr;
   const Routine* const routine = all == nullptr ? nullptr : all->Find(oid);

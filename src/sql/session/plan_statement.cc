@@ -8,6 +8,7 @@
 #include "sql/session/current_of.h"
 #include "sql/session/function_variables.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/system_time.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 
@@ -104,13 +105,21 @@ Task<SqlResult<bool>> SessionImpl::AreCurrent(std::vector<Dependency> dependenci
 
 Task<SqlStatus> SessionImpl::BindLoop(std::function<SqlStatus(CatalogView*)> bind,
                                       std::function<bool()> is_told) {
-  CatalogView view(Scope());
+  CatalogScope scope = Scope();
+  scope.resolve_time = [this, now = kv::Timestamp()](const ast::Expr& time) mutable {
+    // Equal intervals in one statement mean the same time.
+    if (now.empty()) now = services_->db->Now();
+    FormatSettings format = settings_.format();
+    format.now_micros = txn_.start_micros();
+    return ResolveSystemTime(time, now, format, this, services_->cluster_settings);
+  };
+  CatalogView view(scope);
   CatalogView* const loading = &view;
   const SessionTypes::Following following(&types_, &loading);
   for (int round = 0; round < kLoadRoundsMax; ++round) {
     view.BeginAttempt();
     SqlStatus bound = [&] {
-      const EvaluationScope scope;
+      const EvaluationScope evaluation;
       return bind(&view);
     }();
     if (bound.has_value() || !view.has_needs()) {
@@ -121,13 +130,14 @@ Task<SqlStatus> SessionImpl::BindLoop(std::function<SqlStatus(CatalogView*)> bin
         CO_ASSIGN_OR_RETURN(const bool current, co_await AreCurrent(cached));
         if (current) co_return bound;
       }
-      for (const Dependency& one : cached) services_->catalog->Forget(one.id);
-      view = CatalogView(Scope());
+      for (const Dependency& one : cached) txn_.catalog()->Forget(one.id);
+      view = CatalogView(scope);
       view.ReadAnew();
       continue;
     }
-    SqlStatus loaded = co_await services_->catalog->Load(txn_.BeginKvIfNeeded(), &view);
+    SqlStatus loaded = co_await txn_.catalog()->Load(txn_.BeginKvIfNeeded(), &view);
     CO_RETURN_IF_ERROR(loaded);
+    CO_RETURN_IF_ERROR(co_await Catalog::LoadPast(services_->db, &view));
   }
   co_return errors::Internal("the catalog does not come to rest");
 }
@@ -166,6 +176,8 @@ Task<SqlResult<PlanPtr>> SessionImpl::MakePlan(const PreparedStatement* statemen
   if (tree->kind == ast::StatementKind::kCreateTableAs) {
     tree = ast::As<ast::CreateTableAsStatement>(*tree).source.get();
   }
+  // Parse begins the KV transaction, if it has to read the catalog.
+  if (tells) txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
   std::vector<ParsedStatement> at_cursor;
   if (const std::string* const name = CursorOf(*tree)) {
     const auto cursor = portals_.find(*name);
@@ -373,6 +385,8 @@ Task<SqlStatus> SessionImpl::LoadNamesFor(std::vector<Type> types) {
 }
 
 void SessionImpl::AddGuards(const std::vector<Dependency>& dependencies) {
+  // Its plans are its own, and rest on today's roles, which have no version at its time.
+  if (txn_.is_historical()) return;
   for (const Dependency& dependency : dependencies) {
     if (dependency.version.empty()) continue;
     txn_.BeginKvIfNeeded()->AddGuard({GuardedKey(dependency.id), dependency.version});

@@ -35,6 +35,7 @@ bool SameTypes(const std::vector<TypeId>& declared, std::span<const uint32_t> ty
 bool SessionImpl::MayAnswerAtOnce() {
   const Transaction::State state = txn_.state();
   if (state != Transaction::State::kIdle && state != Transaction::State::kExplicit) return false;
+  if (settings_.max_staleness_ms() > 0 || settings_.strict() || txn_.reads_past()) return false;
   return pending_sink_ == nullptr && is_proven_ && settings_.log_min_duration_ms() < 0 &&
          format_epoch_ == settings_.plan_epoch();
 }

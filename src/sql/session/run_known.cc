@@ -26,7 +26,7 @@ const std::string& SessionImpl::KnownScope() {
 
 PreparedPtr SessionImpl::FindKnown(std::shared_ptr<const std::string> source) {
   // What the transaction has changed in the catalog is its own.
-  const bool own_catalog = txn_.has_kv() && txn_.changes().changed;
+  const bool own_catalog = txn_.is_historical() || (txn_.has_kv() && txn_.changes().changed);
   if (services_->known_statements == nullptr || own_catalog) return nullptr;
   // Names may stand for temporary relations, which nobody else has.
   if (temporary_.has_relations()) return nullptr;

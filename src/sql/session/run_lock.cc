@@ -103,7 +103,8 @@ Task<SqlStatus> SessionImpl::ClaimTable(DescriptorId table, LockStrength mode) {
 }
 
 Task<SqlStatus> SessionImpl::WaitForTable(DescriptorId table, LockStrength mode) {
-  if (!services_->table_locks->any() || IsTemporary(table)) co_return SqlStatus();
+  if (!services_->table_locks->any() || IsTemporary(table) || txn_.reads_past())
+    co_return SqlStatus();
   const std::vector<TableClaim> claims =
       services_->table_locks->ClaimsOfOthers(options_.process_id);
   const bool claimed = std::ranges::any_of(claims, [&](const TableClaim& claim) {
@@ -175,6 +176,10 @@ Task<SqlStatus> SessionImpl::LockForNames(const TableDescriptor* table, LockStre
 
 Task<SqlStatus> SessionImpl::LockOne(const TableDescriptor* table, LockStrength mode,
                                      kv::WaitPolicy wait) {
+  txn_.BeginKvIfNeeded();
+  // Nobody can change the past, so its readers need no lock.
+  if (txn_.reads_past() && mode == LockStrength::kTableAccessShare) co_return SqlStatus();
+  if (txn_.is_historical()) co_return errors::ReadOnlyTransaction("LOCK TABLE");
   CO_ASSIGN_OR_RETURN(const bool known, co_await HaveTableLocks(services_));
   if (!known) co_return co_await LockForNames(table, mode, wait);
   SessionTxn* const txn = txn_.BeginKvIfNeeded();

@@ -88,6 +88,7 @@ SqlStatus SessionImpl::CheckReadOnly(const PlannedStatement& plan) const {
 
 void SessionImpl::PrepareWriting(ExecContext* context) {
   context->txn = txn_.BeginKvIfNeeded();
+  context->txn_at = [this](kv::Timestamp at) { return txn_.KvAt(at); };
   context->session = this;
   context->memory.DrawOn(services_->memory);
   context->spill = services_->spill;

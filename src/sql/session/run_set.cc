@@ -5,6 +5,7 @@
 #include "sql/session/ignored_settings.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/settings_table.h"
+#include "sql/session/system_time.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -122,18 +123,29 @@ SqlStatus SessionImpl::SetVariable(const ast::SetStatement& set) {
   return SetSetting(set.name, text, local);
 }
 
-SqlStatus SessionImpl::SetModes(const ast::SetStatement& set, ResultBuffer* out) {
+Task<SqlStatus> SessionImpl::SetModes(const ast::SetStatement& set, ResultBuffer* out) {
   if (set.snapshot.has_value()) {
-    return errors::FeatureNotSupported("SET TRANSACTION SNAPSHOT is not supported");
+    if (settings_.isolation() == kv::Isolation::kReadCommitted) {
+      co_return errors::FeatureNotSupported(
+          "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE "
+          "READ");
+    }
+    CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
+                        ResolveSnapshot(*set.snapshot, services_->db->Now()));
+    co_return co_await txn_.ReadAsOf(at);
   }
   if (set.target == ast::SetStatement::Target::kTransaction) {
     if (!txn_.is_explicit()) {
       Notice(out, "WARNING",
              errors::Make(sqlstate::kNoActiveSqlTransaction,
                           "SET TRANSACTION can only be used in transaction blocks"));
-      return {};
+      co_return SqlStatus();
     }
-    return ApplyModes(set.modes);
+    co_return co_await ApplyModes(set.modes);
+  }
+  if (set.modes.as_of != nullptr) {
+    co_return errors::FeatureNotSupported("AS OF SYSTEM TIME cannot be a session default")
+        .WithHint("Use steno.max_staleness.");
   }
   using Isolation = ast::TransactionModes::Isolation;
   if (set.modes.isolation.has_value()) {
@@ -144,14 +156,14 @@ SqlStatus SessionImpl::SetModes(const ast::SetStatement& set, ResultBuffer* out)
         {Isolation::kReadUncommitted, "read uncommitted"}};
     for (const auto& [isolation, name] : kNames) {
       if (isolation != *set.modes.isolation) continue;
-      RETURN_IF_ERROR(settings_.Set("default_transaction_isolation", name, false));
+      CO_RETURN_IF_ERROR(settings_.Set("default_transaction_isolation", name, false));
     }
   }
   if (set.modes.read_only.has_value()) {
-    RETURN_IF_ERROR(
+    CO_RETURN_IF_ERROR(
         settings_.Set("default_transaction_read_only", *set.modes.read_only ? "on" : "off", false));
   }
-  return {};
+  co_return SqlStatus();
 }
 
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSet(const StatementCall* run) {
@@ -172,7 +184,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSet(const StatementCall* run) {
     co_return co_await RunSetConstraints(run);
   const auto& set = ast::As<ast::SetStatement>(statement);
   if (set.target != ast::SetStatement::Target::kVariable) {
-    CO_RETURN_IF_ERROR(SetModes(set, run->out));
+    CO_RETURN_IF_ERROR(co_await SetModes(set, run->out));
   } else {
     if (set.scope == ast::SetStatement::Scope::kLocal && !txn_.is_explicit() && run->alone) {
       Notice(run->out, "WARNING",

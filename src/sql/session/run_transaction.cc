@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/session/session_impl.h"
+#include "sql/session/system_time.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -35,14 +36,22 @@ std::string_view NameOf(ast::TransactionModes::Isolation isolation) {
 
 }  // namespace
 
-SqlStatus SessionImpl::ApplyModes(const ast::TransactionModes& modes) {
+Task<SqlStatus> SessionImpl::ApplyModes(const ast::TransactionModes& modes) {
   if (modes.isolation.has_value()) {
-    RETURN_IF_ERROR(SetSetting("transaction_isolation", NameOf(*modes.isolation), true));
+    CO_RETURN_IF_ERROR(SetSetting("transaction_isolation", NameOf(*modes.isolation), true));
   }
   if (modes.read_only.has_value()) {
-    RETURN_IF_ERROR(SetSetting("transaction_read_only", *modes.read_only ? "on" : "off", true));
+    CO_RETURN_IF_ERROR(SetSetting("transaction_read_only", *modes.read_only ? "on" : "off", true));
   }
-  return {};
+  if (modes.as_of == nullptr) co_return SqlStatus();
+  if (modes.read_only == false) {
+    co_return errors::Make(sqlstate::kReadOnlySqlTransaction,
+                           "a transaction with AS OF SYSTEM TIME cannot be READ WRITE");
+  }
+  CO_ASSIGN_OR_RETURN(const kv::Timestamp at,
+                      ResolveSystemTime(*modes.as_of, services_->db->Now(), format_, this,
+                                        services_->cluster_settings));
+  co_return co_await txn_.ReadAsOf(at);
 }
 
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunTransaction(const StatementCall* run) {
@@ -80,7 +89,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunBegin(const StatementCall* run) 
     CO_RETURN_IF_ERROR(settings_.Set("transaction_isolation",
                                      *settings_.Show("default_transaction_isolation"), true));
   }
-  CO_RETURN_IF_ERROR(ApplyModes(begin.modes));
+  CO_RETURN_IF_ERROR(co_await ApplyModes(begin.modes));
   run->out->OnComplete(tag);
   co_return ExecuteOutcome::kComplete;
 }

@@ -18,17 +18,26 @@ Task<SqlResult<int64_t>> SessionCalls::Lock(AdvisoryCall call) {
   co_return answer;
 }
 
+Task<SqlResult<int64_t>> SessionCalls::ExportSnapshot() {
+  const kv::KvResult<kv::Timestamp> at = co_await transaction_->BeginKvIfNeeded()->FixReadTime();
+  if (!at.has_value()) co_return FromKvError(at.error());
+  co_return static_cast<int64_t>(at->raw());
+}
+
 Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
                                   std::vector<SqlResult<int64_t>>* answers) {
-  const auto is_lock = [](const SequenceCall& call) {
+  const auto is_single = [](const SequenceCall& call) {
     return call.kind == SequenceCall::Kind::kAdvisory ||
-           call.kind == SequenceCall::Kind::kCoordination;
+           call.kind == SequenceCall::Kind::kCoordination ||
+           call.kind == SequenceCall::Kind::kExportSnapshot;
   };
   while (!calls.empty()) {
-    if (is_lock(calls[0])) {
+    if (is_single(calls[0])) {
       SqlResult<int64_t> answer = 0;
       if (calls[0].kind == SequenceCall::Kind::kAdvisory) {
         answer = co_await Lock(calls[0].advisory);
+      } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
+        answer = co_await ExportSnapshot();
       } else {
         locks_->NoteCall();
         CoordinationCall call = *calls[0].coordination.call;
@@ -40,7 +49,7 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
       calls = calls.subspan(1);
       continue;
     }
-    const auto end = std::find_if(calls.begin(), calls.end(), is_lock);
+    const auto end = std::find_if(calls.begin(), calls.end(), is_single);
     const auto count = static_cast<size_t>(end - calls.begin());
     SqlStatus run = co_await sequences_->Run(calls.first(count), answers);
     CO_RETURN_IF_ERROR(run);

@@ -30,6 +30,12 @@ std::string LabelOf(const SessionOptions& options) {
       options.process_id);
 }
 
+// If it writes after all, a stale transaction is repeated as a fresh one.
+bool MayBeQuery(const ast::Statement& statement) {
+  return statement.kind == ast::StatementKind::kSelect ||
+         statement.kind == ast::StatementKind::kExecute;
+}
+
 bool EndsFailedBlock(const ast::Statement& statement) {
   if (statement.kind != ast::StatementKind::kTransaction) return false;
   using Op = ast::TransactionStatement::Op;
@@ -84,7 +90,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
            .wake = options_.wake,
            .terminate = options_.terminate,
            .notifications = services->notifications}),
-      calls_(&sequences_, &locks_, &coordination_,
+      calls_(&sequences_, &locks_, &coordination_, &txn_,
              [this](SqlError warning) { Warn(std::move(warning)); }),
       routines_(std::make_unique<RoutineRunner>(this)),
       activity_(std::make_shared<Activity>(
@@ -270,6 +276,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunStatement(StatementCall run) {
   TakeFormat();
   notices_ = run.out;
   routines_->BeginStatement();
+  txn_.ExpectQuery(is_cursor || MayBeQuery(*statement));
   if (txn_.has_kv()) {
     txn_.BeginKvIfNeeded()->ForgetError();
     co_await txn_.AlignIsolation();

@@ -406,7 +406,7 @@ class SessionImpl final : public Session, public FunctionHost {
   std::vector<std::pair<std::string_view, std::string>> TransactionModes() const;
   SqlStatus Chain(const std::vector<std::pair<std::string_view, std::string>>& modes);
   Task<Outcome> RunSavepoint(const StatementCall* run);
-  SqlStatus ApplyModes(const ast::TransactionModes& modes);
+  Task<SqlStatus> ApplyModes(const ast::TransactionModes& modes);
 
   // --- run_set.cc ---
   Task<Outcome> RunSet(const StatementCall* run);
@@ -422,7 +422,7 @@ class SessionImpl final : public Session, public FunctionHost {
   // run_alter_setting.cc: `change` is a SET or RESET.
   SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std::string>* values);
   Task<Outcome> RunAlterSetting(const StatementCall* run);
-  SqlStatus SetModes(const ast::SetStatement& set, ResultBuffer* out);
+  Task<SqlStatus> SetModes(const ast::SetStatement& set, ResultBuffer* out);
 
   // --- run_prepare.cc ---
   Task<Outcome> RunPrepare(const StatementCall* run);

@@ -92,6 +92,7 @@ class SessionTxn final : public kv::Txn {
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);
   }
+  Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { return Run(txn_->FixReadTime()); }
   kv::SavepointToken CreateSavepoint() noexcept override { return txn_->CreateSavepoint(); }
   void RollbackTo(kv::SavepointToken savepoint) noexcept override { txn_->RollbackTo(savepoint); }
   void Release(kv::SavepointToken savepoint) noexcept override { txn_->Release(savepoint); }

@@ -485,6 +485,10 @@ void Settings::Apply(const std::string& name) {
     own_log_min_duration_ms_ = is_own ? std::optional(std::atoll(value->c_str())) : std::nullopt;
   } else if (name == "session_replication_role") {
     replica_ = *value == "replica";
+  } else if (name == "steno.max_staleness") {
+    max_staleness_ms_ = std::atoll(value->c_str());
+  } else if (name == "steno.strict") {
+    strict_ = *value == "on";
   } else if (name == "client_min_messages") {
     min_messages_ = *value;
   }

@@ -112,6 +112,10 @@ class Settings {
   bool row_security() const { return row_security_; }
   // session_replication_role = replica.
   bool replica() const { return replica_; }
+  // steno.max_staleness; 0: reads are fresh.
+  int64_t max_staleness_ms() const { return max_staleness_ms_; }
+  // steno.strict.
+  bool strict() const { return strict_; }
   // Grows when something changes that plans depend on.
   uint64_t plan_epoch() const { return plan_epoch_; }
   // The session's plans are made anew before they are used again.
@@ -151,6 +155,8 @@ class Settings {
   std::string session_user_name_;
   bool row_security_ = true;
   bool replica_ = false;
+  bool strict_ = false;
+  int64_t max_staleness_ms_ = 0;
   bool in_transaction_ = false;
   bool reported_changed_ = true;  // perhaps
   const kv::ClusterSettings* const cluster_;

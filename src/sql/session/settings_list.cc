@@ -304,6 +304,8 @@ statement_timeout|integer|ms|user|0|0|2147483647|
 stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
 steno.fence|string||user||||
 steno.listen_from|string||user||||
+steno.max_staleness|integer|ms|user|0|0|86400000|
+steno.strict|bool||user|off|||
 superuser_reserved_connections|integer||postmaster|3|0|262143|
 synchronize_seqscans|bool||user|on|||
 synchronous_commit|enum||user|on|||local,remote_write,remote_apply,on,off

@@ -378,6 +378,7 @@ class TemporaryTxn final : public kv::Txn {
     if (read != 0) txn_->Use(read, std::move(part));
   }
   void AddGuard(kv::Guard guard) override { txn_->AddGuard(std::move(guard)); }
+  Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { return txn_->FixReadTime(); }
   void RelyOnGuards() override { txn_->RelyOnGuards(); }
   void Put(kv::Key key, std::string value) override {
     if (store_.Owns(key)) return store_.Write(key, std::move(value));

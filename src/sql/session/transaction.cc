@@ -54,16 +54,56 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     options.label = label_;
     options.read_only = read_only();
     options.isolation = isolation_ = settings_->isolation();
+    is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();
+    options.as_of =
+        is_stale_ ? services_->db->StaleReadTime(settings_->max_staleness_ms() * 1000) : as_of_;
     std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
     if (temporary_ != nullptr) txn = temporary_->Wrap(std::move(txn));
-    kv_ = std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
-                                       services_->executor, services_->memory);
+    kv_ = NewKv(std::move(txn));
     view_ = kv_->BeginView();
   }
   return kv_.get();
 }
 
+std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) const {
+  return std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
+                                      services_->executor, services_->memory);
+}
+
+bool Transaction::MayReadStale() const {
+  if (settings_->max_staleness_ms() == 0 || is_historical()) return false;
+  return is_explicit() ? read_only() : expects_query_;
+}
+
+bool Transaction::NeedsPresent(kv::ErrorKind kind) const {
+  return is_stale_ && (kind == kv::ErrorKind::kReadOnly || kind == kv::ErrorKind::kHistoryGone);
+}
+
+Task<SqlStatus> Transaction::ReadAsOf(kv::Timestamp at) {
+  if (data_statements_ > 0 || !savepoints_.empty() || is_historical()) {
+    co_return errors::Make(sqlstate::kActiveSqlTransaction,
+                           "the time of a transaction must be set once, before any query");
+  }
+  if (kv_ != nullptr) {
+    before_end_(Ends::kKvTransaction);
+    co_await kv_->Rollback();
+    DropKv();
+  }
+  as_of_ = at;
+  past_catalog_ = std::make_unique<Catalog>(services_->db);
+  settings_->ForgetPlans();
+  co_return settings_->Set("transaction_read_only", "on", /*local=*/true);
+}
+
+kv::Txn* Transaction::KvAt(kv::Timestamp at) {
+  std::unique_ptr<SessionTxn>& past = past_kvs_[at];
+  if (past == nullptr) past = NewKv(services_->db->Begin({.label = label_, .as_of = at}));
+  return past.get();
+}
+
 void Transaction::DropKv() {
+  past_kvs_.clear();
+  is_stale_ = false;
   if (table_uses_ != nullptr) table_uses_->End();
   view_ = nullptr;
   snapshot_ = nullptr;
@@ -74,10 +114,10 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapsho
   SessionTxn* const kv = BeginKvIfNeeded();
   const bool has_temporary = temporary_ != nullptr && temporary_->is_open();
   if (looks_again() || has_temporary || kv->dead() || kv->buffered_bytes() > 0) {
-    co_return co_await services_->catalog->LoadSnapshot(kv);
+    co_return co_await catalog()->LoadSnapshot(kv);
   }
   if (snapshot_ == nullptr || snapshot_at_ != kv->read_timestamp()) {
-    CO_ASSIGN_OR_RETURN(snapshot_, co_await services_->catalog->LoadSnapshot(kv));
+    CO_ASSIGN_OR_RETURN(snapshot_, co_await catalog()->LoadSnapshot(kv));
     snapshot_at_ = kv->read_timestamp();
   }
   co_return snapshot_;
@@ -89,7 +129,7 @@ void Transaction::BeginStatement() {
 
 Task<void> Transaction::AlignIsolation() {
   const bool unused = kv_ != nullptr && data_statements_ == 0 && savepoints_.empty();
-  if (!unused || isolation_ == settings_->isolation()) co_return;
+  if (!unused || (isolation_ == settings_->isolation() && is_stale_ == MayReadStale())) co_return;
   before_end_(Ends::kKvTransaction);
   co_await kv_->Rollback();
   DropKv();
@@ -105,7 +145,7 @@ bool Transaction::CanRestart() const {
   const kv::ErrorKind kind = kv_->error()->kind;
   return kind == kv::ErrorKind::kRetry || kind == kv::ErrorKind::kOldView ||
          kind == kv::ErrorKind::kSnapshotTooOld || kind == kv::ErrorKind::kDeadlock ||
-         IsOldCatalog(kind);
+         IsOldCatalog(kind) || NeedsPresent(kind);
 }
 
 Transaction::Checkpoint Transaction::Save() {
@@ -131,7 +171,10 @@ Task<void> Transaction::Restart() {
   CHECK(savepoints_.empty());
   before_end_(Ends::kKvTransaction);
   ForgetOldCatalog();
-  if (kv_ != nullptr) co_await kv_->Rollback();
+  if (kv_ != nullptr) {
+    needs_present_ = kv_->error().has_value() && NeedsPresent(kv_->error()->kind);
+    co_await kv_->Rollback();
+  }
   DropKv();
   restart_.locks = locks_->Mark();
   Restore(restart_);
@@ -149,8 +192,26 @@ Task<void> Transaction::DropUnusedKv() {
   DropKv();
 }
 
+Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
+  const bool waits = settings_->strict() && !reads_past();
+  if (waits) services_->db->AnnounceClock();
+  kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
+  if (committed.has_value()) {
+    if (waits) co_await services_->db->AwaitClocksPast(*committed);
+  } else if (NeedsPresent(committed.error().kind)) {
+    needs_present_ = true;
+    co_return kv::Error{.kind = kv::ErrorKind::kRetry,
+                        .message = "a transaction that has read stale data cannot write"};
+  }
+  co_return committed;
+}
+
 void Transaction::End() {
   DropKv();
+  if (!std::exchange(as_of_, {}).empty()) {
+    past_catalog_ = nullptr;
+    settings_->ForgetPlans();
+  }
   changes_ = {};
   deferred_.Clear();
   services_->dropped_rows->ClearNow(std::exchange(garbage_, {}));
@@ -178,7 +239,7 @@ Task<SqlStatus> Transaction::Commit() {
     }
   }
   services_->dropped_rows->Record(changes_.dropped, kv_.get());
-  kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
+  kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
   if (changes_.changed) ForgetCatalog();
   if (committed.has_value()) {
     settings_->Commit();

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -162,7 +163,19 @@ class Transaction {
     view_ = std::move(outer);
     UseView();
   }
-  // The level may have been set after the KV transaction had begun, for the catalog alone.
+  // Makes this a historical transaction. 25001 if it has run a query or has savepoints.
+  Task<SqlStatus> ReadAsOf(kv::Timestamp at);
+  // Whether ReadAsOf was called. Such a transaction shares no descriptors or plans with others.
+  bool is_historical() const { return !as_of_.empty(); }
+  // Whether it is historical, or reads stale data. It then takes no table locks.
+  bool reads_past() const { return is_historical() || is_stale_; }
+  // Tells whether the next statement is a SELECT, which steno.max_staleness applies to.
+  void ExpectQuery(bool is_query) { expects_query_ = is_query; }
+  Catalog* catalog() const { return is_historical() ? past_catalog_.get() : services_->catalog; }
+  // The KV transaction for tables with AS OF SYSTEM TIME. It ends with the main one.
+  kv::Txn* KvAt(kv::Timestamp at);
+  // The KV transaction may have begun, for the catalog alone, before the level was set or before it
+  // was known whether stale reads will do.
   Task<void> AlignIsolation();
   // 53200 if the node has no memory for what is buffered.
   SqlStatus ChargeBuffer() { return kv_ == nullptr ? SqlStatus() : kv_->ChargeBuffer(); }
@@ -239,6 +252,11 @@ class Transaction {
     DeferredChecks::Mark deferred;
   };
 
+  std::unique_ptr<SessionTxn> NewKv(std::unique_ptr<kv::Txn> txn) const;
+  bool MayReadStale() const;
+  // Whether a stale transaction has failed in a way that a fresh one would not.
+  bool NeedsPresent(kv::ErrorKind kind) const;
+  Task<kv::KvResult<kv::Timestamp>> CommitKv();
   void End();
   // Undoes what was done since the savepoint.
   void GoBackTo(const SavepointState& savepoint);
@@ -266,6 +284,12 @@ class Transaction {
   std::unique_ptr<SessionTxn> kv_;
   kv::Isolation isolation_ = kv::Isolation::kSerializable;  // of kv_
   kv::ViewPtr view_;                                        // of the statement that runs
+  kv::Timestamp as_of_;
+  std::unique_ptr<Catalog> past_catalog_;
+  std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
+  bool expects_query_ = false;
+  bool is_stale_ = false;       // kv_ is
+  bool needs_present_ = false;  // the next kv_ repeats a stale one that has failed
   SchemaChanges changes_;
   std::shared_ptr<const CatalogSnapshot> snapshot_;  // as kv_ has read it at snapshot_at_
   kv::Timestamp snapshot_at_;

@@ -1,0 +1,23 @@
+// The times that AS OF SYSTEM TIME and SET TRANSACTION SNAPSHOT name.
+#pragma once
+
+#include <string_view>
+
+#include "kv/api/cluster_settings.h"
+#include "sql/expr/function_host.h"
+#include "sql/parser/ast.h"
+#include "sql/types/format_settings.h"
+
+namespace steno::sql {
+
+// Evaluates `time`: a negative interval from `now`, a timestamp, or a value of hlc_timestamp(),
+// each also as a string. Fails with 22023 if it is in the future, and with 72000 if it is older
+// than the history that `cluster`, which may be null, keeps.
+SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp now,
+                                           const FormatSettings& format, FunctionHost* session,
+                                           const kv::ClusterSettings* cluster);
+
+// Returns the time of an exported snapshot. 22023 if `id` is none.
+SqlResult<kv::Timestamp> ResolveSnapshot(std::string_view id, kv::Timestamp now);
+
+}  // namespace steno::sql

@@ -1,0 +1,73 @@
+"""Reads of the past, stale reads without a quorum, exported snapshots and strict mode."""
+
+import subprocess
+import unittest
+
+import cluster as c
+
+
+class HistoryTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=3))
+        self.cluster.start()
+        self.cluster.sql("CREATE TABLE t (id int PRIMARY KEY, v int)")
+        self.cluster.sql("INSERT INTO t SELECT i, i FROM generate_series(1, 100) i")
+        self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (50)")
+
+    def client(self, index):
+        return self.enterContext(c.Client(self.cluster.nodes[index]))
+
+    def test_the_past_outlives_a_drop_and_a_failover(self):
+        before = self.cluster.sql("SELECT hlc_timestamp()")
+        self.cluster.sql("DELETE FROM t WHERE id > 10")
+        self.cluster.sql("DROP TABLE t")
+        self.cluster.node(self.cluster.leader()).kill()
+        node = self.cluster.alive()[0]
+        self.assertEqual("5050", node.sql(f"SELECT sum(v) FROM t AS OF SYSTEM TIME {before}"))
+
+    def test_stale_reads_go_on_without_a_quorum_until_their_bound(self):
+        stale, bounded, fresh = self.client(0), self.client(0), self.client(0)
+        stale.run("SET steno.max_staleness = '5min'")
+        bounded.run("SET steno.max_staleness = '100ms'")
+        self.cluster.sql("CREATE TABLE later AS SELECT 1")
+        c.wait_until(lambda: stale.run("TABLE later") == "1", 30, "the closed timestamp")
+        for node in self.cluster.nodes[1:]:
+            node.kill()
+
+        def is_refused():
+            return "57P03" in fresh.run("SELECT sum(v) FROM t")
+        c.wait_until(is_refused, 30, "fresh reads are refused")
+        self.assertEqual("5050", stale.run("SELECT sum(v) FROM t"))
+        self.assertEqual("7", stale.run("BEGIN READ ONLY; SELECT v FROM t WHERE id = 7; COMMIT"))
+        self.assertEqual("100", self.cluster.nodes[0].sql(
+            "SET steno.max_staleness = '5min'; SELECT count(*) FROM t").split()[-1])
+        self.assertGreater(self.cluster.nodes[0].metric("steno_follower_reads_total"), 0)
+        self.assertIn("57P03", bounded.run("SELECT sum(v) FROM t"))
+
+    def test_a_snapshot_is_the_same_on_every_node(self):
+        exporter, importer = self.client(0), self.client(1)
+        snapshot = exporter.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_export_snapshot()")
+        self.cluster.nodes[2].sql("UPDATE t SET v = 0")
+        importer.run(f"BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'")
+        for client in (exporter, importer):
+            self.assertEqual("5050", client.run("SELECT sum(v) FROM t"))
+
+    def test_pg_dump_runs_in_parallel(self):
+        self.cluster.sql("CREATE TABLE u AS SELECT 'in u'")
+        dump = self.cluster.directory / "dump"
+        subprocess.run([c.postgres_program("pg_dump"), "-Fd", "-j3", "-f", dump,
+                        self.cluster.nodes[1].url], check=True, timeout=120)
+        script = subprocess.check_output([c.postgres_program("pg_restore"), "-f-", dump], text=True)
+        self.assertIn("\n100\t100\n", script)
+        self.assertIn("\nin u\n", script)
+
+    def test_strict_commits_go_on_with_a_node_down(self):
+        client = self.client(0)
+        client.run("SET steno.strict = on")
+        self.assertEqual("2", client.run("UPDATE t SET v = v + 1 WHERE id = 1 RETURNING v"))
+        self.cluster.nodes[2].kill()
+        self.assertEqual("3", client.run("UPDATE t SET v = v + 1 WHERE id = 1 RETURNING v"))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -67,7 +67,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
               [this](const std::vector<kv::NodeId>& replicas) {
                 if (std::ranges::count(replicas, options_.id) > 0) return options_.id;
                 return clock_monitor_.Nearest(replicas, seams_.clock->MonotonicNs());
-              }},
+              },
+          .self = options_.id,
+          .local = this},
       seams_.rng.Fork());
   if (seams_.spill != nullptr) txn_overflow_ = std::make_unique<TxnOverflow>(seams_.spill);
   db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),
@@ -249,6 +251,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   };
   handlers.on_closed_update = [this](kv::NodeId from, std::string update) {
     store_->OnClosedUpdate(from, std::move(update));
+  };
+  handlers.on_read_lease = [this](kv::NodeId from, std::string message) {
+    store_->OnReadLease(from, std::move(message));
   };
   handlers.put_off = seams_.put_off;
   handlers.own_state = [this] {

@@ -165,6 +165,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
                                                      int64_t patience_ns) override;
   // LocalReads.
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) override;
+  bool Borrows(kv::RangeId range) override { return store_->Borrows(range); }
 
  private:
   txn::GatewayOptions MakeGatewayOptions();

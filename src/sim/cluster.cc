@@ -342,6 +342,7 @@ void SimCluster::CollectStats(int n) {
     counters_["replicas of merged ranges"] += status.descriptor.has_merged;
     counters_["quiescent replicas"] += status.quiescent;
     counters_["reads served"] += status.stats.reads;
+    counters_["read leases recalled"] += status.stats.read_lease_recalls;
     counters_["commits"] += status.stats.commits;
     counters_["refresh failures"] += status.stats.refresh_failures;
     counters_["deadlocks"] += status.stats.deadlocks;

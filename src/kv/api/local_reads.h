@@ -40,6 +40,9 @@ class LocalReads {
  public:
   virtual ~LocalReads() = default;
   virtual bool TryRead(const LocalRead& read, LocalValue* value) = 0;
+  // Call it before a read of a range that another node leads. Returns whether this node's replica
+  // holds a read lease, which it asks for if the range is read often.
+  virtual bool Borrows(RangeId /*range*/) { return false; }
 };
 
 }  // namespace steno::kv

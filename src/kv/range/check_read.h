@@ -1,5 +1,6 @@
 // CheckRead: the one place that decides whether a replica may serve. Every request path calls it,
-// writes included, since they read too. lease.h explains why these conditions are enough.
+// writes included, since they read too. lease.h explains why these conditions are enough. The
+// reads that need no lease are in follower_reads.h.
 #pragma once
 
 #include <optional>

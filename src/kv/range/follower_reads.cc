@@ -1,22 +1,35 @@
 #include "kv/range/follower_reads.h"
 
 #include <utility>
+#include <variant>
 
 #include "kv/api/request_info.h"
 #include "kv/range/check_read.h"
 #include "kv/range/declare.h"
 #include "kv/range/key_bounds.h"
+#include "kv/range/read_leases.h"
 
 namespace steno::range {
 
 bool FollowerReads::CanServe(const kv::BatchRequest& request) const {
   const kv::TxnMeta& txn = request.txn;
-  if (!txn.is_historical() || !request.guards.empty() || !kv::IsPlainRead(request)) return false;
   if (!parts_.state.initialized() || Malformed(request) != nullptr) return false;
-  // While another thread writes a command, the engine is ahead of the tables in memory.
-  const uint64_t applied = parts_.raft.applied();
-  if (parts_.state.applied().index != applied) return false;
-  if (txn.read_ts > parts_.host().ClosedTimeAt(applied)) return false;
+  if (const auto* refresh = std::get_if<kv::RefreshRequest>(request.requests.data())) {
+    // No version is above `from`, so the refresh has nothing to look for.
+    const ReadLeases& leases = parts_.read_leases;
+    if (!refresh->held.keys.empty() || !request.guards.empty()) return false;
+    if (!leases.Covers(refresh->from) || !leases.Covers(txn.read_ts)) return false;
+    if (refresh->from < parts_.state.gc_threshold()) return false;
+  } else if (!kv::IsPlainRead(request)) {
+    return false;
+  } else if (!parts_.read_leases.Covers(txn.read_ts)) {
+    // While another thread writes a command, the engine is ahead of the tables in memory.
+    const uint64_t applied = parts_.raft.applied();
+    if (parts_.state.applied().index != applied || parts_.host().IsInstallingSnapshot())
+      return false;
+    if (!txn.is_historical() || !request.guards.empty()) return false;
+    if (txn.read_ts > parts_.host().ClosedTimeAt(applied)) return false;
+  }
   if (!KeyBounds(request).Within(parts_.state.descriptor().span)) return false;
   const IntentTable& intents = parts_.state.intents();
   const int64_t now_ns = parts_.NowNs();
@@ -35,7 +48,8 @@ void FollowerReads::Continue(Position read) {
   const EvalContext context{
       .reader = parts_.options.engine,
       .state = &parts_.state,
-      .cache = &no_cache,
+      .cache =
+          parts_.read_leases.Covers(read->request.txn.read_ts) ? &parts_.state.cache() : &no_cache,
       .sizes = parts_.options.sizes,
       .txn = &read->request.txn,
       .timestamps = &unused_marks,
@@ -56,7 +70,8 @@ void FollowerReads::Finish(Position read, decltype(kv::BatchResponse::result) re
   PendingRequest::Done done = std::move(read->done);
   const kv::Timestamp read_ts = read->request.txn.read_ts;
   reads_.erase(read);
-  done({.result = std::move(result), .read_ts = read_ts});
+  // Under a read lease, no commit above the read timestamp has been acknowledged.
+  done({.result = std::move(result), .read_ts = read_ts, .observed_now = read_ts});
 }
 
 void FollowerReads::Close() {

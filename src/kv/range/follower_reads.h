@@ -1,10 +1,13 @@
-// FollowerReads: serves historical reads without the lease, at or below the range's closed
-// timestamp (kv/store/time_closer.h).
+// FollowerReads: serves reads without the range's lease.
 //
-// The replica has applied every write at or below that time, except what intents stand for. A read
-// that meets an intent is sent to the leaseholder, which can wait for it or resolve it. No latches
-// are needed, and the row cache is left alone: only latches keep it exact while another thread
-// applies a command. Thread-compatible.
+// A historical read must be at or below the range's closed timestamp (kv/store/time_closer.h). The
+// replica has then applied every write up to that time, except what intents stand for. A read that
+// meets an intent is sent to the leaseholder, which can wait for it or resolve it. Such reads leave
+// the row cache alone, because only latches keep it exact while another thread applies a command.
+//
+// A fresh read, or a refresh, needs a read lease (read_leases.h), under which nothing is written.
+//
+// Thread-compatible.
 #pragma once
 
 #include <list>

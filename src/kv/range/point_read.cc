@@ -6,6 +6,7 @@
 #include "kv/api/local_reads.h"
 #include "kv/range/check_read.h"
 #include "kv/range/cleared_spans.h"
+#include "kv/range/read_leases.h"
 
 namespace steno::range {
 namespace {
@@ -26,12 +27,12 @@ bool Proves(const ReplicaParts& parts, std::span<const kv::Guard> guards, kv::Ti
   return true;
 }
 
-bool ReadNewestAt(const ReplicaParts& parts, kv::KeyView key, kv::Timestamp ts,
+bool ReadNewestAt(const ReplicaParts& parts, kv::KeyView key, kv::Timestamp ts, bool leads,
                   kv::LocalValue* value) {
   const NewestVersions::Newest* const known = parts.state.cache().points().Find(key);
   // Until the replica serves, writes of earlier leaders may still be on their way into the engine,
   // and the cache would keep the older version.
-  if ((known == nullptr || !known->Answers()) && !parts.lease.Serves()) return false;
+  if ((known == nullptr || !known->Answers()) && leads && !parts.lease.Serves()) return false;
   if (known != nullptr && (known->ts > ts || known->Answers())) {
     value->version = known->ts;
     value->found = known->live;
@@ -60,6 +61,7 @@ bool IsOpen(const ReplicaParts& parts, const kv::LocalRead& read) {
       parts.state.cleared().NewestIn(kv::Span::Point(kv::Key(read.key))) > read.read_ts) {
     return false;
   }
+  if (parts.raft.role() != raft::Role::kLeader) return true;
   const int64_t now_ns = parts.NowNs();
   return parts.concurrency.Heartbeat(read.txn, now_ns) == concurrency::Liveness::kAlive;
 }
@@ -67,14 +69,20 @@ bool IsOpen(const ReplicaParts& parts, const kv::LocalRead& read) {
 }  // namespace
 
 bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::LocalValue* value) {
-  if (parts.raft.role() != raft::Role::kLeader || !parts.state.descriptor().span.Contains(read.key))
-    return false;
+  if (!parts.state.descriptor().span.Contains(read.key)) return false;
+  const bool leads = parts.raft.role() == raft::Role::kLeader;
   const bool by_itself = !read.txn.valid();
   const kv::Timestamp ts = by_itself ? parts.clock().Now() : read.read_ts;
   if (ts > read.until || ts < parts.state.gc_threshold() || (!by_itself && !IsOpen(parts, read)))
     return false;
+  if (!leads && !parts.read_leases.Covers(ts)) return false;
   if (HoldsUp(parts, read.key, ts) || !Proves(parts, read.guards, ts)) return false;
-  if (!ReadNewestAt(parts, read.key, ts, value)) return false;
+  if (!ReadNewestAt(parts, read.key, ts, leads, value)) return false;
+  if (!leads) {
+    value->observed_now = ts;
+    parts.host().OnFollowerRead();
+    return true;
+  }
   if (CheckRead(parts, ts).has_value()) return false;
   concurrency::TimestampCache& timestamps = parts.concurrency.timestamps();
   timestamps.AddRead(concurrency::SpanView::Point(read.key), ts, read.txn);

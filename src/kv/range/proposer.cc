@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/range/read_leases.h"
 #include "kv/range/split.h"
 
 namespace steno::range {
@@ -65,6 +66,7 @@ bool Proposer::ProposeNextGeneration(uint32_t replication_factor) {
 bool Proposer::ProposeFreeze(kv::RangeId left, uint64_t left_generation) {
   AdminCommand command{.after = parts_.state.descriptor()};
   if (!MayChangeDescriptor() || command.after.frozen.has_value()) return false;
+  if (!parts_.read_leases.Recall()) return false;
   // The left range takes over no state of distributed transactions. An idle range soon has none.
   const kv::Span by_key = kv::keys::ByKey(command.after.span);
   const auto it = parts_.options.engine->NewIterator(storage::Cf::kLocal,

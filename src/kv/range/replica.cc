@@ -33,7 +33,9 @@ void Replica::BoundIndexWrites() {
 
 void Replica::Execute(kv::BatchRequest request, Done done) {
   // The leaseholder has the row cache, and can wait for intents.
-  if (request.txn.is_historical() && !ServesNow() && follower_reads_.CanServe(request)) {
+  const bool lacks_lease =
+      raft_.role() != raft::Role::kLeader || (request.txn.is_historical() && !ServesNow());
+  if (lacks_lease && follower_reads_.CanServe(request)) {
     return follower_reads_.Execute(std::move(request), std::move(done));
   }
   requests_.Execute(std::move(request), std::move(done));
@@ -114,6 +116,7 @@ void Replica::Tick() {
   if (raft_.role() == raft::Role::kLeader) {
     if (may_serve) lease_.Extend();
     if (!may_lead) GiveLeadershipAway();
+    ContinueTransfer();
     raft_.Tick(now_ns);
     CollectRecords();
   } else if (may_lead) {
@@ -143,8 +146,28 @@ void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
     best_state = state;
   }
   if (!best.valid()) return;
-  raft_.TransferLeadership(best, now_ns);
+  transfer_ = {best, now_ns + options_.raft.lease_duration_ns};
+  ContinueTransfer();
+}
+
+// A successor that is handed the lease would not wait for the read leases to end.
+void Replica::ContinueTransfer() {
+  if (!transfer_.first.valid()) return;
+  const int64_t now_ns = parts_.NowNs();
+  const bool is_wanted = now_ns <= transfer_.second && raft_.role() == raft::Role::kLeader &&
+                         raft_.conf().IsVoter(transfer_.first);
+  if (is_wanted && !read_leases_.Recall()) return;
+  const raft::ReplicaId to = std::exchange(transfer_, {}).first;
+  if (!is_wanted) return;
+  raft_.TransferLeadership(to, now_ns);
   options_.host->RaftHasWork(options_.range);
+}
+
+void Replica::OnReadLease(kv::NodeId from, const ReadLeaseMessage& message) {
+  read_leases_.OnMessage(from, message, requests_.IsEvaluatingWrite());
+  if (message.kind != ReadLeaseMessage::Kind::kRelease || read_leases_.has_holders()) return;
+  requests_.OnReadLeasesReleased();
+  ContinueTransfer();
 }
 
 void Replica::TakeOver(kv::Timestamp served_until) {

@@ -25,6 +25,7 @@
 #include "kv/range/follower_reads.h"
 #include "kv/range/point_read.h"
 #include "kv/range/range_view.h"
+#include "kv/range/read_leases.h"
 #include "kv/range/record_collector.h"
 #include "kv/range/request_path.h"
 
@@ -66,6 +67,11 @@ class Replica {
   raft::Ready TakeReady();
   // Call it after each TakeReady.
   void OnSoftState(const raft::SoftState& state);
+
+  // See read_leases.h.
+  void AskForReadLease() { read_leases_.Ask(); }
+  void OnReadLease(kv::NodeId from, const ReadLeaseMessage& message);
+  int64_t borrowed_until_ns() const { return read_leases_.borrowed_until_ns(); }
 
   // --- For the store's policies ---
   // For changes of the descriptor.
@@ -122,6 +128,7 @@ class Replica {
   void OnSplitWritten(const DecodedCommand& command);
   void OnAdminWritten(const AdminCommand& command, uint64_t index);
   void BoundIndexWrites();
+  void ContinueTransfer();
 
   const Options options_;
   const std::unique_ptr<raft::LogStorage> log_;
@@ -130,12 +137,15 @@ class Replica {
   Lease lease_;
   RangeState state_;
   ReplicaStats stats_;
-  const ReplicaParts parts_{options_, raft_, lease_, concurrency_, state_, stats_};
+  const ReplicaParts parts_{options_, raft_, lease_, concurrency_, state_, stats_, read_leases_};
+  ReadLeases read_leases_{parts_};
   Proposer proposer_{parts_};
   RequestPath requests_{parts_, &proposer_};
   FollowerReads follower_reads_{parts_};
   Applier applier_;
   RecordCollector collector_{parts_};
+  // A transfer that waits for read leases: to whom, and until when it is still wanted.
+  std::pair<raft::ReplicaId, int64_t> transfer_;
 };
 
 }  // namespace steno::range

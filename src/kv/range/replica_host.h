@@ -19,6 +19,7 @@ namespace steno::range {
 
 class KeyBounds;
 struct AdminCommand;
+struct ReadLeaseMessage;
 struct Split;
 
 // What a command does to the disk, in the end.
@@ -62,6 +63,9 @@ class ReplicaHost {
   virtual kv::Timestamp ClosedTime() { return {}; }
   // Up to which time this replica has all writes, if it has applied the log up to `applied`.
   virtual kv::Timestamp ClosedTimeAt(uint64_t /*applied*/) { return {}; }
+  // Whether the engine may hold a snapshot that the replica has not loaded yet.
+  virtual bool IsInstallingSnapshot() { return false; }
+  virtual void SendReadLease(kv::NodeId /*to*/, const ReadLeaseMessage& /*message*/) {}
   virtual void OnFollowerRead() {}
   // The node is about to end: it serves on, hands leadership over, and does not ask for it again.
   virtual bool Leaves() = 0;

@@ -16,9 +16,12 @@ namespace steno::range {
 // A millisecond or two of the engine's time.
 inline constexpr uint64_t kApplyHereBytesMax = 64 << 10;
 inline constexpr uint64_t kSstBytesMin = 1 << 20;
+inline constexpr int64_t kReadLeaseQuietNs = 1'000'000'000;
 
 inline constexpr char kOlderNodeMayRemain[] =
     "a node runs an earlier release or is unreachable, and the upgrade is not finalized";
+
+class ReadLeases;
 
 struct ReplicaStats {
   uint64_t reads = 0;
@@ -26,6 +29,7 @@ struct ReplicaStats {
   uint64_t refresh_failures = 0;
   uint64_t deadlocks = 0;
   uint64_t lock_waits = 0;
+  uint64_t read_lease_recalls = 0;
   uint64_t applied_entries = 0;
   uint64_t leaderships = 0;
   // Leaderships that began without a wait for lease_until.
@@ -54,6 +58,8 @@ struct ReplicaOptions {
   uint64_t sst_bytes_min = kSstBytesMin;
   // Transaction records that a tick looks at, for those that nobody needs any more.
   int collect_records_max = 5'000;
+  // How long nothing is written before followers get read leases, at least.
+  int64_t read_lease_quiet_ns = kReadLeaseQuietNs;
   raft::Config raft;
 };
 
@@ -65,6 +71,7 @@ struct ReplicaParts {
   concurrency::ConcurrencyManager& concurrency;
   RangeState& state;
   ReplicaStats& stats;
+  ReadLeases& read_leases;
 
   ReplicaHost& host() const { return *options.host; }
   hlc::HybridClock& clock() const { return *options.clock; }

@@ -9,6 +9,7 @@
 #include "kv/api/request_info.h"
 #include "kv/range/check_read.h"
 #include "kv/range/declare.h"
+#include "kv/range/read_leases.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
@@ -173,6 +174,27 @@ bool RequestPath::WaitsForIntent(PendingRequest* pending) {
   return true;
 }
 
+// Returns true if the request was parked, under the empty key.
+bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
+  if (!kv::InfoOf(pending->first()).writes) {
+    // A write is likely to follow, and the recall need not delay it.
+    const auto* get = std::get_if<kv::GetRequest>(&pending->first());
+    if (get != nullptr && get->lock == kv::LockStrength::kExclusive) parts_.read_leases.Recall();
+    return false;
+  }
+  if (parts_.read_leases.Recall()) return false;
+  parts_.concurrency.Finish(pending->id);
+  pending->look_again_ns = parts_.NowNs();  // with the next tick
+  parked_.Park(kv::Key(), Take(pending->id));
+  DrainResumed();
+  return true;
+}
+
+void RequestPath::OnReadLeasesReleased() {
+  parked_.Wake(kv::Key());
+  DrainResumed();
+}
+
 // Runs one slice. The request may have waited since it was admitted, or since its last slice.
 void RequestPath::Evaluate(PendingRequest* pending) {
   const RequestId id = pending->id;
@@ -188,6 +210,7 @@ void RequestPath::Evaluate(PendingRequest* pending) {
   WidenUncertainty(parts_.lease, &txn);
   if (!started) {
     if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
+    if (WaitsForReadLeases(pending)) return;
     if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
     if (kv::InfoOf(pending->first()).writes) {
       parts_.concurrency.SetLowWater(parts_.host().ClosedTime());

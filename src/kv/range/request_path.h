@@ -48,6 +48,7 @@ class RequestPath {
   // Makes the requests that wait for an intent at `key`, or for any intent, look again.
   void WakeAt(const kv::Key& key) { parked_.Wake(key); }
   void WakeAll() { WakeDue(INT64_MAX); }
+  void OnReadLeasesReleased();
   bool waits_for_intents() const { return parked_.has_parked(); }
   // Answers the requests whose commands are among `entries`, which were just applied.
   void CompleteProposals(std::span<const raft::Entry> entries);
@@ -73,6 +74,7 @@ class RequestPath {
   bool AnswerWithoutLatches(const PendingRequest& pending);
   void HandleOutcome(RequestId id, concurrency::SequenceResult outcome);
   bool WaitsForIntent(PendingRequest* pending);
+  bool WaitsForReadLeases(PendingRequest* pending);
   void Evaluate(PendingRequest* pending);
   void EvaluateLater(RequestId id);
   void EvaluateSplit(PendingRequest* pending);

@@ -30,6 +30,7 @@ enum Kind : uint8_t {
   kReadsFrom = 9,
   kStoreHeartbeat = 10,
   kClosedUpdate = 11,
+  kReadLease = 12,
 };
 
 uint8_t EncodeState(const NodeState& state) {
@@ -261,6 +262,10 @@ void Messenger::SendClosedUpdate(kv::NodeId to, std::string_view update) {
   transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kClosedUpdate).append(update));
 }
 
+void Messenger::SendReadLease(kv::NodeId to, std::string_view message) {
+  transport_->Send(to, kv::Urgency::kUrgent, NewFrame(kReadLease).append(message));
+}
+
 void Messenger::OnFrame(kv::NodeId from, std::string bytes) {
   ByteReader in(bytes);
   uint8_t version;
@@ -293,6 +298,9 @@ bool Messenger::Dispatch(kv::NodeId from, uint8_t kind, std::string_view body) {
       return OnReadsFrom(from, body);
     case kClosedUpdate:
       if (handlers_.on_closed_update) handlers_.on_closed_update(from, std::string(body));
+      return true;
+    case kReadLease:
+      if (handlers_.on_read_lease) handlers_.on_read_lease(from, std::string(body));
       return true;
     case kStoreHeartbeat:
       if (handlers_.on_store_heartbeat) handlers_.on_store_heartbeat(from, std::string(body));

@@ -98,6 +98,8 @@ struct MessengerHandlers {
   std::function<void(kv::NodeId from, std::string heartbeat)> on_store_heartbeat;
   // See closed_times.h. May be empty.
   std::function<void(kv::NodeId from, std::string update)> on_closed_update;
+  // See read_lease_broker.h. May be empty.
+  std::function<void(kv::NodeId from, std::string message)> on_read_lease;
   // This node's state, for its pings. May be empty.
   std::function<NodeState()> own_state;
   // No transaction of this node reads below it, now or later. May be empty.
@@ -163,6 +165,7 @@ class Messenger {
   void SendSnapshotAck(kv::NodeId to, const SnapshotAck& ack);
   void SendStoreHeartbeat(kv::NodeId to, std::string_view heartbeat);
   void SendClosedUpdate(kv::NodeId to, std::string_view update);
+  void SendReadLease(kv::NodeId to, std::string_view message);
 
   std::map<kv::NodeId, PeerStatus> Peers() const;
   uint64_t malformed_frames() const;

@@ -43,7 +43,8 @@ Store::Store(StoreOptions options)
                         return std::make_unique<StoreHost>(&services_, replica);
                       },
                   .before_remove = [this](kv::RangeId range) { Forget(range); }}),
-      closer_(parts_, &quiescer_, options_.rng.Fork()),
+      followers_{.closer = {parts_, &quiescer_, options_.rng.Fork()},
+                 .leases = {parts_, &quiescer_}},
       gc_queue_(options_.tuning.gc,
                 {.engine = options_.engine,
                  .clock = options_.clock,
@@ -58,7 +59,7 @@ Store::Store(StoreOptions options)
       services_{.parts = parts_,
                 .scheduler = scheduler_,
                 .gc_queue = gc_queue_,
-                .closer = closer_,
+                .followers = followers_,
                 .reclaim = [this](const kv::Span& span) { lifecycle_.Reclaim(span); },
                 .on_split = [this](range::Split split) { OnSplit(std::move(split)); },
                 .on_admin_command =
@@ -175,7 +176,13 @@ void Store::OnStoreHeartbeat(kv::NodeId from, std::string heartbeat) {
 }
 
 void Store::OnClosedUpdate(kv::NodeId from, std::string update) {
-  strand_.Dispatch([this, from, update = std::move(update)] { closer_.OnUpdate(from, update); });
+  strand_.Dispatch(
+      [this, from, update = std::move(update)] { followers_.closer.OnUpdate(from, update); });
+}
+
+void Store::OnReadLease(kv::NodeId from, std::string message) {
+  strand_.Dispatch(
+      [this, from, message = std::move(message)] { followers_.leases.OnMessage(from, message); });
 }
 
 void Store::OnPlannerRequest(cluster::PlannerRequest request,
@@ -231,7 +238,7 @@ void Store::Tick(int64_t due_ns) {
   survey_.published().CountTurn(parts_.NowNs(), parts_.NowNs() - due_ns);
   // Before the replicas' ticks, which leave them with messages to send.
   quiescer_.Tick();
-  closer_.Tick();
+  followers_.closer.Tick();
   scheduler_.TickAwake();
   const bool maintenance_is_due =
       turns() % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;

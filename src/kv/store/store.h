@@ -4,7 +4,7 @@
 //   RaftScheduler      ticks, the Ready loop, group commit; SnapshotExchange streams snapshots
 //   StoreHealth        whether the clock and the disk allow serving and writing
 //   Quiescer           stops the ticks of idle ranges
-//   TimeCloser         closed timestamps, for reads at followers
+//   TimeCloser         closed timestamps, for reads at followers; ReadLeaseBroker for fresh ones
 //   PlacementAgent     carries out the planner's orders
 //   LogKeeper, GcQueue, LoadBalancer, Survey     background jobs, run by the tick
 //
@@ -58,9 +58,12 @@ class Store {
   void OnSnapshotAck(kv::NodeId from, SnapshotAck ack);
   void OnStoreHeartbeat(kv::NodeId from, std::string heartbeat);
   void OnClosedUpdate(kv::NodeId from, std::string update);
+  void OnReadLease(kv::NodeId from, std::string message);
+  // See kv::LocalReads.
+  bool Borrows(kv::RangeId range) { return followers_.leases.NoteRead(range); }
   // See kv::Db.
   kv::Timestamp StaleReadTime(int64_t max_staleness_us) {
-    return closer_.StaleReadTime(max_staleness_us);
+    return followers_.closer.StaleReadTime(max_staleness_us);
   }
   // Calls `done` on the strand.
   void OnPlannerRequest(cluster::PlannerRequest request,
@@ -80,7 +83,7 @@ class Store {
   RangeCounts range_counts() const { return survey_.published().counts(); }
   uint64_t turns() const { return survey_.published().turns(); }
   int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
-  uint64_t follower_reads() const { return closer_.follower_reads(); }
+  uint64_t follower_reads() const { return followers_.closer.follower_reads(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.
   kv::Timestamp ReadsFrom() const;
@@ -115,7 +118,7 @@ class Store {
   ReplicaLifecycle lifecycle_;
   LogKeeper log_keeper_{parts_};
   LoadBalancer balancer_{parts_};
-  TimeCloser closer_;
+  FollowerServices followers_;
   GcQueue gc_queue_;
   PlacementAgent agent_;
   Survey survey_{parts_, &quiescer_, &agent_, &balancer_, &gc_queue_};

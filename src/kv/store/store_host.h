@@ -7,10 +7,17 @@
 
 #include "kv/store/gc_queue.h"
 #include "kv/store/raft_scheduler.h"
+#include "kv/store/read_lease_broker.h"
 #include "kv/store/store_parts.h"
 #include "kv/store/time_closer.h"
 
 namespace steno::store {
+
+// What lets followers serve reads: historical ones, and fresh ones.
+struct FollowerServices {
+  TimeCloser closer;
+  ReadLeaseBroker leases;
+};
 
 class StoreHost final : public range::ReplicaHost {
  public:
@@ -18,7 +25,7 @@ class StoreHost final : public range::ReplicaHost {
     const StoreParts& parts;
     RaftScheduler& scheduler;
     GcQueue& gc_queue;
-    TimeCloser& closer;
+    FollowerServices& followers;
     std::function<void(const kv::Span&)> reclaim;
     std::function<void(range::Split)> on_split;
     std::function<void(kv::RangeId, const range::AdminCommand&, uint64_t index)> on_admin_command;
@@ -51,11 +58,17 @@ class StoreHost final : public range::ReplicaHost {
   }
   void OnLeftBehind(std::vector<kv::IntentInWay> intents) override;
   void OnIntentMet(const kv::IntentMet& met) override;
-  kv::Timestamp ClosedTime() override { return services_.closer.closed(); }
+  kv::Timestamp ClosedTime() override { return services_.followers.closer.closed(); }
   kv::Timestamp ClosedTimeAt(uint64_t applied) override {
-    return services_.closer.ClosedAt(replica_.range, applied);
+    return services_.followers.closer.ClosedAt(replica_.range, applied);
   }
-  void OnFollowerRead() override { services_.closer.CountFollowerRead(); }
+  void OnFollowerRead() override { services_.followers.closer.CountFollowerRead(); }
+  bool IsInstallingSnapshot() override {
+    return services_.parts.replicas.PhaseOf(replica_.range) != RangePhase::kActive;
+  }
+  void SendReadLease(kv::NodeId to, const range::ReadLeaseMessage& message) override {
+    services_.followers.leases.Send(to, message);
+  }
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
 

@@ -118,12 +118,6 @@ void TimeCloser::OnUpdate(kv::NodeId from, std::string_view bytes) {
                      .reads_from = kv::Timestamp(update->reads_from)};
 }
 
-kv::Timestamp TimeCloser::ClosedAt(kv::RangeId range, uint64_t applied) const {
-  // While a snapshot is installed, the engine is ahead of the replica.
-  if (parts_.replicas.PhaseOf(range) != RangePhase::kActive) return {};
-  return receiver_.ClosedAt(range, applied);
-}
-
 kv::Timestamp TimeCloser::StaleReadTime(int64_t max_staleness_us) {
   stale_readers_until_ns_ = parts_.NowNs() + kStaleReadersNs;
   const kv::Timestamp now = parts_.options.clock->Now();

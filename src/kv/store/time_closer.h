@@ -35,7 +35,9 @@ class TimeCloser {
 
   kv::Timestamp closed() const { return closed_; }
   // See range::ReplicaHost::ClosedTimeAt.
-  kv::Timestamp ClosedAt(kv::RangeId range, uint64_t applied) const;
+  kv::Timestamp ClosedAt(kv::RangeId range, uint64_t applied) const {
+    return receiver_.ClosedAt(range, applied);
+  }
   void CountFollowerRead() { ++follower_reads_; }
 
   // --- Thread-safe ---

@@ -43,6 +43,9 @@ struct Tuning {
   uint64_t apply_backlog_bytes_max = uint64_t{128} << 20;
   // How long a leader is idle before it quiesces (quiescer.h).
   int64_t quiesce_after_ns = 1'000'000'000;
+  // See range::ReadLeases. A node asks for one if it reads the range so often in a second.
+  int64_t read_lease_quiet_ns = range::kReadLeaseQuietNs;
+  int64_t read_lease_reads_min = 16;
   GcOptions gc;
 };
 

@@ -14,12 +14,21 @@ namespace {
 // Who has not answered by then is asked again by the long way, which can be cancelled.
 constexpr int64_t kFetchNs = 20'000'000;
 
+// Returns the range of `key` if this node leads it or holds a read lease.
+std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key) {
+  RangeCache& ranges = context.router->ranges();
+  if (const auto here = ranges.FindServedBy(context.node, key)) return here;
+  const auto there = ranges.FindServedApart(context.node, key);
+  if (!there.has_value() || !context.local->Borrows(there->first.range)) return std::nullopt;
+  return there->first;
+}
+
 }  // namespace
 
 std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
                                       std::string* value) {
   if (context_.local == nullptr) return std::nullopt;
-  const auto here = context_.router->ranges().FindServedBy(node_, key);
+  const auto here = FindLocal(context_, key);
   if (!here.has_value()) return std::nullopt;
   kv::LocalRead read{.range = here->range, .key = key, .guards = guards};
   std::vector<kv::Guard> asked;
@@ -41,6 +50,8 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   const auto there = context_.router->ranges().FindServedApart(node_, key);
   if (!there.has_value()) co_return std::nullopt;
   const auto& [range, node] = *there;
+  // An ordinary request gets it from this node's replica, and fills its cache for TryGet.
+  if (context_.local != nullptr && context_.local->Borrows(range.range)) co_return std::nullopt;
   // The range moves it up to its own time where something is newer.
   const kv::Timestamp now = clock_->Now();
   kv::BatchRequest batch;
@@ -75,7 +86,7 @@ bool Coordinator::TryRead(kv::KeyView key, std::span<const kv::Guard> guards,
   const bool can = context_->local != nullptr && !chunk_.has_value() &&
                    writes_.Find(key) == nullptr && !CheckUsable();
   if (!can) return false;
-  const auto here = context_->router->ranges().FindServedBy(context_->node, key);
+  const auto here = FindLocal(*context_, key);
   if (!here.has_value()) return false;
   BeginTime();
   const kv::Timestamp read_ts = view_->time.read_ts();

@@ -163,23 +163,38 @@ int64_t Router::PauseNs(int64_t pause_us) {
   return rng_.Between(pause_us / 2, pause_us) * 1000;
 }
 
-Task<std::optional<RoutedResponse>> Router::TryNearest(const RangeEntry& entry,
-                                                       BatchRequest batch) {
-  const NodeId nearest = options_.nearest(entry.replicas);
-  if (!nearest.valid() || nearest == entry.leaseholder) co_return std::nullopt;
-  batch.range = entry.range;
-  std::optional<BatchResponse> response =
-      co_await options_.nodes->SendTo(nearest, std::move(batch));
+NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch) const {
+  if (entry.leaseholder == options_.self || batch.requests.empty()) return {};
+  const bool reads = kv::IsPlainRead(batch);
+  if (reads && batch.txn.is_historical() && options_.nearest) {
+    const NodeId nearest = options_.nearest(entry.replicas);
+    return nearest == entry.leaseholder ? NodeId() : nearest;
+  }
+  const bool may_borrow = reads || std::holds_alternative<kv::RefreshRequest>(batch.requests[0]);
+  return may_borrow && options_.local != nullptr && options_.local->Borrows(entry.range)
+             ? options_.self
+             : NodeId();
+}
+
+Task<std::optional<RoutedResponse>> Router::TryFollower(NodeId node, kv::RangeId range,
+                                                        BatchRequest batch) {
+  batch.range = range;
+  std::optional<BatchResponse> response = co_await options_.nodes->SendTo(node, std::move(batch));
   if (!response.has_value() || !response->ok()) co_return std::nullopt;
-  co_return RoutedResponse{.response = *std::move(response),
-                           .clocks = {{entry.range, kv::Timestamp()}}};
+  const kv::Timestamp observed = response->observed_now;
+  co_return RoutedResponse{.response = *std::move(response), .clocks = {{range, observed}}};
 }
 
 Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch,
                                     const ReadTime* time, bool* maybe_executed) {
   RangeEntry entry = options_.ranges->Find(range);
-  if (batch.txn.is_historical() && options_.nearest && kv::IsPlainRead(batch)) {
-    if (auto served = co_await TryNearest(entry, batch)) co_return *std::move(served);
+  if (const NodeId follower = FollowerFor(entry, batch); follower.valid()) {
+    // The replica may have become the leaseholder, which needs the limit.
+    BatchRequest copy = batch;
+    if (time != nullptr) copy.txn.uncertainty_limit = time->uncertainty_limit(range);
+    if (auto served = co_await TryFollower(follower, range, std::move(copy))) {
+      co_return *std::move(served);
+    }
   }
   const NodeId cached = entry.leaseholder;
   Attempts attempts(std::move(entry), batch, options_.clock->MonotonicNs(), maybe_executed);

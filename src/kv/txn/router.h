@@ -53,6 +53,7 @@
 #include "absl/synchronization/mutex.h"
 #include "base/limits.h"
 #include "base/rng.h"
+#include "kv/api/local_reads.h"
 #include "kv/api/messages.h"
 #include "kv/txn/range_cache.h"
 #include "kv/txn/read_time.h"
@@ -92,6 +93,9 @@ struct RouterOptions {
   std::function<void(kv::Key key)> refresh = nullptr;
   // Picks the replica that historical reads try before the leaseholder. May be empty.
   std::function<kv::NodeId(const std::vector<kv::NodeId>& replicas)> nearest = nullptr;
+  // This node, whose replicas may hold read leases. `local` may be null.
+  kv::NodeId self = {};
+  kv::LocalReads* local = nullptr;
 };
 
 struct RoutedResponse {
@@ -146,7 +150,10 @@ class Router {
 
   Task<RoutedResponse> SendTo(kv::RangeId range, const kv::BatchRequest& batch,
                               const ReadTime* time, bool* maybe_executed);
-  Task<std::optional<RoutedResponse>> TryNearest(const RangeEntry& entry, kv::BatchRequest batch);
+  // Returns a replica that may serve the batch without being the leaseholder, if there is one.
+  kv::NodeId FollowerFor(const RangeEntry& entry, const kv::BatchRequest& batch) const;
+  Task<std::optional<RoutedResponse>> TryFollower(kv::NodeId node, kv::RangeId range,
+                                                  kv::BatchRequest batch);
   Task<RoutedResponse> SendParts(const kv::BatchRequest& batch, std::vector<BatchPart> parts,
                                  const ReadTime* time);
   Task<void> SendPart(const kv::BatchRequest* part, const ReadTime* time, RoutedResponse* response,

@@ -1,0 +1,101 @@
+#include "kv/store/read_lease_broker.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "kv/cluster/field_codec.h"
+
+namespace steno::cluster {
+
+template <>
+struct FieldsOf<range::ReadLeaseMessage> {
+  static auto Tie(auto& m) {
+    return std::tie(m.kind, m.range, m.id, m.until, m.floor, m.index, m.generation, m.duration_ns);
+  }
+};
+
+}  // namespace steno::cluster
+
+namespace steno::store {
+namespace {
+
+constexpr int64_t kDemandWindowNs = 1'000'000'000;
+constexpr int64_t kAskPauseNsMin = 100'000'000;
+constexpr int64_t kAskPauseNsMax = 800'000'000;
+constexpr int64_t kRenewAheadNs = 250'000'000;
+constexpr int64_t kForgetDemandNs = 60'000'000'000;
+
+}  // namespace
+
+bool ReadLeaseBroker::NoteRead(kv::RangeId range) {
+  const int64_t now_ns = parts_.NowNs();
+  bool asks = false;
+  bool is_borrowed = false;
+  {
+    absl::MutexLock lock(&mu_);
+    if (now_ns - pruned_ns_ > kForgetDemandNs) {
+      absl::erase_if(demands_, [this](const auto& entry) ABSL_NO_THREAD_SAFETY_ANALYSIS {
+        return entry.second.window_ns < pruned_ns_;
+      });
+      pruned_ns_ = now_ns;
+    }
+    Demand& demand = demands_[range];
+    if (now_ns - demand.window_ns > kDemandWindowNs) {
+      demand.window_ns = now_ns;
+      demand.reads = 0;
+    }
+    if (++demand.reads >= parts_.options.tuning.read_lease_reads_min) {
+      demand.wanted_until_ns = now_ns + kDemandWindowNs;
+    }
+    asks = now_ns < demand.wanted_until_ns && now_ns >= demand.next_ask_ns;
+    if (asks) {
+      demand.pause_ns = std::clamp(demand.pause_ns * 2, kAskPauseNsMin, kAskPauseNsMax);
+      demand.next_ask_ns = now_ns + demand.pause_ns;
+    }
+    is_borrowed = now_ns < demand.borrowed_until_ns;
+  }
+  if (asks) parts_.strand.Post([this, range] { Ask(range); });
+  return is_borrowed;
+}
+
+void ReadLeaseBroker::Ask(kv::RangeId range) {
+  range::Replica* const replica = parts_.replicas.Find(range);
+  if (replica == nullptr || !parts_.options.features->Has(kv::Feature::kClosedTime)) return;
+  replica->AskForReadLease();
+}
+
+void ReadLeaseBroker::Send(kv::NodeId to, const range::ReadLeaseMessage& message) const {
+  parts_.options.messenger->SendReadLease(to, cluster::EncodeFields(message));
+}
+
+void ReadLeaseBroker::OnMessage(kv::NodeId from, std::string_view bytes) {
+  using Kind = range::ReadLeaseMessage::Kind;
+  const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(bytes);
+  if (!message.has_value()) return;  // as if it were lost
+  RangeRecord* const record = parts_.replicas.FindRecord(message->range);
+  int64_t borrowed_until_ns = INT64_MIN;
+  if (record != nullptr && record->replica != nullptr) {
+    quiescer_->Sync(record);
+    record->replica->OnReadLease(from, *message);
+    borrowed_until_ns = record->replica->borrowed_until_ns();
+  }
+  // Also without a replica, which may have served before it was removed. After a restart, the
+  // clock is past what was served only once the node may serve.
+  if (message->kind == Kind::kRecall && parts_.health.CheckServing().ok()) {
+    Send(from, {.kind = Kind::kRelease,
+                .range = message->range,
+                .id = message->id,
+                .until = parts_.options.clock->Now().raw()});
+  }
+  absl::MutexLock lock(&mu_);
+  const auto demand = demands_.find(message->range);
+  if (demand == demands_.end()) return;
+  if (borrowed_until_ns > demand->second.borrowed_until_ns && message->kind == Kind::kGrant) {
+    demand->second.pause_ns = 0;
+    demand->second.next_ask_ns =
+        std::max(message->id + kAskPauseNsMin, borrowed_until_ns - kRenewAheadNs);
+  }
+  demand->second.borrowed_until_ns = borrowed_until_ns;
+}
+
+}  // namespace steno::store

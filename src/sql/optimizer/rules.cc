@@ -10,9 +10,11 @@ namespace {
 constexpr Rule kRules[] = {
     {"LiftRoutines", LiftRoutines},
     {"FoldConstants", FoldConstants},
+    {"FactorOr", FactorOr},
     {"Unnest", Unnest},
     {"PushDownPredicates", PushDownPredicates},
     {"DeriveConditions", DeriveConditions},
+    {"DeriveFromOr", DeriveFromOr},
     {"SeekMinMax", SeekMinMax},
     {"PruneColumns", PruneColumns},
     {"FuseTopN", FuseTopN},

@@ -5,10 +5,12 @@
 //   LiftRoutines        functions that users made are called below aggregates, and once where their
 //                       value is the same for all rows
 //   FoldConstants       1 + 1 becomes 2; a AND true becomes a
+//   FactorOr            (a AND b) OR (a AND c) becomes a AND (b OR c)
 //   Unnest              EXISTS and IN become semi and anti joins
 //   PushDownPredicates  conditions move to the scans that they speak of; outer joins whose rows
 //                       without match they refuse become inner ones
 //   DeriveConditions    a = b and b = 5 give a = 5
+//   DeriveFromOr        an OR over joined tables gives a filter for each
 //   SeekMinMax          min(x) and max(x) read one row of an index that is in the order of x
 //   PruneColumns        columns that nobody needs are not read, nor computed below EXISTS; nor are
 //                       tables that an outer join adds for nobody
@@ -36,9 +38,11 @@ struct Rule {
 
 void LiftRoutines(LogicalStatement* statement);
 void FoldConstants(LogicalStatement* statement);
+void FactorOr(LogicalStatement* statement);
 void Unnest(LogicalStatement* statement);
 void PushDownPredicates(LogicalStatement* statement);
 void DeriveConditions(LogicalStatement* statement);
+void DeriveFromOr(LogicalStatement* statement);
 void SeekMinMax(LogicalStatement* statement);
 void PruneColumns(LogicalStatement* statement);
 void FuseTopN(LogicalStatement* statement);

@@ -56,7 +56,7 @@ class LookupJoinCursor : public Cursor {
       if (next_ >= batch_.rows() && !scanning_) {
         SqlStatus read = co_await ReadWhole();
         CO_RETURN_IF_ERROR(read);
-        SqlResult<bool> more = co_await input_.Next(RowsAtATime(), &batch_);
+        SqlResult<bool> more = co_await NextInput();
         CO_RETURN_IF_ERROR(more);
         if (!*more) break;
         next_ = 0;
@@ -73,6 +73,20 @@ class LookupJoinCursor : public Cursor {
   }
 
  private:
+  // A selective filter leaves small batches, and the lookups of each cost a round trip.
+  Task<SqlResult<bool>> NextInput() {
+    if (input_ended_) co_return false;
+    CO_ASSIGN_OR_RETURN(const bool more, co_await input_.Next(RowsAtATime(), &batch_));
+    const auto all = static_cast<size_t>(kBatchRows);
+    while (more && wanted_ == 0 && !whole_ready_ && !input_ended_ && batch_.rows() < all / 4) {
+      Batch next;
+      CO_ASSIGN_OR_RETURN(const bool goes_on, co_await input_.Next(all - batch_.rows(), &next));
+      input_ended_ = !goes_on;
+      for (size_t i = 0; goes_on && i < next.rows(); ++i) batch_.AppendRow(next.GetRow(i));
+    }
+    co_return more;
+  }
+
   // Where few rows are wanted, looking up many would be for nothing.
   size_t RowsAtATime() {
     constexpr size_t kGrowth = 4;
@@ -272,6 +286,7 @@ class LookupJoinCursor : public Cursor {
   // The left row at hand, and what is left to read for it.
   Row left_;
   bool matched_ = false;
+  bool input_ended_ = false;
   bool scanning_ = false;
   std::optional<kv::Span> rest_;
 

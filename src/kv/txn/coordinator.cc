@@ -185,12 +185,28 @@ void Coordinator::CountCosts(const RoutedResponse& response, int64_t sent_ns, bo
   if (locks) costs_.locking_ns += waited_ns;
 }
 
+void Coordinator::KeepLockedRows(const std::vector<kv::Request>& requests,
+                                 const std::vector<Reply>& replies, const ReadView& view) {
+  // Asking this node's own replica again is cheaper than copying every row.
+  const auto* first = std::get_if<kv::GetRequest>(requests.data());
+  RangeCache& ranges = context_->router->ranges();
+  if (first == nullptr || (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)))
+    return;
+  for (size_t i = 0; i < requests.size(); ++i) {
+    locked_rows_.Add(requests[i], replies[i], view.time.read_ts());
+  }
+}
+
 Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
                                                           std::vector<kv::Request> requests) {
   if (chunk_.has_value() && MayRead(requests, chunk_->span)) {
     CO_RETURN_IF_ERROR(co_await ChunkArrived());
   }
   BeginTime(view.get());
+  // Pending guards go with the next request, as after a read of the write buffer.
+  if (auto known = locked_rows_.Answer(requests, view->time.read_ts(), !is_weak())) {
+    co_return *std::move(known);
+  }
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
   std::vector<kv::Guard> guards = relied;
@@ -220,6 +236,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       std::vector<Reply>& replies = response.response.replies();
       if (replies.size() != requests.size()) co_return Fail(ReplyOfWrongKind());
       AbsorbReply(view.get(), response, guards);
+      if (!locks.empty()) KeepLockedRows(requests, replies, *view);
       if (known_guards_.until() < view->time.read_ts()) {
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
       }

@@ -65,6 +65,7 @@
 #include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
 #include "kv/txn/held_keys.h"
+#include "kv/txn/locked_rows.h"
 #include "kv/txn/open_commits.h"
 #include "kv/txn/open_reads.h"
 #include "kv/txn/read_view.h"
@@ -186,6 +187,8 @@ class Coordinator final : public kv::Txn {
   // Sends reads, moving the view's time as needed; gives one reply a request.
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
                                                        std::vector<kv::Request> requests);
+  void KeepLockedRows(const std::vector<kv::Request>& requests,
+                      const std::vector<kv::Reply>& replies, const ReadView& view);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and
   // the key was written after this transaction had read at the range.
   static bool MaySkip(const ReadView& view, const RoutedResponse& routed,
@@ -274,6 +277,7 @@ class Coordinator final : public kv::Txn {
   // these are changes. Only at the weaker levels.
   std::set<kv::Key> own_;
   HeldKeys held_;
+  LockedRows locked_rows_;
   kv::Timestamp highest_read_;
   kv::TxnCosts costs_;
   WriteBuffer writes_;

@@ -307,6 +307,7 @@ Task<KvResult<bool>> Coordinator::SendAlone(kv::Request request) {
 Task<KvResult<bool>> Coordinator::BulkWrite(kv::SortedRows rows, bool must_be_absent) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   if (rows.empty()) co_return co_await ChunkArrived();
+  locked_rows_.Clear();
   if (is_weak()) NoteOwn(rows);
   const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
   // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
@@ -385,6 +386,7 @@ bool Coordinator::MayRead(const std::vector<kv::Request>& requests, const kv::Sp
 Task<KvResult<bool>> Coordinator::ClearSpan(kv::Span span) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   CO_RETURN_IF_ERROR(co_await ChunkArrived());
+  locked_rows_.Clear();
   kv::Request request = kv::ClearSpanRequest{.span = std::move(span)};
   co_return co_await SendAlone(std::move(request));
 }

@@ -219,6 +219,7 @@ Task<KvResult<bool>> Coordinator::ProveLocks() {
 }
 
 Task<bool> Coordinator::LockAgain(kv::BatchRequest* batch) {
+  locked_rows_.Clear();
   const ReadViewPtr now = NewView();
   Timestamp since;
   // A copy: reads add the guards that they prove.

@@ -169,11 +169,7 @@ class InsertCursor : public Cursor {
   Task<SqlStatus> Settle(std::vector<Row> rows) {
     settled_ = true;
     if (node_.on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
-      for (Row& row : rows) {
-        SqlStatus status = co_await Upsert(std::move(row));
-        CO_RETURN_IF_ERROR(status);
-      }
-      co_return SqlStatus();
+      co_return co_await UpsertAll(std::move(rows));
     }
     std::vector<bool> free;
     SqlStatus found = co_await writer_.FindUnlessConflict(rows, node_.on_conflict.index_ids, &free);
@@ -225,15 +221,24 @@ class InsertCursor : public Cursor {
         CO_RETURN_IF_ERROR(triggers_.NoteInserted(kept));
         co_return Return(kept);
       }
-      case InsertNode::OnConflict::Action::kUpdate: {
-        for (Row& row : rows) {
-          SqlStatus status = co_await Upsert(std::move(row));
-          CO_RETURN_IF_ERROR(status);
-        }
-        co_return SqlStatus();
-      }
+      case InsertNode::OnConflict::Action::kUpdate:
+        co_return co_await UpsertAll(std::move(rows));
     }
     co_return errors::Internal("unknown kind of ON CONFLICT");
+  }
+
+  Task<SqlStatus> UpsertAll(std::vector<Row> rows) {
+    // Keys can be computed only of rows that satisfy NOT NULL. Others fail in their turn.
+    const auto lacks_value = [this](const Row& row) {
+      for (size_t i = 0; i < row.size(); ++i) {
+        if (row[i].is_null() && node_.table->columns[i].not_null) return true;
+      }
+      return false;
+    };
+    const std::span<const Row> valid(rows.begin(), std::ranges::find_if(rows, lacks_value));
+    CO_RETURN_IF_ERROR(co_await writer_.LockForUpsert(valid, node_.on_conflict.index_ids));
+    for (Row& row : rows) CO_RETURN_IF_ERROR(co_await Upsert(std::move(row)));
+    co_return SqlStatus();
   }
 
   // Inserts the row, or changes the one that it meets.

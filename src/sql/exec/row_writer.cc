@@ -383,6 +383,41 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
   co_return co_await references_.Added(table_.get(), added);
 }
 
+Task<SqlStatus> RowWriter::LockForUpsert(std::span<const Row> rows,
+                                         const std::vector<uint32_t>& index_ids) {
+  if (partitions_ != nullptr || rows.size() < 2) co_return SqlStatus();
+  std::vector<UniqueEntry> arbiters = UniqueEntriesOf(rows);
+  const auto others = std::ranges::stable_partition(arbiters, [&](const UniqueEntry& entry) {
+    return std::ranges::count(index_ids, entry.index->id) > 0;
+  });
+  std::vector<UniqueEntry> second(others.begin(), others.end());
+  arbiters.erase(others.begin(), others.end());
+  std::vector<kv::Key> keys;
+  for (const UniqueEntry& entry : arbiters) keys.push_back(entry.key);
+  const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
+  const auto got = co_await context_->txn->MultiGet(std::move(keys), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  std::vector<kv::Key> primaries;
+  std::vector<bool> exists(rows.size());
+  for (size_t i = 0; i < arbiters.size(); ++i) {
+    const UniqueEntry& entry = arbiters[i];
+    if (!(*got)[i].value.has_value()) continue;
+    exists[entry.row] = true;
+    if (entry.index->primary) continue;
+    const RowReader reader(table_.get(), entry.index, {});
+    if (!reader.PrimaryKey(entry.key, *(*got)[i].value, &primaries.emplace_back())) {
+      co_return DamagedRow();
+    }
+  }
+  if (!primaries.empty()) {
+    const auto locked = co_await context_->txn->MultiGet(std::move(primaries), options);
+    if (!locked.has_value()) co_return FromKvError(locked.error());
+  }
+  std::erase_if(second, [&exists](const UniqueEntry& entry) { return exists[entry.row]; });
+  CO_RETURN_IF_ERROR(co_await Exist(second, /*newest=*/true));
+  co_return SqlStatus();
+}
+
 Task<SqlResult<std::optional<Row>>> RowWriter::FindExisting(
     const Row& row, const std::vector<uint32_t>& index_ids) {
   if (partitions_ != nullptr) co_return co_await partitions_->FindExisting(row, index_ids);

@@ -70,6 +70,9 @@ class RowWriter {
   // where it meets no row there.
   Task<SqlResult<std::optional<Row>>> FindExisting(const Row& row,
                                                    const std::vector<uint32_t>& index_ids);
+  // Locks in two round trips what FindExisting, and inserting the rows that meet none, would lock
+  // row by row. The transaction keeps the locked rows.
+  Task<SqlStatus> LockForUpsert(std::span<const Row> rows, const std::vector<uint32_t>& index_ids);
   // Returns whether a new row needs a unique key that is taken now. No old rows: they are inserted.
   Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);
   // Replaces locked rows, old[i] by new[i]. 27000 if another statement has changed one.

@@ -1,0 +1,57 @@
+// LockedRows: the rows that a transaction has locked exclusively at other nodes.
+//
+// Nobody else can change them, so reading or locking one again needs no round trip. If a lock was
+// lost with a lease, the commit notices, as it does for the first read. Thread-compatible.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "kv/api/messages.h"
+
+namespace steno::txn {
+
+class LockedRows {
+ public:
+  // Keeps the reply to `request`, if that was an exclusive lock, and while there is room.
+  void Add(const kv::Request& request, const kv::Reply& reply, kv::Timestamp read_ts) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    const auto* row = std::get_if<kv::GetReply>(&reply);
+    if (get == nullptr || row == nullptr || row->skipped || bytes_ > kBytesMax) return;
+    if (get->lock != kv::LockStrength::kExclusive) return;
+    bytes_ += sizeof(Row) + get->key.size() + (row->value.has_value() ? row->value->size() : 0);
+    rows_.insert_or_assign(get->key, Row{*row, read_ts});
+  }
+
+  // Returns the replies at `read_ts` if all requests are gets of these rows. With `same_time`,
+  // only rows that were read at that very time count, since nothing may have validated others.
+  std::optional<std::vector<kv::Reply>> Answer(const std::vector<kv::Request>& requests,
+                                               kv::Timestamp read_ts, bool same_time) const {
+    if (rows_.empty()) return std::nullopt;
+    std::vector<kv::Reply> replies;
+    for (const kv::Request& request : requests) {
+      const auto* get = std::get_if<kv::GetRequest>(&request);
+      const auto row = get == nullptr ? rows_.end() : rows_.find(get->key);
+      if (row == rows_.end() || row->second.reply.version > read_ts) return std::nullopt;
+      if (same_time && row->second.read_ts != read_ts) return std::nullopt;
+      replies.emplace_back(row->second.reply);
+    }
+    return replies;
+  }
+
+  void Clear() { *this = {}; }
+
+ private:
+  static constexpr size_t kBytesMax = 1 << 20;
+  struct Row {
+    kv::GetReply reply;
+    kv::Timestamp read_ts;
+  };
+  absl::flat_hash_map<kv::Key, Row> rows_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace steno::txn

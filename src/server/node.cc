@@ -75,7 +75,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
   db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),
                                          MakeGatewayOptions());
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
-                                         seams_.engine);
+                                         seams_.engine, &ranges_);
   access_->set_monitor(seams_.monitor);
   coordination_ = std::make_unique<coord::Coordination>(db_.get(), seams_.clock, seams_.executor,
                                                         seams_.rng.Next() | 1, access_.get());

@@ -36,6 +36,12 @@ Task<std::optional<std::string>> NodeAccess::Ask(kv::NodeId node, std::string qu
   co_return co_await inquiries_->Ask(node, question, patience_ns, /*unsent=*/"");
 }
 
+Task<std::optional<std::string>> NodeAccess::AskLeaseholder(kv::Key key, std::string question) {
+  const auto there = ranges_->FindServedApart(self_, key);
+  if (!there.has_value()) co_return std::nullopt;
+  co_return co_await inquiries_->Ask(there->second, question);
+}
+
 std::vector<kv::NodeId> NodeAccess::Silent() const {
   std::vector<kv::NodeId> silent;
   for (const auto& [peer, status] : messenger_->Peers()) {

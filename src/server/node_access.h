@@ -11,6 +11,7 @@
 #include "kv/storage/engine.h"
 #include "kv/store/messenger.h"
 #include "kv/store/store.h"
+#include "kv/txn/range_cache.h"
 #include "server/inquiries.h"
 #include "sql/session/cluster_access.h"
 
@@ -21,14 +22,23 @@ class NodeAccess final : public sql::ClusterAccess, public coord::Peers {
  public:
   // All outlive it.
   NodeAccess(kv::NodeId self, Inquiries* inquiries, const store::Messenger* messenger,
-             store::Store* store, const storage::Engine* engine)
-      : self_(self), inquiries_(inquiries), messenger_(messenger), store_(store), engine_(engine) {}
+             store::Store* store, const storage::Engine* engine, txn::RangeCache* ranges)
+      : self_(self),
+        inquiries_(inquiries),
+        messenger_(messenger),
+        store_(store),
+        engine_(engine),
+        ranges_(ranges) {}
 
   uint32_t node() const override { return self_.value(); }
   // Before the node starts.
   void set_monitor(monitor::Monitor* monitor) { monitor_ = monitor; }
   monitor::Monitor* monitor() const override { return monitor_; }
   Task<std::vector<Answer>> AskOthers(std::string question) override;
+  bool IsLedElsewhere(kv::KeyView key) const override {
+    return ranges_->FindServedApart(self_, key).has_value();
+  }
+  Task<std::optional<std::string>> AskLeaseholder(kv::Key key, std::string question) override;
   void Tell(int32_t process_id, std::string message) override;
   std::vector<uint32_t> NotUpdated() const override;
   Task<std::vector<kv::LockClaim>> LockClaims(int64_t max) override;
@@ -48,6 +58,7 @@ class NodeAccess final : public sql::ClusterAccess, public coord::Peers {
   const store::Messenger* const messenger_;
   store::Store* const store_;
   const storage::Engine* const engine_;
+  txn::RangeCache* const ranges_;
   monitor::Monitor* monitor_ = nullptr;
 };
 

@@ -101,7 +101,7 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
   }
 }
 
-Task<Sequences::Answer<SequenceValue>> Sequences::Read(KnownSequence known) {
+Task<Sequences::Answer<SequenceValue>> Sequences::ReadHere(KnownSequence known) {
   const BlockKey key = BlockOf(known);
   ChangeFn leave = [](const Stored&) { return std::nullopt; };
   CO_ASSIGN_OR_RETURN(const std::optional<Stored> stored,
@@ -194,6 +194,43 @@ Task<Sequences::Answer<Sequences::Runs>> Sequences::TakeMore(KnownSequence known
   co_return std::optional(std::move(runs));
 }
 
+// --- Between nodes ---
+
+Task<std::optional<SequenceAnswer>> Sequences::Forward(const KnownSequence& known, int64_t count) {
+  if (!is_remote_ || known.version.empty()) co_return std::nullopt;
+  kv::Key key = SequenceKey(*known.sequence);
+  if (!is_remote_(key)) co_return std::nullopt;
+  std::string question = SequenceQuestion{known.sequence, known.version, count}.Encode();
+  const std::optional<std::string> answer = co_await ask_(std::move(key), std::move(question));
+  co_return SequenceAnswer::Decode(answer.value_or(""));
+}
+
+Task<Sequences::Answer<Sequences::Runs>> Sequences::Next(KnownSequence known, int64_t count) {
+  if (auto answer = co_await Forward(known, count))
+    co_return std::optional(std::move(answer->runs));
+  co_return co_await NextHere(std::move(known), count);
+}
+
+Task<Sequences::Answer<SequenceValue>> Sequences::Read(KnownSequence known) {
+  if (const auto answer = co_await Forward(known, 0)) co_return std::optional(answer->value);
+  co_return co_await ReadHere(std::move(known));
+}
+
+// After a failure, the asking node tries for itself and so learns the error.
+Task<std::string> Sequences::AnswerNode(std::string question) {
+  const std::optional<SequenceQuestion> asked = SequenceQuestion::Decode(question);
+  if (!asked.has_value()) co_return "";
+  // The lease has moved, which the asking node has to find out too.
+  if (is_remote_ && is_remote_(SequenceKey(*asked->sequence))) co_return "";
+  KnownSequence known{asked->sequence, asked->version};
+  if (asked->count == 0) {
+    const Answer<SequenceValue> read = co_await ReadHere(std::move(known));
+    co_return read.has_value() && read->has_value() ? SequenceAnswer{.value = **read}.Encode() : "";
+  }
+  const Answer<Runs> next = co_await NextHere(std::move(known), asked->count);
+  co_return next.has_value() && next->has_value() ? SequenceAnswer{.runs = **next}.Encode() : "";
+}
+
 // --- Those who ask together ---
 
 std::vector<Sequences::OrderPtr> Sequences::TakeOrders(const LineKey& key) {
@@ -215,7 +252,7 @@ void Sequences::PassOn(const LineKey& key) {
   if (next != nullptr) next->ready.Set(true);
 }
 
-Task<Sequences::Answer<Sequences::Runs>> Sequences::Next(KnownSequence known, int64_t count) {
+Task<Sequences::Answer<Sequences::Runs>> Sequences::NextHere(KnownSequence known, int64_t count) {
   // What a transaction has changed itself is nobody else's yet.
   if (known.version.empty()) co_return co_await Take(std::move(known), count);
   const LineKey key(known.sequence->id, known.sequence->value_id, known.version);

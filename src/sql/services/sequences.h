@@ -12,6 +12,10 @@
 // write nothing. What is left is lost when the node ends, or when another one
 // takes numbers, which it then does from behind them.
 //
+// Nodes that took numbers in turn would void each other's blocks. So every node asks the one that
+// leads the sequence's range, in one round trip. If that fails, it takes the numbers itself, which
+// is just as correct.
+//
 // What a sequence is like, the descriptor says; a guard proves in the same
 // round that it is the newest.
 #pragma once
@@ -23,6 +27,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <tuple>
 #include <vector>
@@ -33,6 +38,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/sequence_value.h"
 #include "sql/exec/sequence_tape.h"
+#include "sql/services/sequence_messages.h"
 
 namespace steno::sql {
 
@@ -46,7 +52,13 @@ struct KnownSequence {
 // Asks for the numbers of all of a node's sessions together. Thread-safe.
 class Sequences {
  public:
-  explicit Sequences(kv::Db* db) : db_(db) {}
+  // Sends a question to the node that leads the range of the key. Returns nullopt if that is this
+  // node, is unknown, or does not answer.
+  using AskLeaseholder = std::function<Task<std::optional<std::string>>(kv::Key, std::string)>;
+  // `is_remote` tells whether another node is known to lead a key. Both may be empty.
+  explicit Sequences(kv::Db* db, std::function<bool(kv::KeyView)> is_remote = nullptr,
+                     AskLeaseholder ask = nullptr)
+      : db_(db), is_remote_(std::move(is_remote)), ask_(std::move(ask)) {}
 
   // nullopt: the sequence is not as `known` any more.
   template <typename T>
@@ -57,8 +69,14 @@ class Sequences {
   Task<Answer<Runs>> Next(KnownSequence known, int64_t count);
   Task<Answer<SequenceValue>> Read(KnownSequence known);
   Task<Answer<SequenceValue>> Set(KnownSequence known, SequenceValue value);
+  // Answers another node's SequenceQuestion.
+  Task<std::string> AnswerNode(std::string question);
 
  private:
+  Task<std::optional<SequenceAnswer>> Forward(const KnownSequence& known, int64_t count);
+  Task<Answer<Runs>> NextHere(KnownSequence known, int64_t count);
+  Task<Answer<SequenceValue>> ReadHere(KnownSequence known);
+
   // What one session waits for: its values, or that it is its turn to ask for
   // everybody.
   struct Order {
@@ -110,6 +128,8 @@ class Sequences {
                                    std::optional<kv::Error>* failure);
 
   kv::Db* const db_;
+  const std::function<bool(kv::KeyView)> is_remote_;
+  const AskLeaseholder ask_;
   absl::Mutex mu_;
   // Sequences with a request under way, and who waits for the next.
   std::map<LineKey, std::vector<OrderPtr>> lines_ ABSL_GUARDED_BY(mu_);

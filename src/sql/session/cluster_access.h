@@ -30,6 +30,13 @@ class ClusterAccess {
   virtual monitor::Monitor* monitor() const { return nullptr; }
   // Asks all other nodes at once, which answer by SessionFactoryImpl::Answer.
   virtual Task<std::vector<Answer>> AskOthers(std::string question) = 0;
+  // Whether another node is known to lead the range of `key`.
+  virtual bool IsLedElsewhere(kv::KeyView /*key*/) const { return false; }
+  // Asks that node. Returns nullopt if there is none, or it does not answer in time.
+  virtual Task<std::optional<std::string>> AskLeaseholder(kv::Key /*key*/,
+                                                          std::string /*question*/) {
+    co_return std::nullopt;
+  }
   // Tells those that may have the session, and does not wait.
   virtual void Tell(int32_t process_id, std::string message) = 0;
   // The other nodes that are of an earlier release, or silent.

@@ -44,7 +44,14 @@ std::string WhyNoPassword(const RoleDescriptor* role, int64_t now) {
 SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFactoryOptions options)
     : secret_(auth::RandomBytes(auth::kKeyBytes)),
       row_ids_(db),
-      sequences_(db),
+      sequences_(
+          db,
+          [cluster = options.cluster](kv::KeyView key) {
+            return cluster != nullptr && cluster->IsLedElsewhere(key);
+          },
+          [cluster = options.cluster](kv::Key key, std::string question) {
+            return cluster->AskLeaseholder(std::move(key), std::move(question));
+          }),
       advisory_locks_(db, options.executor, &scope_, options.rng.Next() | 1,
                       [this](int32_t process) { activities_.Terminate(process); }),
       dropped_rows_(db, options.executor, &scope_, options.dropped_rows),

@@ -59,6 +59,7 @@ class SessionFactoryImpl final : public SessionFactory {
   }
   SessionTotals Totals() const override;
   Task<std::string> Answer(std::string question) override {
+    if (question.starts_with(kSequenceQuestion)) return sequences_.AnswerNode(std::move(question));
     return cluster_view_.Answer(std::move(question));
   }
 

@@ -67,11 +67,11 @@ class TransactionCost : public testing::Test {
     return 0;
   }
 
-  // Through the leader, prepared.
-  void Execute(const Transaction& transaction) {
-    const int leader = Leader();
+  // Prepared, through the leader or the node so many after it.
+  void Execute(const Transaction& transaction, int away = 0) {
+    const int node = (Leader() + away) % cluster_.size();
     const auto done = std::make_shared<bool>(false);
-    cluster_.SpawnClient(leader, Run(cluster_.gateway(leader, kClient).sql, transaction, done));
+    cluster_.SpawnClient(node, Run(cluster_.gateway(node, kClient).sql, transaction, done));
     while (!*done) {
       scheduler_.RunNext();
       ++steps_;
@@ -100,6 +100,22 @@ class TransactionCost : public testing::Test {
             .frames = Median(costs, &Cost::frames),
             .hand_overs = Median(costs, &Cost::hand_overs),
             .allocations = Median(costs, &Cost::allocations)};
+  }
+
+  // The median number of sequential round trips, Raft's included, at the two other nodes in turn.
+  // The network is so slow that nothing else counts.
+  template <typename Make>
+  int64_t RemoteRoundTripsOf(Make make, int rounds = kRounds) {
+    constexpr int64_t kRoundTripUs = 40'000;
+    network_.SetWeather({.delay_min_us = kRoundTripUs / 2, .delay_max_us = kRoundTripUs / 2});
+    std::vector<int64_t> trips;
+    for (int round = 0; round < rounds; ++round) {
+      const int64_t began_ns = scheduler_.now_ns();
+      Execute(make(round + 1), 1 + round % 2);
+      trips.push_back((scheduler_.now_ns() - began_ns) / (kRoundTripUs * 1000));
+    }
+    std::ranges::sort(trips);
+    return trips[trips.size() / 2];
   }
 
  private:
@@ -190,6 +206,42 @@ TEST_F(TransactionCost, OfTpcB) {
   EXPECT_LE(cost.frames, 6u);
   EXPECT_LE(cost.hand_overs, 22u);
   EXPECT_LE(cost.allocations, 720u);
+}
+
+TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {
+  Execute({{"CREATE TABLE events (id BIGSERIAL PRIMARY KEY, v INT)", {}}});
+  EXPECT_LE(RemoteRoundTripsOf([](int v) {
+              return Transaction{{"INSERT INTO events (v) VALUES ($1)", {int64_t{v}}}};
+            }),
+            4);
+}
+
+TEST_F(TransactionCost, OfARemoteUpsertOfFiftyRows) {
+  EXPECT_LE(RemoteRoundTripsOf([](int round) {
+              return Transaction{
+                  {"INSERT INTO accounts SELECT $1::int + i, 1, 0 FROM "
+                   "generate_series(1, 50) i ON CONFLICT (aid) DO UPDATE SET bid = 2",
+                   {int64_t{round} * 25 + 50}}};
+            }),
+            3);
+}
+
+TEST_F(TransactionCost, OfARemoteUpdateOfALockedRow) {
+  EXPECT_LE(RemoteRoundTripsOf([](int) {
+              return Transaction{
+                  {"BEGIN", {}},
+                  {"SELECT balance FROM accounts WHERE aid = $1 FOR UPDATE", {int64_t{3}}},
+                  {"UPDATE accounts SET balance = 1 WHERE aid = $1", {int64_t{3}}},
+                  {"COMMIT", {}}};
+            }),
+            3);
+}
+
+TEST_F(TransactionCost, OfARemoteReadOfARangeThatIsNotWritten) {
+  const auto read = [](int) {
+    return Transaction{{"SELECT balance FROM accounts WHERE aid = $1", {int64_t{7}}}};
+  };
+  EXPECT_EQ(RemoteRoundTripsOf(read, 1'000), 0);
 }
 
 }  // namespace

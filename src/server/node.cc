@@ -166,6 +166,7 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.log_writer = seams_.log_writer;
   store.background = seams_.background;
   store.applier = seams_.applier;
+  store.readers = seams_.readers;
   store.collector = seams_.collector;
   store.messenger = messenger_.get();
   store.on_fatal = seams_.on_fatal;

@@ -72,6 +72,7 @@ struct NodeSeams {
   BlockingRunner* log_writer = nullptr;
   BlockingRunner* background = nullptr;
   BlockingRunner* applier = nullptr;
+  std::vector<BlockingRunner*> readers;
   BlockingRunner* collector = nullptr;
   // Differs in each life of each node.
   Rng rng = Rng(0);

@@ -127,6 +127,9 @@ absl::Status Server::Impl::Start() {
   log_writer_ = std::make_unique<BlockingThread>();
   background_ = std::make_unique<BlockingThread>();
   applier_ = std::make_unique<BlockingThread>();
+  // As many reads as a cloud volume needs in flight to reach its throughput.
+  constexpr size_t kReaderThreads = 16;
+  while (readers_.size() < kReaderThreads) readers_.push_back(std::make_unique<BlockingThread>());
   collector_ = std::make_unique<BlockingThread>();
   monitor_ =
       std::make_unique<MonitorService>(options_, &clock_, &metrics_, [this] { return AskNodes(); });
@@ -273,6 +276,7 @@ NodeSeams Server::Impl::MakeSeams() {
   seams.log_writer = log_writer_.get();
   seams.background = background_.get();
   seams.applier = applier_.get();
+  for (const auto& reader : readers_) seams.readers.push_back(reader.get());
   seams.collector = collector_.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
@@ -473,6 +477,7 @@ void Server::Impl::Stop() {
   background_.reset();
   log_writer_.reset();
   applier_.reset();
+  readers_.clear();
   collector_.reset();
   if (rpc_server_ != nullptr) LOG_INFO("server: stopped");
 }

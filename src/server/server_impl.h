@@ -164,6 +164,7 @@ class Server::Impl {
   std::unique_ptr<BlockingThread> log_writer_;
   std::unique_ptr<BlockingThread> background_;
   std::unique_ptr<BlockingThread> applier_;
+  std::vector<std::unique_ptr<BlockingThread>> readers_;
   std::unique_ptr<BlockingThread> collector_;
   std::unique_ptr<SpillDirectory> spill_;
   std::unique_ptr<Node> node_ ABSL_GUARDED_BY(mu_);

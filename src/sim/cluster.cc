@@ -127,6 +127,8 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
   seams.log_writer = life->log_writer.get();
   seams.background = life->background.get();
   seams.applier = life->applier.get();
+  if (options_.tuning.prefetch == range::PrefetchMode::kAlways)
+    seams.readers = {life->reader.get()};
   seams.collector = life->collector.get();
   seams.rng = rng_.Fork();
   seams.on_fatal = [this, n, number = machines_[n]->lives](const absl::Status& status) {
@@ -156,6 +158,8 @@ void SimCluster::Restart(int n) {
                                                          &machine.disk_speed, rng_.Fork());
   life->applier = std::make_unique<SimBlockingRunner>(scheduler_, life->process,
                                                       &machine.disk_speed, rng_.Fork());
+  life->reader = std::make_unique<SimBlockingRunner>(scheduler_, life->process, &machine.disk_speed,
+                                                     rng_.Fork());
   life->collector = std::make_unique<SimBlockingRunner>(scheduler_, life->process,
                                                         &machine.disk_speed, rng_.Fork());
   life->transport = network_->Attach(id(n), life->process);

@@ -141,8 +141,7 @@ std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
 }
 
 bool Evaluator::ContinueReads(const PendingRequest& pending, ReadBatch* reads) {
-  return reads->Continue(pending.request, pending.skipped_locks, Context(pending),
-                         parts_.options.evaluation_steps);
+  return reads->Continue(parts_, pending.request, pending.skipped_locks, Context(pending));
 }
 
 std::optional<kv::Refusal> Evaluator::CheckSpace(const PendingRequest& pending) const {

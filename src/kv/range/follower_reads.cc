@@ -55,8 +55,8 @@ void FollowerReads::Continue(Position read) {
       .timestamps = &unused_marks,
       .now = parts_.clock().Latest(),
       .deadline = mvcc::Deadline(&parts_.clock().clock(), parts_.NowNs() + kSliceNs)};
-  if (!read->reads.Continue(read->request, {}, context, parts_.options.evaluation_steps)) {
-    return parts_.host().RunLater([this, read] {
+  if (!read->reads.Continue(parts_, read->request, {}, context)) {
+    return read->reads.ContinueLater(parts_, read->request, [this, read] {
       if (CanServe(read->request)) return Continue(read);
       Finish(read, kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
     });

@@ -6,6 +6,7 @@
 #include "kv/api/local_reads.h"
 #include "kv/range/check_read.h"
 #include "kv/range/cleared_spans.h"
+#include "kv/range/prefetch.h"
 #include "kv/range/read_leases.h"
 
 namespace steno::range {
@@ -40,8 +41,10 @@ bool ReadNewestAt(const ReplicaParts& parts, kv::KeyView key, kv::Timestamp ts, 
     // A client that reads a missing key often inserts it next.
     if (known->ts.empty()) parts.state.cache().points().Insert(key, NewestVersions::Newest());
   } else {
+    const storage::CachedOnlyReader cached_only(parts.options.engine);
     EvalContext context;
     context.reader = parts.options.engine;
+    if (AvoidsDisk(parts)) context.reader = &cached_only;
     context.state = &parts.state;
     context.cache = &parts.state.cache();
     absl::StatusOr<kv::GetReply> read = ReadNewest(key, context);

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "base/log.h"
+#include "kv/range/prefetch.h"
 
 namespace steno::range {
 namespace {
@@ -47,26 +48,44 @@ bool ReadBatch::SkipsLock(const kv::Request& request, std::span<const uint32_t> 
   return skips;
 }
 
-bool ReadBatch::Continue(const kv::BatchRequest& batch, std::span<const uint32_t> skipped_locks,
-                         const EvalContext& context, int64_t steps) {
-  if (!started()) {
+bool ReadBatch::Continue(const ReplicaParts& parts, const kv::BatchRequest& batch,
+                         std::span<const uint32_t> skipped_locks, const EvalContext& context) {
+  if (!std::exchange(started_, true)) {
     replies_.reserve(batch.requests.size());
     for (const kv::Guard& guard : batch.guards) {
       Add(EvalGuard(guard, context));
       if (refusal_.has_value()) return true;
       replies_.clear();  // a guard has no reply
     }
+    misses_ = parts.options.prefetch == PrefetchMode::kAlways;
+    if (misses_) return false;
   }
-  for (;;) {
+  const storage::CachedOnlyReader cached_only(context.reader);
+  EvalContext reading = context;
+  if (!has_prefetched_ && AvoidsDisk(parts)) reading.reader = &cached_only;
+  for (int64_t steps = parts.options.evaluation_steps;;) {
     const kv::Request& request = batch.requests[replies_.size()];
+    const uint32_t locks_seen = locks_seen_;
     if (SkipsLock(request, skipped_locks)) {
       replies_.emplace_back(kv::GetReply{.skipped = true});
     } else {
-      Add(std::visit(ReadEvaluator{context}, request));
+      EvalResult result = std::visit(ReadEvaluator{reading}, request);
+      misses_ = !result.ok() && result.status() == storage::NotCachedError();
+      if (misses_) {
+        locks_seen_ = locks_seen;
+        return false;
+      }
+      Add(std::move(result));
     }
     if (refusal_.has_value() || replies_.size() == batch.requests.size()) return true;
     if (--steps <= 0 || context.deadline.Passed()) return false;
   }
+}
+
+void ReadBatch::ContinueLater(const ReplicaParts& parts, const kv::BatchRequest& batch, Work next) {
+  if (!std::exchange(misses_, false)) return parts.host().RunLater(std::move(next));
+  has_prefetched_ = true;
+  Prefetch(parts, batch, replies_.size(), std::move(next));
 }
 
 }  // namespace steno::range

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "kv/api/messages.h"
-#include "kv/range/eval.h"
+#include "kv/range/replica_parts.h"
 
 namespace steno::range {
 
@@ -22,13 +22,17 @@ kv::Refusal UnreadableRefusal(const absl::Status& status);
 // Thread-compatible.
 class ReadBatch {
  public:
-  // Evaluates at least one more request, and at most `steps`, or until the context's deadline.
+  // Evaluates requests until one needs a slow disk, the replica's steps are used up, or the
+  // context's deadline has passed.
   // Returns true once every request has its reply, or one was refused. `skipped_locks`: ascending
   // positions among the locking gets whose lock was not taken.
-  bool Continue(const kv::BatchRequest& batch, std::span<const uint32_t> skipped_locks,
-                const EvalContext& context, int64_t steps);
+  bool Continue(const ReplicaParts& parts, const kv::BatchRequest& batch,
+                std::span<const uint32_t> skipped_locks, const EvalContext& context);
+  // Call it if Continue has returned false. Runs `next` on the strand when it is time for the next
+  // slice: after other work, or after a prefetch (prefetch.h).
+  void ContinueLater(const ReplicaParts& parts, const kv::BatchRequest& batch, Work next);
 
-  bool started() const { return !replies_.empty(); }
+  bool started() const { return started_; }
   std::optional<kv::Refusal>& refusal() { return refusal_; }
   std::vector<kv::Reply> TakeReplies() { return std::move(replies_); }
 
@@ -40,6 +44,9 @@ class ReadBatch {
 
   std::vector<kv::Reply> replies_;
   std::optional<kv::Refusal> refusal_;
+  bool started_ = false;
+  bool misses_ = false;  // the next request needs the disk
+  bool has_prefetched_ = false;
   uint32_t locks_seen_ = 0;
   size_t locks_skipped_ = 0;
 };

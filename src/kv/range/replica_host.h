@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -37,6 +38,10 @@ class ReplicaHost {
   // Runs `blocking` on another thread, then `done` as RunLater would; one call after another.
   // `blocking` must not refer to the replica.
   virtual void RunBlocking(Work blocking, Work done) = 0;
+  // The same on one of several threads, in any order.
+  virtual void RunRead(Work blocking, Work done) {
+    RunBlocking(std::move(blocking), std::move(done));
+  }
   // The engine could not be written. The node must stop, as its state has fallen behind its log.
   virtual void OnDiskFailure(const absl::Status& status) = 0;
   // OK if this node's clock can be relied on.

@@ -38,6 +38,9 @@ struct ReplicaStats {
   uint64_t truncations = 0;
 };
 
+// See prefetch.h. kAlways is for the simulator, which must not depend on what RocksDB has cached.
+enum class PrefetchMode : uint8_t { kNever, kOnSlowDisk, kAlways };
+
 struct ReplicaOptions {
   kv::RangeId range;
   kv::NodeId node;
@@ -60,6 +63,7 @@ struct ReplicaOptions {
   int collect_records_max = 5'000;
   // How long nothing is written before followers get read leases, at least.
   int64_t read_lease_quiet_ns = kReadLeaseQuietNs;
+  PrefetchMode prefetch = PrefetchMode::kNever;
   raft::Config raft;
 };
 

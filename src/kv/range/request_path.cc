@@ -219,18 +219,18 @@ void RequestPath::Evaluate(PendingRequest* pending) {
     pending->term = leader_term_;
   }
   if (pending->evaluation == nullptr) {
-    if (!evaluator_.ContinueReads(*pending, &pending->reads)) return EvaluateLater(id);
+    if (!evaluator_.ContinueReads(*pending, &pending->reads)) return EvaluateLater(pending);
     return FinishReads(pending);
   }
   std::optional<EvalResult> result = evaluator_.Continue(pending);
-  if (!result.has_value()) return EvaluateLater(id);
+  if (!result.has_value()) return EvaluateLater(pending);
   if (kv::InfoOf(pending->first()).writes) return FinishWrite(pending, *std::move(result));
   pending->reads.Add(*std::move(result));
   FinishReads(pending);
 }
 
-void RequestPath::EvaluateLater(RequestId id) {
-  parts_.host().RunLater([this, id] {
+void RequestPath::EvaluateLater(PendingRequest* pending) {
+  pending->reads.ContinueLater(parts_, pending->request, [this, id = pending->id] {
     const auto it = requests_.find(id);
     CHECK(it != requests_.end());
     Evaluate(it->second.get());

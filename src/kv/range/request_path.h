@@ -76,7 +76,7 @@ class RequestPath {
   bool WaitsForIntent(PendingRequest* pending);
   bool WaitsForReadLeases(PendingRequest* pending);
   void Evaluate(PendingRequest* pending);
-  void EvaluateLater(RequestId id);
+  void EvaluateLater(PendingRequest* pending);
   void EvaluateSplit(PendingRequest* pending);
   void FinishReads(PendingRequest* pending);
   bool ForwardReadTimestamp(PendingRequest* pending, const kv::Refusal& refusal);

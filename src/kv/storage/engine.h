@@ -15,6 +15,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -30,7 +31,13 @@ struct IterOptions {
   // Cf::kData only: the caller seeks to, and reads, versions of one user key per Seek. The iterator
   // may then answer from the filters that there is none, and is exhausted behind that key.
   bool single_key = false;
+  // The iterator fails with NotCachedError() instead of reading a file.
+  bool cached_only = false;
 };
+
+inline absl::Status NotCachedError() {
+  return absl::UnavailableError("not cached");
+}
 
 // A position in one column family, over the state at the time the iterator was made.
 class Iterator {
@@ -56,6 +63,22 @@ class Reader {
   virtual ~Reader() = default;
   virtual absl::StatusOr<std::optional<std::string>> Get(Cf cf, std::string_view key) const = 0;
   virtual std::unique_ptr<Iterator> NewIterator(Cf cf, IterOptions options) const = 0;
+};
+
+// A reader whose iterators never wait for the disk.
+class CachedOnlyReader final : public Reader {
+ public:
+  explicit CachedOnlyReader(const Reader* reader) : reader_(reader) {}
+  absl::StatusOr<std::optional<std::string>> Get(Cf cf, std::string_view key) const override {
+    return reader_->Get(cf, key);
+  }
+  std::unique_ptr<Iterator> NewIterator(Cf cf, IterOptions options) const override {
+    options.cached_only = true;
+    return reader_->NewIterator(cf, std::move(options));
+  }
+
+ private:
+  const Reader* const reader_;
 };
 
 // Keys [start, end) of one column family; an empty end is the end of the column family.
@@ -100,6 +123,8 @@ class Engine : public Reader {
   // Whether flushes or compactions are so far behind that Write() may block. A thread that must not
   // wait for the disk asks this first. Never waits for I/O.
   virtual bool MayStall() const = 0;
+  // Whether recent reads of files have taken longer than handing them to another thread would.
+  virtual bool ReadsAreSlow() const { return false; }
   // Makes everything written before durable.
   virtual absl::Status Flush() = 0;
   // Like Get, but sees only what is durable: what would be found after a crash now.

@@ -21,6 +21,7 @@
 #include "base/status_macros.h"
 #include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_ingester.h"
+#include "kv/storage/rocks_read_latency.h"
 #include "kv/storage/rocks_reader.h"
 #include "kv/storage/rocks_sst.h"
 #include "kv/storage/rocks_util.h"
@@ -40,6 +41,7 @@ struct RocksEngine::Rep {
   std::shared_ptr<rocksdb::Cache> cache;
   std::shared_ptr<rocksdb::Statistics> statistics;
   std::shared_ptr<RocksBacklog> backlog = std::make_shared<RocksBacklog>();
+  const std::shared_ptr<RocksReadLatency> read_latency = std::make_shared<RocksReadLatency>();
   std::atomic<bool> simulates_backlog = false;
   ReadErrors read_errors;
   SpareIterators spare_iterators;
@@ -228,6 +230,7 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
   db_options.statistics = rep->statistics;
   db_options.listeners.push_back(NewCompactionListener(&rep->read_errors));
   db_options.listeners.push_back(rep->backlog);
+  db_options.listeners.push_back(rep->read_latency);
   db_options.listeners.push_back(rep->spare_iterators.NewListener());
   const std::vector<rocksdb::ColumnFamilyDescriptor> families = {
       {rocksdb::kDefaultColumnFamilyName, MakeCfOptions(Cf::kLocal, rep->options, rep->cache)},
@@ -264,6 +267,10 @@ absl::StatusOr<std::optional<std::string>> RocksEngine::Get(Cf cf, std::string_v
 
 std::unique_ptr<Iterator> RocksEngine::NewIterator(Cf cf, IterOptions options) const {
   return NewRocksIterator(rep_->source(), cf, nullptr, std::move(options));
+}
+
+bool RocksEngine::ReadsAreSlow() const {
+  return rep_->read_latency->is_slow();
 }
 
 std::unique_ptr<Reader> RocksEngine::NewSnapshot() const {

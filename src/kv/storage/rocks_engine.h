@@ -72,6 +72,7 @@ class RocksEngine : public Engine {
   std::unique_ptr<Reader> NewSnapshot() const override;
   absl::Status Write(WriteBatch batch) override;
   bool MayStall() const override;
+  bool ReadsAreSlow() const override;
   absl::Status Flush() override;
   absl::StatusOr<std::optional<std::string>> GetFlushed(Cf cf, std::string_view key) const override;
   std::unique_ptr<SstWriter> NewSst() const override;

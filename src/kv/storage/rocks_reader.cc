@@ -24,6 +24,7 @@ class RocksIterator final : public Iterator {
     read.snapshot = snapshot;
     if (!lower_.empty()) read.iterate_lower_bound = &lower_;
     if (!upper_.empty()) read.iterate_upper_bound = &upper_;
+    if (options_.cached_only) read.read_tier = rocksdb::kBlockCacheTier;
     read.prefix_same_as_start = options_.single_key;
     read.total_order_seek = !options_.single_key;
     Watch([&] {
@@ -53,6 +54,7 @@ class RocksIterator final : public Iterator {
   std::string_view key() const override { return ToView(iter()->key()); }
   std::string_view value() const override { return ToView(iter()->value()); }
   absl::Status status() const override {
+    if (options_.cached_only && iter()->status().IsIncomplete()) return NotCachedError();
     return unreadable_.ok() ? ToStatus(iter()->status()) : unreadable_;
   }
 
@@ -62,7 +64,7 @@ class RocksIterator final : public Iterator {
   // Whether others of the same kind differ in nothing but the state that they see.
   static bool IsReusable(Cf cf, const rocksdb::Snapshot* snapshot, const IterOptions& options) {
     return cf == Cf::kData && snapshot == nullptr && options.single_key && options.lower.empty() &&
-           options.upper.empty();
+           options.upper.empty() && !options.cached_only;
   }
 
   // Takes a step. Where that could not read all that it had to, the iterator is of no further use.

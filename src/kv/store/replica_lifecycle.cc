@@ -160,6 +160,7 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   options.apply_here_bytes_max = parts_.options.tuning.apply_here_bytes_max;
   options.sst_bytes_min = parts_.options.tuning.sst_bytes_min;
   options.read_lease_quiet_ns = parts_.options.tuning.read_lease_quiet_ns;
+  if (!parts_.options.readers.empty()) options.prefetch = parts_.options.tuning.prefetch;
   options.raft.id = id;
   options.raft.now_ns = parts_.NowNs();
   options.raft.tick_ns = parts_.options.tick_ns;

@@ -10,11 +10,25 @@ void StoreHost::RunLater(Work work) {
 }
 
 void StoreHost::RunBlocking(Work blocking, Work done) {
+  RunOn(options().applier, std::move(blocking), std::move(done));
+}
+
+// In turn, but skipping busy threads: work that was just handed over may not have begun yet.
+void StoreHost::RunRead(Work blocking, Work done) {
+  const std::vector<BlockingRunner*>& readers = options().readers;
+  BlockingRunner* reader = nullptr;
+  for (size_t tried = 0; tried <= readers.size(); ++tried) {
+    reader = readers[services_.next_reader++ % readers.size()];
+    if (reader->Running() == 0) break;
+  }
+  RunOn(reader, std::move(blocking), std::move(done));
+}
+
+void StoreHost::RunOn(BlockingRunner* runner, Work blocking, Work done) {
   // The host itself may be gone by then.
-  options().applier->Run(std::move(blocking), [scheduler = &services_.scheduler, replica = replica_,
-                                               done = std::move(done)]() mutable {
-    scheduler->Post(replica, std::move(done));
-  });
+  runner->Run(std::move(blocking),
+              [scheduler = &services_.scheduler, replica = replica_,
+               done = std::move(done)]() mutable { scheduler->Post(replica, std::move(done)); });
 }
 
 void StoreHost::OnSplit(range::Split split) {

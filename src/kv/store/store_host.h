@@ -26,6 +26,7 @@ class StoreHost final : public range::ReplicaHost {
     RaftScheduler& scheduler;
     GcQueue& gc_queue;
     FollowerServices& followers;
+    mutable size_t next_reader = 0;
     std::function<void(const kv::Span&)> reclaim;
     std::function<void(range::Split)> on_split;
     std::function<void(kv::RangeId, const range::AdminCommand&, uint64_t index)> on_admin_command;
@@ -39,6 +40,7 @@ class StoreHost final : public range::ReplicaHost {
   void OnProposed(kv::RangeId range) override { services_.scheduler.OnProposed(range); }
   void RunLater(Work work) override;
   void RunBlocking(Work blocking, Work done) override;
+  void RunRead(Work blocking, Work done) override;
   void OnDiskFailure(const absl::Status& status) override { options().on_fatal(status); }
   absl::Status CheckServing() override { return health().CheckServing(); }
   absl::Status CheckWriting(range::Footprint footprint) override {
@@ -73,6 +75,7 @@ class StoreHost final : public range::ReplicaHost {
   bool MayLead(kv::NodeId node) override;
 
  private:
+  void RunOn(BlockingRunner* runner, Work blocking, Work done);
   const StoreOptions& options() const { return services_.parts.options; }
   StoreHealth& health() const { return services_.parts.health; }
 

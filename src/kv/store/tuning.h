@@ -46,6 +46,7 @@ struct Tuning {
   // See range::ReadLeases. A node asks for one if it reads the range so often in a second.
   int64_t read_lease_quiet_ns = range::kReadLeaseQuietNs;
   int64_t read_lease_reads_min = 16;
+  range::PrefetchMode prefetch = range::PrefetchMode::kOnSlowDisk;
   GcOptions gc;
 };
 

@@ -14,7 +14,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/cluster"))
 
-from cluster import Cluster, free_ports, wait_until  # noqa: E402
+from cluster import Cluster, binary, free_ports, wait_until  # noqa: E402
 from secure_cluster import SecureCluster  # noqa: E402
 
 PG_BIN = pathlib.Path("/usr/lib/postgresql/15/bin")
@@ -35,10 +35,30 @@ logging_collector = off
 """
 
 
-class PostgreSql:
-    """PostgreSQL 15: one server, or a primary whose commits wait for one of `standbys` servers."""
+class Relay:
+    """The network between zones: `ports` lead to `targets`, with a round trip of `rtt_us`."""
 
-    def __init__(self, standbys: int = 0):
+    def __init__(self, rtt_us: int, targets: list[int]) -> None:
+        program = pathlib.Path(binary()).parent / "bench/peers/relay"
+        if not program.exists():
+            raise RuntimeError(f"{program} is missing: ninja -C build/release relay")
+        self.ports = free_ports(len(targets))
+        pairs = [f"{port}:{target}" for port, target in zip(self.ports, targets)]
+        self._process = subprocess.Popen([program, str(rtt_us // 2), *pairs], start_new_session=True)
+
+    def stop(self) -> None:
+        self._process.kill()
+        self._process.wait()
+
+
+class PostgreSql:
+    """PostgreSQL 15: one server, or a primary whose commits wait for one of `standbys` servers.
+
+    With `rtt_us`, the standbys and two of three gateways are in other zones than the primary."""
+
+    def __init__(self, standbys: int = 0, rtt_us: int = 0):
+        self._rtt_us = rtt_us
+        self._relay: Relay | None = None
         self.name = f"PostgreSQL ANY 1 of {standbys}" if standbys else "PostgreSQL"
         self._ports = free_ports(standbys + 1)
         self._directory = pathlib.Path(tempfile.gettempdir(), f"steno-peer-pg.{os.getpid()}.{self._ports[0]}")
@@ -51,8 +71,13 @@ class PostgreSql:
         self._configure(0)
         self._control(0, "start")
         self._run("createdb", "-h", "127.0.0.1", "-p", self._ports[0], "-U", "bench", "bench")
+        if self._rtt_us:
+            self._relay = Relay(self._rtt_us, self._ports[:1])
+            wait_until(lambda: subprocess.run(["pg_isready", "-q", "-d", self.urls[1]]).returncode == 0,
+                       10, "the relay")
+        primary = self._relay.ports[0] if self._relay else self._ports[0]
         for i in range(1, len(self._ports)):
-            self._run("pg_basebackup", "-h", "127.0.0.1", "-p", self._ports[0], "-U", "bench",
+            self._run("pg_basebackup", "-h", "127.0.0.1", "-p", primary, "-U", "bench",
                       "-D", self._data(i), "-R", "-C", "-S", f"standby{i}", "-c", "fast",
                       "-d", f"application_name=standby{i}")
             self._configure(i)
@@ -71,11 +96,14 @@ class PostgreSql:
         for i in reversed(range(len(self._ports))):
             if (self._data(i) / "postmaster.pid").exists():
                 self._control(i, "stop", "-m", "immediate")
+        if self._relay:
+            self._relay.stop()
         shutil.rmtree(self._directory, ignore_errors=True)
 
     @property
     def urls(self):
-        return [f"postgresql://bench@127.0.0.1:{self._ports[0]}/bench"]
+        ports = self._ports[:1] + (self._relay.ports * 2 if self._relay else [])
+        return [f"postgresql://bench@127.0.0.1:{port}/bench" for port in ports]
 
     @property
     def roots(self):
@@ -157,13 +185,17 @@ class Etcd:
 
 
 class Steno:
-    """Three Steno nodes, or one. With `tls` their clients and they themselves encrypt."""
+    """Three Steno nodes, or one. With `tls` their clients and they themselves encrypt.
 
-    def __init__(self, nodes: int = 3, gateways: int = 1, tls: bool = False):
+    With `rtt_us`, each node is in a zone of its own, and is a gateway."""
+
+    def __init__(self, nodes: int = 3, gateways: int = 1, tls: bool = False, rtt_us: int = 0):
+        self._rtt_us = rtt_us
+        self._relay: Relay | None = None
         self.name = (f"Steno, {nodes} nodes" if nodes > 1 else "Steno, 1 node") + ", TLS" * tls
         self._tls = tls
         self._nodes = nodes
-        self._gateways = gateways
+        self._gateways = nodes if rtt_us else gateways
         self._started: Cluster | None = None
         self._etcd_ports: list[int] = []
 
@@ -172,9 +204,17 @@ class Steno:
         self._etcd_ports = free_ports(self._nodes)
         for node, port in zip(self._started.nodes, self._etcd_ports):
             node.environment["STENO_ETCD"] = f"127.0.0.1:{port}"
+        if self._rtt_us:
+            self._relay = Relay(self._rtt_us, [node.rpc_port for node in self._started.nodes])
+            far = [f"127.0.0.1:{port}" for port in self._relay.ports]
+            for node, address in zip(self._started.nodes, far):
+                node.environment["STENO_ADVERTISE"] = address
+                node.join = ",".join(far)
         self._started.start()
 
     def stop(self):
+        if self._relay:
+            self._relay.stop()
         if self._started is not None:
             self._started.__exit__(None, None, None)
 
@@ -199,12 +239,12 @@ class Steno:
         return self._cluster.sql(text)
 
 
-def make(name: str, gateways: int = 1):
+def make(name: str, gateways: int = 1, rtt_us: int = 0):
     """The system of a name on the command line."""
-    return {"pg": lambda: PostgreSql(), "pg-any1": lambda: PostgreSql(standbys=2),
+    return {"pg": lambda: PostgreSql(rtt_us=rtt_us), "pg-any1": lambda: PostgreSql(2, rtt_us),
             "etcd": lambda: Etcd(3), "etcd-single": lambda: Etcd(1),
-            "steno": lambda: Steno(3, gateways), "steno-single": lambda: Steno(1),
-            "steno-tls": lambda: Steno(3, gateways, tls=True)}[name]()
+            "steno": lambda: Steno(3, gateways, rtt_us=rtt_us), "steno-single": lambda: Steno(1),
+            "steno-tls": lambda: Steno(3, gateways, tls=True, rtt_us=rtt_us)}[name]()
 
 
 NAMES = ("pg", "pg-any1", "etcd", "etcd-single", "steno", "steno-single", "steno-tls")

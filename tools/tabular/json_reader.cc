@@ -170,12 +170,16 @@ bool JsonReader::ReadObject(Row* row) {
     return Fail(row->line, "expected an object, whose members are the columns");
   }
   row->fields.assign(names_.size(), Field());
+  row->repeated.clear();
+  std::vector<bool> seen(names_.size() + parsed->members.size());
   for (const auto& [name, value] : parsed->members) {
     const auto [place, is_new] = places_.try_emplace(name, names_.size());
     if (is_new) {
       names_.push_back(name);
       row->fields.emplace_back();
     }
+    if (seen[place->second]) row->repeated = name;
+    seen[place->second] = true;
     row->fields[place->second] = FieldOf(value);
   }
   return true;

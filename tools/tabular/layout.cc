@@ -239,6 +239,25 @@ size_t FindTable(const std::vector<Row>& rows, std::optional<bool> has_names, La
   return static_cast<size_t>(std::ranges::find_if(rows, has_values) - rows.begin());
 }
 
+// Spreadsheets save empty columns behind a table. They say nothing about its header.
+size_t FindTableBeforeEmptyColumns(std::vector<Row> rows, std::optional<bool> has_names,
+                                   Layout* layout) {
+  const size_t width = UsualWidth(rows);
+  size_t used = std::min<size_t>(width, 1);
+  for (const Row& row : rows) {
+    for (size_t i = used; i < row.fields.size(); ++i) {
+      if (!row.fields[i].text.empty()) used = i + 1;
+    }
+  }
+  if (used + 1 >= width) return FindTable(rows, has_names, layout);
+  for (Row& row : rows) {
+    if (row.fields.size() == width) row.fields.resize(used);
+  }
+  const size_t begin = FindTable(rows, has_names, layout);
+  if (layout->width == used) layout->width = width;
+  return begin;
+}
+
 }  // namespace
 
 Layout FindLayout(std::string_view text, std::optional<char> separator,
@@ -255,7 +274,7 @@ Layout FindLayout(std::string_view text, std::optional<char> separator,
     layout.skipped = 1;
   }
   if (rows.empty()) return layout;
-  const size_t begin = FindTable(rows, has_names, &layout);
+  const size_t begin = FindTableBeforeEmptyColumns(rows, has_names, &layout);
   for (size_t i = 0; i < begin; ++i) {
     layout.remarks.push_back(
         fmt::format("line {} is skipped as a title: {}", rows[i].line, Excerpt(rows[i].source)));

@@ -164,6 +164,8 @@ std::optional<Measure> SplitUnit(std::string_view text) {
   while (unit.starts_with(' ')) unit.remove_prefix(1);
   while (unit.ends_with(' ')) unit.remove_suffix(1);
   if (unit.empty() || unit.size() > kUnitBytesMax) return std::nullopt;
+  // Several words make an address: 12 Main St.
+  if (unit.find(' ') != std::string_view::npos) return std::nullopt;
   // Letters before digits make a code: A12.
   const bool letters = utf8::FirstCharacter(unit).size() == 1 && unit[0] != '$';
   if (!before.empty() && letters) return std::nullopt;

@@ -25,18 +25,43 @@ void Rewrites::Compare(const Column& column, const Field& field,
                   Excerpt(original), stored ? Excerpt(*stored) : "NULL", remedy);
 }
 
-void Rewrites::CheckQuotes(const Row& row, char separator) {
-  if (row.fields.size() < 2 || row.source.find('\n') == std::string_view::npos) return;
+std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
+  if (row.fields.size() < 2 || row.source.find('\n') == std::string_view::npos) return {};
+  const char separator = dialect.separator;
+  // An address may have as many separators as a row, but its lines do not each begin with an id.
+  const auto begins_with_id = [separator](std::string_view line) {
+    const size_t digits = line.find_first_not_of("0123456789");
+    return digits > 0 && digits < line.size() && line[digits] == separator;
+  };
   for (size_t i = 0; i < row.fields.size(); ++i) {
     const std::string& text = row.fields[i].text;
     const auto line_ends = static_cast<size_t>(std::ranges::count(text, '\n'));
     const auto separators = static_cast<size_t>(std::ranges::count(text, separator));
     if (line_ends == 0 || separators != line_ends * (row.fields.size() - 1)) continue;
+    bool are_rows = !dialect.verbatim && begins_with_id(row.source);
+    for (size_t at = 0; (at = text.find('\n', at)) != std::string::npos;) {
+      are_rows = are_rows && begins_with_id(std::string_view(text).substr(++at));
+      if (!are_rows) break;
+    }
+    if (are_rows) {
+      return fmt::format(
+          "a stray quote joins {} rows into one value; fix the quotes, or pass --verbatim to load "
+          "it as one",
+          line_ends + 1);
+    }
     examples_.try_emplace({i, kRows},
                           fmt::format("line {}: a quoted value spans {} lines that look like rows; "
                                       "check its quotes: {}",
                                       row.line, line_ends + 1, Excerpt(text)));
   }
+  return {};
+}
+
+void Rewrites::NoteRepeatedMember(const Row& row) {
+  if (row.repeated.empty()) return;
+  examples_.try_emplace({0, kRows},
+                        fmt::format("line {}: member {} is repeated; only its last value is loaded",
+                                    row.line, Excerpt(row.repeated)));
 }
 
 std::vector<std::string> Rewrites::Describe() const {

@@ -31,6 +31,7 @@ struct Row {
   int64_t line = 0;         // in which it begins, from 1 on
   std::string_view source;  // as it stands in the text, without its end
   std::vector<Field> fields;
+  std::string repeated = {};  // the name of a JSON member that occurs more than once
 };
 
 class RowReader {

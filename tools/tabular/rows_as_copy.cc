@@ -29,8 +29,10 @@ std::string CopyRows(const Source& source, const Proposal& proposal, const RowEv
   const size_t width = source.is_json() ? 0 : source.layout().width;
   std::string text;
   for (Row row; reader->Next(&row);) {
-    if (!source.is_json()) rewrites->CheckQuotes(row, source.layout().dialect.separator);
-    const std::string problem = AppendRow(row, proposal, width, rewrites, &text);
+    rewrites->NoteRepeatedMember(row);
+    std::string problem =
+        source.is_json() ? "" : rewrites->CheckQuotes(row, source.layout().dialect);
+    if (problem.empty()) problem = AppendRow(row, proposal, width, rewrites, &text);
     if (problem.empty()) {
       lines->Add(row.line);
     } else {

@@ -288,8 +288,7 @@ CREATE TABLE t (
   item text,
   PRIMARY KEY (id)
 );
-1	plank\n2,nail\n3,6
-line 2: a quoted value spans 3 lines that look like rows; check its quotes: "plank<LF>2,nail<LF>3,6"
+line 2: a stray quote joins 3 rows into one value; fix the quotes, or pass --verbatim to load it as one
 
 # Paths beside NULLs are not escapes.
 import remarks
@@ -450,3 +449,73 @@ a
 UTF-8, ',', names in line 1
 0.123456789
 line 2, column "a": "0.123456789" is stored as "0.12345679"; the column's type is real
+
+# Empty columns behind the table, as spreadsheets save them.
+import remarks
+name,city,,
+Ann,Rome,,
+Bob,Oslo,,
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name text,
+  city text
+);
+Ann	Rome
+Bob	Oslo
+
+import remarks
+id,amount,,
+1,2.5,,
+2,3.5,,
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  id bigint,
+  amount numeric,
+  PRIMARY KEY (id)
+);
+1	2.5
+2	3.5
+
+# A street is no unit.
+import remarks
+id,address
+1,12 Main St
+2,14 Main St
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  id bigint,
+  address text,
+  PRIMARY KEY (id)
+);
+1	12 Main St
+2	14 Main St
+
+# An address of two lines may have as many commas as a row.
+import remarks
+id,address
+1,"12 Main St
+Springfield, IL"
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  id bigint,
+  address text,
+  PRIMARY KEY (id)
+);
+1	12 Main St\nSpringfield, IL
+line 2: a quoted value spans 2 lines that look like rows; check its quotes: "12 Main St<LF>Springfield, IL"
+
+import remarks
+{"id":1,"a":"007","a":"x"}
+----
+UTF-8, JSON
+CREATE TABLE t (
+  id bigint,
+  a text,
+  PRIMARY KEY (id)
+);
+1	x
+line 1: member "a" is repeated; only its last value is loaded

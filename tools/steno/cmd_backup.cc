@@ -203,7 +203,12 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   AddDuration(
       backup, "keep", &flags->keep_ms,
       "Afterwards, delete the backups that no restore point within this time needs, such as 30d")
-      ->envname(EnvironmentName("keep"));
+      ->envname(EnvironmentName("keep"))
+      ->check([](const std::string& text) -> std::string {
+        // Other flags take a bare number as seconds, which here would delete nearly all backups.
+        const bool lacks_unit = text != "0" && text.find_first_not_of("0123456789") == text.npos;
+        return lacks_unit ? "needs a unit, such as " + text + "d" : "";
+      });
   AddFlag(backup, "workers", flags->workers, "Number of ranges to export at once")
       ->check(CLI::Range(1, 64));
   const auto add_for_place = [&](const char* name, const char* help,

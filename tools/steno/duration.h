@@ -20,7 +20,7 @@ inline CLI::Option* AddDuration(CLI::App* command, const std::string& name, int6
     const std::string number = text.substr(0, digits);
     const auto unit = units.find(digits == std::string::npos ? "" : text.substr(digits));
     if (number.empty() || number.size() > kDigitsMax || unit == units.end()) {
-      throw CLI::ValidationError(text, "is no time such as 500ms, 10s or 5m");
+      throw CLI::ValidationError(text, "is no time such as 500ms, 10s, 5m, 2h or 30d");
     }
     *ms = std::stoll(number) * unit->second;
   };

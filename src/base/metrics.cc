@@ -100,10 +100,9 @@ int64_t Histogram::Quantile(double fraction) const {
 
 std::vector<int64_t> LatencyBuckets() {
   std::vector<int64_t> bounds;
-  for (int64_t decade = 10'000; decade < 10'000'000'000; decade *= 10) {
+  for (int64_t decade = 10'000; decade < 1'000'000'000'000; decade *= 10) {
     bounds.insert(bounds.end(), {decade, 2 * decade, 5 * decade});
   }
-  bounds.push_back(10'000'000'000);
   return bounds;
 }
 

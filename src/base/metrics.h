@@ -71,7 +71,7 @@ class Histogram {
   std::atomic<int64_t> sum_ = 0;
 };
 
-// Bounds for latencies in nanoseconds, 10 us to 10 s in steps of about two.
+// Bounds for latencies in nanoseconds, 10 us to 500 s in steps of about two.
 std::vector<int64_t> LatencyBuckets();
 // Divides nanoseconds into seconds.
 inline constexpr double kNanosecondsPerSecond = 1e9;

@@ -115,6 +115,11 @@ std::string DrawEvents(const std::vector<TextRow>& events, TimeWindow window) {
 
 using RowsByNode = std::map<double, std::vector<const TextRow*>>;
 
+// By id, so that a node keeps its colour when another one is missing.
+size_t ColourOf(double node) {
+  return static_cast<size_t>(std::fmax(node - 1, 0)) % kColours;
+}
+
 std::string DrawChart(monitor::Series series, const RowsByNode& nodes, const std::string& marks,
                       TimeWindow window) {
   const SeriesStyle& style = kSeriesStyles[series];
@@ -127,7 +132,6 @@ std::string DrawChart(monitor::Series series, const RowsByNode& nodes, const std
   std::string out = fmt::format(R"(<figure><figcaption>{0}</figcaption>)"
                                 R"(<svg viewBox="0 0 400 160" role="img" aria-label="{0}">{1}{2})",
                                 style.title, DrawAxes(top, style.bytes, window), marks);
-  size_t colour = 0;
   for (const auto& [node, rows] : nodes) {
     std::string path;
     double before_s = 0;
@@ -149,9 +153,8 @@ std::string DrawChart(monitor::Series series, const RowsByNode& nodes, const std
     if (!path.empty()) {
       out +=
           fmt::format(R"(<path class="line c{}" d="{}"><title>node {}, latest: {}</title></path>)",
-                      colour % kColours, path, node, shown);
+                      ColourOf(node), path, node, shown);
     }
-    ++colour;
   }
   return out + "</svg></figure>\n";
 }
@@ -195,10 +198,8 @@ Markup DrawCharts(std::span<const monitor::Series> series, const std::vector<Tex
     if (x >= kLeft && x <= kRight) nodes[NumberIn(row[0])].push_back(&row);
   }
   std::string out = "<p class=\"legend\">";
-  size_t colour = 0;
   for (const auto& [node, rows] : nodes) {
-    out += fmt::format(R"(<span><b class="c{}">&#9644;</b> node {}</span> )", colour++ % kColours,
-                       node);
+    out += fmt::format(R"(<span><b class="c{}">&#9644;</b> node {}</span> )", ColourOf(node), node);
   }
   out += nodes.empty() ? "The first sample arrives within ten seconds."
                        : "<span>&#9679; event (point at it)</span> <span>times in UTC</span>";

@@ -27,8 +27,8 @@ class Rewrites {
   // `stored` is the value as the table will show it, or nullopt for NULL.
   void Compare(const Column& column, const Field& field, std::optional<std::string_view> stored,
                int64_t line);
-  // Notes a quoted field that looks as if it had swallowed the rows below it. If it almost certainly
-  // has, returns why the row is invalid.
+  // Notes a quoted field that looks as if it had swallowed the rows below it. If it almost
+  // certainly has, returns why the row is invalid.
   std::string CheckQuotes(const Row& row, const Dialect& dialect);
   void NoteRepeatedMember(const Row& row);
 

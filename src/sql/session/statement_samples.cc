@@ -94,6 +94,8 @@ void NoteConflict(monitor::Monitor* monitor, const StatementCounts* counts, cons
                                                                      : nullptr;
   if (monitor == nullptr || reason == nullptr) return;
   monitor::Conflict conflict{.key = error.key, .reason = reason, .other_session = error.other};
+  // A deadlock may have several others, and its message names them all.
+  if (error.kind == Kind::kDeadlock) conflict.other_session = error.message;
   if (counts != nullptr) {
     conflict.query_id = counts->query_id();
     conflict.query = utf8::Truncate(counts->query(), kSampledQueryBytes);

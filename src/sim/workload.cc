@@ -7,6 +7,7 @@
 #include "sim/fence_workload.h"
 #include "sim/history_workload.h"
 #include "sim/keys_workload.h"
+#include "sim/reference_workload.h"
 #include "sim/register_workload.h"
 #include "sim/ring_workload.h"
 #include "sim/sql_append_workload.h"
@@ -70,9 +71,10 @@ Task<bool> WriteRows(kv::Db* db, uint64_t table, int rows, std::function<std::st
 
 const std::vector<std::string>& WorkloadNames() {
   static const auto& names = *new std::vector<std::string>{
-      "bank",       "ring",         "append",     "register",  "unique",        "sql_bank",
-      "sql_append", "sql_register", "sql_unique", "sql_index", "sql_predicate", "sql_replace",
-      "sql_bulk",   "keys",         "fence",      "watch",     "history",       "append_strict"};
+      "bank",          "ring",        "append",        "register",   "unique",
+      "sql_bank",      "sql_append",  "sql_register",  "sql_unique", "sql_index",
+      "sql_predicate", "sql_replace", "sql_bulk",      "keys",       "fence",
+      "watch",         "history",     "append_strict", "reference"};
   return names;
 }
 
@@ -104,6 +106,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
                                                          : Mistake::kNone;
     return std::make_unique<HistoryWorkload>(keys, mistake, std::move(fail));
   }
+  if (name == "reference") return std::make_unique<ReferenceWorkload>(std::move(fail));
   if (name == "register") return std::make_unique<RegisterWorkload>(keys);
   if (name == "unique") return std::make_unique<UniqueWorkload>();
   if (name == "sql_bank") return std::make_unique<SqlBankWorkload>(keys, std::move(fail));

@@ -165,6 +165,16 @@ TEST(SimSeeds, AuditsReplaceACorruptReplica) {
   EXPECT_GE(counted["audit differences"], 2U);
 }
 
+// Followers answer reads of the past, and with a read lease those of the present.
+TEST(SimSeeds, ReadsAtFollowers) {
+  const Names faults = {"crash", "pause", "partition", "drain", "split", "skew"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(13001, 10, faults, {"reference", "history"}, &counted), 0);
+  EXPECT_GE(counted["follower reads"], 200U);
+  EXPECT_GE(counted["read leases recalled"], 5U);
+  EXPECT_GE(counted["history: reads"], 100U);
+}
+
 // Transactions that wait for locks while their nodes stop to trust their clocks.
 TEST(SimSeeds, ClocksBeyondTheBoundUnderSchemaChanges) {
   EXPECT_EQ(RunSeeds(3001, 6, {"jump", "skew", "weather"}, {"sql_index"}), 0);

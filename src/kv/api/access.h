@@ -13,12 +13,12 @@
 
 namespace steno::kv {
 
-// Rows are locked in one of the first two ways, tables in PostgreSQL's eight, weakest first
-// (lock_modes.h). Nodes write these since format 3 (cluster_settings.h).
+// Rows have PostgreSQL's four lock modes and tables its eight (lock_modes.h). Nodes send the table
+// modes since format 3, and the last two since format 6 (cluster_formats.h).
 enum class LockStrength : uint8_t {
   kNone,
-  kShared,
-  kExclusive,
+  kShared,     // FOR SHARE
+  kExclusive,  // FOR NO KEY UPDATE
   kTableAccessShare,
   kTableRowShare,
   kTableRowExclusive,
@@ -27,7 +27,11 @@ enum class LockStrength : uint8_t {
   kTableShareRowExclusive,
   kTableExclusive,
   kTableAccessExclusive,
+  kKeyShare,      // FOR KEY SHARE: others may change the value, but not delete it
+  kKeyExclusive,  // FOR UPDATE
 };
+// One bit for each LockStrength.
+using LockSet = uint16_t;
 // What to do about a lock that another transaction holds.
 enum class WaitPolicy : uint8_t { kBlock, kError, kSkip };
 
@@ -37,6 +41,8 @@ enum class WaitPolicy : uint8_t { kBlock, kError, kSkip };
 struct Guard {
   Key key;
   Timestamp version;
+  // Under READ COMMITTED it has to hold for the statement only, not until the commit. Not sent.
+  bool for_statement = false;
 };
 
 struct Write {

@@ -129,6 +129,8 @@ STENO_FIELDS(StageSpansRequest, m.owner, m.spans)
 STENO_FIELDS(Settlement, m.txn, m.at, m.request)
 STENO_FIELDS(SettleRequest, m.parts)
 STENO_FIELDS(CommittedRequest, m.spans, m.unused)
+STENO_FIELDS(KeyModes, m.key, m.modes)
+STENO_FIELDS(UnlockRequest, m.keys)
 
 // What came to some messages later ends the batch, and is left out where it says nothing: nodes
 // that do not know it understand all others.
@@ -233,7 +235,7 @@ concept Plain = requires(Encoder e, const T& v) { e.Value(v); };
 template <typename E>
 constexpr size_t kEnumCount = 0;
 template <>
-constexpr size_t kEnumCount<LockStrength> = 11;
+constexpr size_t kEnumCount<LockStrength> = 13;
 template <>
 constexpr size_t kEnumCount<WaitPolicy> = 3;
 template <>

@@ -43,6 +43,7 @@ BatchRequest SampleRequest() {
       SettleRequest{{{{1, 2}, Timestamp(3), RecordRequest{{"a", Timestamp(1), Timestamp(9)}}},
                      {{3, 4}, Timestamp(5), ResolveRequest{{Span{"a", "b"}}, true}}}},
       CommittedRequest{{Span::Point("a")}, true},
+      UnlockRequest{{{"a", 6}}},
   };
   return request;
 }

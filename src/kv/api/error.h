@@ -24,6 +24,8 @@ enum class ErrorKind {
   kDeadlock,
   // WaitPolicy::kError met a lock. SQL: 55P03.
   kLockNotAvailable,
+  // The caller stopped waiting for a lock, and the transaction can go on. SQL: 55P03.
+  kLockTimeout,
   // A guarded key (a cached schema) has changed: read it anew and plan again. Never reaches a
   // client.
   kGuardFailed,

@@ -9,8 +9,6 @@
 
 namespace steno::kv {
 
-using LockSet = uint16_t;
-
 constexpr LockSet SetOf(LockStrength strength) {
   return static_cast<LockSet>(1U << static_cast<unsigned>(strength));
 }
@@ -20,7 +18,21 @@ constexpr LockSet SetOf(LockStrength first, More... more) {
 }
 
 constexpr bool IsOfTable(LockStrength strength) {
-  return strength >= LockStrength::kTableAccessShare;
+  return strength >= LockStrength::kTableAccessShare &&
+         strength <= LockStrength::kTableAccessExclusive;
+}
+
+// The modes of rows, weakest first. Each conflicts with all that the weaker ones conflict with.
+inline constexpr LockStrength kRowModes[] = {LockStrength::kKeyShare, LockStrength::kShared,
+                                             LockStrength::kExclusive, LockStrength::kKeyExclusive};
+
+// Returns kNone if the set has no mode of rows.
+constexpr LockStrength StrongestRowMode(LockSet modes) {
+  LockStrength strongest = LockStrength::kNone;
+  for (const LockStrength mode : kRowModes) {
+    if ((modes & SetOf(mode)) != 0) strongest = mode;
+  }
+  return strongest;
 }
 
 // What it keeps off, which is what keeps it off.
@@ -31,10 +43,14 @@ constexpr LockSet ConflictsOf(LockStrength strength) {
   switch (strength) {
     case kNone:
       return 0;
+    case kKeyShare:
+      return SetOf(kKeyExclusive);
     case kShared:
-      return SetOf(kExclusive);
+      return SetOf(kExclusive, kKeyExclusive);
     case kExclusive:
-      return SetOf(kShared, kExclusive);
+      return SetOf(kShared, kExclusive, kKeyExclusive);
+    case kKeyExclusive:
+      return SetOf(kKeyShare, kShared, kExclusive, kKeyExclusive);
     case kTableAccessShare:
       return SetOf(kTableAccessExclusive);
     case kTableRowShare:
@@ -77,14 +93,16 @@ constexpr const char* ModeName(LockStrength strength) {
                                     "ShareLock",
                                     "ShareRowExclusiveLock",
                                     "ExclusiveLock",
+                                    "AccessExclusiveLock",
+                                    "AccessShareLock",
                                     "AccessExclusiveLock"};
   return kNames[static_cast<unsigned>(strength)];
 }
 
 // For sentences about who waits for what.
 constexpr const char* DescribeLock(LockStrength strength) {
-  if (strength == LockStrength::kShared) return "a shared lock";
-  return strength == LockStrength::kExclusive ? "an exclusive lock" : ModeName(strength);
+  if (IsOfTable(strength)) return ModeName(strength);
+  return LocksConflict(strength, strength) ? "an exclusive lock" : "a shared lock";
 }
 
 }  // namespace steno::kv

@@ -114,6 +114,16 @@ struct RollbackRequest {
   std::vector<Span> locks = {};
 };
 
+// Gives up single locks of a transaction that goes on. Alone in its batch. Feature::kPlacement.
+struct KeyModes {
+  Key key;
+  // The modes to release. None: a request that waits for the key is refused with LockConflict.
+  uint32_t modes = 0;  // a LockSet
+};
+struct UnlockRequest {
+  std::vector<KeyModes> keys;
+};
+
 // "I am alive": keeps the transaction's locks.
 struct HeartbeatRequest {
   std::vector<Span> locks = {};  // likewise
@@ -262,7 +272,7 @@ using Request =
                  HeartbeatRequest, BulkWriteRequest, ClearSpanRequest, SplitRequest,
                  DescribeRequest, StageRequest, RecordRequest, ProbeRequest, ResolveRequest,
                  WaitsRequest, WantsRequest, ExportRequest, HoldRequest, StageSpansRequest,
-                 SettleRequest, CommittedRequest>;
+                 SettleRequest, CommittedRequest, UnlockRequest>;
 
 struct BatchRequest {
   RangeId range;

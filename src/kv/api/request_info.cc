@@ -31,6 +31,7 @@ constexpr RequestInfo kInfos[] = {
     {"stage spans", true, true, false, Repetition::kSame},
     {"settle", true, true, true, Repetition::kSame},
     {"committed", true, false, true, Repetition::kSame},
+    {"unlock", true, false, true, Repetition::kSame},
 };
 static_assert(std::size(kInfos) == std::variant_size_v<Request>);
 
@@ -90,6 +91,9 @@ struct Visitor {
     for (const Settlement& part : r.parts) std::visit(*this, part.request);
   }
   void operator()(const CommittedRequest& r) const { Spans(r.spans); }
+  void operator()(const UnlockRequest& r) const {
+    for (const KeyModes& one : r.keys) visit(one.key, {});
+  }
 };
 
 }  // namespace

@@ -50,7 +50,8 @@ struct GetOptions {
   WaitPolicy wait = WaitPolicy::kBlock;
   // The caller relies on it that the key has a value, not on which: others may change the value
   // until the commit, and only who deletes it fails the transaction. Without effect on what is
-  // locked, and where there is no value.
+  // locked, and where there is no value. With kKeyShare it is the check of a foreign key: the weaker
+  // levels lock the key, so that a deletion waits, and SERIALIZABLE leaves that to the commit.
   bool only_presence = false;
   // For a constraint, which concerns what is there now, whatever the view shows. Under SERIALIZABLE
   // these are the same. REQUIRES: it locks.
@@ -108,6 +109,13 @@ class View {
   virtual ~View() = default;
 };
 using ViewPtr = std::shared_ptr<View>;
+
+// The locks that a transaction had at some moment.
+class LockMark {
+ public:
+  virtual ~LockMark() = default;
+};
+using LockMarkPtr = std::shared_ptr<const LockMark>;
 
 // What a transaction has cost so far.
 struct TxnCosts {
@@ -178,6 +186,12 @@ class Txn {
   // something has changed that was read before (kRetry). At the weaker levels the commit fails if
   // others have written to `kept` from now on. REQUIRES: `kept` is of the table's rows, or empty.
   virtual Task<KvResult<bool>> CatchUp(Span kept) = 0;
+  // For a schema change. At the weaker levels its commit validates what it has read of the catalog,
+  // and what it reads of `rows` in the current view.
+  virtual void ValidateReadsIn(Span rows) = 0;
+  // Makes the operation under way fail with kLockNotAvailable if it is waiting for a lock now.
+  // Thread-safe; whoever calls it keeps the transaction alive until it is done.
+  virtual Task<void> StopWaiting() = 0;
   // Locks the key beside the operation that may be under way, if nobody has it in a way that is in
   // the way. Thread-safe; whoever calls it keeps the transaction alive until it is done.
   virtual Task<void> LockBeside(Key key, LockStrength lock) = 0;
@@ -190,6 +204,10 @@ class Txn {
   // Undoes the writes since the savepoint, which stays. Locks stay too.
   virtual void RollbackTo(SavepointToken savepoint) = 0;
   virtual void Release(SavepointToken savepoint) = 0;
+  virtual LockMarkPtr MarkLocks() = 0;
+  // Releases the locks that were taken since, in the background; before Feature::kPlacement they
+  // stay. REQUIRES: the writes since then are rolled back.
+  virtual void ReleaseLocksSince(const LockMark& mark) = 0;
 
   // Exactly one of these ends it. Commit gives its timestamp (where read-only: the read timestamp).
   // Rollback may come, on any thread, during an operation whose result nobody takes any more.

@@ -171,6 +171,22 @@ void ConcurrencyManager::LetGo(const TxnId& txn, KeyView key) {
   Drain();
 }
 
+void ConcurrencyManager::Unlock(const TxnId& txn, const kv::UnlockRequest& request) {
+  State& s = *state_;
+  for (const auto& [key, modes] : request.keys) {
+    if (modes == 0) {
+      s.locks.StopWaiting(txn, key, &s.effects);
+    } else {
+      s.locks.Unlock(txn, key, static_cast<kv::LockSet>(modes), &s.effects);
+    }
+  }
+  for (auto& [id, key] : std::exchange(s.effects.stopped, {})) {
+    CHECK_EQ(s.pending.erase(id), 1u);
+    s.resumed.push_back({id, Refused(LockConflict{std::move(key), "another transaction"})});
+  }
+  Drain();
+}
+
 Liveness ConcurrencyManager::Heartbeat(const TxnId& txn, int64_t now_ns) {
   State& s = *state_;
   s.now_ns = std::max(s.now_ns, now_ns);

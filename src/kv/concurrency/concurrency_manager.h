@@ -98,6 +98,7 @@ class TxnTracker {
   virtual void FinishTxn(const TxnId& txn) = 0;
   // An intent stands at the key from now on, and keeps others away: the lock goes.
   virtual void LetGo(const TxnId& txn, KeyView key) = 0;
+  virtual void Unlock(const TxnId& txn, const kv::UnlockRequest& request) = 0;
   virtual Liveness Heartbeat(const TxnId& txn, int64_t now_ns) = 0;
   // Ends silent transactions; to be called every few hundred milliseconds.
   virtual void Tick(int64_t now_ns) = 0;
@@ -137,6 +138,7 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
 
   void FinishTxn(const TxnId& txn) override;
   void LetGo(const TxnId& txn, KeyView key) override;
+  void Unlock(const TxnId& txn, const kv::UnlockRequest& request) override;
   Liveness Heartbeat(const TxnId& txn, int64_t now_ns) override;
   void Tick(int64_t now_ns) override;
 

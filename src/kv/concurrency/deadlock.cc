@@ -34,21 +34,18 @@ void DeadlockDetector::Follow(const LockWaiter& waiter) {
   const KeyLocks& key = *waiter.key;
   if (key.search != search_) {
     key.search = search_;
-    key.all_followed_below = key.exclusive_followed_below =
-        key.queue.empty() ? 0 : key.queue.front()->place;
+    key.followed_below.fill(key.queue.empty() ? 0 : key.queue.front()->place);
   }
   for (const LockHolder& holder : key.holders) {
     if (holder.txn != waiter.txn && kv::LocksConflict(holder.held, waiter.strength)) {
       Reach(holder.txn, &waiter);
     }
   }
-  const bool exclusive = waiter.strength == LockStrength::kExclusive;
-  // A shared waiter's blockers are among those of an exclusive one at its place. Few wait for a
-  // table, each in its way.
+  // Waiters of one mode have the same blockers up to their place. Few wait for a table.
   int64_t all_of_table = key.queue.empty() ? 0 : key.queue.front()->place;
-  int64_t& followed = kv::IsOfTable(waiter.strength) ? all_of_table
-                      : exclusive                    ? key.all_followed_below
-                                                     : key.exclusive_followed_below;
+  const auto mode =
+      static_cast<size_t>(std::ranges::find(kv::kRowModes, waiter.strength) - kv::kRowModes);
+  int64_t& followed = kv::IsOfTable(waiter.strength) ? all_of_table : key.followed_below[mode];
   auto it = std::lower_bound(key.queue.begin(), key.queue.end(), followed,
                              [](const LockWaiter* w, int64_t place) { return w->place < place; });
   int64_t all_up_to = waiter.place;

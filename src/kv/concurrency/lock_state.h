@@ -4,6 +4,7 @@
 //           └─waits─► LockWaiter ──key──► KeyLocks k2 { holders: B exclusive; queue: A shared }
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -39,10 +40,9 @@ struct KeyLocks {
   std::vector<LockWaiter*> queue;
 
   // Marks of the search for deadlocks: in search number `search`, the waiters below these places
-  // have been followed.
+  // have been followed, for each of kv::kRowModes.
   mutable uint64_t search = 0;
-  mutable int64_t all_followed_below = 0;
-  mutable int64_t exclusive_followed_below = 0;
+  mutable std::array<int64_t, std::size(kv::kRowModes)> followed_below = {};
 };
 
 // A transaction that holds locks or waits for one.

@@ -13,14 +13,15 @@ namespace {
 
 const char* Name(LockStrength strength) {
   if (kv::IsOfTable(strength)) return kv::ModeName(strength);
+  if (strength == LockStrength::kKeyShare) return "key share";
+  if (strength == LockStrength::kKeyExclusive) return "key exclusive";
   return strength == LockStrength::kExclusive ? "exclusive" : "shared";
 }
 
 // The strongest alone where it is a row, all of a table.
 std::vector<LockStrength> StrengthsOf(kv::LockSet held) {
   using enum LockStrength;
-  if ((held & kv::SetOf(kExclusive)) != 0) return {kExclusive};
-  if ((held & kv::SetOf(kShared)) != 0) return {kShared};
+  if (const LockStrength row = kv::StrongestRowMode(held); row != kNone) return {row};
   std::vector<LockStrength> all;
   for (auto i = static_cast<uint8_t>(kTableAccessShare);
        i <= static_cast<uint8_t>(kTableAccessExclusive); ++i) {
@@ -176,8 +177,8 @@ void LockTable::GrantQueue(KeyLocks* key, Effects* effects) {
           return holder.txn != next->txn && kv::LocksConflict(holder.held, next->strength);
         });
     if (blocked) {
-      // Whoever waits for a row behind that one waits for it, or for the same holder.
-      if (!kv::IsOfTable(next->strength)) return;
+      // Everybody behind that one waits for it.
+      if (next->strength == LockStrength::kKeyExclusive) return;
       ahead |= kv::SetOf(next->strength);
       ++i;
       continue;
@@ -264,13 +265,31 @@ void LockTable::FinishTxn(const TxnId& txn, Effects* effects) {
 }
 
 void LockTable::LetGo(const TxnId& txn, KeyView key, Effects* effects) {
+  Unlock(txn, key, kv::LockSet{0xffff}, effects);
+}
+
+void LockTable::StopWaiting(const TxnId& txn, KeyView key, Effects* effects) {
+  const auto owner = txns_.find(txn);
+  if (owner == txns_.end()) return;
+  std::vector<RequestId> requests;
+  for (const LockWaiter* waiter : owner->second->waits) {
+    if (waiter->key->key == key) requests.push_back(waiter->request);
+  }
+  for (const RequestId request : requests) {
+    if (CancelWait(request, effects)) effects->stopped.emplace_back(request, Key(key));
+  }
+}
+
+void LockTable::Unlock(const TxnId& txn, KeyView key, kv::LockSet modes, Effects* effects) {
   const auto owner = txns_.find(txn);
   const auto locks = keys_.find(key);
   if (owner == txns_.end() || locks == keys_.end()) return;
   LockTxn* const holder = owner->second.get();
   KeyLocks* const held = locks->second.get();
-  const LockHolder* const mine = FindHolder(held, holder);
+  LockHolder* const mine = FindHolder(held, holder);
   if (mine == nullptr) return;
+  mine->held &= static_cast<kv::LockSet>(~modes);
+  if (mine->held != 0) return GrantQueue(held, effects);
   held->holders.erase(held->holders.begin() + (mine - held->holders.data()));
   // From the end: whoever lets go of many begins with what was locked last.
   const auto last = std::find(holder->held.rbegin(), holder->held.rend(), held);

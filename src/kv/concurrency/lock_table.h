@@ -11,7 +11,7 @@
 // together, and nobody overtakes, except a holder that strengthens its lock. That one goes to the
 // front, because everybody who queues waits for it anyway.
 //
-// A table's key is locked in PostgreSQL's modes (kv/api/lock_modes.h). These are more than two, and
+// Rows and tables are locked in PostgreSQL's modes (kv/api/lock_modes.h). These are more than two,
 // so a waiter may go on before others that stand in front of it, where it conflicts with none.
 //
 // Whoever is about to wait is first checked for a cycle (deadlock.h), and everybody it would wait
@@ -61,6 +61,7 @@ class LockTable {
   struct Effects {
     std::vector<RequestId> granted;
     std::vector<RequestId> refused;
+    std::vector<std::pair<RequestId, Key>> stopped;  // by StopWaiting
   };
 
   explicit LockTable(Options options);
@@ -75,6 +76,10 @@ class LockTable {
   void FinishTxn(const TxnId& txn, Effects* effects);
   // The transaction needs no lock of the key any more. Its others stay.
   void LetGo(const TxnId& txn, KeyView key, Effects* effects);
+  // The transaction holds the key in these modes no longer.
+  void Unlock(const TxnId& txn, KeyView key, kv::LockSet modes, Effects* effects);
+  // Its requests wait for the key no longer.
+  void StopWaiting(const TxnId& txn, KeyView key, Effects* effects);
   // No key from `from` on is locked any more, and who waits for one goes on as if it had it.
   void LetGoFrom(KeyView from, Effects* effects);
   // The waits that lead from the transaction to others which do not wait here.

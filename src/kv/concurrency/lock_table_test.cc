@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/rng.h"
@@ -115,9 +116,14 @@ class Model {
   std::set<uint64_t> GrantAll() {
     std::set<uint64_t> granted;
     for (auto& [key, row] : rows_) {
-      while (!row.queue.empty() && !Blocked(row, row.queue.front())) {
-        const Claim claim = row.queue.front();
-        row.queue.erase(row.queue.begin());
+      // A waiter passes those ahead of it whose modes do not conflict with its own.
+      for (const Claim& claim : std::exchange(row.queue, {})) {
+        const bool is_behind = std::ranges::any_of(
+            row.queue, [&](const Claim& ahead) { return ahead.exclusive || claim.exclusive; });
+        if (is_behind || Blocked(row, claim)) {
+          row.queue.push_back(claim);
+          continue;
+        }
         granted.insert(claim.request);
         const auto mine = std::find_if(row.holders.begin(), row.holders.end(),
                                        [&](const Claim& c) { return c.txn == claim.txn; });

@@ -45,6 +45,22 @@ absl::StatusOr<mvcc::GetResult> Read(const kv::Key& key, const mvcc::ReadOptions
   return mvcc::Get(*context.reader, key, options);
 }
 
+// A key share lock is about the key's presence, so a newer value does not disturb its reader.
+absl::StatusOr<mvcc::GetResult> ReadDespiteUpdate(const kv::Key& key, kv::WriteTooOld newer,
+                                                  mvcc::ReadOptions options,
+                                                  const EvalContext& context) {
+  const auto is_absent = [](const mvcc::GetResult& read) {
+    const auto* reply = std::get_if<kv::GetReply>(&read);
+    return reply != nullptr && !reply->value.has_value();
+  };
+  ASSIGN_OR_RETURN(const mvcc::GetResult newest, Read(key, {.ts = kv::Timestamp::Max()}, context));
+  if (is_absent(newest)) return newer;
+  options.fail_on_more_recent = false;
+  ASSIGN_OR_RETURN(mvcc::GetResult seen, Read(key, options, context));
+  if (is_absent(seen)) return newer;
+  return seen;
+}
+
 }  // namespace
 
 absl::StatusOr<kv::GetReply> ReadNewest(kv::KeyView key, const EvalContext& context) {
@@ -65,6 +81,10 @@ EvalResult EvalGet(const kv::GetRequest& request, const EvalContext& context) {
   // A locking read precedes a write, which could not go below a newer version anyway.
   options.fail_on_more_recent = request.lock != kv::LockStrength::kNone;
   ASSIGN_OR_RETURN(mvcc::GetResult read, Read(request.key, options, context));
+  if (const auto* newer = std::get_if<kv::WriteTooOld>(&read);
+      newer != nullptr && request.lock == kv::LockStrength::kKeyShare) {
+    ASSIGN_OR_RETURN(read, ReadDespiteUpdate(request.key, *newer, options, context));
+  }
   if (auto* uncertain = std::get_if<kv::ReadUncertain>(&read)) {
     return kv::Refusal(std::move(*uncertain));
   }

@@ -141,6 +141,7 @@ struct Declarer {
   void operator()(const kv::WaitsRequest&) {}
   void operator()(const kv::WantsRequest&) {}
   void operator()(const kv::CommittedRequest&) {}
+  void operator()(const kv::UnlockRequest&) {}
 };
 
 }  // namespace

@@ -97,6 +97,10 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
   if (std::holds_alternative<kv::RollbackRequest>(first)) {
     Rollback(txn.id);
     Respond(id, OneReply(kv::EmptyReply{}));
+  } else if (const auto* unlock = std::get_if<kv::UnlockRequest>(&first)) {
+    parts_.concurrency.Unlock(txn.id, *unlock);
+    Respond(id, OneReply(kv::EmptyReply{}));
+    DrainResumed();
   } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
     for (const kv::Span& span : committed->spans) {
       parts_.state.intents().Learn(txn.id, txn.read_ts, span,
@@ -179,7 +183,10 @@ bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
   if (!kv::InfoOf(pending->first()).writes) {
     // A write is likely to follow, and the recall need not delay it.
     const auto* get = std::get_if<kv::GetRequest>(&pending->first());
-    if (get != nullptr && get->lock == kv::LockStrength::kExclusive) parts_.read_leases.Recall();
+    const kv::LockStrength lock = get != nullptr ? get->lock : kv::LockStrength::kNone;
+    if (lock == kv::LockStrength::kExclusive || lock == kv::LockStrength::kKeyExclusive) {
+      parts_.read_leases.Recall();
+    }
     return false;
   }
   if (parts_.read_leases.Recall()) return false;

@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/keys.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/clock_round.h"
 #include "kv/txn/errors.h"
@@ -138,15 +139,6 @@ void Coordinator::MayLock(const std::vector<Key>& keys) {
   may_hold_locks_ = true;
 }
 
-// What it has read without a lock its commit proves like everything else.
-kv::GetOptions Coordinator::Limited(kv::GetOptions options, size_t keys) {
-  if (options.lock == LockStrength::kNone || options.wait != kv::WaitPolicy::kBlock) return options;
-  locks_ += static_cast<int64_t>(keys);
-  if (is_weak() ? held_.full() : locks_ > context_->thresholds.locks)
-    options.lock = LockStrength::kNone;
-  return options;
-}
-
 bool Coordinator::GivenUp(const std::vector<Key>& locks) {
   if (!ended_) return false;
   // They may have been granted after the rollback came.
@@ -160,10 +152,7 @@ void Coordinator::AbsorbReply(ReadView* view, const RoutedResponse& routed,
   view->time.MoveTo(routed.response.read_ts);
   highest_read_ = std::max(highest_read_, view->time.read_ts());
   for (const auto& [range, clock] : routed.clocks) view->time.Observe(range, clock);
-  for (const kv::Guard& guard : guards) {
-    view->reads.Add(Span::Point(guard.key));
-    if (is_weak()) held_.Add(guard.key, guard.version, LockStrength::kNone);
-  }
+  for (const kv::Guard& guard : guards) NoteGuard(view, guard);
 }
 
 bool Coordinator::MaySkip(const ReadView& view, const RoutedResponse& routed,
@@ -222,12 +211,12 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
     batch.txn = Meta(*view);
     batch.guards = guards;
     batch.requests = requests;
-    if (!locks.empty()) context_->deadlocks->Asks(id_, locks, has_locked_);
+    if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await context_->router->Send(batch, &view->time);
     CountCosts(response, sent_ns, !locks.empty());
     if (!locks.empty()) {
-      has_locked_ = true;
+      locks_.answered = true;
       std::optional<kv::Deadlock> deadlock = context_->deadlocks->Answered(id_);
       if (deadlock.has_value()) co_return Fail(ToError(*std::move(deadlock)));
     }
@@ -324,16 +313,20 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   auto* get = std::get_if<kv::GetReply>(reply);
   if (get == nullptr) return Fail(ReplyOfWrongKind());
   if (get->skipped) return GetResult{.skipped = true};
-  const bool only_presence =
-      options.only_presence && options.lock == LockStrength::kNone && get->value.has_value();
-  if (only_presence) {
+  const bool key_share = is_weak() && options.lock == LockStrength::kKeyShare;
+  const bool unlocked = options.only_presence && options.lock == LockStrength::kNone;
+  if ((key_share || unlocked) && get->value.has_value()) {
     if (present_.empty()) present_at_ = view.time.read_ts();
     present_.insert(key);
+    // Under FOR KEY SHARE the caller gets the value, too, which its view must keep showing.
+    *counts = !options.only_presence && &view == view_.get();
   } else {
     // Others are made for one read.
     *counts = &view == view_.get() || &view == checks_.get();
   }
-  if (is_weak() && options.lock != LockStrength::kNone) {
+  // A deletion looks for rows that refer to the key next, which it may have waited for.
+  if (options.lock == LockStrength::kKeyExclusive && options.newest) checks_of_ = 0;
+  if (is_weak() && options.lock != LockStrength::kNone && !key_share) {
     held_.Add(key, get->value.has_value() ? get->version : Timestamp(), options.lock);
     held_.NoteLocking(view.time.read_ts());
   }
@@ -347,6 +340,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   options = WithRoomForPresence(Limited(options, 1), 1);
+  LogLock(key, options);
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = writes_.Find(key)) co_return FromBuffer(*write);
     std::string bytes;
@@ -357,6 +351,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
     }
   } else {
     MayLock({key});
+    for (Future<bool>& release : std::exchange(locks_.releases, {})) co_await std::move(release);
   }
   std::vector<kv::Request> requests;
   requests.emplace_back(kv::GetRequest{.key = key, .lock = options.lock, .wait = options.wait});
@@ -379,16 +374,19 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   std::vector<GetResult> results(keys.size());
   std::vector<size_t> asked;
   for (size_t i = 0; i < keys.size(); ++i) {
-    const std::optional<std::string>* write =
-        options.lock == LockStrength::kNone ? writes_.Find(keys[i]) : nullptr;
+    const bool needs_lock = options.lock != LockStrength::kNone &&
+                            !(options.only_presence && options.lock == LockStrength::kKeyShare);
+    const std::optional<std::string>* write = needs_lock ? nullptr : writes_.Find(keys[i]);
     if (write != nullptr) {
       results[i] = FromBuffer(*write);
     } else {
       asked.push_back(i);
+      LogLock(keys[i], options);
     }
   }
   if (options.lock != LockStrength::kNone && !asked.empty()) {
     MayLock(keys);
+    for (Future<bool>& release : std::exchange(locks_.releases, {})) co_await std::move(release);
     // One order for all: two such reads cannot wait for each other.
     std::sort(asked.begin(), asked.end(),
               [&keys](size_t a, size_t b) { return std::tie(keys[a], a) < std::tie(keys[b], b); });
@@ -474,10 +472,12 @@ void Coordinator::RelyOnGuards() {
 }
 
 void Coordinator::Put(Key key, std::string value) {
+  if (key.starts_with(kv::keys::kCatalogPrefix)) view_->defines = true;
   writes_.Write(std::move(key), std::move(value));
 }
 
 void Coordinator::Delete(Key key) {
+  if (key.starts_with(kv::keys::kCatalogPrefix)) view_->defines = true;
   writes_.Write(std::move(key), std::nullopt);
 }
 

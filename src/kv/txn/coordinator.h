@@ -42,9 +42,9 @@
 // The weaker isolation levels differ in what a refresh and the commit prove. A transaction reads in
 // a ReadView, under READ COMMITTED in one a statement, and its commit proves none of them, but the
 // keys that were locked (held_keys.h) and what constraints have read. A refresh that fails costs a
-// statement, which runs again in a new view, and not the transaction. Who changes the schema proves
-// everything that he has read, as if under SERIALIZABLE: definitions rest on each other in more
-// ways than locks tell.
+// statement, which runs again in a new view, and not the transaction. A schema change proves all
+// that it has read of the catalog and of the tables that it changes, as if under SERIALIZABLE:
+// definitions rest on each other in more ways than locks tell.
 //
 // What a guard relies on is read by the range together with the operation that comes next, and from
 // then on belongs to what was read: refreshes and the commit prove it again.
@@ -56,7 +56,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
 #include <vector>
 
 #include "kv/api/txn.h"
@@ -65,6 +64,7 @@
 #include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
 #include "kv/txn/held_keys.h"
+#include "kv/txn/lock_log.h"
 #include "kv/txn/locked_rows.h"
 #include "kv/txn/open_commits.h"
 #include "kv/txn/open_reads.h"
@@ -144,12 +144,16 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<bool>> ClearSpan(kv::Span span) override;
 
   Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override;
+  void ValidateReadsIn(kv::Span rows) override;
+  Task<void> StopWaiting() override;
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override;
   Task<kv::KvResult<kv::Timestamp>> FixReadTime() override;
 
   kv::SavepointToken CreateSavepoint() override { return writes_.CreateSavepoint(); }
   void RollbackTo(kv::SavepointToken savepoint) override { writes_.RollbackTo(savepoint); }
   void Release(kv::SavepointToken savepoint) override { writes_.Release(savepoint); }
+  kv::LockMarkPtr MarkLocks() override;
+  void ReleaseLocksSince(const kv::LockMark& mark) override;
 
   Task<kv::KvResult<kv::Timestamp>> Commit() override;
   Task<void> Rollback() override;
@@ -169,6 +173,16 @@ class Coordinator final : public kv::Txn {
     SpanSet reads;
   };
   static constexpr size_t kPastReadsMax = 8;
+  struct Past {
+    std::deque<PastReads> all;           // the oldest are merged beyond kPastReadsMax
+    std::vector<PastReads> definitions;  // what schema changes have to prove
+  };
+  struct Locks {
+    int64_t asked = 0;
+    bool answered = false;  // an answer has come to a request for locks
+    LockLog log;
+    std::vector<Future<bool>> releases;  // under way; a request for locks must not overtake them
+  };
 
   // The error of any operation now, if it has to fail.
   std::optional<kv::Error> CheckUsable() const;
@@ -237,8 +251,14 @@ class Coordinator final : public kv::Txn {
   // What has no place in memory, or would leave very many intents.
   bool IsLarge() const;
   Task<kv::KvResult<kv::Timestamp>> CommitLarge(kv::BatchRequest batch, kv::Timestamp present_at);
-  // Without the lock, where the transaction has very many already.
+
+  // --- coordinator_locks.cc ---
+  // Returns the options with the lock that is to be taken: one that all nodes know, and none where
+  // the transaction has very many already.
   kv::GetOptions Limited(kv::GetOptions options, size_t keys);
+  void LogLock(const kv::Key& key, const kv::GetOptions& options);
+  // The guard was proven in the view.
+  void NoteGuard(ReadView* view, const kv::Guard& guard);
 
   // --- coordinator_levels.cc ---
   // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
@@ -247,6 +267,12 @@ class Coordinator final : public kv::Txn {
   void SetView(ReadViewPtr view);
   // What the commit proves beside locks, as of highest_read_.
   Task<kv::KvResult<std::vector<kv::Span>>> ReadsToProve();
+  // Moves the view to the present, and makes it see what has committed under clocks that are ahead.
+  Task<kv::KvResult<bool>> MoveToNow(ReadViewPtr view);
+  // The part of the view's reads that a schema change rests on.
+  PastReads DefinitionReads(const ReadView& view) const;
+  // The reads are still valid at `at`; gives them.
+  Task<kv::KvResult<SpanSet>> Prove(std::vector<PastReads> parts, kv::Timestamp at);
   // All that was read is as it was at `at`, too; gives it.
   Task<kv::KvResult<SpanSet>> ProveAll(kv::Timestamp at);
   // The spans without the indexes in own_, which nobody else can have changed.
@@ -268,7 +294,7 @@ class Coordinator final : public kv::Txn {
   // Under READ COMMITTED: other views that somebody may go on with, and what was read in those
   // that nobody has any more.
   std::vector<ReadViewPtr> others_;
-  std::deque<PastReads> past_;
+  Past past_;
   int64_t views_ = 1;  // there have been
   // What constraints have read, which has to stand until the commit; and in which view last.
   ReadViewPtr checks_;
@@ -299,8 +325,7 @@ class Coordinator final : public kv::Txn {
   kv::Timestamp oldest_chunk_at_;  // empty: there was no bulk write
   kv::Timestamp bulk_floor_;       // the commit must not be below it
   bool has_read_ = false;
-  int64_t locks_ = 0;        // asked for
-  bool has_locked_ = false;  // an answer has come to a request for locks
+  Locks locks_;
   // The only ones that a Rollback during an operation shares with it.
   std::atomic<bool> may_hold_locks_ = false;
   std::atomic<bool> ended_ = false;

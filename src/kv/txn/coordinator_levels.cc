@@ -39,17 +39,20 @@ void Coordinator::SetView(ReadViewPtr view) {
     const ReadViewPtr left = std::exchange(others_[i], others_.back());
     others_.pop_back();
     if (!left->has_reads()) continue;
-    past_.push_back({left->time.read_ts(), left->AllReads()});
-    if (past_.size() <= kPastReadsMax) continue;
-    past_[1].at = std::min(past_[0].at, past_[1].at);
-    for (const Span& span : past_[0].reads.ToSpans()) past_[1].reads.Add(span);
-    past_.pop_front();
+    if (left->defines) past_.definitions.push_back(DefinitionReads(*left));
+    std::deque<PastReads>& all = past_.all;
+    all.push_back({left->time.read_ts(), left->AllReads()});
+    if (all.size() <= kPastReadsMax) continue;
+    all[1].at = std::min(all[0].at, all[1].at);
+    for (const Span& span : all[0].reads.ToSpans()) all[1].reads.Add(span);
+    all.pop_front();
   }
 }
 
 kv::ViewPtr Coordinator::BeginView() {
   if (options_.isolation == kv::Isolation::kReadCommitted && view_->has_begun) {
     ++views_;
+    known_guards_.EndStatement();
     SetView(NewView());
   }
   return view_;
@@ -90,26 +93,33 @@ Task<KvResult<Coordinator::ReadViewPtr>> Coordinator::ViewForChecks() {
   if (checks_ == nullptr) {
     checks_ = NewView();
   } else if (checks_of_ != views_) {
-    const Timestamp now = context_->clock->Now();
-    if (now > checks_->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(checks_, now));
+    CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
   }
   checks_of_ = views_;
   co_return checks_;
 }
 
+Task<KvResult<bool>> Coordinator::MoveToNow(ReadViewPtr view) {
+  const Timestamp now = context_->clock->Now();
+  if (now > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, now));
+  view->time = ReadTime(view->time.read_ts(), context_->clock->max_offset_us());
+  co_return true;
+}
+
 Task<KvResult<bool>> Coordinator::CatchUp(Span kept) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
-  const Timestamp now = context_->clock->Now();
   if (is_weak() && !kept.start.empty()) {
     if (checks_ == nullptr) checks_ = NewView();
     BeginTime(checks_.get());
-    if (now > checks_->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(checks_, now));
+    CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
     checks_->reads.Add(std::move(kept));
   }
-  // Under READ COMMITTED the next statement has a view of its own.
-  const bool stays = options_.isolation == kv::Isolation::kReadCommitted || !view_->has_begun;
-  if (stays || now <= view_->time.read_ts()) co_return true;
-  if (!is_weak()) co_return co_await MoveTo(view_, now);
+  // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
+  const bool read_committed = options_.isolation == kv::Isolation::kReadCommitted;
+  if (!view_->has_begun || (read_committed && !view_->defines)) co_return true;
+  if (!is_weak() || read_committed) co_return co_await MoveToNow(view_);
+  const Timestamp now = context_->clock->Now();
+  if (now <= view_->time.read_ts()) co_return true;
   // What REPEATABLE READ has seen stays, if it is not the same by now.
   if (view_->has_reads()) {
     const KvResult<bool> same =
@@ -133,15 +143,27 @@ Task<KvResult<Timestamp>> Coordinator::FixReadTime() {
   co_return view->time.read_ts();
 }
 
-Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
-  std::vector<std::pair<Timestamp, SpanSet>> parts;
-  for (const PastReads& past : past_) parts.emplace_back(past.at, past.reads);
-  std::vector<ReadViewPtr> views = others_;
-  views.push_back(view_);
-  if (checks_ != nullptr) views.push_back(checks_);
-  for (const ReadViewPtr& view : views) {
-    parts.emplace_back(view->time.read_ts(), view->AllReads());
+void Coordinator::ValidateReadsIn(Span rows) {
+  view_->defines = true;
+  const bool known =
+      std::ranges::find(view_->validated, rows.start, &Span::start) != view_->validated.end();
+  if (is_weak() && !known) view_->validated.push_back(std::move(rows));
+}
+
+Coordinator::PastReads Coordinator::DefinitionReads(const ReadView& view) const {
+  PastReads part = {view.time.read_ts(), SpanSet(context_->thresholds.read_spans)};
+  for (const Span& span : view.ReadSpans()) {
+    const auto overlaps = [&](const Span& rows) {
+      return span.point() ? rows.Contains(span.start)
+                          : span.start < rows.end && rows.start < span.end;
+    };
+    const bool of_rows = span.start.starts_with(kv::keys::kTablePrefix);
+    if (!of_rows || std::ranges::any_of(view.validated, overlaps)) part.reads.Add(span);
   }
+  return part;
+}
+
+Task<KvResult<SpanSet>> Coordinator::Prove(std::vector<PastReads> parts, Timestamp at) {
   SpanSet all(context_->thresholds.read_spans);
   for (const auto& [from, reads] : parts) {
     std::vector<Span> spans = reads.ToSpans();
@@ -153,9 +175,28 @@ Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
   co_return all;
 }
 
+Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
+  std::vector<PastReads> parts(past_.all.begin(), past_.all.end());
+  std::vector<ReadViewPtr> views = others_;
+  views.push_back(view_);
+  if (checks_ != nullptr) views.push_back(checks_);
+  for (const ReadViewPtr& view : views) parts.push_back({view->time.read_ts(), view->AllReads()});
+  return Prove(std::move(parts), at);
+}
+
 Task<KvResult<std::vector<Span>>> Coordinator::ReadsToProve() {
-  if (held_.full() || writes_.HasIn(SchemaSpan())) {
+  if (held_.full()) {
     CO_ASSIGN_OR_RETURN(const SpanSet all, co_await ProveAll(highest_read_));
+    co_return WithoutOwn(all.ToSpans());
+  }
+  if (writes_.HasIn(SchemaSpan())) {
+    std::vector<PastReads> parts = past_.definitions;
+    for (const ReadViewPtr& view : others_) {
+      if (view->defines) parts.push_back(DefinitionReads(*view));
+    }
+    if (view_->defines) parts.push_back(DefinitionReads(*view_));
+    if (checks_ != nullptr) parts.push_back({checks_->time.read_ts(), checks_->AllReads()});
+    CO_ASSIGN_OR_RETURN(const SpanSet all, co_await Prove(std::move(parts), highest_read_));
     co_return WithoutOwn(all.ToSpans());
   }
   if (checks_ == nullptr) co_return std::vector<Span>();

@@ -122,6 +122,7 @@ bool EndsTxn(ErrorKind kind) {
       return true;
     case ErrorKind::kOldView:
     case ErrorKind::kLockNotAvailable:
+    case ErrorKind::kLockTimeout:
     case ErrorKind::kGuardFailed:
     case ErrorKind::kDuplicateKey:
     case ErrorKind::kCancelled:

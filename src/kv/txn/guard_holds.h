@@ -34,9 +34,13 @@ class KnownGuards {
     for (auto& [known, known_until] : guards_) {
       if (known.key != guard.key || known.version != guard.version) continue;
       known_until = std::max(known_until, until);
+      known.for_statement = known.for_statement && guard.for_statement;
       return;
     }
     guards_.emplace_back(guard, until);
+  }
+  void EndStatement() {
+    std::erase_if(guards_, [](const auto& entry) { return entry.first.for_statement; });
   }
   bool empty() const { return guards_.empty(); }
   // All hold up to there.

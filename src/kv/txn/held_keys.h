@@ -11,17 +11,19 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <vector>
 
 #include "absl/container/btree_map.h"
+#include "kv/api/lock_modes.h"
 #include "kv/api/messages.h"
 
 namespace steno::txn {
 
 class HeldKeys {
  public:
-  explicit HeldKeys(size_t max) : max_(max) {}
+  explicit HeldKeys(size_t max) : max_(max), overflown_(max == 0) {}
 
   struct Held {
     kv::Timestamp version;  // empty: there was no value
@@ -33,12 +35,26 @@ class HeldKeys {
     if (full()) return;
     Held& held = keys_.try_emplace(key, Held{version, lock}).first->second;
     held.lock = std::max(held.lock, lock);
+    overflown_ = keys_.size() >= max_;
+  }
+  // The key's locks, and with kNone its guard, are only these any more.
+  void Reduce(const kv::Key& key, kv::LockSet modes) {
+    const auto found = keys_.find(key);
+    if (found == keys_.end()) return;
+    modes &= static_cast<kv::LockSet>(~kv::SetOf(kv::LockStrength::kKeyShare));
+    if (modes == 0) {
+      keys_.erase(found);
+    } else {
+      found->second.lock = static_cast<kv::LockStrength>(std::bit_width(modes) - 1);
+    }
+    if (keys_.empty()) since_ = {};
   }
   // Locks are asked for, by a reader at `read_ts`.
   void NoteLocking(kv::Timestamp read_ts) {
     if (since_.empty()) since_ = read_ts;
   }
-  bool full() const { return keys_.size() >= max_; }
+  // Stays true after Reduce: what was left out is still not noted.
+  bool full() const { return overflown_; }
   bool has_locks() const { return !since_.empty(); }
   const absl::btree_map<kv::Key, Held>& keys() const { return keys_; }
 
@@ -54,6 +70,7 @@ class HeldKeys {
   const size_t max_;
   absl::btree_map<kv::Key, Held> keys_;
   kv::Timestamp since_;
+  bool overflown_;
 };
 
 }  // namespace steno::txn

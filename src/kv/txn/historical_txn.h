@@ -32,6 +32,10 @@ class HistoricalTxn final : public kv::Txn {
   void Use(kv::ReadId /*read*/, kv::UsedPart /*part*/) override {}
   Task<kv::KvResult<bool>> CatchUp(kv::Span /*kept*/) override { co_return true; }
   Task<void> LockBeside(kv::Key /*key*/, kv::LockStrength /*lock*/) override { co_return; }
+  void ValidateReadsIn(kv::Span /*rows*/) override {}
+  Task<void> StopWaiting() override { co_return; }
+  kv::LockMarkPtr MarkLocks() override { return std::make_shared<kv::LockMark>(); }
+  void ReleaseLocksSince(const kv::LockMark& /*mark*/) override {}
   Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { co_return meta_.read_ts; }
   kv::SavepointToken CreateSavepoint() override { return 0; }
   void RollbackTo(kv::SavepointToken /*savepoint*/) override {}

@@ -102,10 +102,7 @@ bool Coordinator::TryRead(kv::KeyView key, std::span<const kv::Guard> guards,
   relied_.clear();
   view_->time.Observe(here->range, value->observed_now);
   highest_read_ = std::max(highest_read_, read_ts);
-  for (const kv::Guard& guard : all) {
-    view_->reads.Add(kv::Span::Point(guard.key));
-    if (is_weak()) held_.Add(guard.key, guard.version, kv::LockStrength::kNone);
-  }
+  for (const kv::Guard& guard : all) NoteGuard(view_.get(), guard);
   view_->reads.Add(kv::Span::Point(kv::Key(key)));
   ++costs_.requests;
   has_read_ = true;

@@ -21,9 +21,10 @@ class LockedRows {
     const auto* get = std::get_if<kv::GetRequest>(&request);
     const auto* row = std::get_if<kv::GetReply>(&reply);
     if (get == nullptr || row == nullptr || row->skipped || bytes_ > kBytesMax) return;
-    if (get->lock != kv::LockStrength::kExclusive) return;
+    const bool of_key = get->lock == kv::LockStrength::kKeyExclusive;
+    if (get->lock != kv::LockStrength::kExclusive && !of_key) return;
     bytes_ += sizeof(Row) + get->key.size() + (row->value.has_value() ? row->value->size() : 0);
-    rows_.insert_or_assign(get->key, Row{*row, read_ts});
+    rows_.insert_or_assign(get->key, Row{*row, read_ts, of_key});
   }
 
   // Returns the replies at `read_ts` if all requests are gets of these rows. With `same_time`,
@@ -36,6 +37,7 @@ class LockedRows {
       const auto* get = std::get_if<kv::GetRequest>(&request);
       const auto row = get == nullptr ? rows_.end() : rows_.find(get->key);
       if (row == rows_.end() || row->second.reply.version > read_ts) return std::nullopt;
+      if (get->lock == kv::LockStrength::kKeyExclusive && !row->second.of_key) return std::nullopt;
       if (same_time && row->second.read_ts != read_ts) return std::nullopt;
       replies.emplace_back(row->second.reply);
     }
@@ -49,6 +51,7 @@ class LockedRows {
   struct Row {
     kv::GetReply reply;
     kv::Timestamp read_ts;
+    bool of_key = false;  // locked with kKeyExclusive
   };
   absl::flat_hash_map<kv::Key, Row> rows_;
   size_t bytes_ = 0;

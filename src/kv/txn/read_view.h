@@ -32,6 +32,9 @@ struct ReadView final : kv::View {
 
   bool has_begun = false;     // its time is that of the first thing that is sent
   bool asked_clocks = false;  // clock_round.h; once is enough
+  // Whether a schema change reads in it, and the rows whose reads its commit validates.
+  bool defines = false;
+  std::vector<kv::Span> validated;
   OpenReads::Pin pin;
   ReadTime time;
   SpanSet reads;

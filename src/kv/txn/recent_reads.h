@@ -34,6 +34,7 @@ class RecentReads {
   // Without effect for a read that counts as a whole already.
   void Use(kv::ReadId id, const kv::UsedPart& part);
 
+  void Clear() { open_.clear(); }
   bool empty() const;
   void AddTo(SpanSet* spans) const;
 

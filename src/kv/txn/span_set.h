@@ -20,6 +20,7 @@ class SpanSet {
   explicit SpanSet(int64_t spans_max) : spans_max_(spans_max) {}
 
   void Add(const kv::Span& span);
+  void Clear() { spans_.clear(); }
   bool empty() const { return spans_.empty(); }
   int64_t size() const { return static_cast<int64_t>(spans_.size()); }
   bool Contains(kv::KeyView key) const;

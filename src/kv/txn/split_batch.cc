@@ -145,6 +145,11 @@ class Cutter {
       });
     }
   }
+  void operator()(const kv::UnlockRequest& r) {
+    for (const kv::KeyModes& one : r.keys) {
+      Own<kv::UnlockRequest>(&PartOf(one.key), {}).keys.push_back(one);
+    }
+  }
   void operator()(const kv::SettleRequest&) { CHECK(false) << "it is made for one range"; }
   void operator()(const kv::WaitsRequest& r) { Add(&PartOf(r.key), r); }
   void operator()(const kv::WantsRequest&) { CHECK(false) << "it goes to a gateway"; }

@@ -67,6 +67,7 @@ std::string Name(kv::ErrorKind kind) {
       return "disk full";
     case kv::ErrorKind::kTooLarge:
       return "too large";
+    case kv::ErrorKind::kLockTimeout:
     case kv::ErrorKind::kCancelled:
       return "cancelled";
     case kv::ErrorKind::kInternal:
@@ -152,6 +153,7 @@ struct DescribeRequest {
     }
     return out;
   }
+  std::string operator()(const kv::UnlockRequest&) const { return "unlock"; }
   std::string operator()(const kv::CommittedRequest& r) const {
     return "committed" + Spans(r.spans);
   }

@@ -644,6 +644,9 @@ class FakeCluster : public NodeSender {
     }
     return kv::Reply(kv::HoldReply{until});
   }
+  Result Evaluate(const kv::TxnMeta&, const kv::UnlockRequest&) {
+    return kv::Refusal(kv::Unavailable{"this range keeps locks until their transaction ends"});
+  }
   Result Evaluate(const kv::TxnMeta&, const kv::CommittedRequest&) {
     return kv::Reply(kv::EmptyReply{});
   }

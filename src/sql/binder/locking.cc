@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "kv/api/lock_modes.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/function.h"
 
@@ -15,9 +16,17 @@ namespace {
 using ColumnSet = std::set<ColumnId>;
 
 kv::LockStrength StrengthOf(ast::LockingClause::Strength s) {
-  const bool shared =
-      s == ast::LockingClause::Strength::kShare || s == ast::LockingClause::Strength::kKeyShare;
-  return shared ? kv::LockStrength::kShared : kv::LockStrength::kExclusive;
+  switch (s) {
+    case ast::LockingClause::Strength::kKeyShare:
+      return kv::LockStrength::kKeyShare;
+    case ast::LockingClause::Strength::kShare:
+      return kv::LockStrength::kShared;
+    case ast::LockingClause::Strength::kNoKeyUpdate:
+      return kv::LockStrength::kExclusive;
+    case ast::LockingClause::Strength::kUpdate:
+      break;
+  }
+  return kv::LockStrength::kKeyExclusive;
 }
 
 kv::WaitPolicy WaitOf(ast::LockingClause::Wait w) {
@@ -38,7 +47,7 @@ void Strengthen(LockMode* mode, const ast::LockingClause& clause) {
   const auto rank = [](kv::WaitPolicy wait) {
     return wait == kv::WaitPolicy::kError ? 2 : wait == kv::WaitPolicy::kSkip ? 1 : 0;
   };
-  mode->strength = std::max(mode->strength, StrengthOf(clause.strength));
+  mode->strength = kv::StrongestRowMode(kv::SetOf(mode->strength, StrengthOf(clause.strength)));
   const kv::WaitPolicy wait = WaitOf(clause.wait);
   if (rank(wait) > rank(mode->wait)) mode->wait = wait;
 }

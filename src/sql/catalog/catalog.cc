@@ -85,6 +85,8 @@ SqlError FromKvError(const kv::Error& error) {
     case kv::ErrorKind::kLockNotAvailable:
       return errors::Make(sqlstate::kLockNotAvailable, "could not obtain lock on row")
           .WithDetail(error.message);
+    case kv::ErrorKind::kLockTimeout:
+      return errors::Make(sqlstate::kLockNotAvailable, "canceling statement due to lock timeout");
     case kv::ErrorKind::kGuardFailed:
       return errors::SerializationFailure("the schema changed while the statement was planned");
     case kv::ErrorKind::kDuplicateKey:

@@ -104,7 +104,7 @@ const Roles* CatalogView::FindRoles() {
     need_roles_ = true;
     return nullptr;
   }
-  used_[kRolesId] = roles_->stored().changed_at;
+  used_[kRolesId] = {kRolesId, roles_->stored().changed_at};
   if (roles_cached_) used_cached_.insert(kRolesId);
   return roles_.get();
 }
@@ -130,7 +130,13 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
 SqlResult<Relation> CatalogView::Use(const Loaded& loaded) {
   Relation relation = *loaded.relation;
   const DescriptorId id = IdOf(relation);
-  used_[id] = loaded.version;
+  Dependency& used = used_[id] = {id, loaded.version};
+  if (const TablePtr table = AsTable(relation)) {
+    used.kind =
+        table->is_partitioned() ? Dependency::Kind::kPartitionedTable : Dependency::Kind::kTable;
+  } else if (const TypePtr type = AsType(relation); type != nullptr && type->is_domain()) {
+    used.kind = Dependency::Kind::kDomain;
+  }
   if (loaded.cached) used_cached_.insert(id);
   RETURN_IF_ERROR(UseTypes(relation));
   return relation;
@@ -361,14 +367,14 @@ const CatalogSnapshot* CatalogView::Snapshot() {
 std::vector<Dependency> CatalogView::dependencies() const {
   std::vector<Dependency> out;
   out.reserve(used_.size());
-  for (const auto& [id, version] : used_) out.push_back({id, version});
+  for (const auto& [id, used] : used_) out.push_back(used);
   return out;
 }
 
 std::vector<Dependency> CatalogView::cached_dependencies() const {
   std::vector<Dependency> out;
   out.reserve(used_cached_.size());
-  for (const DescriptorId id : used_cached_) out.push_back({id, used_.at(id)});
+  for (const DescriptorId id : used_cached_) out.push_back(used_.at(id));
   return out;
 }
 

@@ -45,8 +45,11 @@ inline constexpr DescriptorId kRolesId = 1260;
 
 // The version of a descriptor under which a plan was made.
 struct Dependency {
+  enum class Kind : uint8_t { kOther, kTable, kPartitionedTable, kDomain };
+
   DescriptorId id = 0;
   kv::Timestamp version;  // zero: the transaction's own change
+  Kind kind = Kind::kOther;
   friend bool operator==(const Dependency&, const Dependency&) = default;
 };
 
@@ -199,7 +202,7 @@ class CatalogView {
   std::map<DescriptorId, Loaded> by_id_;
   std::map<DescriptorId, std::string> schema_names_;
   std::shared_ptr<const CatalogSnapshot> snapshot_;
-  std::map<DescriptorId, kv::Timestamp> used_;
+  std::map<DescriptorId, Dependency> used_;
   std::set<DescriptorId> used_cached_;
   bool reads_anew_ = false;
   std::set<RelationName> needed_names_;

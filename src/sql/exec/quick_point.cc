@@ -113,7 +113,7 @@ QuickPoint::QuickPoint(const ScanNode& scan, std::vector<int> ordinals,
       prefix_(kv::keys::IndexPrefix(table_->id, table_->primary().id)) {
   for (const Dependency& dependency : plan.dependencies) {
     if (dependency.version.empty()) continue;
-    guards_.push_back({GuardedKey(dependency.id), dependency.version});
+    guards_.push_back({GuardedKey(dependency.id), dependency.version, /*for_statement=*/true});
   }
   for (const OutputColumn& column : plan.columns) types_.push_back(column.type);
 }

@@ -143,11 +143,23 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
                                            ExecContext* context) {
   std::vector<kv::Key> keys;
   for (const Row& one : *values) keys.push_back(ParentKey(*key, one));
-  auto got = co_await context->txn->MultiGet(std::move(keys), {.only_presence = true});
+  const kv::GetOptions options = {.lock = kv::LockStrength::kKeyShare, .only_presence = true};
+  auto got = co_await context->txn->MultiGet(std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<bool> present;
   for (const kv::GetResult& result : *got) present.push_back(result.value.has_value());
   co_return present;
+}
+
+// Waits for the open transactions that have made rows refer to the keys, and keeps new ones off.
+Task<SqlStatus> LockLeavingKeys(const ForeignKey* key, const std::vector<Row>* values,
+                                ExecContext* context) {
+  std::vector<kv::Key> keys;
+  for (const Row& one : *values) keys.push_back(ParentKey(*key, one));
+  const kv::GetOptions options = {.lock = kv::LockStrength::kKeyExclusive, .newest = true};
+  const auto got = co_await context->txn->MultiGet(std::move(keys), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return SqlStatus();
 }
 
 }  // namespace
@@ -419,9 +431,23 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
   co_return co_await RunAsOwnerOf(key->child.get(), std::move(act));
 }
 
+bool ReferenceKeeper::HaveSameKeys(const Left& a, const Left& b) const {
+  return std::ranges::equal(a.values, b.values, [&](const Row& x, const Row& y) {
+    return ParentKey(keys_->keys[a.key], x) == ParentKey(keys_->keys[b.key], y);
+  });
+}
+
 Task<SqlStatus> ReferenceKeeper::Finish() {
   while (!left_.empty()) {
     std::vector<Left> left = std::exchange(left_, {});
+    // Several foreign keys mostly refer to the same keys, which are locked once.
+    const Left* locked = nullptr;
+    for (const Left& one : left) {
+      const ForeignKey& key = keys_->keys[one.key];
+      if (locked != nullptr && HaveSameKeys(*locked, one)) continue;
+      CO_RETURN_IF_ERROR(co_await LockLeavingKeys(&key, &one.values, &context_));
+      locked = &one;
+    }
     for (Left& one : left) {
       SqlStatus followed = co_await Follow(std::move(one));
       CO_RETURN_IF_ERROR(followed);

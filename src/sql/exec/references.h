@@ -11,7 +11,8 @@
 // Actions, and the triggers that they fire, run as the owner of the referencing table.
 //
 // A parent's row is read for its presence alone (kv::GetOptions): others may update it meanwhile,
-// and only who deletes it is in the way. Who deletes it reads the part of the child's index where
+// and only who deletes it is in the way; at the weaker isolation levels the two wait for each other.
+// Who deletes it reads the part of the child's index where
 // rows with its key would be.
 //
 // Thread-compatible.
@@ -78,6 +79,7 @@ class ReferenceKeeper {
   RowTriggers* TriggersOf(const ForeignKey& key, char event);
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
   Task<SqlStatus> RunAsOwnerOf(const TableDescriptor* table, std::function<Task<SqlStatus>()> work);
+  bool HaveSameKeys(const Left& a, const Left& b) const;
   Task<SqlStatus> Follow(Left left);
   Task<SqlStatus> RemoveChildren(const ForeignKey* key, std::vector<Row> children);
   // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.

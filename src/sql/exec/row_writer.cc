@@ -594,7 +594,10 @@ Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
       co_return DuplicateError(*entry.index, new_rows[entry.row]);
     }
   }
-  kv::GetOptions options{.lock = kv::LockStrength::kExclusive, .newest = true};
+  // A change of a unique key waits for FOR KEY SHARE on its row, as a deletion does.
+  for (const UniqueEntry& entry : entries)
+    keys.push_back(PrimaryKeyOf(*table_, old_rows[entry.row]));
+  kv::GetOptions options{.lock = kv::LockStrength::kKeyExclusive, .newest = true};
   auto got = co_await context_->txn->MultiGet(std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < entries.size(); ++i) {

@@ -84,7 +84,9 @@ class ChangeCursor : public Cursor {
       rows.push_back(std::move(row));
     }
     if (!locked_ && !keys.empty()) {
-      kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
+      const bool deletes = change_ == ChangeQueue::Change::kDelete;
+      const kv::GetOptions options{.lock = deletes ? kv::LockStrength::kKeyExclusive
+                                                   : kv::LockStrength::kExclusive};
       auto got = co_await context_->txn->MultiGet(std::move(keys), options);
       if (!got.has_value()) co_return FromKvError(got.error());
     }

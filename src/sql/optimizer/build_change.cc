@@ -26,12 +26,13 @@ std::vector<ColumnId> WithRow(const std::vector<ColumnId>& row,
 
 }  // namespace
 
-bool PhysicalBuilder::LockScan(PhysicalNode* node, const TableDescriptor& table) {
+bool PhysicalBuilder::LockScan(PhysicalNode* node, const TableDescriptor& table,
+                               kv::LockStrength mode) {
   while (node->kind == PhysicalKind::kProject) node = node->inputs[0].get();
   if (node->kind != PhysicalKind::kScan) return false;
   auto& scan = static_cast<ScanNode&>(*node);
   if (scan.table->id != table.id || !scan.table->as_of.empty()) return false;
-  scan.lock.strength = kv::LockStrength::kExclusive;
+  scan.lock.strength = mode;
   return true;
 }
 
@@ -75,7 +76,7 @@ BuiltNode PhysicalBuilder::BuildUpdate(const LogicalUpdate& node) {
   }
   out->rules = node.rules;
   out->foreign_keys = node.foreign_keys;
-  out->rows_locked = LockScan(input.node.get(), *node.table);
+  out->rows_locked = LockScan(input.node.get(), *node.table, kv::LockStrength::kExclusive);
   return FinishChange(node, WithRow(node.row_columns, arranged), std::move(input.node),
                       std::move(out));
 }
@@ -88,7 +89,7 @@ BuiltNode PhysicalBuilder::BuildDelete(const LogicalDelete& node) {
   out->table = node.table;
   out->rules = node.rules;
   out->foreign_keys = node.foreign_keys;
-  out->rows_locked = LockScan(input.node.get(), *node.table);
+  out->rows_locked = LockScan(input.node.get(), *node.table, kv::LockStrength::kKeyExclusive);
   return FinishChange(node, arranged, std::move(input.node), std::move(out));
 }
 

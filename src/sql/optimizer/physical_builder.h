@@ -147,7 +147,7 @@ class PhysicalBuilder {
   BuiltNode FinishChange(const Logical& node, const std::vector<ColumnId>& returning_from,
                          PhysicalPtr input, std::unique_ptr<Physical> out) const;
   // Makes a scan of the target alone lock what it reads.
-  static bool LockScan(PhysicalNode* node, const TableDescriptor& table);
+  static bool LockScan(PhysicalNode* node, const TableDescriptor& table, kv::LockStrength mode);
 
   // `e` over the slots of `layout`.
   ExprPtr Resolve(const ExprPtr& e, const std::vector<ColumnId>& layout) const;

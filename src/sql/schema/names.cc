@@ -11,6 +11,7 @@
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/open_writers.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
 
@@ -141,10 +142,6 @@ Task<SqlStatus> LoadTypes(Relation relation, SchemaContext* context) {
 }  // namespace
 
 Task<SqlResult<Relation>> LockRelation(DescriptorId id, SchemaContext* context) {
-  if (context->wait_for_relation) {
-    SqlStatus free = co_await context->wait_for_relation(id);
-    CO_RETURN_IF_ERROR(free);
-  }
   auto descriptor = co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/true);
   CO_RETURN_IF_ERROR(descriptor);
   std::optional<Relation> relation;
@@ -152,6 +149,7 @@ Task<SqlResult<Relation>> LockRelation(DescriptorId id, SchemaContext* context) 
   if (!relation.has_value()) {
     co_return errors::DataCorrupted(fmt::format("relation {} of the catalog cannot be read", id));
   }
+  CO_RETURN_IF_ERROR(co_await LockRowsOf(*relation, context));
   context->relations.insert_or_assign(id, *relation);
   SqlStatus known = co_await LoadTypes(*relation, context);
   CO_RETURN_IF_ERROR(known);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -16,9 +17,13 @@ bool IsConflict(const SqlError& error) {
 
 }  // namespace
 
-Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context) {
+Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking locking) {
   CO_RETURN_IF_ERROR(context->check_cancel());
-  const std::unique_ptr<kv::Txn> txn = context->db->Begin(kv::TxnOptions());
+  kv::TxnOptions options;
+  if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
+  const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
+  const TableLocking outer_locking = std::exchange(context->locking, locking);
+  std::set<DescriptorId> outer_tables = std::exchange(context->met_tables, {});
   kv::Txn* const outer_txn = std::exchange(context->txn, txn.get());
   CatalogView view(context->scope);
   view.ReadAnew();
@@ -26,12 +31,16 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context) {
   context->relations.clear();
   context->roles = nullptr;
   SqlStatus done = co_await step();
+  if (done.has_value()) done = co_await LockChangedTables(context);
   if (done.has_value()) {
     auto committed = co_await txn->Commit();
     if (!committed.has_value()) done = FromKvError(committed.error());
   } else {
     co_await txn->Rollback();
   }
+  if (context->locker != nullptr) context->locker->EndStep();
+  context->met_tables = std::move(outer_tables);
+  context->locking = outer_locking;
   context->txn = outer_txn;
   context->view = outer_view;
   context->relations.clear();
@@ -40,10 +49,10 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context) {
 }
 
 Task<SqlStatus> CommitAtLast(SchemaStep step, std::function<void()> before_again,
-                             SchemaContext* context) {
+                             SchemaContext* context, TableLocking locking) {
   for (;;) {
     SchemaStep one = step;
-    SqlStatus done = co_await CommitStep(std::move(one), context);
+    SqlStatus done = co_await CommitStep(std::move(one), context, locking);
     if (done.has_value() || !IsConflict(done.error())) co_return done;
     if (before_again) before_again();
   }

@@ -2,8 +2,11 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/online_index.h"
+#include "sql/schema/own_transaction.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
+#include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -347,12 +350,36 @@ Task<SqlResult<std::string>> RunByKind(const ast::Statement* statement, SchemaCo
   return Refuse(SchemaStatementTag(*statement));
 }
 
+// Under SERIALIZABLE the scan of a large table runs in a transaction whose reads need not stand.
+Task<SqlResult<std::string>> RunValidation(const ast::AlterTableStatement* alter,
+                                           SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const bool large, co_await IsLarge(&alter->name, context));
+  if (!large) co_return co_await AlterTable(alter, context);
+  SchemaStep validate = [&]() -> Task<SqlStatus> {
+    CO_RETURN_IF_ERROR(co_await AlterTable(alter, context));
+    co_return SqlStatus();
+  };
+  SqlStatus validated =
+      co_await CommitAtLast(std::move(validate), {}, context, TableLocking::kOnline);
+  context->changes->changed = true;
+  CO_RETURN_IF_ERROR(validated);
+  co_return SchemaStatementTag(*alter);
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
                                                 SchemaContext* context) {
-  SqlResult<std::string> tag = co_await RunByKind(statement, context);
-  if (!tag.has_value() || context->has_format_6) co_return tag;
+  context->locking = LockingOf(*statement, *context);
+  const bool in_step = OnlyValidates(*statement) && context->alone && context->last &&
+                       context->locking != TableLocking::kOnline &&
+                       context->txn->buffered_bytes() == 0;
+  Task<SqlResult<std::string>> work =
+      in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
+              : RunByKind(statement, context);
+  CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
+  CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
+  if (context->has_format_6) co_return tag;
   for (const auto& [id, relation] : context->relations) {
     const Descriptor descriptor =
         std::visit([](const auto& one) { return Descriptor(*one); }, relation);

@@ -2,7 +2,8 @@
 //
 // Transactional: descriptors and names are written through the statement's transaction, so that a
 // rollback leaves nothing, and everybody else sees all of it or nothing. What is locked: the name
-// entries and the descriptor that change, exclusively.
+// entries and the descriptor that change, exclusively, and the table against writers
+// (table_locking.h).
 //
 // The rows of a *new* index (of a table made in this transaction, of TRUNCATE, of CREATE INDEX, of
 // ADD PRIMARY KEY) are in keys that nobody else can reach before the commit. They are written in
@@ -50,6 +51,14 @@ struct SchemaChanges {
 };
 
 struct IndexBuild;  // online_index.h
+class TableLocker;  // table_locking.h
+
+// When a statement locks the tables that it changes.
+enum class TableLocking : uint8_t {
+  kFirst,   // as it meets them: it may read their rows
+  kLast,    // when it has done its work, and only those whose descriptors it has changed
+  kOnline,  // the same, and rows that it has read may change meanwhile
+};
 
 struct SchemaContext {
   kv::Db* db = nullptr;
@@ -100,8 +109,10 @@ struct SchemaContext {
   // How many other sessions a database has; `end`: after they were told to end. 42501. May be
   // empty: there are none.
   std::function<Task<SqlResult<int64_t>>(DescriptorId database, bool end)> count_sessions;
-  // Waits for others who have locked the relation by name. May be empty: nobody has.
-  std::function<Task<SqlStatus>(DescriptorId)> wait_for_relation;
+  TableLocker* locker = nullptr;  // null: tables are not locked
+  TableLocking locking = TableLocking::kFirst;
+  std::set<DescriptorId> met_tables;                       // those that it may still have to lock
+  kv::Isolation isolation = kv::Isolation::kSerializable;  // of `txn`
   // What CHECK returns: one text for each of kCheckColumns.
   std::vector<std::vector<std::string>> result_rows;
 };

@@ -330,6 +330,21 @@ void SessionLocks::Rewind(size_t mark) {
   }
 }
 
+SessionLocks::TransactionCounts SessionLocks::SaveCounts() const {
+  TransactionCounts saved;
+  for (const auto& [key, counts] : held_) {
+    if (counts.transaction > 0) saved.emplace(key, counts.transaction);
+  }
+  return saved;
+}
+
+void SessionLocks::RestoreCounts(const TransactionCounts& saved) {
+  for (auto& [key, counts] : held_) {
+    const auto then = saved.find(key);
+    counts.transaction = then == saved.end() ? 0 : then->second;
+  }
+}
+
 Task<void> SessionLocks::EndTransaction() {
   for (auto& [key, counts] : held_) counts.transaction = 0;
   co_await ReleaseUncounted();

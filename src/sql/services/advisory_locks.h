@@ -114,6 +114,13 @@ class SessionLocks {
   bool CanRewind(size_t mark) const;
   void Rewind(size_t mark);
 
+  // For savepoints: how often the transaction has each lock. After RestoreCounts, what is counted no
+  // more is given back by ReleaseUncounted, or when the transaction ends.
+  using TransactionCounts = std::map<std::pair<AdvisoryLock, bool>, int64_t>;
+  TransactionCounts SaveCounts() const;
+  void RestoreCounts(const TransactionCounts& saved);
+  Task<void> ReleaseUncounted();
+
   bool empty() const { return held_.empty(); }
   // What it was waiting for last, and whether it is to be shared.
   const std::pair<AdvisoryLock, bool>& wanted() const { return wanted_; }
@@ -136,8 +143,6 @@ class SessionLocks {
   using Held = std::map<std::pair<AdvisoryLock, bool>, Counts>;
 
   Task<SqlResult<int64_t>> Take(AdvisoryCall call, AdvisoryLock lock);
-  // Gives back what is not counted any more.
-  Task<void> ReleaseUncounted();
 
   AdvisoryLocks* const locks_;
   const uint32_t database_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/foreign_keys.h"
 
@@ -18,12 +19,13 @@ constexpr LockStrength kStrongest = LockStrength::kTableAccessExclusive;
 // Whether the change writes to the table, itself or by the actions of foreign keys.
 template <typename Change>
 bool WritesTo(const Change& change, DescriptorId table) {
-  if (change.table->id == table) return true;
+  if (StoresRowsOf(table, *change.table)) return true;
   if (change.foreign_keys == nullptr) return false;
   const auto writes = [](char action) { return action == 'c' || action == 'n' || action == 'd'; };
   return std::ranges::any_of(change.foreign_keys->keys, [&](const ForeignKey& key) {
     const ConstraintDescriptor& constraint = key.constraint;
-    return key.child->id == table && (writes(constraint.on_delete) || writes(constraint.on_update));
+    return StoresRowsOf(table, *key.child) &&
+           (writes(constraint.on_delete) || writes(constraint.on_update));
   });
 }
 
@@ -32,7 +34,7 @@ template <typename Change>
 bool LooksInto(const Change& change, DescriptorId table) {
   if (change.foreign_keys == nullptr) return false;
   return std::ranges::any_of(change.foreign_keys->keys, [table](const ForeignKey& key) {
-    return key.child->id == table || key.parent->id == table;
+    return StoresRowsOf(table, *key.child) || StoresRowsOf(table, *key.parent);
   });
 }
 
@@ -88,17 +90,27 @@ kv::Key TableLockKey(DescriptorId table) {
 }
 
 LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table) {
-  if (std::ranges::count(plan.dependencies, table, &Dependency::id) == 0)
-    return LockStrength::kNone;
+  const auto used = std::ranges::find(plan.dependencies, table, &Dependency::id);
+  if (used == plan.dependencies.end()) return LockStrength::kNone;
   if (plan.read_only) return LockStrength::kTableAccessShare;
   if (AnyChange(plan, [table](const auto& change) { return WritesTo(change, table); })) {
     return LockStrength::kTableRowExclusive;
   }
-  // As their checks lock the rows that they find.
-  const bool locks =
-      plan.tag == StatementTag::kSelect ||
-      AnyChange(plan, [table](const auto& change) { return LooksInto(change, table); });
+  // Checks of foreign keys lock the rows that they find, and the bounds of a partition are kept by
+  // the tables above it.
+  const bool has_bounds = used->kind == Dependency::Kind::kPartitionedTable;
+  const bool locks = plan.tag == StatementTag::kSelect || AnyChange(plan, [&](const auto& change) {
+                       const bool is_partitioned =
+                           change.table->partition_of != 0 || change.table->tree != nullptr;
+                       return LooksInto(change, table) || (has_bounds && is_partitioned);
+                     });
   return locks ? LockStrength::kTableRowShare : LockStrength::kTableAccessShare;
+}
+
+bool MustLast(const PlannedStatement& plan, const Dependency& dependency) {
+  if (plan.read_only || dependency.kind == Dependency::Kind::kOther) return false;
+  return dependency.kind == Dependency::Kind::kDomain ||
+         ModeOf(plan, dependency.id) != LockStrength::kTableAccessShare;
 }
 
 void TableUses::Note(const std::shared_ptr<kv::Txn>& txn, const PlanPtr& plan) {
@@ -134,6 +146,27 @@ void TableUses::End() {
     modes_.clear();
   }
   if (claims) locks_.EndClaims(process_);
+}
+
+TableUses::Mark TableUses::Save() const {
+  absl::MutexLock lock(&mu_);
+  return {plans_, modes_};
+}
+
+void TableUses::Rewind(Mark mark) {
+  {
+    absl::MutexLock lock(&mu_);
+    plans_ = std::move(mark.plans);
+    if (modes_ == mark.modes) return;
+    modes_ = mark.modes;
+  }
+  locks_.EndClaims(process_, mark.modes);
+}
+
+bool TableUses::Has(DescriptorId table, kv::LockSet modes) const {
+  absl::MutexLock lock(&mu_);
+  const auto known = modes_.find(table);
+  return known != modes_.end() && (known->second & modes) != 0;
 }
 
 kv::LockSet TableUses::ModesOn(DescriptorId table) const {
@@ -246,13 +279,16 @@ Task<void> TableLocks::TellOnce() {
   co_await tell_(Own());
 }
 
-void TableLocks::EndClaims(int32_t process) {
+void TableLocks::EndClaims(int32_t process, const std::map<DescriptorId, kv::LockSet>& kept) {
   {
     absl::MutexLock lock(&mu_);
     const auto own = claims_.find(node_);
     if (own == claims_.end()) return;
-    const size_t ended =
-        std::erase_if(own->second.all, [&](const TableClaim& c) { return c.process == process; });
+    const size_t ended = std::erase_if(own->second.all, [&](const TableClaim& claim) {
+      const auto modes = kept.find(claim.table);
+      const bool stays = modes != kept.end() && (modes->second & kv::SetOf(claim.mode)) != 0;
+      return claim.process == process && !stays;
+    });
     if (ended == 0) return;
     Forget();
   }

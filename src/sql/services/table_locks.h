@@ -1,5 +1,5 @@
 // Locks of whole tables. Who reads or changes rows holds one, too, in a mode that only LOCK TABLE
-// has anything against; so it costs nothing while nobody asks for more.
+// and schema changes have anything against; so it costs nothing while nobody asks for more.
 //
 //   statement ─► TableUses: its plan is noted ─┬─ nobody claims a table ─► goes on
 //                                              └─ any() ─► locks the table's key in KV, in turn
@@ -53,6 +53,9 @@ kv::Key TableLockKey(DescriptorId table);
 // The strongest mode in which the plan uses the table; kNone: it does not.
 kv::LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table);
 
+// Whether what the plan writes or locks is valid only as long as that descriptor stays unchanged.
+bool MustLast(const PlannedStatement& plan, const Dependency& dependency);
+
 class TableLocks;
 
 // What a session's transaction uses. Thread-safe, as others look.
@@ -67,6 +70,16 @@ class TableUses {
   // The KV transaction has ended.
   void End() ABSL_LOCKS_EXCLUDED(mu_);
 
+  // For savepoints. Rewind ends the uses and claims that came after Save.
+  struct Mark {
+    std::vector<PlanPtr> plans;
+    std::map<DescriptorId, kv::LockSet> modes;
+  };
+  Mark Save() const ABSL_LOCKS_EXCLUDED(mu_);
+  void Rewind(Mark mark) ABSL_LOCKS_EXCLUDED(mu_);
+
+  // Whether it was noted in one of the modes, other than by a plan.
+  bool Has(DescriptorId table, kv::LockSet modes) const ABSL_LOCKS_EXCLUDED(mu_);
   std::vector<TableClaim> List() const ABSL_LOCKS_EXCLUDED(mu_);
   // The transaction, if it uses the table in modes that conflict; and the strongest of these.
   std::pair<std::shared_ptr<kv::Txn>, kv::LockStrength> Against(const TableClaim& claim) const
@@ -104,7 +117,9 @@ class TableLocks {
   std::vector<TableClaim> ClaimsOfOthers(int32_t process) ABSL_LOCKS_EXCLUDED(mu_);
   // When it returns, whoever uses the table in a way that conflicts has locked its key.
   Task<void> Claim(TableClaim claim);
-  void EndClaims(int32_t process) ABSL_LOCKS_EXCLUDED(mu_);
+  // `kept`: the modes, by table, whose claims stay.
+  void EndClaims(int32_t process, const std::map<DescriptorId, kv::LockSet>& kept = {})
+      ABSL_LOCKS_EXCLUDED(mu_);
   // Takes what another node claims, in place of what it claimed before. Messages may overtake each
   // other.
   Task<void> Hear(NodeClaims told);

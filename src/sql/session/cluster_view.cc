@@ -132,7 +132,8 @@ std::vector<ServerLock> LocksFrom(const std::vector<kv::LockClaim>& claims) {
     if (known && claim.granted) continue;
     if (known) lock.class_id = static_cast<uint32_t>(claim.strength);
     lock.row = whole ? 0 : Checksum(claim.key);
-    lock.shared = claim.strength == kv::LockStrength::kShared;
+    lock.shared = claim.strength == kv::LockStrength::kShared ||
+                  claim.strength == kv::LockStrength::kKeyShare;
     lock.granted = claim.granted;
     for (size_t before = first; before < i && !claim.granted; ++before) {
       const int32_t other = ProcessOf(claims[before].label);

@@ -302,8 +302,12 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
   const ActiveStatement active(interrupt_.get(), services_->memory, statement->source);
   deadline_.Start(settings_.timeouts().statement_ms);
   if (!txn_.is_explicit() || !script_.has_lines()) sequences_.Settle();
-  Outcome outcome = co_await RunWithRetries(std::move(run));
+  Outcome outcome = co_await RunWithRetries(run);
   SpendPortal(portal, outcome);
+  const bool is_whole = first && max_rows == 0 && txn_.state() == Transaction::State::kImplicit;
+  if (outcome.has_value() && is_whole && statement->returns_rows && sink->IsBeforeSync()) {
+    outcome = co_await CommitBeforeRows(std::move(run));
+  }
   if (statement->source != nullptr) LogIfSlow(*statement->source, began);
   const bool commits = outcome.has_value() && txn_.state() == Transaction::State::kImplicit;
   const auto tag = commits ? out.TakeLastTag() : std::nullopt;
@@ -329,6 +333,28 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
     pending_sink_ = sink;
   }
   co_return outcome;
+}
+
+// For a statement that is all of its transaction and has run: while its rows are held back, it can
+// be run again if the commit fails.
+Task<SqlResult<ExecuteOutcome>> SessionImpl::CommitBeforeRows(StatementCall run) {
+  ResultBuffer* const out = run.out;
+  run.portal = nullptr;  // it ends with the transaction
+  for (int attempt = 0; !out->sent() && !locks_.called(); ++attempt) {
+    notices_ = out;
+    const SqlStatus status = co_await CommitTransaction();
+    if (status.has_value()) break;
+    const bool again = status.error().sqlstate == sqlstate::kSerializationFailure &&
+                       attempt < kTxnRetriesMax && !out->sent();
+    if (!again || !co_await Backoff(attempt)) {
+      out->TakeLastTag();
+      co_return Interrupted(status.error());
+    }
+    co_await TakeBack(out);
+    CountRestart(run.statement.get());
+    CO_RETURN_IF_ERROR(co_await RunWithRetries(run));
+  }
+  co_return ExecuteOutcome::kComplete;
 }
 
 // What a portal that has been run is good for, unless its transaction has ended with it.

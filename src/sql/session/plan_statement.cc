@@ -384,12 +384,17 @@ Task<SqlStatus> SessionImpl::LoadNamesFor(std::vector<Type> types) {
   co_return SqlStatus();
 }
 
-void SessionImpl::AddGuards(const std::vector<Dependency>& dependencies) {
+void SessionImpl::AddGuards(const std::vector<Dependency>& dependencies,
+                            const PlannedStatement* plan) {
   // Its plans are its own, and rest on today's roles, which have no version at its time.
   if (txn_.is_historical()) return;
   for (const Dependency& dependency : dependencies) {
     if (dependency.version.empty()) continue;
-    txn_.BeginKvIfNeeded()->AddGuard({GuardedKey(dependency.id), dependency.version});
+    SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    const bool for_statement =
+        txn_.looks_again() && (plan != nullptr ? !MustLast(*plan, dependency)
+                                               : dependency.kind == Dependency::Kind::kOther);
+    kv->AddGuard({GuardedKey(dependency.id), dependency.version, for_statement});
   }
 }
 

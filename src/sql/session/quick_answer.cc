@@ -18,6 +18,7 @@
 #include "sql/services/table_locks.h"
 #include "sql/session/active_statement.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/session_tables.h"
 #include "sql/types/io.h"
 
 namespace steno::sql {
@@ -136,7 +137,7 @@ std::optional<bool> SessionImpl::ReadInBlock(const PreparedStatement& statement)
   SessionTxn* const kv = txn_.BeginKvIfNeeded();
   kv->ForgetError();
   if (kv->dead()) return std::nullopt;
-  if (!statement.plan->dependencies.empty()) table_uses_->Note(kv->shared(), statement.plan);
+  if (!statement.plan->dependencies.empty()) tables_->NoteRead(kv, statement.plan);
   if (services_->table_locks->any()) return std::nullopt;
   txn_.BeginStatement();
   return kv->TryGet(quick_.key, statement.quick->guards(), &quick_.value);

@@ -9,6 +9,7 @@
 #include "sql/exec/row_writer.h"
 #include "sql/session/copy_rows.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/session_tables.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -212,11 +213,12 @@ Task<SqlResult<int64_t>> SessionImpl::CopyFrom(const StatementCall* run,
     return {};
   };
   std::function<bool()> is_told = [] { return true; };
-  SqlStatus bound = co_await BindLoop(std::move(bind), std::move(is_told));
-  CO_RETURN_IF_ERROR(bound);
+  CO_RETURN_IF_ERROR(co_await BindLoop(bind, is_told));
+  CO_ASSIGN_OR_RETURN(const bool waited,
+                      co_await tables_->UseForCopy(plan.insert->table, plan.dependencies));
+  // It may have waited for a schema change.
+  if (waited) CO_RETURN_IF_ERROR(co_await BindLoop(bind, is_told));
   AddGuards(plan.dependencies);
-  SqlStatus free = co_await UseTable(plan.insert->table->id, kv::LockStrength::kTableRowExclusive);
-  CO_RETURN_IF_ERROR(free);
   std::vector<std::string> names;
   std::vector<Type> types;
   for (const int ordinal : plan.ordinals) {

@@ -5,6 +5,7 @@
 #include "sql/session/cluster_view.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/session_tables.h"
 #include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
@@ -67,6 +68,21 @@ TablePtr TableChangedBy(const PlannedStatement& plan) {
   }
 }
 
+TablePtr TableWhoseRowsAreLocked(const PlannedStatement& plan) {
+  return plan.tag == StatementTag::kInsert ? nullptr : TableChangedBy(plan);
+}
+
+bool MayLoadInBulk(const PlannedStatement& plan) {
+  return plan.tag == StatementTag::kInsert || plan.tag == StatementTag::kMerge ||
+         HasChangesInWith(plan);
+}
+
+kv::TxnCosts WaitsSince(const kv::TxnCosts& before, kv::TxnCosts now) {
+  now.waited_ns -= before.waited_ns;
+  now.locking_ns -= before.locking_ns;
+  return now;
+}
+
 // The schema has changed since the plan was made; nothing was read under it. A client of simple
 // queries has not been told what they give.
 void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
@@ -122,12 +138,15 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
                                                                std::vector<Datum> parameters,
                                                                PlanActuals* actuals) {
   CO_RETURN_IF_ERROR(CheckReadOnly(*plan));
-  txn_.BeginKvIfNeeded();
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
   txn_.UseView();
-  // Before anything is read, which proves them.
-  AddGuards(plan->dependencies);
-  SqlStatus free = co_await UseTables(plan);
+  const int64_t requests = kv->costs().requests;
+  SqlStatus free = co_await tables_->Use(plan);
   CO_RETURN_IF_ERROR(free);
+  // After the wait, which may be for a schema change, and before anything is read, which proves them.
+  AddGuards(plan->dependencies, plan.get());
+  const bool may_have_waited = kv->costs().requests != requests;
+  if (may_have_waited && co_await IsOutdated(plan.get())) co_return FromKvError(*kv->error());
   if (!txn_.writers().empty()) {
     SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);
     CO_RETURN_IF_ERROR(readable);
@@ -237,6 +256,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
   if (portal != nullptr && (portal->ended || portal->execution != nullptr)) {
     co_return co_await GoOn(run);
   }
+  SessionTables::LargeChange large(tables_.get(), statement);
   for (int attempt = 0;;) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan, co_await PlanToRun(run));
     const int64_t began_micros = clock_time();
@@ -244,6 +264,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     const bool changes = ChangesRows(*plan);
     if (changes) CO_RETURN_IF_ERROR(co_await FinishOpenPortals(portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are taken back, also those of the functions that a SELECT calls.
     const bool takes_back = WritesUnread(*plan) || txn_.looks_again();
     const kv::SavepointToken before = takes_back ? kv->CreateSavepoint() : 0;
@@ -259,18 +280,16 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
     PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
     auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
-    Outcome outcome =
-        execution.has_value() ? Outcome(ExecuteOutcome::kComplete) : execution.error();
+    Outcome outcome = execution.has_value() ? Outcome() : execution.error();
     if (execution.has_value()) outcome = co_await Drain(execution->get(), run);
     sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
     if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;
-      logged_costs_ = kv->costs();
-      logged_costs_.waited_ns -= costs_before.waited_ns;
-      logged_costs_.locking_ns -= costs_before.locking_ns;
+      logged_costs_ = WaitsSince(costs_before, kv->costs());
     }
     // Who has only called a function may not be allowed to any more. Commits prove changes.
-    const bool unread = !changes && kv->costs().requests == costs_before.requests;
+    const bool commit_proves = changes && !(txn_.looks_again() && txn_.is_explicit());
+    const bool unread = !commit_proves && kv->costs().requests == costs_before.requests;
     if ((unread || !outcome.has_value()) && co_await IsOutdated(plan.get())) {
       outcome = FromKvError(*kv->error());
     }
@@ -279,6 +298,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     const bool changed = failed && kv->error()->kind == kv::ErrorKind::kOldView;
     if ((outdated || changed) && takes_back) kv->RollbackTo(before);
     if (takes_back && !kv->dead()) kv->Release(before);
+    large.End(changed);
     if (outcome.has_value()) {
       if (plan == statement->plan) statement->for_values.Learn(clock_time() - began_micros);
       if (portal != nullptr) {
@@ -290,7 +310,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     }
     if (!outdated && !changed) co_return outcome;
     // What was written past the transaction, or is with the client, cannot be taken back.
-    const bool may_have_written = changes || txn_.inner_statements() != inner_before;
+    const bool may_have_written = MayLoadInBulk(*plan) || txn_.inner_statements() != inner_before;
     const bool final = (may_have_written && txn_.changes().changed) || !run->out->CutBack(output);
     if (final || ++attempt >= (changed ? kLooksMax : kReplansMax)) co_return outcome;
     if (!txn_.Restore(checkpoint)) co_return outcome;

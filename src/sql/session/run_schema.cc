@@ -8,6 +8,7 @@
 #include "sql/session/index_builds.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/session_tables.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -99,6 +100,7 @@ Task<SqlStatus> SessionImpl::ContinueIndexBuild(IndexBuild build) {
   context.eval = &eval;
   context.routines = routines_.get();
   context.changes = &changes;
+  context.locker = tables_.get();
   CatalogView view(Scope());
   context.view = &view;
   const SessionTypes::Following following(&types_, &context.view);
@@ -142,9 +144,8 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
   context->count_sessions = [this](DescriptorId database, bool end) {
     return CountSessionsIn(database, end);
   };
-  context->wait_for_relation = [this](DescriptorId id) {
-    return WaitForTable(id, kv::LockStrength::kTableAccessExclusive);
-  };
+  context->locker = tables_.get();
+  context->isolation = txn_.isolation();
 }
 
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run) {

@@ -163,6 +163,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSavepoint(const StatementCall* r
     std::erase_if(portals_, [&](const auto& entry) {
       return !entry.second.held && entry.second.savepoints >= left;
     });
+    co_await locks_.ReleaseUncounted();
   }
   run->out->OnComplete(tag);
   co_return ExecuteOutcome::kComplete;

@@ -11,6 +11,7 @@
 #include "sql/session/known_statements.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/session_tables.h"
 #include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
@@ -79,6 +80,7 @@ Task<void> SessionImpl::EndMessage() {
       txn_.state() == Transaction::State::kIdle || (txn_.failed() && txn_.savepoints() == 0);
   if (over) co_await locks_.EndTransaction();
   locks_.ForgetCalls();
+  tables_->EndMessage();
   if (txn_.state() == Transaction::State::kIdle) co_await coordination_.CatchUp();
   warnings_.clear();
   const TransactionStatus now = status();

@@ -8,9 +8,9 @@
 #include "base/limits.h"
 #include "base/status_macros.h"
 #include "sql/parser/parse_valid.h"
-#include "sql/services/table_locks.h"
 #include "sql/session/active_statement.h"
 #include "sql/session/routine_runner.h"
+#include "sql/session/session_tables.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
@@ -97,7 +97,8 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
           DescribeSession(options_, database_, clock_time()),
           Activity::Controls{[interrupt = interrupt_] { interrupt->Cancel(); }, options_.terminate,
                              options_.cancel_key})),
-      table_uses_(std::make_shared<TableUses>(services->table_locks, options_.process_id)) {
+      tables_(std::make_unique<SessionTables>(services, &txn_, &settings_, interrupt_,
+                                              options_.process_id)) {
   settings_.SetLogin(login, [this](std::string_view setting, const std::string& name) {
     return FindRole(setting, name);
   });
@@ -107,14 +108,11 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
   txn_.set_hooks(&coordination_);
   txn_.set_temporary(&temporary_);
   txn_.set_session_state(&sequences_, &locks_);
-  txn_.set_table_uses(table_uses_.get());
-  services_->table_locks->Add(table_uses_);
   services_->activities->Add(options_.process_id, activity_);
 }
 
 // Here, where RoutineRunner is known.
 SessionImpl::~SessionImpl() {
-  services_->table_locks->Remove(options_.process_id);
   services_->activities->Remove(options_.process_id);
 }
 

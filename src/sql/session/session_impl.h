@@ -13,7 +13,7 @@
 // ResultBuffer until then. Later statements of an explicit transaction, and its COMMIT, have all
 // that came before repeated, as long as it gives the same answers (run_again.cc). The last
 // statement's tag always waits until the implicit transaction has committed: under the extended
-// protocol until Sync, while the rows go out when Execute ends.
+// protocol until Sync. Rows go out when Execute ends, which commits first if Sync is known to follow.
 //
 // Thread-compatible, but for Cancel.
 #pragma once
@@ -51,8 +51,8 @@ class FunctionVariables;  // function_variables.h
 class RoutineRunner;      // routine_runner.h
 class RowTriggers;
 class RowWriter;
-class TableUses;    // table_locks.h
-struct IndexBuild;  // schema/online_index.h
+class SessionTables;  // session_tables.h
+struct IndexBuild;    // schema/online_index.h
 
 // A statement that was parsed, under a name or not. `plan` is kept from one execution to the next.
 struct PreparedStatement {
@@ -279,6 +279,7 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<SqlStatus> RunMessage(std::shared_ptr<const std::string> source, ResultSink* sink);
   Task<SqlStatus> EndSequence();
   Task<bool> ReplayPending(SqlStatus* failure);
+  Task<Outcome> CommitBeforeRows(StatementCall run);
   Task<SqlStatus> RunString(std::vector<PreparedPtr> statements, ResultBuffer* out);
   Task<Outcome> RunWithRetries(StatementCall run);
   // Runs a statement inside the transaction; on failure the transaction is left as it is.
@@ -367,7 +368,9 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<SqlResult<std::shared_ptr<const LoadedCatalog>>> UseCatalog();
   void ForgetLoadedCatalog() { shared_catalog_ = {}; }
   Task<SqlStatus> LoadNamesFor(std::vector<Type> types);
-  void AddGuards(const std::vector<Dependency>& dependencies);
+  // `plan`: the one that has these dependencies; null: any of the tables may be written.
+  void AddGuards(const std::vector<Dependency>& dependencies,
+                 const PlannedStatement* plan = nullptr);
   // SessionSequences::Find.
   Task<SqlResult<KnownSequence>> FindSequence(DescriptorId id, std::string_view change);
   // Whether the guards of a plan that has failed fail, too; how, the KV transaction says.
@@ -477,16 +480,6 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<Outcome> RunVacuum(const StatementCall* run);
   // run_lock.cc
   Task<Outcome> RunLock(const StatementCall* run);
-  Task<SqlStatus> LockOne(const TableDescriptor* table, kv::LockStrength mode, kv::WaitPolicy wait);
-  Task<SqlStatus> ClaimTable(DescriptorId table, kv::LockStrength mode);
-  Task<SqlStatus> LockForNames(const TableDescriptor* table, kv::LockStrength mode,
-                               kv::WaitPolicy wait);
-  // Before rows are read or written: waits for who has locked a table of the plan by name, and
-  // keeps off who comes to do so.
-  Task<SqlStatus> UseTables(PlanPtr plan);
-  Task<SqlStatus> UseTable(DescriptorId table, kv::LockStrength mode);
-  Task<SqlStatus> WaitForTable(DescriptorId table, kv::LockStrength mode);
-  Task<SqlStatus> SeeWhatIsNew(kv::Span kept);
   Task<SqlResult<std::vector<TablePtr>>> TablesOf(const ast::VacuumStatement* vacuum);
   void PrepareSchemaChange(const StatementCall* run, SchemaContext* context);
   Task<Outcome> RunSchema(const StatementCall* run);
@@ -543,7 +536,7 @@ class SessionImpl final : public Session, public FunctionHost {
   ResultBuffer* notices_ = nullptr;                      // of the statement that runs
   const std::unique_ptr<RoutineRunner> routines_;
   const std::shared_ptr<Activity> activity_;
-  const std::shared_ptr<TableUses> table_uses_;
+  const std::unique_ptr<SessionTables> tables_;
   ServerView server_;
 
   std::map<std::string, PreparedPtr, std::less<>> statements_;

@@ -32,11 +32,41 @@ Task<void> SessionTxn::Rollback() {
   co_await txn_->Rollback();
 }
 
+// The request to stop may arrive before the one that waits, so it is repeated.
+Task<bool> SessionTxn::Stop(Promise<bool> ended) {
+  constexpr int64_t kPauseMaxNs = 1'000'000'000;
+  for (int64_t pause_ns = 1'000'000; pause_ns < kPauseMaxNs && !ended.is_set(); pause_ns *= 2) {
+    co_await txn_->StopWaiting();
+    if (!ended.is_set()) co_await Sleep(pause_ns);
+  }
+  co_return ended.is_set();
+}
+
+bool SessionTxn::CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options) {
+  const bool counts = options->lock != kv::LockStrength::kNone &&
+                      options->wait == kv::WaitPolicy::kBlock && !row_locks_.table.start.empty() &&
+                      row_locks_.table.Contains(first);
+  if (!counts) return true;
+  if (row_locks_.covered) {
+    options->lock = kv::LockStrength::kNone;
+    return true;
+  }
+  row_locks_.asked += static_cast<int64_t>(keys);
+  return row_locks_.asked <= row_locks_.max;
+}
+
+Task<kv::KvResult<std::vector<kv::GetResult>>> SessionTxn::TooManyRowLocks() {
+  error_ = {.kind = kv::ErrorKind::kOldView, .message = "the statement locks too many rows"};
+  co_return *error_;
+}
+
 void SessionTxn::Note(const kv::Error& error) {
   error_ = error;
   switch (error.kind) {
     case kv::ErrorKind::kOldView:
     case kv::ErrorKind::kLockNotAvailable:
+    case kv::ErrorKind::kLockTimeout:
+    case kv::ErrorKind::kCancelled:  // abandoned_ tells
     case kv::ErrorKind::kDuplicateKey:
     case kv::ErrorKind::kGuardFailed:
       return;

@@ -4,6 +4,7 @@
 //
 // lock_timeout is the time that one operation which takes locks may have: what it waits for is not
 // known here. As after a cancel the operation is left to itself and the transaction rolled back.
+// Only if there is a savepoint to go back to, the operation is stopped and the transaction kept.
 //
 // The calls that do not wait are noexcept: an exception from the KV layer must end the process, and
 // not be taken for a failure of the statement.
@@ -45,6 +46,9 @@ class SessionTxn final : public kv::Txn {
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override {
+    if (!keys.empty() && !CountRowLocks(keys.front(), keys.size(), &options)) {
+      return TooManyRowLocks();
+    }
     return RunLocking(options, txn_->MultiGet(std::move(keys), options));
   }
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override {
@@ -89,6 +93,12 @@ class SessionTxn final : public kv::Txn {
   Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override {
     return Run(txn_->CatchUp(std::move(kept)));
   }
+  void ValidateReadsIn(kv::Span rows) noexcept override { txn_->ValidateReadsIn(std::move(rows)); }
+  Task<void> StopWaiting() override { return txn_->StopWaiting(); }
+  kv::LockMarkPtr MarkLocks() noexcept override { return abandoned_ ? nullptr : txn_->MarkLocks(); }
+  void ReleaseLocksSince(const kv::LockMark& mark) noexcept override {
+    if (!abandoned_) txn_->ReleaseLocksSince(mark);
+  }
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);
   }
@@ -109,6 +119,16 @@ class SessionTxn final : public kv::Txn {
   // For LockBeside, which may outlast the session's interest in it.
   const std::shared_ptr<kv::Txn>& shared() const { return txn_; }
 
+  // The locks that a statement takes on the rows of the table that it changes.
+  struct RowLocks {
+    kv::Span table;           // empty: nothing is counted
+    bool covered = false;     // the whole table is locked, so its rows need not be
+    int64_t max = INT64_MAX;  // beyond that a read fails with kOldView
+    int64_t asked = 0;
+  };
+  RowLocks& row_locks() { return row_locks_; }
+  void set_has_savepoint(bool has) { has_savepoint_ = has; }
+
   // Draws on the node's memory for what is buffered: 53200 if there is no more.
   SqlStatus ChargeBuffer() {
     if (memory_.Resize(buffered_bytes())) return {};
@@ -123,13 +143,33 @@ class SessionTxn final : public kv::Txn {
 
  private:
   void Note(const kv::Error& error);
+  // Returns false if there are too many.
+  bool CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options);
+  Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks();
+  // Returns whether the interrupted operation has ended soon enough.
+  Task<bool> Stop(Promise<bool> ended);
+
+  template <typename T>
+  static Task<T> Telling(Task<T> operation, Promise<bool> ended) {
+    T result = co_await operation;
+    ended.Set(true);
+    co_return result;
+  }
 
   template <typename T>
   Task<kv::KvResult<T>> Run(Task<kv::KvResult<T>> operation) {
     // An operation that was given up may still use the transaction.
     if (abandoned_) co_return kv::Error{.kind = kv::ErrorKind::kCancelled};
+    std::optional<Promise<bool>> ended;
+    if (has_savepoint_) operation = Telling(std::move(operation), ended.emplace());
     kv::KvResult<T> result = co_await RaceInterrupt<T>(interrupt_.get(), scope_, executor_, txn_,
                                                        std::move(operation), &abandoned_);
+    if (abandoned_ && ended.has_value()) {
+      abandoned_ = !co_await Stop(*ended);
+      if (!abandoned_ && interrupt_->reason() == Interrupt::Reason::kLockTimeout) {
+        result = kv::Error{.kind = kv::ErrorKind::kLockTimeout};
+      }
+    }
     // Nothing else is possible now, and others may wait for its locks.
     if (abandoned_) co_await txn_->Rollback();
     if (!result.has_value()) Note(result.error());
@@ -164,6 +204,8 @@ class SessionTxn final : public kv::Txn {
   int64_t written_bytes_ = 0;
   bool abandoned_ = false;
   bool dead_ = false;
+  bool has_savepoint_ = false;
+  RowLocks row_locks_;
   std::optional<kv::Error> error_;
 };
 

@@ -423,6 +423,10 @@ class TemporaryTxn final : public kv::Txn {
   Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override {
     return txn_->CatchUp(std::move(kept));
   }
+  void ValidateReadsIn(kv::Span rows) override { txn_->ValidateReadsIn(std::move(rows)); }
+  Task<void> StopWaiting() override { return txn_->StopWaiting(); }
+  kv::LockMarkPtr MarkLocks() override { return txn_->MarkLocks(); }
+  void ReleaseLocksSince(const kv::LockMark& mark) override { txn_->ReleaseLocksSince(mark); }
   Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
     return txn_->LockBeside(std::move(key), lock);
   }

@@ -4,9 +4,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/key_names.h"
-#include "sql/services/advisory_locks.h"
 #include "sql/services/sequences.h"
-#include "sql/services/table_locks.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
 #include "sql/session/statement_samples.h"
@@ -324,14 +322,21 @@ void Transaction::MarkFailed() {
 
 void Transaction::Savepoint(std::string name) {
   const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
-  savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark()});
+  savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
+                         kv_->MarkLocks(), table_uses_->Save(), locks_->SaveCounts()});
+  kv_->set_has_savepoint(true);
+}
+
+void Transaction::KeepSavepoints(size_t count) {
+  savepoints_.resize(count);
+  kv_->set_has_savepoint(count > 0);
 }
 
 SqlStatus Transaction::Release(const std::string& name) {
   for (size_t i = savepoints_.size(); i-- > 0;) {
     if (savepoints_[i].name != name) continue;
     BeginKvIfNeeded()->Release(savepoints_[i].token);
-    savepoints_.resize(i);
+    KeepSavepoints(i);
     return {};
   }
   return errors::UndefinedSavepoint(name);
@@ -340,6 +345,9 @@ SqlStatus Transaction::Release(const std::string& name) {
 void Transaction::GoBackTo(const SavepointState& savepoint) {
   kv_->ForgetError();
   kv_->RollbackTo(savepoint.token);
+  if (savepoint.row_locks != nullptr) kv_->ReleaseLocksSince(*savepoint.row_locks);
+  table_uses_->Rewind(savepoint.table_locks);
+  locks_->RestoreCounts(savepoint.advisory_locks);
   settings_->RollbackTo(savepoint.settings_mark);
   const SchemaChanges& then = savepoint.changes;
   for (size_t k = then.created.size(); k < changes_.created.size(); ++k) {
@@ -361,7 +369,7 @@ bool Transaction::CloseBlock(size_t block, bool undo) {
   const bool alive = !kv_->dead();
   if (alive && undo) GoBackTo(savepoints_.back());
   if (alive) kv_->Release(savepoints_.back().token);
-  savepoints_.pop_back();
+  KeepSavepoints(block - 1);
   return alive;
 }
 
@@ -373,7 +381,7 @@ SqlResult<size_t> Transaction::RollbackTo(const std::string& name) {
           .WithHint("The transaction might succeed if retried.");
     }
     GoBackTo(savepoints_[i]);
-    savepoints_.erase(savepoints_.begin() + static_cast<ptrdiff_t>(i) + 1, savepoints_.end());
+    KeepSavepoints(i + 1);
     state_ = State::kExplicit;
     return i + 1;
   }

@@ -23,8 +23,10 @@
 #include "sql/exec/open_writers.h"
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
+#include "sql/services/advisory_locks.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/row_ids.h"
+#include "sql/services/table_locks.h"
 #include "sql/session/deferred_checks.h"
 #include "sql/session/session_txn.h"
 #include "sql/session/settings.h"
@@ -37,9 +39,7 @@ namespace steno::sql {
 
 class Activities;
 class ClusterView;
-class AdvisoryLocks;
 class Sequences;
-class SessionLocks;
 class SessionSequences;
 class KnownStatements;
 class SpillSpace;
@@ -47,8 +47,6 @@ class StatementCounts;
 class StatementStats;
 class Statistics;
 class SharedNotifications;
-class TableLocks;
-class TableUses;
 
 // Has a say in how transactions end.
 class CommitHooks {
@@ -141,6 +139,7 @@ class Transaction {
   // Under READ COMMITTED each statement sees what has committed before it, and runs again by itself
   // where it meets rows that have changed since.
   bool looks_again() const { return isolation_ == kv::Isolation::kReadCommitted; }
+  kv::Isolation isolation() const { return isolation_; }
   // A statement begins, or begins again. REQUIRES: not idle.
   void BeginStatement();
   // The statement reads in its own view again, after others have gone on in theirs.
@@ -250,6 +249,9 @@ class Transaction {
     size_t settings_mark;
     SchemaChanges changes;
     DeferredChecks::Mark deferred;
+    kv::LockMarkPtr row_locks;  // null: the transaction was over
+    TableUses::Mark table_locks;
+    SessionLocks::TransactionCounts advisory_locks;
   };
 
   std::unique_ptr<SessionTxn> NewKv(std::unique_ptr<kv::Txn> txn) const;
@@ -258,6 +260,8 @@ class Transaction {
   bool NeedsPresent(kv::ErrorKind kind) const;
   Task<kv::KvResult<kv::Timestamp>> CommitKv();
   void End();
+  // Keeps the first `count` savepoints.
+  void KeepSavepoints(size_t count);
   // Undoes what was done since the savepoint.
   void GoBackTo(const SavepointState& savepoint);
   void DropKv();

@@ -1,0 +1,126 @@
+// Which locks a transaction takes, and how it gives some up before it ends.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "kv/api/cluster_features.h"
+#include "kv/api/lock_modes.h"
+#include "kv/txn/coordinator.h"
+
+namespace steno::txn {
+namespace {
+
+using kv::LockStrength;
+
+struct LocksAt final : kv::LockMark {
+  // Copying more for each savepoint would make a loop over savepoints quadratic.
+  static constexpr int64_t kChecksMax = 64;
+
+  uint64_t log = 0;
+  // What constraints had read. None: too much, so later reads stay to be validated as well.
+  std::optional<std::vector<kv::Span>> checks;
+};
+
+// If it fails, the locks stay until the transaction ends.
+Task<void> SendUnlock(Router* router, kv::TxnId txn, std::vector<kv::KeyModes> keys,
+                      size_t batch_keys, Promise<bool> done) {
+  for (size_t begin = 0; begin < keys.size(); begin += batch_keys) {
+    const auto part = std::span(keys).subspan(begin, std::min(batch_keys, keys.size() - begin));
+    kv::BatchRequest batch;
+    batch.txn.id = txn;
+    batch.requests.emplace_back(kv::UnlockRequest{{part.begin(), part.end()}});
+    const RoutedResponse response = co_await router->Send(batch);
+    if (!response.ok()) break;
+  }
+  done.Set(true);
+}
+
+}  // namespace
+
+// What it has read without a lock its commit proves like everything else.
+kv::GetOptions Coordinator::Limited(kv::GetOptions options, size_t keys) {
+  if (options.lock == LockStrength::kNone) return options;
+  const auto has_key_modes = [this] { return context_->features->Has(kv::Feature::kPlacement); };
+  if (options.lock == LockStrength::kKeyShare) {
+    const bool has_room = present_.size() + keys <= static_cast<size_t>(context_->thresholds.locks);
+    const bool locks = has_key_modes() && (!is_weak() || (has_room && !held_.full()));
+    if (options.only_presence && (!locks || !is_weak())) {
+      options.lock = LockStrength::kNone;
+      return options;
+    }
+    if (!locks) options.lock = LockStrength::kShared;
+    if (options.only_presence) options.newest = options_.isolation == kv::Isolation::kReadCommitted;
+  } else if (options.lock == LockStrength::kKeyExclusive && !has_key_modes()) {
+    options.lock = LockStrength::kExclusive;
+  }
+  if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
+  locks_.asked += static_cast<int64_t>(keys);
+  if (is_weak() ? held_.full() : locks_.asked > context_->thresholds.locks) {
+    options.lock = LockStrength::kNone;
+  }
+  return options;
+}
+
+void Coordinator::LogLock(const kv::Key& key, const kv::GetOptions& options) {
+  if (options.lock != LockStrength::kNone) {
+    locks_.log.Add(key, options.lock);
+  } else if (options.only_presence && is_weak()) {
+    locks_.log.Add(key, LockStrength::kKeyShare);
+  }
+}
+
+void Coordinator::NoteGuard(ReadView* view, const kv::Guard& guard) {
+  view->reads.Add(kv::Span::Point(guard.key));
+  const bool ends = guard.for_statement && options_.isolation == kv::Isolation::kReadCommitted;
+  if (!is_weak() || ends) return;
+  held_.Add(guard.key, guard.version, LockStrength::kNone);
+  locks_.log.Add(guard.key, LockStrength::kNone);
+}
+
+kv::LockMarkPtr Coordinator::MarkLocks() {
+  auto mark = std::make_shared<LocksAt>();
+  mark->log = locks_.log.mark();
+  if (checks_ == nullptr) {
+    mark->checks.emplace();
+  } else if (checks_->reads.size() <= LocksAt::kChecksMax) {
+    mark->checks = checks_->ReadSpans();
+  }
+  return mark;
+}
+
+void Coordinator::ReleaseLocksSince(const kv::LockMark& mark) {
+  if (ended_ || failure_ || !context_->features->Has(kv::Feature::kPlacement)) return;
+  const auto& then = static_cast<const LocksAt&>(mark);
+  if (checks_ != nullptr && then.checks.has_value()) {
+    checks_->recent.Clear();
+    checks_->reads.Clear();
+    for (const kv::Span& span : *then.checks) checks_->reads.Add(span);
+  }
+  std::vector<kv::KeyModes> keys;
+  for (LockLog::Undone& undone : locks_.log.TakeSince(then.log)) {
+    if (is_weak()) {
+      held_.Reduce(undone.key, undone.left);
+      if (undone.mode == LockStrength::kKeyShare) present_.erase(undone.key);
+    }
+    if (undone.mode == LockStrength::kNone) continue;
+    keys.push_back({std::move(undone.key), kv::SetOf(undone.mode)});
+  }
+  if (keys.empty() || !may_hold_locks_) return;
+  locked_rows_.Clear();
+  const Promise<bool> done;
+  locks_.releases.push_back(done.GetFuture());
+  context_->background->Start(
+      context_->executor,
+      SendUnlock(context_->router, id_, std::move(keys), context_->thresholds.batch_keys, done));
+}
+
+Task<void> Coordinator::StopWaiting() {
+  if (!context_->features->Has(kv::Feature::kPlacement)) co_return;
+  std::vector<kv::KeyModes> keys;
+  for (kv::Key& key : context_->deadlocks->Wants(id_)) keys.push_back({std::move(key), 0});
+  co_await SendUnlock(context_->router, id_, std::move(keys), context_->thresholds.batch_keys, {});
+}
+
+}  // namespace steno::txn

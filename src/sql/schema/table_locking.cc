@@ -1,0 +1,80 @@
+#include "sql/schema/table_locking.h"
+
+#include <algorithm>
+
+#include "kv/api/keys.h"
+#include "sql/catalog/temporary.h"
+#include "sql/schema/privileges.h"
+
+namespace steno::sql {
+namespace {
+
+// A table with a private index is new, or was locked when it got the index.
+bool MayHaveWriters(const Relation& relation, const SchemaContext& context) {
+  const DescriptorId id = IdOf(relation);
+  if (context.locker == nullptr || AsTable(relation) == nullptr || IsTemporary(id)) return false;
+  const auto first = context.changes->private_indexes.lower_bound({id, 0});
+  return first == context.changes->private_indexes.end() || first->first != id;
+}
+
+}  // namespace
+
+bool OnlyValidates(const ast::Statement& statement) {
+  if (statement.kind != ast::StatementKind::kAlterTable) return false;
+  const auto& alter = ast::As<ast::AlterTableStatement>(statement);
+  return alter.object == ast::ObjectType::kTable &&
+         std::ranges::all_of(alter.actions, [](const ast::AlterTableAction& action) {
+           return action.type == ast::AlterTableAction::Type::kValidateConstraint;
+         });
+}
+
+TableLocking LockingOf(const ast::Statement& statement, const SchemaContext& context) {
+  using Kind = ast::StatementKind;
+  // Writers enforce a constraint from the commit that adds it, so one snapshot of the rows proves it.
+  if (OnlyValidates(statement) && context.isolation != kv::Isolation::kSerializable &&
+      !context.txn->HasBufferedWriteIn(CatalogSpan())) {
+    return TableLocking::kOnline;
+  }
+  switch (statement.kind) {
+    case Kind::kCreateTable:
+      // A new partition takes rows from the default one.
+      return ast::As<ast::CreateTableStatement>(statement).partition_of.has_value()
+                 ? TableLocking::kFirst
+                 : TableLocking::kLast;
+    case Kind::kAlterTable:
+    case Kind::kCreateIndex:
+    case Kind::kTruncate:
+    case Kind::kRefresh:
+      return TableLocking::kFirst;
+    default:
+      return TableLocking::kLast;
+  }
+}
+
+Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context) {
+  const DescriptorId id = IdOf(relation);
+  if (context->locking != TableLocking::kOnline) {
+    context->txn->ValidateReadsIn(kv::keys::TableSpan(id));
+  }
+  if (!MayHaveWriters(relation, *context)) co_return SqlStatus();
+  context->met_tables.insert(id);
+  if (context->locking != TableLocking::kFirst) co_return SqlStatus();
+  // A statement that is about to be refused must not hold up the table's writers.
+  constexpr Privileges kEnough[] = {0, privilege::kTruncate, privilege::kReferences};
+  for (const Privileges enough : kEnough) {
+    const SqlStatus allowed = co_await CheckMayChange(relation, enough, context);
+    if (allowed.has_value()) co_return co_await context->locker->LockNow(id);
+    if (allowed.error().sqlstate != sqlstate::kInsufficientPrivilege) co_return allowed;
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> LockChangedTables(SchemaContext* context) {
+  for (const DescriptorId id : std::exchange(context->met_tables, {})) {
+    if (!context->txn->HasBufferedWriteIn(kv::Span::Point(kv::keys::Descriptor(id)))) continue;
+    CO_RETURN_IF_ERROR(co_await context->locker->LockYielding(context->txn, id));
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

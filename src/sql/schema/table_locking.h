@@ -1,0 +1,36 @@
+// How schema changes and writers wait for each other.
+//
+// A transaction that has written to a table, or locked rows of it, can commit only under the
+// descriptor that it used. So whoever changes the descriptor locks the table in EXCLUSIVE mode,
+// which waits for those transactions and makes new ones wait. Readers go on in their snapshots.
+//
+// The lock only spares both sides a 40001. Commits validate guards and reads whether it was held
+// or not.
+#pragma once
+
+#include "sql/schema/schema_change.h"
+
+namespace steno::sql {
+
+class TableLocker {
+ public:
+  virtual ~TableLocker() = default;
+  // Locks the table for the session's transaction, which then reads the present.
+  virtual Task<SqlStatus> LockNow(DescriptorId table) = 0;
+  // For changes that PostgreSQL makes without blocking writers: while a long transaction is in the
+  // way, it leaves the queue again and again to let others pass. `txn` may be a step's.
+  virtual Task<SqlStatus> LockYielding(kv::Txn* txn, DescriptorId table) = 0;
+  // The transaction of a step (own_transaction.h) has ended.
+  virtual void EndStep() = 0;
+};
+
+TableLocking LockingOf(const ast::Statement& statement, const SchemaContext& context);
+// Whether it is an ALTER TABLE that only validates constraints.
+bool OnlyValidates(const ast::Statement& statement);
+
+// Called when the statement has locked the relation's descriptor, before it reads any rows.
+Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context);
+// Called at the end of a statement or step.
+Task<SqlStatus> LockChangedTables(SchemaContext* context);
+
+}  // namespace steno::sql

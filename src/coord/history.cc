@@ -101,7 +101,11 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
   KeyState now;
   KeyRange keys = range.range;
   if (keys.point()) keys.end = keys.key + '\0';
-  const kv::KvResult<bool> scanned = co_await ScanKeys(txn.get(), &keys, &now, select_unchanged);
+  const std::optional<int64_t> count = pages_.Find(range, range.revision);
+  const int64_t enough =
+      count.has_value() ? std::min(range.limit, *count) + std::ssize(changed) : kAllRows;
+  const kv::KvResult<bool> scanned =
+      co_await ScanKeys(txn.get(), &keys, &now, select_unchanged, enough);
   if (!scanned.has_value()) co_return FromKvError(scanned.error());
   if (now.IsDamaged(range.range)) co_return DamagedHistory();
   // A few at a time, as each may have a large value.
@@ -118,7 +122,10 @@ Task<KeysResult<TxnAnswer>> Keys::ReadAt(RangeOp range) {
   }
   co_await txn->Rollback();
   TxnAnswer answer{.succeeded = true, .revision = revisions.last};
-  answer.answers.emplace_back(std::move(selector).Finish());
+  RangeAnswer page = std::move(selector).Finish();
+  if (count.has_value()) SetWholeCount(*count, &page);
+  pages_.Note(range, range.revision, page);
+  answer.answers.emplace_back(std::move(page));
   co_return answer;
 }
 

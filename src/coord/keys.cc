@@ -47,14 +47,16 @@ void Put(kv::Write write, kv::Txn* txn) {
 
 // All rows of a span, each given to `take`, which says whether it was right.
 template <typename Take>
-Task<kv::KvResult<bool>> ScanAll(kv::Txn* txn, kv::Span span, Take take) {
+Task<kv::KvResult<bool>> ScanAll(kv::Txn* txn, kv::Span span, Take take, int64_t max = kAllRows) {
   for (;;) {
     kv::Span rest = span;
-    CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(std::move(rest), {}));
+    const kv::ScanOptions options = {.max_rows = max < kScanPageRows ? max : 0};
+    CO_ASSIGN_OR_RETURN(const kv::ScanPage page, co_await txn->Scan(std::move(rest), options));
+    max -= std::ssize(page.rows.rows);
     for (size_t i = 0; i < page.rows.rows.size(); ++i) {
       if (!take(page.rows.key(i), page.rows.value(i))) co_return Damaged("record of a key");
     }
-    if (!page.resume.has_value()) co_return true;
+    if (!page.resume.has_value() || max <= 0) co_return true;
     span.start = *page.resume;
   }
 }
@@ -132,10 +134,11 @@ Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version
 }
 
 Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
-                                  std::function<void(KeyRecord)> visit) {
-  co_return co_await ScanAll(txn, range->Rows(), [&](kv::KeyView row, std::string_view value) {
-    return VisitRow(row, value, state, visit);
-  });
+                                  std::function<void(KeyRecord)> visit, int64_t max) {
+  co_return co_await ScanAll(
+      txn, range->Rows(),
+      [&](kv::KeyView row, std::string_view value) { return VisitRow(row, value, state, visit); },
+      max);
 }
 
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state) {
@@ -457,7 +460,27 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
 
 // --- Requests ---
 
+Task<kv::KvResult<std::optional<TxnAnswer>>> Keys::ReadNextPage(kv::Txn* reader, const RangeOp* op,
+                                                                int64_t revision) {
+  const std::optional<int64_t> count = pages_.Find(*op, revision);
+  if (!count.has_value()) co_return std::optional<TxnAnswer>();
+  RangeSelector selector(op);
+  const auto select = [&selector](const KeyRecord& record) { selector.Add(record); };
+  KeyState state;
+  CO_RETURN_IF_ERROR(co_await ScanKeys(reader, &op->range, &state, select, op->limit));
+  if (state.IsDamaged(op->range)) co_return Damaged("record of a key");
+  RangeAnswer page = std::move(selector).Finish();
+  SetWholeCount(*count, &page);
+  pages_.Note(*op, revision, page);
+  TxnAnswer answer{.succeeded = true, .revision = revision};
+  answer.answers.emplace_back(std::move(page));
+  co_return std::optional(std::move(answer));
+}
+
 Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
+  const bool is_alone = txn.compares.empty() && txn.success.size() == 1;
+  const RangeOp* range = is_alone ? std::get_if<RangeOp>(txn.success.data()) : nullptr;
+  if (range != nullptr && range->revision != 0) range = nullptr;
   Wanted wanted;
   wanted.read_only = true;
   Collect(txn, &wanted);
@@ -466,11 +489,24 @@ Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
     KeyState state;
     const kv::KvResult<Revisions> revisions = co_await ReadRevisions(reader.get());
     kv::KvResult<bool> loaded = true;
-    if (revisions.has_value()) loaded = co_await Load(reader.get(), &wanted, &state);
+    if (revisions.has_value() && range != nullptr) {
+      auto page = co_await ReadNextPage(reader.get(), range, revisions->last);
+      if (page.has_value() && page->has_value()) {
+        co_await reader->Rollback();
+        co_return **std::move(page);
+      }
+      if (!page.has_value()) loaded = page.error();
+    }
+    if (revisions.has_value() && loaded.has_value())
+      loaded = co_await Load(reader.get(), &wanted, &state);
     co_await reader->Rollback();
     if (revisions.has_value() && loaded.has_value()) {
       std::vector<KeyChange> none;
-      co_return coord::Evaluate(txn, revisions->last + 1, &state, &none);
+      KeysResult<TxnAnswer> answer = coord::Evaluate(txn, revisions->last + 1, &state, &none);
+      if (answer.has_value() && range != nullptr) {
+        pages_.Note(*range, revisions->last, std::get<RangeAnswer>(answer->answers[0]));
+      }
+      co_return answer;
     }
     const kv::Error& error = revisions.has_value() ? loaded.error() : revisions.error();
     if (!MayTryAgain(error) || attempt >= kTxnRetriesMax) co_return FromKvError(error);

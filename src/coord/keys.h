@@ -23,7 +23,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <string>
 #include <variant>
 #include <vector>
 
@@ -35,10 +34,13 @@
 #include "coord/hub.h"
 #include "coord/known_keys.h"
 #include "coord/made_changes.h"
+#include "coord/page_counts.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 
 namespace steno::coord {
+
+inline constexpr int64_t kAllRows = std::numeric_limits<int64_t>::max();
 
 class Keys {
  public:
@@ -151,6 +153,9 @@ class Keys {
   static KeysResult<TxnAnswer> Evaluate(const Order& order, Round* round);
   static KeysResult<TxnAnswer> EvaluateEnd(const LeaseEnd& end, Round* round);
   Task<KeysResult<TxnAnswer>> Read(TxnOp txn);
+  // Returns nothing unless `op` asks for a page that continues an earlier one.
+  Task<kv::KvResult<std::optional<TxnAnswer>>> ReadNextPage(kv::Txn* reader, const RangeOp* op,
+                                                            int64_t revision);
   // history.cc: up to `last` what was compacted is gone, and is going up to `compacted`.
   Task<KeysResult<Revisions>> Swept();
   // Removes what compactions have left; the last revision before a time; 0: none.
@@ -164,6 +169,7 @@ class Keys {
   Executor* const executor_;
   TaskScope* const scope_;
   std::atomic<int64_t> no_turns_until_us_ = 0;  // by the clock of the database
+  PageCounts pages_;
   absl::Mutex mu_;
   std::vector<Promise<bool>> want_turn_ ABSL_GUARDED_BY(mu_);
   // Only Work uses these, one at a time.
@@ -188,9 +194,9 @@ Task<kv::KvResult<Revisions>> LockRevisions(kv::Txn* txn, kv::Timestamp* version
 Task<kv::KvResult<Revisions>> LockRevisions(Keys* keys, kv::Txn* txn);
 // Reads what is wanted. A record that is damaged is only noted in the state.
 Task<kv::KvResult<bool>> Load(kv::Txn* txn, const Wanted* wanted, KeyState* state);
-// Calls `visit` for each record of a range that is not a single key.
+// Calls `visit` for each record of a range that is not a single key, or for the first `max`.
 Task<kv::KvResult<bool>> ScanKeys(kv::Txn* txn, const KeyRange* range, KeyState* state,
-                                  std::function<void(KeyRecord)> visit);
+                                  std::function<void(KeyRecord)> visit, int64_t max = kAllRows);
 // Buffers the change, its history, and what its lease has of it.
 void Write(const KeyChange& change, int64_t revision, int64_t now_us, kv::Txn* txn);
 

@@ -76,6 +76,22 @@ class EtcdGatewayTest(unittest.TestCase):
         event, = json.loads(events.readline())["result"]["events"]
         self.assertEqual(("DELETE", encoded("a")), (event["type"], event["prev_kv"]["value"]))
 
+    def test_pages_count_the_keys_that_are_left(self):
+        names = [f"/page/{i}" for i in range(10)]
+        for name in names:
+            revision = self.post("kv/put", key=encoded(name))["header"]["revision"]
+        start = "/page/"
+        for first in range(0, 10, 3):
+            page = self.post("kv/range", key=encoded(start), range_end=encoded("/page0"), limit=3,
+                             revision=revision)
+            self.assertEqual([encoded(name) for name in names[first:first + 3]],
+                             [kv["key"] for kv in page["kvs"]])
+            self.assertEqual((str(10 - first), first < 9), (page["count"], page.get("more", False)))
+            start = f"/page/{first + 2}\0"
+            if first == 3:  # the later pages are read from the history
+                self.post("kv/deleterange", key=encoded("/page/7"))
+                self.post("kv/put", key=encoded("/page/77"))
+
     def test_a_quiet_watch_learns_of_progress(self):
         events = self.watch(key=encoded("quiet"), progress_notify=True)
         revision = self.post("kv/put", key=encoded("other"))["header"]["revision"]

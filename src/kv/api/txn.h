@@ -50,7 +50,7 @@ struct GetOptions {
   WaitPolicy wait = WaitPolicy::kBlock;
   // The caller relies on it that the key has a value, not on which: others may change the value
   // until the commit, and only who deletes it fails the transaction. Without effect on what is
-  // locked, and where there is no value. With kKeyShare it is the check of a foreign key: the weaker
+  // locked, and where there is no value. With kKeyShare it checks a foreign key: the weaker
   // levels lock the key, so that a deletion waits, and SERIALIZABLE leaves that to the commit.
   bool only_presence = false;
   // For a constraint, which concerns what is there now, whatever the view shows. Under SERIALIZABLE

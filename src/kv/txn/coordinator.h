@@ -51,7 +51,6 @@
 #pragma once
 
 #include <atomic>
-#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>

@@ -59,6 +59,24 @@ std::vector<std::string> CommonNames(const Scope& left, const Scope& right) {
   return names;
 }
 
+// An alias hides the tables inside the join.
+SqlResult<Scope> ScopeOfAlias(const ast::Join& join, const Scope& inside) {
+  const ast::Alias& alias = join.alias;
+  Scope scope(inside.parent());
+  scope.AddTable({.alias = alias.name});
+  for (const ScopeColumn& c : inside.columns()) {
+    if (!c.in_star) continue;
+    const size_t at = scope.columns().size();
+    const std::string& name = at < alias.columns.size() ? alias.columns[at] : c.name;
+    scope.Add({.name = name, .table = alias.name, .id = c.id});
+  }
+  if (scope.columns().size() >= alias.columns.size()) return scope;
+  return errors::Make(sqlstate::kInvalidColumnReference,
+                      "join expression \"" + alias.name + "\" has " +
+                          std::to_string(scope.columns().size()) + " columns available but " +
+                          std::to_string(alias.columns.size()) + " columns specified");
+}
+
 JoinType TypeOf(ast::Join::Type type) {
   switch (type) {
     case ast::Join::Type::kLeft:
@@ -100,7 +118,9 @@ SqlResult<LogicalPtr> CombineSides(JoinType type, LogicalPtr left, LogicalPtr ri
 
 SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* outer,
                                            const Scope* lateral) {
-  if (!join.alias.name.empty()) return Unsupported("an alias of a join is", join.position);
+  if (!join.alias.name.empty() && context_.names != nullptr) {
+    return Unsupported("an alias of a join in a view is", join.position);
+  }
   ASSIGN_OR_RETURN(BoundFrom left, BindTableRef(*join.left, outer, lateral));
   Scope inner(lateral);
   RETURN_IF_ERROR(inner.Append(left.scope));
@@ -152,6 +172,9 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   }
   out.tables = std::move(left.tables);
   std::move(right.tables.begin(), right.tables.end(), std::back_inserter(out.tables));
+  if (!join.alias.name.empty()) {
+    ASSIGN_OR_RETURN(out.scope, ScopeOfAlias(join, out.scope));
+  }
   return out;
 }
 

@@ -1,5 +1,5 @@
 // Conditions of policies: as the catalog keeps them, and as expressions. Subqueries in them are run
-// once for a statement, whatever the policy is for: they say nothing of the row.
+// once for a statement. If one refers to the row, the whole condition is a query for each row.
 #include <algorithm>
 #include <cstring>
 #include <utility>
@@ -10,6 +10,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
@@ -48,6 +49,25 @@ class BindingPolicy {
   VariableNames* const variables_;
 };
 
+// Returns a call that evaluates the condition over the columns of the row that it uses.
+ExprPtr QueryForEachRow(const ast::Expr& condition, const std::set<int>& used,
+                        const std::vector<ColumnId>& columns, const TableDescriptor& table) {
+  ExprList args(1);
+  std::string row;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    const ColumnDescriptor& column = table.columns[i];
+    if (column.hidden || !used.contains(columns[i])) continue;
+    if (args.size() > 1) row += ", ";
+    row += "$" + std::to_string(args.size()) + " AS " + QuoteIdentifier(column.name);
+    args.push_back(MakeColumn(static_cast<int>(i), column.type, column.name));
+  }
+  const std::string query = "SELECT (" + ToSql(condition) + ")::boolean FROM (SELECT " + row +
+                            ") AS " + QuoteIdentifier(table.name);
+  args[0] = MakeConstant(Type{TypeId::kText}, Datum::String(query));
+  return MakeRoutineCall(kPolicyCall, "policy", RoutineFunction(/*strict=*/false, false),
+                         Type{TypeId::kBool}, std::move(args), 0);
+}
+
 SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
                                    const std::string& stored, const TableDescriptor& table) {
   if (std::ranges::count(context->secured_tables, table.id) > 0) {
@@ -70,10 +90,17 @@ SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
   // A position in the policy's text tells nobody anything.
   if (!bound.has_value()) return std::move(bound).error().At(0);
   if (!pending.subqueries.empty()) {
-    return errors::FeatureNotSupported("correlated subqueries in policies are not supported")
-        .WithHint(
-            "Compare a column with what the subquery gives, as in \"a IN (SELECT ..)\", or call a "
-            "function that runs it.");
+    // The query runs with the privileges of the session's role.
+    if (user != context->invoker && user != kRootRoleId) {
+      return errors::FeatureNotSupported(
+                 "a policy with a correlated subquery cannot be applied for the owner of a view")
+          .WithHint("Compare a column with what the subquery gives, as in \"a IN (SELECT ..)\".");
+    }
+    std::set<int> used;
+    CollectColumns(**bound, &used);
+    for (const auto& [column, subquery] : pending.subqueries)
+      used.merge(FreeColumns(*subquery.plan));
+    return QueryForEachRow(condition, used, columns, table);
   }
   return RemapColumns(*bound, [&](int id) { return id - columns[0]; });
 }

@@ -11,6 +11,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/inline_routine.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/query_log.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -18,6 +19,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"
+#include "sql/expr/window_function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
 
@@ -152,6 +154,12 @@ SqlStatus CheckKind(const RoutineCallText& call, const Routine& routine, const E
         .WithHint("To call a function, use SELECT.")
         .At(call.position);
   }
+  if (routine.aggregate.has_value()) {
+    return errors::FeatureNotSupported(
+               "an aggregate and a function with the same name and number of arguments are not "
+               "supported")
+        .At(call.position);
+  }
   if (routine.result.id == TypeId::kTrigger) {
     return errors::FeatureNotSupported("trigger functions can only be called as triggers");
   }
@@ -261,6 +269,119 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(values));
   return MakeRoutine(found.all, *found.routine, Type{ResultBy(rules, concrete->result)},
                      std::move(values), call.position);
+}
+
+// --- Aggregates ---
+
+SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
+  const std::string& name = e.name.back();
+  const bool built_in = !FindFunctions(name).empty() || !FindAggregates(name).empty() ||
+                        IsWindowFunction(name) || TypeByName(name).has_value() ||
+                        name == "grouping";
+  if (context_.view == nullptr || (built_in && e.name.size() == 1)) return false;
+  const RoutineCallText call = TextOfCall(e);
+  StoredRoutine id;
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
+  const std::vector<Candidate> fitting = CandidatesFor(call, e.args.size(), named, id.oid);
+  return !fitting.empty() && std::ranges::all_of(fitting, [](const Candidate& candidate) {
+    return candidate.routine->aggregate.has_value();
+  });
+}
+
+namespace {
+
+// "SELECT f($1, $2)" for so many parameters, and then the text of further arguments.
+ExprPtr QueryCalling(const std::string& function, size_t parameters, const std::string& more) {
+  const Type text{TypeId::kText};
+  if (function.empty()) return MakeNull(text);
+  std::string query = "SELECT " + ToParsable(function) + "(";
+  for (size_t i = 1; i <= parameters; ++i) query += (i > 1 ? ", $" : "$") + std::to_string(i);
+  return MakeConstant(text, Datum::String(query + more + ")"));
+}
+
+// The arguments of kFoldCall; the rows are left open.
+SqlResult<ExprList> FoldArguments(BindContext& context, const Routine::Aggregate& aggregate,
+                                  const std::vector<TypeId>& types, TypeId state) {
+  ExprPtr first = MakeNull(Type{state});
+  if (aggregate.initial.has_value()) {
+    first = MakeConstant(Type{TypeId::kUnknown}, Datum::String(*aggregate.initial));
+    ASSIGN_OR_RETURN(first, CoerceArgument(context, std::move(first), state));
+  }
+  std::string extra;
+  for (size_t i = 0; aggregate.finish_takes_arguments && i < types.size(); ++i) {
+    extra += ", NULL::" + ToParsable(FormatType(types[i]));
+  }
+  return ExprList{QueryCalling(aggregate.step.name, types.size() + 1, ""),
+                  QueryCalling(aggregate.finish.name, 1, extra),
+                  MakeBool(aggregate.step.strict),
+                  MakeBool(aggregate.finish.strict),
+                  std::move(first),
+                  nullptr};
+}
+
+}  // namespace
+
+SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall& e,
+                                                         const ExprList& args, int direct,
+                                                         std::shared_ptr<Expr>* fold) {
+  std::vector<TypeId> types;
+  for (const ExprPtr& arg : args) types.push_back(arg->type.id);
+  const RoutineCallText call = TextOfCall(e);
+  // The keys of WITHIN GROUP are among `args`, but not in `call`.
+  SqlResult<ResolvedAggregate> built_in =
+      errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
+  if ((e.name.size() == 1 || e.name[0] == "pg_catalog") && !FindAggregates(e.name.back()).empty()) {
+    built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
+  }
+  built_in = WithPosition(std::move(built_in), e.position);
+  if (built_in.has_value() || direct >= 0 || context_.view == nullptr) return built_in;
+  StoredRoutine id;
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
+  std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);
+  std::erase_if(candidates, [](const Candidate& c) { return !c.routine->aggregate.has_value(); });
+  std::vector<std::span<const TypeId>> lists;
+  lists.reserve(candidates.size());
+  for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
+  const OverloadResult chosen = ResolveOverload(types, lists);
+  if (chosen.outcome == OverloadOutcome::kNone) return built_in;
+  if (chosen.outcome == OverloadOutcome::kAmbiguous) {
+    return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);
+  }
+  const Candidate& found = candidates[chosen.index];
+  const Routine::Aggregate& aggregate = *found.routine->aggregate;
+  RETURN_IF_ERROR(CheckMayExecute(context_, found));
+  const auto with_result = BindPolymorphic(found.types, found.routine->result.id, types);
+  const auto with_state = BindPolymorphic(found.types, aggregate.state.id, types);
+  if (!with_result.has_value() || !with_state.has_value()) {
+    return errors::DatatypeMismatch(
+        "could not determine polymorphic type because input has type unknown");
+  }
+  // The plan is made anew when one of its functions is replaced.
+  for (const StoredRoutine& used : RoutinesIn(aggregate.step.name + aggregate.finish.name)) {
+    RETURN_IF_ERROR(context_.view->FindRoutines(used.all));
+  }
+  ASSIGN_OR_RETURN(ExprList values,
+                   FoldArguments(context_, aggregate, with_state->parameters, with_state->result));
+  const std::string name = QuoteIdentifier(RoutineName(*found.all));
+  *fold = std::make_shared<Expr>(*MakeRoutineCall(kFoldCall, name, RoutineFunction(false, false),
+                                                  Type{with_result->result}, {}, e.position));
+  (*fold)->args = std::move(values);
+  if (context_.names != nullptr) {
+    context_.names->routines.push_back({&e, found.all->id, found.routine->oid});
+  }
+  if (context_.log != nullptr) {
+    context_.log->aggregates[&e] = RoutineMarker({found.all->id, found.routine->oid}, name);
+  }
+  return ResolvedAggregate{CollectArguments(), with_state->parameters, TypeId::kRecordArray};
+}
+
+ExprPtr ExprBinder::AggregateValue(ColumnId column, const std::shared_ptr<Expr>& fold) {
+  ExprPtr collected = context_.columns.Ref(column);
+  if (fold == nullptr) return collected;
+  // For printing, the column stands for the call as it was written.
+  if (context_.log != nullptr) return MakeColumn(column, fold->type, collected->name);
+  fold->args.back() = std::move(collected);
+  return fold;
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine& routine, Type type,

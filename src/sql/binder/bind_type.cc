@@ -3,6 +3,8 @@
 #include "sql/binder/bind_context.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/errors.h"
@@ -142,9 +144,25 @@ SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr*
   return type->base;
 }
 
+// The composite type of the table or view with that name; kInvalid: there is none.
+SqlResult<Type> FindRowType(const ast::TypeName& name, CatalogView* view, RowTypes rows) {
+  if (view == nullptr || (rows == RowTypes::kInArrays && name.array_bounds.empty())) return Type();
+  const std::string schema = name.names.size() > 1 ? name.names[name.names.size() - 2] : "";
+  const SqlResult<Relation> relation = view->FindRelation("", schema, name.names.back());
+  if (!relation.has_value()) {
+    if (IsNeedsLoading(relation.error())) return relation.error();
+    return Type();
+  }
+  const DescriptorId id = IdOf(*relation);
+  if (id < kFirstUserId || (IsTemporary(id) && rows != RowTypes::kAll)) return Type();
+  ASSIGN_OR_RETURN(const TypePtr type, view->FindType(RowTypeId(id)));
+  return type == nullptr ? Type() : Type{type->type_id()};
+}
+
 }  // namespace
 
-SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain) {
+SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain,
+                         RowTypes rows) {
   const std::string& base = name.names.back();
   const bool system = name.names.size() == 1 || name.names.front() == "pg_catalog";
   // CHAR as a keyword comes as bpchar: this is the quoted name, of the type of one byte.
@@ -161,13 +179,19 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   } else {
     ASSIGN_OR_RETURN(type, WithPosition(FindOwnType(name.names, view, domain), name.position));
   }
+  if (type.id == TypeId::kInvalid) {
+    ASSIGN_OR_RETURN(type, FindRowType(name, view, rows));
+  }
   if (type.id == TypeId::kInvalid) return UnknownType(Dotted(name.names)).At(name.position);
   const bool is_domain = domain != nullptr && *domain != nullptr;
   if (!is_domain) {
     ASSIGN_OR_RETURN(type.typmod, WithPosition(Modifier(type.id, name), name.position));
   }
   if (name.array_bounds.empty()) return type;
-  const TypeId array = is_domain ? TypeId::kInvalid : ArrayOf(type.id);
+  if (is_domain) {
+    return errors::FeatureNotSupported("arrays of domains are not supported").At(name.position);
+  }
+  const TypeId array = ArrayOf(type.id);
   if (array == TypeId::kInvalid) {
     return errors::UndefinedType(FormatType(type) + "[]").At(name.position);
   }

@@ -44,17 +44,28 @@ ExprPtr IsFalse(ExprPtr condition) {
 // Pairs of a condition and the failure that it leads to. `value` stands for VALUE.
 SqlResult<ExprList> Branches(const TypeDescriptor& domain, const ExprPtr& value, Type result,
                              CatalogView* view) {
+  // The rules of the domains below it come first. The view keeps these alive.
+  std::vector<const TypeDescriptor*> chain = {&domain};
+  while (chain.back()->base_domain != 0) {
+    const DescriptorId id = chain.back()->base_domain;
+    ASSIGN_OR_RETURN(const TypePtr below, view->FindType(id));
+    if (below == nullptr) return errors::UndefinedType(std::to_string(id));
+    chain.push_back(below.get());
+  }
+  std::ranges::reverse(chain);
   ExprList branches;
-  if (domain.not_null) {
+  if (std::ranges::any_of(chain, &TypeDescriptor::not_null)) {
     branches.push_back(MakeIsNull(value));
     branches.push_back(Failure(domain, "", result));
   }
-  for (const TypeDescriptor::Check& check : domain.checks) {
-    ASSIGN_OR_RETURN(const ExprPtr holds, DomainCheckOf(domain, check, 0, view));
-    branches.push_back(IsFalse(Rewrite(holds, [&](const ExprPtr& node) {
-      return node->kind == ExprKind::kColumn ? value : nullptr;
-    })));
-    branches.push_back(Failure(domain, check.name, result));
+  for (const TypeDescriptor* const one : chain) {
+    for (const TypeDescriptor::Check& check : one->checks) {
+      ASSIGN_OR_RETURN(const ExprPtr holds, DomainCheckOf(*one, check, 0, view));
+      branches.push_back(IsFalse(Rewrite(holds, [&](const ExprPtr& node) {
+        return node->kind == ExprKind::kColumn ? value : nullptr;
+      })));
+      branches.push_back(Failure(domain, check.name, result));
+    }
   }
   return branches;
 }
@@ -101,10 +112,11 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
 
 SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
                                 const FormatSettings& settings, CatalogView* view) {
-  if (!domain.not_null && domain.checks.empty()) return value;
+  if (!domain.not_null && domain.checks.empty() && domain.base_domain == 0) return value;
   const Type type = value->type;
   const ExprPtr tested = MakeCaseTest(type);
   ASSIGN_OR_RETURN(ExprList branches, Branches(domain, tested, type, view));
+  if (branches.empty()) return value;
   branches.insert(branches.begin(), value);
   branches.push_back(tested);
   ExprPtr checked = Case(std::move(branches), type, /*has_operand=*/true);

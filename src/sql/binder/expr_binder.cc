@@ -249,7 +249,9 @@ SqlResult<ExprPtr> ExprBinder::BindParameter(const ast::Parameter& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   TypePtr domain;
-  SqlResult<Type> known = BindType(e.type, context_.view, &domain);
+  SqlResult<Type> known = BindType(
+      e.type, context_.view, &domain,
+      context_.names == nullptr && !context_.stored ? RowTypes::kAll : RowTypes::kPermanent);
   if (!known.has_value()) {
     const bool may_be_row = e.operand->kind == ast::ExprKind::kRow ||
                             (e.operand->kind == ast::ExprKind::kLiteral &&

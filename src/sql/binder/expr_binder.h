@@ -234,6 +234,14 @@ class ExprBinder {
   // bind_routine.cc; null: users have made no function of that name
   SqlResult<ExprPtr> BindRoutine(const RoutineCallText& call, const ExprList& args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
+  // Whether the call can only mean an aggregate that users made.
+  SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);
+  // A built-in aggregate, or else one that users made. For that one the plan only collects the
+  // arguments, and *fold gets the call that computes it, with a null as its last argument.
+  SqlResult<ResolvedAggregate> ChooseAggregate(const ast::FunctionCall& e, const ExprList& args,
+                                               int direct, std::shared_ptr<Expr>* fold);
+  // What stands for the aggregate whose result the plan has in the column.
+  ExprPtr AggregateValue(ColumnId column, const std::shared_ptr<Expr>& fold);
   SqlResult<ExprPtr> BindProcedure(const ast::FunctionCall& e);
   SqlResult<ExprPtr> BindDefaultArgument(const std::string& text, Type type);
   SqlResult<ExprPtr> MakeRoutine(const RoutinePtr& all, const Routine& routine, Type type,

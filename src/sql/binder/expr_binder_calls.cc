@@ -10,6 +10,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/sort_direction.h"
 #include "sql/expr/collate.h"
+#include "sql/expr/derived_functions.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
@@ -175,6 +176,8 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     return BindFunction(e, e.name[0] + "." + name);
   }
   if (std::exchange(context_.calls_procedure, false)) return BindProcedure(e);
+  ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
+  if (own_aggregate) return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
   if (e.name.size() == 2 && e.name[0] != "pg_catalog") {
     ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
     if (routine != nullptr) return routine;
@@ -188,7 +191,17 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   if (e.variadic) {
     ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
     if (routine != nullptr) return routine;
-    return Unsupported("VARIADIC is", e.position);
+    if (FindFunctions(VariadicKey(name)).empty()) return Unsupported("VARIADIC is", e.position);
+    ExprList args;
+    for (const ast::FunctionCall::Argument& arg : e.args) {
+      ASSIGN_OR_RETURN(args.emplace_back(), Bind(*arg.value));
+    }
+    const TypeId last = args.back()->type.id;
+    if (last != TypeId::kUnknown && !IsTrueArray(last)) {
+      return errors::DatatypeMismatch("VARIADIC argument must be an array")
+          .At(e.args.back().value->position);
+    }
+    return MakeCall(VariadicKey(name), std::move(args), e.position);
   }
   RETURN_IF_ERROR(CheckArgumentNames(e));
   if (name == "normalize" && FindFunctions(name).empty()) {
@@ -268,10 +281,9 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
       ASSIGN_OR_RETURN(args.emplace_back(), bind_inner(*item.expr));
     }
   }
-  ASSIGN_OR_RETURN(
-      const ResolvedAggregate resolved,
-      WithPosition(ResolveAggregate(name, TypesOf(args), e.star, e.within_group ? direct : -1),
-                   e.position));
+  std::shared_ptr<Expr> fold;
+  ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
+                   ChooseAggregate(e, args, e.within_group ? direct : -1, &fold));
   if (resolved.aggregate->hypothetical) RETURN_IF_ERROR(UnifyPairs(context_, &args));
   PendingAggregate pending;
   pending.position = e.position;
@@ -299,10 +311,10 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
         .At(e.position);
   }
   Pending& waiting = *home->pending_;
-  if (const auto* known = FindCall(waiting, call)) return context_.columns.Ref(known->column);
+  if (const auto* known = FindCall(waiting, call)) return AggregateValue(known->column, fold);
   pending.column =
       context_.columns.Add({.name = TextOf(name, call, e.star), .table = {}, .type = call.type});
-  ExprPtr out = context_.columns.Ref(pending.column);
+  ExprPtr out = AggregateValue(pending.column, fold);
   waiting.aggregates.push_back(std::move(pending));
   waiting.subqueries.merge(nested.subqueries);
   return out;

@@ -126,7 +126,9 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
     typed->type = field.value->type;
     values.push_back(std::move(typed));
   }
-  return NamedRow(std::move(values), std::move(names), position);
+  ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
+  if (!IsComposite(row->type.id)) return populated;
+  return ExplicitCast(context_, std::move(populated), row->type, position);
 }
 
 const ScopeTable* ExprBinder::FindTable(const std::string& alias) const {

@@ -111,13 +111,15 @@ SqlResult<ExprList> ExprBinder::BindOnlyRow(const ast::SubqueryExpr& e) {
   return fields;
 }
 
-// (a, b) IN (SELECT ...), = ANY, <> ALL: the subquery's rows become row values, the result an array
-// of them, which RowInFunction searches.
+// (a, b) IN (SELECT ...), ANY, ALL: the subquery's rows become row values, the result an array of
+// them, which RowInFunction searches. ALL holds if the opposite holds for none.
 SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
-  const bool any =
-      e.type == SubqueryType::kIn || (e.type == SubqueryType::kAny && e.op.name == "=");
-  const bool none = e.type == SubqueryType::kAll && e.op.name == "<>";
-  if (!any && !none) return Unsupported("this comparison of a row with a subquery is", e.position);
+  const bool none = e.type == SubqueryType::kAll;
+  std::string_view op = e.type == SubqueryType::kIn ? std::string_view("=") : e.op.name;
+  if (RowInFunction(op) == nullptr) {
+    return Unsupported("this comparison of a row with a subquery is", e.position);
+  }
+  if (none) op = FindOperatorExact(op, TypeId::kInt4, TypeId::kInt4)->negator;
   ASSIGN_OR_RETURN(ExprList args, BindFields(ast::As<ast::RowExpr>(*e.operand)));
   ASSIGN_OR_RETURN(BoundQuery query, BindInside(*e.query));
   const std::vector<ColumnId> columns = query.plan->columns;
@@ -142,7 +144,7 @@ SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
   project->inputs.push_back(std::move(query.plan));
   args.push_back(PlaceSubquery(std::move(project), ApplyNode::Mode::kArray,
                                Type{TypeId::kRecordArray}, e.position));
-  ExprPtr in = MakeFunction(RowInFunction(), Type{TypeId::kBool}, std::move(args), e.position);
+  ExprPtr in = MakeFunction(RowInFunction(op), Type{TypeId::kBool}, std::move(args), e.position);
   return e.negated || none ? MakeNot(std::move(in)) : in;
 }
 

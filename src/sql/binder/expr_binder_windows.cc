@@ -160,15 +160,16 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
   }
   PendingWindow window;
   std::vector<TypeId> params;
-  if (IsWindowFunction(name)) {
+  std::shared_ptr<Expr> fold;
+  ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
+  if (IsWindowFunction(name) && !own_aggregate) {
     ASSIGN_OR_RETURN(const ResolvedWindowFunction resolved,
                      WithPosition(ResolveWindowFunction(name, types), e.position));
     window.call.function = resolved.function;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
-  } else if (!FindAggregates(name).empty()) {
-    ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
-                     WithPosition(ResolveAggregate(name, types, e.star), e.position));
+  } else if (own_aggregate || !FindAggregates(name).empty()) {
+    ASSIGN_OR_RETURN(const ResolvedAggregate resolved, ChooseAggregate(e, args, -1, &fold));
     window.call.call.aggregate = resolved.aggregate;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
@@ -197,10 +198,10 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
   if (pending_->windows.size() <= kComparedMax) {
     const auto known = std::ranges::find_if(
         pending_->windows, [&](const PendingWindow& other) { return SameCall(other, window); });
-    if (known != pending_->windows.end()) return context_.columns.Ref(known->column);
+    if (known != pending_->windows.end()) return AggregateValue(known->column, fold);
   }
   window.column = context_.columns.Add({.name = name, .table = {}, .type = call.type});
-  ExprPtr out = context_.columns.Ref(window.column);
+  ExprPtr out = AggregateValue(window.column, fold);
   pending_->windows.push_back(std::move(window));
   return out;
 }

@@ -46,6 +46,8 @@ struct QueryLog {
   // Each expression of the tree by itself, before what stands around it changes it.
   std::map<const ast::Expr*, ExprPtr> exprs = {};
   std::vector<Part> parts = {};
+  // Calls of aggregates that users made, with their names as stored expressions have them.
+  std::map<const ast::FunctionCall*, std::string> aggregates = {};
   // The members of FROM, but for joins.
   std::map<const ast::TableRef*, Member> members = {};
   // Keys of ORDER BY, GROUP BY and DISTINCT ON that stand for an item of the select list.

@@ -22,7 +22,14 @@ namespace steno::sql {
 // 42704 `type "x" does not exist`, 22023 for bad modifiers. `serial` and its kin are not types:
 // CREATE TABLE handles them before. `view` finds the types that users made; null: there are none.
 // Of a domain it gives what that is based on, and *domain gets it; 0A000 where `domain` is null.
-SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain = nullptr);
+// `rows`: where the name of a table or view stands for its composite type.
+enum class RowTypes : uint8_t {
+  kPermanent,  // unless it is temporary, which what is stored could outlive
+  kAll,
+  kInArrays,  // only in an array: functions take and give rows of relations as records
+};
+SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain = nullptr,
+                         RowTypes rows = RowTypes::kPermanent);
 
 // The DEFAULT of a column: cast to the column's type by assignment. 0A000 with column references,
 // subqueries and aggregates. `*text` gets what the catalog stores (ColumnDescriptor::default_expr).

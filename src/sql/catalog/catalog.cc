@@ -8,6 +8,7 @@
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/snapshot_of.h"
+#include "sql/catalog/type_names.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -208,6 +209,13 @@ std::unique_ptr<kv::Txn> Catalog::BeginPresent() const {
 }
 
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadById(kv::Txn* txn, DescriptorId id) {
+  if (const DescriptorId relation = RelationOfRowType(id)) {
+    CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadById(txn, relation));
+    const TypePtr type = loaded.relation.has_value() ? RowTypeOf(*loaded.relation) : nullptr;
+    loaded.relation = type;
+    loaded.access = nullptr;
+    co_return type == nullptr ? CatalogView::Loaded() : loaded;
+  }
   CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadStored(txn, id));
   if (present_ == nullptr || !loaded.relation.has_value()) co_return loaded;
   const std::unique_ptr<kv::Txn> present = BeginPresent();
@@ -570,7 +578,8 @@ CatalogView::Loaded Catalog::FromCache(Entry entry) {
 
 kv::Key GuardedKey(DescriptorId dependency) {
   if (dependency == kRolesId) return kv::keys::Access(kRolesVersion, 0);
-  return kv::keys::Descriptor(dependency);
+  const DescriptorId relation = RelationOfRowType(dependency);
+  return kv::keys::Descriptor(relation != 0 ? relation : dependency);
 }
 
 kv::Span CatalogSpan() {

@@ -154,9 +154,11 @@ SqlStatus CatalogView::UseTypes(const Relation& relation) {
     for (const ViewDescriptor::Column& column : view->columns) add(column.type, 0);
   } else if (const TypePtr type = AsType(relation)) {
     for (const TypeField& field : type->fields) add(field.type, 0);
+    add(type->base, type->base_domain);
   } else if (const RoutinePtr routines = AsRoutine(relation)) {
     for (const Routine& routine : routines->routines) {
       add(routine.result, 0);
+      if (routine.aggregate.has_value()) add(routine.aggregate->state, 0);
       for (const Routine::Parameter& parameter : routine.parameters) add(parameter.type, 0);
     }
   }

@@ -48,8 +48,10 @@ void AddQuery(const StoredQuery& query, DescriptorId view, std::vector<Dependenc
 void AddTriggers(const std::vector<TriggerDescriptor>& triggers, DescriptorId relation,
                  std::vector<DependencyEntry>* out) {
   for (const TriggerDescriptor& trigger : triggers) {
-    out->push_back(
-        {trigger.function, trigger.function_oid, DependencyKind::kTrigger, relation, trigger.oid});
+    if (trigger.function >= kFirstUserId) {
+      out->push_back({trigger.function, trigger.function_oid, DependencyKind::kTrigger, relation,
+                      trigger.oid});
+    }
     AddCalls(trigger.condition, DependencyKind::kTrigger, relation, trigger.oid, out);
   }
 }
@@ -61,6 +63,12 @@ void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>
       if (IsOwnType(type.id)) used.insert(static_cast<DescriptorId>(EnumOf(type.id)));
     };
     add(routine.result);
+    if (const auto& aggregate = routine.aggregate) {
+      add(aggregate->state);
+      for (const auto* function : {&aggregate->step, &aggregate->finish, &aggregate->combine}) {
+        AddCalls(function->name, DependencyKind::kSignature, routines.id, routine.oid, out);
+      }
+    }
     for (const Routine::Parameter& parameter : routine.parameters) {
       used.insert(parameter.row_of);
       add(parameter.type);
@@ -126,6 +134,12 @@ void AddFields(const TypeDescriptor& type, std::vector<DependencyEntry>* out) {
 
 void AddDomain(const TypeDescriptor& type, std::vector<DependencyEntry>* out) {
   AddCalls(type.default_expr, DependencyKind::kDomain, type.id, 0, out);
+  if (type.base_domain != 0) {
+    out->push_back({type.base_domain, 0, DependencyKind::kDomain, type.id, 0});
+  } else if (IsOwnType(type.base.id)) {
+    const auto base = static_cast<DescriptorId>(EnumOf(type.base.id));
+    out->push_back({base, 0, DependencyKind::kDomain, type.id, 0});
+  }
   for (const TypeDescriptor::Check& check : type.checks) {
     AddCalls(check.expr, DependencyKind::kDomain, type.id, check.oid, out);
   }

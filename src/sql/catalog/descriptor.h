@@ -16,7 +16,8 @@
 // Encoding: base/bytes.h with a version byte in front. Version 1 has no identity columns and no
 // foreign keys, 2 no computed columns, and of indexes only plain ones over all rows, 3 no types
 // that users made, 4 no composite ones, 5 no exclusion constraints and no collations, 6 no
-// partitions, inverted indexes, deferrable keys or NULLS NOT DISTINCT. Each
+// partitions, inverted indexes, deferrable keys, NULLS NOT DISTINCT, aggregates or domains over
+// domains. Each
 // descriptor is written in the oldest version that can express it, for the nodes of a cluster that
 // is being updated.
 #pragma once
@@ -344,6 +345,7 @@ struct TypeDescriptor {
   std::vector<EnumLabel> labels;  // in order of their places
   // Domains: what they are based on; else kInvalid.
   Type base;
+  DescriptorId base_domain = 0;  // the domain that it narrows, if any; `base` is that one's
   bool not_null = false;
   bool composite = false;
   // Collations: pg_collation.collprovider, 'i' or 'c'; else 0.
@@ -397,6 +399,24 @@ struct Routine {
   std::string source;
   // RETURN expression, or BEGIN ATOMIC: `source` is the standard's own syntax.
   bool standard_body = false;
+  // CREATE AGGREGATE; it has no `source`.
+  struct Aggregate {
+    // A function that it calls: the name as stored expressions have it; empty: none.
+    struct Function {
+      std::string name;
+      uint32_t oid = 0;  // 0: it is built in, and its OID may differ between releases
+      bool strict = false;
+      friend bool operator==(const Function&, const Function&) = default;
+    };
+    Function step;
+    Function finish;
+    Function combine;  // only shown
+    Type state;
+    std::optional<std::string> initial;
+    bool finish_takes_arguments = false;  // FINALFUNC_EXTRA
+    friend bool operator==(const Aggregate&, const Aggregate&) = default;
+  };
+  std::optional<Aggregate> aggregate;
 
   friend bool operator==(const Routine&, const Routine&) = default;
 };

@@ -241,7 +241,7 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   if (version >= 5) WriteTriggers(w, version, v.triggers);
 }
 
-void WriteRoutines(RecordWriter& w, const RoutineDescriptor& all) {
+void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& all) {
   WriteHead(w, all);
   w.Varint(all.routines.size());
   for (const Routine& r : all.routines) {
@@ -271,6 +271,7 @@ void WriteRoutines(RecordWriter& w, const RoutineDescriptor& all) {
       w.String(value);
     }
     w.String(r.source);
+    if (version >= 7) WriteAggregate(w, r.aggregate);
   }
 }
 
@@ -303,6 +304,7 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
   w.String(t.locale);
   w.Bool(t.deterministic);
   w.String(t.collation_version);
+  if (version >= 7) w.Varint(t.base_domain);
 }
 
 // Reads what the writers above wrote.
@@ -514,6 +516,7 @@ class Reader : public RecordReader {
       return std::pair(std::move(name), std::move(value));
     });
     r.source = String();
+    if (version_ >= 7) r.aggregate = ReadAggregate(*this);
     return r;
   }
   TypeDescriptor OwnType() {
@@ -546,6 +549,7 @@ class Reader : public RecordReader {
     t.locale = String();
     t.deterministic = Bool();
     t.collation_version = String();
+    if (version_ >= 7) t.base_domain = Id();
     return t;
   }
   SequenceDescriptor Sequence() {
@@ -588,7 +592,7 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
   } else if (const auto* view = std::get_if<ViewDescriptor>(&descriptor)) {
     WriteView(w, version, *view);
   } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
-    WriteRoutines(w, *routines);
+    WriteRoutines(w, version, *routines);
   } else {
     WriteOwnType(w, version, std::get<TypeDescriptor>(descriptor));
   }

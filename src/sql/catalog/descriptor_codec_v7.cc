@@ -43,6 +43,36 @@ void ReadPartitioning(RecordReader& r, TableDescriptor* table) {
   });
 }
 
+void WriteAggregate(RecordWriter& w, const std::optional<Routine::Aggregate>& aggregate) {
+  w.Bool(aggregate.has_value());
+  if (!aggregate.has_value()) return;
+  for (const auto* function : {&aggregate->step, &aggregate->finish, &aggregate->combine}) {
+    w.String(function->name);
+    w.Varint(function->oid);
+    w.Bool(function->strict);
+  }
+  w.Varint(static_cast<uint32_t>(aggregate->state.id));
+  w.Bool(aggregate->initial.has_value());
+  w.String(aggregate->initial.value_or(""));
+  w.Bool(aggregate->finish_takes_arguments);
+}
+
+std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r) {
+  if (!r.Bool()) return std::nullopt;
+  Routine::Aggregate aggregate;
+  for (auto* function : {&aggregate.step, &aggregate.finish, &aggregate.combine}) {
+    function->name = r.String();
+    function->oid = r.Id();
+    function->strict = r.Bool();
+  }
+  aggregate.state.id = TypeId{r.Id()};
+  const bool has_initial = r.Bool();
+  std::string initial = r.String();
+  if (has_initial) aggregate.initial = std::move(initial);
+  aggregate.finish_takes_arguments = r.Bool();
+  return aggregate;
+}
+
 bool UsesNewMeanings(const TableDescriptor& table) {
   const auto is_jsonb = [&](const IndexColumn& part) {
     const int ordinal = table.OrdinalOf(part.column_id);
@@ -58,7 +88,9 @@ bool UsesNewMeanings(const TableDescriptor& table) {
   };
   return std::ranges::any_of(table.indexes, has_jsonb_key) ||
          std::ranges::any_of(table.constraints, is_new_deferrable) ||
-         std::ranges::any_of(table.triggers, &TriggerDescriptor::truncates);
+         std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
+           return trigger.truncates || (trigger.function != 0 && trigger.function < kFirstUserId);
+         });
 }
 
 }  // namespace steno::sql

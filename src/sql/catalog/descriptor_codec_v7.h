@@ -11,5 +11,7 @@ void ReadPartitioning(RecordReader& r, TableDescriptor* table);
 
 // Returns whether the table combines older fields in a way that older readers would misread.
 bool UsesNewMeanings(const TableDescriptor& table);
+void WriteAggregate(RecordWriter& w, const std::optional<Routine::Aggregate>& aggregate);
+std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r);
 
 }  // namespace steno::sql

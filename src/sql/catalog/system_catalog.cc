@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sql/catalog/asked_privileges.h"
+#include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
@@ -227,7 +228,10 @@ class SnapshotCatalog final : public SystemCatalog {
           name.insert(0, QuoteIdentifier(table.schema) + ".");
         }
         out = Shown(TriggerTextOf(trigger, relation, name,
-                                  NameOfRoutine(trigger.function_oid, false).value_or(""), pretty));
+                                  BuiltinTrigger(trigger.function) != nullptr
+                                      ? std::string(RoutineName(*BuiltinTrigger(trigger.function)))
+                                      : NameOfRoutine(trigger.function_oid, false).value_or(""),
+                                  pretty));
       }
     };
     for (const TablePtr& table : snapshot_.tables) look(table, table->triggers);

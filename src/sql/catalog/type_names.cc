@@ -57,6 +57,37 @@ uint32_t RowTypeOid(DescriptorId relation) {
   return base + kRowTypeBit + (relation - base) * kOwnTypeStep + kCompositeOffset;
 }
 
+DescriptorId RowTypeId(DescriptorId relation) {
+  return RowTypeOid(relation) - kCompositeOffset;
+}
+
+TypePtr RowTypeOf(const Relation& relation) {
+  auto type = std::make_shared<TypeDescriptor>();
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      if (column.hidden || column.state != ElementState::kPublic) continue;
+      type->fields.push_back({column.name, column.type});
+    }
+  } else if (const ViewPtr view = AsView(relation)) {
+    for (const ViewDescriptor::Column& column : view->columns) {
+      type->fields.push_back({column.name, column.type});
+    }
+  } else {
+    return nullptr;
+  }
+  type->composite = true;
+  std::visit(
+      [&](const auto& of) {
+        type->id = RowTypeId(of->id);
+        type->schema_id = of->schema_id;
+        type->database_id = of->database_id;
+        type->name = of->name;
+        type->owner = of->owner;
+      },
+      relation);
+  return type;
+}
+
 DescriptorId RelationOfRowType(uint32_t oid) {
   if ((oid & kRowTypeBit) == 0 || oid >= kTemporaryIdsEnd) return 0;
   return (oid & kFirstTemporaryId) + oid % kRowTypeBit / kOwnTypeStep;

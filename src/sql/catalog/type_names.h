@@ -14,10 +14,14 @@ std::optional<TypeId> BuiltinTypeOf(std::string_view text);
 // Whether the types in the text's parentheses, if it has any, are those of the routine's arguments.
 bool HasArgumentTypes(const Routine& routine, std::string_view text);
 
-// The OID that pg_type shows for the rows of a table or view; the next one is that of its array
-// type. No value has this type: rows of relations are records.
+// The OID of the composite type that a table or view defines; the next one is that of its array
+// type. Only casts and columns of that type have it: rows that are read from relations are records.
 uint32_t RowTypeOid(DescriptorId relation);
 // The relation whose row type, or array of it, has the OID; 0 if it is no such OID.
 DescriptorId RelationOfRowType(uint32_t oid);
+// The id under which that type is looked up and depended on. Nothing is stored under it.
+DescriptorId RowTypeId(DescriptorId relation);
+// Returns null unless the relation is a table or a view.
+TypePtr RowTypeOf(const Relation& relation);
 
 }  // namespace steno::sql

@@ -131,8 +131,9 @@ void QueryPrinter::Subquery(const Part& part) {
 
 void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const AggregateCall& bound = *part.call;
-  Add(QuoteIdentifier(call.name.back()), "(", call.distinct ? "DISTINCT " : "",
-      call.star ? "*" : "");
+  const auto own = log_.aggregates.find(&call);
+  Add(own != log_.aggregates.end() ? own->second : QuoteIdentifier(call.name.back()), "(",
+      call.distinct ? "DISTINCT " : "", call.star ? "*" : "");
   const size_t args = call.within_group ? bound.direct_args() : bound.args.size();
   for (size_t i = 0; i < args; ++i) {
     if (i > 0) out_ += ", ";

@@ -11,9 +11,8 @@
 // Actions, and the triggers that they fire, run as the owner of the referencing table.
 //
 // A parent's row is read for its presence alone (kv::GetOptions): others may update it meanwhile,
-// and only who deletes it is in the way; at the weaker isolation levels the two wait for each other.
-// Who deletes it reads the part of the child's index where
-// rows with its key would be.
+// and only who deletes it is in the way. At the weaker isolation levels the two wait for each
+// other. Who deletes it reads the part of the child's index where rows with its key would be.
 //
 // Thread-compatible.
 #pragma once

@@ -61,6 +61,8 @@ struct AggregateDef {
 // All definitions with that name; empty where it is no aggregate.
 std::span<const AggregateDef* const> FindAggregates(std::string_view name);
 std::span<const AggregateDef* const> AllAggregates();
+// Takes any arguments and gives an array with a row of them for each input row; NULL for none.
+const AggregateDef* CollectArguments();
 
 struct ResolvedAggregate {
   const AggregateDef* aggregate = nullptr;

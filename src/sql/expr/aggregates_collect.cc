@@ -104,6 +104,25 @@ class ArrayOfArrays final : public Accumulator {
 
 using Types = std::span<const Type>;
 
+class ArgumentRows final : public Accumulator {
+ public:
+  explicit ArgumentRows(Types types) : types_(types.begin(), types.end()) {}
+  SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
+    const Datum row = Datum::FromRecord({types_, {args.begin(), args.end()}});
+    return rows_.Add(std::span(&row, 1), context);
+  }
+  SqlResult<Datum> Finish(EvalContext& context) override { return rows_.Finish(context); }
+  SqlResult<Datum> Value(EvalContext& context) override { return rows_.Value(context); }
+  size_t HeapBytes() const override { return rows_.HeapBytes(); }
+
+ private:
+  const std::vector<Type> types_;
+  ArrayAgg rows_{kRecord};
+};
+
+AccumulatorPtr MakeArgumentRows(Types types, Type) {
+  return std::make_unique<ArgumentRows>(types);
+}
 AccumulatorPtr MakeStringAgg(Types, Type) {
   return std::make_unique<StringAgg>();
 }
@@ -115,6 +134,11 @@ AccumulatorPtr MakeArrayOfArrays(Types, Type) {
 }
 
 }  // namespace
+
+const AggregateDef* CollectArguments() {
+  static const auto* const def = new AggregateDef{"collect", {}, kRecordArray, MakeArgumentRows};
+  return def;
+}
 
 void AddCollectingAggregates(AggregateList* out) {
   out->push_back({"string_agg", {kText, kText}, kText, MakeStringAgg});

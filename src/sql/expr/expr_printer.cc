@@ -6,6 +6,7 @@
 
 #include "fmt/format.h"
 #include "sql/expr/collate.h"
+#include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
@@ -333,6 +334,12 @@ void ExprPrinter::Routine(const Expr& e) {
 }
 
 void ExprPrinter::Function(const Expr& e) {
+  if (TakesVariadicArray(*e.function)) {
+    Expr call = e;
+    call.name = e.function->name;
+    call.flag = true;
+    return Routine(call);
+  }
   if (!e.flag || !SqlSyntax(e)) Call(QuoteIdentifier(e.function->name), e);
 }
 

@@ -180,6 +180,12 @@ Datum Sha(CallFrame& f) {
   return Give(f, kernels::DigestBy(f.arg(0), algorithm));
 }
 
+Datum BinaryForm(CallFrame& f) {
+  std::string bytes;
+  AppendBinary(f.arg_type(0), f.arg(0), *f.context.settings, &bytes);
+  return Datum::String(bytes);
+}
+
 }  // namespace
 
 void AddByteFunctions(FunctionList* out) {
@@ -198,6 +204,20 @@ void AddByteFunctions(FunctionList* out) {
   out->push_back(Fn("overlay", {kBytea, kBytea, kInt4, kInt4}, kBytea, Overlay));
   out->push_back(Fn("sha224", {kBytea}, kBytea, Sha<224>));
   out->push_back(Fn("sha384", {kBytea}, kBytea, Sha<384>));
+  for (const auto& [name, type] : {std::pair("boolsend", kBool),
+                                   {"int2send", kInt2},
+                                   {"int4send", kInt4},
+                                   {"int8send", kInt8},
+                                   {"float4send", kFloat4},
+                                   {"float8send", kFloat8},
+                                   {"numeric_send", kNumeric},
+                                   {"textsend", kText},
+                                   {"uuid_send", kUuid},
+                                   {"date_send", kDate},
+                                   {"timestamp_send", kTimestamp},
+                                   {"timestamptz_send", kTimestampTz}}) {
+    out->push_back(Fn(name, {type}, kBytea, BinaryForm));
+  }
 }
 
 }  // namespace steno::sql

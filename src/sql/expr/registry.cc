@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "sql/expr/collate.h"
+#include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/missing_functions.h"
@@ -76,12 +77,20 @@ class Registry {
     AddRelationFunctions(&list_);
     AddBitFunctions(&list_);
     AddHstoreFunctions(&list_);
+    AddSnapshotFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     for (FunctionDef& def : list_) {
       CHECK_LT(oid, kFunctionOidLimit);
       def.oid = oid++;
       (def.is_operator ? operators_ : functions_)[def.name].push_back(&def);
       (def.is_operator ? all_operators_ : all_).push_back(&def);
+      DeriveFunctions(def, &derived_);
+    }
+    for (const DerivedFunction& derived : derived_) {
+      std::vector<const FunctionDef*>& named = functions_[derived.key];
+      if (std::ranges::count(named, derived.def.params, &FunctionDef::params) == 0) {
+        named.push_back(&derived.def);
+      }
     }
   }
 
@@ -92,6 +101,7 @@ class Registry {
   }
 
   FunctionList list_;
+  std::deque<DerivedFunction> derived_;
   Index functions_;
   Index operators_;
   std::vector<const FunctionDef*> all_;

@@ -39,6 +39,13 @@ inline uint32_t RoutineOf(const Expr& call) {
 ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* function, Type result,
                         ExprList args, int position);
 
+// Calls that the binder makes up, under numbers that no function has. Their first arguments are
+// constants with SQL for the session to run (session/helper_calls.h).
+// (query, values of its parameters ..): the condition of a policy.
+inline constexpr uint32_t kPolicyCall = 1;
+// (step, finish, whether each is strict, first state, array of argument rows): an aggregate.
+inline constexpr uint32_t kFoldCall = 2;
+
 // Gives the records of an array as rows; with as many columns as a second argument says, if any.
 const FunctionDef* RecordRowsFunction();
 

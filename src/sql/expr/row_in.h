@@ -1,13 +1,15 @@
-// `(a, b) IN (SELECT x, y ...)`: the values of the row, and an array of what the subquery gave.
+// A row compared with the rows of a subquery: (a, b) < ANY (SELECT ..).
 #pragma once
+
+#include <string_view>
 
 #include "sql/expr/function.h"
 
 namespace steno::sql {
 
-// Arguments: the row's values, then an array of row values of the same types, field by field.
-// Answers as comparing field by field with AND, and row by row with OR, would: NULL where a NULL
-// leaves it open. Not for lookup by name: calls of it are made by the binder alone.
-const FunctionDef* RowInFunction();
+// The arguments are the fields of the row, and last an array of rows whose fields have the same
+// types. True if the comparison holds for one of them, NULL if that is unknown. Returns null unless
+// `op` is one of the six comparisons.
+const FunctionDef* RowInFunction(std::string_view op = "=");
 
 }  // namespace steno::sql

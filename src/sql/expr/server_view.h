@@ -23,6 +23,7 @@ inline constexpr ServerTopics kSessionsTopic = 1;    // backends, locks, databas
 inline constexpr ServerTopics kStatementsTopic = 2;  // statements
 inline constexpr ServerTopics kTablesTopic = 4;      // tables, bytes
 inline constexpr ServerTopics kProgressTopic = 8;    // progress
+inline constexpr ServerTopics kSettledTopic = 16;    // settled_before; the gateway works it out
 // This bit and the two above it: `monitor`, by monitor::Group.
 inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
@@ -117,6 +118,8 @@ struct TableActivity {
 struct ServerView {
   std::vector<BackendInfo> backends;  // ordered by process_id
   std::vector<ServerLock> locks;
+  // Transactions that began before this have ended, and the statement sees what they have done.
+  int64_t settled_before = 0;
   std::map<uint32_t, DatabaseActivity> databases;
   std::vector<StatementInfo> statements;
   std::map<uint32_t, TableActivity> tables;

@@ -28,15 +28,17 @@ struct RoutineRef {
   std::optional<std::vector<TypeName>> arguments;
 };
 
-enum class RoutineKind { kFunction, kProcedure, kRoutine };
+enum class RoutineKind { kFunction, kProcedure, kRoutine, kAggregate };
 
 // CREATE FUNCTION and CREATE PROCEDURE. Options, also of ALTER FUNCTION, under these names:
 // language, volatility (immutable, stable, volatile), strict, security_definer, leakproof (words
 // "true" and "false"), cost, rows, parallel, support; set: `list` is a setting and its value, which
 // is missing after RESET, and both are after RESET ALL.
+// CREATE AGGREGATE: `result` is STYPE, and the options are as written, with names in `list`.
 struct CreateRoutineStatement final : StatementNode<StatementKind::kCreateRoutine> {
   bool or_replace = false;
   bool procedure = false;
+  bool aggregate = false;
   QualifiedName name;
   std::vector<RoutineParameter> parameters;
   std::optional<RoutineType> result;  // RETURNS, but for TABLE, whose columns are parameters

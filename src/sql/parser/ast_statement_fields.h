@@ -316,7 +316,7 @@ template <typename V>
 void Fields(const CreateRoutineStatement& n, V&& v) {
   v("or-replace", n.or_replace), v("procedure", n.procedure), v("name", n.name);
   v("source", n.source), v("body", n.body), v("parameter", n.parameters);
-  v("result", n.result), v("option", n.options);
+  v("result", n.result), v("option", n.options), v("aggregate", n.aggregate);
 }
 template <typename V>
 void Fields(const RoutineStatement& n, V&& v) {

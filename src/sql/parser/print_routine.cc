@@ -20,6 +20,8 @@ std::string_view NameOf(ast::RoutineKind kind) {
       return "FUNCTION ";
     case ast::RoutineKind::kProcedure:
       return "PROCEDURE ";
+    case ast::RoutineKind::kAggregate:
+      return "AGGREGATE ";
     case ast::RoutineKind::kRoutine:
       break;
   }
@@ -95,7 +97,32 @@ void SqlPrinter::RoutineOption(const ast::Option& option) {
   }
 }
 
+void SqlPrinter::Aggregate(const ast::CreateRoutineStatement& n) {
+  Add("CREATE ", n.or_replace ? "OR REPLACE " : "", "AGGREGATE ");
+  Name(n.name);
+  Add("(", n.parameters.empty() ? "*" : "");
+  Join(n.parameters, [this](const ast::RoutineParameter& parameter) { Parameter(parameter); });
+  out_ += ") (";
+  if (n.result.has_value()) {
+    out_ += "stype = ";
+    RoutineType(*n.result);
+    AddIf(!n.options.empty(), ", ");
+  }
+  Join(n.options, [this](const ast::Option& option) {
+    Identifier(option.name);
+    AddIf(option.value != ast::Option::Value::kNone, " = ");
+    if (option.value == ast::Option::Value::kString) String(option.text);
+    if (option.value == ast::Option::Value::kWord) out_ += option.text;
+    for (const std::string& part : option.list) {
+      AddIf(&part != option.list.data(), ".");
+      Identifier(part);
+    }
+  });
+  out_ += ')';
+}
+
 void SqlPrinter::Node(const ast::CreateRoutineStatement& n) {
+  if (n.aggregate) return Aggregate(n);
   using Mode = ast::RoutineParameter::Mode;
   Add("CREATE ", n.or_replace ? "OR REPLACE " : "", n.procedure ? "PROCEDURE " : "FUNCTION ");
   Name(n.name);

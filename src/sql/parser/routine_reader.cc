@@ -140,6 +140,7 @@ SqlResult<ast::StatementPtr> RoutineReader::Create() {
   const bool or_replace = in_.Take({"or", "replace"});
   if (in_.Take("function")) return CreateRoutine(or_replace, false);
   if (in_.Take("procedure")) return CreateRoutine(or_replace, true);
+  if (in_.Take("aggregate")) return CreateAggregate(or_replace);
   const bool constraint = in_.Take("constraint");
   RETURN_IF_ERROR(in_.Expect("trigger"));
   return CreateTrigger(or_replace, constraint);
@@ -361,7 +362,7 @@ SqlResult<ast::RoutineRef> RoutineReader::Ref() {
   ASSIGN_OR_RETURN(ref.name, Qualified());
   if (!in_.Peek().IsSymbol("(")) return ref;
   std::vector<ast::RoutineParameter> parameters;
-  RETURN_IF_ERROR(Parameters(&parameters));
+  RETURN_IF_ERROR(AggregateParameters(&parameters));
   ref.arguments.emplace();
   for (ast::RoutineParameter& parameter : parameters) {
     if (parameter.value != nullptr || parameter.type.of_column) return in_.Unexpected();
@@ -381,10 +382,12 @@ SqlResult<std::vector<ast::RoutineRef>> RoutineReader::Refs() {
 
 bool RoutineReader::TakeObject(ast::RoutineKind* kind) {
   const Token object = in_.Peek();
-  *kind = object.Is("procedure") ? ast::RoutineKind::kProcedure
-          : object.Is("routine") ? ast::RoutineKind::kRoutine
-                                 : ast::RoutineKind::kFunction;
-  return in_.Take("function") || in_.Take("procedure") || in_.Take("routine");
+  *kind = object.Is("aggregate")   ? ast::RoutineKind::kAggregate
+          : object.Is("procedure") ? ast::RoutineKind::kProcedure
+          : object.Is("routine")   ? ast::RoutineKind::kRoutine
+                                   : ast::RoutineKind::kFunction;
+  return in_.Take("function") || in_.Take("procedure") || in_.Take("routine") ||
+         in_.Take("aggregate");
 }
 
 SqlResult<ast::StatementPtr> RoutineReader::DropRoutine() {

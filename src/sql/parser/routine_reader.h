@@ -36,6 +36,9 @@ class RoutineReader {
 
   SqlResult<ast::StatementPtr> Create();
   SqlResult<ast::StatementPtr> CreateRoutine(bool or_replace, bool procedure);
+  SqlResult<ast::StatementPtr> CreateAggregate(bool or_replace);
+  SqlStatus AggregateParameters(std::vector<ast::RoutineParameter>* out);
+  SqlStatus AggregateOption(ast::CreateRoutineStatement* create);
   SqlResult<ast::RoutineParameter> Parameter();
   SqlResult<ast::RoutineType> TypeUntil(std::string_view piece);
   SqlStatus Parameters(std::vector<ast::RoutineParameter>* out);

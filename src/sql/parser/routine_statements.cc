@@ -22,7 +22,7 @@ std::string_view WordAt(std::span<const Lexeme> tokens, size_t index) {
 }
 
 bool IsRoutineWord(std::string_view word) {
-  return word == "function" || word == "procedure" || word == "routine";
+  return word == "function" || word == "procedure" || word == "routine" || word == "aggregate";
 }
 
 // The place of the word behind CREATE [OR REPLACE] [CONSTRAINT].
@@ -75,8 +75,8 @@ bool IsRoutineStatement(std::span<const Lexeme> tokens) {
   if (verb == "create") {
     const size_t at = ObjectAt(tokens);
     const std::string_view object = WordAt(tokens, at);
-    return object == "function" || object == "procedure" || object == "trigger" ||
-           (object == "constraint" && WordAt(tokens, at + 1) == "trigger");
+    return object == "function" || object == "procedure" || object == "aggregate" ||
+           object == "trigger" || (object == "constraint" && WordAt(tokens, at + 1) == "trigger");
   }
   if (verb == "drop") return IsRoutineWord(next) || next == "trigger";
   if (verb == "alter") {
@@ -93,7 +93,8 @@ bool IsRoutineStatement(std::span<const Lexeme> tokens) {
     const std::string_view object = WordAt(tokens, at + 1);
     const std::string_view many = WordAt(tokens, at + 2);
     if (object == "all") return many == "procedures" || many == "routines";
-    if (object != "language" || at + 2 >= tokens.size()) return IsRoutineWord(object);
+    if (object != "language" || at + 2 >= tokens.size())
+      return IsRoutineWord(object) && object != "aggregate";
     // A table or its schema may have the name, too.
     const bool is_name = tokens[at + 2].type == P::COMMA || tokens[at + 2].type == P::DOT;
     const std::string_view behind = WordAt(tokens, at + 2);

@@ -185,6 +185,7 @@ class SqlPrinter {
   void RoutineType(const ast::RoutineType& type);
   void Parameter(const ast::RoutineParameter& parameter);
   void Routine(const ast::RoutineRef& routine);
+  void Aggregate(const ast::CreateRoutineStatement& n);
   void RoutineOption(const ast::Option& option);
   void CreateTrigger(const ast::TriggerStatement& n);
 

@@ -13,7 +13,7 @@ using P = grammar::SqlParser;
 // Behind CREATE, ALTER and DROP; a second word belongs to the name.
 // clang-format off
 constexpr std::string_view kObjects[] = {
-    "event trigger", "language",    "aggregate",   "operator",     "cast",
+    "event trigger", "language",    "operator",     "cast",
     "transform",     "rule",        "extension",   "foreign table", "foreign data",
     "server",        "user mapping", "tablespace",  "collation",    "conversion",
     "statistics",    "text search", "publication", "subscription", "access method",
@@ -21,9 +21,9 @@ constexpr std::string_view kObjects[] = {
 // clang-format on
 
 // Objects among them that nobody has any of.
-constexpr std::string_view kAbsent[] = {"event trigger", "aggregate",   "operator",
-                                        "foreign table", "server",      "conversion",
-                                        "statistics",    "publication", "subscription"};
+constexpr std::string_view kAbsent[] = {"event trigger", "operator",    "foreign table",
+                                        "server",        "conversion",  "statistics",
+                                        "publication",   "subscription"};
 
 constexpr std::string_view kStatements[] = {"cluster", "import", "load", "security"};
 

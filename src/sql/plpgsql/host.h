@@ -11,6 +11,7 @@
 
 #include "runtime/task.h"
 #include "sql/plpgsql/frame.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql::plpgsql {
 
@@ -43,6 +44,10 @@ class Host {
   virtual Task<SqlResult<Rows>> Run(const Sql* statement, Frame* frame, int64_t most) = 0;
   virtual Task<SqlResult<Rows>> RunText(std::string text, std::vector<Value> arguments,
                                         int64_t most) = 0;
+  // COMMIT or ROLLBACK; another transaction begins. 2D000 where that is not possible.
+  virtual Task<SqlStatus> EndTransaction(bool /*commit*/, bool /*chain*/) {
+    co_return errors::Make("2D000", "invalid transaction termination");
+  }
   // 23514 and the like where the value is not one of the domain.
   virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
 

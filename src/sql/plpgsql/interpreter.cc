@@ -165,7 +165,7 @@ Task<SqlStatus> Interpreter::RunPlain(const Statement* s) {
       co_return RunClose(*s);
     case Kind::kCommit:
     case Kind::kRollback:
-      co_return errors::Make("2D000", "invalid transaction termination");
+      co_return co_await host_.EndTransaction(s->kind == Kind::kCommit, /*chain=*/s->flag);
     default:
       co_return SqlStatus();
   }

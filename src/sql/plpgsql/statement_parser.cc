@@ -166,6 +166,8 @@ SqlStatus StatementParser::One(Statement* out) {
   if (first.Is("commit") || first.Is("rollback")) {
     out->kind = first.Is("commit") ? Kind::kCommit : Kind::kRollback;
     in_.Next();
+    out->flag = in_.Take({"and", "chain"});
+    if (!out->flag) in_.Take({"and", "no", "chain"});
     return Semicolon();
   }
   if (!first.is_name() && !first.IsSymbol("(")) return in_.Unexpected();

@@ -138,21 +138,6 @@ Task<SqlStatus> FillAddedColumn(const TableDescriptor* before, TableDescriptor* 
   co_return co_await RewriteTable(before, table, std::move(map), context, CallsRoutines(*value));
 }
 
-// Checks the values that existing rows have got in the last column against its domain.
-Task<SqlStatus> CheckAddedDomain(const TableDescriptor* table, SchemaContext* context) {
-  TableDescriptor only_last = *table;
-  for (size_t i = 0; i + 1 < only_last.columns.size(); ++i) only_last.columns[i].domain = 0;
-  std::vector<CheckConstraint> checks;
-  std::function<SqlStatus()> bind = [&] {
-    checks.clear();
-    return AddDomainChecks(only_last, context->view, &checks);
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  if (!bound.has_value() || checks.empty()) co_return bound;
-  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };
-  co_return co_await TestRows(table, checks[0].predicate, std::move(failure), context);
-}
-
 // Gives the existing rows their value of the last column, and checks it.
 Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor* table,
                                  SchemaContext* context) {
@@ -164,7 +149,7 @@ Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor*
     done = co_await CheckNoNulls(table, static_cast<int>(table->columns.size()) - 1, context);
   }
   CO_RETURN_IF_ERROR(done);
-  co_return co_await CheckAddedDomain(table, context);
+  co_return co_await CheckDomainOf(table, table->columns.back().id, context);
 }
 
 // Drops the triggers that name the column in UPDATE OF or WHEN; 2BP01 without CASCADE.
@@ -387,6 +372,23 @@ Task<SqlStatus> AlterDefault(const AlterAction* action, TableDescriptor* table,
   CO_RETURN_IF_ERROR(bound);
   column.default_expr = std::move(text);
   co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
+                              SchemaContext* context) {
+  TableDescriptor only_one = *table;
+  for (ColumnDescriptor& column : only_one.columns) {
+    if (column.id != column_id) column.domain = 0;
+  }
+  std::vector<CheckConstraint> checks;
+  std::function<SqlStatus()> bind = [&] {
+    checks.clear();
+    return AddDomainChecks(only_one, context->view, &checks);
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  if (!bound.has_value() || checks.empty()) co_return bound;
+  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };
+  co_return co_await TestRows(table, checks[0].predicate, std::move(failure), context);
 }
 
 }  // namespace steno::sql

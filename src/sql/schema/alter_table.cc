@@ -126,6 +126,9 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
             co_return AlterConstraint(*what, target);
           case Type::kDropExpression:
             co_return DropExpression(*what, target, in);
+          case Type::kSetTablespace:
+            NoteNoEffect("SET TABLESPACE", in);
+            co_return SqlStatus();
           case Type::kStorageHint:
             if (!what->name.empty() && target->FindIndex(std::string_view(what->name)) == nullptr) {
               co_return errors::UndefinedObject("index", what->name);

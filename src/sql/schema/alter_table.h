@@ -58,5 +58,8 @@ SqlResult<int> OrdinalOf(const TableDescriptor& table, const std::string& column
 Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* table,
                              std::function<SqlStatus(Row*)> map, SchemaContext* context,
                              bool calls = false);
+// Checks the values that the rows have in the column against its domain, if it has one.
+Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
+                              SchemaContext* context);
 
 }  // namespace steno::sql

@@ -68,10 +68,7 @@ class TypeChange {
     RETURN_IF_ERROR(CheckDefinition(definition));
     TypePtr domain;
     ASSIGN_OR_RETURN(column.type, BindType(action.column.type, context_.view, &domain));
-    if (domain != nullptr) {
-      return errors::FeatureNotSupported("ALTER COLUMN TYPE to a domain is not supported");
-    }
-    column.domain = 0;
+    column.domain = domain == nullptr ? 0 : domain->id;
     const std::string version = std::exchange(column.collation_version, std::string());
     RETURN_IF_ERROR(SetCollation(action.column.collation, &column, context_));
     RETURN_IF_ERROR(CheckColumnType(column));
@@ -330,7 +327,8 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     SqlStatus bound = co_await BindNames(std::move(bind), context);
     CO_RETURN_IF_ERROR(bound);
     AskedTypes types;
-    AddOwnType(table->FindColumn(action->name)->type, 0, &types);
+    AddOwnType(table->FindColumn(action->name)->type, table->FindColumn(action->name)->domain,
+               &types);
     SqlStatus allowed = co_await CheckMayUse(std::move(types), context);
     CO_RETURN_IF_ERROR(allowed);
     const uint32_t column = table->FindColumn(action->name)->id;
@@ -352,6 +350,9 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     CO_RETURN_IF_ERROR(written);
     SqlStatus apart = co_await change.CheckExclusions();
     CO_RETURN_IF_ERROR(apart);
+  }
+  for (const AlterAction* action : actions) {
+    CO_RETURN_IF_ERROR(co_await CheckDomainOf(table, table->FindColumn(action->name)->id, context));
   }
   co_return co_await change.CheckReferences(rewrites);
 }

@@ -10,6 +10,7 @@
 #include "sql/catalog/languages.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plpgsql/parser.h"
+#include "sql/schema/aggregate.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routine_body.h"
 #include "sql/schema/routines.h"
@@ -43,7 +44,7 @@ SqlResult<RoutineTypeFound> TypeOf(const ast::RoutineType& written, CatalogView*
     return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
   }
   TypePtr domain;
-  const SqlResult<Type> type = BindType(written.type, view, &domain);
+  const SqlResult<Type> type = BindType(written.type, view, &domain, RowTypes::kInArrays);
   if (type.has_value()) {
     return RoutineTypeFound{Type{Uncollated(type->id)}, domain == nullptr ? 0 : domain->id};
   }
@@ -73,6 +74,7 @@ class Definer {
     out_ = Routine();
     out_.procedure = create_.procedure;
     out_.owner = context_.scope.user;
+    if (create_.aggregate) return Aggregate();
     RETURN_IF_ERROR(Options());
     RETURN_IF_ERROR(Parameters());
     RETURN_IF_ERROR(Result());
@@ -80,6 +82,17 @@ class Definer {
   }
 
  private:
+  SqlStatus Aggregate() {
+    RETURN_IF_ERROR(Parameters());
+    if (!create_.result.has_value()) return Wrong("aggregate stype must be specified");
+    ASSIGN_OR_RETURN(const RoutineTypeFound state, TypeOf(*create_.result, context_.view));
+    if (state.row_of != 0) {
+      return errors::FeatureNotSupported(
+          "a domain or the row type of a table cannot be the state of an aggregate");
+    }
+    return DefineAggregate(create_.options, state.type, context_, &out_);
+  }
+
   SqlStatus Options() {
     std::string language = create_.body.empty() ? "" : "sql";
     for (const ast::Option& option : create_.options) {
@@ -219,6 +232,9 @@ SqlStatus CheckReplacement(const RoutineDescriptor& all, const Routine& before,
   const std::string hint =
       fmt::format("Use DROP {} {} first.", before.procedure ? "PROCEDURE" : "FUNCTION",
                   SignatureOf(all, before));
+  if (before.aggregate.has_value() != now.aggregate.has_value()) {
+    return errors::Make(sqlstate::kWrongObjectType, "cannot change routine kind");
+  }
   if (before.procedure != now.procedure) {
     return errors::WrongObjectType(std::string(RoutineName(all)),
                                    now.procedure ? "a procedure" : "a function");
@@ -271,9 +287,9 @@ Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId 
 
 Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
                                            SchemaContext* context) {
-  SqlStatus may_set = co_await CheckMaySetOptions(&create->options, context);
-  CO_RETURN_IF_ERROR(may_set);
-  const std::string tag = create->procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+  if (!create->aggregate)
+    CO_RETURN_IF_ERROR(co_await CheckMaySetOptions(&create->options, context));
+  const std::string tag = SchemaStatementTag(*create);
   Routine routine;
   std::function<SqlStatus()> define = [&] { return Definer(*create, context, &routine).Run(); };
   SqlStatus defined = co_await BindNames(std::move(define), context);

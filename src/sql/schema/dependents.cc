@@ -8,6 +8,7 @@
 #include "sql/binder/define_view.h"
 #include "sql/binder/foreign_keys.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/type_names.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
@@ -98,7 +99,11 @@ class Dropping {
       order_.push_back(id);
       SqlStatus below = co_await AddPartitions(AsTable(relation), &relations);
       CO_RETURN_IF_ERROR(below);
-      CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context_.txn, id));
+      CO_ASSIGN_OR_RETURN(auto entries, co_await DependentsOf(context_.txn, id));
+      if (AsTable(relation) != nullptr || AsView(relation) != nullptr) {
+        CO_ASSIGN_OR_RETURN(const auto of_type, co_await DependentsOf(context_.txn, RowTypeId(id)));
+        entries.insert(entries.end(), of_type.begin(), of_type.end());
+      }
       if (entries.empty()) continue;
       CO_ASSIGN_OR_RETURN(const std::string name, co_await KindAndName(relation, &context_));
       for (const DependencyEntry& entry : entries) {

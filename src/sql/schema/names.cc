@@ -7,10 +7,12 @@
 #include "base/utf8.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/open_writers.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/row_types.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -150,6 +152,7 @@ Task<SqlResult<Relation>> LockRelation(DescriptorId id, SchemaContext* context) 
     co_return errors::DataCorrupted(fmt::format("relation {} of the catalog cannot be read", id));
   }
   CO_RETURN_IF_ERROR(co_await LockRowsOf(*relation, context));
+  if (TypePtr rows = RowTypeOf(*relation)) context->row_types.try_emplace(id, std::move(rows));
   context->relations.insert_or_assign(id, *relation);
   SqlStatus known = co_await LoadTypes(*relation, context);
   CO_RETURN_IF_ERROR(known);
@@ -285,7 +288,8 @@ void Put(Relation relation, SchemaContext* context) {
 }  // namespace
 
 SqlStatus CheckFormat(const Descriptor& descriptor, const SchemaContext& context) {
-  if (context.has_format_6 || IsTemporary(IdOf(descriptor)) || !NeedsFormat6(descriptor)) return {};
+  if (context.has_format_6 || IsTemporary(IdOf(descriptor))) return {};
+  if (!NeedsFormat6(descriptor) && !UsesNewTypes(descriptor)) return {};
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                       "this definition needs cluster format 6")
       .WithDetail("Nodes of an older release could not read it.")

@@ -4,6 +4,7 @@
 
 #include "sql/catalog/languages.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -109,7 +110,8 @@ Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges need
 }
 
 void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types) {
-  if (IsOwnType(type.id)) types->insert(static_cast<DescriptorId>(EnumOf(type.id)));
+  const bool of_relation = RelationOfRowType(static_cast<uint32_t>(type.id)) != 0;
+  if (IsOwnType(type.id) && !of_relation) types->insert(static_cast<DescriptorId>(EnumOf(type.id)));
   if (domain != 0) types->insert(domain);
 }
 

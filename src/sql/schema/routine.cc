@@ -24,10 +24,23 @@ std::string_view WordFor(ast::RoutineKind kind) {
       return "function";
     case ast::RoutineKind::kProcedure:
       return "procedure";
+    case ast::RoutineKind::kAggregate:
+      return "aggregate";
     case ast::RoutineKind::kRoutine:
       break;
   }
   return "routine";
+}
+
+// FUNCTION also means an aggregate, except in DROP and for options.
+bool IsMeant(const ast::RoutineStatement& statement, const Routine& routine) {
+  using Kind = ast::RoutineKind;
+  if (!routine.aggregate.has_value()) {
+    return statement.object == Kind::kRoutine ||
+           statement.object == (routine.procedure ? Kind::kProcedure : Kind::kFunction);
+  }
+  if (statement.op == Op::kAlter || statement.object == Kind::kProcedure) return false;
+  return statement.object != Kind::kFunction || statement.op != Op::kDrop;
 }
 
 // Whether these are the types of the function's arguments.
@@ -40,7 +53,7 @@ SqlResult<bool> HasArguments(const Routine& routine, const std::vector<ast::Type
   if (inputs.size() != names.size()) return false;
   for (size_t i = 0; i < names.size(); ++i) {
     TypePtr domain;
-    const SqlResult<Type> type = BindType(names[i], context->view, &domain);
+    const SqlResult<Type> type = BindType(names[i], context->view, &domain, RowTypes::kInArrays);
     if (type.has_value()) {
       const DescriptorId own = domain == nullptr ? 0 : domain->id;
       if (Uncollated(type->id) != inputs[i]->type.id || own != inputs[i]->row_of) return false;
@@ -308,13 +321,16 @@ Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
       continue;
     }
     std::optional<FoundRoutine> found = *std::move(looked);
-    const bool wrong_kind =
-        found.has_value() && statement->object != ast::RoutineKind::kRoutine &&
-        found->routine().procedure != (statement->object == ast::RoutineKind::kProcedure);
-    if (wrong_kind) {
+    if (found.has_value() && !IsMeant(*statement, found->routine())) {
+      if (word == "function" && found->routine().aggregate.has_value()) {
+        co_return errors::Make(
+            sqlstate::kWrongObjectType,
+            fmt::format("\"{}\" is an aggregate function", RoutineName(*found->all)));
+      }
       co_return errors::Make(
           sqlstate::kWrongObjectType,
-          fmt::format("{} is not a {}", SignatureOf(*found->all, found->routine()), word));
+          fmt::format("{} is not {} {}", SignatureOf(*found->all, found->routine()),
+                      word[0] == 'a' ? "an" : "a", word));
     }
     if (!found.has_value()) {
       CO_RETURN_IF_ERROR(

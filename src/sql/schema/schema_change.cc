@@ -6,6 +6,7 @@
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
+#include "sql/schema/row_types.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
@@ -76,6 +77,8 @@ std::string TagOf(const ast::RoutineStatement& statement) {
       return verb + "FUNCTION";
     case ast::RoutineKind::kProcedure:
       return verb + "PROCEDURE";
+    case ast::RoutineKind::kAggregate:
+      return verb + "AGGREGATE";
     case ast::RoutineKind::kRoutine:
       break;
   }
@@ -129,9 +132,11 @@ namespace {
 // Functions, triggers, collations and upkeep.
 std::string TagOfCode(const ast::Statement& statement) {
   switch (statement.kind) {
-    case Kind::kCreateRoutine:
-      return ast::As<ast::CreateRoutineStatement>(statement).procedure ? "CREATE PROCEDURE"
-                                                                       : "CREATE FUNCTION";
+    case Kind::kCreateRoutine: {
+      const auto& create = ast::As<ast::CreateRoutineStatement>(statement);
+      if (create.aggregate) return "CREATE AGGREGATE";
+      return create.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+    }
     case Kind::kCreateCollation:
       return "CREATE COLLATION";
     case Kind::kRoutine:
@@ -378,6 +383,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
               : RunByKind(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
+  CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
   if (context->has_format_6) co_return tag;
   for (const auto& [id, relation] : context->relations) {

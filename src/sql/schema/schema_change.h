@@ -95,6 +95,8 @@ struct SchemaContext {
   CatalogView* view = nullptr;
   // Relations as the transaction has read or written them last.
   std::map<DescriptorId, Relation> relations;
+  // The row types of the tables and views among them, as they were before the statement.
+  std::map<DescriptorId, TypePtr> row_types;
   // As it has read them last; null: not since it has changed them.
   RolesPtr roles;
   // Whether checks of the table's foreign keys wait for the commit. May be empty: none does.

@@ -30,7 +30,7 @@ bool OnlyValidates(const ast::Statement& statement) {
 
 TableLocking LockingOf(const ast::Statement& statement, const SchemaContext& context) {
   using Kind = ast::StatementKind;
-  // Writers enforce a constraint from the commit that adds it, so one snapshot of the rows proves it.
+  // Writers enforce a constraint from the commit that adds it, so one snapshot proves it.
   if (OnlyValidates(statement) && context.isolation != kv::Isolation::kSerializable &&
       !context.txn->HasBufferedWriteIn(CatalogSpan())) {
     return TableLocking::kOnline;

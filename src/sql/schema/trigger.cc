@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/binder/check_routine.h"
+#include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
@@ -107,17 +108,18 @@ SqlResult<TriggerDescriptor> Define(const ast::TriggerStatement& create, const R
 
 Task<SqlStatus> FindFunction(const ast::TriggerStatement* create, TriggerDescriptor* trigger,
                              SchemaContext* context) {
+  const bool in_catalog =
+      create->function.schema.empty() || create->function.schema == "pg_catalog";
+  for (const RoutinePtr& builtin : BuiltinTriggers()) {
+    if (!in_catalog || RoutineName(*builtin) != create->function.name) continue;
+    trigger->function = trigger->function_oid = builtin->id;
+    co_return SqlStatus();
+  }
   ast::RoutineRef ref;
   ref.name = create->function;
   ref.arguments.emplace();
   CO_ASSIGN_OR_RETURN(const auto found, co_await FindRoutine(&ref, context));
   if (!found.has_value()) {
-    if (create->function.name.starts_with("tsvector_update_trigger")) {
-      co_return Unsupported("the function tsvector_update_trigger")
-          .WithHint(
-              "Make the column GENERATED ALWAYS AS (to_tsvector('english', ..)) STORED, or write a "
-              "trigger function in PL/pgSQL.");
-    }
     co_return errors::Make(sqlstate::kUndefinedFunction,
                            fmt::format("function {}() does not exist", Dotted(create->function)));
   }

@@ -399,8 +399,9 @@ SqlStatus Define(const ast::ColumnDef& definition, TypeDescriptor* domain,
                  const SchemaContext& context) {
   TypePtr below;
   ASSIGN_OR_RETURN(domain->base, BindType(definition.type, context.view, &below));
-  if (below != nullptr || IsOwnType(domain->base.id)) {
-    return Unsupported("a domain over a type that users made");
+  if (below != nullptr) {
+    domain->base_domain = below->id;
+    domain->default_expr = below->default_expr;
   }
   if (CategoryOf(domain->base.id) == TypeCategory::kPseudo) {
     return errors::DatatypeMismatch(
@@ -435,6 +436,11 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
                            std::string_view failure, const char* sqlstate, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto dependents, co_await DependentsOf(context->txn, domain->id));
   for (const DependencyEntry& entry : dependents) {
+    if (entry.kind == DependencyKind::kDomain) {
+      CO_ASSIGN_OR_RETURN(const Relation above, co_await LockRelation(entry.dependent, context));
+      CO_RETURN_IF_ERROR(
+          co_await TestValues(AsType(above).get(), condition, failure, sqlstate, context));
+    }
     if (entry.kind != DependencyKind::kColumnType) continue;
     CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(entry.dependent, context));
     const int ordinal = table.OrdinalOf(entry.dependent_part);

@@ -114,8 +114,8 @@ class SessionLocks {
   bool CanRewind(size_t mark) const;
   void Rewind(size_t mark);
 
-  // For savepoints: how often the transaction has each lock. After RestoreCounts, what is counted no
-  // more is given back by ReleaseUncounted, or when the transaction ends.
+  // For savepoints: how often the transaction has each lock. After RestoreCounts, what is counted
+  // no more is given back by ReleaseUncounted, or when the transaction ends.
   using TransactionCounts = std::map<std::pair<AdvisoryLock, bool>, int64_t>;
   TransactionCounts SaveCounts() const;
   void RestoreCounts(const TransactionCounts& saved);

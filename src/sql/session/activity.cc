@@ -52,6 +52,11 @@ void Activity::Begin(std::shared_ptr<const std::string> text, int64_t now) {
   if (info_.transaction_start == 0) info_.transaction_start = now;
 }
 
+void Activity::NoteTransaction(int64_t now) {
+  absl::MutexLock lock(&mu_);
+  if (info_.transaction_start == 0) info_.transaction_start = now;
+}
+
 void Activity::End(std::string_view state, int64_t transaction_start, int64_t now,
                    DatabaseActivity ended) {
   absl::MutexLock lock(&mu_);

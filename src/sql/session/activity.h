@@ -58,6 +58,8 @@ class Activity {
   void SetApplicationName(std::string name) ABSL_LOCKS_EXCLUDED(mu_);
   // A message of the client begins. `text` is shared, as copying it would cost each statement.
   void Begin(std::shared_ptr<const std::string> text, int64_t now) ABSL_LOCKS_EXCLUDED(mu_);
+  // Before a transaction begins outside of such a message, in Parse or Bind.
+  void NoteTransaction(int64_t now) ABSL_LOCKS_EXCLUDED(mu_);
   // `state` outlives it. `transaction_start` is 0 outside of transactions. `ended`: transactions
   // since the session began.
   void End(std::string_view state, int64_t transaction_start, int64_t now, DatabaseActivity ended)

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/binder/standalone.h"
+#include "sql/catalog/builtin_triggers.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/routine_body.h"
 #include "sql/session/routine_runner.h"
@@ -78,11 +79,14 @@ SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_ro
   }
   TypePtr domain;
   SqlResult<Type> type = errors::UndefinedType(names.back());
-  if (!of_row) type = BindType(name, view, &domain);
+  if (!of_row) type = BindType(name, view, &domain, RowTypes::kInArrays);
   if (type.has_value() && IsComposite(type->id)) {
     ASSIGN_OR_RETURN(const TypePtr own,
                      view->FindType(static_cast<DescriptorId>(EnumOf(type->id))));
-    return SlotFor(*type, own == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(own)));
+    Slot slot =
+        SlotFor(*type, own == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(own)));
+    slot.domain = domain == nullptr ? 0 : domain->id;
+    return slot;
   }
   if (type.has_value()) {
     Slot slot = SlotFor(*type, {});
@@ -178,8 +182,13 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
 
 Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId oid,
                                                  TablePtr of_trigger) {
-  CO_ASSIGN_OR_RETURN(const auto loaded, co_await session_.txn_.catalog()->LoadRelation(
-                                             session_.txn_.BeginKvIfNeeded(), id));
+  CatalogView::Loaded loaded;
+  if (RoutinePtr builtin = id < kFirstUserId ? BuiltinTrigger(id) : nullptr) {
+    loaded.relation = std::move(builtin);
+  } else {
+    CO_ASSIGN_OR_RETURN(loaded, co_await session_.txn_.catalog()->LoadRelation(
+                                    session_.txn_.BeginKvIfNeeded(), id));
+  }
   const RoutinePtr all = loaded.relation.has_value() ? AsRoutine(*loaded.relation) : nullptr;
   const Routine* const routine = all == nullptr ? nullptr : all->Find(oid);
   if (routine == nullptr) {

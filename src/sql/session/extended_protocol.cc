@@ -92,6 +92,7 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
   } else if (!name.empty() && statements_.contains(name)) {
     status = errors::DuplicatePreparedStatement(name);
   } else if (!IsTransactionEnd((*prepared)->statement())) {
+    activity_->NoteTransaction(clock_time());
     txn_.Enter(clock_time());
     if (txn_.has_kv()) txn_.BeginKvIfNeeded()->ForgetError();
     (*prepared)->made_micros = clock_time();
@@ -201,6 +202,7 @@ Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
         "bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
         parameters.size(), statement, it->second->parameters.size()));
   } else {
+    activity_->NoteTransaction(clock_time());
     if (!txn_.failed()) txn_.Enter(clock_time());
     made.statement = it->second;
     const ast::Statement* tree = made.statement->statement();

@@ -59,6 +59,35 @@ Task<void> SessionImpl::LookAround(ServerTopics topics) {
   }
 }
 
+// A transaction's id is the time of its start. Nodes move their clocks above that of a message, so
+// whatever begins after a node was asked has a higher id than `settled`.
+Task<SqlStatus> SessionImpl::FindSettledTransactions() {
+  int64_t settled = txn_.start_micros();
+  std::vector<uint32_t> silent;
+  ClusterView::Question question{.topics = kSessionsTopic};
+  const ServerView view = co_await services_->cluster_view->Look(std::move(question), &silent);
+  if (!silent.empty()) {
+    co_return errors::Make(
+        sqlstate::kCannotConnectNow,
+        fmt::format("node {} does not answer, so its open transactions are not known", silent[0]));
+  }
+  for (const BackendInfo& other : view.backends) {
+    const bool is_open = other.transaction_start != 0 && other.process_id != options_.process_id;
+    if (is_open) settled = std::min(settled, other.transaction_start);
+  }
+  server_.settled_before = settled;
+  // Some may have committed since the snapshot began.
+  const kv::Timestamp asked = services_->db->Now();
+  txn_.BeginStatement();
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  const auto moved = co_await kv->CatchUp({});
+  if (!moved.has_value()) co_return FromKvError(moved.error());
+  if (!txn_.looks_again() && kv->has_read() && kv->read_timestamp() < asked) {
+    co_return errors::SerializationFailure("rows have changed since the transaction's snapshot");
+  }
+  co_return SqlStatus();
+}
+
 SqlStatus SessionImpl::CheckMaySignal(const BackendInfo& target, bool terminates) const {
   const DescriptorId user = settings_.user().id;
   if (user == kRootRoleId) return {};

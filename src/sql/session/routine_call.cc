@@ -131,13 +131,6 @@ int OnlyVariable(const plpgsql::Function& function, const Sql& sql) {
   return function.Find(sql.scope, name);
 }
 
-// The call that is all of a CALL's plan; null: there is none.
-const Expr* ProcedureCall(const PhysicalNode& node) {
-  if (node.kind == PhysicalKind::kFunctionScan)
-    return As<FunctionScanNode>(node).calls[0].call.get();
-  return node.inputs.empty() ? nullptr : ProcedureCall(*node.inputs[0]);
-}
-
 // 42501 for a statement that would change what the session's own user runs or hears later.
 SqlStatus CheckUnrestricted(const ast::Statement& statement) {
   using Kind = ast::StatementKind;
@@ -260,8 +253,11 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   const Kind kind = statement->statement()->kind;
   const bool changes = kind == Kind::kInsert || kind == Kind::kUpdate || kind == Kind::kDelete ||
                        kind == Kind::kMerge;
+  // Not through EXECUTE, whose statements have no variables.
+  call.may_commit =
+      may_commit_ && statement->variables != nullptr && (kind == Kind::kCall || kind == Kind::kDo);
   // What changes rows changes all of them, whoever looks at how many.
-  if (planned && most > 0 && !changes) {
+  if (planned && most > 0 && !changes && !call.may_commit) {
     portal.statement = statement;
     call.portal = &portal;
     call.max_rows = most;
@@ -274,8 +270,9 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   // would not mend it.
   if (session_.txn_.has_kv()) session_.txn_.BeginKvIfNeeded()->RelyOnGuards();
   kv::ViewPtr outer = sees_more ? session_.txn_.BeginInner() : nullptr;
-  SessionImpl::Outcome outcome =
-      co_await (planned ? session_.RunQuery(&call) : session_.Dispatch(&call));
+  if (call.may_commit) outer = nullptr;  // its transaction may end
+  SessionImpl::Outcome outcome = co_await (
+      planned && kind != Kind::kCall ? session_.RunQuery(&call) : session_.Dispatch(&call));
   session_.txn_.EndInner(std::move(outer));
   session_.answer_ = answer;
   if (!planned) session_.ForgetLoadedCatalog();
@@ -328,10 +325,10 @@ Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) 
   co_return outputs;
 }
 
-Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, FunctionVariables* variables,
+Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
                                                   const LoadedCatalog* catalog) {
   EvalContext eval;
-  eval.parameters = variables->Values();
+  eval.parameters = std::move(parameters);
   if (catalog != nullptr) eval.catalog = catalog->functions.get();
   eval.settings = &session_.format_;
   eval.session = &session_;
@@ -381,7 +378,7 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
       session_.txn_.UseView();
       CO_ASSIGN_OR_RETURN(catalog, co_await session_.UseCatalog());
     }
-    SqlResult<Value> value = co_await EvaluateAlone(expression, variables, catalog.get());
+    SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
     co_return value;
   }
@@ -398,6 +395,29 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
                            "query \"" + sql->text + "\" returned more than one row");
   }
   co_return Value{rows->shape->types[0], rows->rows.empty() ? Datum() : rows->rows[0][0]};
+}
+
+Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
+                                                  std::vector<Datum> parameters) {
+  query->described = false;
+  CO_RETURN_IF_ERROR(co_await session_.EnsurePlan(query.get()));
+  ExprPtr expression = query->plan->needs_system_catalog ? nullptr : OnlyExpression(*query->plan);
+  if (expression != nullptr) {
+    CO_ASSIGN_OR_RETURN(
+        Value value, co_await EvaluateAlone(std::move(expression), std::move(parameters), nullptr));
+    co_return std::move(value.value);
+  }
+  CO_ASSIGN_OR_RETURN(Rows rows, co_await RunStatement(std::move(query), std::move(parameters), 1));
+  co_return rows.rows.empty() ? Datum() : std::move(rows.rows[0][0]);
+}
+
+Task<SqlStatus> RoutineCall::EndTransaction(bool commit, bool chain) {
+  if (!may_commit_) co_return errors::Make("2D000", "invalid transaction termination");
+  if (session_.txn_.savepoints() > 0) {
+    co_return errors::Make("2D000", std::string("cannot ") + (commit ? "commit" : "roll back") +
+                                        " while a subtransaction is active");
+  }
+  co_return co_await session_.EndInProcedure(commit, chain);
 }
 
 Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> arguments,

@@ -17,6 +17,11 @@ class RoutineCall final : public plpgsql::Host {
                                      int64_t most) override;
   Task<SqlResult<plpgsql::Rows>> RunText(std::string text, std::vector<plpgsql::Value> arguments,
                                          int64_t most) override;
+  // Returns the only value of a query with parameters.
+  Task<SqlResult<Datum>> EvaluateQuery(PreparedPtr query, std::vector<Datum> parameters);
+  Task<SqlStatus> EndTransaction(bool commit, bool chain) override;
+  // No statement is under way around the routine, so it may end the transaction.
+  void AllowTransactionEnd() { may_commit_ = true; }
   Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
   const FormatSettings& settings() const override { return session_.format_; }
   SqlStatus CheckGoOn() override { return session_.CheckGoOn(); }
@@ -38,7 +43,7 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlResult<std::vector<plpgsql::Rows::Output>>> OutputsOf(PlanPtr plan);
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
   // `catalog`: null where it asks nothing of it.
-  Task<SqlResult<plpgsql::Value>> EvaluateAlone(ExprPtr expression, FunctionVariables* variables,
+  Task<SqlResult<plpgsql::Value>> EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
                                                 const LoadedCatalog* catalog);
 
   RoutineRunner& runner_;
@@ -46,6 +51,7 @@ class RoutineCall final : public plpgsql::Host {
   CompiledRoutine& compiled_;
   const TransitionTables* const tables_;
   MemoryAccount memory_;
+  bool may_commit_ = false;
 };
 
 }  // namespace steno::sql

@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "sql/expr/collate.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/schema/routine_body.h"
 #include "sql/session/acting_role.h"
 #include "sql/session/routine_call.h"
+#include "sql/session/table_use.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -119,6 +121,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
 Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* frame,
                                           const TransitionTables* tables, Output* out) {
   RoutineCall host(this, compiled, tables);
+  if (out->may_commit) host.AllowTransactionEnd();
   if (compiled->all != nullptr && !compiled->routine.plpgsql) {
     co_return co_await RunStatements(compiled, frame, &host, &out->rows);
   }
@@ -212,7 +215,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
 
 Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                std::vector<Datum> args,
-                                                               CompiledPtr* compiled) {
+                                                               CompiledPtr* compiled,
+                                                               bool may_commit) {
   CO_ASSIGN_OR_RETURN(
       *compiled, co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
   *compiled = InstanceFor(*compiled, call->args);
@@ -244,12 +248,23 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   Slot& found = frame.slots[static_cast<size_t>((*compiled)->function.found)];
   found.type = Type{TypeId::kBool};
   Output out;
+  out.may_commit = may_commit;
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
   co_return out;
 }
 
 Task<SqlResult<Datum>> RoutineRunner::Call(const Expr* call, std::vector<Datum> args) {
+  if (RoutineOf(*call) == kPolicyCall || RoutineOf(*call) == kFoldCall) {
+    if (depth_ >= kDepthMax) co_return TooDeep();
+    CompiledRoutine stable;
+    stable.routine.volatility = 's';
+    RoutineCall host(this, &stable, nullptr);
+    ++depth_;
+    SqlResult<Datum> value = co_await helpers_.Run(&host, call, std::move(args));
+    --depth_;
+    co_return value;
+  }
   CompiledPtr compiled;
   CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
   if (out.rows.empty()) co_return Datum::Null();
@@ -296,7 +311,30 @@ Task<SqlResult<std::vector<Row>>> RoutineRunner::CallRows(const Expr* call, std:
   co_return std::move(out.rows);
 }
 
-Task<SqlStatus> RoutineRunner::RunBlock(const ast::DoStatement* block) {
+const Expr* ProcedureCall(const PhysicalNode& node) {
+  if (node.kind == PhysicalKind::kFunctionScan)
+    return As<FunctionScanNode>(node).calls[0].call.get();
+  return node.inputs.empty() ? nullptr : ProcedureCall(*node.inputs[0]);
+}
+
+Task<SqlResult<bool>> RoutineRunner::MayCommit(const Expr* call) {
+  CO_ASSIGN_OR_RETURN(
+      const CompiledPtr compiled,
+      co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  if (!compiled->may_commit.has_value())
+    compiled->may_commit = MayEndTransaction(compiled->routine);
+  co_return *compiled->may_commit;
+}
+
+Task<SqlResult<std::vector<Row>>> RoutineRunner::RunProcedure(const Expr* call,
+                                                              std::vector<Datum> args) {
+  CompiledPtr compiled;
+  CO_ASSIGN_OR_RETURN(Output out,
+                      co_await CallWith(call, std::move(args), &compiled, /*may_commit=*/true));
+  co_return std::move(out.rows);
+}
+
+Task<SqlStatus> RoutineRunner::RunBlock(const ast::DoStatement* block, bool may_commit) {
   if (block->language != "plpgsql") {
     co_return errors::FeatureNotSupported("language \"" + block->language +
                                           "\" does not support inline code execution");
@@ -320,6 +358,7 @@ Task<SqlStatus> RoutineRunner::RunBlock(const ast::DoStatement* block) {
   frame.slots.resize(compiled->function.variables.size());
   frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
   Output out;
+  out.may_commit = may_commit;
   co_return co_await Invoke(std::move(compiled), &frame, nullptr, &out);
 }
 

@@ -20,6 +20,7 @@
 #include "sql/exec/routines.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/session/function_variables.h"
+#include "sql/session/helper_calls.h"
 #include "sql/session/session_impl.h"
 
 namespace steno::sql {
@@ -37,6 +38,7 @@ struct CompiledRoutine {
   std::string name;  // "f(integer)"
   plpgsql::Function function;
   std::vector<plpgsql::Sql> statements;  // of a function in SQL, whose `function` has no body
+  std::optional<bool> may_commit;        // none: nobody has asked yet
   bool uses_tables = true;               // see MayUseTables
   plpgsql::ResultSpec result;
   RoutineResult gives;
@@ -68,8 +70,16 @@ class RoutineRunner final : public RoutineHost {
   Task<SqlStatus> FireDeferred(bool at_commit);
 
   // To be called before each of the client's statements.
-  void BeginStatement() { guarded_.clear(); }
-  Task<SqlStatus> RunBlock(const ast::DoStatement* block);
+  void BeginStatement() {
+    guarded_.clear();
+    helpers_.BeginStatement();
+  }
+  // `may_commit`: no transaction block and no other statement is around it.
+  Task<SqlStatus> RunBlock(const ast::DoStatement* block, bool may_commit);
+  // Whether the procedure, or one that it calls, may come to end the transaction.
+  Task<SqlResult<bool>> MayCommit(const Expr* call);
+  // Runs such a procedure outside of any plan; returns its output parameters, if it has any.
+  Task<SqlResult<std::vector<Row>>> RunProcedure(const Expr* call, std::vector<Datum> args);
   // How many triggers run, one in the other.
   int trigger_depth() const { return trigger_depth_; }
   // Where the function that runs was called from, as lines of CONTEXT.
@@ -79,8 +89,9 @@ class RoutineRunner final : public RoutineHost {
   friend class RoutineCall;
   // What one call has come to.
   struct Output {
-    std::vector<Row> rows;  // of the result's fields, or of its one value
-    plpgsql::Value value;   // of a trigger: what it returns
+    std::vector<Row> rows;    // of the result's fields, or of its one value
+    plpgsql::Value value;     // of a trigger: what it returns
+    bool may_commit = false;  // set by the caller
   };
 
   Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
@@ -93,8 +104,8 @@ class RoutineRunner final : public RoutineHost {
                          const TransitionTables* tables, Output* out);
   Task<SqlStatus> InvokeBody(CompiledRoutine* compiled, plpgsql::Frame* frame,
                              const TransitionTables* tables, Output* out);
-  Task<SqlResult<Output>> CallWith(const Expr* call, std::vector<Datum> args,
-                                   CompiledPtr* compiled);
+  Task<SqlResult<Output>> CallWith(const Expr* call, std::vector<Datum> args, CompiledPtr* compiled,
+                                   bool may_commit = false);
 
   // fire_triggers.cc
   Task<SqlResult<plpgsql::Value>> Fire(ChangedRows change, const TriggerDescriptor* trigger,
@@ -119,10 +130,13 @@ class RoutineRunner final : public RoutineHost {
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
   std::vector<const plpgsql::Interpreter*> running_;
+  HelperCalls helpers_;
   int depth_ = 0;
   int trigger_depth_ = 0;
 };
 
+// The call that is all of a CALL's plan; null: there is none.
+const Expr* ProcedureCall(const PhysicalNode& node);
 // Returns `generic` itself unless its result or an output parameter is polymorphic.
 CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args);
 // The rows of a result, from a function's point of view.

@@ -69,6 +69,14 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunOther(const StatementCall* run) 
       run->out->OnComplete(unsupported.feature);
       co_return ExecuteOutcome::kComplete;
     }
+    // These only tune PostgreSQL's storage and planner.
+    if (unsupported.feature == "CLUSTER" || unsupported.feature.ends_with(" STATISTICS")) {
+      Notice(run->out, "NOTICE",
+             errors::Make("00000", unsupported.feature + " has no effect in Steno"));
+      const bool comment = unsupported.feature.starts_with("COMMENT");
+      run->out->OnComplete(comment ? "COMMENT" : unsupported.feature);
+      co_return ExecuteOutcome::kComplete;
+    }
   }
   co_return Refused(statement);
 }

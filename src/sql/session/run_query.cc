@@ -143,7 +143,7 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   const int64_t requests = kv->costs().requests;
   SqlStatus free = co_await tables_->Use(plan);
   CO_RETURN_IF_ERROR(free);
-  // After the wait, which may be for a schema change, and before anything is read, which proves them.
+  // After the wait, which may be for a schema change, and before any read, which proves them.
   AddGuards(plan->dependencies, plan.get());
   const bool may_have_waited = kv->costs().requests != requests;
   if (may_have_waited && co_await IsOutdated(plan.get())) co_return FromKvError(*kv->error());
@@ -155,7 +155,9 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   if (plan->needs_system_catalog) {
     CO_ASSIGN_OR_RETURN(catalog, co_await UseCatalog());
   }
-  if (plan->server_topics != 0) co_await LookAround(plan->server_topics);
+  const auto topics = static_cast<ServerTopics>(plan->server_topics & ~kSettledTopic);
+  if (topics != 0) co_await LookAround(topics);
+  if (topics != plan->server_topics) CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
   auto execution = std::make_unique<Execution>(std::move(plan), std::move(parameters), format_,
                                                this, std::move(catalog));
   ExecContext& context = execution->context();

@@ -281,6 +281,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunStatement(StatementCall run) {
   }
   if (run.portal != nullptr) CO_RETURN_IF_ERROR(CheckRunnable(*run.portal));
   txn_.BeginStatement();
+  run.may_commit = run.alone && !txn_.is_explicit() && txn_.statements() == 0;
   Outcome outcome;
   if (is_cursor) {
     run.portal->current = Batch();
@@ -312,6 +313,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunStatement(StatementCall run) {
 Task<SqlResult<ExecuteOutcome>> SessionImpl::Dispatch(const StatementCall* run) {
   using Kind = ast::StatementKind;
   const ast::Statement& statement = *run->statement->statement();
+  if (statement.kind == Kind::kCall && run->statement->shared == nullptr) return RunCall(run);
   if (IsPlanned(statement))
     return run->statement->shared == nullptr ? RunQuery(run) : RunKnown(run);
   if (IsSchemaStatement(statement.kind)) return RunSchema(run);

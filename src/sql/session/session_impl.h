@@ -13,7 +13,7 @@
 // ResultBuffer until then. Later statements of an explicit transaction, and its COMMIT, have all
 // that came before repeated, as long as it gives the same answers (run_again.cc). The last
 // statement's tag always waits until the implicit transaction has committed: under the extended
-// protocol until Sync. Rows go out when Execute ends, which commits first if Sync is known to follow.
+// protocol until Sync. Rows go out when Execute ends, which commits first if Sync is next.
 //
 // Thread-compatible, but for Cancel.
 #pragma once
@@ -235,6 +235,7 @@ class SessionImpl final : public Session, public FunctionHost {
     int64_t max_rows = 0;
     bool alone = true;  // the only statement of its Query
     bool simple = true;
+    bool may_commit = false;  // DO or CALL: no transaction block or other statement is around it
   };
   using Outcome = SqlResult<ExecuteOutcome>;
 
@@ -254,6 +255,8 @@ class SessionImpl final : public Session, public FunctionHost {
   // --- look_around.cc ---
   // Fills server_ with what a plan's server_topics are about.
   Task<void> LookAround(ServerTopics topics);
+  // Finds ServerView::settled_before, and lets the statement see what has committed before it.
+  Task<SqlStatus> FindSettledTransactions();
   // 42501 where the user may not end what the session runs, or the session.
   SqlStatus CheckMaySignal(const BackendInfo& target, bool terminates) const;
   // SchemaContext::count_sessions.
@@ -501,7 +504,14 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<Outcome> RunSplitAt(const StatementCall* run);
   Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show);
   Task<Outcome> RunShowRanges(const StatementCall* run);
+  // run_do.cc
   Task<Outcome> RunDo(const StatementCall* run);
+  Task<Outcome> RunCall(const StatementCall* run);
+  Task<SqlResult<std::vector<Datum>>> ArgumentsOfCall(const StatementCall* run,
+                                                      const PlannedStatement* plan,
+                                                      const Expr* call);
+  // COMMIT or ROLLBACK in PL/pgSQL: begins the next transaction, also if it fails.
+  Task<SqlStatus> EndInProcedure(bool commit, bool chain);
   // What needs no I/O, and what is refused.
   Task<Outcome> RunOther(const StatementCall* run);
   // LISTEN, UNLISTEN and NOTIFY.

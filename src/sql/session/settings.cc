@@ -122,6 +122,9 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
     }
     return value;
   }
+  if (name == "default_with_oids" && value != "off") {
+    return errors::FeatureNotSupported("tables declared WITH OIDS are not supported");
+  }
   if (name == "standard_conforming_strings" && value != "on") {
     return errors::FeatureNotSupported("standard_conforming_strings = off is not supported");
   }

@@ -86,6 +86,7 @@ default_transaction_deferrable|bool||user|off|||
 default_transaction_isolation|enum||user|serializable|||serializable,repeatable read,\
 read committed,read uncommitted
 default_transaction_read_only|bool||user|off|||
+default_with_oids|bool||user|off|||
 dynamic_library_path|string||superuser|$libdir|||
 dynamic_shared_memory_type|enum||postmaster|posix|||posix,sysv,mmap
 effective_cache_size|integer|8kB|user|524288|1|2147483647|

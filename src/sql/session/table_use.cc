@@ -28,4 +28,12 @@ bool MayUseTables(const Routine& routine) {
   return false;
 }
 
+bool MayEndTransaction(const Routine& routine) {
+  if (!routine.plpgsql || routine.security_definer || !routine.settings.empty()) return false;
+  const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);
+  return tokens.has_value() && std::ranges::any_of(*tokens, [](const Token& token) {
+           return token.Is("commit") || token.Is("rollback") || token.Is("call") || token.Is("do");
+         });
+}
+
 }  // namespace steno::sql

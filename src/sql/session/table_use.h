@@ -8,5 +8,7 @@ namespace steno::sql {
 // Returns false only if the function itself does no more than compute, as its caller and within its
 // caller's savepoint. The functions that it calls are judged when they are called.
 bool MayUseTables(const Routine& routine);
+// Returns false if the procedure surely runs no COMMIT or ROLLBACK, or is not allowed to.
+bool MayEndTransaction(const Routine& routine);
 
 }  // namespace steno::sql

@@ -31,12 +31,9 @@ constexpr struct MissingType {
     {"pg_dependencies", 3402, 0},
     {"pg_mcv_list", 5017, 0},
     {"pg_ndistinct", 3361, 0},
-    {"pg_snapshot", 5038, 5039},
     {"point", 600, 1017},
     {"polygon", 604, 1027},
     {"refcursor", 1790, 2201},
-    {"txid_snapshot", 2970, 2949},
-    {"xid8", 5069, 271},
     {"xml", 142, 143},
 };
 

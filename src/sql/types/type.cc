@@ -30,6 +30,9 @@ constexpr std::pair<std::string_view, TypeId> kAliases[] = {
     {"nchar varying", TypeId::kVarchar},
     {"time", TypeId::kTime},
     {"timestamp", TypeId::kTimestamp},
+    {"xid8", TypeId::kInt8},
+    {"pg_snapshot", TypeId::kText},
+    {"txid_snapshot", TypeId::kText},
 };
 
 using NameMap = std::map<std::string, TypeId, std::less<>>;

@@ -4,9 +4,11 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/routine_text.h"
 #include "sql/catalog/virtual/virtual_fill.h"
+#include "sql/expr/function.h"
 
 namespace steno::sql {
 namespace {
@@ -124,7 +126,7 @@ void FillTrigger(const VirtualContext& context, RowMaker& row) {
 const RoutineDescriptor* FindRoutines(const VirtualContext& context, DescriptorId id) {
   const auto found = std::ranges::find_if(context.snapshot.routines,
                                           [&](const RoutinePtr& all) { return all->id == id; });
-  return found == context.snapshot.routines.end() ? nullptr : found->get();
+  return found == context.snapshot.routines.end() ? BuiltinTrigger(id).get() : found->get();
 }
 
 // One row an event.
@@ -223,7 +225,33 @@ void FillParameters(const VirtualContext& context, RowMaker& row) {
   });
 }
 
+uint32_t OidOfSupport(const Routine::Aggregate::Function& function) {
+  if (function.oid != 0 || function.name.empty()) return function.oid;
+  const auto overloads =
+      FindFunctions(std::string_view(function.name).substr(function.name.find('.') + 1));
+  return overloads.empty() ? 0 : overloads[0]->oid;
+}
+
+void FillAggregate(const VirtualContext& context, RowMaker& row) {
+  ForEachRoutine(context, [&](const RoutineDescriptor&, const Routine& routine) {
+    if (!routine.aggregate.has_value()) return;
+    const Routine::Aggregate& aggregate = *routine.aggregate;
+    if (aggregate.initial.has_value()) row.Text("agginitval", *aggregate.initial);
+    row.Int("aggfnoid", routine.oid)
+        .Char("aggkind", 'n')
+        .Int("aggtransfn", OidOfSupport(aggregate.step))
+        .Int("aggfinalfn", OidOfSupport(aggregate.finish))
+        .Int("aggcombinefn", OidOfSupport(aggregate.combine))
+        .Bool("aggfinalextra", aggregate.finish_takes_arguments)
+        .Char("aggfinalmodify", 'r')
+        .Char("aggmfinalmodify", 'r')
+        .Int("aggtranstype", static_cast<int64_t>(aggregate.state.id))
+        .Emit();
+  });
+}
+
 constexpr NamedFiller kRoutineFillers[] = {
+    {"pg_catalog", "pg_aggregate", FillAggregate},
     {"pg_catalog", "pg_trigger", FillTrigger},
     {"information_schema", "triggers", FillTriggers},
     {"information_schema", "routines", FillStandardRoutines},
@@ -245,7 +273,9 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
         .Int("prolang", routine.plpgsql ? kPlpgsqlLanguage : kSqlLanguage)
         .Set("procost", Datum::Double(NumberOf(routine.cost, 100)))
         .Set("prorows", Datum::Double(routine.returns_set ? NumberOf(routine.rows, 1000) : 0))
-        .Char("prokind", routine.procedure ? 'p' : 'f')
+        .Char("prokind", routine.aggregate.has_value() ? 'a'
+                         : routine.procedure           ? 'p'
+                                                       : 'f')
         .Bool("prosecdef", routine.security_definer)
         .Bool("proleakproof", routine.leakproof)
         .Bool("proisstrict", routine.strict)

@@ -4,6 +4,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
+#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
@@ -98,6 +99,8 @@ void EmitDependencies(const VirtualContext& context, const Relation& relation, R
     Address object = {is_type(entry.object) ? kTypeClass : kRelationClass, entry.object,
                       entry.object_part};
     if (is_routine(entry.object)) object = {kRoutineClass, entry.object_part};
+    // The relation makes its row type.
+    if (const DescriptorId of = RelationOfRowType(entry.object)) object = {kRelationClass, of};
     const Address table = {kRelationClass, entry.dependent, entry.dependent_part};
     switch (entry.kind) {
       case DependencyKind::kView:

@@ -56,11 +56,12 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Char("typdelim", ',')
       .Char("typalign", info.align)
       .Char("typstorage", info.storage)
-      .Int("typtypmod", type.is_domain() ? type.base.typmod : -1)
+      .Int("typtypmod", type.is_domain() && type.base_domain == 0 ? type.base.typmod : -1)
       .Int("typcollation",
            type.is_domain() ? CollationOidOf(context.snapshot, type.base.id) : DescriptorId{0});
   if (type.is_domain()) {
-    row.Int("typbasetype", static_cast<int64_t>(Uncollated(type.base.id)))
+    const TypeId base = type.base_domain != 0 ? TypeId{type.base_domain} : type.base.id;
+    row.Int("typbasetype", static_cast<int64_t>(Uncollated(base)))
         .Bool("typnotnull", type.not_null);
     if (!type.default_expr.empty()) {
       row.Text("typdefaultbin", type.default_expr)

@@ -1,7 +1,7 @@
 // The path language of SQL/JSON: '$.lines[*] ? (@.n > 1).price'.
 //
-// Datums hold a path as the text that PostgreSQL prints for it. Not there: .datetime() and
-// .keyvalue() (0A000). Pure.
+// Datums hold a path as the text that PostgreSQL prints for it. Not there: .datetime() (0A000).
+// Pure.
 #pragma once
 
 #include <cstdint>

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -236,11 +237,29 @@ class Evaluator {
         return go_on(item);
       }
       default: {
+        if (step.text == "keyvalue") return FollowKeyValues(node, i, *item, found);
         ASSIGN_OR_RETURN(const JsonValue* const result, Call(step.text, *item));
         if (result == nullptr) return {};
         return go_on(result);
       }
     }
+  }
+
+  SqlStatus FollowKeyValues(const Node& node, size_t i, const JsonValue& item, Items* found) {
+    if (item.kind != JsonValue::Kind::kObject) {
+      return errors::Make("2203C",
+                          "jsonpath item method .keyvalue() can only be applied to an object");
+    }
+    const size_t id = object_ids_.try_emplace(&item, object_ids_.size()).first->second;
+    for (const JsonMember& member : item.members) {
+      JsonValue& pair = made_.emplace_back();
+      pair.kind = JsonValue::Kind::kObject;
+      pair.members = {{"id", {.kind = JsonValue::Kind::kNumber, .string = std::to_string(id)}},
+                      {"key", {.kind = JsonValue::Kind::kString, .string = member.first}},
+                      {"value", member.second}};
+      RETURN_IF_ERROR(Follow(node, i + 1, &pair, lax(), found));
+    }
+    return {};
   }
 
   // An error about the shape of the document, which lax paths forgive.
@@ -435,6 +454,7 @@ class Evaluator {
   const JsonValue* current_ = nullptr;
   int64_t last_ = -1;
   std::deque<JsonValue> made_;
+  std::map<const JsonValue*, size_t> object_ids_;
   std::optional<SqlError> fatal_;
 };
 

@@ -400,11 +400,11 @@ class PathParser {
     if (!word || !IsSymbol("(")) return node;
     node.kind = Kind::kMethod;
     node.text = AsciiLower(node.text);
-    if (node.text == "datetime" || node.text == "keyvalue") {
+    if (node.text == "datetime") {
       return errors::FeatureNotSupported("." + node.text + "() in jsonpath is not supported");
     }
-    static constexpr std::string_view kMethods[] = {"type",  "size",    "double",
-                                                    "floor", "ceiling", "abs"};
+    static constexpr std::string_view kMethods[] = {"type",    "size", "double",  "floor",
+                                                    "ceiling", "abs",  "keyvalue"};
     if (std::ranges::find(kMethods, node.text) == std::end(kMethods)) return SyntaxError(token_);
     RETURN_IF_ERROR(Advance());
     RETURN_IF_ERROR(Expect(")"));

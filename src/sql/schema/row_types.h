@@ -1,0 +1,15 @@
+// Tables and views whose row types others use (catalog/type_names.h). Internal to this directory.
+#pragma once
+
+#include "sql/schema/schema_change.h"
+
+namespace steno::sql {
+
+// At the end of a statement. Stored values hold their fields by position and views name them, so
+// such a relation can only get new columns at its end: 0A000. 42P16 if it now contains itself.
+Task<SqlStatus> CheckRowTypes(SchemaContext* context);
+
+// Whether it uses a row type or is a domain over a user-defined type, which release 0.2 lacks.
+bool UsesNewTypes(const Descriptor& descriptor);
+
+}  // namespace steno::sql

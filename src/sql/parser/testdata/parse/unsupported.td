@@ -34,7 +34,7 @@ DROP SERVER IF EXISTS a, b
 sql
 DROP AGGREGATE IF EXISTS a(int, text), b(*)
 ----
-DROP AGGREGATE IF EXISTS a(int, text), b(*)
+DROP AGGREGATE IF EXISTS a(integer, text), b()
 
 parse
 DROP SERVER IF EXISTS a, b

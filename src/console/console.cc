@@ -168,7 +168,7 @@ http::Response Console::LoginPage(const std::string& complaint) const {
 }
 
 int32_t Console::NextProcess() {
-  constexpr uint32_t kOwnSessions = sql::kSessionMask - sql::kClientSessionsMax;
+  constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
   const uint32_t number = sql::kClientSessionsMax + 1 + next_session_++ % kOwnSessions;
   return static_cast<int32_t>(options_.sessions->ProcessIdBase() | number);
 }

@@ -116,6 +116,28 @@ void FindNodeProblems(const NodeReport& node, int64_t now_s, std::vector<Problem
   }
 }
 
+// Every node reports the same values.
+void FindReplicationProblems(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
+  const auto node = std::ranges::find(nodes, true, &NodeReport::answers);
+  if (node == nodes.end()) return;
+  if (PartOf(*node, "steno_slot_lag_seconds", "steno_slot_retention_seconds") > 0.5) {
+    out->push_back({Severity::kWarning,
+                    fmt::format("A replication slot is {:.0f} minutes behind, and will be lost",
+                                node->Get("steno_slot_lag_seconds") / 60),
+                    "Find it in pg_replication_slots. Restart its consumer, or drop it with "
+                    "pg_drop_replication_slot(): old row versions are kept for it"});
+  }
+  if (node->Get("steno_slots_lost") > 0) {
+    out->push_back({Severity::kWarning, "A replication slot is lost",
+                    "Find it in pg_replication_slots and drop it. Its consumer needs a new slot "
+                    "and a new copy of the tables"});
+  }
+  if (node->Get("steno_subscriptions_failing") > 0) {
+    out->push_back({Severity::kWarning, "A subscription is failing",
+                    "SELECT * FROM steno.subscription_status() in its database shows the error"});
+  }
+}
+
 void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
                           std::vector<Problem>* out) {
   const auto earliest = [&nodes](std::string_view metric) {
@@ -212,6 +234,7 @@ std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t 
                         "another failure could make data unavailable",
                         "/map"});
   }
+  FindReplicationProblems(nodes, &problems);
   FindSecurityProblems(nodes, now_s, &problems);
   if (versions.size() > 1) {
     problems.push_back({Severity::kHint, "Nodes run different versions",

@@ -77,6 +77,15 @@ TEST(FindProblems, PutsADeadNodeFirstAndMergesWhatAllShare) {
       "The cluster runs with --insecure: anyone who can reach it can read and change all data\n");
 }
 
+TEST(FindProblems, NamesStalledReplication) {
+  EXPECT_EQ(Problems({Node("steno_slot_lag_seconds 600\nsteno_slot_retention_seconds 3600\n")}),
+            "");
+  EXPECT_EQ(Problems({Node("steno_slot_lag_seconds 2400\nsteno_slot_retention_seconds 3600\n"
+                           "steno_slots_lost 1\nsteno_subscriptions_failing 1\n")}),
+            "A replication slot is 40 minutes behind, and will be lost\n"
+            "A replication slot is lost\nA subscription is failing\n");
+}
+
 TEST(FindProblems, LooksAhead) {
   EXPECT_EQ(Problems({Node("steno_disk_fill_bytes_per_second 1e8\n"
                            "steno_ca_certificate_expiry_timestamp_seconds 1001728000\n"

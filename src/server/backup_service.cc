@@ -16,6 +16,7 @@
 #include "kv/txn/backup_fence.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/replication_records.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/services/dropped_rows.h"
 
@@ -72,6 +73,8 @@ bool IsRestored(kv::KeyView key) {
       key == sql::BackedUpToKey() || key == txn::BackupFenceKey()) {
     return false;
   }
+  if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
+    return false;
   return key.starts_with(kv::keys::Setting("").substr(0, 2)) ||
          kv::keys::IdCounters().Contains(key) || kv::keys::DroppedSpans().Contains(key);
 }

@@ -14,6 +14,7 @@
 #include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/session/factory.h"
+#include "sql/subscriber/replication_service.h"
 
 namespace steno::server {
 
@@ -88,7 +89,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                  .spill = seams_.spill,
                                  .coordination = coordination_.get(),
                                  .cluster = access_.get(),
-                                 .cluster_settings = &cluster_settings_});
+                                 .cluster_settings = &cluster_settings_,
+                                 .sources = seams_.sources,
+                                 .system_id = options_.system_id});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });
@@ -275,6 +278,9 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
+  if (seams_.sources == nullptr) return;
+  replication_ = std::make_unique<sql::ReplicationService>(
+      sql::ReplicationEnvOf(sessions_->services()), sessions_.get(), seams_.rng.Fork());
 }
 
 void Node::AddPeer(kv::NodeId peer) {

@@ -55,6 +55,9 @@
 #include "sql/session/factory.h"
 #include "sql/session/session.h"
 
+namespace steno::sql {
+class ReplicationService;
+}
 namespace steno::server {
 
 // What a node is made of. All outlive it.
@@ -96,6 +99,8 @@ struct NodeSeams {
   std::function<std::string()> describe;
   // Null: nothing is recorded.
   monitor::Monitor* monitor = nullptr;
+  // Null: the node runs no subscriptions and expires no slots.
+  sql::SourceConnector* sources = nullptr;
 };
 
 // To all nodes, by NodeAccess::AskOthers. SQL's questions begin with lower bytes.
@@ -114,6 +119,7 @@ struct NodeOptions {
   sql::DroppedRowsOptions dropped_rows;
   int64_t replace_after_ns = 0;
   std::string locality = {};
+  uint64_t system_id = 0;  // see sql::SessionFactoryOptions
   // What its statements and transactions may keep together.
   int64_t statement_memory_bytes = std::numeric_limits<int64_t>::max();
 };
@@ -145,6 +151,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   NodeRegistry& registry() { return *registry_; }
   const PlacementStats& placement_stats() const { return placement_->stats(); }
   BackupService& backups() { return *backups_; }
+  // Null without NodeSeams::sources.
+  const sql::ReplicationService* replication() const { return replication_.get(); }
   const kv::ClusterSettings& cluster_settings() const { return cluster_settings_; }
   NodeAccess& access() { return *access_; }
   const MemoryPool& statement_memory() const { return statement_memory_; }
@@ -205,7 +213,8 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   sql::Catalog catalog_;
   std::unique_ptr<NodeAccess> access_;
   std::unique_ptr<coord::Coordination> coordination_;
-  std::unique_ptr<sql::SessionFactory> sessions_;
+  std::unique_ptr<sql::SessionFactoryImpl> sessions_;
+  std::unique_ptr<sql::ReplicationService> replication_;
   TaskScope answers_;  // to other nodes
 
   absl::Mutex mu_;

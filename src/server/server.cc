@@ -16,6 +16,7 @@
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
 #include "net/etcd/server.h"
+#include "net/pgclient/connector.h"
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "runtime/event.h"
@@ -298,6 +299,7 @@ NodeSeams Server::Impl::MakeSeams() {
                    .free_bytes = seams.free_bytes,
                    .reserve_bytes = 2 * (options_.disk_reserve_mb << 20)});
   seams.spill = spill_.get();
+  seams.sources = pgclient::LibpqConnector();
   return seams;
 }
 
@@ -313,6 +315,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                   .reserve_bytes = options_.disk_reserve_mb << 20,
                   .replace_after_ns = options_.replace_after_s * 1'000'000'000,
                   .locality = options_.locality,
+                  .system_id = Checksum(identity.cluster_id) >> 1,
                   .statement_memory_bytes = options_.sql_memory_mb != 0
                                                 ? options_.sql_memory_mb << 20
                                                 : StatementMemoryOf(MemoryOfMachine())},

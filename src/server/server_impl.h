@@ -121,6 +121,7 @@ class Server::Impl {
   void AddGcMetrics();
   void AddStallMetrics();
   void AddSessionMetrics();
+  void AddReplicationMetrics();
   double ClockOffsetSeconds() ABSL_LOCKS_EXCLUDED(mu_);
 
   // The files of certs_dir; empty with --insecure.

@@ -14,6 +14,7 @@
 #include "server/machine_budget.h"
 #include "server/server_impl.h"
 #include "server/spill_directory.h"
+#include "sql/subscriber/replication_service.h"
 
 namespace steno::server {
 namespace {
@@ -63,6 +64,7 @@ void Server::Impl::AddMetrics() {
   AddGcMetrics();
   AddStallMetrics();
   AddSessionMetrics();
+  AddReplicationMetrics();
   metrics_.AddCallback(
       "steno_sql_memory_bytes", "What statements and transactions have taken of --sql-memory.",
       [this]() -> double {
@@ -137,6 +139,27 @@ void Server::Impl::AddSessionMetrics() {
         absl::MutexLock lock(&mu_);
         return node_ == nullptr ? 0 : static_cast<double>(node_->backups().last_s());
       });
+}
+
+void Server::Impl::AddReplicationMetrics() {
+  using sql::ReplicationGauges;
+  const auto gauge = [this](std::atomic<int64_t> ReplicationGauges::* field, double unit = 1) {
+    return [this, field, unit]() -> double {
+      absl::MutexLock lock(&mu_);
+      if (node_ == nullptr || node_->replication() == nullptr) return 0;
+      return static_cast<double>((node_->replication()->gauges().*field).load()) / unit;
+    };
+  };
+  metrics_.AddCallback("steno_slot_lag_seconds",
+                       "The age of the oldest confirmed position of a replication slot.",
+                       gauge(&ReplicationGauges::slot_lag_us, 1e6));
+  metrics_.AddCallback("steno_slot_retention_seconds",
+                       "steno.slot_retention: the lag at which a slot is lost.",
+                       gauge(&ReplicationGauges::slot_retention_us, 1e6));
+  metrics_.AddCallback("steno_slots_lost", "Replication slots that are lost and not yet dropped.",
+                       gauge(&ReplicationGauges::lost_slots));
+  metrics_.AddCallback("steno_subscriptions_failing", "Subscriptions that an error is blocking.",
+                       gauge(&ReplicationGauges::failing_subscriptions));
 }
 
 void Server::Impl::AddGcMetrics() {

@@ -1,11 +1,16 @@
 # Clusters of real processes. Each file is one ctest, by default alone on the machine.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(TARGET steno)
+  find_program(STENO_DEBIAN_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
   file(GLOB cluster_tests CONFIGURE_DEPENDS test_*.py)
   foreach(path ${cluster_tests})
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
-    add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest ${stem}
+    set(python ${Python3_EXECUTABLE})
+    if(stem MATCHES "^test_replication")
+      set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2
+    endif()
+    add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
     set_tests_properties(${name} PROPERTIES LABELS cluster RUN_SERIAL ON TIMEOUT 900
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
@@ -16,5 +21,6 @@ if(TARGET steno)
                        PROPERTIES RUN_SERIAL OFF COST 100)
   # These assert no duration, rate, memory use or stable leader, so another test may run beside them.
   set_tests_properties(cluster_addresses cluster_backup cluster_disk_hang cluster_init
-                       cluster_privileges cluster_stores PROPERTIES RUN_SERIAL OFF)
+                       cluster_privileges cluster_replication cluster_replication_kill cluster_stores
+                       PROPERTIES RUN_SERIAL OFF)
 endif()

@@ -25,7 +25,8 @@ class Load:
     pgbench gives a client up when its connection breaks, so a long run would end up with none.
     """
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, *flags):
+        self._flags = flags
         self._cluster = cluster
         self._stop = threading.Event()
         self._lock = threading.Lock()
@@ -56,7 +57,7 @@ class Load:
     def _piece(self, node) -> bool:
         process = subprocess.Popen(
             [c.postgres_program("pgbench"), "-n", "-M", "prepared", "-c", str(CLIENTS_A_NODE),
-             "-T", str(PIECE_S), "--max-tries=0", node.url],
+             "-T", str(PIECE_S), "--max-tries=0", *self._flags, node.url],
             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
         try:
             output, _ = process.communicate(timeout=PROGRESS_TIMEOUT_S)

@@ -43,6 +43,33 @@ tests:
           - exp_labels: {severity: info, instance: a}
             exp_annotations:
               summary: "a runs with --insecure: whoever reaches it can read and change all data"
+  - name: a consumer stops, and its slot is lost
+    interval: 1m
+    input_series:
+      - {series: 'steno_slot_lag_seconds{instance="a"}', values: 0+60x60 0x20}
+      - {series: 'steno_slot_retention_seconds{instance="a"}', values: 3600x80}
+      - {series: 'steno_slots_lost{instance="a"}', values: 0x60 1x20}
+      - {series: 'steno_subscriptions_failing{instance="a"}', values: 0x60 1x20}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: StenoSlotStalled}
+      - eval_time: 40m
+        alertname: StenoSlotStalled
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A replication slot will be lost; restart its consumer or drop it (pg_replication_slots)
+      - eval_time: 70m
+        alertname: StenoSlotLost
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A replication slot is lost; its consumer needs a new slot and a new copy
+      - eval_time: 70m
+        alertname: StenoSubscriptionFailing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A subscription is failing; steno.subscription_status() shows the error
   - name: one node of three is lost
     interval: 30s
     input_series:

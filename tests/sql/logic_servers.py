@@ -70,7 +70,9 @@ class RunningServer:
 class PostgresServer:
     name = "postgres"
 
-    def __init__(self):
+    def __init__(self, settings: str = ""):
+        """`settings` are further lines of postgresql.conf."""
+        self._settings = settings
         self.port, = c.free_ports(1)
         self._directory = pathlib.Path(tempfile.mkdtemp(prefix="steno-oracle."))
 
@@ -80,7 +82,7 @@ class PostgresServer:
         self._run("initdb", "-D", self._data, "-A", "trust", "-U", "root", "--no-sync",
                   "--locale=C.UTF-8", "-E", "UTF8")
         with open(self._data / "postgresql.conf", "a") as file:
-            file.write(PG_CONFIGURATION.format(port=self.port, directory=self._directory))
+            file.write(PG_CONFIGURATION.format(port=self.port, directory=self._directory) + self._settings)
         self._run("pg_ctl", "-D", self._data, "-l", self._directory / "log", "-w", "start")
         self._run("createdb", "-h", "127.0.0.1", "-p", self.port, "-U", "root", "defaultdb")
         return self

@@ -135,6 +135,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No backup has succeeded for two days
+      - alert: StenoSlotStalled
+        expr: max by (namespace, job) (steno_slot_lag_seconds) > 0.5 * max by (namespace, job) (steno_slot_retention_seconds)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A replication slot will be lost; restart its consumer or drop it (pg_replication_slots)
+      - alert: StenoSlotLost
+        expr: max by (namespace, job) (steno_slots_lost) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A replication slot is lost; its consumer needs a new slot and a new copy
+      - alert: StenoSubscriptionFailing
+        expr: max by (namespace, job) (steno_subscriptions_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A subscription is failing; steno.subscription_status() shows the error
       - alert: StenoStatementsFail
         expr: sum by (namespace, job, instance) (rate(steno_sql_errors_by_class_total{class=~"53|57|58|XX"}[5m])) > 0.1
         for: 5m

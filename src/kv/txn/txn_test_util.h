@@ -533,8 +533,11 @@ class FakeCluster : public NodeSender {
     Split(r.key, clock_);
     return kv::Reply(kv::EmptyReply{});
   }
-  Result Evaluate(const kv::TxnMeta&, const kv::ExportRequest&) {
-    return kv::Refusal(kv::Unavailable{"it keeps no backups"});
+  // Only of spans that have not changed.
+  Result Evaluate(const kv::TxnMeta& txn, const kv::ExportRequest& r) {
+    if (auto refusal = Changed({r.span}, r.after, txn.read_ts)) return *refusal;
+    reads_.push_back({r.span, txn.read_ts, txn.id});
+    return kv::Reply(kv::ExportPage{});
   }
   Result Evaluate(const kv::TxnMeta&, const kv::DescribeRequest& r) {
     const auto range = RangeOf(r.key);

@@ -70,6 +70,11 @@ class Channel {
   bool TryNextStartup(Received* next);
   // Waits for more bytes, or until the socket is interrupted. False if the client is gone.
   Task<bool> Fill();
+  // The same, and takes only what has arrived already.
+  Task<bool> FillWithoutWaiting() {
+    socket_->Interrupt();
+    return Fill();
+  }
   // What has arrived behind the message that was given last.
   std::string_view behind() const { return input_.view().substr(taken_); }
   // So much of it is done with, together with that message.

@@ -111,6 +111,26 @@ Task<sql::CopyInput> ClientSink::ReadCopyInput() {
   }
 }
 
+Task<std::optional<sql::CopyInput>> ClientSink::PollCopyInput() {
+  using Kind = sql::CopyInput::Kind;
+  sql::CopyInput input{.kind = Kind::kDisconnected, .data = {}};
+  Received received;
+  if (!channel_.TryNext(&received)) {
+    const bool open = co_await channel_.FillWithoutWaiting();
+    if (open && draining_.load()) {
+      error_ = sql::errors::Make(sql::sqlstate::kAdminShutdown, "the node is shutting down");
+    }
+    if (!open || draining_.load()) co_return input;
+    if (!channel_.TryNext(&received)) co_return std::nullopt;
+  }
+  const auto* const frame = std::get_if<Frame>(&received);
+  if (frame != nullptr && frame->type == 'X') co_return input;
+  input.kind = Kind::kData;
+  const bool is_data = frame != nullptr && frame->type == 'd';
+  if (TakeCopyMessage(received, &input) == Step::kMore && !is_data) co_return std::nullopt;
+  co_return input;
+}
+
 void ClientSink::OnCopyOut(const sql::CopyDescription& description) {
   channel_.writer().CopyOutResponse(static_cast<int>(description.format),
                                     static_cast<size_t>(description.columns));

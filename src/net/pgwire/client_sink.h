@@ -5,6 +5,7 @@
 // During COPY FROM STDIN it reads the client's messages, as much as the session asks for.
 #pragma once
 
+#include <atomic>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,9 +19,10 @@ namespace steno::pgwire {
 
 class ClientSink : public sql::ResultSink {
  public:
-  // `statements` counts those that have ended well. Both outlive the sink.
-  ClientSink(Channel* channel, metrics::Counter* statements)
-      : channel_(*channel), statements_(*statements) {}
+  // `statements` counts those that have ended well. A replication stream ends when `draining` is
+  // set. All outlive the sink.
+  ClientSink(Channel* channel, metrics::Counter* statements, const std::atomic<bool>* draining)
+      : channel_(*channel), statements_(*statements), draining_(*draining) {}
 
   // The session whose settings values print with. Before the first statement.
   void set_session(const sql::Session* session) { session_ = session; }
@@ -42,6 +44,8 @@ class ClientSink : public sql::ResultSink {
   void OnCopyOut(const sql::CopyDescription& description) override;
   Task<bool> OnCopyRows(sql::CopyRows rows) override;
   void OnCopyOutDone() override;
+  void OnCopyBoth() override { channel_.writer().CopyBothResponse(0, 0); }
+  Task<std::optional<sql::CopyInput>> PollCopyInput() override;
   Task<bool> SendNow() override { return channel_.Flush(); }
   bool IsBeforeSync() const override {
     constexpr std::string_view kSync("S\0\0\0\4", 5);
@@ -56,6 +60,7 @@ class ClientSink : public sql::ResultSink {
 
   Channel& channel_;
   metrics::Counter& statements_;
+  const std::atomic<bool>& draining_;
   const sql::Session* session_ = nullptr;
   const ResultFormats* formats_ = nullptr;
   std::optional<sql::SqlError> error_;

@@ -55,7 +55,7 @@ Connection::Connection(ConnectionHost* host, tcp::Socket* socket, ConnectionKey 
       key_(key),
       counters_(counters),
       channel_(socket, counters.bytes_received, counters.bytes_sent),
-      sink_(&channel_, counters.statements) {}
+      sink_(&channel_, counters.statements, &draining_) {}
 
 void Connection::Cancel() {
   absl::MutexLock lock(&mu_);

@@ -19,7 +19,7 @@ constexpr std::string_view kProtocolOptionPrefix = "_pq_.";
 constexpr char kTlsHandshake = '\x16';
 
 bool IsTrue(std::string_view value) {
-  return value == "true" || value == "on" || value == "yes" || value == "1" || value == "database";
+  return value == "true" || value == "on" || value == "yes" || value == "1";
 }
 
 void NegotiateVersion(const StartupMessage& startup, BackendWriter* writer) {
@@ -43,6 +43,7 @@ sql::SessionOptions OptionsOf(const StartupMessage& startup) {
       options.settings[std::string(name)] = value;
     }
   }
+  options.replication = startup.Parameter("replication") == "database";
   if (options.database.empty()) options.database = options.user;
   return options;
 }
@@ -122,7 +123,8 @@ bool Connection::CheckStartup(const StartupMessage& startup) {
     Fatal(Make(sqlstate::kInvalidAuthorization,
                "no PostgreSQL user name specified in startup packet"));
   } else if (IsTrue(startup.Parameter("replication"))) {
-    Fatal(Make(sqlstate::kFeatureNotSupported, "replication connections are not supported"));
+    Fatal(Make(sqlstate::kFeatureNotSupported, "physical replication is not supported")
+              .WithHint("For logical replication, connect with replication=database."));
   } else if (draining_.load()) {
     Fatal(Make(sqlstate::kCannotConnectNow, "the database system is shutting down"));
   } else {

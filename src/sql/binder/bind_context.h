@@ -105,7 +105,7 @@ struct BindContext {
   std::vector<RelationUse> policy_uses;
   std::vector<DescriptorId> secured_tables;
   bool needs_system_catalog = false;
-  uint8_t server_topics = 0;  // see PlannedStatement
+  uint16_t server_topics = 0;  // see PlannedStatement
   bool cacheable = true;
   bool read_only = true;
 };

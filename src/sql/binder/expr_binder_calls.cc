@@ -525,7 +525,8 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   if (call.function->set_kernel == nullptr) return out;
   const bool several = call.function->takes_row_type || !call.function->set_types.empty();
-  if (several && !options_.in_from) {
+  // Functions that act on the session are called for their effect, also in the select list.
+  if (several && !options_.in_from && !call.function->asks_sequences) {
     return errors::FeatureNotSupported(
                "function returning record called in context that cannot accept type record")
         .At(position);

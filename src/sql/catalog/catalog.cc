@@ -7,6 +7,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
+#include "sql/catalog/publications.h"
 #include "sql/catalog/snapshot_of.h"
 #include "sql/catalog/type_names.h"
 #include "sql/types/errors.h"
@@ -62,58 +63,6 @@ Relation WithOwnerOf(const Relation& relation, const Relation& other) {
 }
 
 }  // namespace
-
-SqlError FromKvError(const kv::Error& error) {
-  switch (error.kind) {
-    case kv::ErrorKind::kRetry:
-    case kv::ErrorKind::kOldView:
-    case kv::ErrorKind::kReliedGuardFailed:
-      return errors::SerializationFailure(error.message);
-    case kv::ErrorKind::kSnapshotTooOld:
-      return errors::Make(sqlstate::kSerializationFailure, "snapshot too old")
-          .WithDetail(error.message)
-          .WithHint(
-              "Run the transaction again. What reads for longer than a day has to be split into "
-              "several transactions.");
-    case kv::ErrorKind::kHistoryGone:
-      return errors::Make("72000", "snapshot too old")
-          .WithDetail(error.message)
-          .WithHint("Row versions are kept for steno.gc_ttl.");
-    case kv::ErrorKind::kReadOnly:
-      return errors::Make(sqlstate::kReadOnlySqlTransaction, error.message);
-    case kv::ErrorKind::kDeadlock:
-      return errors::DeadlockDetected(error.message);
-    case kv::ErrorKind::kLockNotAvailable:
-      return errors::Make(sqlstate::kLockNotAvailable, "could not obtain lock on row")
-          .WithDetail(error.message);
-    case kv::ErrorKind::kLockTimeout:
-      return errors::Make(sqlstate::kLockNotAvailable, "canceling statement due to lock timeout");
-    case kv::ErrorKind::kGuardFailed:
-      return errors::SerializationFailure("the schema changed while the statement was planned");
-    case kv::ErrorKind::kDuplicateKey:
-      return errors::Make(sqlstate::kUniqueViolation,
-                          "duplicate key value violates unique constraint");
-    case kv::ErrorKind::kUnavailable:
-      return errors::Make(sqlstate::kCannotConnectNow, error.message);
-    case kv::ErrorKind::kAmbiguous:
-      return errors::StatementCompletionUnknown(error.message);
-    case kv::ErrorKind::kDiskFull:
-      return errors::Make(sqlstate::kDiskFull, error.message)
-          .WithHint(
-              "Free space on the node's disk, or make it larger; writes go on by themselves.");
-    case kv::ErrorKind::kTooLarge:
-      return errors::ProgramLimitExceeded(error.message)
-          .WithHint(
-              "Split the work into smaller transactions, or load by COPY in the transaction that "
-              "creates or truncates the table (BEGIN; TRUNCATE t; \\copy t from 'file'; COMMIT): "
-              "that has no such limit.");
-    case kv::ErrorKind::kCancelled:
-      return errors::QueryCanceled();
-    case kv::ErrorKind::kInternal:
-      return errors::Internal(error.message);
-  }
-  return errors::Internal(error.message);
-}
 
 Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
   const bool changed = txn->HasBufferedWriteIn(CatalogSpan());
@@ -340,6 +289,13 @@ SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
   char kind = 0;
   uint64_t id = 0;
   if (!kv::keys::DecodeAccess(key, &kind, &id)) return Damaged("privileges on", id);
+  if (kind == kPublicationsKind) {
+    std::optional<Publications> publications = DecodePublications(bytes);
+    if (!publications.has_value()) return Damaged("publications of database", id);
+    snapshot->publications[static_cast<DescriptorId>(id)] =
+        std::make_shared<const Publications>(*std::move(publications));
+    return {};
+  }
   if (kind != kRelation) return AddRoleRecord(kind, id, bytes, roles);
   auto access = DecodeRelationAccess(bytes);
   if (!access.has_value()) return Damaged("privileges on", id);

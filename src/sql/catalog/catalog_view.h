@@ -71,6 +71,7 @@ struct CommentedObject {
 };
 
 struct InitialSettings;  // initial_settings.h
+struct Publication;      // publications.h
 
 // Every descriptor of the cluster, as of one read: what virtual tables and catalog functions see.
 struct CatalogSnapshot {
@@ -85,6 +86,8 @@ struct CatalogSnapshot {
   RolesPtr roles = std::make_shared<const Roles>(StoredRoles());
   std::map<DescriptorId, RelationAccess> access;  // of relations, where it is not the default
   std::shared_ptr<const InitialSettings> initial_settings;  // null: there are none
+  std::map<DescriptorId, std::shared_ptr<const std::vector<Publication>>>
+      publications;  // by database
 
   const RelationAccess& AccessOf(DescriptorId relation) const;
 };

@@ -244,6 +244,10 @@ struct TableDescriptor {
   std::vector<TriggerDescriptor> triggers;  // by name
   Partitioning partitioning;
   DescriptorId partition_of = 0;
+  char replica_identity = 'd';      // as pg_class.relreplident: d, f, n, i
+  DescriptorId identity_index = 0;  // the OID of REPLICA IDENTITY USING INDEX
+  // Changes when all rows are replaced, so that change streams can tell TRUNCATE from a rewrite.
+  uint32_t truncations = 0;
   // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
   std::shared_ptr<const PartitionTree> tree;
   // Not stored: stands for a view that INSTEAD OF triggers write.

@@ -73,6 +73,19 @@ std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r) {
   return aggregate;
 }
 
+void WriteReplication(RecordWriter& w, const TableDescriptor& table) {
+  w.U8(static_cast<uint8_t>(table.replica_identity));
+  w.Varint(table.identity_index);
+  w.Varint(table.truncations);
+}
+
+void ReadReplication(RecordReader& r, TableDescriptor* table) {
+  table->replica_identity = static_cast<char>(r.U8());
+  r.Require(std::string_view("dfni").find(table->replica_identity) != std::string_view::npos);
+  table->identity_index = r.Id();
+  table->truncations = r.Id();
+}
+
 bool UsesNewMeanings(const TableDescriptor& table) {
   const auto is_jsonb = [&](const IndexColumn& part) {
     const int ordinal = table.OrdinalOf(part.column_id);

@@ -8,6 +8,8 @@ namespace steno::sql {
 
 void WritePartitioning(RecordWriter& w, const TableDescriptor& table);
 void ReadPartitioning(RecordReader& r, TableDescriptor* table);
+void WriteReplication(RecordWriter& w, const TableDescriptor& table);
+void ReadReplication(RecordReader& r, TableDescriptor* table);
 
 // Returns whether the table combines older fields in a way that older readers would misread.
 bool UsesNewMeanings(const TableDescriptor& table);

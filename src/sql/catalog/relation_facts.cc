@@ -8,8 +8,10 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/partition_hash.h"
+#include "sql/catalog/publications.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
@@ -22,6 +24,32 @@ class SnapshotFacts final : public RelationFacts {
       for (const IndexDescriptor& index : table->indexes)
         indexes_[index.oid] = {table.get(), &index};
     }
+  }
+
+  std::optional<std::vector<Row>> PublicationTables(uint32_t database,
+                                                    std::string_view name) const override {
+    const Publication* const found = FindPublication(PublicationsOf(snapshot_, database), name);
+    if (found == nullptr) return std::nullopt;
+    std::vector<Row> rows;
+    for (const Coverage& covered : PublishedTablesOf(snapshot_, database, *found)) {
+      Row& row = rows.emplace_back(3);
+      row[0] = Datum::Int(covered.published->id);
+      if (covered.entry == nullptr) continue;
+      std::vector<Datum> columns;
+      for (const uint32_t id : covered.entry->columns) columns.push_back(Datum::Int(id));
+      if (!columns.empty()) {
+        row[1] = Datum::FromArray(ArrayValue::Of(TypeId::kInt2, std::move(columns), 0));
+      }
+      const std::string filter = FilterText(*covered.entry, *covered.published);
+      if (!filter.empty()) row[2] = Datum::String(filter);
+    }
+    return rows;
+  }
+
+  uint32_t ReplicaIdentityIndex(uint32_t oid) const override {
+    const TableDescriptor* const table = Find(oid);
+    const IndexDescriptor* const index = table == nullptr ? nullptr : IdentityIndexOf(*table);
+    return index == nullptr ? 0 : index->oid;
   }
 
   std::optional<TreePlace> PlaceInTree(uint32_t oid) const override {

@@ -6,8 +6,24 @@
 #include "sql/exec/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
+namespace {
+
+Datum AsRecord(const FunctionDef& function, const Row& columns) {
+  RecordValue record;
+  std::vector<Datum> names;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    record.types.push_back(Type{function.set_types[i]});
+    record.values.push_back(columns[i]);
+    names.push_back(Datum::String(function.set_columns[i]));
+  }
+  record.names = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
+  return Datum::FromRecord(std::move(record));
+}
+
+}  // namespace
 
 SqlStatus SetCalls::Open(std::span<const Datum> input, EvalContext& context) {
   running_.clear();
@@ -98,6 +114,10 @@ SqlResult<bool> SetCalls::Next(Row* row) {
       if (!more) running.generator.reset();
       any = any || more;
       if (!more) part.clear();
+    }
+    const FunctionDef* const function = calls_[i].expr->function;
+    if (running.generator != nullptr && columns == 1 && function->set_types.size() > 1) {
+      part = {AsRecord(*function, part)};
     }
     part.resize(columns);
     for (Datum& value : part) values.push_back(std::move(value));

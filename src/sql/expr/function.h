@@ -67,7 +67,7 @@ struct FunctionDef {
   bool needs_catalog = false;   // uses EvalContext::catalog
   bool asks_sequences = false;  // uses EvalContext::sequences
   bool of_extension = false;    // PostgreSQL has it in one: users may make another in its place
-  uint8_t server_topics = 0;    // of FunctionHost::server() that it uses (server_view.h)
+  uint16_t server_topics = 0;   // of FunctionHost::server() that it uses (server_view.h)
 
   // The parameters' names, for `name => value`; empty: they have none.
   std::vector<std::string_view> param_names = {};

@@ -47,6 +47,7 @@ void AddRelationFunctions(FunctionList* out);
 void AddBitFunctions(FunctionList* out);
 void AddHstoreFunctions(FunctionList* out);
 void AddSnapshotFunctions(FunctionList* out);
+void AddReplicationFunctions(FunctionList* out);
 
 inline FunctionDef Fn(std::string_view name, std::vector<TypeId> params, TypeId result,
                       Kernel kernel, Volatility volatility = Volatility::kImmutable) {

@@ -105,9 +105,9 @@ Datum LsnDistance(CallFrame& f) {
   return Datum::FromNumeric(*Numeric::Parse(text));
 }
 
-// Steno has no single log. Monitoring tools ask anyway, and get the answers of an idle primary.
-Datum NoLogPosition(CallFrame&) {
-  return FromLsn(0);
+// Steno has no single log: the position of a commit is its timestamp.
+Datum CurrentPosition(CallFrame& f) {
+  return FromLsn(f.context.session == nullptr ? 0 : f.context.session->HybridTime());
 }
 Datum NothingReplayed(CallFrame&) {
   return Datum::Null();
@@ -119,7 +119,7 @@ void AddLsnFunctions(FunctionList* out) {
   out->push_back(Fn("pg_wal_lsn_diff", {kLsnType, kLsnType}, kNumeric, LsnDistance));
   for (const std::string_view name :
        {"pg_current_wal_lsn", "pg_current_wal_flush_lsn", "pg_current_wal_insert_lsn"}) {
-    out->push_back(Fn(name, {}, kLsnType, NoLogPosition, kVolatile));
+    out->push_back(Fn(name, {}, kLsnType, CurrentPosition, kVolatile));
   }
   for (const std::string_view name : {"pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn"}) {
     out->push_back(Fn(name, {}, kLsnType, NothingReplayed, kVolatile));

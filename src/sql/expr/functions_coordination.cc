@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sql/expr/function_lists.h"
-#include "sql/expr/sequence_calls.h"
+#include "sql/expr/given_rows.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -34,20 +34,6 @@ int64_t NumberAt(const CallFrame& f, size_t i, int64_t otherwise = 0) {
   return Has(f, i) ? f.arg(i).as_int() : otherwise;
 }
 
-// The number that answers; NULL after an error.
-Datum Ask(CallFrame& f, CoordinationCall call) {
-  if (f.context.sequences == nullptr) {
-    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
-                                              "() is not supported in this place")
-                      .WithHint("Call it in the select list of a subquery."));
-  }
-  SequenceCall asked{.kind = SequenceCall::Kind::kCoordination};
-  asked.coordination.call = std::make_shared<const CoordinationCall>(std::move(call));
-  SqlResult<int64_t> answer = f.context.sequences->Call(asked);
-  if (!answer.has_value()) return f.Fail(std::move(answer).error());
-  return Datum::Int(*answer);
-}
-
 // A token, or NULL where there was no time left to wait.
 Datum TokenOf(const Datum& answer) {
   return answer.is_null() || answer.as_int() == 0 ? Datum::Null() : answer;
@@ -66,7 +52,7 @@ Datum TakeLock(CallFrame& f) {
   if (!Has(f, 0)) return Datum::Null();
   CoordinationCall call{.kind = CoordinationKind::kLock, .name = TextAt(f, 0)};
   SetTimes(f, 1, &call);
-  return TokenOf(Ask(f, std::move(call)));
+  return TokenOf(AskSession(f, std::move(call)));
 }
 // campaign(election, value, ttl, wait)
 Datum Campaign(CallFrame& f) {
@@ -74,24 +60,25 @@ Datum Campaign(CallFrame& f) {
   CoordinationCall call{
       .kind = CoordinationKind::kLock, .name = TextAt(f, 0), .text = TextAt(f, 1)};
   SetTimes(f, 2, &call);
-  return TokenOf(Ask(f, std::move(call)));
+  return TokenOf(AskSession(f, std::move(call)));
 }
 Datum Unlock(CallFrame& f) {
-  return IsTrue(Ask(f, {.kind = CoordinationKind::kUnlock, .name = TextAt(f, 0)}));
+  return IsTrue(AskSession(f, {.kind = CoordinationKind::kUnlock, .name = TextAt(f, 0)}));
 }
 Datum BreakLock(CallFrame& f) {
-  return IsTrue(Ask(
+  return IsTrue(AskSession(
       f, {.kind = CoordinationKind::kBreakLock, .name = TextAt(f, 0), .number = NumberAt(f, 1)}));
 }
 Datum Append(CallFrame& f) {
-  return Ask(f, {.kind = CoordinationKind::kAppend, .name = TextAt(f, 0), .text = TextAt(f, 1)});
+  return AskSession(
+      f, {.kind = CoordinationKind::kAppend, .name = TextAt(f, 0), .text = TextAt(f, 1)});
 }
 Datum LastRevision(CallFrame& f) {
-  return Ask(f, {.kind = CoordinationKind::kRevision});
+  return AskSession(f, {.kind = CoordinationKind::kRevision});
 }
 Datum Notify(CallFrame& f) {
-  const Datum sent =
-      Ask(f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = TextAt(f, 1)});
+  const Datum sent = AskSession(
+      f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = TextAt(f, 1)});
   return sent.is_null() ? sent : Datum::String("");
 }
 
@@ -112,31 +99,48 @@ class GivenRows final : public SetGenerator {
   size_t next_ = 0;
 };
 
-std::unique_ptr<SetGenerator> AskRows(CallFrame& f, CoordinationCall call) {
-  if (Ask(f, std::move(call)).is_null()) return nullptr;
-  return std::make_unique<GivenRows>(f.context.sequences->Rows());
-}
-
 // (name, after, wait, max)
 template <CoordinationKind kind>
 std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
   CoordinationCall call{.kind = kind, .name = TextAt(f, 0), .number = NumberAt(f, 1)};
   call.wait_ms = Has(f, 2) ? std::max<int64_t>(MillisecondsOf(f.arg(2)), 0) : 0;
   call.max = std::clamp<int64_t>(NumberAt(f, 3, kRowsMax), 1, kRowsMax);
-  return AskRows(f, std::move(call));
+  return AskSessionForRows(f, std::move(call));
 }
 std::unique_ptr<SetGenerator> Leader(CallFrame& f) {
-  return AskRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
+  return AskSessionForRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
 }
 std::unique_ptr<SetGenerator> Channels(CallFrame& f) {
-  return AskRows(f, {.kind = CoordinationKind::kChannels});
+  return AskSessionForRows(f, {.kind = CoordinationKind::kChannels});
 }
 std::unique_ptr<SetGenerator> Share(CallFrame& f) {
-  return AskRows(f,
-                 {.kind = CoordinationKind::kShare, .name = TextAt(f, 0), .max = NumberAt(f, 1)});
+  return AskSessionForRows(
+      f, {.kind = CoordinationKind::kShare, .name = TextAt(f, 0), .max = NumberAt(f, 1)});
 }
 
 }  // namespace
+
+Datum AskSession(CallFrame& f, CoordinationCall call) {
+  if (f.context.sequences == nullptr) {
+    return f.Fail(errors::FeatureNotSupported(std::string(f.call->function->name) +
+                                              "() is not supported in this place")
+                      .WithHint("Call it in the select list of a subquery."));
+  }
+  SequenceCall asked{.kind = SequenceCall::Kind::kCoordination};
+  asked.coordination.call = std::make_shared<const CoordinationCall>(std::move(call));
+  SqlResult<int64_t> answer = f.context.sequences->Call(asked);
+  if (!answer.has_value()) return f.Fail(std::move(answer).error());
+  return Datum::Int(*answer);
+}
+
+std::unique_ptr<SetGenerator> GenerateRows(SharedRows rows) {
+  return std::make_unique<GivenRows>(std::move(rows));
+}
+
+std::unique_ptr<SetGenerator> AskSessionForRows(CallFrame& f, CoordinationCall call) {
+  if (AskSession(f, std::move(call)).is_null()) return nullptr;
+  return GenerateRows(f.context.sequences->Rows());
+}
 
 void AddCoordinationFunctions(FunctionList* out) {
   const auto add = [out](FunctionDef def) {

@@ -78,6 +78,7 @@ class Registry {
     AddBitFunctions(&list_);
     AddHstoreFunctions(&list_);
     AddSnapshotFunctions(&list_);
+    AddReplicationFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     for (FunctionDef& def : list_) {
       CHECK_LT(oid, kFunctionOidLimit);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/types/batch.h"
 #include "sql/types/datum.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
@@ -37,6 +38,11 @@ class RelationFacts {
   // `column` counts from 1; 0 asks about the index. None if that does not exist or apply.
   virtual std::optional<bool> IndexProperty(uint32_t oid, int column,
                                             std::string_view property) const = 0;
+  // The rows of pg_get_publication_tables(). None if the publication does not exist.
+  virtual std::optional<std::vector<Row>> PublicationTables(uint32_t database,
+                                                            std::string_view name) const = 0;
+  // 0 if the table has none.
+  virtual uint32_t ReplicaIdentityIndex(uint32_t oid) const = 0;
   // 0 if the session has no temporary objects.
   virtual uint32_t TemporarySchema() const = 0;
 };

@@ -31,6 +31,32 @@ struct AdvisoryCall {
   friend bool operator==(const AdvisoryCall&, const AdvisoryCall&) = default;
 };
 
+// A function on slots or subscriptions; sql/replication/replication_session.h runs it.
+struct ReplicationCall {
+  enum class Kind : uint8_t {
+    kCreateSlot,
+    kDropSlot,
+    kAdvanceSlot,
+    kGetChanges,
+    kPeekChanges,
+    kAdvanceSubscription,
+    kSubscriptionStatus,
+  };
+  Kind kind = Kind::kCreateSlot;
+  std::string slot = {};
+  std::string plugin = {};
+  bool temporary = false;
+  bool binary = false;
+  uint64_t lsn = 0;                       // how far to go; 0: no limit
+  int64_t changes_max = 0;                // 0: no limit
+  std::vector<std::string> options = {};  // names and values in turn
+  uint32_t subscription = 0;
+  uint64_t generation = 0;
+  uint32_t table = 0;  // whose initial copy is complete; 0: the stream has advanced
+  uint64_t previous_lsn = 0;
+  friend bool operator==(const ReplicationCall&, const ReplicationCall&) = default;
+};
+
 // steno.lock() and its kin; sql/session/coordination.h says what each does.
 struct CoordinationCall {
   enum class Kind : uint8_t {
@@ -54,6 +80,7 @@ struct CoordinationCall {
   std::optional<int64_t> ttl_ms;   // none: as long as the session
   std::optional<int64_t> wait_ms;  // none: as long as it takes
   int64_t max = 0;                 // how many rows, or parts
+  std::optional<ReplicationCall> replication = {};  // if set, all other fields are unused
   friend bool operator==(const CoordinationCall&, const CoordinationCall&) = default;
 };
 // Calls are compared by what they say.

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,12 +19,13 @@
 namespace steno::sql {
 
 // Bits of FunctionDef::server_topics and of plans.
-using ServerTopics = uint8_t;
-inline constexpr ServerTopics kSessionsTopic = 1;    // backends, locks, databases
-inline constexpr ServerTopics kStatementsTopic = 2;  // statements
-inline constexpr ServerTopics kTablesTopic = 4;      // tables, bytes
-inline constexpr ServerTopics kProgressTopic = 8;    // progress
-inline constexpr ServerTopics kSettledTopic = 16;    // settled_before; the gateway works it out
+using ServerTopics = uint16_t;
+inline constexpr ServerTopics kSessionsTopic = 1;       // backends, locks, databases
+inline constexpr ServerTopics kStatementsTopic = 2;     // statements
+inline constexpr ServerTopics kTablesTopic = 4;         // tables, bytes
+inline constexpr ServerTopics kProgressTopic = 8;       // progress
+inline constexpr ServerTopics kSettledTopic = 16;       // settled_before; the gateway works it out
+inline constexpr ServerTopics kReplicationTopic = 256;  // replication; the gateway reads it
 // This bit and the two above it: `monitor`, by monitor::Group.
 inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
@@ -115,6 +117,8 @@ struct TableActivity {
   double rows = -1;  // as of the last ANALYZE; -1: there was none
 };
 
+struct ReplicationRecords;  // catalog/replication_records.h
+
 struct ServerView {
   std::vector<BackendInfo> backends;  // ordered by process_id
   std::vector<ServerLock> locks;
@@ -132,6 +136,7 @@ struct ServerView {
   std::map<uint32_t, uint64_t> database_bytes;
   // A monitor::Tables.
   std::map<std::string, std::vector<std::vector<std::string>>> monitor;
+  std::shared_ptr<const ReplicationRecords> replication;
 
   const BackendInfo* FindBackend(int32_t process_id) const;
   // Whom the session waits for.

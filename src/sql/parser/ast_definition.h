@@ -283,6 +283,7 @@ struct AlterTableAction {
     kRowSecurity,         // text: "enable", "disable", "force", "no force"
     kAttachPartition,     // partition, bound (none for an index)
     kDetachPartition,     // partition, text: "concurrently", "finalize" or empty
+    kReplicaIdentity,     // name: USING INDEX; else text: "default", "full" or "nothing"
     kStorageHint,         // text: the action as written; name: the index that it names, if any
     kOther,               // text: the action as written, to be refused
   };

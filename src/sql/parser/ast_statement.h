@@ -52,6 +52,8 @@ enum class StatementKind {
   kCreateRoutine,
   kRoutine,
   kTrigger,
+  kPublication,
+  kSubscription,
   kComment,
   kReindex,
   kCheck,
@@ -232,6 +234,7 @@ struct TruncateStatement final : StatementNode<StatementKind::kTruncate> {
 
 }  // namespace steno::sql::ast
 
-#include "sql/parser/ast_definition.h"  // IWYU pragma: export
-#include "sql/parser/ast_routine.h"     // IWYU pragma: export
-#include "sql/parser/ast_session.h"     // IWYU pragma: export
+#include "sql/parser/ast_definition.h"   // IWYU pragma: export
+#include "sql/parser/ast_replication.h"  // IWYU pragma: export
+#include "sql/parser/ast_routine.h"      // IWYU pragma: export
+#include "sql/parser/ast_session.h"      // IWYU pragma: export

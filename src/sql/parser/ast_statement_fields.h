@@ -335,6 +335,20 @@ void Fields(const TriggerStatement& n, V&& v) {
   v("only-user", n.only_user);
   v("state", n.state), v("text", n.text), v("behavior", n.behavior), v("when", n.when);
 }
+template <typename V>
+void Fields(const PublicationTable& n, V&& v) {
+  v("name", n.name), v("columns", n.columns), v("where", n.filter);
+}
+template <typename V>
+void Fields(const PublicationStatement& n, V&& v) {
+  v("op", n.op), v("if-exists", n.if_exists), v("names", n.names), v("all-tables", n.all_tables);
+  v("table", n.tables), v("schemas", n.schemas), v("option", n.options), v("to", n.to);
+}
+template <typename V>
+void Fields(const SubscriptionStatement& n, V&& v) {
+  v("op", n.op), v("if-exists", n.if_exists), v("name", n.name), v("connection", n.connection);
+  v("publications", n.publications), v("option", n.options), v("to", n.to);
+}
 
 // --- Sessions ---
 template <typename V>

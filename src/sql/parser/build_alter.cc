@@ -193,8 +193,11 @@ ast::AlterTableAction TreeBuilder::Action(P::AlterActionContext* c) {
     action.partition = Qualified(c->parent);
     if (c->bound != nullptr) action.bound = PartitionBound(c->bound);
     if (c->detach != nullptr && c->stop != c->parent->stop) action.text = Text(c->stop);
+  } else if (c->replica != nullptr) {
+    action.type = Type::kReplicaIdentity;
+    if (action.name.empty()) action.text = Text(c->stop);
   } else {
-    const bool hint = c->logged != nullptr || c->cluster != nullptr || c->replica != nullptr;
+    const bool hint = c->logged != nullptr || c->cluster != nullptr;
     action.type = hint ? Type::kStorageHint : Type::kOther;
     const size_t begin = Lex(c->start).begin;
     action.text = sql_.substr(begin, Lex(c->stop).end - begin);

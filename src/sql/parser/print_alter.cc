@@ -65,6 +65,11 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
       Name(action.partition);
       if (action.bound.has_value()) PartitionBound(*action.bound);
       return Add(action.text.empty() ? "" : " ", absl::AsciiStrToUpper(action.text));
+    case Type::kReplicaIdentity:
+      Add("REPLICA IDENTITY ", absl::AsciiStrToUpper(action.text));
+      if (action.name.empty()) return;
+      out_ += "USING INDEX ";
+      return Identifier(action.name);
     case Type::kStorageHint:
     case Type::kOther:
       out_ += action.text;

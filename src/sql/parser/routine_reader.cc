@@ -112,6 +112,9 @@ ast::DropBehavior RoutineReader::Behavior() {
 SqlResult<ast::StatementPtr> RoutineReader::Read() {
   const int position = in_.Peek().position;
   SqlResult<ast::StatementPtr> read = [&]() -> SqlResult<ast::StatementPtr> {
+    const bool defines = in_.Peek().Is("create") || in_.Peek().Is("alter") || in_.Peek().Is("drop");
+    if (defines && in_.Peek(1).Is("publication")) return Publication();
+    if (defines && in_.Peek(1).Is("subscription")) return Subscription();
     if (in_.Take({"create", "collation"})) return CreateCollation();
     if (in_.Take({"drop", "collation"})) return DropCollation();
     if (in_.Take({"alter", "collation"})) return AlterCollation();

@@ -78,6 +78,15 @@ class RoutineReader {
   SqlResult<ast::StatementPtr> Reindex();
   SqlResult<ast::StatementPtr> Check();
 
+  // Reads `(name [= value], ..)`.
+  SqlStatus OptionList(std::vector<ast::Option>* options);
+  SqlResult<ast::StatementPtr> Publication();
+  SqlStatus AlterPublication(ast::PublicationStatement* publication);
+  SqlStatus PublishedObjects(ast::PublicationStatement* publication);
+  SqlStatus PublishedTable(ast::PublicationTable* table);
+  SqlResult<ast::StatementPtr> Subscription();
+  SqlStatus AlterSubscription(ast::SubscriptionStatement* subscription);
+
   SqlResult<ast::StatementPtr> Do();
   SqlResult<ast::StatementPtr> Call();
 

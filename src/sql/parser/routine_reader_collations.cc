@@ -20,16 +20,7 @@ SqlResult<ast::StatementPtr> RoutineReader::CreateCollation() {
     ASSIGN_OR_RETURN(create->from, DottedName());
     return ast::StatementPtr(std::move(create));
   }
-  RETURN_IF_ERROR(in_.ExpectSymbol("("));
-  do {
-    ast::Option& option = create->options.emplace_back();
-    option.position = in_.Peek().position;
-    ASSIGN_OR_RETURN(option.name, in_.Name());
-    if (!in_.TakeSymbol("=")) continue;
-    option.value = ast::Option::Value::kString;
-    ASSIGN_OR_RETURN(option.text, Value());
-  } while (in_.TakeSymbol(","));
-  RETURN_IF_ERROR(in_.ExpectSymbol(")"));
+  RETURN_IF_ERROR(OptionList(&create->options));
   return ast::StatementPtr(std::move(create));
 }
 

@@ -71,7 +71,9 @@ bool IsRoutineStatement(std::span<const Lexeme> tokens) {
   const std::string_view verb = WordAt(tokens, 0);
   const std::string_view next = WordAt(tokens, 1);
   if (verb == "do" || verb == "call" || verb == "reindex" || verb == "check") return true;
-  if (next == "collation") return verb == "create" || verb == "drop" || verb == "alter";
+  if (next == "collation" || next == "publication" || next == "subscription") {
+    return verb == "create" || verb == "drop" || verb == "alter";
+  }
   if (verb == "create") {
     const size_t at = ObjectAt(tokens);
     const std::string_view object = WordAt(tokens, at);

@@ -187,6 +187,12 @@ class SqlPrinter {
   void Routine(const ast::RoutineRef& routine);
   void Aggregate(const ast::CreateRoutineStatement& n);
   void RoutineOption(const ast::Option& option);
+
+  // --- Publications and subscriptions (print_replication.cc) ---
+  void Node(const ast::PublicationStatement& n);
+  void Node(const ast::SubscriptionStatement& n);
+  void PublishedObjects(const ast::PublicationStatement& n);
+  void OptionList(std::string_view prefix, const std::vector<ast::Option>& options);
   void CreateTrigger(const ast::TriggerStatement& n);
 
   // --- Sessions (print_session.cc) ---

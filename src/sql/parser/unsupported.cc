@@ -21,9 +21,8 @@ constexpr std::string_view kObjects[] = {
 // clang-format on
 
 // Objects among them that nobody has any of.
-constexpr std::string_view kAbsent[] = {"event trigger", "operator",    "foreign table",
-                                        "server",        "conversion",  "statistics",
-                                        "publication",   "subscription"};
+constexpr std::string_view kAbsent[] = {"event trigger", "operator",   "foreign table",
+                                        "server",        "conversion", "statistics"};
 
 constexpr std::string_view kStatements[] = {"cluster", "import", "load", "security"};
 

@@ -175,6 +175,10 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<RoutineStatement>(node));
     case StatementKind::kTrigger:
       return f(As<TriggerStatement>(node));
+    case StatementKind::kPublication:
+      return f(As<PublicationStatement>(node));
+    case StatementKind::kSubscription:
+      return f(As<SubscriptionStatement>(node));
     case StatementKind::kDo:
       return f(As<DoStatement>(node));
     case StatementKind::kCall:

@@ -319,7 +319,7 @@ struct LogicalStatement {
   bool returns_rows = true;
   bool read_only = true;
   bool needs_system_catalog = false;
-  uint8_t server_topics = 0;  // see PlannedStatement
+  uint16_t server_topics = 0;  // see PlannedStatement
   bool cacheable = true;
 };
 

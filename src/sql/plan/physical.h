@@ -539,7 +539,7 @@ struct PlannedStatement {
   bool read_only = true;  // changes and locks nothing
   // The plan reads pg_catalog or calls functions that do: load a snapshot for the EvalContext.
   bool needs_system_catalog = false;
-  uint8_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
+  uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
   // Folded in values that depend on the session or the moment of planning; must not be kept.
   bool cacheable = true;
   std::vector<Dependency> dependencies;

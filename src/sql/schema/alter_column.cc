@@ -15,6 +15,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
 
@@ -258,6 +259,7 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
   }
   const uint32_t id = table->columns[static_cast<size_t>(ordinal)].id;
   SqlStatus unread = co_await DropPoliciesOver(table, id, action->behavior, context);
+  if (unread.has_value()) unread = co_await UnpublishColumn(table, id, action->behavior, context);
   CO_RETURN_IF_ERROR(unread);
   std::vector<uint32_t> hidden;
   CO_ASSIGN_OR_RETURN(const std::vector<std::string> generated,
@@ -270,10 +272,8 @@ Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
       co_return OthersDepend(what, fmt::format("{} depends on {}", dependent, what));
     }
     context->notice("NOTICE", errors::Make("00000", "drop cascades to " + dependent));
-    AlterAction next;
-    next.type = AlterAction::Type::kDropColumn;
-    next.name = name;
-    next.behavior = action->behavior;
+    const AlterAction next{
+        .type = AlterAction::Type::kDropColumn, .name = name, .behavior = action->behavior};
     SqlStatus dropped = co_await DropColumn(&next, table, context);
     CO_RETURN_IF_ERROR(dropped);
   }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/api/keys.h"
+#include "sql/catalog/temporary.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
 #include "sql/types/errors.h"
@@ -141,6 +143,16 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
   const auto count = static_cast<uint32_t>(table->indexes.size());
   CO_ASSIGN_OR_RETURN(DescriptorId next, co_await AllocateDescriptorIds(context->db, count));
   std::vector<uint32_t> ids;
+  const kv::Span descriptor{kv::keys::Descriptor(before->id), kv::keys::Descriptor(before->id + 1)};
+  const bool was_private =
+      context->changes->private_indexes.contains({before->id, before->primary().id});
+  // Change streams decode the old rows with the committed descriptor. If that is not the one that
+  // this transaction wrote them with, the streams have to send the whole table again.
+  if (context->has_format_6 &&
+      context->txn->HasBufferedWriteIn(kv::keys::IndexSpan(before->id, before->primary().id)) &&
+      context->txn->HasBufferedWriteIn(descriptor)) {
+    ++table->truncations;
+  }
   for (const IndexDescriptor& index : before->indexes) {
     context->changes->DropIndex(before->id, index.id);
   }
@@ -151,8 +163,19 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
     index.id = next++;
     ids.push_back(index.id);
     context->changes->AddIndex(table->id, index.id);
+    // Rows that later statements wrote in bulk would look like rewritten ones to change streams.
+    if (!was_private) context->changes->private_indexes.erase({table->id, index.id});
   }
-  co_return co_await FillIndexes(before, table, std::move(ids), std::move(map), context, calls);
+  const SqlStatus filled =
+      co_await FillIndexes(before, table, std::move(ids), std::move(map), context, calls);
+  if (!filled.has_value() || was_private || !context->has_format_6 || IsTemporary(table->id)) {
+    co_return filled;
+  }
+  // The rewritten rows have the read timestamp, and would be streamed as changes of a commit at
+  // that time. Closing the descriptor makes the commit later.
+  const kv::Timestamp now = context->db->Now();
+  const auto closed = co_await context->db->Changes(descriptor, now.Prev(), now);
+  co_return closed.has_value() ? SqlStatus() : FromKvError(closed.error());
 }
 
 Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names columns,

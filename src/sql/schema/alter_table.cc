@@ -8,6 +8,7 @@
 #include "sql/catalog/num_replicas.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -129,6 +130,8 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
           case Type::kSetTablespace:
             NoteNoEffect("SET TABLESPACE", in);
             co_return SqlStatus();
+          case Type::kReplicaIdentity:
+            co_return SetReplicaIdentity(*what, target, *in);
           case Type::kStorageHint:
             if (!what->name.empty() && target->FindIndex(std::string_view(what->name)) == nullptr) {
               co_return errors::UndefinedObject("index", what->name);

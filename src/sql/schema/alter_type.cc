@@ -19,6 +19,7 @@
 #include "sql/schema/foreign_key.h"
 #include "sql/schema/inner_index.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
@@ -333,6 +334,8 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     CO_RETURN_IF_ERROR(allowed);
     const uint32_t column = table->FindColumn(action->name)->id;
     SqlStatus unread = co_await CheckNotInPolicy(table, column, context);
+    CO_RETURN_IF_ERROR(unread);
+    unread = co_await CheckNotInRowFilter(table, column, context);
     CO_RETURN_IF_ERROR(unread);
     SqlStatus unseen = co_await CheckNotInView(table, column, context);
     CO_RETURN_IF_ERROR(unseen);

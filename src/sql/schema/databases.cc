@@ -10,6 +10,7 @@
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -208,6 +209,8 @@ Task<SqlResult<std::string>> DropDatabase(const ast::DropDatabaseStatement* drop
         fmt::format("cannot drop database {} because it is required by the database system", name));
   }
   done = co_await CheckNobodyThere(*id, name, drop->force, context);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DropReplicationOf(*id, name, context);
   CO_RETURN_IF_ERROR(done);
   done = co_await DropSchemasOf(*id, context);
   CO_RETURN_IF_ERROR(done);

@@ -6,6 +6,7 @@
 #include "sql/catalog/default_privileges.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 
@@ -308,7 +309,8 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
     if (schema.database_id == here && theirs) schemas.push_back(schema);
   }
   std::vector<Relation> relations = OwnedBy(from, *catalog, here);
-  SqlStatus done;
+  SqlStatus done = co_await ReassignPublications(from, to, context);
+  CO_RETURN_IF_ERROR(done);
   if (drops) {
     done = co_await DropAll(std::move(relations), std::move(schemas), owned->behavior, context);
     CO_RETURN_IF_ERROR(done);

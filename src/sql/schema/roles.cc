@@ -9,6 +9,7 @@
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/languages.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -433,6 +434,8 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
         fmt::format("role \"{}\" cannot be dropped because some objects depend on it", role.name))
         .WithDetail(std::move(left));
   }
+  const SqlStatus unowned = co_await CheckOwnsNoReplication(catalog.get(), &role, context);
+  CO_RETURN_IF_ERROR(unowned);
   for (const auto& [other, descriptor] : roles.all()) {
     RoleDescriptor member = descriptor;
     const size_t gone = std::erase_if(

@@ -5,6 +5,7 @@
 #include "sql/schema/online_index.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/publications.h"
 #include "sql/schema/routines.h"
 #include "sql/schema/row_types.h"
 #include "sql/schema/table_locking.h"
@@ -55,10 +56,10 @@ std::string_view NameOf(ast::ObjectType type) {
   return "OBJECT";
 }
 
-std::string TagOf(const ast::PolicyStatement& policy) {
-  using Op = ast::PolicyStatement::Op;
-  if (policy.op == Op::kCreate) return "CREATE POLICY";
-  return policy.op == Op::kDrop ? "DROP POLICY" : "ALTER POLICY";
+template <typename Statement>
+std::string TagByOp(const Statement& statement, const std::string& object) {
+  if (statement.op == Statement::Op::kCreate) return "CREATE " + object;
+  return (statement.op == Statement::Op::kDrop ? "DROP " : "ALTER ") + object;
 }
 
 std::string TagOf(const ast::GrantStatement& grant) {
@@ -143,6 +144,10 @@ std::string TagOfCode(const ast::Statement& statement) {
       return TagOf(ast::As<ast::RoutineStatement>(statement));
     case Kind::kTrigger:
       return TagOf(ast::As<ast::TriggerStatement>(statement));
+    case Kind::kPublication:
+      return TagByOp(ast::As<ast::PublicationStatement>(statement), "PUBLICATION");
+    case Kind::kSubscription:
+      return TagByOp(ast::As<ast::SubscriptionStatement>(statement), "SUBSCRIPTION");
     case Kind::kReindex:
       return "REINDEX";
     case Kind::kCheck:
@@ -216,7 +221,7 @@ std::string SchemaStatementTag(const ast::Statement& statement) {
     case Kind::kOwned:
       return ast::As<ast::OwnedStatement>(statement).to.empty() ? "DROP OWNED" : "REASSIGN OWNED";
     case Kind::kPolicy:
-      return TagOf(ast::As<ast::PolicyStatement>(statement));
+      return TagByOp(ast::As<ast::PolicyStatement>(statement), "POLICY");
     case Kind::kComment:
       return "COMMENT";
     default:
@@ -277,6 +282,8 @@ Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaCo
       return RunOwned(&ast::As<ast::OwnedStatement>(*statement), context);
     case Kind::kPolicy:
       return RunPolicy(&ast::As<ast::PolicyStatement>(*statement), context);
+    case Kind::kPublication:
+      return RunPublication(&ast::As<ast::PublicationStatement>(*statement), context);
     case Kind::kReindex:
       return Reindex(&ast::As<ast::ReindexStatement>(*statement), context);
     case Kind::kCheck:

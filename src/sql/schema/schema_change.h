@@ -72,6 +72,8 @@ struct SchemaContext {
   bool alone = true;  // the statement is all that its transaction does
   // Whether the cluster format allows descriptors that release 0.2 cannot read.
   bool has_format_6 = true;
+  // The session applies a subscription, so TRUNCATE ignores foreign keys, as its DELETEs do.
+  bool applies_subscription = false;
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows

@@ -78,7 +78,7 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
     SqlStatus added = co_await AddWithPartitions(*std::move(table), &known, &tables, context);
     CO_RETURN_IF_ERROR(added);
   }
-  for (size_t i = 0; i < tables.size(); ++i) {
+  for (size_t i = 0; i < tables.size() && !context->applies_subscription; ++i) {
     CO_ASSIGN_OR_RETURN(const auto children, co_await TablesReferringTo(tables[i], context));
     for (const DescriptorId id : children) {
       if (known.contains(id)) continue;
@@ -132,6 +132,7 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
     CO_RETURN_IF_ERROR(CheckNotInUse(table, "TRUNCATE", *context));
     SqlStatus cleared = co_await ClearRows(&table, context);
     CO_RETURN_IF_ERROR(cleared);
+    if (context->has_format_6) ++table.truncations;
     if (truncate->restart_identity) {
       SqlStatus restarted = co_await RestartOwned(table.id, context);
       CO_RETURN_IF_ERROR(restarted);

@@ -8,14 +8,16 @@
 
 namespace steno::sql {
 
-std::string_view BeforePassword(std::string_view text) {
-  constexpr std::string_view kWord = "password";
+namespace {
+
+// Returns the text up to the first string literal that follows `word`.
+std::string_view BeforeSecret(std::string_view text, std::string_view word) {
   const auto same = [](char a, char b) { return absl::ascii_tolower(a) == b; };
   auto from = text.begin();
   while (true) {
-    from = std::search(from, text.end(), kWord.begin(), kWord.end(), same);
+    from = std::search(from, text.end(), word.begin(), word.end(), same);
     if (from == text.end()) return text;
-    from += kWord.size();
+    from += word.size();
     // PASSWORD 'x', E'x', U&'x' or $$x$$; in `password = 'x'` it is a column.
     const auto value = std::find_if_not(from, text.end(), [](char c) {
       return absl::ascii_isspace(static_cast<unsigned char>(c));
@@ -27,6 +29,12 @@ std::string_view BeforePassword(std::string_view text) {
                         rest.starts_with("--") || rest.starts_with("/*");
     if (hidden) return {text.begin(), from};
   }
+}
+
+}  // namespace
+
+std::string_view BeforePassword(std::string_view text) {
+  return BeforeSecret(BeforeSecret(text, "password"), "connection");
 }
 
 // As track_activity_query_size has it.

@@ -22,7 +22,7 @@
 
 namespace steno::sql {
 
-// The text up to the first password of a role in it, which neither logs nor others are to have.
+// The text up to the first password or connection string, which logs and others must not see.
 std::string_view BeforePassword(std::string_view text);
 
 // How far a command is, which counts while others look. Thread-safe.

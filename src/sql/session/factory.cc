@@ -86,7 +86,9 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .cluster_view = &cluster_view_,
                 .memory = options.memory,
                 .spill = options.spill,
-                .cluster_settings = options.cluster_settings},
+                .cluster_settings = options.cluster_settings,
+                .sources = options.sources,
+                .system_id = options.system_id},
       rng_(options.rng) {
   activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
   own_sessions_.Spawn(
@@ -206,6 +208,10 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     CO_RETURN_IF_ERROR(roles);
     CO_RETURN_IF_ERROR(Admit(**roles, options.user, database));
     const RoleDescriptor* const role = (*roles)->Find(std::string_view(options.user));
+    if (options.replication && !role->superuser && !role->replicates) {
+      co_return errors::InsufficientPrivilege(
+          "must be superuser or replication role to start walsender");
+    }
     login = {role->id, role->superuser};
   }
   Rng rng(0);

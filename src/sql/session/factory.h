@@ -42,6 +42,9 @@ struct SessionFactoryOptions {
   ClusterAccess* cluster = nullptr;
   // As this node knows them; outlive the factory. Null: they have their defaults.
   kv::ClusterSettings* cluster_settings = nullptr;
+  // Outlives the factory; null: the node cannot subscribe.
+  SourceConnector* sources = nullptr;
+  uint64_t system_id = 0;  // identifies the cluster to consumers of changes
 };
 
 // Sessions must be closed and destroyed before it. It is to be destroyed the way a TaskScope is.
@@ -58,6 +61,7 @@ class SessionFactoryImpl final : public SessionFactory {
     cluster_view_.CancelByKey(process_id, key);
   }
   SessionTotals Totals() const override;
+  const SessionServices& services() const { return services_; }
   Task<std::string> Answer(std::string question) override {
     if (question.starts_with(kSequenceQuestion)) return sequences_.AnswerNode(std::move(question));
     return cluster_view_.Answer(std::move(question));

@@ -1,6 +1,7 @@
 // SELECT, VALUES, INSERT, UPDATE and DELETE.
 #include <algorithm>
 
+#include "sql/catalog/replication_records.h"
 #include "sql/exec/change_queue.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/routine_runner.h"
@@ -155,9 +156,15 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   if (plan->needs_system_catalog) {
     CO_ASSIGN_OR_RETURN(catalog, co_await UseCatalog());
   }
-  const auto topics = static_cast<ServerTopics>(plan->server_topics & ~kSettledTopic);
+  const auto topics =
+      static_cast<ServerTopics>(plan->server_topics & ~(kSettledTopic | kReplicationTopic));
   if (topics != 0) co_await LookAround(topics);
-  if (topics != plan->server_topics) CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
+  if ((plan->server_topics & kSettledTopic) != 0)
+    CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
+  if ((plan->server_topics & kReplicationTopic) != 0) {
+    CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(services_->db));
+    server_.replication = std::make_shared<const ReplicationRecords>(std::move(records));
+  }
   auto execution = std::make_unique<Execution>(std::move(plan), std::move(parameters), format_,
                                                this, std::move(catalog));
   ExecContext& context = execution->context();

@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 
+#include "sql/replication/subscriptions.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/schema_change.h"
 #include "sql/session/index_builds.h"
@@ -55,6 +56,15 @@ TemporaryStore::OnCommit ActionOf(ast::CreateTableStatement::OnCommit on_commit)
   if (on_commit == Written::kDeleteRows) return TemporaryStore::OnCommit::kDeleteRows;
   return on_commit == Written::kDrop ? TemporaryStore::OnCommit::kDrop
                                      : TemporaryStore::OnCommit::kKeep;
+}
+
+Task<SqlResult<std::string>> RunDefinition(const ast::Statement* statement, SchemaContext* context,
+                                           const SessionServices& services) {
+  if (statement->kind != ast::StatementKind::kSubscription) {
+    return RunSchemaStatement(statement, context);
+  }
+  return RunSubscription(&ast::As<ast::SubscriptionStatement>(*statement), context,
+                         ReplicationEnvOf(services));
 }
 
 // Tells others how far an index is. The first that it hears of one begins it.
@@ -131,6 +141,7 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
   };
   context->alone = run->alone && !txn_.is_explicit();
   context->has_format_6 = HasFormat6(services_->cluster_settings);
+  context->applies_subscription = options_.applies_subscription;
   context->last = run->simple || run->out->IsBeforeSync();
   context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
   context->changes = &txn_.changes();
@@ -185,7 +196,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
   view.ReadAnew();
   context.view = &view;
   const SessionTypes::Following following(&types_, &context.view);
-  SqlResult<std::string> tag = co_await RunSchemaStatement(statement, &context);
+  SqlResult<std::string> tag = co_await RunDefinition(statement, &context, *services_);
   GiveWarnings(run->out);
   CO_RETURN_IF_ERROR(tag);
   if (checks) {

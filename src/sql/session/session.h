@@ -95,6 +95,12 @@ class ResultSink {
   virtual bool IsBeforeSync() const { return false; }
   // Sends what is buffered, such as a report of progress. Returns false if the client is gone.
   virtual Task<bool> SendNow() { co_return true; }
+  // A replication stream: a COPY in both directions, with OnCopyRows and OnCopyOutDone.
+  virtual void OnCopyBoth() {}
+  // Returns one message of the client, or nullopt if none has arrived. Does not wait.
+  virtual Task<std::optional<CopyInput>> PollCopyInput() {
+    co_return CopyInput{.kind = CopyInput::Kind::kDisconnected, .data = {}};
+  }
 };
 
 // ReadyForQuery's byte.
@@ -225,6 +231,8 @@ struct SessionOptions {
   uint32_t cancel_key = 0;     // likewise
   std::string client_address;  // with the port
   Encryption encryption;
+  bool replication = false;           // replication=database: Query also takes replication commands
+  bool applies_subscription = false;  // see SchemaContext
   // Tells the client 57P01 and disconnects it. Thread-safe; not called once the session is gone.
   std::function<void()> terminate = [] {};
   // There is something for TakeNotifications. Likewise.

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/status_macros.h"
+#include "sql/replication/replication_session.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -24,6 +25,19 @@ Task<SqlResult<int64_t>> SessionCalls::ExportSnapshot() {
   co_return static_cast<int64_t>(at->raw());
 }
 
+SharedRows SessionCalls::TakeRows() {
+  return replication_rows_ != nullptr ? std::move(replication_rows_) : coordination_->TakeRows();
+}
+
+ReplicationSession& SessionCalls::replication() {
+  if (replication_ == nullptr) replication_ = new_replication_();
+  return *replication_;
+}
+
+Task<void> SessionCalls::Close() {
+  if (replication_ != nullptr) co_await replication_->Close();
+}
+
 Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
                                   std::vector<SqlResult<int64_t>>* answers) {
   const auto is_single = [](const SequenceCall& call) {
@@ -38,6 +52,10 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
         answer = co_await Lock(calls[0].advisory);
       } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
         answer = co_await ExportSnapshot();
+      } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
+        locks_->NoteCall();
+        CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
+        replication_rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       } else {
         locks_->NoteCall();
         CoordinationCall call = *calls[0].coordination.call;

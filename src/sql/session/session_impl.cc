@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/status_macros.h"
+#include "sql/changes/replication_protocol.h"
 #include "sql/parser/parse_valid.h"
 #include "sql/session/active_statement.h"
 #include "sql/session/routine_runner.h"
@@ -90,8 +91,10 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
            .wake = options_.wake,
            .terminate = options_.terminate,
            .notifications = services->notifications}),
-      calls_(&sequences_, &locks_, &coordination_, &txn_,
-             [this](SqlError warning) { Warn(std::move(warning)); }),
+      calls_(
+          &sequences_, &locks_, &coordination_, &txn_,
+          [this](SqlError warning) { Warn(std::move(warning)); },
+          [this] { return NewReplicationSession(); }),
       routines_(std::make_unique<RoutineRunner>(this)),
       activity_(std::make_shared<Activity>(
           DescribeSession(options_, database_, clock_time()),
@@ -392,7 +395,10 @@ Task<SqlStatus> SessionImpl::Query(std::string sql, ResultSink* sink) {
   const int64_t began = clock_time();
   BeginMessage(text);
   const ActiveStatement active(interrupt_.get(), services_->memory, text);
-  SqlStatus status = co_await RunMessage(text, sink);
+  Task<SqlStatus> run = options_.replication && IsReplicationCommand(*text)
+                            ? RunReplicationCommand(*text, sink)
+                            : RunMessage(text, sink);
+  SqlStatus status = co_await run;
   if (!status.has_value()) {
     deadline_.Stop();
     co_await txn_.Fail();
@@ -566,6 +572,7 @@ Task<void> SessionImpl::Close() {
   co_await locks_.EndTransaction();
   co_await locks_.UnlockAll();
   co_await coordination_.ReleaseAll();
+  co_await calls_.Close();
 }
 
 }  // namespace steno::sql

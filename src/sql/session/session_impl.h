@@ -404,6 +404,10 @@ class SessionImpl final : public Session, public FunctionHost {
   // What plans depend on beside the text.
   const std::string& KnownScope();
 
+  // --- run_replication.cc ---
+  std::shared_ptr<ReplicationSession> NewReplicationSession();
+  Task<SqlStatus> RunReplicationCommand(std::string text, ResultSink* sink);
+
   // --- run_transaction.cc ---
   Task<Outcome> RunTransaction(const StatementCall* run);
   Task<Outcome> RunBegin(const StatementCall* run);

@@ -364,7 +364,7 @@ wal_consistency_checking|string||superuser||||
 wal_decode_buffer_size|integer|B|postmaster|524288|65536|1073741823|
 wal_init_zero|bool||superuser|on|||
 wal_keep_size|integer|MB|sighup|0|0|2147483647|
-wal_level|enum||postmaster|replica|||minimal,replica,logical
+wal_level|enum||postmaster|logical|||minimal,replica,logical
 wal_log_hints|bool||postmaster|off|||
 wal_receiver_create_temp_slot|bool||sighup|off|||
 wal_receiver_status_interval|integer|s|sighup|10|0|2147483|

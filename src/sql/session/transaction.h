@@ -43,6 +43,7 @@ class Sequences;
 class SessionSequences;
 class KnownStatements;
 class SpillSpace;
+class SourceConnector;
 class StatementCounts;
 class StatementStats;
 class Statistics;
@@ -86,7 +87,13 @@ struct SessionServices {
   SpillSpace* spill = nullptr;
   // Null: they have their defaults.
   kv::ClusterSettings* cluster_settings = nullptr;
+  // See ReplicationEnv.
+  SourceConnector* sources = nullptr;
+  uint64_t system_id = 0;
 };
+
+struct ReplicationEnv;  // sql/replication/environment.h
+ReplicationEnv ReplicationEnvOf(const SessionServices& services);
 
 class Transaction {
  public:

@@ -134,7 +134,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
              std::count_if(table.constraints.begin(), table.constraints.end(), HasCheck))
         .Bool("relispopulated", table.populated)
         .Bool("relhasrules", table.is_materialized_view())
-        .Char("relreplident", table.is_virtual ? 'n' : 'd')
+        .Char("relreplident", table.is_virtual ? 'n' : table.replica_identity)
         // Foreign keys work by triggers in PostgreSQL, and tools ask for them only where there are
         // some.
         .Bool("relhastriggers", !table.referencing_tables.empty() || !table.triggers.empty() ||
@@ -387,6 +387,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
           .Bool("indisvalid", index.state == ElementState::kPublic)
           .Bool("indisready", true)
           .Bool("indislive", true)
+          .Bool("indisreplident", index.oid == table.identity_index)
           .Set("indkey", Int2Vector(keys))
           .Set("indoption", Int2Vector(options))
           .Set("indclass", OidVector(classes))

@@ -175,11 +175,11 @@ constexpr VirtualColumns kTables[] = {
      "rngcanonical regproc!, rngsubdiff regproc!"},
     {"pg_replication_origin", 6000, "roident oid!, roname text!"},
     {"pg_replication_origin_status", 12332,
-     "local_id oid, external_id text, remote_lsn text, local_lsn text"},
+     "local_id oid, external_id text, remote_lsn pg_lsn, local_lsn pg_lsn"},
     {"pg_replication_slots", 12257,
      "slot_name name, plugin name, slot_type text, datoid oid, database name, temporary bool, "
-     "active bool, active_pid int4, xmin xid, catalog_xmin xid, restart_lsn text, "
-     "confirmed_flush_lsn text, wal_status text, safe_wal_size int8, two_phase bool"},
+     "active bool, active_pid int4, xmin xid, catalog_xmin xid, restart_lsn pg_lsn, "
+     "confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8, two_phase bool"},
     {"pg_rewrite", 2618,
      "oid oid!, rulename name!, ev_class oid!, ev_type char!, ev_enabled char!, is_instead "
      "bool!, ev_qual pg_node_tree!, ev_action pg_node_tree!"},
@@ -278,7 +278,7 @@ constexpr VirtualColumns kTables[] = {
     {"pg_stat_replication", 12227,
      "pid int4, usesysid oid, usename name, application_name text, client_addr text, "
      "client_hostname text, client_port int4, backend_start timestamptz, backend_xmin xid, "
-     "state text, sent_lsn text, write_lsn text, flush_lsn text, replay_lsn text, "
+     "state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn pg_lsn, replay_lsn pg_lsn, "
      "write_lag interval, flush_lag interval, replay_lag interval, sync_priority int4, "
      "sync_state text, reply_time timestamptz"},
     {"pg_stat_replication_slots", 12262,
@@ -306,8 +306,8 @@ constexpr VirtualColumns kTables[] = {
      "jit_optimization_count int8, jit_optimization_time float8, jit_emission_count int8, "
      "jit_emission_time float8, restarts int8"},
     {"pg_stat_subscription", 12244,
-     "subid oid, subname name, pid int4, relid oid, received_lsn text, last_msg_send_time "
-     "timestamptz, last_msg_receipt_time timestamptz, latest_end_lsn text, latest_end_time "
+     "subid oid, subname name, pid int4, relid oid, received_lsn pg_lsn, last_msg_send_time "
+     "timestamptz, last_msg_receipt_time timestamptz, latest_end_lsn pg_lsn, latest_end_time "
      "timestamptz"},
     {"pg_stat_subscription_stats", 12336,
      "subid oid, subname name, apply_error_count int8, sync_error_count int8, stats_reset "
@@ -340,7 +340,7 @@ constexpr VirtualColumns kTables[] = {
     {"pg_stat_wal_receiver", 12236,
      "pid int4, status text, receive_start_lsn text, receive_start_tli int4, written_lsn "
      "text, flushed_lsn text, received_tli int4, last_msg_send_time timestamptz, "
-     "last_msg_receipt_time timestamptz, latest_end_lsn text, latest_end_time timestamptz, "
+     "last_msg_receipt_time timestamptz, latest_end_lsn pg_lsn, latest_end_time timestamptz, "
      "slot_name text, sender_host text, sender_port int4, conninfo text"},
     {"pg_stat_xact_all_tables", 12147,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
@@ -414,10 +414,10 @@ constexpr VirtualColumns kTables[] = {
      "anyarray, correlation float4, most_common_elems anyarray, most_common_elem_freqs _float4, "
      "elem_count_histogram _float4"},
     {"pg_subscription", 6100,
-     "oid oid!, subdbid oid!, subskiplsn text!, subname name!, subowner oid!, subenabled "
+     "oid oid!, subdbid oid!, subskiplsn pg_lsn!, subname name!, subowner oid!, subenabled "
      "bool!, subbinary bool!, substream bool!, subtwophasestate char!, subdisableonerr bool!, "
      "subconninfo text!, subslotname name, subsynccommit text!, subpublications _text!"},
-    {"pg_subscription_rel", 6102, "srsubid oid!, srrelid oid!, srsubstate char!, srsublsn text"},
+    {"pg_subscription_rel", 6102, "srsubid oid!, srrelid oid!, srsubstate char!, srsublsn pg_lsn"},
     {"pg_tables", 12033,
      "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, "
      "hasrules bool, hastriggers bool, rowsecurity bool"},

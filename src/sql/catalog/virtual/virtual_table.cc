@@ -61,7 +61,7 @@ class VirtualTables {
     for (const auto& list :
          {RelationFillers(), SequenceFillers(), ViewFillers(), TypeFillers(), CollationFillers(),
           ServerFillers(), StatisticsFillers(), RoutineFillers(), AccessFillers(),
-          InformationFillers(), DeclarationFillers(), PartitionFillers()}) {
+          InformationFillers(), DeclarationFillers(), PartitionFillers(), ReplicationFillers()}) {
       for (const NamedFiller& f : list) {
         if (f.schema == schema && f.table == columns.table) entry->filler = f.fill;
       }
@@ -183,13 +183,17 @@ const VirtualTable* FindVirtualTable(DescriptorId schema_id, std::string_view na
   return VirtualTables::Get().Find(schema_id, name);
 }
 
-uint8_t ServerTopicsOf(DescriptorId id) {
+uint16_t ServerTopicsOf(DescriptorId id) {
   const VirtualTable* const table = FindVirtualTable(id);
   if (table != nullptr && table->schema_id == kStenoSchemaId) return MonitorTopicOf(*table);
   if (table == nullptr || !table->name.starts_with("pg_")) return 0;
   for (const std::string_view name :
        {"pg_stat_activity", "pg_stat_ssl", "pg_locks", "pg_stat_database"}) {
     if (table->name == name) return kSessionsTopic;
+  }
+  if (table->name == "pg_stat_replication") return kSessionsTopic | kReplicationTopic;
+  for (const std::string_view prefix : {"pg_replication_", "pg_subscription", "pg_stat_subscr"}) {
+    if (table->name.starts_with(prefix)) return kReplicationTopic;
   }
   if (table->name == "pg_stat_statements") return kStatementsTopic;
   if (table->name.starts_with("pg_stat_progress_")) return kProgressTopic;

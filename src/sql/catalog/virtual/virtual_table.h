@@ -49,7 +49,7 @@ const VirtualTable* FindVirtualTable(DescriptorId id);
 const VirtualTable* FindVirtualTable(DescriptorId schema_id, std::string_view name);
 TablePtr DescriptorOf(const VirtualTable& table);
 // What it shows of the cluster's nodes (expr/server_view.h); also of an id that is none of these.
-uint8_t ServerTopicsOf(DescriptorId id);
+uint16_t ServerTopicsOf(DescriptorId id);
 // Whether the table shows VirtualContext::last_values.
 bool ShowsLastValues(const VirtualTable& table);
 

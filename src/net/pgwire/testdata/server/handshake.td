@@ -44,9 +44,9 @@ E FATAL 0A000 unsupported frontend protocol 2.0: server supports 3.0 to 3.0
 closed
 
 open
-len i32:196608 "user" 0 "root" 0 "replication" 0 "database" 0 0
+len i32:196608 "user" 0 "root" 0 "replication" 0 "true" 0 0
 ----
-E FATAL 0A000 replication connections are not supported
+E FATAL 0A000 physical replication is not supported H=For logical replication, connect with replication=database.
 closed
 
 open

@@ -1,0 +1,218 @@
+#include "net/pgclient/connector.h"
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "sql/types/errors.h"
+
+namespace steno::pgclient {
+namespace {
+
+using sql::SqlError;
+using sql::SqlResult;
+using sql::SqlStatus;
+using PgResult = std::unique_ptr<PGresult, decltype(&PQclear)>;
+
+constexpr int64_t kNapUsMin = 1'000;
+constexpr int64_t kNapUsMax = 16'000;
+constexpr int64_t kConnectUsMax = 15'000'000;
+
+constexpr char kSessionSetup[] =
+    "SET DateStyle = ISO; SET IntervalStyle = postgres; SET extra_float_digits = 3; "
+    "SET TimeZone = 'UTC'; SET bytea_output = hex; SET search_path = ''; "
+    "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
+
+std::string OneLine(const char* message) {
+  return absl::StrReplaceAll(absl::StripAsciiWhitespace(message), {{"\n\t", " "}, {"\n", " "}});
+}
+
+class LibpqConnection final : public sql::SourceConnection {
+ public:
+  LibpqConnection(PGconn* conn, std::function<SqlStatus()> check_cancel)
+      : conn_(conn), check_cancel_(std::move(check_cancel)) {
+    PQsetNoticeReceiver(conn_, [](void*, const PGresult*) {}, nullptr);
+  }
+  LibpqConnection(const LibpqConnection&) = delete;
+  ~LibpqConnection() override { PQfinish(conn_); }
+
+  Task<SqlStatus> Establish() {
+    PostgresPollingStatusType state = PGRES_POLLING_WRITING;
+    for (int64_t waited_us = 0; state != PGRES_POLLING_OK;) {
+      if (state == PGRES_POLLING_FAILED || PQstatus(conn_) == CONNECTION_BAD) {
+        co_return Broken("could not connect to the publisher: ");
+      }
+      pollfd ready{PQsocket(conn_), state == PGRES_POLLING_READING ? short{POLLIN} : short{POLLOUT},
+                   0};
+      if (poll(&ready, 1, 0) > 0) {
+        state = PQconnectPoll(conn_);
+        continue;
+      }
+      if (waited_us > kConnectUsMax) co_return Broken("timeout connecting to the publisher: ");
+      const SqlStatus goes_on = co_await Nap(&waited_us);
+      CO_RETURN_IF_ERROR(goes_on);
+    }
+    if (PQsetnonblocking(conn_, 1) != 0) co_return Broken();
+    co_return SqlStatus();
+  }
+
+  Task<SqlResult<sql::SourceRows>> Query(std::string sql) override {
+    if (PQsendQuery(conn_, sql.c_str()) == 0) co_return Broken();
+    co_return co_await ReadResults();
+  }
+
+  Task<SqlResult<CopyData>> Receive(int64_t wait_us) override {
+    constexpr int kYieldEvery = 256;
+    if (++received_ % kYieldEvery == 0) co_await Yield();
+    CO_RETURN_IF_ERROR(check_cancel_());
+    CopyData data;
+    int64_t waited_us = 0;
+    for (bool consumed = false;; consumed = !consumed) {
+      char* buffer = nullptr;
+      const int size = PQgetCopyData(conn_, &buffer, /*async=*/1);
+      if (size > 0) {
+        data.message.emplace(buffer, static_cast<size_t>(size));
+        PQfreemem(buffer);
+        co_return data;
+      }
+      if (size < 0) break;
+      if (!consumed) {
+        CO_RETURN_IF_ERROR(Exchange());
+        continue;
+      }
+      if (IsReadable()) continue;
+      if (waited_us >= wait_us) co_return data;
+      const SqlStatus goes_on = co_await Nap(&waited_us);
+      CO_RETURN_IF_ERROR(goes_on);
+    }
+    const auto end = co_await ReadResults();
+    CO_RETURN_IF_ERROR(end);
+    data.ended = true;
+    co_return data;
+  }
+
+  SqlStatus Send(std::string_view message) override {
+    const int queued = PQputCopyData(conn_, message.data(), static_cast<int>(message.size()));
+    return queued < 0 || PQflush(conn_) < 0 ? Broken() : SqlStatus();
+  }
+
+ private:
+  SqlError Broken(const std::string& what = "lost the connection to the publisher: ") const {
+    return sql::errors::Make(sql::sqlstate::kConnectionFailure,
+                             what + OneLine(PQerrorMessage(conn_)));
+  }
+
+  bool IsReadable() const {
+    pollfd ready{PQsocket(conn_), POLLIN, 0};
+    return poll(&ready, 1, 0) > 0;
+  }
+
+  SqlStatus Exchange() {
+    return PQflush(conn_) < 0 || PQconsumeInput(conn_) == 0 ? Broken() : SqlStatus();
+  }
+
+  Task<SqlStatus> Nap(int64_t* waited_us) {
+    const int64_t nap_us = std::clamp(*waited_us, kNapUsMin, kNapUsMax);
+    *waited_us += nap_us;
+    co_await Sleep(nap_us * 1000);
+    co_return check_cancel_();
+  }
+
+  // Reads up to the end of the query or the beginning of a COPY.
+  Task<SqlResult<sql::SourceRows>> ReadResults() {
+    SqlResult<sql::SourceRows> outcome = sql::SourceRows();
+    for (int64_t waited_us = 0;;) {
+      if (PQisBusy(conn_) != 0) {
+        const SqlStatus exchanged = Exchange();
+        // A fatal error comes before the end of the connection, and says more.
+        if (!exchanged.has_value())
+          co_return outcome.has_value() ? exchanged.error() : outcome.error();
+      }
+      if (PQisBusy(conn_) != 0) {
+        const SqlStatus goes_on = co_await Nap(&waited_us);
+        CO_RETURN_IF_ERROR(goes_on);
+        continue;
+      }
+      const PgResult result(PQgetResult(conn_), &PQclear);
+      if (result == nullptr) co_return outcome;
+      const ExecStatusType status = PQresultStatus(result.get());
+      if (status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH || status == PGRES_COPY_IN) {
+        co_return sql::SourceRows();
+      }
+      if (outcome.has_value()) outcome = RowsOf(result.get());
+      if (PQstatus(conn_) == CONNECTION_BAD && !outcome.has_value()) co_return outcome;
+    }
+  }
+
+  SqlResult<sql::SourceRows> RowsOf(const PGresult* result) const {
+    if (PQresultStatus(result) == PGRES_FATAL_ERROR) {
+      const char* const state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+      const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+      if (state == nullptr || message == nullptr) return Broken();
+      return sql::errors::Make(state, std::string("on the publisher: ") + message);
+    }
+    sql::SourceRows rows(PQntuples(result));
+    for (int row = 0; row < std::ssize(rows); ++row) {
+      for (int column = 0; column < PQnfields(result); ++column) {
+        std::optional<std::string>& value = rows[row].emplace_back();
+        if (PQgetisnull(result, row, column) == 0) value = PQgetvalue(result, row, column);
+      }
+    }
+    return rows;
+  }
+
+  PGconn* const conn_;
+  const std::function<SqlStatus()> check_cancel_;
+  uint64_t received_ = 0;
+};
+
+class Connector final : public sql::SourceConnector {
+ public:
+  SqlStatus Validate(const std::string& connection) const override {
+    PQconninfoOption* const options = PQconninfoParse(connection.c_str(), nullptr);
+    // libpq's message may quote the password.
+    if (options == nullptr) return sql::errors::SyntaxError("invalid connection string syntax", 0);
+    PQconninfoFree(options);
+    return {};
+  }
+
+  Task<SqlResult<std::unique_ptr<sql::SourceConnection>>> Connect(
+      sql::SourceOptions options) override {
+    auto connection = std::make_unique<LibpqConnection>(Start(options), options.check_cancel);
+    const SqlStatus established = co_await connection->Establish();
+    CO_RETURN_IF_ERROR(established);
+    const auto prepared = co_await connection->Query(kSessionSetup);
+    CO_RETURN_IF_ERROR(prepared);
+    co_return std::unique_ptr<sql::SourceConnection>(std::move(connection));
+  }
+
+ private:
+  // The connection string overrides what stands before it.
+  static PGconn* Start(const sql::SourceOptions& options) {
+    const char* const names[] = {
+        "keepalives_idle", "keepalives_interval", "keepalives_count",          "dbname",
+        "replication",     "client_encoding",     "fallback_application_name", nullptr};
+    const char* const values[] = {"30",
+                                  "10",
+                                  "3",
+                                  options.connection.c_str(),
+                                  options.replication ? "database" : "false",
+                                  "UTF8",
+                                  options.application_name.c_str(),
+                                  nullptr};
+    return PQconnectStartParams(names, values, /*expand_dbname=*/1);
+  }
+};
+
+}  // namespace
+
+sql::SourceConnector* LibpqConnector() {
+  static auto* const connector = new Connector();
+  return connector;
+}
+
+}  // namespace steno::pgclient

@@ -1,0 +1,255 @@
+#include "sql/catalog/replication_records.h"
+
+#include "kv/api/keys.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/record_bytes.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr uint8_t kReplicationVersion = 1;
+
+kv::Key ReplicationKey(std::string_view kind, const std::string& name) {
+  return kv::keys::Setting("replication/" + std::string(kind) + "/" + name);
+}
+kv::Key ReplicationKey(std::string_view kind, DescriptorId oid) {
+  return ReplicationKey(kind, std::to_string(oid));
+}
+kv::Key SubscriptionNameKey(DescriptorId database, const std::string& name) {
+  return ReplicationKey("name", std::to_string(database) + "/" + name);
+}
+kv::Key SlotProtectionKey(const std::string& name) {
+  return kv::keys::ProtectedTime("slot/" + name);
+}
+
+// A record begins with its version, a letter for its kind, and the OID that it belongs to.
+RecordWriter BeginReplicationRecord(char kind, DescriptorId oid) {
+  RecordWriter w;
+  w.U8(kReplicationVersion);
+  w.U8(static_cast<uint8_t>(kind));
+  w.Varint(oid);
+  return w;
+}
+
+void WriteSigned(RecordWriter& w, std::initializer_list<int64_t> numbers) {
+  for (const int64_t number : numbers) w.SignedVarint(number);
+}
+void WritePositions(RecordWriter& w, std::initializer_list<uint64_t> positions) {
+  for (const uint64_t position : positions) w.SignedVarint(static_cast<int64_t>(position));
+}
+uint64_t ReadPosition(RecordReader& r) {
+  return static_cast<uint64_t>(r.Signed());
+}
+
+void WriteUseLease(RecordWriter& w, const UseLease& lease) {
+  WriteSigned(w, {static_cast<int64_t>(lease.token), lease.process_id, lease.expires_us});
+}
+UseLease ReadUseLease(RecordReader& r) {
+  return {ReadPosition(r), static_cast<int32_t>(r.Signed()), r.Signed()};
+}
+
+Slot ReadSlotFields(RecordReader& r, DescriptorId database) {
+  return {
+      r.String(),      r.String(),
+      database,        r.Bool(),
+      r.Bool(),        ReadPosition(r),
+      ReadUseLease(r), {r.Bool(), ReadPosition(r), ReadPosition(r), ReadPosition(r), r.Signed()}};
+}
+
+Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
+  const auto text = [&] { return r.String(); };
+  const auto table = [&] {
+    return Subscription::Table{r.Id(), r.String(), r.String(), r.Bool(), ReadPosition(r)};
+  };
+  return {oid,          r.Id(),   r.Id(),   r.String(),      r.String(),   r.String(),
+          r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table)};
+}
+
+SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* records) {
+  RecordReader r(bytes);
+  r.Require(r.U8() == kReplicationVersion);
+  const uint8_t kind = r.U8();
+  const DescriptorId oid = r.Id();
+  if (kind == 'l') {
+    records->slots.push_back(ReadSlotFields(r, oid));
+  } else if (kind == 's') {
+    records->subscriptions.push_back(ReadSubscriptionFields(r, oid));
+  } else if (kind == 'o') {
+    records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
+  } else if (kind != 'n') {
+    r.Require(kind == 'w');
+    records->workers[oid] = {ReadUseLease(r), ReadPosition(r), ReadPosition(r),
+                             r.Signed(),      r.Signed(),      r.Signed(),
+                             r.Signed(),      r.Signed(),      r.String()};
+  }
+  if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
+  return {};
+}
+
+template <typename T>
+const T& RecordOf(const T& record) {
+  return record;
+}
+template <typename T>
+const T& RecordOf(const std::pair<const DescriptorId, T>& entry) {
+  return entry.second;
+}
+
+template <typename T, typename List>
+Task<SqlResult<std::optional<T>>> GetReplicationRecord(kv::Txn* txn, kv::Key key,
+                                                       List ReplicationRecords::* list, bool lock) {
+  kv::GetOptions options;
+  if (lock) options.lock = kv::LockStrength::kExclusive;
+  const auto got = co_await txn->Get(std::move(key), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  ReplicationRecords records;
+  if (got->value.has_value()) CO_RETURN_IF_ERROR(AddReplicationRecord(*got->value, &records));
+  std::optional<T> found;
+  if (!(records.*list).empty()) found = RecordOf(*(records.*list).begin());
+  co_return found;
+}
+
+}  // namespace
+
+kv::Span ReplicationSpan() {
+  return {kv::keys::Setting("replication/"), kv::keys::Setting("replication0")};
+}
+
+Task<SqlResult<ReplicationRecords>> LoadReplicationRecords(kv::Txn* txn) {
+  ReplicationRecords records;
+  for (kv::Span span = ReplicationSpan();;) {
+    const auto page = co_await txn->Scan(span, kv::ScanOptions());
+    if (!page.has_value()) co_return FromKvError(page.error());
+    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+      CO_RETURN_IF_ERROR(AddReplicationRecord(page->rows.value(i), &records));
+    }
+    if (!page->resume.has_value()) co_return records;
+    span.start = *page->resume;
+  }
+}
+
+Task<SqlResult<ReplicationRecords>> ReadReplicationRecords(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "replication", .read_only = true});
+  SqlResult<ReplicationRecords> records = co_await LoadReplicationRecords(txn.get());
+  co_await txn->Rollback();
+  if (records.has_value()) records->now_us = db->Now().wall_us();
+  co_return records;
+}
+
+Task<SqlResult<std::optional<Slot>>> LockSlot(kv::Txn* txn, std::string name) {
+  return GetReplicationRecord<Slot>(txn, ReplicationKey("slot", name), &ReplicationRecords::slots,
+                                    /*lock=*/true);
+}
+
+void PutSlot(kv::Txn* txn, const Slot& slot) {
+  RecordWriter w = BeginReplicationRecord('l', slot.database);
+  w.String(slot.name);
+  w.String(slot.plugin);
+  w.Bool(slot.temporary);
+  w.Bool(slot.lost);
+  WritePositions(w, {slot.confirmed});
+  WriteUseLease(w, slot.lease);
+  w.Bool(slot.stream.running);
+  WritePositions(w, {slot.stream.sent, slot.stream.written, slot.stream.applied});
+  w.SignedVarint(slot.stream.reply_us);
+  txn->Put(ReplicationKey("slot", slot.name), w.Take());
+  if (slot.lost) return txn->Delete(SlotProtectionKey(slot.name));
+  txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.confirmed - 1));
+}
+
+void DeleteSlot(kv::Txn* txn, const std::string& name) {
+  txn->Delete(ReplicationKey("slot", name));
+  txn->Delete(SlotProtectionKey(name));
+}
+
+Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid) {
+  return GetReplicationRecord<Subscription>(txn, ReplicationKey("subscription", oid),
+                                            &ReplicationRecords::subscriptions, /*lock=*/true);
+}
+
+Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid) {
+  return GetReplicationRecord<Origin>(txn, ReplicationKey("origin", oid),
+                                      &ReplicationRecords::origins, /*lock=*/true);
+}
+
+Task<SqlResult<std::optional<Origin>>> ReadOrigin(kv::Txn* txn, DescriptorId oid) {
+  return GetReplicationRecord<Origin>(txn, ReplicationKey("origin", oid),
+                                      &ReplicationRecords::origins, /*lock=*/false);
+}
+
+Task<SqlResult<std::optional<SubscriptionWorker>>> LockWorker(kv::Txn* txn, DescriptorId oid) {
+  return GetReplicationRecord<SubscriptionWorker>(txn, ReplicationKey("worker", oid),
+                                                  &ReplicationRecords::workers, /*lock=*/true);
+}
+
+void PutSubscription(kv::Txn* txn, const Subscription& subscription) {
+  RecordWriter w = BeginReplicationRecord('s', subscription.oid);
+  w.Varint(subscription.database);
+  w.Varint(subscription.owner);
+  w.String(subscription.name);
+  w.String(subscription.connection);
+  w.String(subscription.slot);
+  w.Varint(subscription.publications.size());
+  for (const std::string& name : subscription.publications) w.String(name);
+  w.Bool(subscription.enabled);
+  w.Bool(subscription.disable_on_error);
+  WritePositions(w, {subscription.skip_lsn});
+  w.Varint(subscription.tables.size());
+  for (const Subscription::Table& table : subscription.tables) {
+    w.Varint(table.id);
+    w.String(table.schema);
+    w.String(table.name);
+    w.Bool(table.copied);
+    WritePositions(w, {table.copied_lsn});
+  }
+  txn->Put(ReplicationKey("subscription", subscription.oid), w.Take());
+}
+
+void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin) {
+  RecordWriter w = BeginReplicationRecord('o', oid);
+  WritePositions(w, {origin.generation, origin.applied});
+  txn->Put(ReplicationKey("origin", oid), w.Take());
+}
+
+void PutWorker(kv::Txn* txn, DescriptorId oid, const SubscriptionWorker& worker) {
+  RecordWriter w = BeginReplicationRecord('w', oid);
+  WriteUseLease(w, worker.lease);
+  WritePositions(w, {worker.received, worker.confirmed});
+  WriteSigned(w, {worker.received_us, worker.copied_rows, worker.missing_rows, worker.apply_errors,
+                  worker.copy_errors});
+  w.String(worker.error);
+  txn->Put(ReplicationKey("worker", oid), w.Take());
+}
+
+void DeleteSubscription(kv::Txn* txn, const Subscription& subscription) {
+  for (const std::string_view kind : {"subscription", "origin", "worker"}) {
+    txn->Delete(ReplicationKey(kind, subscription.oid));
+  }
+  DeleteSubscriptionName(txn, subscription);
+}
+
+Task<SqlResult<DescriptorId>> FindSubscription(kv::Txn* txn, DescriptorId database,
+                                               std::string name) {
+  kv::GetOptions options;
+  options.lock = kv::LockStrength::kExclusive;
+  const auto got = co_await txn->Get(SubscriptionNameKey(database, name), options);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  if (!got->value.has_value()) co_return DescriptorId{0};
+  RecordReader r(*got->value);
+  r.Require(r.U8() == kReplicationVersion && r.U8() == 'n');
+  const DescriptorId oid = r.Id();
+  if (!r.AtEnd()) co_return errors::DataCorrupted("a replication record cannot be read");
+  co_return oid;
+}
+
+void PutSubscriptionName(kv::Txn* txn, const Subscription& subscription) {
+  txn->Put(SubscriptionNameKey(subscription.database, subscription.name),
+           BeginReplicationRecord('n', subscription.oid).Take());
+}
+
+void DeleteSubscriptionName(kv::Txn* txn, const Subscription& subscription) {
+  txn->Delete(SubscriptionNameKey(subscription.database, subscription.name));
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,130 @@
+// The replicated state of logical replication, below keys::Setting("replication/"):
+//
+//   slot/NAME          a Slot: how far its consumer has confirmed, and who uses it
+//   subscription/OID   a Subscription: its definition and its tables
+//   name/DATABASE/NAME its OID
+//   origin/OID         its Origin: written in the same transaction as the rows that it applies
+//   worker/OID         its SubscriptionWorker: the node that runs it, and statistics
+//
+// A backup does not restore any of it: the other ends have moved on since.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "kv/api/txn.h"
+#include "runtime/task.h"
+#include "sql/catalog/descriptor.h"
+#include "sql/types/sql_error.h"
+
+namespace steno::sql {
+
+// Exclusive use by one session in the cluster. The holder renews it; others may take it over once
+// it has expired.
+struct UseLease {
+  uint64_t token = 0;  // 0: free
+  int32_t process_id = 0;
+  int64_t expires_us = 0;
+
+  bool IsHeld(int64_t now_us) const { return token != 0 && now_us < expires_us; }
+};
+
+struct Slot {
+  // What the current consumer has been sent and has reported.
+  struct Stream {
+    bool running = false;
+    uint64_t sent = 0;
+    uint64_t written = 0;
+    uint64_t applied = 0;
+    int64_t reply_us = 0;
+  };
+
+  std::string name;
+  std::string plugin;
+  DescriptorId database = 0;
+  bool temporary = false;  // it exists only while its lease is held
+  bool lost = false;
+  uint64_t confirmed = 0;  // the consumer has all commits with a smaller timestamp
+  UseLease lease;
+  Stream stream;
+};
+
+struct Subscription {
+  struct Table {
+    DescriptorId id = 0;
+    std::string schema;  // the names are those at the source
+    std::string name;
+    bool copied = false;
+    uint64_t copied_lsn = 0;  // the copy includes all commits before it
+  };
+
+  DescriptorId oid = 0;
+  DescriptorId database = 0;
+  DescriptorId owner = kRootRoleId;
+  std::string name;
+  std::string connection;
+  std::string slot;  // empty: none
+  std::vector<std::string> publications;
+  bool enabled = true;
+  bool disable_on_error = false;
+  uint64_t skip_lsn = 0;
+  std::vector<Table> tables;
+};
+
+struct Origin {
+  uint64_t generation = 0;  // counts changes of the definition, and fences outdated workers
+  uint64_t applied = 0;     // the end of the last source transaction that was applied
+};
+
+struct SubscriptionWorker {
+  UseLease lease;
+  uint64_t received = 0;
+  uint64_t confirmed = 0;
+  int64_t received_us = 0;
+  int64_t copied_rows = 0;
+  int64_t missing_rows = 0;  // that an UPDATE or DELETE did not find
+  int64_t apply_errors = 0;
+  int64_t copy_errors = 0;
+  std::string error;  // why it is not advancing; empty if it is
+};
+
+struct ReplicationRecords {
+  int64_t now_us = 0;
+  std::vector<Slot> slots;
+  std::vector<Subscription> subscriptions;
+  std::map<DescriptorId, Origin> origins;
+  std::map<DescriptorId, SubscriptionWorker> workers;
+};
+
+kv::Span ReplicationSpan();
+// Leaves `now_us` at 0.
+Task<SqlResult<ReplicationRecords>> LoadReplicationRecords(kv::Txn* txn);
+// Reads in a transaction of its own, so that streams do not conflict with the caller's.
+Task<SqlResult<ReplicationRecords>> ReadReplicationRecords(kv::Db* db);
+
+// The Lock functions lock the record exclusively, and return nullopt if there is none.
+Task<SqlResult<std::optional<Slot>>> LockSlot(kv::Txn* txn, std::string name);
+// Also protects the slot's history from the garbage collector, unless it is lost.
+void PutSlot(kv::Txn* txn, const Slot& slot);
+void DeleteSlot(kv::Txn* txn, const std::string& name);
+
+Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid);
+Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid);
+Task<SqlResult<std::optional<Origin>>> ReadOrigin(kv::Txn* txn, DescriptorId oid);
+Task<SqlResult<std::optional<SubscriptionWorker>>> LockWorker(kv::Txn* txn, DescriptorId oid);
+void PutSubscription(kv::Txn* txn, const Subscription& subscription);
+void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin);
+void PutWorker(kv::Txn* txn, DescriptorId oid, const SubscriptionWorker& worker);
+// Deletes all its records.
+void DeleteSubscription(kv::Txn* txn, const Subscription& subscription);
+
+// Locks the name, and returns the subscription's OID or 0.
+Task<SqlResult<DescriptorId>> FindSubscription(kv::Txn* txn, DescriptorId database,
+                                               std::string name);
+void PutSubscriptionName(kv::Txn* txn, const Subscription& subscription);
+void DeleteSubscriptionName(kv::Txn* txn, const Subscription& subscription);
+
+}  // namespace steno::sql

@@ -1,0 +1,25 @@
+// What a commit that changes the catalog means for the tables of a stream.
+#pragma once
+
+#include <vector>
+
+#include "sql/changes/stream_catalog.h"
+
+namespace steno::sql {
+
+// In the order in which the parts are sent.
+struct CatalogCommit {
+  // Tables of the earlier catalog whose storage is dropped or rewritten. The transaction may have
+  // changed their rows before.
+  std::vector<const StreamTable*> replaced;
+  // The others are of the later catalog. One for each published table.
+  std::vector<const StreamTable*> truncated;
+  // Tables whose changes are read as usual. A rewrite itself changes no row.
+  std::vector<const StreamTable*> kept;
+  // New and truncated tables: all their rows are inserts.
+  std::vector<const StreamTable*> filled;
+};
+
+CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog& after);
+
+}  // namespace steno::sql

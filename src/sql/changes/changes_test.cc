@@ -1,0 +1,142 @@
+#include <gmock/gmock.h>
+
+#include <map>
+#include <numeric>
+
+#include "base/rng.h"
+#include "sql/changes/catalog_commit.h"
+#include "sql/changes/pgoutput_reader.h"
+#include "sql/changes/replication_protocol.h"
+#include "sql/testing/test_catalog.h"
+
+namespace steno::sql {
+namespace {
+
+// One published table of (id, u), both unique.
+class ChangesTest : public testing::Test {
+ protected:
+  ChangesTest() {
+    TestCatalog ddl;
+    CHECK(ddl.Run("CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE)").has_value());
+    descriptor_ = *ddl.tables().at("t");
+    catalog_ = CatalogOf(descriptor_);
+  }
+
+  static std::shared_ptr<const StreamCatalog> CatalogOf(const TableDescriptor& table) {
+    auto snapshot = std::make_shared<CatalogSnapshot>();
+    snapshot->tables.push_back(std::make_shared<const TableDescriptor>(table));
+    Publications all(1);
+    all[0].all_tables = true;
+    return *StreamCatalog::Make(snapshot, table.database_id, all, FormatSettings());
+  }
+
+  kv::Change Update(int64_t id, int64_t from, int64_t to, uint64_t ts = 10) const {
+    const Row before = {Datum::Int(id), Datum::Int(from)};
+    const Row after = {Datum::Int(id), Datum::Int(to)};
+    return {PrimaryKeyOf(descriptor_, before), kv::Timestamp(ts),
+            PrimaryValueOf(descriptor_, before), PrimaryValueOf(descriptor_, after)};
+  }
+  const StreamTable* table() const { return catalog_->tables().data(); }
+
+  TableDescriptor descriptor_;
+  std::shared_ptr<const StreamCatalog> catalog_;
+};
+
+// Applies the changes as a consumer would, to a map from u to id. Returns false on a duplicate.
+bool ApplyChecked(const std::vector<RowChange>& changes, std::map<int64_t, int64_t>* ids) {
+  for (const RowChange& change : changes) {
+    if (change.op != RowOp::kInsert && ids->erase(change.old_row[1].as_int()) != 1) return false;
+    if (change.op == RowOp::kDelete) continue;
+    if (!ids->emplace(change.new_row[1].as_int(), change.new_row[0].as_int()).second) return false;
+  }
+  return true;
+}
+
+TEST_F(ChangesTest, AnyPermutationOfUniqueValuesAppliesRowByRow) {
+  constexpr int64_t kRows = 6;
+  Rng rng(1);
+  for (int round = 0; round < 200; ++round) {
+    std::vector<int64_t> values(kRows + 2);
+    std::iota(values.begin(), values.end(), 0);
+    for (size_t i = 1; i < values.size(); ++i) std::swap(values[i], values[rng.Next() % (i + 1)]);
+    std::map<int64_t, int64_t> whole, expected;
+    std::vector<StreamChange> changes;
+    std::vector<kv::Change> raw;
+    for (int64_t id = 0; id < kRows; ++id) {
+      whole[id] = expected[values[id]] = id;
+      raw.push_back(Update(id, id, values[id]));
+      changes.push_back({table(), raw.back()});
+    }
+    std::map<int64_t, int64_t> in_passes = whole;
+    ASSERT_TRUE(ApplyChecked(*OrderTransaction(changes), &whole));
+    EXPECT_EQ(whole, expected);
+    for (const RowOp pass : kApplyOrder) {
+      ASSERT_TRUE(ApplyChecked(*ChangesOfPass(*table(), raw, pass), &in_passes));
+    }
+    EXPECT_EQ(in_passes, expected);
+  }
+}
+
+TEST_F(ChangesTest, AChainOfUpdatesStaysUpdates) {
+  const std::vector<StreamChange> chain = {{table(), Update(1, 1, 2)}, {table(), Update(2, 2, 3)}};
+  const std::vector<RowChange> rows = *OrderTransaction(chain);
+  ASSERT_EQ(rows.size(), 2);
+  EXPECT_EQ(rows[0].old_row[0].as_int(), 2);
+}
+
+TEST_F(ChangesTest, AWindowShrinksByWholeCommits) {
+  ChangeWindow window(kv::Timestamp(9), kv::Timestamp(100));
+  window.Add(table(),
+             {Update(1, 0, 0, 30), Update(2, 0, 0, 10), Update(3, 0, 0, 20), Update(4, 0, 0, 20)});
+  window.Halve();
+  EXPECT_EQ(window.upto().raw(), 19);
+  window.Add(table(), {Update(5, 0, 0, 20), Update(6, 0, 0, 10)});
+  window.Halve();
+  EXPECT_TRUE(window.collapsed());
+  EXPECT_THAT(window.Take(), testing::IsEmpty());
+}
+
+TEST_F(ChangesTest, TellsARewriteFromTruncate) {
+  ++descriptor_.indexes[0].id;
+  const auto rewritten = CatalogOf(descriptor_);
+  CatalogCommit plan = PlanCatalogCommit(*catalog_, *rewritten);
+  EXPECT_EQ(std::tuple(plan.replaced.size(), plan.kept.size(), plan.filled.size()),
+            std::tuple(1, 1, 0));
+  ++descriptor_.truncations;
+  const auto truncated = CatalogOf(descriptor_);
+  plan = PlanCatalogCommit(*catalog_, *truncated);
+  EXPECT_EQ(std::tuple(plan.truncated.size(), plan.kept.size(), plan.filled.size()),
+            std::tuple(1, 0, 1));
+}
+
+TEST_F(ChangesTest, PgoutputReadsBackAndRefusesEveryPrefix) {
+  const auto plugin =
+      *MakeOutputPlugin("pgoutput", {{"proto_version", "1"}, {"publication_names", "p"}});
+  const std::vector<StreamChange> changes = {{table(), Update(1, 2, 3)}};
+  MessageQueue queue;
+  ASSERT_TRUE(plugin->Change(*catalog_, OrderTransaction(changes)->at(0), &queue).has_value());
+  const std::vector<StreamMessage> messages = queue.Take();
+  EXPECT_EQ(ReadPgoutput(messages.at(0).data)->relation.columns.at(1).name, "u");
+  EXPECT_EQ(ReadPgoutput(messages.at(1).data)->new_row.at(1).text, "3");
+  for (const StreamMessage& message : messages) {
+    for (size_t size = 0; size < message.data.size(); ++size) {
+      EXPECT_FALSE(ReadPgoutput(message.data.substr(0, size)).has_value());
+    }
+  }
+}
+
+TEST(ReplicationCommand, Parses) {
+  const auto start = ParseReplicationCommand(
+      "start_replication SLOT \"s\" LOGICAL 1A/0F (\"a-b\" 'it''s', flag) ;");
+  ASSERT_TRUE(start.has_value());
+  EXPECT_EQ(start->start, 0x1A0000000F);
+  EXPECT_EQ(start->options, (PluginOptions{{"a-b", "it's"}, {"flag", std::nullopt}}));
+  for (const char* text :
+       {"START_REPLICATION SLOT s LOGICAL", "START_REPLICATION 0/0", "DROP_REPLICATION_SLOT \"s",
+        "IDENTIFY_SYSTEM x", "CREATE_REPLICATION_SLOT s LOGICAL p (SNAPSHOT 'x')"}) {
+    EXPECT_FALSE(ParseReplicationCommand(text).has_value()) << text;
+  }
+}
+
+}  // namespace
+}  // namespace steno::sql

@@ -1,0 +1,43 @@
+#include "sql/changes/output_plugin.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/types/errors.h"
+#include "sql/types/io.h"
+#include "sql/types/lsn.h"
+
+namespace steno::sql {
+
+std::string LsnToText(uint64_t lsn) {
+  return LsnText(FromLsn(lsn));
+}
+
+uint32_t XidOf(kv::Timestamp commit) {
+  constexpr uint32_t kFirstNormalXid = 3;
+  return std::max(static_cast<uint32_t>(commit.wall_us()) + (commit.logical() << 20),
+                  kFirstNormalXid);
+}
+
+SqlStatus CheckPluginName(const std::string& name) {
+  if (name == "pgoutput" || name == "wal2json") return {};
+  return errors::Make("58P01", fmt::format("output plugin \"{}\" does not exist", name))
+      .WithHint("The output plugins are pgoutput and wal2json.");
+}
+
+SqlResult<std::unique_ptr<OutputPlugin>> MakeOutputPlugin(const std::string& name,
+                                                          const PluginOptions& options) {
+  RETURN_IF_ERROR(CheckPluginName(name));
+  return name == "pgoutput" ? MakePgoutput(options) : MakeWal2json(options);
+}
+
+SqlResult<bool> PluginSwitch(const std::string& name, const std::optional<std::string>& value) {
+  if (!value.has_value()) return true;
+  const SqlResult<Datum> parsed = TextIn(Type{TypeId::kBool}, *value);
+  if (parsed.has_value()) return parsed->as_bool();
+  return errors::InvalidParameterValue(
+      fmt::format("could not parse value \"{}\" for parameter \"{}\"", *value, name));
+}
+
+}  // namespace steno::sql

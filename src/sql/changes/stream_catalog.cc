@@ -1,0 +1,220 @@
+#include "sql/changes/stream_catalog.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <numeric>
+#include <set>
+
+#include "kv/api/keys.h"
+#include "sql/binder/computed.h"
+#include "sql/binder/standalone.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+using Covering = std::vector<std::pair<const Publication*, Coverage>>;
+
+// Binds a stored expression, which names user-defined objects only by id.
+SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& snapshot,
+                                  DescriptorId database,
+                                  const std::function<SqlResult<ExprPtr>(CatalogView*)>& bind) {
+  CatalogView view({.database_id = database, .search_path = {}, .user = kRootRoleId});
+  for (;;) {
+    view.BeginAttempt();
+    SqlResult<ExprPtr> bound = bind(&view);
+    if (bound.has_value() || !view.has_needs()) return bound;
+    for (const auto& name : std::set(view.needed_names())) view.Provide(name, {});
+    for (const DescriptorId id : std::set(view.needed_ids())) {
+      CatalogView::Loaded loaded;
+      const auto look = [&](const auto& relations) {
+        for (const auto& relation : relations) {
+          if (relation->id == id) loaded.relation = relation;
+        }
+      };
+      look(snapshot->types);
+      look(snapshot->routines);
+      look(snapshot->tables);
+      view.Provide(id, std::move(loaded));
+    }
+    if (view.needs_roles()) view.ProvideRoles(snapshot->roles, /*cached=*/false);
+    if (view.needs_snapshot()) view.ProvideSnapshot(snapshot);
+  }
+}
+
+std::vector<StreamTable::Column> ListedColumns(const Coverage& coverage) {
+  const bool all = coverage.entry == nullptr || coverage.entry->columns.empty();
+  std::vector<StreamTable::Column> columns;
+  for (size_t i = 0; i < coverage.published->columns.size(); ++i) {
+    const ColumnDescriptor& column = coverage.published->columns[i];
+    if (column.hidden || column.computed || column.state != ElementState::kPublic) continue;
+    if (all || std::ranges::count(coverage.entry->columns, column.id) > 0) {
+      columns.push_back({column.name, column.type, i});
+    }
+  }
+  return columns;
+}
+
+// Every change has its whole old row, so a table without a published key needs no preparation.
+void MarkIdentity(StreamTable* table) {
+  const TableDescriptor& published = *table->published;
+  const IndexDescriptor* const index = IdentityIndexOf(published);
+  size_t found = 0;
+  for (StreamTable::Column& column : table->columns) {
+    const uint32_t id = published.columns[column.ordinal].id;
+    column.is_key =
+        index != nullptr && std::ranges::count(index->columns, id, &IndexColumn::column_id) > 0;
+    found += column.is_key ? 1 : 0;
+  }
+  if (index != nullptr && found == index->columns.size()) {
+    table->identity = published.replica_identity;
+    return;
+  }
+  for (StreamTable::Column& column : table->columns) column.is_key = true;
+}
+
+void MakeReaders(StreamTable* table) {
+  const TableDescriptor* const stored = table->stored.get();
+  std::vector<int> wanted;
+  for (const ColumnDescriptor& column : table->published->columns) {
+    wanted.push_back(column.hidden ? -1 : stored->OrdinalOf(std::string_view(column.name)));
+  }
+  table->reader = std::make_shared<RowReader>(stored, &stored->primary(), std::move(wanted));
+  std::vector<int> all(stored->columns.size());
+  std::iota(all.begin(), all.end(), 0);
+  table->stored_reader = std::make_shared<RowReader>(stored, &stored->primary(), std::move(all));
+}
+
+SqlStatus BindUniqueIndexes(const std::shared_ptr<const CatalogSnapshot>& snapshot,
+                            StreamTable* table) {
+  const TableDescriptor& stored = *table->stored;
+  for (const IndexDescriptor& index : stored.indexes) {
+    if (!index.unique || index.primary) continue;
+    std::vector<uint32_t> ids;
+    if (index.partial()) ids.push_back(index.predicate_column);
+    for (const IndexColumn& part : index.columns) ids.push_back(part.column_id);
+    bool computable = true;
+    for (const uint32_t id : ids) {
+      const auto ordinal = static_cast<size_t>(stored.OrdinalOf(id));
+      if (!stored.columns[ordinal].only_in_indexes()) continue;
+      const auto bind = [&](CatalogView* view) {
+        return ComputationOf(stored.columns[ordinal], stored, view);
+      };
+      ASSIGN_OR_RETURN(ExprPtr input, BindInSnapshot(snapshot, stored.database_id, bind));
+      // A stream has no session to run user-defined functions in.
+      computable = computable && !CallsRoutines(*input);
+      if (computable) table->index_inputs.emplace_back(ordinal, std::move(input));
+    }
+    if (computable) table->unique_indexes.push_back(&index);
+  }
+  return {};
+}
+
+// A row is published if any publication that publishes the operation lets it through.
+SqlStatus BindFilters(const std::shared_ptr<const CatalogSnapshot>& snapshot,
+                      const Covering& covering, StreamTable* table) {
+  for (size_t op = 0; op < table->filters.size(); ++op) {
+    ExprList filters;
+    bool all_rows = false;
+    for (const auto& [publication, coverage] : covering) {
+      if ((publication->actions >> op & 1) == 0 || coverage.published != table->published) continue;
+      all_rows = all_rows || coverage.entry == nullptr || coverage.entry->filter.empty();
+      if (all_rows) break;
+      ConstraintDescriptor check;
+      check.check_expr = FilterText(*coverage.entry, *table->published);
+      const auto bind = [&](CatalogView* view) { return CheckOf(check, *table->published, view); };
+      ASSIGN_OR_RETURN(filters.emplace_back(),
+                       BindInSnapshot(snapshot, table->stored->database_id, bind));
+    }
+    if (!all_rows && !filters.empty()) table->filters[op] = MakeOr(std::move(filters));
+  }
+  return {};
+}
+
+SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapshot>& snapshot,
+                                       const Covering& covering) {
+  const Coverage& top = std::ranges::max_element(covering, {}, [](const auto& one) {
+                          return one.second.level;
+                        })->second;
+  StreamTable table;
+  table.stored = top.stored;
+  table.published = top.published;
+  table.schema = SchemaNameIn(*snapshot, top.published->schema_id);
+  table.columns = ListedColumns(top);
+  for (const auto& [publication, coverage] : covering) {
+    table.actions |= publication->actions;
+    constexpr auto kOrdinal = &StreamTable::Column::ordinal;
+    if (coverage.published == top.published &&
+        !std::ranges::equal(ListedColumns(coverage), table.columns, {}, kOrdinal, kOrdinal)) {
+      return errors::FeatureNotSupported(fmt::format(
+          "cannot use different column lists for table \"{}.{}\" in different publications",
+          table.schema, top.published->name));
+    }
+  }
+  MarkIdentity(&table);
+  MakeReaders(&table);
+  RETURN_IF_ERROR(BindUniqueIndexes(snapshot, &table));
+  RETURN_IF_ERROR(BindFilters(snapshot, covering, &table));
+  return table;
+}
+
+}  // namespace
+
+kv::Span StreamTable::span() const {
+  return kv::keys::IndexSpan(stored->id, stored->primary().id);
+}
+
+SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
+    std::shared_ptr<const CatalogSnapshot> snapshot, DescriptorId database,
+    const Publications& publications, const FormatSettings& settings) {
+  std::map<DescriptorId, Covering> by_table;
+  for (const Publication& publication : publications) {
+    for (const Coverage& coverage : CoverageOf(*snapshot, database, publication)) {
+      by_table[coverage.stored->id].emplace_back(&publication, coverage);
+    }
+  }
+  auto catalog = std::make_shared<StreamCatalog>();
+  for (const auto& [id, covering] : by_table) {
+    ASSIGN_OR_RETURN(catalog->tables_.emplace_back(), MakeStreamTable(snapshot, covering));
+  }
+  catalog->snapshot_ = std::move(snapshot);
+  catalog->settings_ = settings;
+  catalog->settings_.reg_names = nullptr;
+  catalog->settings_.own_types = catalog.get();
+  return std::shared_ptr<const StreamCatalog>(std::move(catalog));
+}
+
+const TypeDescriptor* StreamCatalog::FindType(TypeId type) const {
+  const auto found = std::ranges::find_if(
+      snapshot_->types, [type](const TypePtr& one) { return one->type_id() == type; });
+  return found == snapshot_->types.end() ? nullptr : found->get();
+}
+
+std::pair<std::string, std::string> StreamCatalog::UserTypeName(TypeId type) const {
+  if (!IsOwnType(type)) return {};
+  const bool array = IsTrueArray(type);
+  const TypeDescriptor* const found = FindType(array ? ElementOf(type) : type);
+  if (found == nullptr) return {};
+  return {SchemaNameIn(*snapshot_, found->schema_id), (array ? "_" : "") + found->name};
+}
+
+const std::vector<EnumLabel>* StreamCatalog::LabelsOf(TypeId type) const {
+  const TypeDescriptor* const found = FindType(type);
+  return found == nullptr || found->composite ? nullptr : &found->labels;
+}
+
+const std::vector<TypeField>* StreamCatalog::FieldsOf(TypeId type) const {
+  const TypeDescriptor* const found = FindType(type);
+  return found == nullptr || !found->composite ? nullptr : &found->fields;
+}
+
+std::string SchemaNameIn(const CatalogSnapshot& snapshot, DescriptorId schema) {
+  const auto found = std::ranges::find(snapshot.schemas, schema, &SchemaDescriptor::id);
+  return found == snapshot.schemas.end() ? "" : found->name;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,78 @@
+// StreamCatalog: the tables of a change stream as of one time, with everything that is needed to
+// decode, filter and print their rows. Immutable.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sql/catalog/catalog_view.h"
+#include "sql/catalog/publications.h"
+#include "sql/catalog/table_codec.h"
+#include "sql/expr/expr.h"
+#include "sql/types/format_settings.h"
+
+namespace steno::sql {
+
+enum class RowOp : uint8_t { kInsert, kUpdate, kDelete };
+
+// One table that stores rows. Its rows are decoded into the layout of `published`, which is another
+// table if a partition is published through its root.
+struct StreamTable {
+  struct Column {
+    std::string name;
+    Type type;
+    size_t ordinal = 0;
+    bool is_key = false;  // part of the replica identity
+  };
+
+  TablePtr stored;
+  TablePtr published;
+  std::string schema;
+  std::vector<Column> columns;
+  // 'd' or 'i'; or 'f', also if the published columns include no key.
+  char identity = 'f';
+  uint8_t actions = 0;             // Publication::Action
+  std::array<ExprPtr, 3> filters;  // by RowOp; null: all rows
+  std::shared_ptr<const RowReader> reader;
+
+  // The secondary unique indexes, which order updates, and how to compute their hidden columns in
+  // rows of `stored`.
+  std::vector<const IndexDescriptor*> unique_indexes;
+  std::vector<std::pair<size_t, ExprPtr>> index_inputs;
+  std::shared_ptr<const RowReader> stored_reader;
+
+  kv::Span span() const;
+  bool Publishes(RowOp op) const { return (actions >> static_cast<int>(op) & 1) != 0; }
+};
+
+class StreamCatalog final : public OwnTypes {
+ public:
+  // Combines `publications` as PostgreSQL does. 0A000 if their column lists differ.
+  static SqlResult<std::shared_ptr<const StreamCatalog>> Make(
+      std::shared_ptr<const CatalogSnapshot> snapshot, DescriptorId database,
+      const Publications& publications, const FormatSettings& settings);
+
+  const CatalogSnapshot& snapshot() const { return *snapshot_; }
+  const std::vector<StreamTable>& tables() const { return tables_; }
+  const FormatSettings& settings() const { return settings_; }
+  // Returns the schema and the name of a user-defined type or its array; empty for other types.
+  std::pair<std::string, std::string> UserTypeName(TypeId type) const;
+
+  const std::vector<EnumLabel>* LabelsOf(TypeId type) const override;
+  const std::vector<TypeField>* FieldsOf(TypeId type) const override;
+
+ private:
+  const TypeDescriptor* FindType(TypeId type) const;
+
+  std::shared_ptr<const CatalogSnapshot> snapshot_;
+  FormatSettings settings_;
+  std::vector<StreamTable> tables_;
+};
+
+// Returns "" if there is none.
+std::string SchemaNameIn(const CatalogSnapshot& snapshot, DescriptorId schema);
+
+}  // namespace steno::sql

@@ -1,0 +1,330 @@
+// The plugin wal2json, for consumers of the PostgreSQL extension of that name. Format 1 is one JSON
+// object per transaction, format 2 one per row.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "sql/changes/output_plugin.h"
+#include "sql/types/errors.h"
+#include "sql/types/io.h"
+#include "sql/types/json/json.h"
+#include "sql/types/text/collation.h"
+
+namespace steno::sql {
+namespace {
+
+// A transaction of format 1 is one message, which is built in memory.
+constexpr size_t kJsonMessageBytesMax = 64 << 20;
+
+using TablePatterns = std::vector<std::pair<std::string, std::string>>;  // "" matches any
+
+struct JsonOptions {
+  bool per_row = false;  // format-version 2
+  std::optional<uint8_t> actions;
+  std::optional<TablePatterns> added;
+  TablePatterns filtered;
+  std::map<std::string, bool, std::less<>> switches = {{"include-xids", false},
+                                                       {"include-timestamp", false},
+                                                       {"include-schemas", true},
+                                                       {"include-types", true},
+                                                       {"include-typmod", true},
+                                                       {"include-type-oids", false},
+                                                       {"include-not-null", false},
+                                                       {"include-lsn", false},
+                                                       {"include-pk", false},
+                                                       {"include-transaction", true},
+                                                       {"write-in-chunks", false},
+                                                       {"pretty-print", false},
+                                                       {"numeric-data-types-as-string", false}};
+};
+
+// Parses `schema.table, ..`, in which * is any name and a backslash escapes the next character.
+SqlResult<TablePatterns> ParseTablePatterns(const std::string& list) {
+  TablePatterns patterns(1);
+  bool qualified = false;
+  for (size_t i = 0; i <= list.size(); ++i) {
+    std::string& name = qualified ? patterns.back().second : patterns.back().first;
+    if (i == list.size() || list[i] == ',') {
+      if (!std::exchange(qualified, false)) {
+        return errors::Make(sqlstate::kInvalidName,
+                            fmt::format("\"{}\" is not a list of schema.table", list));
+      }
+      if (i < list.size()) patterns.emplace_back();
+    } else if (list[i] == '\\' && i + 1 < list.size()) {
+      name += list[++i];
+    } else if (list[i] == '.' && !qualified) {
+      qualified = true;
+    } else if (list[i] != ' ' && !(list[i] == '*' && name.empty())) {
+      name += list[i];
+    }
+  }
+  return patterns;
+}
+
+SqlResult<uint8_t> ParseJsonActions(const std::string& list) {
+  constexpr std::string_view kNames[] = {"insert", "update", "delete", "truncate"};
+  uint8_t actions = 0;
+  for (const absl::string_view item : absl::StrSplit(list, ',', absl::SkipWhitespace())) {
+    const auto* const found =
+        std::ranges::find(kNames, std::string(absl::StripAsciiWhitespace(item)));
+    if (found == std::end(kNames)) {
+      return errors::InvalidParameterValue(fmt::format("\"{}\" is not a list of actions", list));
+    }
+    actions |= 1 << (found - kNames);
+  }
+  return actions;
+}
+
+std::string JsonText(std::string_view text) {
+  std::string json;
+  AppendJsonString(text, &json);
+  return json;
+}
+
+// The members of an object, or the elements of an array, without the brackets.
+class JsonList {
+ public:
+  explicit JsonList(std::string_view separator = ",") : separator_(separator) {}
+  JsonList& Add(std::string_view json) {
+    text_.append(text_.empty() ? "" : separator_).append(json);
+    return *this;
+  }
+  JsonList& Add(std::string_view name, std::string_view json) {
+    return Add(fmt::format("\"{}\":{}", name, json));
+  }
+  const std::string& text() const { return text_; }
+  std::string Object() const { return "{" + text_ + "}"; }
+  std::string Array() const { return "[" + text_ + "]"; }
+
+ private:
+  std::string_view separator_;
+  std::string text_;
+};
+
+class Wal2json final : public OutputPlugin {
+ public:
+  explicit Wal2json(JsonOptions options) : options_(std::move(options)) {}
+
+  bool is_binary() const override { return false; }
+
+  Publications Select(const CatalogSnapshot& snapshot, DescriptorId database) const override {
+    Publications selected(1);
+    // Consumers of format 1 do not expect TRUNCATE.
+    selected[0].actions = options_.actions.value_or(
+        options_.per_row ? Publication::kAll : Publication::kAll - Publication::kTruncate);
+    for (const TablePtr& table : snapshot.tables) {
+      if (table->database_id != database || table->is_partitioned()) continue;
+      const std::string schema = SchemaNameIn(snapshot, table->schema_id);
+      const auto matches = [&](const auto& pattern) {
+        return (pattern.first.empty() || pattern.first == schema) &&
+               (pattern.second.empty() || pattern.second == table->name);
+      };
+      if (std::ranges::any_of(options_.filtered, matches)) continue;
+      if (options_.added.has_value() && std::ranges::none_of(*options_.added, matches)) continue;
+      selected[0].tables.emplace_back().table = table->id;
+    }
+    return selected;
+  }
+
+  void Begin(kv::Timestamp commit, MessageQueue* out) override {
+    commit_ = commit;
+    first_ = true;
+    if (options_.per_row) {
+      if (On("include-transaction")) out->Add(commit_, Boundary("B"));
+      return;
+    }
+    JsonList head;
+    if (On("include-xids")) head.Add("xid", std::to_string(XidOf(commit_)));
+    if (On("include-lsn")) head.Add("nextlsn", JsonText(LsnToText(commit_.raw() + 1)));
+    if (On("include-timestamp")) head.Add("timestamp", CommitTime());
+    pending_ = "{" + head.Add("change", "[").text();
+    if (On("write-in-chunks")) out->Add(commit_, std::exchange(pending_, {}));
+  }
+
+  SqlStatus Change(const StreamCatalog& catalog, const RowChange& change,
+                   MessageQueue* out) override {
+    constexpr std::string_view kKinds[] = {"insert", "update", "delete"};
+    const StreamTable& table = *change.table;
+    JsonList object = Head(kKinds[static_cast<size_t>(change.op)], table);
+    if (change.op != RowOp::kDelete) {
+      RETURN_IF_ERROR(AddRow(catalog, table, change.new_row, /*key=*/false, &object));
+    }
+    if (change.op != RowOp::kInsert) {
+      RETURN_IF_ERROR(AddRow(catalog, table, change.old_row, /*key=*/true, &object));
+    }
+    if (On("include-pk")) AddPrimaryKey(catalog, *table.published, &object);
+    Emit(object, out);
+    if (pending_.size() <= kJsonMessageBytesMax) return {};
+    return errors::ProgramLimitExceeded("the transaction is too large for one wal2json message")
+        .WithHint("Use the option format-version 2, or write-in-chunks.");
+  }
+
+  void Truncate(const StreamCatalog&, const std::vector<const StreamTable*>& tables,
+                MessageQueue* out) override {
+    for (const StreamTable* table : tables) Emit(Head("truncate", *table), out);
+  }
+
+  void Commit(MessageQueue* out) override {
+    if (!options_.per_row) return out->AddLast(commit_, std::exchange(pending_, {}) + "]}");
+    // Without a commit message, the last row carries the end of the transaction.
+    out->AddLast(commit_, On("include-transaction") ? Boundary("C") : std::exchange(pending_, {}));
+  }
+
+ private:
+  bool On(std::string_view name) const { return options_.switches.find(name)->second; }
+
+  void Emit(const JsonList& object, MessageQueue* out) {
+    const bool first = std::exchange(first_, false);
+    if (options_.per_row && On("include-transaction")) return out->Add(commit_, object.Object());
+    if (options_.per_row) {
+      if (!first) out->Add(commit_, std::move(pending_));
+      pending_ = object.Object();
+      return;
+    }
+    pending_.append(first ? "" : ",").append(On("pretty-print") ? "\n\t" : "");
+    pending_ += object.Object();
+    if (On("write-in-chunks")) out->Add(commit_, std::exchange(pending_, {}));
+  }
+
+  std::string CommitTime() const {
+    return JsonText(TextForMessage(Type{TypeId::kTimestampTz},
+                                   Datum::Int(commit_.wall_us() - kProtocolEpochUs)));
+  }
+
+  JsonList Action(std::string_view action, uint64_t lsn) const {
+    JsonList object;
+    object.Add("action", JsonText(action));
+    if (On("include-xids")) object.Add("xid", std::to_string(XidOf(commit_)));
+    if (On("include-timestamp")) object.Add("timestamp", CommitTime());
+    if (On("include-lsn")) object.Add("lsn", JsonText(LsnToText(lsn)));
+    return object;
+  }
+
+  std::string Boundary(std::string_view action) const {
+    JsonList object = Action(action, commit_.raw());
+    if (On("include-lsn")) object.Add("nextlsn", JsonText(LsnToText(commit_.raw() + 1)));
+    return object.Object();
+  }
+
+  JsonList Head(std::string_view kind, const StreamTable& table) const {
+    JsonList object(On("pretty-print") ? ",\n\t " : ",");
+    if (options_.per_row) {
+      object = Action(std::string(1, absl::ascii_toupper(kind[0])), commit_.raw() - 1);
+    } else {
+      object.Add("kind", JsonText(kind));
+    }
+    if (On("include-schemas")) object.Add("schema", JsonText(table.schema));
+    return object.Add("table", JsonText(table.published->name));
+  }
+
+  std::string TypeName(const StreamCatalog& catalog, Type type) const {
+    const bool array = IsTrueArray(type.id);
+    const std::string own = catalog.UserTypeName(array ? ElementOf(type.id) : type.id).second;
+    if (!own.empty()) return JsonText(own + (array ? "[]" : ""));
+    return JsonText(FormatType(Type{Uncollated(type.id), On("include-typmod") ? type.typmod : -1}));
+  }
+
+  SqlResult<std::string> Value(const StreamCatalog& catalog, Type type, const Datum& value) const {
+    using enum TypeId;
+    if (value.is_null()) return std::string("null");
+    if (type.id == kBool) return std::string(value.as_bool() ? "true" : "false");
+    ASSIGN_OR_RETURN(std::string text, TextOut(type, value, catalog.settings()));
+    if (type.id == kBytea && text.starts_with("\\x")) text.erase(0, 2);
+    constexpr TypeId kNumbers[] = {kInt2, kInt4, kInt8, kOid, kFloat4, kFloat8, kNumeric};
+    if (std::ranges::count(kNumbers, type.id) == 0 || On("numeric-data-types-as-string")) {
+      return JsonText(text);
+    }
+    return absl::ascii_isdigit(text.back()) ? text : "null";  // JSON lacks NaN and Infinity
+  }
+
+  SqlStatus AddRow(const StreamCatalog& catalog, const StreamTable& table, const Row& row, bool key,
+                   JsonList* object) const {
+    JsonList columns, names, types, oids, optionals, values;
+    for (const StreamTable::Column& column : table.columns) {
+      if (key && !column.is_key) continue;
+      ASSIGN_OR_RETURN(const std::string value, Value(catalog, column.type, row[column.ordinal]));
+      const std::string name = JsonText(column.name);
+      const std::string type = TypeName(catalog, column.type);
+      const std::string oid = std::to_string(static_cast<uint32_t>(Uncollated(column.type.id)));
+      const char* const optional =
+          table.published->columns[column.ordinal].not_null ? "false" : "true";
+      if (!options_.per_row) {
+        names.Add(name), types.Add(type), oids.Add(oid), optionals.Add(optional), values.Add(value);
+        continue;
+      }
+      JsonList one;
+      one.Add("name", name);
+      if (On("include-types")) one.Add("type", type);
+      if (On("include-type-oids")) one.Add("typeoid", oid);
+      one.Add("value", value);
+      if (On("include-not-null") && !key) one.Add("optional", optional);
+      columns.Add(one.Object());
+    }
+    if (options_.per_row) {
+      object->Add(key ? "identity" : "columns", columns.Array());
+      return {};
+    }
+    JsonList old_keys;
+    JsonList& into = key ? old_keys : *object;
+    const std::string prefix = key ? "key" : "column";
+    into.Add(prefix + "names", names.Array());
+    if (On("include-types")) into.Add(prefix + "types", types.Array());
+    if (On("include-type-oids")) into.Add(prefix + "typeoids", oids.Array());
+    if (On("include-not-null") && !key) into.Add("columnoptionals", optionals.Array());
+    into.Add(prefix + "values", values.Array());
+    if (key) object->Add("oldkeys", old_keys.Object());
+    return {};
+  }
+
+  void AddPrimaryKey(const StreamCatalog& catalog, const TableDescriptor& table,
+                     JsonList* object) const {
+    JsonList columns, names, types;
+    for (const IndexColumn& part : table.primary().columns) {
+      const ColumnDescriptor& column =
+          table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
+      if (column.hidden) continue;
+      const std::string type = TypeName(catalog, column.type);
+      names.Add(JsonText(column.name)), types.Add(type);
+      columns.Add(JsonList().Add("name", JsonText(column.name)).Add("type", type).Object());
+    }
+    object->Add(
+        "pk",
+        options_.per_row
+            ? columns.Array()
+            : JsonList().Add("pknames", names.Array()).Add("pktypes", types.Array()).Object());
+  }
+
+  const JsonOptions options_;
+  kv::Timestamp commit_;
+  bool first_ = true;    // no change of the transaction has been added
+  std::string pending_;  // the beginning of the next message
+};
+
+}  // namespace
+
+SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& options) {
+  JsonOptions parsed;
+  for (const auto& [name, value] : options) {
+    const std::string text = value.value_or("");
+    if (name == "format-version" && (text == "1" || text == "2")) {
+      parsed.per_row = text == "2";
+    } else if (name == "actions") {
+      ASSIGN_OR_RETURN(parsed.actions, ParseJsonActions(text));
+    } else if (name == "add-tables") {
+      ASSIGN_OR_RETURN(parsed.added, ParseTablePatterns(text));
+    } else if (name == "filter-tables") {
+      ASSIGN_OR_RETURN(parsed.filtered, ParseTablePatterns(text));
+    } else if (parsed.switches.contains(name)) {
+      ASSIGN_OR_RETURN(parsed.switches[name], PluginSwitch(name, value));
+    } else {
+      return errors::InvalidParameterValue(
+          fmt::format("wal2json option \"{}\" = \"{}\" is not supported", name, text));
+    }
+  }
+  return std::unique_ptr<OutputPlugin>(std::make_unique<Wal2json>(std::move(parsed)));
+}
+
+}  // namespace steno::sql

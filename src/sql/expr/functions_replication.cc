@@ -1,0 +1,170 @@
+// Functions on replication slots, publications and subscriptions. Those that wait are answered by
+// the session (sequence_calls.h).
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "sql/expr/function_lists.h"
+#include "sql/expr/given_rows.h"
+#include "sql/expr/relation_facts.h"
+#include "sql/types/errors.h"
+#include "sql/types/lsn.h"
+
+namespace steno::sql {
+namespace {
+
+using enum TypeId;
+using ReplicationKind = ReplicationCall::Kind;
+
+CoordinationCall CallOf(ReplicationCall call) {
+  CoordinationCall wrapped;
+  wrapped.replication = std::move(call);
+  return wrapped;
+}
+
+std::string StringArgument(const CallFrame& f, size_t i) {
+  return std::string(f.arg(i).as_string());
+}
+
+// (slot_name, plugin, temporary, twophase)
+std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
+  if (f.size > 3 && f.arg(3).as_bool()) {
+    f.Fail(errors::FeatureNotSupported("two-phase decoding is not supported"));
+    return nullptr;
+  }
+  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kCreateSlot,
+                                      .slot = StringArgument(f, 0),
+                                      .plugin = StringArgument(f, 1),
+                                      .temporary = f.size > 2 && f.arg(2).as_bool()}));
+}
+
+Datum VoidUnlessFailed(const Datum& answer) {
+  return answer.is_null() ? answer : Datum::String("");
+}
+
+Datum DropSlotFunction(CallFrame& f) {
+  return VoidUnlessFailed(
+      AskSession(f, CallOf({.kind = ReplicationKind::kDropSlot, .slot = StringArgument(f, 0)})));
+}
+
+std::unique_ptr<SetGenerator> AdvanceSlotRows(CallFrame& f) {
+  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kAdvanceSlot,
+                                      .slot = StringArgument(f, 0),
+                                      .lsn = ToLsn(f.arg(1))}));
+}
+
+// (slot_name, upto_lsn, upto_nchanges, options...)
+template <ReplicationKind kind, bool binary>
+std::unique_ptr<SetGenerator> SlotChangeRows(CallFrame& f) {
+  ReplicationCall call{.kind = kind, .binary = binary};
+  for (size_t i = 0; i < f.size; ++i) {
+    if (i == 1 || i == 2) continue;
+    if (f.arg(i).is_null()) {
+      f.Fail(errors::NullNotAllowed("the slot name and the options must not be null"));
+      return nullptr;
+    }
+    (i == 0 ? call.slot : call.options.emplace_back()) = StringArgument(f, i);
+  }
+  if (!f.arg(1).is_null()) call.lsn = ToLsn(f.arg(1));
+  if (!f.arg(2).is_null()) call.changes_max = f.arg(2).as_int();
+  return AskSessionForRows(f, CallOf(std::move(call)));
+}
+
+// (subscription, generation, table, previous, lsn)
+Datum AdvanceSubscription(CallFrame& f) {
+  return VoidUnlessFailed(
+      AskSession(f, CallOf({.kind = ReplicationKind::kAdvanceSubscription,
+                            .lsn = ToLsn(f.arg(4)),
+                            .subscription = static_cast<uint32_t>(f.arg(0).as_int()),
+                            .generation = static_cast<uint64_t>(f.arg(1).as_int()),
+                            .table = static_cast<uint32_t>(f.arg(2).as_int()),
+                            .previous_lsn = ToLsn(f.arg(3))})));
+}
+
+std::unique_ptr<SetGenerator> SubscriptionStatusRows(CallFrame& f) {
+  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kSubscriptionStatus}));
+}
+
+const RelationFacts* FactsOrFail(CallFrame& f) {
+  const RelationFacts* const facts =
+      f.context.catalog == nullptr ? nullptr : f.context.catalog->relation_facts();
+  if (facts != nullptr && f.context.session != nullptr) return facts;
+  f.Fail(errors::FeatureNotSupported("catalog functions are not supported in this place"));
+  return nullptr;
+}
+
+std::unique_ptr<SetGenerator> PublicationTableRows(CallFrame& f) {
+  const RelationFacts* const facts = FactsOrFail(f);
+  if (facts == nullptr) return nullptr;
+  auto rows = facts->PublicationTables(f.context.session->database_id(), f.arg(0).as_string());
+  if (!rows.has_value()) {
+    f.Fail(errors::UndefinedObject("publication", f.arg(0).as_string()));
+    return nullptr;
+  }
+  return GenerateRows(std::make_shared<const std::vector<Row>>(*std::move(rows)));
+}
+
+Datum ReplicaIdentityIndex(CallFrame& f) {
+  const RelationFacts* const facts = FactsOrFail(f);
+  const uint32_t oid =
+      facts == nullptr ? 0 : facts->ReplicaIdentityIndex(static_cast<uint32_t>(f.arg(0).as_int()));
+  return oid == 0 ? Datum::Null() : Datum::Int(oid);
+}
+
+FunctionDef RowsFn(std::string_view name, std::vector<TypeId> params, SetKernel kernel,
+                   std::vector<std::string_view> columns, std::vector<TypeId> types) {
+  FunctionDef def = Fn(name, std::move(params), kRecord, nullptr, Volatility::kVolatile);
+  def.set_kernel = kernel;
+  def.set_columns = std::move(columns);
+  def.set_types = std::move(types);
+  return def;
+}
+
+}  // namespace
+
+void AddReplicationFunctions(FunctionList* out) {
+  const auto add = [out](FunctionDef def) -> FunctionDef& {
+    def.asks_sequences = true;
+    return out->emplace_back(std::move(def));
+  };
+  FunctionDef& create =
+      add(RowsFn("pg_create_logical_replication_slot", {kName, kName, kBool, kBool}, CreateSlotRows,
+                 {"slot_name", "lsn"}, {kName, kLsnType}));
+  create.param_names = {"slot_name", "plugin", "temporary", "twophase"};
+  create.defaults = {"false", "false"};
+  add(Fn("pg_drop_replication_slot", {kName}, kVoid, DropSlotFunction, Volatility::kVolatile));
+  add(RowsFn("pg_replication_slot_advance", {kName, kLsnType}, AdvanceSlotRows,
+             {"slot_name", "end_lsn"}, {kName, kLsnType}));
+  const auto add_changes = [&](std::string_view name, SetKernel kernel, TypeId data) {
+    FunctionDef def = RowsFn(name, {kName, kLsnType, kInt4}, kernel, {"lsn", "xid", "data"},
+                             {kLsnType, kXid, data});
+    def.strict = false;
+    add(def);
+    def.params.push_back(kText);
+    def.variadic = true;
+    add(std::move(def));
+  };
+  constexpr ReplicationKind kGet = ReplicationKind::kGetChanges;
+  constexpr ReplicationKind kPeek = ReplicationKind::kPeekChanges;
+  add_changes("pg_logical_slot_get_changes", SlotChangeRows<kGet, false>, kText);
+  add_changes("pg_logical_slot_peek_changes", SlotChangeRows<kPeek, false>, kText);
+  add_changes("pg_logical_slot_get_binary_changes", SlotChangeRows<kGet, true>, kBytea);
+  add_changes("pg_logical_slot_peek_binary_changes", SlotChangeRows<kPeek, true>, kBytea);
+  add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType}, kVoid,
+         AdvanceSubscription, Volatility::kVolatile));
+  add(RowsFn("steno.subscription_status", {}, SubscriptionStatusRows,
+             {"name", "state", "tables", "copied_tables", "copied_rows", "confirmed_lsn",
+              "missing_rows", "error"},
+             {kName, kText, kInt8, kInt8, kInt8, kLsnType, kInt8, kText}));
+
+  for (FunctionDef def :
+       {RowsFn("pg_get_publication_tables", {kText}, PublicationTableRows,
+               {"relid", "attrs", "qual"}, {kOid, kInt2Vector, kPgNodeTree}),
+        Fn("pg_get_replica_identity_index", {kRegClass}, kRegClass, ReplicaIdentityIndex)}) {
+    def.volatility = Volatility::kStable;
+    def.needs_catalog = true;
+    out->push_back(std::move(def));
+  }
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,3 @@
+steno_module(NAME replication
+  DEPS steno_base steno_runtime steno_kv_api steno_catalog steno_changes steno_schema fmt::fmt
+       absl::synchronization absl::strings)

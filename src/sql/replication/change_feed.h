@@ -1,0 +1,88 @@
+// ChangeFeed: the commits of a database in timestamp order, as messages of an output plugin.
+//
+//   kv::Db::Changes ─► ChangeWindow ─► OrderTransaction ─► OutputPlugin ─► FeedConsumer
+//     by table           by time          by operation
+//
+// Each Advance reads one window. A window ends before the next commit that changes the catalog;
+// that commit is a window of its own, in which tables may also be truncated, created or rewritten.
+// A commit that does not fit in memory is read three times, for its deletes, updates and inserts.
+//
+// Thread-compatible.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "sql/changes/change_window.h"
+#include "sql/changes/output_plugin.h"
+#include "sql/replication/environment.h"
+
+namespace steno::sql {
+
+// An error from either method ends the feed.
+class FeedConsumer {
+ public:
+  virtual ~FeedConsumer() = default;
+  virtual Task<SqlStatus> Send(std::vector<StreamMessage> messages) = 0;
+  // Called several times a second while the feed is reading.
+  virtual Task<SqlStatus> Idle() = 0;
+};
+
+struct FeedOptions {
+  DescriptorId database = 0;
+  kv::Timestamp after;
+  FormatSettings settings;
+  int64_t messages_max = 0;  // no transaction begins once there are so many; 0: no limit
+};
+
+class ChangeFeed {
+ public:
+  // `consumer` outlives it.
+  ChangeFeed(const ReplicationEnv& env, FeedOptions options, std::unique_ptr<OutputPlugin> plugin,
+             FeedConsumer* consumer);
+
+  // 42704 if a publication that the plugin names does not exist now.
+  Task<SqlStatus> CheckPublications();
+  // Moves resolved() towards `target`. REQUIRES: resolved() < target <= Db::Now, and not full().
+  Task<SqlStatus> Advance(kv::Timestamp target);
+  // All commits up to this time have been sent.
+  kv::Timestamp resolved() const { return resolved_; }
+  bool full() const { return options_.messages_max > 0 && queue_.total() >= options_.messages_max; }
+
+ private:
+  using CatalogPtr = std::shared_ptr<const StreamCatalog>;
+  using Tables = std::vector<const StreamTable*>;
+
+  Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> ReadSnapshot(kv::Timestamp at);
+  Task<SqlResult<CatalogPtr>> LoadCatalog(kv::Timestamp at);
+  // Returns the first page of each span.
+  Task<SqlResult<std::vector<kv::ChangePage>>> ReadPages(std::vector<kv::Span> spans,
+                                                         kv::Timestamp after, kv::Timestamp upto);
+  Task<SqlStatus> FindCatalogCommits(kv::Timestamp upto);
+  Task<SqlStatus> Gather(Tables tables, ChangeWindow* window);
+
+  Task<SqlStatus> SendWindow(kv::Timestamp upto);
+  Task<SqlStatus> SendCatalogCommit();
+  // These three send parts of the commit at resolved_.Next().
+  Task<SqlStatus> SendChangesOf(Tables tables);
+  Task<SqlStatus> SendInPasses(Tables tables);
+  Task<SqlStatus> SendAllRows(const StreamTable* table);
+  Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
+  void BeginOnce(kv::Timestamp commit);
+  void EndCommit(kv::Timestamp commit);
+
+  const ReplicationEnv env_;
+  const FeedOptions options_;
+  const std::unique_ptr<OutputPlugin> plugin_;
+  FeedConsumer* const consumer_;
+  MemoryShare memory_;
+  MessageQueue queue_;
+  CatalogPtr catalog_;  // as of resolved_
+  kv::Timestamp resolved_;
+  kv::Timestamp catalog_read_;               // catalog_commits_ is complete up to this time
+  std::set<kv::Timestamp> catalog_commits_;  // above resolved_
+  bool in_transaction_ = false;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,310 @@
+#include "sql/replication/replication_session.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/limits.h"
+#include "base/log.h"
+#include "kv/api/cluster_formats.h"
+#include "sql/exec/memory_account.h"
+#include "sql/expr/snapshot_id.h"
+#include "sql/replication/subscriptions.h"
+#include "sql/schema/publications.h"
+#include "sql/types/errors.h"
+#include "sql/types/lsn.h"
+
+namespace steno::sql {
+namespace {
+
+using CallKind = ReplicationCall::Kind;
+
+// The result of pg_logical_slot_get_changes() and its kin.
+class ChangeCollector final : public FeedConsumer {
+ public:
+  ChangeCollector(MemoryPool* memory, FunctionHost* session, std::vector<Row>* rows)
+      : session_(*session), rows_(*rows) {
+    memory_.DrawOn(memory);
+  }
+
+  Task<SqlStatus> Send(std::vector<StreamMessage> messages) override {
+    for (const StreamMessage& message : messages) {
+      Row& row = rows_.emplace_back();
+      row.push_back(FromLsn(message.lsn));
+      row.push_back(Datum::Int(XidOf(message.commit)));
+      row.push_back(Datum::String(message.data));
+      SqlStatus charged = memory_.Charge(BytesOf(row));
+      if (charged.has_value()) continue;
+      co_return std::move(charged).error().WithHint(
+          "Pass upto_nchanges, or stream the changes over a replication connection.");
+    }
+    co_return SqlStatus();
+  }
+  Task<SqlStatus> Idle() override { co_return session_.CheckCancel(); }
+
+ private:
+  FunctionHost& session_;
+  std::vector<Row>& rows_;
+  MemoryAccount memory_;
+};
+
+SqlResult<PluginOptions> PairOptions(const std::vector<std::string>& words) {
+  if (words.size() % 2 != 0) {
+    return errors::InvalidParameterValue("options must be pairs of a name and a value");
+  }
+  PluginOptions options;
+  for (size_t i = 0; i < words.size(); i += 2) options.emplace_back(words[i], words[i + 1]);
+  return options;
+}
+
+int64_t SenderTimeoutUs(const FunctionHost& session) {
+  for (const FunctionHost::Setting& setting : session.AllSettings()) {
+    if (setting.name == "wal_sender_timeout") return std::stoll(setting.value) * 1000;
+  }
+  return 0;
+}
+
+}  // namespace
+
+Task<SqlStatus> ReplicationSession::CheckRole(bool replication_is_enough) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await CurrentRoles(env_));
+  const RoleDescriptor* const role = roles->Find(host_.session->current_user());
+  if (role != nullptr && (role->superuser || (replication_is_enough && role->replicates))) {
+    co_return SqlStatus();
+  }
+  co_return errors::InsufficientPrivilege(
+      replication_is_enough ? "must be superuser or replication role to use replication slots"
+                            : "must be superuser to use subscriptions");
+}
+
+SlotUser ReplicationSession::NewSlotUser() const {
+  FunctionHost& session = *host_.session;
+  return {session.database_id(), session.process_id(), session.Random64() | 1};
+}
+
+Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::string plugin,
+                                                         bool temporary) {
+  if (env_.settings != nullptr && !kv::HasFormat(*env_.settings, kv::ClusterFormat::kPlacement)) {
+    co_return NeedsFinalizedCluster("logical replication");
+  }
+  Slot slot;
+  slot.name = name;
+  slot.plugin = std::move(plugin);
+  slot.temporary = temporary;
+  CO_ASSIGN_OR_RETURN(const SlotPtr use,
+                      co_await SlotUse::Create(env_, std::move(slot), NewSlotUser()));
+  if (temporary) {
+    temporary_slots_[name] = use;
+  } else {
+    const SqlStatus released = co_await use->Release();
+    CO_RETURN_IF_ERROR(released);
+  }
+  co_return use->slot().confirmed;
+}
+
+Task<SqlResult<ReplicationSession::SlotPtr>> ReplicationSession::Acquire(std::string name,
+                                                                         bool wait) {
+  // A client that reconnects may be faster than its previous session is in noticing.
+  constexpr int kAttemptsMax = 10;
+  constexpr int64_t kRetryUs = 100'000;
+  if (const auto own = temporary_slots_.find(name); own != temporary_slots_.end()) {
+    co_return own->second;
+  }
+  for (int attempt = 1;; ++attempt) {
+    auto use = co_await SlotUse::Acquire(env_, name, NewSlotUser());
+    if (use.has_value()) co_return SlotPtr(*std::move(use));
+    if (use.error().sqlstate != sqlstate::kObjectInUse || (!wait && attempt == kAttemptsMax)) {
+      co_return use.error();
+    }
+    const SqlStatus paused = co_await host_.pause(kRetryUs);
+    CO_RETURN_IF_ERROR(paused);
+  }
+}
+
+Task<SqlStatus> ReplicationSession::Release(SlotPtr slot, SqlStatus outcome) {
+  Task<SqlStatus> store = slot->slot().temporary ? slot->Save() : slot->Release();
+  const SqlStatus stored = co_await store;
+  co_return outcome.has_value() ? stored : outcome;
+}
+
+Task<SqlStatus> ReplicationSession::DropSlot(std::string name, bool wait) {
+  CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(name, wait));
+  temporary_slots_.erase(name);
+  co_return co_await slot->Drop();
+}
+
+SqlStatus ReplicationSession::CheckReadable(const SlotUse& slot) const {
+  if (slot.slot().database == host_.session->database_id()) return slot.Check();
+  return errors::Make(
+      sqlstate::kObjectNotInPrerequisiteState,
+      fmt::format("replication slot \"{}\" was not created in this database", slot.slot().name));
+}
+
+Task<void> ReplicationSession::Close() {
+  for (const auto& [name, slot] : temporary_slots_) {
+    // Otherwise it goes when its lease has expired.
+    const SqlStatus dropped = co_await slot->Drop();
+    if (!dropped.has_value()) LOG_INFO("replication: a temporary slot remains slot={}", name);
+  }
+  temporary_slots_.clear();
+}
+
+// --- Commands ---
+
+Task<SqlStatus> ReplicationSession::RunCommand(std::string text, ReplicationClient* client) {
+  using Kind = ReplicationCommand::Kind;
+  CO_ASSIGN_OR_RETURN(const ReplicationCommand command, ParseReplicationCommand(text));
+  SqlStatus status = co_await CheckRole(/*replication_is_enough=*/true);
+  CO_RETURN_IF_ERROR(status);
+  std::string_view tag;
+  if (command.kind == Kind::kIdentifySystem) {
+    tag = "IDENTIFY_SYSTEM";
+    std::vector<std::string> names = {"systemid", "timeline", "xlogpos", "dbname"};
+    std::vector<std::optional<std::string>> values = {std::to_string(env_.system_id), "1",
+                                                      LsnToText(env_.db->Now().raw()),
+                                                      host_.session->database()};
+    status = co_await client->SendRow(std::move(names), std::move(values));
+  } else if (command.kind == Kind::kCreateSlot) {
+    tag = "CREATE_REPLICATION_SLOT";
+    status = co_await RunCreate(command, client);
+  } else if (command.kind == Kind::kDropSlot) {
+    tag = "DROP_REPLICATION_SLOT";
+    status = co_await DropSlot(command.slot, command.wait);
+  } else {
+    tag = "START_REPLICATION";
+    CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(command.slot, /*wait=*/false));
+    status = co_await RunStart(&command, slot.get(), client);
+    status = co_await Release(slot, std::move(status));
+    if (status.has_value()) client->Complete("COPY 0");
+  }
+  if (status.has_value()) client->Complete(tag);
+  co_return status;
+}
+
+Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
+                                              ReplicationClient* client) {
+  using Snapshot = ReplicationCommand::Snapshot;
+  const bool uses = command.snapshot == Snapshot::kUse;
+  if (command.snapshot != Snapshot::kNothing && uses != host_.in_transaction_block()) {
+    co_return errors::Make(
+        sqlstate::kInvalidTransactionState,
+        uses ? "CREATE_REPLICATION_SLOT ... (SNAPSHOT 'use') must be called inside a transaction"
+             : "CREATE_REPLICATION_SLOT ... (SNAPSHOT 'export') must not be called inside a "
+               "transaction");
+  }
+  CO_ASSIGN_OR_RETURN(const uint64_t start,
+                      co_await CreateSlot(command.slot, command.plugin, command.temporary));
+
+  const std::string snapshot = FormatSnapshotId(start - 1);
+  if (uses) {
+    const SqlStatus set = co_await host_.run_sql("SET TRANSACTION SNAPSHOT '" + snapshot + "'");
+    if (!set.has_value()) {
+      const SqlStatus dropped = co_await DropSlot(command.slot, /*wait=*/false);
+      co_return dropped.has_value() ? set : dropped;
+    }
+  }
+  std::vector<std::string> names = {"slot_name", "consistent_point", "snapshot_name",
+                                    "output_plugin"};
+  std::vector<std::optional<std::string>> values = {command.slot, LsnToText(start), std::nullopt,
+                                                    command.plugin};
+  if (command.snapshot == Snapshot::kExport) values[2] = snapshot;
+  co_return co_await client->SendRow(std::move(names), std::move(values));
+}
+
+Task<SqlStatus> ReplicationSession::RunStart(const ReplicationCommand* command, SlotUse* slot,
+                                             ReplicationClient* client) {
+  CO_RETURN_IF_ERROR(CheckReadable(*slot));
+  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, command->options));
+  // Such a position comes from another system; the stream would skip everything up to it.
+  constexpr int64_t kClockSlackUs = 60'000'000;
+  if (kv::Timestamp(command->start) > env_.db->Now().Plus(kClockSlackUs)) {
+    co_return errors::InvalidParameterValue(
+        fmt::format("requested starting point {} is in the future", LsnToText(command->start)));
+  }
+  FeedOptions options;
+  options.database = host_.session->database_id();
+  options.after = kv::Timestamp(std::max(command->start, slot->slot().confirmed)).Prev();
+  options.settings = host_.format();
+  StreamSender sender(env_, slot, client, host_.pause, SenderTimeoutUs(*host_.session));
+  co_return co_await sender.Run(std::move(options), std::move(plugin));
+}
+
+// --- Functions ---
+
+Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCall call) {
+  const bool of_subscription =
+      call.kind == CallKind::kAdvanceSubscription || call.kind == CallKind::kSubscriptionStatus;
+  SqlStatus status = co_await CheckRole(/*replication_is_enough=*/!of_subscription);
+  CO_RETURN_IF_ERROR(status);
+  std::vector<Row> rows;
+  if (call.kind == CallKind::kSubscriptionStatus) {
+    CO_ASSIGN_OR_RETURN(const auto records, co_await ReadReplicationRecords(env_.db));
+    rows = SubscriptionStatusRows(records, host_.session->database_id());
+  } else if (call.kind == CallKind::kAdvanceSubscription) {
+    status = co_await AdvanceSubscription(host_.transaction(), call);
+  } else if (call.kind == CallKind::kCreateSlot) {
+    CO_ASSIGN_OR_RETURN(const uint64_t start,
+                        co_await CreateSlot(call.slot, call.plugin, call.temporary));
+    rows.emplace_back().push_back(Datum::String(call.slot));
+    rows.back().push_back(FromLsn(start));
+  } else if (call.kind == CallKind::kDropSlot) {
+    status = co_await DropSlot(call.slot, /*wait=*/false);
+  } else {
+    CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(call.slot, /*wait=*/false));
+    if (call.kind == CallKind::kAdvanceSlot) {
+      status = AdvanceSlot(call, slot.get(), &rows);
+    } else {
+      status = co_await ReadChanges(&call, slot.get(), &rows);
+    }
+    status = co_await Release(slot, std::move(status));
+  }
+  CO_RETURN_IF_ERROR(status);
+  co_return rows;
+}
+
+SqlStatus ReplicationSession::AdvanceSlot(const ReplicationCall& call, SlotUse* slot,
+                                          std::vector<Row>* rows) const {
+  RETURN_IF_ERROR(CheckReadable(*slot));
+  const uint64_t confirmed = slot->slot().confirmed;
+  if (call.lsn < confirmed) {
+    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                        fmt::format("cannot advance replication slot to {}, minimum is {}",
+                                    LsnToText(call.lsn), LsnToText(confirmed)));
+  }
+  slot->Report(std::min(call.lsn, env_.db->Now().raw()), {});
+  rows->push_back({Datum::String(call.slot), FromLsn(slot->slot().confirmed)});
+  return {};
+}
+
+Task<SqlStatus> ReplicationSession::ReadChanges(const ReplicationCall* call, SlotUse* slot,
+                                                std::vector<Row>* rows) {
+  CO_RETURN_IF_ERROR(CheckReadable(*slot));
+  CO_ASSIGN_OR_RETURN(const PluginOptions plugin_options, PairOptions(call->options));
+  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, plugin_options));
+  if (plugin->is_binary() && !call->binary) {
+    co_return errors::FeatureNotSupported(fmt::format(
+        "logical decoding output plugin \"{}\" produces binary output, but the function "
+        "expects textual data",
+        slot->slot().plugin));
+  }
+  FeedOptions options;
+  options.database = host_.session->database_id();
+  options.after = kv::Timestamp(slot->slot().confirmed).Prev();
+  options.settings = host_.format();
+  options.messages_max = call->changes_max;
+  kv::Timestamp target = env_.db->Now();
+  if (call->lsn != 0) target = std::min(target, kv::Timestamp(call->lsn).Prev());
+  ChangeCollector collector(env_.memory, host_.session, rows);
+  ChangeFeed feed(env_, std::move(options), std::move(plugin), &collector);
+  SqlStatus status = co_await feed.CheckPublications();
+  while (status.has_value() && feed.resolved() < target && !feed.full()) {
+    status = co_await feed.Advance(target);
+  }
+  if (status.has_value() && call->kind == CallKind::kGetChanges) {
+    slot->Report(feed.resolved().Next().raw(), {});
+  }
+  co_return status;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,64 @@
+// ReplicationSession: a session's part in logical replication: the commands of a replication
+// connection, the SQL functions on slots and subscriptions, and its temporary slots.
+// Thread-compatible.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sql/changes/replication_protocol.h"
+#include "sql/expr/function_host.h"
+#include "sql/expr/sequence_calls.h"
+#include "sql/replication/slots.h"
+#include "sql/replication/stream_sender.h"
+
+namespace steno::sql {
+
+class ReplicationSession {
+ public:
+  struct Host {
+    FunctionHost* session = nullptr;  // outlives it
+    PauseFunction pause;
+    std::function<FormatSettings()> format;
+    std::function<bool()> in_transaction_block;
+    std::function<kv::Txn*()> transaction;  // of the statement that runs
+    std::function<Task<SqlStatus>(std::string)> run_sql;
+  };
+  ReplicationSession(const ReplicationEnv& env, Host host) : env_(env), host_(std::move(host)) {}
+
+  // REQUIRES: IsReplicationCommand(text).
+  Task<SqlStatus> RunCommand(std::string text, ReplicationClient* client);
+  Task<SqlResult<std::vector<Row>>> RunFunction(ReplicationCall call);
+  // Drops the temporary slots.
+  Task<void> Close();
+
+ private:
+  using SlotPtr = std::shared_ptr<SlotUse>;
+
+  // 42501 unless the current role is a superuser or, if that is enough, has REPLICATION.
+  Task<SqlStatus> CheckRole(bool replication_is_enough);
+  SlotUser NewSlotUser() const;
+  // Returns the slot's first position.
+  Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary);
+  Task<SqlStatus> DropSlot(std::string name, bool wait);
+  Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);
+  // Stores the slot's position and releases it. Returns `outcome` if that is an error.
+  Task<SqlStatus> Release(SlotPtr slot, SqlStatus outcome);
+  // 55000 unless the slot can be read here.
+  SqlStatus CheckReadable(const SlotUse& slot) const;
+
+  Task<SqlStatus> RunCreate(ReplicationCommand command, ReplicationClient* client);
+  Task<SqlStatus> RunStart(const ReplicationCommand* command, SlotUse* slot,
+                           ReplicationClient* client);
+  Task<SqlStatus> ReadChanges(const ReplicationCall* call, SlotUse* slot, std::vector<Row>* rows);
+  SqlStatus AdvanceSlot(const ReplicationCall& call, SlotUse* slot, std::vector<Row>* rows) const;
+
+  const ReplicationEnv env_;
+  const Host host_;
+  std::map<std::string, SlotPtr> temporary_slots_;
+};
+
+}  // namespace steno::sql

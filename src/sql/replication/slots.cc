@@ -1,0 +1,240 @@
+#include "sql/replication/slots.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/synchronization/mutex.h"
+#include "base/log.h"
+#include "kv/api/keys.h"
+#include "sql/changes/output_plugin.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+struct SlotUse::State {
+  const ReplicationEnv env;
+  absl::Mutex mu;
+  Slot slot ABSL_GUARDED_BY(mu);
+  bool ended ABSL_GUARDED_BY(mu) = false;
+};
+
+namespace {
+
+// Changes the stored slot; nullopt stands for none. It may be called several times.
+using SlotEdit = std::function<SqlStatus(std::optional<Slot>*)>;
+
+Task<SqlStatus> EditSlotIn(kv::Txn* txn, std::string name, const SlotEdit* edit) {
+  CO_ASSIGN_OR_RETURN(std::optional<Slot> slot, co_await LockSlot(txn, name));
+  CO_RETURN_IF_ERROR((*edit)(&slot));
+  slot.has_value() ? PutSlot(txn, *slot) : DeleteSlot(txn, name);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> EditSlot(kv::Db* db, std::string name, SlotEdit edit) {
+  TxnStep step = [&](kv::Txn* txn) { return EditSlotIn(txn, name, &edit); };
+  co_return co_await CommitWithRetries(db, std::move(step));
+}
+
+bool SlotExists(const std::optional<Slot>& slot, int64_t now_us) {
+  return slot.has_value() && (!slot->temporary || slot->lease.IsHeld(now_us));
+}
+
+SqlError SlotLeaseExpired(const std::string& name) {
+  return errors::Make(sqlstate::kObjectInUse,
+                      fmt::format("the lease on replication slot \"{}\" has expired", name));
+}
+
+SqlStatus CheckSlotName(const std::string& name) {
+  const auto is_allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+  };
+  if (!name.empty() && name.size() <= kNameLengthMax && std::ranges::all_of(name, is_allowed)) {
+    return {};
+  }
+  return errors::Make(sqlstate::kInvalidName,
+                      fmt::format("replication slot name \"{}\" is invalid", name))
+      .WithHint("It must have 1 to 63 lower case letters, numbers and underscores.");
+}
+
+// Makes every later commit get a timestamp above `at`, also that of a transaction which is open now
+// or comes from a node whose clock is behind. Otherwise a new slot would miss it.
+Task<SqlStatus> CloseAllUpTo(kv::Db* db, kv::Timestamp at) {
+  for (kv::Span span :
+       {CatalogSpan(), kv::Span{kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}}) {
+    for (bool more = true; more;) {
+      const auto page = co_await db->Changes(span, at.Prev(), at);
+      if (!page.has_value()) co_return FromKvError(page.error());
+      more = page->resume.has_value();
+      if (more) span.start = *page->resume;
+    }
+  }
+  co_return SqlStatus();
+}
+
+enum class LeaseStep { kRenew, kRelease, kDrop };
+
+Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step) {
+  Slot own;
+  {
+    absl::MutexLock lock(&state->mu);
+    own = state->slot;
+    state->ended = state->ended || step != LeaseStep::kRenew;
+  }
+  SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+    if (!stored->has_value() || (*stored)->lease.token != own.lease.token) {
+      return SlotLeaseExpired(own.name);
+    }
+    own.lost = (*stored)->lost;
+    own.confirmed = std::max(own.confirmed, (*stored)->confirmed);
+    own.lease.expires_us = state->env.now_us() + kUseLeaseUs;
+    *stored = own;
+    if (step == LeaseStep::kRelease) (*stored)->lease = {};
+    if (step == LeaseStep::kDrop) stored->reset();
+    return {};
+  };
+  const SqlStatus stored = co_await EditSlot(state->env.db, own.name, std::move(edit));
+  absl::MutexLock lock(&state->mu);
+  if (stored.has_value()) {
+    state->slot.lease = own.lease;
+    state->slot.lost = own.lost;
+  } else if (stored.error().sqlstate == sqlstate::kObjectInUse) {
+    state->slot.lease.expires_us = 0;
+    state->ended = true;
+  }
+  co_return stored;
+}
+
+Task<void> RenewSlotLease(std::shared_ptr<SlotUse::State> state) {
+  for (;;) {
+    co_await Sleep(kRenewEveryNs);
+    {
+      absl::MutexLock lock(&state->mu);
+      if (state->ended) co_return;
+    }
+    // If renewals keep failing, the lease expires and SlotUse::Check reports it.
+    (void)co_await StoreSlot(state, LeaseStep::kRenew);
+  }
+}
+
+}  // namespace
+
+SlotUse::SlotUse(const ReplicationEnv& env, Slot slot) : state_(std::make_shared<State>(env)) {
+  absl::MutexLock lock(&state_->mu);
+  state_->slot = std::move(slot);
+  env.scope->Spawn(env.executor, RenewSlotLease(state_));
+}
+
+SlotUse::~SlotUse() {
+  absl::MutexLock lock(&state_->mu);
+  state_->ended = true;
+}
+
+Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Slot slot,
+                                                          SlotUser user) {
+  CO_RETURN_IF_ERROR(CheckSlotName(slot.name));
+  CO_RETURN_IF_ERROR(CheckPluginName(slot.plugin));
+  const kv::Timestamp start = env.db->Now();
+  SqlStatus status = co_await CloseAllUpTo(env.db, start);
+  CO_RETURN_IF_ERROR(status);
+  slot.database = user.database;
+  slot.confirmed = start.Next().raw();
+  SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+    if (SlotExists(*stored, env.now_us())) {
+      return errors::DuplicateObject("replication slot", slot.name);
+    }
+    slot.lease = {user.token, user.process_id, env.now_us() + kUseLeaseUs};
+    *stored = slot;
+    return {};
+  };
+  status = co_await EditSlot(env.db, slot.name, std::move(edit));
+  CO_RETURN_IF_ERROR(status);
+  co_return std::make_unique<SlotUse>(env, std::move(slot));
+}
+
+Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Acquire(ReplicationEnv env, std::string name,
+                                                           SlotUser user) {
+  Slot slot;
+  SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+    const int64_t now_us = env.now_us();
+    if (!SlotExists(*stored, now_us)) return errors::UndefinedObject("replication slot", name);
+    if ((*stored)->lease.IsHeld(now_us)) {
+      return errors::Make(sqlstate::kObjectInUse,
+                          fmt::format("replication slot \"{}\" is active for PID {}", name,
+                                      (*stored)->lease.process_id));
+    }
+    (*stored)->lease = {user.token, user.process_id, now_us + kUseLeaseUs};
+    (*stored)->stream = {};
+    slot = **stored;
+    return {};
+  };
+  const SqlStatus acquired = co_await EditSlot(env.db, name, std::move(edit));
+  CO_RETURN_IF_ERROR(acquired);
+  co_return std::make_unique<SlotUse>(env, std::move(slot));
+}
+
+Slot SlotUse::slot() const {
+  absl::MutexLock lock(&state_->mu);
+  return state_->slot;
+}
+
+SqlStatus SlotUse::Check() const {
+  const Slot slot = this->slot();
+  if (!slot.lease.IsHeld(state_->env.now_us())) return SlotLeaseExpired(slot.name);
+  if (!slot.lost) return {};
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      fmt::format("cannot read from logical replication slot \"{}\"", slot.name))
+      .WithDetail("The slot is lost: it lagged by more than steno.slot_retention.")
+      .WithHint("Drop the slot, create it again, and copy the tables again.");
+}
+
+void SlotUse::Report(uint64_t confirmed, const Slot::Stream& stream) {
+  absl::MutexLock lock(&state_->mu);
+  state_->slot.confirmed = std::max(state_->slot.confirmed, confirmed);
+  state_->slot.stream = stream;
+}
+
+Task<SqlStatus> SlotUse::Save() {
+  return StoreSlot(state_, LeaseStep::kRenew);
+}
+
+Task<SqlStatus> SlotUse::Release() {
+  return StoreSlot(state_, LeaseStep::kRelease);
+}
+
+Task<SqlStatus> SlotUse::Drop() {
+  return StoreSlot(state_, LeaseStep::kDrop);
+}
+
+Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records) {
+  const auto is_overdue = [&](const Slot& slot) {
+    return !slot.lost &&
+           records->now_us - kv::Timestamp(slot.confirmed).wall_us() > env.slot_retention_us();
+  };
+  for (const Slot& seen : records->slots) {
+    if (SlotExists(seen, records->now_us) && !is_overdue(seen)) continue;
+    bool lost = false;
+    SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+      if (!SlotExists(*stored, records->now_us)) stored->reset();
+      lost = stored->has_value() && is_overdue(**stored);
+      if (lost) (*stored)->lost = true;
+      return {};
+    };
+    const SqlStatus edited = co_await EditSlot(env.db, seen.name, std::move(edit));
+    CO_RETURN_IF_ERROR(edited);
+    if (lost) LOG_WARN("replication: a slot lagged too far and is lost slot={}", seen.name);
+  }
+  co_return SqlStatus();
+}
+
+int64_t OldestSlotLagUs(const ReplicationRecords& records) {
+  int64_t lag_us = 0;
+  for (const Slot& slot : records.slots) {
+    if (slot.lost) continue;
+    lag_us = std::max(lag_us, records.now_us - kv::Timestamp(slot.confirmed).wall_us());
+  }
+  return lag_us;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,60 @@
+// Replication slots: creating and dropping them, and using one exclusively.
+//
+// A slot is a replicated record (catalog/replication_records.h), so any node can serve it. Its user
+// holds a lease in the record. The lease is renewed in the background, with the consumer's
+// progress, so a consumer that blocks its session does not lose the slot, and one whose node fails
+// gets it back at another node when the lease has expired.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "sql/catalog/replication_records.h"
+#include "sql/replication/environment.h"
+
+namespace steno::sql {
+
+// The session that uses a slot.
+struct SlotUser {
+  DescriptorId database = 0;
+  int32_t process_id = 0;
+  uint64_t token = 0;  // random, and not 0
+};
+
+// Thread-compatible. If it is destroyed without Release or Drop, the lease expires.
+class SlotUse {
+ public:
+  // The new slot begins at the present. 42602, 42710, 58P01.
+  static Task<SqlResult<std::unique_ptr<SlotUse>>> Create(ReplicationEnv env, Slot slot,
+                                                          SlotUser user);
+  // 42704; 55006 if it is in use.
+  static Task<SqlResult<std::unique_ptr<SlotUse>>> Acquire(ReplicationEnv env, std::string name,
+                                                           SlotUser user);
+  SlotUse(const ReplicationEnv& env, Slot slot);
+  ~SlotUse();
+  SlotUse(const SlotUse&) = delete;
+
+  Slot slot() const;
+  // 55000 if the slot is lost, 55006 if the lease has expired.
+  SqlStatus Check() const;
+  // Stored with the next renewal. The confirmed position never moves back.
+  void Report(uint64_t confirmed, const Slot::Stream& stream);
+  // Stores it now.
+  Task<SqlStatus> Save();
+  Task<SqlStatus> Release();
+  Task<SqlStatus> Drop();
+
+  struct State;
+
+ private:
+  const std::shared_ptr<State> state_;
+};
+
+// Marks the slots among `records` as lost that lag beyond steno.slot_retention, and deletes the
+// temporary slots of failed nodes.
+Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records);
+// Returns the age of the oldest confirmed position, in microseconds; lost slots do not count.
+int64_t OldestSlotLagUs(const ReplicationRecords& records);
+
+}  // namespace steno::sql

@@ -1,0 +1,124 @@
+#include "sql/replication/stream_sender.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/changes/replication_protocol.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Reading a window closes it, which makes the transactions that began in it refresh their reads.
+// Most have committed after this time.
+constexpr int64_t kStreamLagUs = 80'000;
+constexpr int64_t kPollEveryUs = 50'000;
+constexpr int64_t kKeepaliveEveryUs = 500'000;
+
+}  // namespace
+
+Task<SqlStatus> StreamSender::Run(FeedOptions options, std::unique_ptr<OutputPlugin> plugin) {
+  stream_ = {.running = true, .sent = options.after.Next().raw()};
+  ChangeFeed feed(env_, std::move(options), std::move(plugin), this);
+  SqlStatus status = co_await feed.CheckPublications();
+  CO_RETURN_IF_ERROR(status);
+  client_->BeginStream();
+  heard_us_ = env_.now_us();
+  status = co_await Stream(&feed);
+  // The last confirmation may have arrived together with the end of the connection.
+  if (!done_) (void)co_await ReadFeedback();
+  slot_->Report(confirmed_, {});
+  if (!done_) co_return status;
+  client_->EndStream();
+  co_return SqlStatus();
+}
+
+// Ends only with an error, which stands for the client's end of the stream if done_ is set.
+Task<SqlStatus> StreamSender::Stream(ChangeFeed* feed) {
+  for (;;) {
+    SqlStatus status = co_await Idle();
+    const kv::Timestamp now = env_.db->Now();
+    const kv::Timestamp target = now.Plus(-kStreamLagUs);
+    while (status.has_value() && feed->resolved() < target) {
+      status = co_await feed->Advance(target);
+      if (status.has_value()) stream_.sent = std::max(stream_.sent, feed->resolved().raw());
+    }
+    CO_RETURN_IF_ERROR(status);
+    // Polling many idle tables must not keep a core busy.
+    const bool idle = kv::Timestamp(last_end_) < now.Plus(-kKeepaliveEveryUs);
+    const int64_t took_us = env_.now_us() - now.wall_us();
+    status = co_await pause_(idle ? std::clamp(4 * took_us, kPollEveryUs, kKeepaliveEveryUs)
+                                  : std::max<int64_t>(kPollEveryUs - took_us, 0));
+    CO_RETURN_IF_ERROR(status);
+  }
+}
+
+Task<SqlStatus> StreamSender::Send(std::vector<StreamMessage> messages) {
+  if (messages.empty()) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(slot_->Check());
+  const int64_t now_us = env_.now_us();
+  std::string bytes;
+  std::vector<size_t> ends;
+  for (const StreamMessage& message : messages) {
+    AppendSenderMessage({.lsn = message.lsn, .data = message.data}, now_us, &bytes);
+    ends.push_back(bytes.size());
+    if (message.lsn > message.commit.raw()) stream_.sent = message.lsn;
+    last_end_ = message.commit.Next().raw();
+  }
+  const SqlStatus sent = co_await client_->SendStream(std::move(bytes), std::move(ends));
+  CO_RETURN_IF_ERROR(sent);
+  // A client that reads is alive, even if it is too busy to reply.
+  heard_us_ = std::max(heard_us_, env_.now_us() - timeout_us_ / 2);
+  co_return co_await Idle();
+}
+
+Task<SqlStatus> StreamSender::ReadFeedback() {
+  for (;;) {
+    CO_ASSIGN_OR_RETURN(const ReplicationClient::Input input, co_await client_->Poll());
+    done_ = input.done;
+    if (done_) co_return errors::QueryCanceled();
+    if (!input.message.has_value()) co_return SqlStatus();
+    heard_us_ = stream_.reply_us = env_.now_us();
+    if (input.message->starts_with('h')) continue;  // hot standby feedback concerns no slot here
+    const std::optional<StatusUpdate> update = ParseStatusUpdate(*input.message);
+    if (!update.has_value()) {
+      co_return errors::Make(sqlstate::kProtocolViolation, "invalid standby message");
+    }
+    stream_.written = update->written;
+    stream_.applied = update->applied;
+    // A client cannot confirm what it has not been sent.
+    confirmed_ = std::max(confirmed_, std::min(update->flushed, stream_.sent));
+    reply_wanted_ = reply_wanted_ || update->wants_reply;
+  }
+}
+
+Task<SqlStatus> StreamSender::Idle() {
+  SqlStatus status = co_await ReadFeedback();
+  if (status.has_value()) status = co_await pause_(0);
+  CO_RETURN_IF_ERROR(status);
+  CO_RETURN_IF_ERROR(slot_->Check());
+  // Some clients confirm only data. Their slot must not be lost while their tables are idle.
+  if (confirmed_ >= last_end_) {
+    const kv::Timestamp long_ago = kv::Timestamp(stream_.sent).Plus(-env_.slot_retention_us() / 4);
+    confirmed_ = std::max(confirmed_, std::min(long_ago, env_.db->Now()).raw());
+  }
+  slot_->Report(confirmed_, stream_);
+  const int64_t now_us = env_.now_us();
+  const int64_t silent_us = timeout_us_ > 0 ? now_us - heard_us_ : -1;
+  if (silent_us > timeout_us_) {
+    co_return errors::Make(sqlstate::kConnectionFailure,
+                           "ending the stream because of wal_sender_timeout");
+  }
+  if (!std::exchange(reply_wanted_, false) && now_us - keepalive_us_ < kKeepaliveEveryUs) {
+    co_return status;
+  }
+  keepalive_us_ = now_us;
+  std::string bytes;
+  AppendSenderMessage(
+      {.keepalive = true, .lsn = stream_.sent, .wants_reply = silent_us > timeout_us_ / 2}, now_us,
+      &bytes);
+  std::vector<size_t> ends(1, bytes.size());
+  co_return co_await client_->SendStream(std::move(bytes), std::move(ends));
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,39 @@
+// CREATE, ALTER and DROP PUBLICATION, REPLICA IDENTITY, and what other DDL owes to publications,
+// slots and subscriptions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sql/schema/schema_change.h"
+
+namespace steno::sql {
+
+// 0A000 for `what` until the cluster format allows logical replication.
+SqlError NeedsFinalizedCluster(std::string_view what);
+// Returns the value of a Boolean option; no value means true. 42601.
+SqlResult<bool> BooleanOption(const ast::Option& option);
+
+Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* statement,
+                                            SchemaContext* context);
+SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table,
+                             const SchemaContext& context);
+
+// Before a column is dropped: removes the table from the publications that name the column if
+// `behavior` is CASCADE, and else fails with 2BP01.
+Task<SqlStatus> UnpublishColumn(const TableDescriptor* table, uint32_t column,
+                                ast::DropBehavior behavior, SchemaContext* context);
+// 0A000 if a row filter reads the column, whose type is to change.
+Task<SqlStatus> CheckNotInRowFilter(const TableDescriptor* table, uint32_t column,
+                                    SchemaContext* context);
+// Gives the publications of the roles `from` to the role `to`, or drops them if that is 0.
+Task<SqlStatus> ReassignPublications(std::vector<DescriptorId> from, DescriptorId to,
+                                     SchemaContext* context);
+// 2BP01 if the role owns a publication or a subscription.
+Task<SqlStatus> CheckOwnsNoReplication(const CatalogSnapshot* catalog, const RoleDescriptor* role,
+                                       SchemaContext* context);
+// Drops the publications and slots of a database. 55006 if a slot is in use, or it has a
+// subscription.
+Task<SqlStatus> DropReplicationOf(DescriptorId database, std::string name, SchemaContext* context);
+
+}  // namespace steno::sql

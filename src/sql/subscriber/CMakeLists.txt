@@ -1,0 +1,2 @@
+steno_module(NAME subscriber
+  DEPS steno_session steno_replication steno_changes fmt::fmt absl::synchronization absl::strings)

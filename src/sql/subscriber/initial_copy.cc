@@ -1,0 +1,237 @@
+#include "sql/subscriber/initial_copy.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+
+#include "base/log.h"
+#include "sql/types/errors.h"
+#include "sql/types/lsn.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr size_t kCopyLanesMax = 4;
+constexpr size_t kCopyChunkBytes = 256 << 10;
+constexpr int64_t kCopyWaitUs = 100'000;
+
+// Feeds a local COPY FROM with the publisher's COPY TO.
+class CopyPipe final : public TextSink {
+ public:
+  CopyPipe(SourceConnection* source, SubscriptionJob* job) : source_(*source), job_(*job) {}
+
+  Task<CopyInput> ReadCopyInput() override {
+    CopyInput input;
+    int64_t lines = 0;
+    while (!ended_ && input.data.size() < kCopyChunkBytes) {
+      const auto received = co_await source_.Receive(kCopyWaitUs);
+      if (!received.has_value()) {
+        error = received.error();
+        co_return CopyInput{.kind = CopyInput::Kind::kFail, .data = error->message};
+      }
+      ended_ = received->ended;
+      if (!received->message.has_value()) continue;
+      input.data += *received->message;
+      ++lines;
+    }
+    copied_rows += lines;
+    job_.UpdateStatus([lines](SubscriptionWorker& status) { status.copied_rows += lines; });
+    if (input.data.empty()) input.kind = CopyInput::Kind::kDone;
+    co_return input;
+  }
+
+  std::optional<SqlError> error;  // of the publisher
+  int64_t copied_rows = 0;
+
+ private:
+  SourceConnection& source_;
+  SubscriptionJob& job_;
+  bool ended_ = false;
+};
+
+struct PendingTable {
+  Subscription::Table entry;
+  LocalTable local;
+};
+
+class InitialCopy {
+ public:
+  explicit InitialCopy(SubscriptionJob* job) : job_(*job) {}
+
+  // Returns the position of the snapshot.
+  Task<SqlResult<uint64_t>> Run() {
+    CO_ASSIGN_OR_RETURN(const size_t lanes, co_await Plan());
+    std::function<SqlStatus()> check = [this] { return Check(); };
+    CO_ASSIGN_OR_RETURN(const auto exporter, co_await job_.Connect(/*replication=*/true, check));
+    std::string create = fmt::format(
+        "CREATE_REPLICATION_SLOT steno_copy_{} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT",
+        job_.status().lease.token);
+    CO_ASSIGN_OR_RETURN(const SourceRows slot, co_await exporter->Query(std::move(create)));
+    CO_ASSIGN_OR_RETURN(const Datum position, ParseLsn(slot.at(0).at(1).value_or("")));
+    lsn_ = ToLsn(position);
+    snapshot_ = slot.at(0).at(2).value_or("");
+    std::vector<Promise<bool>> ended(lanes);
+    for (const Promise<bool>& one : ended) job_.scope->Spawn(job_.env.executor, RunLane(one));
+    for (const Promise<bool>& one : ended) co_await one.GetFuture();
+    CO_RETURN_IF_ERROR(Check());
+    co_return lsn_;
+  }
+
+ private:
+  // Returns the number of lanes. Tables with foreign keys are copied one after the other: each copy
+  // changes its table's descriptor, which would fail the copy of a related table at its commit.
+  Task<SqlResult<size_t>> Plan() {
+    std::deque<std::vector<PendingTable>> groups(1);
+    for (const Subscription::Table& entry : job_.subscription.tables) {
+      if (entry.copied) continue;
+      CO_ASSIGN_OR_RETURN(LocalTable local, co_await job_.FindTable(entry));
+      const bool related =
+          !local.table->referencing_tables.empty() ||
+          std::ranges::count(local.table->constraints, ConstraintDescriptor::Kind::kForeignKey,
+                             &ConstraintDescriptor::kind) > 0;
+      (related ? groups.front() : groups.emplace_back()).push_back({entry, std::move(local)});
+    }
+    if (groups.front().empty()) groups.pop_front();
+    absl::MutexLock lock(&mu_);
+    groups_ = std::move(groups);
+    co_return std::min(groups_.size(), kCopyLanesMax);
+  }
+
+  SqlStatus Check() {
+    absl::MutexLock lock(&mu_);
+    return error_.has_value() ? *error_ : job_.CheckStop();
+  }
+
+  std::vector<PendingTable> TakeGroup() {
+    absl::MutexLock lock(&mu_);
+    if (groups_.empty()) return {};
+    std::vector<PendingTable> group = std::move(groups_.front());
+    groups_.pop_front();
+    return group;
+  }
+
+  Task<void> RunLane(Promise<bool> ended) {
+    auto session = co_await job_.OpenSession(job_.processes->Take());
+    SqlStatus status;
+    if (session.has_value()) {
+      status = co_await CopyGroups(session->get());
+      co_await (*session)->Close();
+      session->reset();
+    } else {
+      status = session.error();
+    }
+    if (!status.has_value()) {
+      absl::MutexLock lock(&mu_);
+      if (!error_.has_value()) error_ = status.error();
+    }
+    ended.Set(true);
+  }
+
+  Task<SqlStatus> CopyGroups(LocalSession* session) {
+    std::function<SqlStatus()> check = [this] { return Check(); };
+    CO_ASSIGN_OR_RETURN(const auto source, co_await job_.Connect(/*replication=*/false, check));
+    std::string begin =
+        "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT " +
+        QuotedText(snapshot_) + "; SET row_security = off; SHOW server_version_num";
+    CO_ASSIGN_OR_RETURN(const SourceRows version, co_await source->Query(std::move(begin)));
+    const bool has_filters = std::stoi(version.at(0).at(0).value_or("0")) >= 150000;
+    for (std::vector<PendingTable> group; !(group = TakeGroup()).empty();) {
+      for (const PendingTable& table : group) {
+        SqlStatus copied = co_await CopyTable(&table, has_filters, source.get(), session);
+        if (copied.has_value()) continue;
+        SqlError error = std::move(copied).error();
+        error.context = "initial copy of " + table.local.name;
+        co_return error;
+      }
+    }
+    co_return SqlStatus();
+  }
+
+  // Starts the publisher's COPY of the published columns and rows, and returns the column list.
+  Task<SqlResult<std::string>> BeginSourceCopy(const PendingTable* table, bool has_filters,
+                                               SourceConnection* source) {
+    const std::string name = QuotedName(table->entry.schema) + "." + QuotedName(table->entry.name);
+    const std::string published = fmt::format(
+        "FROM pg_publication_tables WHERE pubname IN ({}) AND schemaname = {} AND tablename = {}",
+        QuotedTexts(job_.subscription.publications), QuotedText(table->entry.schema),
+        QuotedText(table->entry.name));
+    std::string query = fmt::format(
+        "SELECT attname, relkind FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE "
+        "attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' {} "
+        "ORDER BY attnum",
+        QuotedText(name),
+        has_filters ? "AND attname IN (SELECT unnest(attnames) " + published + ")" : "");
+    CO_ASSIGN_OR_RETURN(const SourceRows columns, co_await source->Query(std::move(query)));
+    if (columns.empty()) {
+      co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                             "the publisher publishes no column of " + name);
+    }
+    std::vector<std::string> names;
+    std::string list;
+    for (const auto& column : columns) {
+      names.push_back(column.at(0).value_or(""));
+      list += (list.empty() ? "" : ", ") + QuotedName(names.back());
+    }
+    CO_RETURN_IF_ERROR(CheckTargetColumns(*table->local.table, names));
+    SourceRows filters;
+    if (has_filters) {
+      CO_ASSIGN_OR_RETURN(filters,
+                          co_await source->Query("SELECT DISTINCT rowfilter " + published));
+    }
+    std::string condition = filters.empty() ? "true" : "false";
+    for (const auto& filter : filters) condition += " OR " + filter.at(0).value_or("true");
+    query = fmt::format("COPY (SELECT {} FROM {}{} WHERE {}) TO STDOUT", list,
+                        columns[0].at(1) == "p" ? "" : "ONLY ", name, condition);
+    const auto begun = co_await source->Query(std::move(query));
+    CO_RETURN_IF_ERROR(begun);
+    co_return list;
+  }
+
+  Task<SqlStatus> CopyTable(const PendingTable* table, bool has_filters, SourceConnection* source,
+                            LocalSession* session) {
+    const std::string& name = table->local.name;
+    CO_ASSIGN_OR_RETURN(const std::string columns,
+                        co_await BeginSourceCopy(table, has_filters, source));
+    SqlResult<int64_t> rows = co_await session->Run("BEGIN; SELECT FROM " + name + " LIMIT 1");
+    // A table that its transaction has truncated is loaded in bulk, at any size.
+    if (rows.has_value() && *rows == 0) rows = co_await session->Run("TRUNCATE " + name);
+    CO_RETURN_IF_ERROR(rows);
+    CopyPipe pipe(source, &job_);
+    rows = co_await session->Run("COPY " + name + " (" + columns + ") FROM STDIN", &pipe);
+    if (rows.has_value()) {
+      rows = co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_));
+    }
+    if (rows.has_value()) rows = co_await session->Run(std::string("COMMIT"));
+    job_.UpdateStatus([&](SubscriptionWorker& status) {
+      if (!rows.has_value()) status.copied_rows -= pipe.copied_rows;
+    });
+    if (pipe.error.has_value()) co_return *pipe.error;
+    CO_RETURN_IF_ERROR(rows);
+    LOG_INFO("subscriber: copied a table subscription={} table={} rows={}", job_.subscription.name,
+             name, pipe.copied_rows);
+    co_return SqlStatus();
+  }
+
+  SubscriptionJob& job_;
+  uint64_t lsn_ = 0;
+  std::string snapshot_;
+  absl::Mutex mu_;
+  std::deque<std::vector<PendingTable>> groups_ ABSL_GUARDED_BY(mu_);
+  std::optional<SqlError> error_ ABSL_GUARDED_BY(mu_);  // the first; it ends all lanes
+};
+
+}  // namespace
+
+Task<SqlResult<std::vector<Subscription::Table>>> CopyPendingTables(SubscriptionJob* job) {
+  std::vector<Subscription::Table> tables = job->subscription.tables;
+  if (std::ranges::all_of(tables, &Subscription::Table::copied)) co_return tables;
+  InitialCopy copy(job);
+  CO_ASSIGN_OR_RETURN(const uint64_t lsn, co_await copy.Run());
+  for (Subscription::Table& table : tables) {
+    if (!std::exchange(table.copied, true)) table.copied_lsn = lsn;
+  }
+  co_return tables;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,145 @@
+#include "sql/subscriber/job.h"
+
+#include "absl/strings/numbers.h"
+#include "sql/changes/output_plugin.h"
+#include "sql/session/process_id.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Returns 0 for a tag without a count.
+int64_t RowsInTag(const std::string& tag) {
+  int64_t rows = 0;
+  return absl::SimpleAtoi(tag.substr(tag.rfind(' ') + 1), &rows) ? rows : 0;
+}
+
+// Returns null if there is none.
+template <typename T>
+Task<SqlResult<std::shared_ptr<const T>>> ReadCurrent(kv::Db* db, DescriptorId id) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "subscription", .read_only = true});
+  const auto found = co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false);
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(found);
+  const T* const descriptor = found->has_value() ? std::get_if<T>(&**found) : nullptr;
+  co_return descriptor == nullptr ? nullptr : std::make_shared<const T>(*descriptor);
+}
+
+}  // namespace
+
+std::shared_ptr<const int32_t> WorkerProcesses::Take() {
+  absl::MutexLock lock(&mu_);
+  for (uint32_t number = kFirstWorkerSession; number < kSessionMask; ++number) {
+    const auto id = static_cast<int32_t>(base_ | number);
+    if (!taken_[id].expired()) continue;
+    auto taken = std::make_shared<const int32_t>(id);
+    taken_[id] = taken;
+    return taken;
+  }
+  return nullptr;
+}
+
+Task<SqlResult<int64_t>> LocalSession::Run(std::string sql, TextSink* sink) {
+  if (sink == nullptr) sink = &sink_;
+  sink->rows.clear();
+  const SqlStatus status = co_await session_->Query(std::move(sql), sink);
+  CO_RETURN_IF_ERROR(status);
+  co_return RowsInTag(sink->tag);
+}
+
+Task<SqlResult<int64_t>> LocalSession::Run(BoundStatement statement) {
+  constexpr size_t kPreparedMax = 1000;
+  SqlStatus status;
+  if (!prepared_.contains(statement.sql)) {
+    if (prepared_.size() == kPreparedMax) {
+      for (const auto& [text, name] : prepared_) session_->CloseStatement(name);
+      prepared_.clear();
+    }
+    const std::string name = "apply_" + std::to_string(prepared_.size());
+    status = co_await session_->Parse(name, statement.sql, {});
+    CO_RETURN_IF_ERROR(status);
+    prepared_[statement.sql] = name;
+  }
+  status =
+      co_await session_->Bind("", prepared_[statement.sql], {}, std::move(statement.parameters));
+  CO_RETURN_IF_ERROR(status);
+  sink_.rows.clear();
+  const auto outcome = co_await session_->Execute("", 0, &sink_);
+  CO_RETURN_IF_ERROR(outcome);
+  status = co_await session_->Sync();
+  CO_RETURN_IF_ERROR(status);
+  co_return RowsInTag(sink_.tag);
+}
+
+SqlStatus SubscriptionJob::CheckStop() const {
+  return stopped_ ? errors::QueryCanceled() : SqlStatus();
+}
+
+SubscriptionWorker SubscriptionJob::status() const {
+  absl::MutexLock lock(&mu_);
+  return status_;
+}
+
+void SubscriptionJob::UpdateStatus(const std::function<void(SubscriptionWorker&)>& update) {
+  absl::MutexLock lock(&mu_);
+  update(status_);
+}
+
+Task<SqlResult<std::unique_ptr<SourceConnection>>> SubscriptionJob::Connect(
+    bool replication, std::function<SqlStatus()> check_cancel) const {
+  return env.sources->Connect(
+      {subscription.connection, subscription.name, replication, std::move(check_cancel)});
+}
+
+Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
+    std::shared_ptr<const int32_t> id) {
+  if (id == nullptr) co_return errors::Make(sqlstate::kTooManyConnections, "too many workers");
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await CurrentRoles(env));
+  CO_ASSIGN_OR_RETURN(const auto database,
+                      co_await ReadCurrent<DatabaseDescriptor>(env.db, subscription.database));
+  if (database == nullptr)
+    co_return errors::UndefinedDatabase(std::to_string(subscription.database));
+  SessionOptions options;
+  options.user = roles->NameOf(subscription.owner);
+  options.database = database->name;
+  options.process_id = *id;
+  options.applies_subscription = true;
+  options.terminate = [this] { Stop(); };
+  options.settings = {{"application_name", "subscription " + subscription.name}};
+  CO_ASSIGN_OR_RETURN(auto session, co_await sessions->Open(std::move(options)));
+  auto local = std::make_unique<LocalSession>(std::move(session), std::move(id));
+  // Whatever the role and the database have set for their clients.
+  std::string setup =
+      "SET session_replication_role = replica; SET search_path = ''; SET statement_timeout = 0; "
+      "SET lock_timeout = 0; SET default_transaction_read_only = off; SET TimeZone = 'UTC'; "
+      "SET default_transaction_isolation = serializable; SET IntervalStyle = postgres";
+  const auto set = co_await local->Run(std::move(setup));
+  if (set.has_value()) co_return local;
+  co_await local->Close();
+  co_return set.error();
+}
+
+Task<SqlResult<LocalTable>> SubscriptionJob::FindTable(Subscription::Table entry) const {
+  LocalTable local;
+  CO_ASSIGN_OR_RETURN(local.table, co_await ReadCurrent<TableDescriptor>(env.db, entry.id));
+  std::shared_ptr<const SchemaDescriptor> schema;
+  if (local.table != nullptr) {
+    CO_ASSIGN_OR_RETURN(schema,
+                        co_await ReadCurrent<SchemaDescriptor>(env.db, local.table->schema_id));
+  }
+  if (schema == nullptr) {
+    co_return errors::UndefinedTable(entry.schema + "." + entry.name)
+        .WithHint("Create the table, then use ALTER SUBSCRIPTION ... REFRESH PUBLICATION.");
+  }
+  local.name = QuotedName(schema->name) + "." + QuotedName(local.table->name);
+  co_return local;
+}
+
+BoundStatement SubscriptionJob::Advance(DescriptorId table, uint64_t previous_lsn,
+                                        uint64_t lsn) const {
+  return {"SELECT steno.advance_subscription($1, $2, $3, $4, $5)",
+          {std::to_string(subscription.oid), std::to_string(origin.generation),
+           std::to_string(table), LsnToText(previous_lsn), LsnToText(lsn)}};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,292 @@
+#include "sql/subscriber/stream_applier.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/log.h"
+#include "sql/changes/replication_protocol.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr int64_t kBatchUsMax = 100'000;
+constexpr int64_t kStatusEveryUs = 1'000'000;
+constexpr int64_t kPublisherSilenceUsMax = 60'000'000;
+constexpr size_t kInsertRowsMax = 32;  // of one statement; there are at most 1600 columns
+constexpr size_t kInsertMessageBytesMax = 64 << 10;
+
+SqlError StreamViolation(std::string message) {
+  return errors::Make(sqlstate::kProtocolViolation, std::move(message));
+}
+
+class StreamApplier {
+ public:
+  StreamApplier(SubscriptionJob* job, std::vector<Subscription::Table> tables,
+                LocalSession* session)
+      : job_(*job),
+        tables_(std::move(tables)),
+        session_(*session),
+        failed_at_(job->status().error.empty() ? 0 : job->status().received),
+        applied_(job->origin.applied),
+        confirmed_(applied_) {}
+
+  Task<SqlStatus> Run() {
+    SqlStatus status = co_await Start();
+    while (status.has_value()) status = co_await Step();
+    SqlError error = std::move(status).error();
+    if (commit_lsn_ != 0)
+      error.context = "the transaction that commits at " + LsnToText(commit_lsn_);
+    co_return error;
+  }
+
+ private:
+  struct Target {
+    RemoteRelation remote;
+    const Subscription::Table* entry = nullptr;  // null: not part of the subscription
+    bool reported = false;
+    std::optional<TargetTable> table;  // set by the first change that is applied
+  };
+
+  Task<SqlStatus> Start() {
+    std::function<SqlStatus()> check = [this] { return job_.CheckStop(); };
+    CO_ASSIGN_OR_RETURN(source_, co_await job_.Connect(/*replication=*/true, check));
+    std::string names;
+    for (const std::string& name : job_.subscription.publications) {
+      names += (names.empty() ? "" : ",") + QuotedName(name);
+    }
+    // Strings in replication commands have no backslash escapes.
+    std::string list;
+    for (const char c : names) list.append(c == '\'' ? 2 : 1, c);
+    std::string start = fmt::format(
+        "START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names '{}')",
+        QuotedName(job_.subscription.slot), LsnToText(applied_), list);
+    const auto started = co_await source_->Query(std::move(start));
+    CO_RETURN_IF_ERROR(started);
+    heard_us_ = job_.env.now_us();
+    co_return SqlStatus();
+  }
+
+  // Handles one message, or the absence of one.
+  Task<SqlStatus> Step() {
+    const bool batch_waits = open_ && commit_lsn_ == 0;
+    CO_ASSIGN_OR_RETURN(const auto data, co_await source_->Receive(batch_waits ? 0 : kBatchUsMax));
+    const int64_t now_us = job_.env.now_us();
+    if (data.message.has_value()) heard_us_ = now_us;
+    if (data.ended || now_us - heard_us_ > kPublisherSilenceUsMax) {
+      co_return errors::Make(sqlstate::kConnectionFailure,
+                             data.ended ? "the publisher has ended the stream"
+                                        : "the publisher has been silent for a minute");
+    }
+    SqlStatus status;
+    if (data.message.has_value()) status = co_await Handle(*data.message);
+    // After a failure each transaction commits alone, so that the error names the one at fault and
+    // all before it are applied.
+    const bool due =
+        !data.message.has_value() || now_us - opened_us_ > kBatchUsMax || confirmed_ < failed_at_;
+    if (status.has_value() && open_ && commit_lsn_ == 0 && due) status = co_await CommitBatch();
+    CO_RETURN_IF_ERROR(status);
+    if (!open_ && commit_lsn_ == 0 && complete_ > confirmed_) {
+      confirmed_ = complete_;
+      reply_due_ = reply_due_ || now_us - replied_us_ > kBatchUsMax;
+    }
+    co_return reply_due_ || now_us - replied_us_ > kStatusEveryUs ? Reply(now_us) : status;
+  }
+
+  SqlStatus Reply(int64_t now_us) {
+    reply_due_ = false;
+    replied_us_ = now_us;
+    job_.UpdateStatus([&](SubscriptionWorker& status) {
+      status.received = std::max(status.received, complete_);
+      status.confirmed = std::max(status.confirmed, confirmed_);
+      status.received_us = heard_us_;
+      if (complete_ != 0 && confirmed_ >= failed_at_) status.error.clear();
+    });
+    const bool silent = now_us - heard_us_ > 5 * kStatusEveryUs;
+    return source_->Send(EncodeStatusUpdate({confirmed_, confirmed_, confirmed_, silent}, now_us));
+  }
+
+  Task<SqlStatus> Handle(std::string_view bytes) {
+    const std::optional<SenderMessage> wrapped = ParseSenderMessage(bytes);
+    if (!wrapped.has_value()) co_return StreamViolation("invalid replication message");
+    if (wrapped->keepalive) {
+      if (commit_lsn_ == 0) complete_ = std::max(complete_, wrapped->lsn);
+      reply_due_ = reply_due_ || wrapped->wants_reply;
+      co_return SqlStatus();
+    }
+    CO_ASSIGN_OR_RETURN(PgoutputMessage message, ReadPgoutput(wrapped->data));
+    SqlStatus status;
+    if (message.type != 'I' || bytes.size() > kInsertMessageBytesMax)
+      status = co_await FlushInserts();
+    CO_RETURN_IF_ERROR(status);
+    if (message.type == 'B') {
+      Begin(message.lsn);
+    } else if (message.type == 'C') {
+      complete_ = std::max(complete_, message.lsn);
+      commit_lsn_ = 0;
+    } else if (message.type == 'R') {
+      Describe(message.relations[0], std::move(message.relation));
+    } else if (!message.relations.empty()) {
+      status = co_await Apply(std::move(message));
+    }
+    co_return status;
+  }
+
+  void Begin(uint64_t commit_lsn) {
+    commit_lsn_ = commit_lsn;
+    job_.UpdateStatus([&](SubscriptionWorker& status) {
+      status.received = std::max(status.received, commit_lsn);
+    });
+    if (commit_lsn != job_.subscription.skip_lsn) return;
+    LOG_WARN("subscriber: skipping a transaction as requested subscription={} lsn={}",
+             job_.subscription.name, LsnToText(commit_lsn));
+  }
+
+  void Describe(uint32_t id, RemoteRelation remote) {
+    Target& target = targets_[id] = {};
+    const auto entry = std::ranges::find_if(tables_, [&](const Subscription::Table& table) {
+      return table.schema == remote.schema && table.name == remote.name;
+    });
+    target.remote = std::move(remote);
+    target.entry = entry == tables_.end() ? nullptr : &*entry;
+  }
+
+  // Returns null if the current transaction's changes to the relation are not to be applied.
+  Task<SqlResult<const TargetTable*>> FindTarget(uint32_t id) {
+    const auto found = targets_.find(id);
+    if (found == targets_.end() || commit_lsn_ == 0) {
+      co_return StreamViolation("a change has no relation or no transaction");
+    }
+    Target& target = found->second;
+    if (target.entry == nullptr && !std::exchange(target.reported, true)) {
+      LOG_WARN("subscriber: ignoring a table until REFRESH PUBLICATION subscription={} table={}",
+               job_.subscription.name, target.remote.name);
+    }
+    const TargetTable* table = nullptr;
+    if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn ||
+        commit_lsn_ == job_.subscription.skip_lsn) {
+      co_return table;
+    }
+    if (!target.table.has_value()) {
+      CO_ASSIGN_OR_RETURN(const LocalTable local, co_await job_.FindTable(*target.entry));
+      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, *local.table, local.name));
+    }
+    if (!open_) {
+      const auto begun = co_await session_.Run(std::string("BEGIN"));
+      CO_RETURN_IF_ERROR(begun);
+      open_ = true;
+      opened_us_ = job_.env.now_us();
+    }
+    table = &*target.table;
+    co_return table;
+  }
+
+  Task<SqlStatus> Apply(PgoutputMessage message) {
+    if (message.type == 'T') co_return co_await Truncate(std::move(message));
+    CO_ASSIGN_OR_RETURN(const TargetTable* const table, co_await FindTarget(message.relations[0]));
+    if (table == nullptr) co_return SqlStatus();
+    const RemoteRow& old_row = message.old_row.has_value() ? *message.old_row : message.new_row;
+    if (old_row.size() != table->width() ||
+        (message.type != 'D' && message.new_row.size() != table->width())) {
+      co_return StreamViolation("a row does not match its relation");
+    }
+    if (message.type == 'I') co_return co_await Insert(table, std::move(message.new_row));
+    std::optional<BoundStatement> statement;
+    if (message.type == 'U') {
+      CO_ASSIGN_OR_RETURN(statement, table->Update(old_row, message.new_row));
+    }
+    const bool reinserts = message.type == 'U' && !statement.has_value();
+    if (!statement.has_value()) {
+      CO_ASSIGN_OR_RETURN(statement, table->Delete(old_row));
+    }
+    CO_ASSIGN_OR_RETURN(const int64_t rows, co_await session_.Run(*std::move(statement)));
+    if (rows == 0) NoteMissingRow(*table);
+    if (rows == 0 || !reinserts) co_return SqlStatus();
+    co_return co_await Insert(table, std::move(message.new_row));
+  }
+
+  void NoteMissingRow(const TargetTable& table) {
+    job_.UpdateStatus([](SubscriptionWorker& status) { ++status.missing_rows; });
+    if (heard_us_ - warned_us_ < kPublisherSilenceUsMax) return;
+    warned_us_ = heard_us_;
+    LOG_WARN("subscriber: a row to update or delete is missing subscription={} table={}",
+             job_.subscription.name, table.name());
+  }
+
+  Task<SqlStatus> Truncate(PgoutputMessage message) {
+    std::string names;
+    for (const uint32_t id : message.relations) {
+      CO_ASSIGN_OR_RETURN(const TargetTable* const table, co_await FindTarget(id));
+      if (table != nullptr) names += (names.empty() ? "" : ", ") + table->name();
+    }
+    if (names.empty()) co_return SqlStatus();
+    if (message.restart_identity) names += " RESTART IDENTITY";
+    const auto done = co_await session_.Run("TRUNCATE " + names);
+    CO_RETURN_IF_ERROR(done);
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> Insert(const TargetTable* table, RemoteRow row) {
+    if (std::ranges::any_of(row, &RemoteValue::unchanged)) {
+      co_return errors::FeatureNotSupported("cannot insert a row into " + table->name() +
+                                            " without the values that the publisher left out");
+    }
+    SqlStatus status;
+    if (table != inserts_into_ || inserts_.size() == kInsertRowsMax)
+      status = co_await FlushInserts();
+    inserts_into_ = table;
+    inserts_.push_back(std::move(row));
+    co_return status;
+  }
+
+  Task<SqlStatus> FlushInserts() {
+    if (inserts_.empty()) co_return SqlStatus();
+    BoundStatement insert = inserts_into_->Insert(inserts_);
+    inserts_.clear();
+    const auto inserted = co_await session_.Run(std::move(insert));
+    CO_RETURN_IF_ERROR(inserted);
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> CommitBatch() {
+    SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
+    if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
+    CO_RETURN_IF_ERROR(done);
+    open_ = false;
+    applied_ = complete_;
+    reply_due_ = true;
+    co_return SqlStatus();
+  }
+
+  SubscriptionJob& job_;
+  const std::vector<Subscription::Table> tables_;
+  LocalSession& session_;
+  std::unique_ptr<SourceConnection> source_;
+  std::map<uint32_t, Target> targets_;
+  const TargetTable* inserts_into_ = nullptr;
+  std::vector<RemoteRow> inserts_;  // consecutive ones, which become one statement
+
+  const uint64_t failed_at_;  // how far the previous worker had read when it failed
+  uint64_t applied_;          // the stored origin
+  uint64_t confirmed_;        // nothing before it is needed again
+  uint64_t complete_ = 0;     // all transactions before it have been read
+  uint64_t commit_lsn_ = 0;   // of the source transaction that is being read; 0 between two
+  bool open_ = false;         // the local transaction
+  bool reply_due_ = false;
+  int64_t opened_us_ = 0;
+  int64_t heard_us_ = 0;
+  int64_t replied_us_ = 0;
+  int64_t warned_us_ = 0;
+};
+
+}  // namespace
+
+Task<SqlStatus> ApplyStream(SubscriptionJob* job, std::vector<Subscription::Table> tables,
+                            LocalSession* session) {
+  StreamApplier applier(job, std::move(tables), session);
+  co_return co_await applier.Run();
+}
+
+}  // namespace steno::sql

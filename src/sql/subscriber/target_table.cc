@@ -1,0 +1,135 @@
+#include "sql/subscriber/target_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/expr/function.h"
+#include "sql/replication/source.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+std::string AddParameter(const RemoteValue& value, BoundStatement* statement) {
+  statement->parameters.push_back(value.text);
+  return fmt::format("${}", statement->parameters.size());
+}
+
+}  // namespace
+
+SqlStatus CheckTargetColumns(const TableDescriptor& local,
+                             const std::vector<std::string>& columns) {
+  for (const std::string& name : columns) {
+    const ColumnDescriptor* const column = local.FindColumn(name);
+    if (column != nullptr && !column->computed) continue;
+    return errors::Make(
+        sqlstate::kObjectNotInPrerequisiteState,
+        fmt::format(
+            "logical replication target relation \"{}\" is missing replicated column \"{}\"",
+            local.name, name));
+  }
+  return {};
+}
+
+SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const TableDescriptor& local,
+                                         std::string name) {
+  std::vector<std::string> names;
+  names.reserve(remote.columns.size());
+  for (const RemoteRelation::Column& column : remote.columns) names.push_back(column.name);
+  RETURN_IF_ERROR(CheckTargetColumns(local, names));
+  const std::vector<IndexColumn>& primary = local.primary().columns;
+  const auto in_primary = [&](const std::string& column) {
+    return std::ranges::count(primary, local.FindColumn(column)->id, &IndexColumn::column_id) > 0;
+  };
+  // With the whole old row at hand, the local primary key finds it fastest.
+  const bool by_primary =
+      remote.full_identity && std::ranges::count_if(names, in_primary) == std::ssize(primary);
+  TargetTable table;
+  table.name_ = std::move(name);
+  table.key_is_unique_ = !remote.full_identity || by_primary;
+  for (const RemoteRelation::Column& column : remote.columns) {
+    const ColumnDescriptor& own = *local.FindColumn(column.name);
+    const TypeId type = IsTrueArray(own.type.id) ? ElementOf(own.type.id) : own.type.id;
+    table.columns_.push_back({.name = QuotedName(column.name),
+                              .in_old_row = column.is_key,
+                              .is_key = by_primary ? in_primary(column.name) : column.is_key,
+                              .fixed = own.identity == 'a',
+                              .as_text = IsComposite(type) || EqualityOf(type) == nullptr});
+  }
+  return table;
+}
+
+BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
+  BoundStatement insert{"INSERT INTO " + name_, {}};
+  std::string& sql = insert.sql;
+  if (columns_.empty()) {
+    sql += fmt::format(" SELECT FROM generate_series(1, {})", rows.size());
+    return insert;
+  }
+  for (const Column& column : columns_)
+    sql += (&column == columns_.data() ? " (" : ", ") + column.name;
+  sql += ") OVERRIDING SYSTEM VALUE VALUES ";
+  for (const RemoteRow& row : rows) {
+    if (&row != rows.data()) sql += ", ";
+    for (const RemoteValue& value : row) {
+      sql += (&value == row.data() ? "(" : ", ") + AddParameter(value, &insert);
+    }
+    sql += ')';
+  }
+  return insert;
+}
+
+SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* statement) const {
+  std::string condition;
+  for (size_t i = 0; i < columns_.size(); ++i) {
+    const Column& column = columns_[i];
+    if (!column.is_key || old_row[i].unchanged) continue;
+    condition +=
+        (condition.empty() ? "" : " AND ") + column.name + (column.as_text ? "::text" : "");
+    condition += old_row[i].text.has_value() ? " = " + AddParameter(old_row[i], statement)
+                                             : std::string(" IS NULL");
+  }
+  if (condition.empty()) {
+    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                        "the publisher sent no replica identity for " + name_);
+  }
+  // Each of several equal rows has a message of its own.
+  statement->sql +=
+      key_is_unique_
+          ? " WHERE " + condition
+          : fmt::format(" WHERE ctid = (SELECT ctid FROM {} WHERE {} LIMIT 1)", name_, condition);
+  return {};
+}
+
+SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {
+  BoundStatement statement{"DELETE FROM " + name_, {}};
+  RETURN_IF_ERROR(AddCondition(old_row, &statement));
+  return statement;
+}
+
+SqlResult<std::optional<BoundStatement>> TargetTable::Update(const RemoteRow& old_row,
+                                                             const RemoteRow& new_row) const {
+  BoundStatement update;
+  std::string assignments;
+  std::string guards;
+  for (size_t i = 0; i < columns_.size(); ++i) {
+    const Column& column = columns_[i];
+    if (new_row[i].unchanged || (column.in_old_row && old_row[i] == new_row[i])) continue;
+    if (column.fixed && column.in_old_row) return std::optional<BoundStatement>();
+    const std::string equation = column.name + " = " + AddParameter(new_row[i], &update);
+    // If such a column has changed, the row counts as missing instead of differing unnoticed.
+    if (column.fixed) {
+      guards += " AND " + equation;
+    } else {
+      assignments += (assignments.empty() ? "" : ", ") + equation;
+    }
+  }
+  update.sql =
+      assignments.empty() ? "SELECT FROM " + name_ : "UPDATE " + name_ + " SET " + assignments;
+  RETURN_IF_ERROR(AddCondition(old_row, &update));
+  update.sql += guards;
+  return std::optional(std::move(update));
+}
+
+}  // namespace steno::sql

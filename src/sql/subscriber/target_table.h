@@ -1,0 +1,55 @@
+// TargetTable: the SQL that applies a publisher's changes to one local table. Columns are matched
+// by name; values stay parameters. Pure.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sql/catalog/descriptor.h"
+#include "sql/changes/pgoutput_reader.h"
+
+namespace steno::sql {
+
+struct BoundStatement {
+  std::string sql;
+  std::vector<std::optional<std::string>> parameters;
+};
+
+// 55000 unless `local` can take the columns.
+SqlStatus CheckTargetColumns(const TableDescriptor& local, const std::vector<std::string>& columns);
+
+class TargetTable {
+ public:
+  // `name`: of the local table, quoted and qualified. 55000 if it lacks a column.
+  static SqlResult<TargetTable> Make(const RemoteRelation& remote, const TableDescriptor& local,
+                                     std::string name);
+
+  const std::string& name() const { return name_; }
+  size_t width() const { return columns_.size(); }
+
+  // REQUIRES, here and below: the rows have width() values.
+  BoundStatement Insert(std::span<const RemoteRow> rows) const;
+  // 55000 if the publisher sends no key.
+  SqlResult<BoundStatement> Delete(const RemoteRow& old_row) const;
+  // Returns nullopt if UPDATE cannot do it: a GENERATED ALWAYS identity column changes.
+  SqlResult<std::optional<BoundStatement>> Update(const RemoteRow& old_row,
+                                                  const RemoteRow& new_row) const;
+
+ private:
+  struct Column {
+    std::string name;         // quoted
+    bool in_old_row = false;  // the publisher sends its old value
+    bool is_key = false;      // it is used to find the row
+    bool fixed = false;       // UPDATE cannot assign it
+    bool as_text = false;     // its type has no equality
+  };
+  SqlStatus AddCondition(const RemoteRow& old_row, BoundStatement* statement) const;
+
+  std::string name_;
+  std::vector<Column> columns_;
+  bool key_is_unique_ = true;
+};
+
+}  // namespace steno::sql

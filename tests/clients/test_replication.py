@@ -1,0 +1,143 @@
+"""Consumers of logical replication: pg_recvlogical, psycopg2, JDBC and npm's pg-logical-replication."""
+
+import json
+import os
+import pathlib
+import select
+import subprocess
+import typing
+import unittest
+
+import psycopg2
+import psycopg2.extras
+
+import clients
+import cluster as c
+import node_tests
+import replication as r
+import test_jdbc
+
+
+@clients.steno_only
+class ReplicationTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.slot = self.id().rpartition(".")[2]
+        self.url = r.new_database(clients.server_url(), self.slot)
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, v text); CREATE PUBLICATION p FOR TABLE t")
+
+    def sql(self, text: str) -> list[tuple[typing.Any, ...]]:
+        return r.rows(self.url, text)
+
+    def cursor(self, **options: str) -> typing.Any:
+        connection = psycopg2.connect(
+            self.url, connection_factory=psycopg2.extras.LogicalReplicationConnection, **options)
+        self.addCleanup(connection.close)
+        return connection.cursor()
+
+    def next_message(self, cursor: typing.Any) -> typing.Any:
+        def read() -> typing.Any:
+            message = cursor.read_message()
+            if message is None:
+                select.select([cursor], [], [], 1)
+            return message
+        return c.wait_until(read, r.WAIT_S, "a message", interval_s=0)
+
+    def test_pg_recvlogical(self) -> None:
+        def run(*flags: str) -> str:
+            return subprocess.run([c.postgres_program("pg_recvlogical"), "-d", self.url, "-S", self.slot,
+                                   "--no-loop", *flags], stdout=subprocess.PIPE, text=True, check=True,
+                                  timeout=r.WAIT_S).stdout
+
+        def kinds_until_now() -> list[list[str]]:
+            (end,), = self.sql("SELECT pg_current_wal_lsn()")
+            lines = run("--start", "-f", "-", f"--endpos={end}").splitlines()
+            return [[change["kind"] for change in json.loads(line)["change"]] for line in lines]
+
+        run("--create-slot", "--plugin=wal2json")
+        self.sql("INSERT INTO t VALUES (1, 'a'), (2, 'b')")
+        self.sql("UPDATE t SET v = 'c' WHERE id = 1")
+        self.assertEqual([["insert", "insert"], ["update"]], kinds_until_now())
+        self.sql("DELETE FROM t WHERE id = 2")
+        self.assertEqual([["delete"]], kinds_until_now())
+        run("--drop-slot")
+
+    def test_jdbc(self) -> None:
+        host = self.url.partition("@")[2]
+        ran = subprocess.run(
+            ["java", "-XX:TieredStopAtLevel=1", "-cp", test_jdbc.DRIVER, "ReplicationTest.java"],
+            cwd=pathlib.Path(__file__).parent / "java", capture_output=True, text=True, timeout=240,
+            env={**os.environ, "STENO_JDBC": f"jdbc:postgresql://{host}"}, check=False)
+        self.assertEqual(0, ran.returncode, ran.stdout + ran.stderr)
+
+    @unittest.skipUnless((node_tests.INSTALLED / "pg-logical-replication").exists(), "needs npm")
+    def test_npm(self) -> None:
+        self.assertEqual("", node_tests.run("replication"))
+
+    def test_exported_snapshot(self) -> None:
+        self.sql("INSERT INTO t VALUES (1, 'before')")
+        with psycopg2.connect(self.url) as open_before:
+            open_before.cursor().execute("INSERT INTO t VALUES (2, 'after')")
+            cursor = self.cursor()
+            cursor.execute(f"CREATE_REPLICATION_SLOT {self.slot} TEMPORARY LOGICAL wal2json EXPORT_SNAPSHOT")
+            snapshot = cursor.fetchone()[2]
+        self.addCleanup(open_before.close)
+        self.assertEqual([("before",)], self.sql(
+            f"BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'; SELECT v FROM t"))
+        cursor.start_replication(self.slot, decode=True)
+        (change,) = json.loads(self.next_message(cursor).payload)["change"]
+        self.assertEqual([2, "after"], change["columnvalues"])
+        c.wait_until(lambda: self.sql("SELECT 1 FROM pg_stat_replication"), r.WAIT_S, "the sender")
+        cursor.connection.close()
+        slot = f"SELECT 1 FROM pg_replication_slots WHERE slot_name = '{self.slot}'"
+        c.wait_until(lambda: not self.sql(slot), r.WAIT_S, "the end of the temporary slot")
+
+    def test_transaction_beyond_memory(self) -> None:
+        count = 1500
+        self.sql(f"""ALTER TABLE t ADD u int UNIQUE;
+                     INSERT INTO t SELECT g, repeat('x', 12000), g FROM generate_series(1, {count}) g""")
+        cursor = self.cursor()
+        cursor.create_replication_slot(self.slot, output_plugin="wal2json")
+        self.sql("""UPDATE t SET v = v || 'y' WHERE id > 1; UPDATE t SET u = 0 WHERE id = 2;
+                    DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (0, '', 1)""")
+        cursor.start_replication(self.slot, decode=True, options={"format-version": "2"})
+        actions = ""
+        while not actions.endswith("C"):
+            actions += json.loads(self.next_message(cursor).payload)["action"]
+        self.assertEqual("BDD" + "U" * (count - 2) + "IIC", actions)
+
+    def test_refusals(self) -> None:
+        def refused(state: str, action: typing.Callable[[], object]) -> None:
+            with self.assertRaises(psycopg2.Error) as raised:
+                action()
+            self.assertEqual(state, raised.exception.pgcode, raised.exception)
+
+        cursor, other = self.cursor(), self.cursor()
+        options = {"proto_version": "1", "publication_names": "p"}
+        refused("58P01", lambda: cursor.create_replication_slot(self.slot, output_plugin="nothing"))
+        refused("42704", lambda: cursor.start_replication(self.slot, options=options))
+        cursor.create_replication_slot(self.slot, output_plugin="pgoutput")
+        unknown = {**options, "publication_names": "q"}
+        refused("42704", lambda: cursor.start_replication(self.slot, options=unknown))
+        refused("22023", lambda: cursor.start_replication(self.slot, options=options, start_lsn="FFFFFFFF/0"))
+        refused("0A000", lambda: cursor.execute("BASE_BACKUP"))
+        cursor.start_replication(self.slot, options=options)
+        refused("55006", lambda: other.start_replication(self.slot, options=options))
+        self.sql("CREATE ROLE reader LOGIN; CREATE ROLE replicator LOGIN REPLICATION")
+        with self.assertRaisesRegex(psycopg2.OperationalError, "must be superuser or replication role"):
+            self.cursor(user="reader")
+        self.cursor(user="replicator").execute("IDENTIFY_SYSTEM")
+
+    def test_zz_lost_slot(self) -> None:
+        """The last test, because the setting concerns all slots."""
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
+        self.sql("ALTER SYSTEM SET steno.slot_retention = '1s'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
+        status = f"SELECT wal_status FROM pg_replication_slots WHERE slot_name = '{self.slot}'"
+        c.wait_until(lambda: self.sql(status) == [("lost",)], r.WAIT_S, "the loss of the slot")
+        with self.assertRaisesRegex(psycopg2.Error, "steno.slot_retention"):
+            self.cursor().start_replication(self.slot)
+        self.sql(f"SELECT pg_drop_replication_slot('{self.slot}')")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,67 @@
+"""What the tests of logical replication share: a PostgreSQL, and ways to compare it with Steno."""
+
+import pathlib
+import subprocess
+import sys
+import typing
+
+import psycopg2  # type: ignore[import]
+
+import cluster as c
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
+
+import logic_servers  # noqa: E402
+
+WAIT_S = 180
+PGBENCH_TABLES = ["pgbench_accounts", "pgbench_branches", "pgbench_tellers", "pgbench_history"]
+# Each pgbench transaction adds the same amount to all four.
+PGBENCH_SUMS = """SELECT (SELECT sum(abalance) FROM pgbench_accounts),
+                         (SELECT sum(tbalance) FROM pgbench_tellers),
+                         (SELECT sum(bbalance) FROM pgbench_branches),
+                         (SELECT coalesce(sum(delta), 0) FROM pgbench_history),
+                         (SELECT count(*) FROM pgbench_history)"""
+
+
+class Postgres(logic_servers.PostgresServer):
+    def __init__(self) -> None:
+        super().__init__("wal_level = logical\nwal_retrieve_retry_interval = 200ms\n"
+                         "max_logical_replication_workers = 8\nmax_worker_processes = 16\n"
+                         "wal_receiver_status_interval = 1s\nmax_replication_slots = 20\n")
+        self.url = f"postgresql://root@127.0.0.1:{self.port}/defaultdb"
+
+
+def rows(url: str, sql: str) -> list[tuple[typing.Any, ...]]:
+    connection = psycopg2.connect(url, options="-c TimeZone=UTC")
+    try:
+        connection.autocommit = True
+        cursor = connection.cursor()
+        cursor.execute(sql)
+        return cursor.fetchall() if cursor.description else []
+    finally:
+        connection.close()
+
+
+def new_database(url: str, name: str) -> str:
+    rows(url, f"CREATE DATABASE {name}")
+    return f"{url.rpartition('/')[0]}/{name}"
+
+
+def contents(url: str, relation: str) -> list[str]:
+    return sorted(row[0] for row in rows(url, f"SELECT whole::text FROM {relation} whole"))
+
+
+def wait_until_equal(first: str, second: str, *relations: str) -> None:
+    for relation in relations:
+        c.wait_until(lambda: contents(first, relation) == contents(second, relation), WAIT_S,
+                     f"the same rows in {relation}")
+
+
+def wait_until_copied(url: str) -> None:
+    c.wait_until(lambda: not rows(url, "SELECT 1 FROM pg_subscription_rel WHERE srsubstate <> 'r'"),
+                 WAIT_S, "the initial copy")
+
+
+def init_pgbench(url: str, steps: str = "dtgp") -> None:
+    subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-I", steps, url], check=True,
+                   stderr=subprocess.DEVNULL, timeout=300)

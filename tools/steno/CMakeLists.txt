@@ -7,7 +7,7 @@ add_library(steno_commands STATIC)
 steno_sources(steno_commands ${commands})
 steno_precompile(steno_commands FLAGS -O0)
 target_include_directories(steno_commands PUBLIC ${CMAKE_SOURCE_DIR}/tools)
-target_link_libraries(steno_commands PUBLIC steno_backup steno_import steno_manual
+target_link_libraries(steno_commands PUBLIC steno_backup steno_import steno_manual steno_migrate
                                             steno_playground steno_server
                                             steno_shell steno_sim steno_workload)
 

@@ -51,6 +51,7 @@ int main(int argc, char** argv) {
   steno::tool::AddInitCommand(app, &exit_code);
   steno::tool::AddSqlCommand(app, &exit_code);
   steno::tool::AddImportCommand(app, &exit_code);
+  steno::tool::AddMigrateCommand(app, &exit_code);
   steno::tool::AddBackupCommands(app, &exit_code);
   steno::tool::AddCheckCommand(app, &exit_code);
   steno::tool::AddWorkloadCommand(app, &exit_code);

@@ -1,0 +1,78 @@
+#include "migrate/database.h"
+
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "base/checksum.h"
+#include "base/status_macros.h"
+
+namespace steno::migrate {
+
+absl::Status Database::Open(const shell::ConnectionOptions& options) {
+  const std::string error = connection_.Open(options);
+  if (!error.empty()) return absl::UnavailableError(absl::StripAsciiWhitespace(error));
+  return Run(
+      "SET DateStyle = ISO; SET IntervalStyle = postgres; SET TimeZone = 'UTC'; "
+      "SET extra_float_digits = 3; SET bytea_output = hex; SET search_path = ''; "
+      "SET statement_timeout = 0; SET row_security = off; SET client_min_messages = error");
+}
+
+absl::Status Database::ErrorOfResult(const PGresult* result) {
+  const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+  if (message == nullptr) message = PQerrorMessage(connection_.raw());
+  const absl::string_view text = absl::StripAsciiWhitespace(message);
+  return connection_.lost() ? absl::UnavailableError(text) : absl::InvalidArgumentError(text);
+}
+
+absl::StatusOr<Rows> Database::Select(const std::string& sql) {
+  const shell::Result result(PQexec(connection_.raw(), sql.c_str()));
+  if (PQresultStatus(result.get()) == PGRES_FATAL_ERROR) return ErrorOfResult(result.get());
+  Rows rows(PQntuples(result.get()));
+  for (int row = 0; row < std::ssize(rows); ++row) {
+    for (int column = 0; column < PQnfields(result.get()); ++column) {
+      rows[row].emplace_back(PQgetvalue(result.get(), row, column));
+    }
+  }
+  return rows;
+}
+
+absl::StatusOr<std::string> Database::Value(const std::string& sql) {
+  ASSIGN_OR_RETURN(const Rows rows, Select(sql));
+  return rows.empty() ? "" : rows[0][0];
+}
+
+absl::StatusOr<TableChecksum> Database::Checksum(const std::string& query) {
+  RETURN_IF_ERROR(Run("COPY (" + query + ") TO STDOUT"));
+  TableChecksum checksum;
+  char* line = nullptr;
+  for (int size = 0; (size = PQgetCopyData(connection_.raw(), &line, 0)) > 0; PQfreemem(line)) {
+    ++checksum.rows;
+    checksum.sum += steno::Checksum({line, static_cast<size_t>(size)});
+  }
+  const shell::Result end(PQgetResult(connection_.raw()));
+  if (PQresultStatus(end.get()) != PGRES_COMMAND_OK) return ErrorOfResult(end.get());
+  return checksum;
+}
+
+std::string Database::ConnectionString(const std::string& url, bool with_password) {
+  PGconn* const conn = connection_.raw();
+  std::map<std::string, std::string> values = {{"host", PQhost(conn)},
+                                               {"port", PQport(conn)},
+                                               {"user", PQuser(conn)},
+                                               {"dbname", PQdb(conn)}};
+  PQconninfoOption* const given = PQconninfoParse(url.c_str(), nullptr);
+  for (const PQconninfoOption* one = given; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->val != nullptr) values[one->keyword] = one->val;
+  }
+  PQconninfoFree(given);
+  values["password"] = with_password ? password() : "";
+  std::string text;
+  for (const auto& [name, value] : values) {
+    if (value.empty()) continue;
+    text += name + "='" + absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"'", "\\'"}}) + "' ";
+  }
+  return text;
+}
+
+}  // namespace steno::migrate

@@ -1,0 +1,25 @@
+// steno migrate: moves a PostgreSQL database in while it is in use.
+//
+//   report ─► schema ─► publication and subscription ─► copy ─► catch up     ...     cutover
+//
+// The subscription is the only state, so the command can be interrupted and run again.
+#pragma once
+
+#include <string>
+
+#include "shell/connection.h"
+
+namespace steno::migrate {
+
+struct MigrateOptions {
+  std::string from;  // the source's URL
+  shell::ConnectionOptions target;
+  bool check = false;  // only the report
+  bool skip_unsupported = false;
+  bool cutover = false;
+};
+
+// Returns the exit code: 0, or 1 after printing why.
+int RunMigration(const MigrateOptions& options);
+
+}  // namespace steno::migrate

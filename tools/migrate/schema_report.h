@@ -1,0 +1,35 @@
+// The compatibility report, and the copy of the schema.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "migrate/database.h"
+
+namespace steno::migrate {
+
+// Lists the source's tables that store rows, as quoted and qualified names.
+inline constexpr char kSourceTables[] =
+    "SELECT c.oid::regclass::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
+    "WHERE relkind = 'r' AND relpersistence <> 't' "
+    "AND nspname NOT IN ('pg_catalog', 'information_schema') AND NOT EXISTS (SELECT FROM pg_depend "
+    "WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') ORDER BY 1";
+
+struct Finding {
+  std::string problem;
+  std::string detail;  // the statement that fails, or the remedy
+};
+
+// Returns what has to change at the source before it can publish all its data.
+absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source);
+
+// Returns the statements of a script, without comments and psql's commands.
+std::vector<std::string> SplitScript(std::string_view script);
+// Runs pg_dump.
+absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std::string& url);
+// Runs the statements in the target's open transaction, and returns those that fail.
+absl::StatusOr<std::vector<Finding>> LoadSchema(Database& target,
+                                                const std::vector<std::string>& statements);
+
+}  // namespace steno::migrate

@@ -7,7 +7,6 @@ void SqlPrinter::PublishedObjects(const ast::PublicationStatement& n) {
   Join(n.tables, [&](const ast::PublicationTable& table) {
     out_ += "TABLE ";
     Name(table.name);
-    AddIf(!table.columns.empty(), " ");
     Columns(table.columns);
     OptionalExpr(" WHERE (", table.filter);
     AddIf(table.filter != nullptr, ")");

@@ -16,13 +16,13 @@ bool FollowerReads::CanServe(const kv::BatchRequest& request) const {
   if (!parts_.state.initialized() || Malformed(request) != nullptr) return false;
   if (const auto* refresh = std::get_if<kv::RefreshRequest>(request.requests.data())) {
     // No version is above `from`, so the refresh has nothing to look for.
-    const ReadLeases& leases = parts_.read_leases;
+    const ReadLeases& leases = parts_.lease.read_leases();
     if (!refresh->held.keys.empty() || !request.guards.empty()) return false;
     if (!leases.Covers(refresh->from) || !leases.Covers(txn.read_ts)) return false;
     if (refresh->from < parts_.state.gc_threshold()) return false;
   } else if (!kv::IsPlainRead(request)) {
     return false;
-  } else if (!parts_.read_leases.Covers(txn.read_ts)) {
+  } else if (!parts_.lease.read_leases().Covers(txn.read_ts)) {
     // While another thread writes a command, the engine is ahead of the tables in memory.
     const uint64_t applied = parts_.raft.applied();
     if (parts_.state.applied().index != applied || parts_.host().IsInstallingSnapshot())
@@ -48,8 +48,8 @@ void FollowerReads::Continue(Position read) {
   const EvalContext context{
       .reader = parts_.options.engine,
       .state = &parts_.state,
-      .cache =
-          parts_.read_leases.Covers(read->request.txn.read_ts) ? &parts_.state.cache() : &no_cache,
+      .cache = parts_.lease.read_leases().Covers(read->request.txn.read_ts) ? &parts_.state.cache()
+                                                                            : &no_cache,
       .sizes = parts_.options.sizes,
       .txn = &read->request.txn,
       .timestamps = &unused_marks,

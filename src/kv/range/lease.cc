@@ -4,8 +4,15 @@
 
 #include "base/log.h"
 #include "kv/concurrency/timestamp_cache.h"
+#include "kv/range/replica_parts.h"
 
 namespace steno::range {
+
+Lease::Lease(const ReplicaParts& parts)
+    : raft_(&parts.raft),
+      clock_(parts.options.clock),
+      concurrency_(&parts.concurrency),
+      read_leases_(parts) {}
 
 bool Lease::Serves() {
   const std::optional<int64_t> expires_at_ns = raft_->LeaseExpiresAt();
@@ -48,6 +55,17 @@ void Lease::Extend() {
 void Lease::RaiseFloor(kv::Timestamp ts) {
   concurrency_->SetLowWater(ts);
   began_above_ = std::max(began_above_, ts);
+}
+
+bool Lease::ContinueTransfer() {
+  if (!transfer_.first.valid()) return false;
+  const int64_t now_ns = clock_->clock().MonotonicNs();
+  const bool is_wanted = now_ns <= transfer_.second && raft_->role() == raft::Role::kLeader &&
+                         raft_->conf().IsVoter(transfer_.first);
+  if (is_wanted && !read_leases_.Recall()) return false;
+  const raft::ReplicaId to = std::exchange(transfer_, {}).first;
+  if (is_wanted) raft_->TransferLeadership(to, now_ns);
+  return is_wanted;
 }
 
 }  // namespace steno::range

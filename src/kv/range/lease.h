@@ -38,6 +38,7 @@
 #include "kv/concurrency/concurrency_manager.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/raft/core.h"
+#include "kv/range/read_leases.h"
 
 namespace steno::range {
 
@@ -48,8 +49,8 @@ class Lease {
   static constexpr int64_t kSpareUs = 150'000;
   static constexpr int64_t kStepUs = 500'000;
 
-  Lease(raft::Core* raft, hlc::HybridClock* clock, concurrency::ConcurrencyManager* concurrency)
-      : raft_(raft), clock_(clock), concurrency_(concurrency) {}
+  // Only the options in `parts` need to be constructed yet.
+  explicit Lease(const ReplicaParts& parts);
 
   // Takes up a new lease where possible. True if requests may be served now.
   bool Serves();
@@ -69,6 +70,16 @@ class Lease {
   // Acts as if an earlier leader had served up to `ts`: for keys that a merge adds.
   void RaiseFloor(kv::Timestamp ts);
 
+  ReadLeases& read_leases() { return read_leases_; }
+  const ReadLeases& read_leases() const { return read_leases_; }
+  // Transfers leadership as soon as no follower has a read lease, because a successor that is
+  // handed the lease would not wait for them. Gives up after `until_ns`.
+  void TransferTo(raft::ReplicaId successor, int64_t until_ns) {
+    transfer_ = {successor, until_ns};
+  }
+  // Returns true if it has started the transfer in Raft.
+  bool ContinueTransfer();
+
  private:
   raft::Core* const raft_;
   hlc::HybridClock* const clock_;
@@ -76,6 +87,8 @@ class Lease {
   uint64_t serving_term_ = 0;
   kv::Timestamp began_above_;
   std::pair<uint64_t, uint64_t> suspended_;  // term and index
+  ReadLeases read_leases_;
+  std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
 };
 
 }  // namespace steno::range

@@ -78,7 +78,7 @@ bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::Loca
   const kv::Timestamp ts = by_itself ? parts.clock().Now() : read.read_ts;
   if (ts > read.until || ts < parts.state.gc_threshold() || (!by_itself && !IsOpen(parts, read)))
     return false;
-  if (!leads && !parts.read_leases.Covers(ts)) return false;
+  if (!leads && !parts.lease.read_leases().Covers(ts)) return false;
   if (HoldsUp(parts, read.key, ts) || !Proves(parts, read.guards, ts)) return false;
   if (!ReadNewestAt(parts, read.key, ts, leads, value)) return false;
   if (!leads) {

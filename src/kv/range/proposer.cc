@@ -66,7 +66,7 @@ bool Proposer::ProposeNextGeneration(uint32_t replication_factor) {
 bool Proposer::ProposeFreeze(kv::RangeId left, uint64_t left_generation) {
   AdminCommand command{.after = parts_.state.descriptor()};
   if (!MayChangeDescriptor() || command.after.frozen.has_value()) return false;
-  if (!parts_.read_leases.Recall()) return false;
+  if (!parts_.lease.read_leases().Recall()) return false;
   // The left range takes over no state of distributed transactions. An idle range soon has none.
   const kv::Span by_key = kv::keys::ByKey(command.after.span);
   const auto it = parts_.options.engine->NewIterator(storage::Cf::kLocal,

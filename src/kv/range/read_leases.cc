@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "kv/range/check_read.h"
+#include "kv/range/replica_parts.h"
 
 namespace steno::range {
 namespace {

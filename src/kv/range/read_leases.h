@@ -22,9 +22,11 @@
 #include <map>
 #include <optional>
 
-#include "kv/range/replica_parts.h"
+#include "kv/api/messages.h"
 
 namespace steno::range {
+
+struct ReplicaParts;
 
 struct ReadLeaseMessage {
   enum class Kind : uint8_t { kAsk, kGrant, kRecall, kRelease };

@@ -12,7 +12,6 @@ Replica::Replica(Options options, std::unique_ptr<raft::LogStorage> log, Rng rng
     : options_(std::move(options)),
       log_(std::move(log)),
       raft_(options_.raft, log_.get(), rng),
-      lease_(&raft_, options_.clock, &concurrency_),
       state_(options_.range, options_.version_memory),
       applier_(parts_, [this](const DecodedCommand& command) { OnWritten(command); }) {
   LoadState(options_.inherited.get());
@@ -31,24 +30,10 @@ void Replica::BoundIndexWrites() {
   state_.cache().index_writes().Begin(std::max(shown, promised));
 }
 
-void Replica::Execute(kv::BatchRequest request, Done done) {
-  // The leaseholder has the row cache, and can wait for intents.
-  const bool lacks_lease =
-      raft_.role() != raft::Role::kLeader || (request.txn.is_historical() && !ServesNow());
-  if (lacks_lease && follower_reads_.CanServe(request)) {
-    return follower_reads_.Execute(std::move(request), std::move(done));
-  }
-  requests_.Execute(std::move(request), std::move(done));
-}
-
 // A successor writes only above lease_until, which CheckRead compares with `closed`.
 std::optional<uint64_t> Replica::IndexThatCloses(kv::Timestamp closed) const {
   if (CheckRead(parts_, closed).has_value() || requests_.IsEvaluatingWrite()) return std::nullopt;
   return raft_.last_index();
-}
-
-bool Replica::ServesNow() {
-  return lease_.Serves() && !descriptor().frozen && options_.host->CheckServing().ok();
 }
 
 bool Replica::IsIdle() const {
@@ -146,26 +131,18 @@ void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
     best_state = state;
   }
   if (!best.valid()) return;
-  transfer_ = {best, now_ns + options_.raft.lease_duration_ns};
+  lease_.TransferTo(best, now_ns + options_.raft.lease_duration_ns);
   ContinueTransfer();
 }
 
-// A successor that is handed the lease would not wait for the read leases to end.
 void Replica::ContinueTransfer() {
-  if (!transfer_.first.valid()) return;
-  const int64_t now_ns = parts_.NowNs();
-  const bool is_wanted = now_ns <= transfer_.second && raft_.role() == raft::Role::kLeader &&
-                         raft_.conf().IsVoter(transfer_.first);
-  if (is_wanted && !read_leases_.Recall()) return;
-  const raft::ReplicaId to = std::exchange(transfer_, {}).first;
-  if (!is_wanted) return;
-  raft_.TransferLeadership(to, now_ns);
-  options_.host->RaftHasWork(options_.range);
+  if (lease_.ContinueTransfer()) options_.host->RaftHasWork(options_.range);
 }
 
 void Replica::OnReadLease(kv::NodeId from, const ReadLeaseMessage& message) {
-  read_leases_.OnMessage(from, message, requests_.IsEvaluatingWrite());
-  if (message.kind != ReadLeaseMessage::Kind::kRelease || read_leases_.has_holders()) return;
+  ReadLeases& leases = lease_.read_leases();
+  leases.OnMessage(from, message, requests_.IsEvaluatingWrite());
+  if (message.kind != ReadLeaseMessage::Kind::kRelease || leases.has_holders()) return;
   requests_.OnReadLeasesReleased();
   ContinueTransfer();
 }

@@ -22,10 +22,8 @@
 #include "absl/functional/function_ref.h"
 #include "kv/range/applier.h"
 #include "kv/range/check_read.h"
-#include "kv/range/follower_reads.h"
 #include "kv/range/point_read.h"
 #include "kv/range/range_view.h"
-#include "kv/range/read_leases.h"
 #include "kv/range/record_collector.h"
 #include "kv/range/request_path.h"
 
@@ -43,16 +41,15 @@ class Replica {
   ~Replica();
 
   // Calls `done` exactly once, possibly before returning.
-  void Execute(kv::BatchRequest request, Done done);
+  void Execute(kv::BatchRequest request, Done done) {
+    requests_.Execute(std::move(request), std::move(done));
+  }
   // See kv::LocalReads.
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
     return TryPointRead(parts_, read, value);
   }
   // Answers all pending requests. Only the destructor may follow.
-  void Close() {
-    requests_.Close();
-    follower_reads_.Close();
-  }
+  void Close() { requests_.Close(); }
 
   // --- For the store's scheduler ---
   raft::Core& raft() { return raft_; }
@@ -69,9 +66,9 @@ class Replica {
   void OnSoftState(const raft::SoftState& state);
 
   // See read_leases.h.
-  void AskForReadLease() { read_leases_.Ask(); }
+  void AskForReadLease() { lease_.read_leases().Ask(); }
   void OnReadLease(kv::NodeId from, const ReadLeaseMessage& message);
-  int64_t borrowed_until_ns() const { return read_leases_.borrowed_until_ns(); }
+  int64_t borrowed_until_ns() const { return lease_.read_leases().borrowed_until_ns(); }
 
   // --- For the store's policies ---
   // For changes of the descriptor.
@@ -104,7 +101,7 @@ class Replica {
   RangeView View() const;
   const RangeDescriptor& descriptor() const { return state_.descriptor(); }
   bool initialized() const { return state_.initialized(); }
-  bool ServesNow();
+  bool ServesNow() { return parts_.ServesNow(); }
   // Whether it has no requests, locks, intents or deferred writes, and so needs no ticks for them.
   bool IsIdle() const;
   kv::Timestamp gc_threshold() const { return state_.gc_threshold(); }
@@ -131,21 +128,17 @@ class Replica {
   void ContinueTransfer();
 
   const Options options_;
+  const ReplicaParts parts_{options_, raft_, lease_, concurrency_, state_, stats_};
   const std::unique_ptr<raft::LogStorage> log_;
   raft::Core raft_;
   concurrency::ConcurrencyManager concurrency_;
-  Lease lease_;
+  Lease lease_{parts_};
   RangeState state_;
   ReplicaStats stats_;
-  const ReplicaParts parts_{options_, raft_, lease_, concurrency_, state_, stats_, read_leases_};
-  ReadLeases read_leases_{parts_};
   Proposer proposer_{parts_};
   RequestPath requests_{parts_, &proposer_};
-  FollowerReads follower_reads_{parts_};
   Applier applier_;
   RecordCollector collector_{parts_};
-  // A transfer that waits for read leases: to whom, and until when it is still wanted.
-  std::pair<raft::ReplicaId, int64_t> transfer_;
 };
 
 }  // namespace steno::range

@@ -21,8 +21,6 @@ inline constexpr int64_t kReadLeaseQuietNs = 1'000'000'000;
 inline constexpr char kOlderNodeMayRemain[] =
     "a node runs an earlier release or is unreachable, and the upgrade is not finalized";
 
-class ReadLeases;
-
 struct ReplicaStats {
   uint64_t reads = 0;
   uint64_t commits = 0;
@@ -75,11 +73,13 @@ struct ReplicaParts {
   concurrency::ConcurrencyManager& concurrency;
   RangeState& state;
   ReplicaStats& stats;
-  ReadLeases& read_leases;
 
   ReplicaHost& host() const { return *options.host; }
   hlc::HybridClock& clock() const { return *options.clock; }
   int64_t NowNs() const { return options.clock->clock().MonotonicNs(); }
+  bool ServesNow() const {
+    return lease.Serves() && !state.descriptor().frozen && host().CheckServing().ok();
+  }
   // Ends the node if the engine cannot be written.
   void WriteDeferred() const {
     const absl::Status written = state.WriteDeferred(options.engine);

@@ -49,6 +49,12 @@ void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
   if (const char* why = Malformed(request)) {
     return done({.result = kv::Refusal(kv::Unavailable{why})});
   }
+  // The leaseholder has the row cache, and can wait for intents.
+  const bool lacks_lease = parts_.raft.role() != raft::Role::kLeader ||
+                           (request.txn.is_historical() && !parts_.ServesNow());
+  if (lacks_lease && follower_reads_.CanServe(request)) {
+    return follower_reads_.Execute(std::move(request), std::move(done));
+  }
   auto pending = std::make_unique<PendingRequest>();
   pending->request = std::move(request);
   pending->done = std::move(done);
@@ -185,11 +191,11 @@ bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
     const auto* get = std::get_if<kv::GetRequest>(&pending->first());
     const kv::LockStrength lock = get != nullptr ? get->lock : kv::LockStrength::kNone;
     if (lock == kv::LockStrength::kExclusive || lock == kv::LockStrength::kKeyExclusive) {
-      parts_.read_leases.Recall();
+      parts_.lease.read_leases().Recall();
     }
     return false;
   }
-  if (parts_.read_leases.Recall()) return false;
+  if (parts_.lease.read_leases().Recall()) return false;
   parts_.concurrency.Finish(pending->id);
   pending->look_again_ns = parts_.NowNs();  // with the next tick
   parked_.Park(kv::Key(), Take(pending->id));
@@ -381,6 +387,7 @@ void RequestPath::OnLeadershipChanged(uint64_t term) {
 }
 
 void RequestPath::Close() {
+  follower_reads_.Close();
   AbandonProposals();
   parked_.WakeDue(INT64_MAX);
   while (parked_.has_woken()) {

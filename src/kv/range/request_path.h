@@ -27,6 +27,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "kv/range/evaluator.h"
+#include "kv/range/follower_reads.h"
 #include "kv/range/pending_request.h"
 #include "kv/range/proposer.h"
 
@@ -35,7 +36,7 @@ namespace steno::range {
 class RequestPath {
  public:
   RequestPath(const ReplicaParts& parts, Proposer* proposer)
-      : parts_(parts), proposer_(proposer), evaluator_(parts) {}
+      : parts_(parts), proposer_(proposer), evaluator_(parts), follower_reads_(parts) {}
 
   // Calls `done` exactly once, possibly before returning.
   void Execute(kv::BatchRequest request, PendingRequest::Done done);
@@ -97,6 +98,7 @@ class RequestPath {
   const ReplicaParts& parts_;
   Proposer* const proposer_;
   Evaluator evaluator_;
+  FollowerReads follower_reads_;
   uint64_t leader_term_ = 0;
   uint64_t next_request_ = 1;
   absl::flat_hash_map<RequestId, std::unique_ptr<PendingRequest>> requests_;

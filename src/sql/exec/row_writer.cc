@@ -13,16 +13,13 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/sequence_tape.h"
+#include "sql/exec/unique_lookup.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
-
-SqlError DamagedRow() {
-  return errors::DataCorrupted("a damaged row or index entry");
-}
 
 bool Writable(const IndexDescriptor& index) {
   return index.state != ElementState::kDeleteOnly;
@@ -422,26 +419,10 @@ Task<SqlResult<std::optional<Row>>> RowWriter::FindExisting(
     const Row& row, const std::vector<uint32_t>& index_ids) {
   if (partitions_ != nullptr) co_return co_await partitions_->FindExisting(row, index_ids);
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(std::span(&row, 1));
-  std::vector<int> ordinals(table_->columns.size());
-  std::iota(ordinals.begin(), ordinals.end(), 0);
-  const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
   for (const UniqueEntry& entry : entries) {
     if (std::find(index_ids.begin(), index_ids.end(), entry.index->id) == index_ids.end()) continue;
-    auto got = co_await context_->txn->Get(entry.key, options);
-    if (!got.has_value()) co_return FromKvError(got.error());
-    if (!got->value.has_value()) continue;
-    kv::Key primary = entry.key;
-    if (!entry.index->primary) {
-      const RowReader reader(table_.get(), entry.index, {});
-      if (!reader.PrimaryKey(entry.key, *got->value, &primary)) co_return DamagedRow();
-      got = co_await context_->txn->Get(primary, options);
-      if (!got.has_value()) co_return FromKvError(got.error());
-      if (!got->value.has_value()) co_return DamagedRow();
-    }
-    Row existing;
-    const RowReader reader(table_.get(), &table_->primary(), ordinals);
-    if (!reader.Decode(primary, *got->value, &existing)) co_return DamagedRow();
-    co_return std::optional<Row>(std::move(existing));
+    auto found = co_await LockRowByUniqueKey(context_->txn, table_.get(), entry.index, entry.key);
+    if (!found.has_value() || found->has_value()) co_return found;
   }
   co_return std::optional<Row>();
 }

@@ -35,7 +35,7 @@
 
 namespace steno::kv {
 
-// TxnMeta::uncertainty_limit of a read at a chosen time in the past, for which nothing is uncertain.
+// TxnMeta::uncertainty_limit of a read at a chosen time in the past, where nothing is uncertain.
 inline constexpr Timestamp kHistorical = Timestamp(1);
 
 struct TxnMeta {

@@ -207,18 +207,14 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (GivenUp(locks)) co_return AlreadyEnded();
-    kv::BatchRequest batch;
-    batch.txn = Meta(*view);
-    batch.guards = guards;
-    batch.requests = requests;
+    kv::BatchRequest batch{.range = {}, .txn = Meta(*view), .guards = guards, .requests = requests};
     if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await context_->router->Send(batch, &view->time);
     CountCosts(response, sent_ns, !locks.empty());
     if (!locks.empty()) {
       locks_.answered = true;
-      std::optional<kv::Deadlock> deadlock = context_->deadlocks->Answered(id_);
-      if (deadlock.has_value()) co_return Fail(ToError(*std::move(deadlock)));
+      if (auto cycle = context_->deadlocks->Answered(id_)) co_return Fail(ToError(*cycle));
     }
     if (GivenUp(locks)) co_return AlreadyEnded();
     if (response.ok()) {
@@ -247,8 +243,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       keep();
       const auto* failed = std::get_if<kv::GuardFailed>(&response.refusal());
       if (failed == nullptr) co_return Fail(ErrorOf(response.refusal()));
-      const bool too_late = std::ranges::any_of(
-          relied, [failed](const kv::Guard& guard) { return guard.key == failed->key; });
+      const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
       if (too_late) co_return Fail(ReliedGuardFailed(failed->key));
       guards_.clear();
       co_return Fail(ToError(response.refusal()));

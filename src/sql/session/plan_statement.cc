@@ -46,6 +46,14 @@ bool RestsOnStatistics(const PlannedStatement& plan) {
          });
 }
 
+const ast::Statement* PlannedPart(const ast::Statement* tree) {
+  if (tree->kind == ast::StatementKind::kExplain) {
+    tree = ast::As<ast::ExplainStatement>(*tree).statement.get();
+  }
+  if (tree->kind != ast::StatementKind::kCreateTableAs) return tree;
+  return ast::As<ast::CreateTableAsStatement>(*tree).source.get();
+}
+
 }  // namespace
 
 std::vector<ResultColumn> SessionImpl::ColumnsOf(const PlannedStatement& plan) {
@@ -169,13 +177,7 @@ Task<SqlResult<PlanPtr>> SessionImpl::MakePlan(const PreparedStatement* statemen
   options.values = &known;
   options.misses_values = misses_values;
   PlanPtr plan;
-  const ast::Statement* tree = statement->statement();
-  if (tree->kind == ast::StatementKind::kExplain) {
-    tree = ast::As<ast::ExplainStatement>(*tree).statement.get();
-  }
-  if (tree->kind == ast::StatementKind::kCreateTableAs) {
-    tree = ast::As<ast::CreateTableAsStatement>(*tree).source.get();
-  }
+  const ast::Statement* tree = PlannedPart(statement->statement());
   // Parse begins the KV transaction, if it has to read the catalog.
   if (tells) txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
   std::vector<ParsedStatement> at_cursor;

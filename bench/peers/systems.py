@@ -239,12 +239,23 @@ class Steno:
         return self._cluster.sql(text)
 
 
+class StrictSteno(Steno):
+    """Three nodes whose sessions have steno.strict on."""
+
+    def start(self) -> None:
+        self.name += ", strict"
+        super().start()
+        self.sql("ALTER ROLE root SET steno.strict = on")
+
+
 def make(name: str, gateways: int = 1, rtt_us: int = 0):
     """The system of a name on the command line."""
     return {"pg": lambda: PostgreSql(rtt_us=rtt_us), "pg-any1": lambda: PostgreSql(2, rtt_us),
             "etcd": lambda: Etcd(3), "etcd-single": lambda: Etcd(1),
             "steno": lambda: Steno(3, gateways, rtt_us=rtt_us), "steno-single": lambda: Steno(1),
+            "steno-strict": lambda: StrictSteno(3, gateways, rtt_us=rtt_us),
             "steno-tls": lambda: Steno(3, gateways, tls=True, rtt_us=rtt_us)}[name]()
 
 
-NAMES = ("pg", "pg-any1", "etcd", "etcd-single", "steno", "steno-single", "steno-tls")
+NAMES = ("pg", "pg-any1", "etcd", "etcd-single", "steno", "steno-single", "steno-strict",
+         "steno-tls")

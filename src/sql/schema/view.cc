@@ -8,6 +8,7 @@
 #include "sql/binder/define_view.h"
 #include "sql/binder/view_target.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
@@ -230,6 +231,22 @@ SqlStatus AddColumns(const std::vector<ViewColumn>& columns, const ast::Names& n
   return {};
 }
 
+// A query with AS OF SYSTEM TIME can return types that have been dropped since.
+Task<SqlStatus> CheckTypesExist(const TableDescriptor* table, SchemaContext* context) {
+  for (const ColumnDescriptor& column : table->columns) {
+    if (!IsOwnType(column.type.id)) continue;
+    const DescriptorId rows_of = RelationOfRowType(static_cast<uint32_t>(column.type.id));
+    const auto id = rows_of != 0 ? rows_of : static_cast<DescriptorId>(EnumOf(column.type.id));
+    CO_ASSIGN_OR_RETURN(const CatalogView::Loaded type,
+                        co_await context->catalog->LoadRelation(context->txn, id));
+    if (type.relation.has_value()) continue;
+    co_return errors::Make(sqlstate::kUndefinedObject,
+                           fmt::format("the type of column \"{}\" has been dropped", column.name))
+        .WithHint("Cast the column to text in the query.");
+  }
+  co_return SqlStatus();
+}
+
 // Runs the query into the table. Returns the number of rows.
 Task<SqlResult<int64_t>> Populate(const ast::Statement* source, DescriptorId table,
                                   DescriptorId owner, SchemaContext* context) {
@@ -282,6 +299,8 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     CO_ASSIGN_OR_RETURN(columns, co_await context->describe_query(source));
   }
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
+  SqlStatus exist = co_await CheckTypesExist(&table, context);
+  CO_RETURN_IF_ERROR(exist);
   CO_ASSIGN_OR_RETURN(table.id, co_await AllocateDescriptorIds(context->db, 2));
   AddHiddenKey(&table, table.id + 1);
   const DescriptorId id = table.id;

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <future>
 
+#include "absl/strings/match.h"
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
 #include "migrate/schema_report.h"
@@ -74,6 +75,9 @@ class Migration {
     }
     if (status.empty() || options_.check) RETURN_IF_ERROR(Begin());
     if (options_.check) return absl::OkStatus();
+    ASSIGN_OR_RETURN(comment_, source_.Value("SELECT max(obj_description(oid, 'pg_publication')) "
+                                             "FROM pg_publication WHERE pubname = '" +
+                                             name_ + "'"));
     RETURN_IF_ERROR(CatchUp());
     if (options_.cutover) return CutOver();
     fmt::print(
@@ -104,6 +108,8 @@ class Migration {
                statements.size() - unsupported.size(), statements.size());
     PrintFindings("These fail:", unsupported);
     PrintFindings("The source needs these changes:", problems);
+    ASSIGN_OR_RETURN(const auto settings, FindDatabaseSettings(source_));
+    PrintFindings("These settings are not copied:", settings);
     if (!problems.empty()) return absl::FailedPreconditionError("the source is not ready");
     if (!unsupported.empty() && !options_.skip_unsupported) {
       return absl::FailedPreconditionError(
@@ -123,6 +129,7 @@ class Migration {
     for (const auto& table : there) {
       if (std::ranges::count(here, table) == 0) {
         fmt::print("Table {} is left out.\n", table[0]);
+        comment_ += table[0] + "\n";
         continue;
       }
       list += (list.empty() ? "ONLY " : ", ONLY ") + table[0];
@@ -131,9 +138,14 @@ class Migration {
     return list;
   }
 
+  std::string SetComment() {
+    return "COMMENT ON PUBLICATION " + name_ + " IS " + source_.Literal(comment_);
+  }
+
   // The schema and the subscription commit together, so a failure leaves the target empty.
   absl::Status Subscribe(const std::string& tables) {
-    RETURN_IF_ERROR(source_.Run("CREATE PUBLICATION " + name_ + " FOR TABLE " + tables));
+    RETURN_IF_ERROR(
+        source_.Run("CREATE PUBLICATION " + name_ + " FOR TABLE " + tables + "; " + SetComment()));
     const std::string slot = "'" + name_ + "'";
     absl::Status status =
         source_.Run("SELECT pg_create_logical_replication_slot(" + slot + ", 'pgoutput')");
@@ -192,8 +204,7 @@ class Migration {
   // Returns a position behind all commits so far, also the asynchronous ones: a synchronous commit
   // that writes to the log flushes them.
   absl::StatusOr<std::string> CommitPosition() {
-    RETURN_IF_ERROR(source_.Run("SET synchronous_commit = local; COMMENT ON PUBLICATION " + name_ +
-                                " IS 'Used by steno migrate'"));
+    RETURN_IF_ERROR(source_.Run("SET synchronous_commit = local; " + SetComment()));
     return source_.Value("SELECT pg_current_wal_flush_lsn()");
   }
 
@@ -220,12 +231,11 @@ class Migration {
   }
 
   absl::Status CompareTables() {
-    ASSIGN_OR_RETURN(const Rows here, target_.Select(kSourceTables));
     ASSIGN_OR_RETURN(const Rows there, source_.Select(kSourceTables));
     fmt::print("Comparing the tables:\n");
     bool equal = true;
     for (const auto& table : there) {
-      if (options_.skip_unsupported && std::ranges::count(here, table) == 0) {
+      if (absl::StrContains(comment_, "\n" + table[0] + "\n")) {
         fmt::print("  {}: left out\n", table[0]);
         continue;
       }
@@ -234,7 +244,8 @@ class Migration {
     }
     if (equal) return absl::OkStatus();
     return absl::FailedPreconditionError(
-        "the databases differ, so the subscription stays. Have all writes to the source stopped?");
+        "the databases differ, so the subscription stays. Check that writes to the source have "
+        "stopped, and that its schema has not changed");
   }
 
   absl::Status CopySequences() {
@@ -280,6 +291,8 @@ class Migration {
   Database source_;
   Database target_;
   std::string name_;
+  // The publication's comment tells later runs which tables the user agreed to leave out.
+  std::string comment_ = "Used by steno migrate. Tables left out:\n";
 };
 
 }  // namespace

@@ -36,6 +36,19 @@ absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
   return findings;
 }
 
+absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
+  ASSIGN_OR_RETURN(
+      const Rows rows,
+      source.Select("SELECT unnest(setconfig) FROM pg_db_role_setting JOIN pg_database "
+                    "d ON d.oid = setdatabase WHERE setrole = 0 AND datname = "
+                    "current_database()"));
+  std::vector<Finding> findings;
+  for (const auto& row : rows) {
+    findings.push_back({row[0], "Use ALTER DATABASE .. SET if the application relies on it"});
+  }
+  return findings;
+}
+
 std::vector<std::string> SplitScript(std::string_view script) {
   std::vector<std::string> statements;
   shell::StatementSplitter splitter;

@@ -23,6 +23,8 @@ struct Finding {
 
 // Returns what has to change at the source before it can publish all its data.
 absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source);
+// Returns the defaults that ALTER DATABASE .. SET has given the source. pg_dump omits them.
+absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source);
 
 // Returns the statements of a script, without comments and psql's commands.
 std::vector<std::string> SplitScript(std::string_view script);

@@ -140,6 +140,15 @@ void HistoryWorkload::ApplyWindow(std::vector<kv::Change> changes) {
 }
 
 Task<bool> HistoryWorkload::ReadFinal(Gateway gateway) {
+  if (!has_read_all_) has_read_all_ = co_await ReadToEnd(gateway);
+  if (!has_read_all_) co_return false;
+  // A protected time keeps dropped rows too, and the run checks that those are cleared.
+  const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "unprotect"});
+  txn->Delete(kv::keys::ProtectedTime("history"));
+  co_return (co_await txn->Commit()).has_value();
+}
+
+Task<bool> HistoryWorkload::ReadToEnd(Gateway gateway) {
   kv::Timestamp end = gateway.db->Now();
   for (const auto& [at, state] : reads_) end = std::max(end, at);
   for (const auto& [at, writes] : commits_) end = std::max(end, at);

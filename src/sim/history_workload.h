@@ -38,6 +38,7 @@ class HistoryWorkload : public Workload {
   // Each returns false if it has failed.
   Task<bool> ReadPast(kv::Db* db, kv::Timestamp at);
   Task<bool> Consume(kv::Db* db, kv::Timestamp upto);
+  Task<bool> ReadToEnd(Gateway gateway);
   Task<bool> Protect(kv::Db* db, kv::Timestamp from);
   void ApplyWindow(std::vector<kv::Change> changes);
 
@@ -48,6 +49,7 @@ class HistoryWorkload : public Workload {
   std::map<kv::Timestamp, State> copies_;  // its copy after each commit
   std::vector<std::pair<kv::Timestamp, State>> reads_;
   std::vector<std::pair<kv::Timestamp, State>> commits_;  // the acknowledged writes
+  bool has_read_all_ = false;
 };
 
 }  // namespace steno::sim

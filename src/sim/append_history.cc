@@ -153,16 +153,29 @@ class AppendChecker {
         const size_t to = *next++;
         if (colors[to] == kOpen) {
           std::string text = fmt::format("{}", to / 2);
+          std::string steps = Describe(to / 2);
           for (size_t i = path.size(); i-- > 0 && path[i].first != to;) {
+            steps += Describe(path[i].first / 2);
             text = fmt::format("{} -> {}", path[i].first / 2, text);
           }
-          return Violation("the transactions depend on each other: {} -> {}", to / 2, text);
+          return Violation("the transactions depend on each other: {} -> {}{}", to / 2, text,
+                           steps);
         }
         if (colors[to] != kNew) continue;
         colors[to] = kOpen;
         path.emplace_back(to, graph[to].begin());
       }
     }
+  }
+
+  std::string Describe(size_t txn) const {
+    std::string text = fmt::format("\n    {}:", txn);
+    const AppendTxn& did = history_[txn];
+    for (const auto& [list, seen] : did.reads) text += fmt::format(" read {} {}", list, Text(seen));
+    for (const auto& [list, seen] : did.locked)
+      text += fmt::format(" lock {} {}", list, Text(seen));
+    for (const auto& [list, value] : did.appends) text += fmt::format(" append {} {}", list, value);
+    return text;
   }
 
   static std::string Text(const std::vector<int64_t>& list) {

@@ -22,6 +22,7 @@ TEST(Sim, HealthyClusterViolatesNothing) {
   SimOptions options = Quiet();
   options.faults = {"none"};
   options.workloads = WorkloadNames();
+  options.ops = 50 * static_cast<int>(options.workloads.size());
   const SimReport report = RunSeed(options, 1);
   EXPECT_THAT(report.violations, IsEmpty());
   // Every workload has done something.

@@ -247,7 +247,10 @@ kv::HeldKeys Coordinator::KeysToProve() const {
 Task<KvResult<bool>> Coordinator::ProveLocks() {
   const bool read_committed = options_.isolation == kv::Isolation::kReadCommitted;
   // What one statement has read is of one moment, whatever it has locked.
-  if (!read_committed || !held_.has_locks() || views_ == 1) co_return true;
+  if (!read_committed || views_ == 1) co_return true;
+  // Beyond the limit, rows were read without the locks that were asked for.
+  if (held_.full() && locks_.asked > 0) CO_RETURN_IF_ERROR(co_await ProveAll(highest_read_));
+  if (!held_.has_locks()) co_return true;
   kv::BatchRequest batch;
   batch.txn = Meta();
   batch.txn.read_ts = std::max(highest_read_, context_->clock->Now());

@@ -3,6 +3,9 @@
 #include <memory>
 #include <optional>
 
+#include "absl/strings/numbers.h"
+#include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/schema_change.h"
@@ -15,6 +18,20 @@
 namespace steno::sql {
 
 namespace {
+
+// The node's copy of the setting lags after a start and after a finalize. A TRUNCATE that took it
+// for the truth would not be counted, and change streams would miss it.
+Task<SqlResult<bool>> ReadHasFormat6(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "format", .read_only = true});
+  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
+  co_await txn->Rollback();
+  if (!got.has_value()) co_return FromKvError(got.error());
+  int64_t format = kv::kFormat.default_value;
+  if (got->value.has_value() && !absl::SimpleAtoi(*got->value, &format)) {
+    co_return errors::DataCorrupted("the setting steno.format is not a number");
+  }
+  co_return kv::HasFormat(format, kv::ClusterFormat::kPlacement);
+}
 
 bool MakesTemporary(const ast::Statement& statement) {
   const auto is_temporary = [](bool written, const ast::QualifiedName& name) {
@@ -189,6 +206,9 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
     context.make_temporary();
   }
   PrepareSchemaChange(run, &context);
+  if (!context.has_format_6) {
+    CO_ASSIGN_OR_RETURN(context.has_format_6, co_await ReadHasFormat6(services_->db));
+  }
   context.eval = &eval;
   BuildProgress progress(activity_.get());
   context.tell_progress = [&](const IndexBuild& build) { progress.Tell(build); };

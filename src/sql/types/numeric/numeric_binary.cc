@@ -31,7 +31,9 @@ void AppendHeader(size_t groups, int weight, uint16_t sign, int scale, std::stri
 void NumericToWire(const Numeric& v, std::string* out) {
   if (v.is_nan()) return AppendHeader(0, 0, kNaN, 0, out);
   if (v.is_infinite()) {
-    return AppendHeader(0, 0, v.sign() < 0 ? kNegInfinity : kInfinity, 0, out);
+    // PostgreSQL sends this scale with an infinity. Receivers ignore it.
+    constexpr uint16_t kScale = 32;
+    return AppendHeader(0, 0, v.sign() < 0 ? kNegInfinity : kInfinity, kScale, out);
   }
   if (v.is_zero()) return AppendHeader(0, 0, kPositive, v.scale(), out);
   std::string digits = A::Mantissa(v.Abs()).str();

@@ -127,8 +127,7 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
   seams.log_writer = life->log_writer.get();
   seams.background = life->background.get();
   seams.applier = life->applier.get();
-  if (options_.tuning.prefetch == range::PrefetchMode::kAlways)
-    seams.readers = {life->reader.get()};
+  for (const auto& reader : life->readers) seams.readers.push_back(reader.get());
   seams.collector = life->collector.get();
   seams.rng = rng_.Fork();
   seams.on_fatal = [this, n, number = machines_[n]->lives](const absl::Status& status) {
@@ -158,8 +157,12 @@ void SimCluster::Restart(int n) {
                                                          &machine.disk_speed, rng_.Fork());
   life->applier = std::make_unique<SimBlockingRunner>(scheduler_, life->process,
                                                       &machine.disk_speed, rng_.Fork());
-  life->reader = std::make_unique<SimBlockingRunner>(scheduler_, life->process, &machine.disk_speed,
-                                                     rng_.Fork());
+  // As many as a server has. A single one queues up minutes of reads behind a slow disk.
+  const size_t readers = options_.tuning.prefetch == range::PrefetchMode::kAlways ? 16 : 0;
+  while (life->readers.size() < readers) {
+    life->readers.push_back(std::make_unique<SimBlockingRunner>(scheduler_, life->process,
+                                                                &machine.disk_speed, rng_.Fork()));
+  }
   life->collector = std::make_unique<SimBlockingRunner>(scheduler_, life->process,
                                                         &machine.disk_speed, rng_.Fork());
   life->transport = network_->Attach(id(n), life->process);

@@ -161,7 +161,7 @@ class SimCluster {
     std::unique_ptr<SimBlockingRunner> log_writer;
     std::unique_ptr<SimBlockingRunner> background;
     std::unique_ptr<SimBlockingRunner> applier;
-    std::unique_ptr<SimBlockingRunner> reader;
+    std::vector<std::unique_ptr<SimBlockingRunner>> readers;
     std::unique_ptr<SimBlockingRunner> collector;
     std::unique_ptr<kv::Transport> transport;
     std::unique_ptr<storage::RocksEngine> engine;

@@ -12,6 +12,9 @@
 namespace steno::sim {
 namespace {
 
+// With fewer nodes, an audit cannot tell which replica is corrupt.
+constexpr size_t kAuditNodesMin = 3;
+
 constexpr int kMachinesMax = 9;
 
 // Nobody waits for the outcome of these.
@@ -79,7 +82,7 @@ std::string Operator::Unsplit() {
 std::string Operator::Corrupt() {
   // Two corrupt replicas of a range would leave no majority.
   const int n = AnyRunning();
-  if (n < 0 || has_corrupted_) return "";
+  if (n < 0 || has_corrupted_ || cluster_->members().size() < kAuditNodesMin) return "";
   for (const store::RangeStatus& status : cluster_->Statuses(n)) {
     // A leader would pass it on with a snapshot.
     if (status.leader || status.voters < 3 || !rng_.Chance(1, 2)) continue;
@@ -91,6 +94,7 @@ std::string Operator::Corrupt() {
 }
 
 bool Operator::CanLose(const std::set<int>& nodes) const {
+  if (has_corrupted_ && cluster_->members().size() < nodes.size() + kAuditNodesMin) return false;
   const auto is_gone = [&](const range::ReplicaDescriptor& replica) {
     const int n = static_cast<int>(replica.node.value()) - 1;
     return nodes.contains(n) || cluster_->lost(n);

@@ -247,13 +247,18 @@ Task<SqlStatus> CheckTypesExist(const TableDescriptor* table, SchemaContext* con
   co_return SqlStatus();
 }
 
+Task<SqlStatus> InsertRows(const ast::Statement* source, DescriptorId table, SchemaContext* context,
+                           int64_t* rows) {
+  CO_ASSIGN_OR_RETURN(*rows, co_await context->insert_query(source, table));
+  co_return SqlStatus();
+}
+
 // Runs the query into the table. Returns the number of rows.
 Task<SqlResult<int64_t>> Populate(const ast::Statement* source, DescriptorId table,
                                   DescriptorId owner, SchemaContext* context) {
   int64_t rows = 0;
-  std::function<Task<SqlStatus>()> insert = [&]() -> Task<SqlStatus> {
-    CO_ASSIGN_OR_RETURN(rows, co_await context->insert_query(source, table));
-    co_return SqlStatus();
+  std::function<Task<SqlStatus>()> insert = [&] {
+    return InsertRows(source, table, context, &rows);
   };
   SqlStatus inserted = co_await RunAsOwner(owner, std::move(insert), context);
   CO_RETURN_IF_ERROR(inserted);

@@ -35,38 +35,20 @@ class SchemaChangesTest(unittest.TestCase):
             self.run_in(self.b, f"DROP TABLE IF EXISTS {table}")
             self.addCleanup(lambda t=table: self.connect().simple(f"DROP TABLE IF EXISTS {t}"))
 
-    # --- A statement that has read nothing rests on a schema that has yet to be proven current.
-
-    @steno_only  # PostgreSQL waits for the lock of the table
-    def test_a_later_statement_does_not_hide_that_the_table_was_truncated(self):
-        self.drop("h", "o")
-        self.run_in(self.b, "CREATE TABLE h (a INT)", "CREATE TABLE o (x INT PRIMARY KEY)")
-        self.run_in(self.a, "PREPARE o AS SELECT * FROM o", "EXECUTE o")
+    def test_a_change_waits_for_a_writer_that_has_read_nothing(self):
+        self.drop("h")
+        self.run_in(self.b, "CREATE TABLE h (a INT)", "SET lock_timeout = '200ms'")
         for change in ("TRUNCATE h", "ALTER TABLE h ALTER a SET NOT NULL",
                        "CREATE UNIQUE INDEX ON h (a)"):
             with self.subTest(change):
-                # What was answered never comes again, so the server cannot repeat it.
-                self.run_in(self.a, "BEGIN",
-                            "INSERT INTO h VALUES (1) RETURNING clock_timestamp()")
-                self.run_in(self.b, change)
-                read = self.a.simple("EXECUTE o")
-                self.assertEqual("40001", self.state(read))
-                self.assertIn("the schema changed since the transaction used it first",
-                              read.error["D"])
-                self.assertEqual("ROLLBACK", self.a.simple("COMMIT").tag)
-
-    @steno_only
-    def test_nor_does_a_savepoint(self):
-        self.drop("h")
-        self.run_in(self.b, "CREATE TABLE h (a INT)")
-        self.run_in(self.a, "BEGIN", "INSERT INTO h VALUES (2)", "SAVEPOINT s")
-        self.run_in(self.b, "TRUNCATE h")
-        self.assertEqual("40001", self.state(self.a.simple("CREATE TABLE never (a INT)")))
-        self.assertEqual("40001", self.state(self.a.simple("ROLLBACK TO s")))
-        self.assertEqual("ROLLBACK", self.a.simple("COMMIT").tag)
-        # The next try works.
-        self.run_in(self.a, "BEGIN", "INSERT INTO h VALUES (2)", "COMMIT")
-        self.assertEqual([["2"]], self.rows("SELECT a FROM h"))
+                self.run_in(self.a, "BEGIN", "INSERT INTO h VALUES (1)", "SAVEPOINT s")
+                self.assertEqual("55P03", self.state(self.b.simple(change)))
+                # The insert came before the savepoint, so its lock stays.
+                self.run_in(self.a, "ROLLBACK TO s")
+                self.assertEqual("55P03", self.state(self.b.simple(change)))
+                self.assertEqual("COMMIT", self.a.simple("COMMIT").tag)
+                self.assertEqual([["1"]], self.rows("DELETE FROM h RETURNING a"))
+                self.run_in(self.b, "RESET lock_timeout", change, "SET lock_timeout = '200ms'")
 
     def test_a_plan_that_is_made_again_takes_back_what_it_wrote(self):
         self.drop("h", "o")

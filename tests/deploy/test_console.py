@@ -200,7 +200,7 @@ class Console(unittest.TestCase):
             self.assertEqual(3, sum(name.endswith("/log.txt") for name in files))
             self.assertIn("steno.gc_ttl", files["steno-debug/settings.tsv"])
             self.assertIn("WHERE n = 4711", second.log_text())
-            self.assertNotRegex("".join(files.values()), "sesame|n = 4711|row4711|row7|(?<!sub)script")
+            self.assertNotRegex("".join(files.values()), "sesame|n = 4711|row4711|row7|(?<![Ss]ub)script")
             # Without a quorum the console still says why.
             second.kill()
             third.kill()

@@ -77,10 +77,14 @@ class PostgreSql:
                        10, "the relay")
         primary = self._relay.ports[0] if self._relay else self._ports[0]
         for i in range(1, len(self._ports)):
-            self._run("pg_basebackup", "-h", "127.0.0.1", "-p", primary, "-U", "bench",
+            # Not through the relay, which blocks while pg_basebackup leaves a connection unread.
+            self._run("pg_basebackup", "-h", "127.0.0.1", "-p", self._ports[0], "-U", "bench",
                       "-D", self._data(i), "-R", "-C", "-S", f"standby{i}", "-c", "fast",
                       "-d", f"application_name=standby{i}")
             self._configure(i)
+            with open(self._data(i) / "postgresql.auto.conf", "a") as file:
+                file.write(f"primary_conninfo = 'host=127.0.0.1 port={primary} user=bench "
+                           f"application_name=standby{i}'\n")
             self._control(i, "start")
         if len(self._ports) > 1:
             self._require_standby()

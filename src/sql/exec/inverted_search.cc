@@ -29,6 +29,17 @@ SqlResult<TokenQuery> QueryOfSearch(const TableDescriptor& table, const IndexSea
   return query;
 }
 
+// Merges sorted lists in pairs, keeping duplicates.
+std::vector<std::string_view> Merged(std::vector<std::vector<std::string_view>> lists) {
+  for (size_t first = 0; first + 1 < lists.size(); first += 2) {
+    std::vector<std::string_view> both(lists[first].size() + lists[first + 1].size());
+    std::ranges::merge(std::exchange(lists[first], {}), std::exchange(lists[first + 1], {}),
+                       both.begin());
+    lists.push_back(std::move(both));
+  }
+  return lists.empty() ? std::vector<std::string_view>() : std::move(lists.back());
+}
+
 class CandidateSearch {
  public:
   // Encoded primary key columns, sorted and distinct. None: any row may match.
@@ -43,20 +54,21 @@ class CandidateSearch {
 
   // The result points into this object.
   Task<SqlResult<Rows>> Run(int64_t entries_max) {
-    constexpr int64_t kFirstPageRows = 64;
-    constexpr int64_t kGrowth = 4;
+    constexpr int64_t kSampleRows = 32;
+    constexpr int64_t kTrustedEntries = 2 * kScanPageRows;
     if (!CanBound(query_)) co_return Rows();
-    for (int64_t page_rows = kFirstPageRows;; page_rows *= kGrowth) {
-      Rows rows = Evaluate(query_);
-      const auto open = static_cast<int64_t>(std::ranges::count_if(
-          lists_, [](const auto& list) { return list.second.rest.has_value(); }));
-      page_rows = std::min(page_rows, kScanPageRows);
-      // Reading on costs more than fetching the rows that it could rule out.
-      const bool enough = rows.has_value() && static_cast<double>(entries_ + open * page_rows) >
-                                                  static_cast<double>(rows->size()) * kGetCost;
-      if (open == 0 || enough || entries_ > entries_max || out_of_memory_) co_return rows;
-      SqlStatus read = co_await ReadPages(page_rows);
+    std::vector<List*> next = OpenLists();
+    for (int64_t page_rows = kSampleRows;;) {
+      SqlStatus read = co_await ReadPages(std::move(next), page_rows);
       CO_RETURN_IF_ERROR(read);
+      Rows rows = Evaluate(query_);
+      next = entries_ < kTrustedEntries ? MostUseful(query_, rows).lists : OpenLists();
+      // Reading on would cost about as much again: more than fetching the rows it could rule out.
+      const bool enough =
+          rows.has_value() && static_cast<double>(entries_ + kSampleRows * std::ssize(next)) >
+                                  static_cast<double>(rows->size()) * kGetCost;
+      if (next.empty() || enough || entries_ > entries_max || out_of_memory_) co_return rows;
+      page_rows = std::max(kSampleRows, kScanPageRows / std::ssize(next));
     }
   }
 
@@ -77,28 +89,82 @@ class CandidateSearch {
     for (const TokenQuery& part : query.parts) AddLists(part);
   }
 
-  Task<SqlStatus> ReadPages(int64_t page_rows) {
-    constexpr size_t kSpansPerRead = 64;
-    for (auto next = lists_.begin(); next != lists_.end() && !out_of_memory_;) {
-      CO_RETURN_IF_ERROR(CheckCancel(context_));
-      std::vector<List*> open;
-      std::vector<kv::Span> spans;
-      for (; next != lists_.end() && open.size() < kSpansPerRead; ++next) {
-        if (!next->second.rest.has_value()) continue;
-        open.push_back(&next->second);
-        spans.push_back(*next->second.rest);
+  std::vector<List*> OpenLists() {
+    std::vector<List*> open;
+    for (auto& [start, list] : lists_) {
+      if (list.rest.has_value()) open.push_back(&list);
+    }
+    return open;
+  }
+
+  struct Choice {
+    std::vector<List*> lists;
+    // The share of the candidates that the sample has too, and the row that the sample reaches.
+    double kept = 0;
+    std::string_view reach;
+  };
+
+  static double ShareKept(const List& list, const Rows& candidates) {
+    if (!candidates.has_value() || list.rows.empty()) return 1;
+    const auto reached = std::ranges::upper_bound(*candidates, std::string_view(list.rows.back()));
+    if (reached == candidates->begin()) return 1;
+    const auto kept = std::ranges::count_if(list.rows, [&](std::string_view row) {
+      return std::binary_search(candidates->begin(), reached, row);
+    });
+    return static_cast<double>(kept) / static_cast<double>(reached - candidates->begin());
+  }
+
+  // The unfinished lists to read next: for an AND those of one part, otherwise of all parts.
+  Choice MostUseful(const TokenQuery& query, const Rows& candidates) {
+    if (query.has_span()) {
+      List& list = lists_.at(query.span.start);
+      if (!list.rest.has_value()) return {};
+      return {{&list},
+              ShareKept(list, candidates),
+              list.rows.empty() ? std::string_view() : list.rows.back()};
+    }
+    Choice best;
+    for (const TokenQuery& part : query.parts) {
+      Choice one = CanBound(part) ? MostUseful(part, candidates) : Choice();
+      if (one.lists.empty()) continue;
+      if (best.lists.empty()) {
+        best = std::move(one);
+      } else if (query.at_least < query.parts.size()) {
+        best.lists.insert(best.lists.end(), one.lists.begin(), one.lists.end());
+        best.kept += one.kept;
+        best.reach = std::min(best.reach, one.reach);
+      } else if (one.kept < best.kept || (one.kept == best.kept && one.reach > best.reach)) {
+        best = std::move(one);
       }
-      if (open.empty()) break;
+    }
+    return best;
+  }
+
+  Task<SqlStatus> ReadPages(std::vector<List*> lists, int64_t page_rows) {
+    constexpr size_t kSpansPerRead = 64;
+    // A token may stand in several parts of the query.
+    std::ranges::sort(lists, {}, [](const List* list) {
+      return std::pair(std::string_view(list->rest->start), list);
+    });
+    lists.erase(std::unique(lists.begin(), lists.end()), lists.end());
+    for (size_t first = 0; first < lists.size() && !out_of_memory_; first += kSpansPerRead) {
+      CO_RETURN_IF_ERROR(CheckCancel(context_));
+      std::vector<kv::Span> spans;
+      for (size_t i = first; i < std::min(first + kSpansPerRead, lists.size()); ++i) {
+        spans.push_back(*lists[i]->rest);
+      }
       const auto pages =
-          co_await context_.TxnFor(table_)->MultiScan(spans, {.max_rows = page_rows});
+          co_await context_.TxnFor(table_)->MultiScan(std::move(spans), {.max_rows = page_rows});
       if (!pages.has_value()) co_return FromKvError(pages.error());
-      for (size_t i = 0; i < open.size(); ++i) CO_RETURN_IF_ERROR(Append((*pages)[i], open[i]));
+      for (size_t i = 0; i < pages->size(); ++i)
+        CO_RETURN_IF_ERROR(Append((*pages)[i], lists[first + i]));
     }
     co_return SqlStatus();
   }
 
   SqlStatus Append(const kv::ScanPage& page, List* list) {
     int64_t bytes = 0;
+    if (!page.resume.has_value()) list->rows.reserve(list->rows.size() + page.rows.rows.size());
     for (size_t i = 0; i < page.rows.rows.size(); ++i) {
       const std::string_view row = RowOfInvertedKey(page.rows.key(i));
       if (row.empty()) return errors::DataCorrupted("a damaged entry of an inverted index");
@@ -127,17 +193,17 @@ class CandidateSearch {
       return std::vector<std::string_view>(list.rows.begin(), list.rows.end());
     }
     auto needed = static_cast<ptrdiff_t>(query.at_least);
-    std::vector<std::string_view> all;
+    std::vector<std::vector<std::string_view>> known;
     for (const TokenQuery& part : query.parts) {
-      const Rows rows = Evaluate(part);
+      Rows rows = Evaluate(part);
       if (rows.has_value()) {
-        all.insert(all.end(), rows->begin(), rows->end());
+        known.push_back(*std::move(rows));
       } else {
         --needed;
       }
     }
     if (needed <= 0) return std::nullopt;
-    std::ranges::stable_sort(all);
+    const std::vector<std::string_view> all = Merged(std::move(known));
     std::vector<std::string_view> enough;
     for (auto at = all.begin(); at != all.end();) {
       const auto end = std::find_if(at, all.end(), [&](std::string_view r) { return r != *at; });

@@ -1,8 +1,9 @@
 // Finds the candidate rows of a ScanNode::search.
 //
-// The entries of all tokens are read side by side, in growing pages. As the scan rechecks each row,
-// reading may stop as soon as the finished tokens bound the result: a rare token decides an AND
-// without the frequent ones being read to their end.
+// The scan rechecks each row, so reading may stop as soon as the finished tokens bound the result.
+// A small first page of every token shows which ones are rare, and which rule out most of the rows
+// found so far. An AND then reads those, one at a time. If that goes on for long, the sample has
+// misled, and all tokens are read side by side.
 #pragma once
 
 #include <optional>

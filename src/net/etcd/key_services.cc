@@ -2,6 +2,7 @@
 #include <map>
 #include <type_traits>
 
+#include "coord/records.h"
 #include "net/etcd/services.h"
 
 namespace steno::etcd {
@@ -120,6 +121,10 @@ Task<absl::Status> TellStatus(const Host* host, Asked<pb::StatusQuestion> asked,
   out->set_term(out->header().term());
   out->set_index(static_cast<uint64_t>(out->header().revision()));
   out->set_applied(out->index());
+  const auto ranges = co_await asked.all->db->Ranges(coord::AllKeyRows());
+  if (!ranges.has_value()) co_return NoLeader();
+  for (const kv::RangeInfo& range : *ranges) out->set_bytes(out->bytes() + range.bytes);
+  out->set_bytes_in_use(out->bytes());
   co_return absl::OkStatus();
 }
 

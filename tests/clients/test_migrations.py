@@ -58,6 +58,13 @@ class MigrationsTest(Psycopg3Test):
             self.conn.execute("UPDATE busy SET v = v + 1")
         self.assertEqual(rows + len(values), self.one("SELECT sum(v) FROM busy"))
 
+    def test_the_same_on_a_partitioned_table(self):
+        self.conn.execute("DROP TABLE busy")
+        self.conn.execute("CREATE TABLE busy (id int PRIMARY KEY, v int) PARTITION BY RANGE (id)")
+        self.conn.execute("CREATE TABLE busy_low PARTITION OF busy FOR VALUES FROM (0) TO (55000)")
+        self.conn.execute("CREATE TABLE busy_high PARTITION OF busy DEFAULT")
+        self.test_an_update_of_more_rows_than_can_be_locked()
+
     def test_autocommit_statements_with_parameters_are_retried(self):
         self.fill(2)
 

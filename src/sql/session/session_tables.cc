@@ -305,15 +305,20 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   SessionTxn::RowLocks& locks = txn->row_locks();
   outer_ = std::exchange(locks, {});
   locks_before_ = nullptr;
-  if (table == nullptr || table->is_view || table->is_partitioned() || IsTemporary(table->id)) {
-    co_return SqlStatus();
+  if (table == nullptr || table->is_view || IsTemporary(table->id)) co_return SqlStatus();
+  std::vector<const TableDescriptor*> stored = {table.get()};
+  if (table->tree != nullptr) {
+    for (const PartitionTree::Leaf& leaf : table->tree->leaves())
+      stored.push_back(leaf.table.get());
   }
-  locks.table = kv::keys::TableSpan(table->id);
+  for (const TableDescriptor* one : stored) locks.tables.push_back(kv::keys::TableSpan(one->id));
   const Attempts& attempts = tables_.attempts_;
   const bool starves = attempts.statement == statement_ && attempts.last != txn->id() &&
                        attempts.rows > kWastedLocksMax;
   if (needs_table_ || starves) {
-    CO_RETURN_IF_ERROR(co_await tables_.Lock(table.get(), kAgainstWriters, kv::WaitPolicy::kBlock));
+    for (const TableDescriptor* one : stored) {
+      CO_RETURN_IF_ERROR(co_await tables_.Lock(one, kAgainstWriters, kv::WaitPolicy::kBlock));
+    }
     locks.covered = true;
   } else if (transaction.looks_again() && !transaction.changes().changed &&
              HasFormat6(tables_.services_.cluster_settings)) {

@@ -1,5 +1,7 @@
 #include "sql/session/session_txn.h"
 
+#include <algorithm>
+
 namespace steno::sql {
 namespace {
 
@@ -43,9 +45,10 @@ Task<bool> SessionTxn::Stop(Promise<bool> ended) {
 }
 
 bool SessionTxn::CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options) {
-  const bool counts = options->lock != kv::LockStrength::kNone &&
-                      options->wait == kv::WaitPolicy::kBlock && !row_locks_.table.start.empty() &&
-                      row_locks_.table.Contains(first);
+  const bool counts =
+      options->lock != kv::LockStrength::kNone && options->wait == kv::WaitPolicy::kBlock &&
+      std::ranges::any_of(row_locks_.tables,
+                          [&](const kv::Span& table) { return table.Contains(first); });
   if (!counts) return true;
   if (row_locks_.covered) {
     options->lock = kv::LockStrength::kNone;

@@ -121,9 +121,9 @@ class SessionTxn final : public kv::Txn {
 
   // The locks that a statement takes on the rows of the table that it changes.
   struct RowLocks {
-    kv::Span table;           // empty: nothing is counted
-    bool covered = false;     // the whole table is locked, so its rows need not be
-    int64_t max = INT64_MAX;  // beyond that a read fails with kOldView
+    std::vector<kv::Span> tables;  // the table, or its partitions; empty: nothing is counted
+    bool covered = false;          // the whole table is locked, so its rows need not be
+    int64_t max = INT64_MAX;       // beyond that a read fails with kOldView
     int64_t asked = 0;
   };
   RowLocks& row_locks() { return row_locks_; }

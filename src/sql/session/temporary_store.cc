@@ -189,8 +189,8 @@ void TemporaryStore::Erase(const kv::Span& span) {
   entries_.erase(from, to);
 }
 
-// The relation, and those that go with it: sequences that are its own, and views over it. Foreign
-// keys to it are taken off the tables that have them.
+// The relation, and those that go with it: its sequences and partitions, and views over it. It
+// is removed from the foreign keys and partition lists of the tables that stay.
 std::set<DescriptorId> TemporaryStore::GoWith(DescriptorId relation) {
   std::set<DescriptorId> gone = {relation};
   const Spans& spans = AllSpans();
@@ -201,12 +201,16 @@ std::set<DescriptorId> TemporaryStore::GoWith(DescriptorId relation) {
       std::optional<Descriptor> descriptor = DecodeDescriptor(it->second);
       if (!descriptor.has_value()) continue;
       auto* const table = std::get_if<TableDescriptor>(&*descriptor);
+      if (table != nullptr && gone.contains(table->partition_of)) gone.insert(table->id);
       if (table != nullptr && !gone.contains(table->id)) {
         const size_t keys = std::erase_if(table->constraints, [&](const ConstraintDescriptor& c) {
           return c.kind == ConstraintDescriptor::Kind::kForeignKey &&
                  gone.contains(c.referenced_table);
         });
-        if (keys > 0) {
+        const size_t partitions =
+            std::erase_if(table->partitioning.partitions,
+                          [&](const Partition& p) { return gone.contains(p.id); });
+        if (keys + partitions > 0) {
           std::string changed = EncodeDescriptor(*table);
           bytes_ += static_cast<int64_t>(changed.size()) - static_cast<int64_t>(it->second.size());
           it->second = std::move(changed);

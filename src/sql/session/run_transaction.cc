@@ -69,6 +69,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunTransaction(const StatementCall*
     case Op::kRollbackTo:
       return RunSavepoint(run);
     case Op::kPrepare:
+      return RunEnd(run, /*commit=*/false);
     case Op::kCommitPrepared:
     case Op::kRollbackPrepared:
       break;
@@ -115,6 +116,8 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunEnd(const StatementCall* run, bo
   co_await txn_.Rollback();
   script_.GiveUp();
   co_await locks_.EndTransaction();
+  // A transaction that cannot be prepared is rolled back.
+  if (end.op == Op::kPrepare) co_return co_await RunOther(run);
   CO_RETURN_IF_ERROR(Chain(modes));
   run->out->OnComplete("ROLLBACK");
   co_return ExecuteOutcome::kComplete;

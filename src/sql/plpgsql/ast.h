@@ -40,11 +40,18 @@ struct Scope {
   std::vector<std::pair<std::string, int>> names;  // of variables, in Function::variables
 };
 
-// Where a value goes: a variable, a field of a record, an element of an array.
+// One step into a value: a field, or all subscripts in a row.
+struct Part {
+  std::string field;
+  std::vector<Sql> subscripts;  // of a slice: two a dimension, empty where a bound is left out
+  bool slice = false;
+};
+
+// Where a value goes: a variable, a field of a record, or a part of either.
 struct Target {
   int variable = -1;  // less than 0: an argument of CALL that is none of these
   std::string field;
-  std::vector<Sql> subscripts;
+  std::vector<Part> parts;
 };
 
 struct Option {

@@ -28,7 +28,9 @@ SqlStatus Check(const std::vector<Statement>& statements);
 SqlStatus Check(const Statement& statement) {
   RETURN_IF_ERROR(Check(statement.sql));
   RETURN_IF_ERROR(Check(statement.arguments));
-  for (const Target& target : statement.targets) RETURN_IF_ERROR(Check(target.subscripts));
+  for (const Target& target : statement.targets) {
+    for (const Part& part : target.parts) RETURN_IF_ERROR(Check(part.subscripts));
+  }
   for (const Option& option : statement.options) RETURN_IF_ERROR(Check(option.value));
   RETURN_IF_ERROR(Check(statement.body));
   for (const Branch& branch : statement.branches) {

@@ -32,7 +32,10 @@ class Printer {
     if (s.variable >= 0) Word("variable", NameOf(s.variable));
     for (const Target& target : s.targets) {
       Word("target", NameOf(target.variable) + (target.field.empty() ? "" : "." + target.field));
-      for (const Sql& index : target.subscripts) out_ += "[" + index.text + "]";
+      for (const Part& part : target.parts) {
+        if (!part.field.empty()) out_ += "." + part.field;
+        for (const Sql& index : part.subscripts) out_ += "[" + index.text + "]";
+      }
     }
     for (const std::string& item : s.items) Word("item", item);
     Piece("", s.sql);

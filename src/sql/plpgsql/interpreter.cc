@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/plpgsql/assign_part.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/json/json_edit.h"
 
 namespace steno::sql::plpgsql {
 namespace {
@@ -342,11 +342,12 @@ SqlStatus Interpreter::StoreField(const Target& target, const Value& value) {
   return {};
 }
 
-// a[i] := value, r.a[i] := value.
-Task<SqlStatus> Interpreter::StoreElement(const Target* target, Value value) {
+// a[i] := value, r.a[i].b := value.
+Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
   Target whole{.variable = target->variable, .field = target->field};
   Slot& slot = SlotOf(target->variable);
   Value now{slot.type, slot.value};
+  if (!slot.is_row && !target->field.empty()) co_return StoreField(*target, value);
   if (slot.is_row) {
     const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target->field);
     if (field < 0) co_return NoSuchField(VariableOf(target->variable).name, target->field);
@@ -354,43 +355,21 @@ Task<SqlStatus> Interpreter::StoreElement(const Target* target, Value value) {
     now.type = slot.shape->types[place];
     now.value = slot.values.empty() ? Datum::Null() : slot.values[place];
   }
-  const TypeId element = ElementOf(now.type.id);
-  CO_ASSIGN_OR_RETURN(const std::vector<Value> indexes, co_await Arguments(&target->subscripts));
-  if (now.type.id == TypeId::kJsonb) {
-    std::vector<Datum> path;
-    for (const Value& index : indexes) {
-      CO_ASSIGN_OR_RETURN(path.emplace_back(),
-                          Convert(index, Type{TypeId::kText}, host_.settings()));
+  std::vector<Step> steps;
+  for (const Part& part : target->parts) {
+    Step& step = steps.emplace_back(Step{&part, {}});
+    for (const Sql& subscript : part.subscripts) {
+      step.subscripts.emplace_back();
+      if (subscript.text.empty()) continue;
+      CO_ASSIGN_OR_RETURN(step.subscripts.back(), co_await Evaluate(&subscript));
     }
-    CO_ASSIGN_OR_RETURN(const Datum document, Convert(value, now.type, host_.settings()));
-    if (now.value.is_null()) now.value = Datum::String("{}");
-    const Datum steps = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(path)));
-    CO_ASSIGN_OR_RETURN(now.value,
-                        JsonbEdit(now.value, steps, JsonEdit::kAssign,
-                                  document.is_null() ? Datum::String("null") : document));
-    co_return co_await Store(&whole, std::move(now));
   }
-  if (element == TypeId::kInvalid) {
-    co_return errors::DatatypeMismatch(fmt::format(
-        "cannot subscript type {} because it does not support subscripting", FormatType(now.type)));
-  }
-  std::vector<int64_t> subscripts;
-  for (const Value& index : indexes) {
-    CO_ASSIGN_OR_RETURN(const Datum number, Convert(index, Type{TypeId::kInt4}, host_.settings()));
-    if (number.is_null()) {
-      co_return errors::NullNotAllowed("array subscript in assignment must not be null");
-    }
-    subscripts.push_back(number.as_int());
-  }
-  CO_ASSIGN_OR_RETURN(const Datum converted,
-                      Convert(value, Type{element, now.type.typmod}, host_.settings()));
-  if (now.value.is_null()) now.value = Datum::FromArray(ArrayValue::Of(element, {}));
-  CO_ASSIGN_OR_RETURN(now.value, kernels::ArrayAssign(now.value, subscripts, converted));
+  CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
   co_return co_await Store(&whole, std::move(now));
 }
 
 Task<SqlStatus> Interpreter::Store(const Target* target, Value value) {
-  if (!target->subscripts.empty()) co_return co_await StoreElement(target, std::move(value));
+  if (!target->parts.empty()) co_return co_await StorePart(target, std::move(value));
   if (!target->field.empty()) co_return StoreField(*target, value);
   const Variable& variable = VariableOf(target->variable);
   Slot& slot = SlotOf(target->variable);
@@ -415,7 +394,7 @@ Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const 
                                       size_t row) {
   const bool none = row >= rows->rows.size();
   const Target* const first = &(*targets)[0];
-  const bool whole = targets->size() == 1 && first->field.empty() && first->subscripts.empty() &&
+  const bool whole = targets->size() == 1 && first->field.empty() && first->parts.empty() &&
                      SlotOf(first->variable).is_row;
   if (whole) {
     Slot& slot = SlotOf(first->variable);

@@ -111,7 +111,7 @@ class Interpreter {
   }
   void SetFound(bool found) { SlotOf(function_.found).value = Datum::Bool(found); }
   Task<SqlStatus> Store(const Target* target, Value value);
-  Task<SqlStatus> StoreElement(const Target* target, Value value);
+  Task<SqlStatus> StorePart(const Target* target, Value value);
   SqlStatus StoreField(const Target& target, const Value& value);
   Task<SqlStatus> StoreRow(const std::vector<Target>* targets, const Rows* rows, size_t row);
 

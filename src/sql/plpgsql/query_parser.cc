@@ -241,7 +241,7 @@ SqlStatus StatementParser::Call(Statement* out) {
         return token.IsSymbol(",") || token.IsSymbol(")") || token.IsSymbol(";");
       };
       SqlResult<Target> target = ReadTarget();
-      const bool whole = target.has_value() && target->subscripts.empty() && ends(in_.Peek());
+      const bool whole = target.has_value() && target->parts.empty() && ends(in_.Peek());
       out->targets.push_back(whole ? *std::move(target) : Target());
       in_.Until(ends);
     } while (in_.TakeSymbol(","));

@@ -292,14 +292,43 @@ SqlResult<Target> StatementParser::ReadTarget() {
   if (in_.TakeSymbol(".")) {
     ASSIGN_OR_RETURN(target.field, in_.Name());
   }
-  while (in_.TakeSymbol("[")) {
+  for (;;) {
+    if (in_.TakeSymbol(".")) {
+      ASSIGN_OR_RETURN(target.parts.emplace_back().field, in_.Name());
+    } else if (in_.Peek().IsSymbol("[")) {
+      ASSIGN_OR_RETURN(target.parts.emplace_back(), Subscripts());
+    } else {
+      return target;
+    }
+  }
+}
+
+SqlResult<Part> StatementParser::Subscripts() {
+  const auto bound = [&] {
     const Token begin = in_.Peek();
-    const std::string_view index = in_.Until([](const Token& t) { return t.IsSymbol("]"); });
-    if (index.empty()) return in_.Unexpected();
-    target.subscripts.push_back(MakeSql(begin, std::string(index), true));
+    const std::string_view text =
+        in_.Until([](const Token& t) { return t.IsSymbol("]") || t.IsSymbol(":"); });
+    return text.empty() ? Sql() : MakeSql(begin, std::string(text), true);
+  };
+  Part part;
+  std::vector<Sql> bounds;
+  while (in_.TakeSymbol("[")) {
+    const Sql index = bound();
+    const bool slice = in_.TakeSymbol(":");
+    if (!slice && index.text.empty()) return in_.Unexpected();
+    // Beside a slice, [n] is [1:n].
+    bounds.push_back(slice ? index : Sql{.text = "1"});
+    bounds.push_back(slice ? bound() : index);
+    part.subscripts.push_back(index);
+    part.slice = part.slice || slice;
     RETURN_IF_ERROR(in_.ExpectSymbol("]"));
   }
-  return target;
+  if (!part.slice) return part;
+  for (Sql& one : bounds) {
+    if (one.id < 0 && !one.text.empty()) one = MakeSql(in_.Peek(), one.text, true);
+  }
+  part.subscripts = std::move(bounds);
+  return part;
 }
 
 SqlResult<std::vector<Target>> StatementParser::Targets() {

@@ -62,6 +62,7 @@ class StatementParser {
   bool BeginsAssignment() const;
   // `what` names the targets of INTO: several, or a record.
   SqlResult<Target> ReadTarget();
+  SqlResult<Part> Subscripts();
   SqlResult<std::vector<Target>> Targets();
   Status Assignment(Statement* out);
   Status If(Statement* out);

@@ -18,28 +18,33 @@ Datum VariablesOf(const CallFrame& f) {
 bool IsSilent(const CallFrame& f) {
   return f.size > 3 && f.arg(3).as_bool();
 }
+// Only the functions named *_tz may depend on the session's zone.
+const FormatSettings* ZoneFor(const CallFrame& f) {
+  return f.call != nullptr && f.call->function->name.ends_with("_tz") ? f.context.settings
+                                                                      : nullptr;
+}
 
 Datum Exists(CallFrame& f) {
-  return Give(f, JsonPathExists(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f)));
+  return Give(f, JsonPathExists(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f), ZoneFor(f)));
 }
 Datum Match(CallFrame& f) {
-  return Give(f, JsonPathMatch(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f)));
+  return Give(f, JsonPathMatch(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f), ZoneFor(f)));
 }
 Datum ExistsOperator(CallFrame& f) {
-  return Give(f, JsonPathExists(f.arg(0), f.arg(1), VariablesOf(f), /*silent=*/true));
+  return Give(f, JsonPathExists(f.arg(0), f.arg(1), VariablesOf(f), /*silent=*/true, nullptr));
 }
 Datum MatchOperator(CallFrame& f) {
-  return Give(f, JsonPathMatch(f.arg(0), f.arg(1), VariablesOf(f), /*silent=*/true));
+  return Give(f, JsonPathMatch(f.arg(0), f.arg(1), VariablesOf(f), /*silent=*/true, nullptr));
 }
 
 SqlResult<Datum> FirstOf(const CallFrame& f) {
   ASSIGN_OR_RETURN(const std::vector<Datum> items,
-                   JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f)));
+                   JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f), ZoneFor(f)));
   return items.empty() ? Datum::Null() : items[0];
 }
 SqlResult<Datum> ArrayOfAll(const CallFrame& f) {
   ASSIGN_OR_RETURN(const std::vector<Datum> items,
-                   JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f)));
+                   JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f), ZoneFor(f)));
   std::string out = "[";
   for (const Datum& item : items) {
     if (out.size() > 1) out += ", ";
@@ -70,7 +75,7 @@ class Items final : public SetGenerator {
 
 std::unique_ptr<SetGenerator> Query(CallFrame& f) {
   SqlResult<std::vector<Datum>> items =
-      JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f));
+      JsonPathQuery(f.arg(0), f.arg(1), VariablesOf(f), IsSilent(f), ZoneFor(f));
   if (!items.has_value()) {
     f.Fail(std::move(items).error());
     return nullptr;
@@ -78,23 +83,25 @@ std::unique_ptr<SetGenerator> Query(CallFrame& f) {
   return std::make_unique<Items>(*std::move(items));
 }
 
-FunctionDef Path(std::string_view name, TypeId result, Kernel kernel) {
-  FunctionDef def = Fn(name, {kJsonb, kJsonPath, kJsonb, kBool}, result, kernel);
-  def.param_names = {"target", "path", "vars", "silent"};
-  def.defaults = {"{}", "false"};
-  return def;
-}
-
 }  // namespace
 
 void AddJsonPathFunctions(FunctionList* out) {
-  out->push_back(Path("jsonb_path_exists", kBool, Exists));
-  out->push_back(Path("jsonb_path_match", kBool, Match));
-  out->push_back(Path("jsonb_path_query_first", kJsonb, QueryFirst));
-  out->push_back(Path("jsonb_path_query_array", kJsonb, QueryArray));
-  FunctionDef query = Path("jsonb_path_query", kJsonb, nullptr);
-  query.set_kernel = Query;
-  out->push_back(std::move(query));
+  const auto add = [&](std::string_view name, std::string_view with_zone, TypeId result,
+                       Kernel kernel) {
+    FunctionDef def = Fn(name, {kJsonb, kJsonPath, kJsonb, kBool}, result, kernel);
+    def.param_names = {"target", "path", "vars", "silent"};
+    def.defaults = {"{}", "false"};
+    if (kernel == nullptr) def.set_kernel = Query;
+    out->push_back(def);
+    def.name = with_zone;
+    def.volatility = Volatility::kStable;
+    out->push_back(std::move(def));
+  };
+  add("jsonb_path_exists", "jsonb_path_exists_tz", kBool, Exists);
+  add("jsonb_path_match", "jsonb_path_match_tz", kBool, Match);
+  add("jsonb_path_query_first", "jsonb_path_query_first_tz", kJsonb, QueryFirst);
+  add("jsonb_path_query_array", "jsonb_path_query_array_tz", kJsonb, QueryArray);
+  add("jsonb_path_query", "jsonb_path_query_tz", kJsonb, nullptr);
   out->push_back(Op("@?", {kJsonb, kJsonPath}, kBool, ExistsOperator));
   out->push_back(Op("@@", {kJsonb, kJsonPath}, kBool, MatchOperator));
 }

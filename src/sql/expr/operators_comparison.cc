@@ -4,6 +4,7 @@
 #include "sql/types/compare.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
@@ -131,7 +132,7 @@ void AddComparisonOperators(FunctionList* out) {
   AddSix(out, kTstzMultirange, kTstzMultirange, KernelsAs<kTstzMultirange>());
   AddSix(out, kDateMultirange, kDateMultirange, KernelsAs<kDateMultirange>());
   AddSix(out, kInt8Multirange, kInt8Multirange, KernelsAs<kInt8Multirange>());
-  for (TypeId type : {kBitType, kVarbitType, kLsnType, kHstoreType}) {
+  for (TypeId type : {kBitType, kVarbitType, kLsnType, kHstoreType, kMacType, kMac8Type}) {
     AddSix(out, type, type, kStrings);
   }
   // The operators of text_pattern_ops compare bytes, whatever the collation.

@@ -19,7 +19,7 @@ const std::string& SessionImpl::KnownScope() {
                   settings_.row_security(), JoinNames(settings_.search_path()),
                   settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
                   static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
-                  static_cast<int>(format.date_order));
+                  settings_.Show("DateStyle").value_or(""));
   known_scope_epoch_ = settings_.plan_epoch();
   return known_scope_;
 }

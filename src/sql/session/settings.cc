@@ -63,26 +63,39 @@ SqlResult<std::string> CheckEncoding(std::string_view value) {
   return Invalid("client_encoding", value);
 }
 
-SqlResult<std::string> CheckDateStyle(std::string_view value) {
-  std::string order = "MDY";
+constexpr std::pair<std::string_view, DateStyle> kDateStyles[] = {
+    {"ISO", DateStyle::kIso},
+    {"SQL", DateStyle::kSql},
+    {"Postgres", DateStyle::kPostgres},
+    {"German", DateStyle::kGerman}};
+
+// What `value` does not name stays as in `before`.
+SqlResult<std::string> CheckDateStyle(std::string_view value,
+                                      std::string_view before = "ISO, MDY") {
+  std::string_view style;
+  std::string_view order;
   const auto words = SplitNames(value);
   if (!words.has_value()) return Invalid("DateStyle", value);
   for (const std::string& word : *words) {
     const std::string lower = absl::AsciiStrToLower(word);
-    if (lower == "mdy" || lower == "us" || lower == "default" || lower.starts_with("noneuro")) {
+    if (lower == "mdy" || lower == "us" || lower.starts_with("noneuro")) {
       order = "MDY";
     } else if (lower == "dmy" || lower.starts_with("euro")) {
       order = "DMY";
     } else if (lower == "ymd") {
       order = "YMD";
-    } else if (lower == "postgres" || lower == "sql" || lower == "german") {
-      return errors::FeatureNotSupported(
-          fmt::format("DateStyle \"{}\" is not supported, only the output format ISO", value));
-    } else if (lower != "iso") {
-      return Invalid("DateStyle", value);
+    } else if (lower == "default") {
+      before = "ISO, MDY";
+    } else {
+      const auto named = std::ranges::find_if(kDateStyles, [&](const auto& known) {
+        return absl::AsciiStrToLower(std::string(known.first)) == lower;
+      });
+      if (named == std::end(kDateStyles)) return Invalid("DateStyle", value);
+      style = named->first;
     }
   }
-  return "ISO, " + order;
+  if (order.empty()) order = style == "German" ? "DMY" : before.substr(before.find(' ') + 1);
+  return fmt::format("{}, {}", style.empty() ? before.substr(0, before.find(',')) : style, order);
 }
 
 // The zone of a number: here, and only here, hours east of Greenwich. In POSIX's form, which counts
@@ -287,10 +300,8 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
                                          "\"");
   }
   ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
-  // A DateStyle that names no order keeps the current one.
   if (setting->name == "DateStyle") {
-    RETURN_IF_ERROR(CheckDateStyle(kept));
-    kept = Show("DateStyle").value_or("ISO") + ", " + kept;
+    ASSIGN_OR_RETURN(kept, CheckDateStyle(kept, Show("DateStyle").value_or("ISO, MDY")));
   }
   ASSIGN_OR_RETURN(kept, CheckSpecial(setting->name, std::move(kept)));
   const bool is_none = setting->name == "role" && kept == "none";
@@ -463,6 +474,9 @@ void Settings::Apply(const std::string& name) {
                                               : FormatSettings::ByteaOutput::kHex;
     ++plan_epoch_;
   } else if (name == "DateStyle") {
+    for (const auto& [word, style] : kDateStyles) {
+      if (value->starts_with(word)) format_.date_style = style;
+    }
     format_.date_order = value->ends_with("DMY")   ? DateOrder::kDayFirst
                          : value->ends_with("YMD") ? DateOrder::kYearFirst
                                                    : DateOrder::kMonthFirst;

@@ -11,6 +11,7 @@
 #include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/scalar_text.h"
@@ -149,6 +150,10 @@ SqlResult<Datum> InetToCidr(const Datum& value, const CastArgs&) {
   return kernels::NetworkPart(value);
 }
 
+SqlResult<Datum> MacToMac(const Datum& value, const CastArgs& args) {
+  return ConvertMacAddress(value.as_string(), args.to.id);
+}
+
 SqlResult<Datum> IntToBits(const Datum& value, const CastArgs& args) {
   return BitsOfInteger(value.as_int(), std::max(args.to.typmod, 1));
 }
@@ -279,6 +284,8 @@ constexpr Cast kCasts[] = {
     {T::kJsonb, T::kFloat4, kExplicit, JsonbToScalar},
     {T::kJsonb, T::kFloat8, kExplicit, JsonbToScalar},
     {T::kJsonb, T::kNumeric, kExplicit, JsonbToScalar},
+    {kMacType, kMac8Type, kImplicit, MacToMac},
+    {kMac8Type, kMacType, kImplicit, MacToMac},
     {kBitType, kVarbitType, kImplicit, nullptr},
     {kVarbitType, kBitType, kImplicit, nullptr},
     {T::kInt4, kBitType, kExplicit, IntToBits},

@@ -26,6 +26,10 @@ Shape ShapeOf(TypeId parameter) {
   return multirange ? Shape::kMultirange : Shape::kElement;
 }
 
+bool IsOfRanges(TypeId parameter) {
+  return ShapeOf(parameter) == Shape::kRange || ShapeOf(parameter) == Shape::kMultirange;
+}
+
 // The element of an argument for a parameter of that shape; kInvalid where it has none.
 TypeId ElementIn(Shape shape, TypeId argument) {
   switch (shape) {
@@ -92,7 +96,14 @@ TypeId AgreedElement(std::span<const TypeId> parameters, std::span<const TypeId>
   }
   if (!compatible || elements.empty()) return agreed;
   const SqlResult<Type> common = CommonType(elements, "anycompatible");
-  return common.has_value() ? common->id : TypeId::kInvalid;
+  if (!common.has_value()) return TypeId::kInvalid;
+  // Ranges are not converted to other ranges.
+  for (size_t i = 0; i < parameters.size(); ++i) {
+    const bool typed = IsCompatibleFamily(parameters[i]) && arguments[i] != TypeId::kUnknown;
+    if (!typed || !IsOfRanges(parameters[i])) continue;
+    if (ElementIn(ShapeOf(parameters[i]), arguments[i]) != common->id) return TypeId::kInvalid;
+  }
+  return common->id;
 }
 
 // Whether a call with these arguments can mean these parameters: each converts implicitly, and the
@@ -335,6 +346,14 @@ OverloadResult ResolveOperator(std::span<const TypeId> arguments,
     }
   }
   return ResolveOverload(arguments, candidates);
+}
+
+bool FollowsFrom(TypeId result, std::span<const TypeId> parameters) {
+  return !IsPolymorphic(result) || std::ranges::any_of(parameters, [&](TypeId parameter) {
+    return IsPolymorphic(parameter) &&
+           IsCompatibleFamily(parameter) == IsCompatibleFamily(result) &&
+           (IsOfRanges(parameter) || !IsOfRanges(result));
+  });
 }
 
 std::optional<ConcreteSignature> BindPolymorphic(std::span<const TypeId> parameters, TypeId result,

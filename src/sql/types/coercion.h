@@ -55,4 +55,7 @@ struct ConcreteSignature {
 std::optional<ConcreteSignature> BindPolymorphic(std::span<const TypeId> parameters, TypeId result,
                                                  std::span<const TypeId> arguments);
 
+// Returns whether arguments for `parameters` always decide `result`, which may be polymorphic.
+bool FollowsFrom(TypeId result, std::span<const TypeId> parameters);
+
 }  // namespace steno::sql

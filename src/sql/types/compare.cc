@@ -10,6 +10,7 @@
 #include "sql/types/hstore.h"
 #include "sql/types/json/json.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
@@ -251,7 +252,7 @@ Family FamilyOf(TypeId type) {
   if (type == kCitextType) return Family::kCitext;
   if (IsReg(type) || IsSearchName(type)) return Family::kInt;
   if (type == kTsVectorType || type == kTsQueryType) return Family::kSearch;
-  if (IsEnum(type) || IsNetwork(type)) return Family::kString;
+  if (IsEnum(type) || IsNetwork(type) || IsMacAddress(type)) return Family::kString;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Family::kString;
   if (IsRange(type)) return Family::kRange;
   if (IsMultirange(type)) return Family::kMultirange;

@@ -28,6 +28,9 @@ enum class IntervalStyle { kPostgres, kPostgresVerbose, kSqlStandard, kIso8601 }
 // How DateStyle reads a date such as 01/02/03.
 enum class DateOrder { kMonthFirst, kDayFirst, kYearFirst };
 
+// How DateStyle prints dates and timestamps.
+enum class DateStyle { kIso, kSql, kPostgres, kGerman };
+
 struct FormatSettings {
   enum class ByteaOutput { kHex, kEscape };
 
@@ -38,6 +41,7 @@ struct FormatSettings {
   int extra_float_digits = 1;
   ByteaOutput bytea_output = ByteaOutput::kHex;
   IntervalStyle interval_style = IntervalStyle::kPostgres;
+  DateStyle date_style = DateStyle::kIso;
   DateOrder date_order = DateOrder::kMonthFirst;
   // nullptr: reg* types read and print numbers (regtype also knows the built-in types).
   const RegNames* reg_names = nullptr;

@@ -12,6 +12,7 @@
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_binary.h"
@@ -321,6 +322,7 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
   if (ElementOf(type.id) != TypeId::kInvalid) return ArrayIn(type, bytes, settings);
   if (IsNetwork(type.id)) return NetworkFromWire(bytes, type.id);
   if (IsBitString(type.id)) return BitsFromWire(type, bytes);
+  if (IsMacAddress(type.id)) return MacAddressFromWire(bytes, type.id);
   if (type.id == kLsnType) return LsnFromWire(bytes);
   if (type.id == kHstoreType) return HstoreFromWire(bytes);
   if (IsRange(type.id)) return RangeFromWire(bytes, type.id, settings);

@@ -8,6 +8,7 @@
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/missing_types.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
@@ -235,6 +236,7 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
     ASSIGN_OR_RETURN(Datum bits, ParseBits(text));
     return FitBits(type, std::move(bits), /*is_explicit=*/false);
   }
+  if (IsMacAddress(type.id)) return ParseMacAddress(text, type.id);
   if (type.id == kLsnType) return ParseLsn(text);
   if (type.id == kHstoreType) return ParseHstore(text);
   if (IsRange(type.id)) return ParseRange(text, type.id, settings);
@@ -285,6 +287,8 @@ SqlStatus StringOut(TypeId type, const Datum& datum, const FormatSettings& setti
   if (type == TypeId::kBytea) return BytesOut(value, settings, out);
   if (type == TypeId::kChar) {
     AppendChar(value, out);
+  } else if (IsMacAddress(type)) {
+    out->append(MacAddressText(datum));
   } else if (type == kLsnType) {
     out->append(LsnText(datum));
   } else if (IsEnum(type)) {
@@ -343,17 +347,13 @@ SqlStatus AppendText(Type type, const Datum& value, const FormatSettings& settin
     case TypeId::kTid:
       *out += StrCat("(", value.as_int() >> 16, ",", value.as_int() & 0xFFFF, ")");
       return {};
-    case TypeId::kDate:
-      AppendDate(value.as_int(), out);
-      return {};
     case TypeId::kTime:
       AppendTime(value.as_int(), out);
       return {};
+    case TypeId::kDate:
     case TypeId::kTimestamp:
-      AppendTimestamp(value.as_int(), out);
-      return {};
     case TypeId::kTimestampTz:
-      AppendTimestampTz(value.as_int(), settings.time_zone, out);
+      AppendInDateStyle(type.id, value.as_int(), settings, out);
       return {};
     default:
       NumberOut(type.id, value.as_int(), settings, out);

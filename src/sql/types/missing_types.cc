@@ -19,11 +19,10 @@ constexpr struct MissingType {
 } kMissing[] = {
     {"box", 603, 1020},
     {"circle", 718, 719},
+    {"event_trigger", 3838, 0},
     {"gtsvector", 3642, 3644},
     {"line", 628, 629},
     {"lseg", 601, 1018},
-    {"macaddr", 829, 1040},
-    {"macaddr8", 774, 775},
     {"money", 790, 791},
     {"path", 602, 1019},
     {"pg_brin_bloom_summary", 4600, 0},

@@ -36,6 +36,7 @@ struct EnumLabel {
 struct TypeField {
   std::string name;
   Type type;
+  uint32_t domain = 0;  // as ColumnDescriptor::domain
   friend bool operator==(const TypeField&, const TypeField&) = default;
 };
 

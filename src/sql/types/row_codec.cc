@@ -14,6 +14,7 @@
 #include "sql/types/hstore.h"
 #include "sql/types/json/json_key.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_key.h"
@@ -95,6 +96,7 @@ Form FormOf(TypeId type) {
   if (type == kCitextType) return Form::kCitext;
   if (IsReg(type) || IsSearchName(type)) return Form::kInt;
   if (IsEnum(type) || IsNetwork(type) || IsRange(type) || IsMultirange(type)) return Form::kBytes;
+  if (IsMacAddress(type)) return Form::kBytes;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Form::kBytes;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FormOf(element) != Form::kNone) return Form::kArray;

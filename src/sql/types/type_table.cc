@@ -5,6 +5,7 @@
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
@@ -44,6 +45,9 @@ constexpr TypeInfo kTypes[] = {
     {T::kFloat4, "float4", "real", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kFloat4Array},
     {T::kFloat8, "float8", "double precision", 8, true, 'd', 'p', 'b', C::kNumeric, true, T::kInvalid, T::kFloat8Array},
     {T::kUnknown, "unknown", "unknown", -2, false, 'c', 'p', 'p', C::kUnknown, false, T::kInvalid, T::kInvalid},
+    {kMac8Type, "macaddr8", "macaddr8", 8, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, kMac8ArrayType},
+    {kMac8ArrayType, "_macaddr8", "macaddr8[]", -1, false, 'i', 'x', 'b', C::kArray, false, kMac8Type, T::kInvalid},
+    {kMacType, "macaddr", "macaddr", 6, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, kMacArrayType},
     {kInetType, "inet", "inet", -1, false, 'i', 'm', 'b', kNetworkCategory, true, T::kInvalid, kInetArrayType},
     {T::kBoolArray, "_bool", "boolean[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kBool, T::kInvalid},
     {T::kByteaArray, "_bytea", "bytea[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kBytea, T::kInvalid},
@@ -66,6 +70,7 @@ constexpr TypeInfo kTypes[] = {
     {T::kOidArray, "_oid", "oid[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kOid, T::kInvalid},
     {T::kAclItem, "aclitem", "aclitem", 12, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, T::kAclItemArray},
     {T::kAclItemArray, "_aclitem", "aclitem[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kAclItem, T::kInvalid},
+    {kMacArrayType, "_macaddr", "macaddr[]", -1, false, 'i', 'x', 'b', C::kArray, false, kMacType, T::kInvalid},
     {kInetArrayType, "_inet", "inet[]", -1, false, 'i', 'x', 'b', C::kArray, false, kInetType, T::kInvalid},
     {T::kBpchar, "bpchar", "character", -1, false, 'i', 'x', 'b', C::kString, false, T::kInvalid, T::kBpcharArray},
     {T::kVarchar, "varchar", "character varying", -1, false, 'i', 'x', 'b', C::kString, false, T::kInvalid, T::kVarcharArray},

@@ -4,7 +4,7 @@
 //   time               microseconds since midnight, 0 to 24:00:00 inclusive
 //   timestamp          microseconds since 2000-01-01 00:00 of no particular zone
 //   timestamptz        microseconds since 2000-01-01 00:00 UTC
-// The extreme integers are -infinity and infinity. Printing is ISO style (DateStyle ISO, MDY);
+// The extreme integers are -infinity and infinity. Printing is in ISO style by default;
 // reading accepts ISO 8601 and the common national forms, month names, AM/PM, BC, Julian days,
 // zones as offsets, abbreviations and IANA names, and the words epoch, infinity, now, today,
 // tomorrow, yesterday. All functions are pure: "now" is in the settings.
@@ -106,6 +106,11 @@ void AppendTime(int64_t micros, std::string* out);
 void AppendTimeTz(const TimeTzValue& v, std::string* out);
 void AppendTimestamp(int64_t micros, std::string* out);
 void AppendTimestampTz(int64_t micros, const absl::TimeZone& zone, std::string* out);
+// Prints a date, timestamp or timestamptz in the settings' DateStyle.
+void AppendInDateStyle(TypeId type, int64_t value, const FormatSettings& settings,
+                       std::string* out);
+// "CET", or the offset if the zone has no abbreviation at that time.
+std::string ZoneAbbreviationAt(int64_t timestamptz, const absl::TimeZone& zone);
 void AppendInterval(const Interval& v, IntervalStyle style, std::string* out);
 // "+02", "-03:30", "+00:19:32" for seconds east of UTC.
 void AppendZoneOffset(int32_t east_s, std::string* out);

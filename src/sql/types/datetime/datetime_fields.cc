@@ -108,7 +108,14 @@ class FieldSplitter {
       Push(DatetimeField::Kind::kDate, AsciiLower(out));
       return;
     }
-    if (next == '/' || next == '_' || next == '-' || next == '+') {
+    constexpr size_t kZoneLettersMin = 3;
+    const bool has_offset = (next == '+' || next == '-') && absl::ascii_isdigit(Peek(1));
+    if (has_offset && out.size() >= kZoneLettersMin &&
+        ZoneAbbreviation(AsciiLower(out)).has_value()) {
+      // POSIX's form, "GMT+8".
+      out.push_back(text_[at_++]);
+      Take(&out, [](char c) { return absl::ascii_isdigit(c) || c == ':'; });
+    } else if (next == '/' || next == '_' || next == '-' || next == '+') {
       // "America/New_York", "Etc/GMT+5"; "EST5EDT" falls apart here, as it may in a date.
       const size_t start = at_;
       std::string name = out;
@@ -180,7 +187,8 @@ std::optional<int32_t> ZoneAbbreviation(std::string_view lower_case) {
       {"ndt", -150}, {"brt", -180}, {"art", -180},  {"clt", -240},  {"sast", 120}, {"eat", 180},
       {"ist", 120},  {"pkt", 300},  {"jst", 540},   {"kst", 540},   {"hkt", 480},  {"sgt", 480},
       {"awst", 480}, {"acst", 570}, {"acdt", 630},  {"aest", 600},  {"aedt", 660}, {"nzst", 720},
-      {"nzdt", 780}};
+      {"nzdt", 780}, {"vet", -240}, {"wat", 60},    {"cot", -300},  {"pet", -300}, {"ict", 420},
+      {"pht", 480},  {"myt", 480},  {"npt", 345},   {"idt", 180}};
   for (const auto& [name, minutes] : kOffsets) {
     if (name == lower_case) return minutes * 60;
   }

@@ -72,6 +72,27 @@ class Reader {
     return fields_;
   }
 
+  SqlResult<Fields> ReadStandard(const std::vector<TemplatePart>& parts) {
+    exact_ = true;
+    for (size_t i = 0; i < parts.size(); ++i) {
+      const TemplatePart& part = parts[i];
+      if (rest_.empty()) return FormatError("input string is too short for datetime format");
+      if (part.is_text()) {
+        if (!rest_.starts_with(part.name)) {
+          return FormatError(StrCat("unmatched format separator \"", part.name, "\""));
+        }
+        rest_.remove_prefix(part.name.size());
+        continue;
+      }
+      ends_ = part.fill || i + 1 == parts.size() || !parts[i + 1].is_number() ||
+              parts[i + 1].field == Field::kZoneHour;
+      RETURN_IF_ERROR(ReadField(part));
+    }
+    SkipBlanks();
+    if (rest_.empty()) return fields_;
+    return FormatError("trailing characters remain in input string after datetime format");
+  }
+
  private:
   void SkipBlanks() {
     while (!rest_.empty() && absl::ascii_isspace(rest_[0])) {
@@ -412,7 +433,57 @@ SqlResult<Fields> ReadFields(const Datum& text, const Datum& pattern) {
   return Reader(text.as_string()).Read(SplitDatetimeTemplate(pattern.as_string()));
 }
 
+// Seconds east of UTC; none if the template has no zone.
+SqlResult<std::optional<int32_t>> ZoneOfFields(const Fields& f, std::string_view text) {
+  if (!f.zone_hours.has_value() && !f.zone_minutes.has_value()) return std::optional<int32_t>();
+  const int64_t hours = f.zone_hours.value_or(0);
+  const int64_t minutes = f.zone_minutes.value_or(0);
+  if (hours < 0 || hours > 15 || minutes < 0 || minutes > 59) return OutOfRange(text);
+  return std::optional(static_cast<int32_t>(f.zone_sign * (hours * 3600 + minutes * 60)));
+}
+
+SqlResult<TypeId> TypeOfTemplate(const std::vector<TemplatePart>& parts) {
+  constexpr Field kOfTime[] = {Field::kHalfDay,    Field::kFraction, Field::kHour12,
+                               Field::kHour24,     Field::kMinute,   Field::kSecond,
+                               Field::kSecondOfDay};
+  constexpr Field kOfZone[] = {Field::kZoneHour, Field::kZoneMinute, Field::kOffset,
+                               Field::kZoneName};
+  bool date = false;
+  bool time = false;
+  bool zone = false;
+  for (const TemplatePart& part : parts) {
+    if (part.field == Field::kText &&
+        part.name.find_first_not_of("-./,':; ") != std::string::npos) {
+      return FormatError(StrCat("invalid datetime format separator: \"", part.name, "\""));
+    }
+    if (part.is_text() || part.field == Field::kFixed) continue;
+    (std::ranges::count(kOfTime, part.field) > 0   ? time
+     : std::ranges::count(kOfZone, part.field) > 0 ? zone
+                                                   : date) = true;
+  }
+  if (time && date) return zone ? TypeId::kTimestampTz : TypeId::kTimestamp;
+  if (time) return zone ? TypeId::kTimeTz : TypeId::kTime;
+  if (date && !zone) return TypeId::kDate;
+  return FormatError(date ? "datetime format is zoned but not timed"
+                          : "datetime format is not dated and not timed");
+}
+
 }  // namespace
+
+SqlResult<TemplateValue> ReadByStandardTemplate(std::string_view text, std::string_view pattern) {
+  const std::vector<TemplatePart> parts = SplitDatetimeTemplate(pattern);
+  TemplateValue value;
+  ASSIGN_OR_RETURN(value.type, TypeOfTemplate(parts));
+  ASSIGN_OR_RETURN(const Fields fields, Reader(text).ReadStandard(parts));
+  ASSIGN_OR_RETURN(value.days, DaysOf(fields, text));
+  ASSIGN_OR_RETURN(value.micros, MicrosOf(fields, text));
+  ASSIGN_OR_RETURN(const std::optional<int32_t> east_s, ZoneOfFields(fields, text));
+  value.east_s = east_s.value_or(0);
+  const int64_t end = value.type == TypeId::kDate ? kDateEnd : kTimestampEnd / kMicrosPerDay;
+  if (value.days < kDateMin || value.days >= end)
+    return errors::DatetimeOutOfRange(value.type, text);
+  return value;
+}
 
 SqlResult<Datum> kernels::TextToTimestamp(const Datum& text, const Datum& pattern,
                                           const FormatSettings& settings) {
@@ -427,16 +498,9 @@ SqlResult<Datum> kernels::TextToTimestamp(const Datum& text, const Datum& patter
                    ApplyTypmod(Type{TypeId::kTimestamp, fields.precision},
                                Datum::Int(static_cast<int64_t>(local)), CastContext::kExplicit));
   const int64_t timestamp = rounded.as_int();
-  if (!fields.zone_hours.has_value() && !fields.zone_minutes.has_value()) {
-    return Datum::Int(LocalToUtc(timestamp, settings.time_zone));
-  }
-  const int64_t zone_hours = fields.zone_hours.value_or(0);
-  const int64_t zone_minutes = fields.zone_minutes.value_or(0);
-  if (zone_hours < 0 || zone_hours > 15 || zone_minutes < 0 || zone_minutes > 59) {
-    return OutOfRange(text.as_string());
-  }
-  const int64_t east = zone_hours * kMicrosPerHour + zone_minutes * kMicrosPerMinute;
-  return Datum::Int(timestamp - fields.zone_sign * east);
+  ASSIGN_OR_RETURN(const std::optional<int32_t> east_s, ZoneOfFields(fields, text.as_string()));
+  if (!east_s.has_value()) return Datum::Int(LocalToUtc(timestamp, settings.time_zone));
+  return Datum::Int(timestamp - *east_s * kMicrosPerSecond);
 }
 
 SqlResult<Datum> kernels::TextToDate(const Datum& text, const Datum& pattern) {

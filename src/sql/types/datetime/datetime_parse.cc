@@ -1,6 +1,7 @@
 #include "sql/types/datetime/datetime_parse.h"
 
 #include <array>
+#include <cstdlib>
 
 #include "absl/strings/ascii.h"
 #include "sql/types/datetime/datetime.h"
@@ -44,6 +45,12 @@ class Decoder {
   bool DateComplete() const { return has_year_ && has_month_ && has_day_; }
 
   Error TakeDate(std::string_view text) {
+    // In "040506-08" after a date, and in "J2452271-08", the rest is a zone.
+    const size_t sign = text.find('-');
+    if ((expect_julian_ || DateComplete()) && sign != std::string_view::npos) {
+      const Error e = TakeNumber(text.substr(0, sign));
+      return e != Error::kNone ? e : TakeOffset(text.substr(sign));
+    }
     if (has_year_ || has_day_) return Error::kSyntax;
     const std::vector<std::string_view> parts = SplitAny(text, "-/.");
     // A month's name decides the roles of the numbers around it, so it is taken first.
@@ -141,7 +148,13 @@ class Decoder {
     if (expect_julian_) {
       int64_t julian;
       expect_julian_ = false;
-      if (!ParseInteger(text, &julian)) return Error::kSyntax;
+      const size_t point = text.find('.');
+      if (!ParseInteger(text.substr(0, point), &julian)) return Error::kSyntax;
+      if (point != std::string_view::npos) {
+        const double fraction = std::strtod(std::string(text.substr(point)).c_str(), nullptr);
+        out_->has_time = true;
+        out_->time_micros = static_cast<int64_t>(fraction * kMicrosPerDay);
+      }
       CivilTime civil;
       CivilFromDays(julian - 2451545, &civil);
       year_ = civil.year;

@@ -74,6 +74,16 @@ std::string_view OrdinalSuffix(int64_t number);
 // "XII" of 12. REQUIRES: 0 < number < 4000.
 std::string RomanNumeral(int number);
 
+// A date, time, timetz, timestamp or timestamptz, according to the fields of its template.
+struct TemplateValue {
+  TypeId type = TypeId::kInvalid;
+  int64_t days = 0;
+  int64_t micros = 0;  // of the local day
+  int32_t east_s = 0;
+};
+// Reads by the rules of the SQL standard: the whole text must match the whole template.
+SqlResult<TemplateValue> ReadByStandardTemplate(std::string_view text, std::string_view pattern);
+
 namespace kernels {
 
 // to_char(value, template) of a timestamp, timestamptz or interval. NULL for infinite values.

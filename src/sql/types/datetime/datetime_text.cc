@@ -1,4 +1,6 @@
 // Dates, times and timestamps from and to text.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
@@ -71,7 +73,9 @@ SqlResult<int64_t> LocalTimestamp(const ParsedDatetime& parsed, TypeId type, std
     days = DaysFromCivil(parsed.year, parsed.month, parsed.day);
   }
   const __int128 micros = static_cast<__int128>(days) * kMicrosPerDay + parsed.time_micros;
-  if (micros < kTimestampMin || micros >= kTimestampEnd) {
+  // The zone may bring it into range.
+  const int64_t margin = type == TypeId::kTimestampTz ? kMicrosPerDay : 0;
+  if (micros < kTimestampMin - margin || micros >= kTimestampEnd + margin) {
     return errors::DatetimeOutOfRange(type, text);
   }
   return static_cast<int64_t>(micros);
@@ -287,6 +291,67 @@ void AppendTimestampTz(int64_t micros, const absl::TimeZone& zone, std::string* 
   out->push_back(' ');
   AppendClock(t.hour, t.minute, t.second, t.micros, out);
   AppendZoneOffset(offset, out);
+  if (t.year <= 0) out->append(" BC");
+}
+
+std::string ZoneAbbreviationAt(int64_t timestamptz, const absl::TimeZone& zone) {
+  const absl::TimeZone::CivilInfo info = zone.At(ToAbslTime(timestamptz));
+  if (absl::ascii_isalpha(info.zone_abbr[0])) return info.zone_abbr;
+  std::string offset;
+  AppendZoneOffset(info.offset, &offset);
+  return offset;
+}
+
+namespace {
+
+std::string NationalDate(const CivilTime& t, const FormatSettings& settings) {
+  const DateStyle style = settings.date_style;
+  const bool day_first = style == DateStyle::kGerman || settings.date_order == DateOrder::kDayFirst;
+  const char separator = style == DateStyle::kGerman ? '.' : style == DateStyle::kSql ? '/' : '-';
+  return fmt::format("{0:02}{3}{1:02}{3}{2:04}", day_first ? t.day : t.month,
+                     day_first ? t.month : t.day, t.year > 0 ? t.year : 1 - t.year, separator);
+}
+
+// "Wed Dec 17 07:37:16 1997"
+void AppendSpelledOut(int64_t local, DateOrder order, std::string* out) {
+  constexpr std::string_view kDays = "SatSunMonTueWedThuFri";  // from the Postgres epoch on
+  constexpr std::string_view kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
+  const CivilTime t = CivilFromTimestamp(local);
+  const std::string_view weekday =
+      kDays.substr(static_cast<size_t>((FloorDays(local) % 7 + 7) % 7) * 3, 3);
+  const std::string_view month = kMonths.substr(static_cast<size_t>(t.month - 1) * 3, 3);
+  *out += order == DateOrder::kDayFirst ? fmt::format("{} {:02} {} ", weekday, t.day, month)
+                                        : fmt::format("{} {} {:02} ", weekday, month, t.day);
+  AppendClock(t.hour, t.minute, t.second, t.micros, out);
+  *out += fmt::format(" {:04}", t.year > 0 ? t.year : 1 - t.year);
+}
+
+}  // namespace
+
+void AppendInDateStyle(TypeId type, int64_t value, const FormatSettings& settings,
+                       std::string* out) {
+  const bool is_date = type == TypeId::kDate;
+  const bool has_zone = type == TypeId::kTimestampTz;
+  if (settings.date_style == DateStyle::kIso ||
+      !(is_date ? IsFiniteDate(value) : IsFiniteTimestamp(value))) {
+    if (has_zone) return AppendTimestampTz(value, settings.time_zone, out);
+    return is_date ? AppendDate(value, out) : AppendTimestamp(value, out);
+  }
+  CivilTime t;
+  if (is_date) {
+    CivilFromDays(value, &t);
+    *out += NationalDate(t, settings);
+  } else {
+    const int64_t local = has_zone ? UtcToLocal(value, settings.time_zone) : value;
+    t = CivilFromTimestamp(local);
+    if (settings.date_style == DateStyle::kPostgres) {
+      AppendSpelledOut(local, settings.date_order, out);
+    } else {
+      *out += NationalDate(t, settings) + " ";
+      AppendClock(t.hour, t.minute, t.second, t.micros, out);
+    }
+  }
+  if (has_zone) *out += " " + ZoneAbbreviationAt(value, settings.time_zone);
   if (t.year <= 0) out->append(" BC");
 }
 

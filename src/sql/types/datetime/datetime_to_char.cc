@@ -252,9 +252,7 @@ Moment FromTimestamp(int64_t local) {
 Moment FromTimestampTz(int64_t utc, const absl::TimeZone& zone) {
   const int32_t east_s = ZoneOffsetAt(utc, zone);
   Moment moment = FromTimestamp(utc + east_s * kMicrosPerSecond);
-  // A zone that is an offset has no name.
-  const bool named = !zone.name().starts_with("Fixed/");
-  moment.zone = Zone{named ? zone.At(ToAbslTime(utc)).zone_abbr : "", east_s};
+  moment.zone = Zone{ZoneAbbreviationAt(utc, zone), east_s};
   return moment;
 }
 

@@ -1,9 +1,11 @@
 // Intervals from text: PostgreSQL's verbose form, SQL's "1-2" and "3 04:05:06", and ISO 8601.
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <limits>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/datetime_parse.h"
 #include "sql/types/errors.h"
@@ -90,6 +92,7 @@ std::optional<Unit> UnitByName(std::string_view name) {
       {"centuries", Unit::kCentury},
       {"mil", Unit::kMillennium},
       {"mils", Unit::kMillennium},
+      {"millenniums", Unit::kMillennium},
       {"millennia", Unit::kMillennium},
       {"millennium", Unit::kMillennium}};
   for (const auto& [text, unit] : kUnits) {
@@ -196,15 +199,15 @@ bool ParseNumber(std::string_view text, SignedNumber* out) {
   const size_t point = text.find('.');
   const std::string_view whole = text.substr(0, point);
   if (whole.empty() && point == std::string_view::npos) return false;
-  if (!whole.empty() && !ParseInteger(whole, &out->whole)) return false;
+  uint64_t magnitude = 0;
+  if (!whole.empty() && !(AllDigits(whole) && absl::SimpleAtoi(std::string(whole), &magnitude)))
+    return false;
+  if (magnitude > uint64_t{INT64_MAX} + (out->negative ? 1 : 0)) return false;
+  out->whole = static_cast<int64_t>(out->negative ? 0 - magnitude : magnitude);
   if (point != std::string_view::npos) {
     const std::string digits(text.substr(point + 1));
     if (!AllDigits(digits)) return false;
-    out->fraction = std::strtod(("0." + digits).c_str(), nullptr);
-  }
-  if (out->negative) {
-    out->whole = -out->whole;
-    out->fraction = -out->fraction;
+    out->fraction = std::strtod(((out->negative ? "-0." : "0.") + digits).c_str(), nullptr);
   }
   return true;
 }
@@ -377,52 +380,64 @@ std::optional<Unit> IsoUnit(char designator, bool time) {
   }
 }
 
-// "P1Y2M3DT4H5M6S" and "P0001-02-03T04:05:06".
-DatetimeError ParseIso(std::string_view text, Accumulator* out) {
-  text.remove_prefix(1);
-  bool time = false;
-  bool any = false;
+// "1Y2M3D" or "4H5M6S".
+DatetimeError ParseIsoUnits(std::string_view text, bool time, Accumulator* out) {
   while (!text.empty()) {
-    if (text[0] == 'T') {
-      if (time) return DatetimeError::kSyntax;
-      time = any = true;
-      text.remove_prefix(1);
-      continue;
-    }
-    const size_t end = text.find_first_not_of("+-.0123456789", text[0] == '-' ? 1 : 0);
-    const std::string_view digits = text.substr(0, end);
-    if (!time && digits.find('-', 1) != std::string_view::npos) {
-      const std::vector<std::string_view> parts = SplitAny(digits, "-");
-      int64_t ymd[3] = {0, 0, 0};
-      if (parts.size() > 3) return DatetimeError::kSyntax;
-      for (size_t i = 0; i < parts.size(); ++i) {
-        if (!ParseInteger(parts[i], &ymd[i])) return DatetimeError::kSyntax;
-      }
-      if (!out->Add(Unit::kYear, ymd[0], 0) || !out->Add(Unit::kMonth, ymd[1], 0) ||
-          !out->Add(Unit::kDay, ymd[2], 0)) {
-        return DatetimeError::kFieldOverflow;
-      }
-      any = true;
-      text = end == std::string_view::npos ? std::string_view() : text.substr(end);
-      continue;
-    }
-    if (time && text.find(':') != std::string_view::npos) {
-      int64_t micros;
-      const DatetimeError e = internal::ParseClock(text, /*unbounded_hours=*/true, &micros);
-      if (e != DatetimeError::kNone) return e;
-      return out->AddMicros(micros, 1) ? DatetimeError::kNone : DatetimeError::kFieldOverflow;
-    }
+    const size_t end = text.find_first_not_of("+-.0123456789");
     SignedNumber number;
-    if (end == std::string_view::npos || !ParseNumber(digits, &number)) {
+    if (end == std::string_view::npos || !ParseNumber(text.substr(0, end), &number)) {
       return DatetimeError::kSyntax;
     }
     const std::optional<Unit> unit = IsoUnit(text[end], time);
     if (!unit.has_value()) return DatetimeError::kSyntax;
     if (!out->Add(*unit, number.whole, number.fraction)) return DatetimeError::kFieldOverflow;
-    any = true;
     text.remove_prefix(end + 1);
   }
-  return any ? DatetimeError::kNone : DatetimeError::kSyntax;
+  return DatetimeError::kNone;
+}
+
+// "0001-02-03", "00010203", "04:05:06" or "040506"; fields at the end may be missing.
+DatetimeError ParseIsoPositions(std::string_view text, bool time, Accumulator* out) {
+  const std::array<Unit, 3> units = time ? std::array{Unit::kHour, Unit::kMinute, Unit::kSecond}
+                                         : std::array{Unit::kYear, Unit::kMonth, Unit::kDay};
+  const size_t first = time ? 2 : 4;
+  std::vector<std::string_view> parts;
+  const std::string_view whole = text.substr(0, text.find('.'));
+  if (whole.size() == first + 4 && AllDigits(whole)) {
+    parts = {text.substr(0, first), text.substr(first, 2), text.substr(first + 2)};
+  } else {
+    // A field may begin with a minus.
+    for (size_t end = 0; end != std::string_view::npos; text.remove_prefix(end + 1)) {
+      end = text.find(time ? ':' : '-', 1);
+      parts.push_back(text.substr(0, end));
+    }
+  }
+  if (parts.size() > units.size()) return DatetimeError::kSyntax;
+  for (size_t i = 0; i < parts.size(); ++i) {
+    SignedNumber number;
+    if (!ParseNumber(parts[i], &number)) return DatetimeError::kSyntax;
+    if (number.fraction != 0) {
+      // PostgreSQL reads the whole field as one double.
+      const auto whole_part = static_cast<double>(number.whole);
+      number.fraction = (whole_part + number.fraction) - whole_part;
+    }
+    if (!out->Add(units[i], number.whole, number.fraction)) return DatetimeError::kFieldOverflow;
+  }
+  return DatetimeError::kNone;
+}
+
+// "P1Y2M3DT4H5M6S" and "P0001-02-03T04:05:06".
+DatetimeError ParseIso(std::string_view text, Accumulator* out) {
+  text.remove_prefix(1);
+  if (text.empty()) return DatetimeError::kSyntax;
+  const auto parse = [&](std::string_view part, bool time) {
+    return part.empty() || absl::ascii_isalpha(part.back()) ? ParseIsoUnits(part, time, out)
+                                                            : ParseIsoPositions(part, time, out);
+  };
+  const size_t t = text.find('T');
+  const DatetimeError error = parse(text.substr(0, t), /*time=*/false);
+  if (error != DatetimeError::kNone || t == std::string_view::npos) return error;
+  return parse(text.substr(t + 1), /*time=*/true);
 }
 
 }  // namespace

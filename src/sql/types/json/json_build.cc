@@ -125,6 +125,13 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
     if (!value.items.empty()) {
       RETURN_IF_ERROR(CollectElements(array.element, value, 0, settings, &array));
     }
+    if (array.elements.empty()) array.dimensions.clear();
+    size_t expected = array.dimensions.empty() ? 0 : 1;
+    for (const ArrayValue::Dimension& one : array.dimensions)
+      expected *= static_cast<size_t>(one.length);
+    if (expected != array.elements.size()) {
+      return errors::Make(sqlstate::kInvalidTextRepresentation, "malformed JSON array");
+    }
     return ApplyTypmod(type, Datum::FromArray(std::move(array)), CastContext::kAssignment);
   }
   if (value.kind == Kind::kObject && IsComposite(type.id) && settings.own_types != nullptr) {
@@ -154,7 +161,9 @@ SqlStatus AppendAsJson(Type type, const Datum& value, const FormatSettings& sett
     return {};
   }
   std::string text;
-  RETURN_IF_ERROR(AppendText(type, value, settings, &text));
+  FormatSettings in_json = settings;
+  if (IsDatetime(type.id)) in_json.date_style = DateStyle::kIso;
+  RETURN_IF_ERROR(AppendText(type, value, in_json, &text));
   const bool number = IsInteger(type.id) || type.id == TypeId::kNumeric ||
                       type.id == TypeId::kFloat4 || type.id == TypeId::kFloat8;
   if (type.id == kHstoreType) text = HstoreAsJson(value);

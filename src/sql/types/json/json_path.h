@@ -1,7 +1,6 @@
 // The path language of SQL/JSON: '$.lines[*] ? (@.n > 1).price'.
 //
-// Datums hold a path as the text that PostgreSQL prints for it. Not there: .datetime() (0A000).
-// Pure.
+// Datums hold a path as the text that PostgreSQL prints for it. Pure.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "sql/types/datum.h"
+#include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -43,7 +43,7 @@ struct JsonPathNode {
     kAnyElement,   // [*]
     kElements,     // args: the first and the last one of each stretch, kNothing where it is one
     kDescendants,  // .**{first to last}
-    kMethod,       // .text()
+    kMethod,       // .text(args)
     kFilter,       // ?(args[0])
     kNothing,
   };
@@ -71,15 +71,16 @@ std::string JsonPathText(const JsonPath& path);
 std::string RegexFlags(const JsonPathNode& node);
 
 // --- Over Datums: jsonb, a path, and jsonb with the path's variables; none is NULL. `silent`: what
-// goes wrong on the way is no error. ---
+// goes wrong on the way is no error. `zone`: for comparing dates and times, or null. ---
 // What the path finds, as jsonb.
 SqlResult<std::vector<Datum>> JsonPathQuery(const Datum& document, const Datum& path,
-                                            const Datum& variables, bool silent);
+                                            const Datum& variables, bool silent,
+                                            const FormatSettings* zone);
 // Whether it finds anything. NULL where silence hides an error.
 SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const Datum& variables,
-                                bool silent);
+                                bool silent, const FormatSettings* zone);
 // The truth that it finds. NULL for null, and where it finds no single one and is silent.
 SqlResult<Datum> JsonPathMatch(const Datum& document, const Datum& path, const Datum& variables,
-                               bool silent);
+                               bool silent, const FormatSettings* zone);
 
 }  // namespace steno::sql

@@ -13,6 +13,7 @@
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
+#include "sql/types/json/json_path_datetime.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/numeric/numeric_math.h"
 #include "sql/types/scalar_text.h"
@@ -53,8 +54,13 @@ Truth CompareItems(std::string_view op, const JsonValue& a, const JsonValue& b) 
 
 class Evaluator {
  public:
-  Evaluator(const JsonPath& path, const JsonValue& document, const JsonValue& variables)
-      : path_(path), document_(document), variables_(variables), forgives_(!path.strict) {}
+  Evaluator(const JsonPath& path, const JsonValue& document, const JsonValue& variables,
+            const FormatSettings* zone)
+      : path_(path),
+        document_(document),
+        variables_(variables),
+        zone_(zone),
+        forgives_(!path.strict) {}
 
   // What is found before an error stays in *found.
   SqlStatus Run(Items* found) {
@@ -70,10 +76,20 @@ class Evaluator {
 
   const JsonValue* Make(JsonValue::Kind kind, std::string text = {}, bool truth = false) {
     JsonValue& value = made_.emplace_back();
+    datetimes_.erase(&value);
     value.kind = kind;
     value.string = std::move(text);
     value.boolean = truth;
     return &value;
+  }
+  // Null unless .datetime() has made the item.
+  const TemplateValue* DatetimeOf(const JsonValue& item) const {
+    const auto found =
+        item.kind == JsonValue::Kind::kString ? datetimes_.find(&item) : datetimes_.end();
+    return found == datetimes_.end() ? nullptr : &found->second;
+  }
+  bool IsText(const JsonValue& item) const {
+    return item.kind == JsonValue::Kind::kString && DatetimeOf(item) == nullptr;
   }
   const JsonValue* MakeNumber(const Numeric& number) {
     return Make(JsonValue::Kind::kNumber, number.ToString());
@@ -238,7 +254,9 @@ class Evaluator {
       }
       default: {
         if (step.text == "keyvalue") return FollowKeyValues(node, i, *item, found);
-        ASSIGN_OR_RETURN(const JsonValue* const result, Call(step.text, *item));
+        ASSIGN_OR_RETURN(const JsonValue* const result, step.text == "datetime"
+                                                            ? ToDatetime(step, *item)
+                                                            : Call(step.text, *item));
         if (result == nullptr) return {};
         return go_on(result);
       }
@@ -335,8 +353,12 @@ class Evaluator {
 
   // Null: the item gives nothing.
   SqlResult<const JsonValue*> Call(std::string_view method, const JsonValue& item) {
-    if (method == "type")
-      return Make(JsonValue::Kind::kString, std::string(JsonTypeName(item.kind)));
+    if (method == "type") {
+      const TemplateValue* const datetime = DatetimeOf(item);
+      return Make(JsonValue::Kind::kString, datetime != nullptr
+                                                ? FormatType(datetime->type)
+                                                : std::string(JsonTypeName(item.kind)));
+    }
     if (method == "size") {
       const bool is_array = item.kind == JsonValue::Kind::kArray;
       if (is_array || lax()) {
@@ -357,8 +379,32 @@ class Evaluator {
                                           : NumericCeil(number));
   }
 
+  SqlResult<const JsonValue*> ToDatetime(const Node& step, const JsonValue& item) {
+    if (!IsText(item)) {
+      return errors::Make("22031",
+                          "jsonpath item method .datetime() can only be applied to a string");
+    }
+    ASSIGN_OR_RETURN(const TemplateValue value,
+                     step.args.empty() ? ReadIsoDatetime(item.string)
+                                       : ReadByStandardTemplate(item.string, step.args[0].text));
+    const JsonValue* const made = Make(JsonValue::Kind::kString, IsoDatetimeText(value));
+    datetimes_[made] = value;
+    return made;
+  }
+
+  Truth Compare(std::string_view op, const JsonValue& a, const JsonValue& b) {
+    const TemplateValue* const left = DatetimeOf(a);
+    const TemplateValue* const right = DatetimeOf(b);
+    if (left == nullptr || right == nullptr) {
+      return left != right && a.kind == b.kind ? Truth::kUnknown : CompareItems(op, a, b);
+    }
+    const SqlResult<std::optional<int>> sign = CompareDatetimes(*left, *right, zone_);
+    if (!sign.has_value()) fatal_ = sign.error();
+    return sign.has_value() && sign->has_value() ? Compared(op, **sign) : Truth::kUnknown;
+  }
+
   SqlResult<const JsonValue*> ToDouble(const JsonValue& item) {
-    const bool is_string = item.kind == JsonValue::Kind::kString;
+    const bool is_string = IsText(item);
     if (!is_string && item.kind != JsonValue::Kind::kNumber) {
       return errors::Make(
           "22036",
@@ -434,8 +480,8 @@ class Evaluator {
 
   Truth HoldsFor(const Node& node, const JsonValue& a, const JsonValue* b) {
     PollCancel();
-    if (node.kind == Kind::kCompare) return CompareItems(node.text, a, *b);
-    if (a.kind != JsonValue::Kind::kString) return Truth::kUnknown;
+    if (node.kind == Kind::kCompare) return Compare(node.text, a, *b);
+    if (!IsText(a)) return Truth::kUnknown;
     if (node.kind == Kind::kStartsWith) {
       if (b->kind != JsonValue::Kind::kString) return Truth::kUnknown;
       return TruthOf(a.string.starts_with(b->string));
@@ -450,11 +496,13 @@ class Evaluator {
   const JsonPath& path_;
   const JsonValue& document_;
   const JsonValue& variables_;
+  const FormatSettings* const zone_;
   bool forgives_;
   const JsonValue* current_ = nullptr;
   int64_t last_ = -1;
   std::deque<JsonValue> made_;
   std::map<const JsonValue*, size_t> object_ids_;
+  std::map<const JsonValue*, TemplateValue> datetimes_;
   std::optional<SqlError> fatal_;
 };
 
@@ -470,7 +518,7 @@ struct Search {
 };
 
 SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
-                                       const Datum& variables) {
+                                       const Datum& variables, const FormatSettings* zone) {
   auto search = std::make_unique<Search>();
   ASSIGN_OR_RETURN(search->path, ParseJsonPath(path.as_string()));
   ASSIGN_OR_RETURN(search->document, ParseJson(document.as_string()));
@@ -480,7 +528,7 @@ SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
         .WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
   }
   search->evaluator =
-      std::make_unique<Evaluator>(search->path, search->document, search->variables);
+      std::make_unique<Evaluator>(search->path, search->document, search->variables, zone);
   search->status = search->evaluator->Run(&search->found);
   search->fatal = search->evaluator->fatal();
   return search;
@@ -489,8 +537,9 @@ SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
 }  // namespace
 
 SqlResult<std::vector<Datum>> JsonPathQuery(const Datum& document, const Datum& path,
-                                            const Datum& variables, bool silent) {
-  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables));
+                                            const Datum& variables, bool silent,
+                                            const FormatSettings* zone) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables, zone));
   if (!silent || search->fatal) RETURN_IF_ERROR(search->status);
   std::vector<Datum> out;
   for (const JsonValue* item : search->found) {
@@ -502,8 +551,8 @@ SqlResult<std::vector<Datum>> JsonPathQuery(const Datum& document, const Datum& 
 }
 
 SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const Datum& variables,
-                                bool silent) {
-  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables));
+                                bool silent, const FormatSettings* zone) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables, zone));
   if (search->fatal) return search->status.error();
   // A lax search ends with the first item.
   const bool enough = !search->path.strict && !search->found.empty();
@@ -513,8 +562,8 @@ SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const 
 }
 
 SqlResult<Datum> JsonPathMatch(const Datum& document, const Datum& path, const Datum& variables,
-                               bool silent) {
-  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables));
+                               bool silent, const FormatSettings* zone) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables, zone));
   if (!silent || search->fatal) RETURN_IF_ERROR(search->status);
   if (search->found.size() == 1) {
     const JsonValue& item = *search->found[0];

@@ -59,7 +59,8 @@ class Lexer {
     if (c == '$' && rest_.size() > 1 && IsNamePart(rest_[1])) {
       return Take(Token::Type::kVariable, 1, 1 + NameLength(1));
     }
-    if (IsDigit(c)) return Take(Token::Type::kNumber, 0, NumberLength());
+    const bool is_fraction = c == '.' && rest_.size() > 1 && IsDigit(rest_[1]);
+    if (IsDigit(c) || is_fraction) return Take(Token::Type::kNumber, 0, NumberLength());
     if (IsNamePart(c)) return Take(Token::Type::kWord, 0, NameLength(0));
     static constexpr std::string_view kPairs[] = {"==", "<>", "!=", "<=", ">=", "&&", "||", "**"};
     const bool pair =
@@ -88,10 +89,12 @@ class Lexer {
       return end;
     };
     size_t end = digits(0);
-    if (end + 1 < rest_.size() && rest_[end] == '.') {
-      // 1.e3 is a number, 1.e a member of one.
-      const bool exponent = absl::ascii_tolower(rest_[end + 1]) == 'e' && digits(end + 2) > end + 2;
-      if (exponent || IsDigit(rest_[end + 1])) end = digits(end + 1);
+    if (end < rest_.size() && rest_[end] == '.') {
+      // 1. and 1.e3 are numbers, 1.e a member of one.
+      const char next = end + 1 < rest_.size() ? rest_[end + 1] : ' ';
+      const bool exponent = absl::ascii_tolower(next) == 'e' && digits(end + 2) > end + 2;
+      const bool member = (IsNamePart(next) && !IsDigit(next)) || next == '"' || next == '*';
+      if (exponent || !member) end = digits(end + 1);
     }
     if (end < rest_.size() && (rest_[end] == 'e' || rest_[end] == 'E')) {
       size_t exponent = end + 1;
@@ -110,7 +113,12 @@ class Lexer {
     }
     Token token = Take(type, quote, end + 1);
     const SqlResult<JsonValue> value = ParseJson(token.text);
-    if (!value.has_value()) return SyntaxError(token);
+    if (!value.has_value()) {
+      if (value.error().detail.find("surrogate") == std::string::npos) return SyntaxError(token);
+      return errors::Make(sqlstate::kInvalidTextRepresentation,
+                          "invalid input syntax for type jsonpath")
+          .WithDetail(value.error().detail);
+    }
     token.text = value->string;
     return token;
   }
@@ -119,7 +127,7 @@ class Lexer {
 };
 
 bool IsCondition(const Node& node) {
-  return node.kind >= Kind::kOr && node.kind <= Kind::kLikeRegex;
+  return node.kind >= Kind::kOr && node.kind <= Kind::kLikeRegex && node.steps.empty();
 }
 
 Node Binary(Kind kind, std::string op, Node left, Node right) {
@@ -306,7 +314,7 @@ class PathParser {
       RETURN_IF_ERROR(Advance());
       ASSIGN_OR_RETURN(node, Or());
       RETURN_IF_ERROR(Expect(")"));
-      if (IsCondition(node)) return MaybeUnknown(std::move(node));
+      if (IsCondition(node) && IsWord("is")) return IsUnknown(std::move(node));
     } else if (IsWord("exists")) {
       RETURN_IF_ERROR(Advance());
       RETURN_IF_ERROR(Expect("("));
@@ -322,8 +330,7 @@ class PathParser {
     return node;
   }
 
-  SqlResult<Node> MaybeUnknown(Node condition) {
-    if (!IsWord("is")) return condition;
+  SqlResult<Node> IsUnknown(Node condition) {
     RETURN_IF_ERROR(Advance());
     if (!IsWord("unknown")) return SyntaxError(token_);
     RETURN_IF_ERROR(Advance());
@@ -400,13 +407,14 @@ class PathParser {
     if (!word || !IsSymbol("(")) return node;
     node.kind = Kind::kMethod;
     node.text = AsciiLower(node.text);
-    if (node.text == "datetime") {
-      return errors::FeatureNotSupported("." + node.text + "() in jsonpath is not supported");
-    }
-    static constexpr std::string_view kMethods[] = {"type",    "size", "double",  "floor",
-                                                    "ceiling", "abs",  "keyvalue"};
+    static constexpr std::string_view kMethods[] = {"type",    "size", "double",   "floor",
+                                                    "ceiling", "abs",  "keyvalue", "datetime"};
     if (std::ranges::find(kMethods, node.text) == std::end(kMethods)) return SyntaxError(token_);
     RETURN_IF_ERROR(Advance());
+    if (node.text == "datetime" && token_.type == Token::Type::kString) {
+      node.args.push_back({.kind = Kind::kString, .text = token_.text});
+      RETURN_IF_ERROR(Advance());
+    }
     RETURN_IF_ERROR(Expect(")"));
     return node;
   }

@@ -40,7 +40,12 @@ class PathPrinter {
 
  private:
   void Print(const Node& node, bool brackets) {
+    const bool is_test =
+        node.kind == Kind::kNot || node.kind == Kind::kIsUnknown || node.kind == Kind::kExists;
+    const bool wraps = is_test && !node.steps.empty();
+    if (wraps) out_ += '(';
     PrintBeginning(node, brackets || !node.steps.empty());
+    if (wraps) out_ += ')';
     for (const Node& step : node.steps) PrintStep(step);
   }
 
@@ -136,7 +141,9 @@ class PathPrinter {
         out_ += "[*]";
         return;
       case Kind::kMethod:
-        StrAppend(&out_, '.', step.text, "()");
+        StrAppend(&out_, '.', step.text, '(');
+        for (const Node& arg : step.args) Print(arg, false);
+        out_ += ')';
         return;
       case Kind::kFilter:
         return Around("?(", step, ")");

@@ -222,19 +222,53 @@ SELECT tgrelid::regclass::text FROM pg_trigger WHERE tgname = 'keep' ORDER BY 1;
 """
 
 
-class PartitionsTest(Dumps):
-    @steno_only
-    def test_each_restores_the_dumps_of_both(self) -> None:
+TYPES = """
+CREATE DOMAIN score AS int CHECK (VALUE <= 10);
+CREATE TYPE mark AS (points score, tries score[]);
+CREATE TABLE device (mac macaddr PRIMARY KEY, scores score[], best mark);
+CREATE TABLE archive (was device, versions device[]);
+CREATE FUNCTION longer(text, text) RETURNS text LANGUAGE sql STRICT
+  AS 'SELECT CASE WHEN length($2) > length($1) THEN $2 ELSE $1 END';
+CREATE AGGREGATE longest(text) (SFUNC = longer, STYPE = text, INITCOND = '', FINALFUNC = upper);
+CREATE VIEW summary AS SELECT longest((was).mac::text) FROM archive;
+CREATE VIEW good AS SELECT mac, scores FROM device WHERE scores <> '{0}'::score[];
+ALTER VIEW good ALTER scores SET DEFAULT '{1}';
+INSERT INTO device VALUES ('0a:00:00:00:00:01', '{1,2}', (3, '{4}'));
+INSERT INTO archive SELECT device, ARRAY[device] FROM device;
+"""
+
+DROP_TYPES = """SET client_min_messages = warning; DROP TABLE archive, device CASCADE;
+DROP FUNCTION longer CASCADE; DROP TYPE mark; DROP DOMAIN score;"""
+
+TYPES_QUESTIONS = """
+TABLE archive; TABLE summary; INSERT INTO good VALUES ('0a:00:00:00:00:02') RETURNING *;
+SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute
+WHERE attrelid IN ('device'::regclass, 'archive'::regclass, 'mark'::regclass) AND attnum > 0
+  AND NOT attisdropped ORDER BY 1;
+"""
+
+
+class BothWaysTest(Dumps):
+    def check_each_restores_the_dumps_of_both(self, create: str, drop: str, questions: str) -> None:
         peer = Postgres()
         self.addCleanup(peer.stop)
-        self.psql(peer.url, PARTITIONED)
-        wanted = self.psql(peer.url, PARTITIONED_QUESTIONS)
-        self.psql(server_url(), PARTITIONED)
-        self.addCleanup(self.psql, server_url(), DROP_PARTITIONED)
-        for dumped in self.dump("--no-owner"), self.dump("--no-owner", url=peer.url):
+        self.psql(peer.url, create)
+        self.psql(server_url(), create)
+        self.addCleanup(self.psql, server_url(), drop)
+        dumps = self.dump("--no-owner"), self.dump("--no-owner", url=peer.url)
+        wanted = self.psql(peer.url, questions)
+        for dumped in dumps:
             for url in peer.url, server_url():
-                self.psql(url, DROP_PARTITIONED + "\n" + dumped)
-                self.assertEqual(wanted, self.psql(url, PARTITIONED_QUESTIONS))
+                self.psql(url, drop + "\n" + dumped)
+                self.assertEqual(wanted, self.psql(url, questions))
+
+    @steno_only
+    def test_partitions(self) -> None:
+        self.check_each_restores_the_dumps_of_both(PARTITIONED, DROP_PARTITIONED, PARTITIONED_QUESTIONS)
+
+    @steno_only
+    def test_aggregates_and_types(self) -> None:
+        self.check_each_restores_the_dumps_of_both(TYPES, DROP_TYPES, TYPES_QUESTIONS)
 
 
 VIEWS = """

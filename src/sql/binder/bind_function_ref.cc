@@ -7,7 +7,6 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine_result.h"
-#include "sql/binder/row_type.h"
 #include "sql/binder/standalone.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -92,15 +91,18 @@ class FromCalls {
       const auto& function = ast::As<ast::FunctionCall>(member);
       if (name == "unnest" && function.args.size() > 1) return AddArrays(function);
       if (name == "_pg_expandarray") return AddExpanded(member);
-      const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
-      if (populates && function.args.size() == 2) return AddPopulated(function, name);
     }
-    ASSIGN_OR_RETURN(ExprPtr call, binder_.BindTyped(member));
     Columns columns;
     for (const ast::ColumnDefinition& definition : definitions) {
       ASSIGN_OR_RETURN(const Type type, BindType(definition.type, context_.view));
       columns.emplace_back(definition.name, type);
     }
+    const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
+    if (populates && member.kind == ast::ExprKind::kFunctionCall &&
+        ast::As<ast::FunctionCall>(member).args.size() == 2) {
+      return AddPopulated(ast::As<ast::FunctionCall>(member), name, std::move(columns));
+    }
+    ASSIGN_OR_RETURN(ExprPtr call, binder_.BindTyped(member));
     return Add(std::move(call), name, std::move(columns));
   }
 
@@ -117,21 +119,38 @@ class FromCalls {
     return {};
   }
 
-  // json_populate_record(NULL::t, x) is json_to_record(x) with the columns of t.
-  SqlStatus AddPopulated(const ast::FunctionCall& call, const std::string& name) {
+  // `columns`: those that the query names, if any.
+  SqlStatus AddPopulated(const ast::FunctionCall& call, const std::string& name, Columns columns) {
     ASSIGN_OR_RETURN(const ExprPtr row, binder_.BindTyped(*call.args[0].value));
-    Columns columns;
-    for (const TypeField& field : FieldsOfNullRow(context_, *row)) {
-      columns.emplace_back(field.name, field.type);
-    }
-    if (columns.empty()) {
-      return Unsupported("a first argument of " + name + " other than NULL::type is", position_);
-    }
     ASSIGN_OR_RETURN(ExprPtr document, binder_.Bind(*call.args[1].value));
-    std::string reader = name;
-    reader.replace(reader.find("populate"), std::string_view("populate").size(), "to");
-    ASSIGN_OR_RETURN(ExprPtr rows, binder_.MakeCall(reader, {std::move(document)}, position_));
-    return Add(std::move(rows), name, std::move(columns));
+    if (row->type.id == TypeId::kRecord && IsNullConstant(*row)) {
+      std::string reader = name;
+      reader.replace(reader.find("populate"), std::string_view("populate").size(), "to");
+      ASSIGN_OR_RETURN(ExprPtr rows, binder_.MakeCall(reader, {std::move(document)}, position_));
+      return Add(std::move(rows), name, std::move(columns));
+    }
+    ASSIGN_OR_RETURN(const auto fields, binder_.FieldsOf(row, position_));
+    Columns own;
+    for (const ExprBinder::NamedField& field : fields)
+      own.emplace_back(field.name, field.value->type);
+    const auto type_of = [](const auto& column) { return column.second.id; };
+    if (!columns.empty() && !std::ranges::equal(columns, own, {}, type_of, type_of)) {
+      return errors::DatatypeMismatch(
+          "function return row and query-specified return row do not match");
+    }
+    ASSIGN_OR_RETURN(ExprPtr rows,
+                     binder_.PopulatedRows(name, row, std::move(document), position_));
+    RETURN_IF_ERROR(CheckNothingPending());
+    AddRecords(std::move(rows), columns.empty() ? own : columns);
+    return {};
+  }
+
+  SqlStatus CheckNothingPending() const {
+    if (!pending_.subqueries.empty()) {
+      return Unsupported("correlated subqueries in FROM functions are", position_);
+    }
+    if (!pending_.sets.empty()) return Unsupported("nested set-returning functions are", position_);
+    return {};
   }
 
   // The two columns of the row are sets side by side.
@@ -147,18 +166,13 @@ class FromCalls {
 
   // The call itself where `bound` is the column of a set that it gives.
   SqlStatus Add(ExprPtr bound, std::string name, Columns columns) {
-    if (!pending_.subqueries.empty()) {
-      return Unsupported("correlated subqueries in FROM functions are", position_);
-    }
     const bool set = !pending_.sets.empty() && bound->kind == ExprKind::kColumn &&
                      bound->index == pending_.sets.back().column;
     if (set) {
       bound = pending_.sets.back().call;
       pending_.sets.pop_back();
     }
-    if (!pending_.sets.empty()) {
-      return Unsupported("nested set-returning functions are", position_);
-    }
+    RETURN_IF_ERROR(CheckNothingPending());
     if (IsRoutineCall(*bound)) {
       ASSIGN_OR_RETURN(FromCall routine,
                        OfRoutine(std::move(bound), std::move(name), std::move(columns)));
@@ -180,17 +194,23 @@ class FromCalls {
     const auto id = static_cast<DescriptorId>(EnumOf(unnest.type.id));
     ASSIGN_OR_RETURN(const TypePtr type, context_.view->FindType(id));
     if (type == nullptr) return errors::Internal("an array of an unknown type");
+    Columns columns;
+    for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.type);
+    AddRecords(unnest.args[0], columns);
+    return {};
+  }
+
+  void AddRecords(ExprPtr array, const Columns& columns) {
     FromCall out;
-    for (const TypeField& field : type->fields) {
-      out.names.push_back(field.name);
-      out.types.push_back(field.type);
+    for (const auto& [name, type] : columns) {
+      out.names.push_back(name);
+      out.types.push_back(type);
     }
     const auto width = static_cast<int64_t>(out.names.size());
-    out.call = MakeFunction(RecordRowsFunction(), Type{TypeId::kRecord},
-                            {unnest.args[0], MakeConstant(Type{TypeId::kInt8}, Datum::Int(width))},
-                            position_);
+    out.call = MakeFunction(
+        RecordRowsFunction(), Type{TypeId::kRecord},
+        {std::move(array), MakeConstant(Type{TypeId::kInt8}, Datum::Int(width))}, position_);
     calls_.push_back(std::move(out));
-    return {};
   }
 
   // Which of the columns are rows of relations.

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -6,7 +7,6 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/computed.h"
-#include "sql/binder/domain.h"
 #include "sql/binder/foreign_keys.h"
 #include "sql/binder/standalone.h"
 
@@ -85,13 +85,11 @@ class InsertBinder {
   }
 
   SqlStatus BindColumns() {
-    std::set<int> seen;
+    std::map<int, bool> in_parts;
     for (const ast::TargetColumn& column : statement_.columns) {
       ASSIGN_OR_RETURN(const int ordinal, target_.OrdinalOf(column, "insert into"));
-      if (!seen.insert(ordinal).second) {
-        if (!column.steps.empty()) {
-          return Unsupported("INSERT into several parts of a column is", column.position);
-        }
+      const auto [seen, first] = in_parts.emplace(ordinal, !column.steps.empty());
+      if (!first && (!seen->second || column.steps.empty())) {
         return errors::Make(sqlstate::kDuplicateColumn,
                             "column \"" + column.name + "\" specified more than once")
             .At(column.position);
@@ -114,13 +112,21 @@ class InsertBinder {
     return {};
   }
 
-  // The value for the i-th target, whose column may get only a part of it.
-  SqlResult<ExprPtr> Assigned(ExprBinder* binder, size_t i, ExprPtr value) {
+  bool IsPart(size_t target) const {
+    return !statement_.columns.empty() && !statement_.columns[target].steps.empty();
+  }
+
+  // The value for the target after those in `before`. If the target is a part of a column, this is
+  // the whole column with the parts so far.
+  SqlResult<ExprPtr> Assigned(ExprBinder* binder, const ExprList& before, ExprPtr value) {
+    const size_t i = before.size();
     const ColumnDescriptor& column = ColumnAt(targets_[i]);
-    const bool part = !statement_.columns.empty() && !statement_.columns[i].steps.empty();
-    if (part)
-      return binder->AssignPart(MakeNull(column.type), statement_.columns[i], std::move(value));
-    return AssignmentCast(context_, std::move(value), column.name, column.type);
+    if (!IsPart(i)) return AssignmentCast(context_, std::move(value), column.name, column.type);
+    ExprPtr whole = MakeNull(column.type);
+    for (size_t k = 0; k < i; ++k) {
+      if (targets_[k] == targets_[i]) whole = before[k];
+    }
+    return binder->AssignPart(std::move(whole), statement_.columns[i], std::move(value));
   }
 
   const ColumnDescriptor& ColumnAt(int ordinal) const {
@@ -168,8 +174,7 @@ class InsertBinder {
     }
     for (size_t i = 0; i < row.size(); ++i) {
       if (row[i] != nullptr) continue;
-      ASSIGN_OR_RETURN(
-          row[i], DefaultOf(WithDomainDefault(table_->columns[i], context_.view), context_.view));
+      ASSIGN_OR_RETURN(row[i], target_.DefaultFor(static_cast<int>(i), context_.view));
       if (UsesSystemCatalog(*row[i])) context_.needs_system_catalog = true;
     }
     return row;
@@ -220,14 +225,18 @@ class InsertBinder {
       ExprPtr value;
       const bool is_default = row[i].written->kind == ast::ExprKind::kDefault;
       if (!is_default) RETURN_IF_ERROR(CheckGenerated(column));
+      if (is_default && IsPart(i)) {
+        return errors::FeatureNotSupported("cannot set an array element to DEFAULT")
+            .At(statement_.columns[i].position);
+      }
       if (is_default || IgnoresValues(column)) {
-        ASSIGN_OR_RETURN(value, DefaultOf(WithDomainDefault(column, context_.view), context_.view));
+        ASSIGN_OR_RETURN(value, target_.DefaultFor(targets_[i], context_.view));
       } else {
         value = std::move(row[i].value);
         if (value == nullptr) {
           ASSIGN_OR_RETURN(value, binder->Bind(*row[i].written));
         }
-        ASSIGN_OR_RETURN(value, Assigned(binder, i, std::move(value)));
+        ASSIGN_OR_RETURN(value, Assigned(binder, exprs, std::move(value)));
       }
       exprs.push_back(std::move(value));
     }
@@ -273,13 +282,12 @@ class InsertBinder {
       const ColumnDescriptor& column = ColumnAt(targets_[i]);
       RETURN_IF_ERROR(CheckGenerated(column));
       if (IgnoresValues(column)) {
-        ASSIGN_OR_RETURN(values.emplace_back(),
-                         DefaultOf(WithDomainDefault(column, context_.view), context_.view));
+        ASSIGN_OR_RETURN(values.emplace_back(), target_.DefaultFor(targets_[i], context_.view));
         continue;
       }
       ExprPtr value = context_.columns.Ref(query.plan->columns[i]);
       value = SourceOf(*query.plan, i, value);
-      ASSIGN_OR_RETURN(value, Assigned(&binder, i, std::move(value)));
+      ASSIGN_OR_RETURN(value, Assigned(&binder, values, std::move(value)));
       values.push_back(std::move(value));
     }
     auto project = std::make_unique<LogicalProject>();
@@ -325,7 +333,6 @@ class InsertBinder {
   }
 
   SqlStatus BindConflict(const ast::OnConflict& conflict) {
-    if (target_.view.has_value()) return Unsupported("ON CONFLICT on views is", conflict.position);
     using Action = InsertNode::OnConflict::Action;
     node_->conflict_action = conflict.update ? Action::kUpdate : Action::kNothing;
     RETURN_IF_ERROR(BindArbiter(conflict));
@@ -338,9 +345,8 @@ class InsertBinder {
     node_->excluded_columns = AddRowColumns(&context_, *table_, "excluded");
     Scope scope;
     target_.AddToScope(&context_, node_->existing_columns, &scope);
-    target_.NoteReadable(&context_, node_->excluded_columns);
     Scope excluded;
-    AddRowToScope(*table_, "excluded", node_->excluded_columns, &excluded);
+    target_.AddToScope(&context_, node_->excluded_columns, &excluded, "excluded");
     scope.AddTable({.alias = "excluded"});
     for (const ScopeColumn& c : excluded.columns()) scope.Add(c);
     Pending pending;
@@ -360,7 +366,28 @@ class InsertBinder {
     if (!pending.subqueries.empty()) {
       return Unsupported("correlated subqueries in ON CONFLICT are", conflict.position);
     }
+    const auto resolve = [&](ExprPtr* e) {
+      ExprList one = {*e};
+      target_.ResolveComputed(&one);
+      *e = one[0];
+    };
+    for (LogicalAssignment& a : node_->conflict_set) resolve(&a.value);
+    if (node_->conflict_where != nullptr) resolve(&node_->conflict_where);
     return {};
+  }
+
+  // The table as the arbiter names its columns: through a view, only those that the view shows.
+  TableDescriptor ArbiterTable() const {
+    TableDescriptor table = *table_;
+    table.name = node_->alias;
+    if (!target_.view.has_value()) return table;
+    for (ColumnDescriptor& column : table.columns) column.hidden = true;
+    for (const ViewTarget::Column& shown : target_.view->columns) {
+      if (shown.ordinal < 0) continue;
+      table.columns[static_cast<size_t>(shown.ordinal)].name = shown.name;
+      table.columns[static_cast<size_t>(shown.ordinal)].hidden = false;
+    }
+    return table;
   }
 
   SqlStatus RefuseDeferrable(
@@ -396,26 +423,28 @@ class InsertBinder {
           "ON CONFLICT DO UPDATE requires inference specification or constraint name",
           conflict.position);
     }
+    const TableDescriptor named = ArbiterTable();
     std::set<uint32_t> wanted;
     ExprList expressions;
     for (const ast::OnConflict::ArbiterItem& item : conflict.arbiter) {
       if (item.expr->kind != ast::ExprKind::kColumnRef) {
         ASSIGN_OR_RETURN(expressions.emplace_back(),
-                         BindOnRow(*item.expr, Computation::kIndexExpression));
+                         BindOnRow(named, *item.expr, Computation::kIndexExpression));
         continue;
       }
       const std::string& name = ast::As<ast::ColumnRef>(*item.expr).names.back();
-      const ColumnDescriptor* found = table_->FindColumn(name);
+      const ColumnDescriptor* found = named.FindColumn(name);
       if (found == nullptr) return errors::UndefinedColumn(name).At(item.expr->position);
       wanted.insert(found->id);
-      if (target_.first_use != target_.end_use) {
+      if (target_.first_use != target_.end_use &&
+          AsTable(context_.uses[target_.end_use - 1].relation) != nullptr) {
         context_.uses[target_.end_use - 1].read.insert(found->id);
       }
     }
     ExprList conditions;
     if (conflict.arbiter_where != nullptr) {
       ASSIGN_OR_RETURN(const ExprPtr where,
-                       BindOnRow(*conflict.arbiter_where, Computation::kIndexPredicate));
+                       BindOnRow(named, *conflict.arbiter_where, Computation::kIndexPredicate));
       SplitConjuncts(where, &conditions);
     }
     for (const IndexDescriptor& index : table_->indexes) {
@@ -434,10 +463,11 @@ class InsertBinder {
     return {};
   }
 
-  SqlResult<ExprPtr> BindOnRow(const ast::Expr& expr, Computation what) const {
+  SqlResult<ExprPtr> BindOnRow(const TableDescriptor& table, const ast::Expr& expr,
+                               Computation what) const {
     ColumnDescriptor column;
     if (what == Computation::kIndexPredicate) column.type = Type{TypeId::kBool};
-    return BindComputation(expr, what, *table_, *context_.settings, &column, context_.view);
+    return BindComputation(expr, what, table, *context_.settings, &column, context_.view);
   }
 
   // Whether the index is over just these columns and expressions, and has all rows for which the

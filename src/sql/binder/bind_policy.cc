@@ -7,66 +7,16 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/define_view.h"
+#include "sql/binder/row_query.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
-
-// While it lives a policy of the table is bound: for its user, and as if it stood alone.
-class BindingPolicy {
- public:
-  BindingPolicy(BindContext* context, DescriptorId user, DescriptorId table)
-      : context_(*context),
-        unnoted_(context),
-        user_(std::exchange(context->user, user)),
-        uses_(std::exchange(context->uses, {})),
-        places_(std::exchange(context->places, {})),
-        variables_(std::exchange(context->variables, nullptr)) {
-    context_.secured_tables.push_back(table);
-  }
-  ~BindingPolicy() {
-    context_.secured_tables.pop_back();
-    context_.variables = variables_;
-    context_.places = std::move(places_);
-    for (RelationUse& use : context_.uses) context_.policy_uses.push_back(std::move(use));
-    context_.uses = std::move(uses_);
-    context_.user = user_;
-  }
-  BindingPolicy(const BindingPolicy&) = delete;
-
- private:
-  BindContext& context_;
-  const Unnoted unnoted_;
-  const DescriptorId user_;
-  std::vector<RelationUse> uses_;
-  std::vector<SubqueryPlace> places_;
-  VariableNames* const variables_;
-};
-
-// Returns a call that evaluates the condition over the columns of the row that it uses.
-ExprPtr QueryForEachRow(const ast::Expr& condition, const std::set<int>& used,
-                        const std::vector<ColumnId>& columns, const TableDescriptor& table) {
-  ExprList args(1);
-  std::string row;
-  for (size_t i = 0; i < columns.size(); ++i) {
-    const ColumnDescriptor& column = table.columns[i];
-    if (column.hidden || !used.contains(columns[i])) continue;
-    if (args.size() > 1) row += ", ";
-    row += "$" + std::to_string(args.size()) + " AS " + QuoteIdentifier(column.name);
-    args.push_back(MakeColumn(static_cast<int>(i), column.type, column.name));
-  }
-  const std::string query = "SELECT (" + ToSql(condition) + ")::boolean FROM (SELECT " + row +
-                            ") AS " + QuoteIdentifier(table.name);
-  args[0] = MakeConstant(Type{TypeId::kText}, Datum::String(query));
-  return MakeRoutineCall(kPolicyCall, "policy", RoutineFunction(/*strict=*/false, false),
-                         Type{TypeId::kBool}, std::move(args), 0);
-}
 
 SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
                                    const std::string& stored, const TableDescriptor& table) {
@@ -82,7 +32,7 @@ SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
   const std::vector<ColumnId> columns = AddRowColumns(context, table, table.name);
   Scope scope;
   AddRowToScope(table, table.name, columns, &scope);
-  const BindingPolicy binding(context, user, table.id);
+  const BindingStored binding(context, user, table.id);
   Pending pending;
   QueryBinder queries(context);
   ExprBinder binder(context, &scope, &queries, &pending, {.construct = "policy expressions"});
@@ -96,11 +46,15 @@ SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
                  "a policy with a correlated subquery cannot be applied for the owner of a view")
           .WithHint("Compare a column with what the subquery gives, as in \"a IN (SELECT ..)\".");
     }
-    std::set<int> used;
-    CollectColumns(**bound, &used);
-    for (const auto& [column, subquery] : pending.subqueries)
-      used.merge(FreeColumns(*subquery.plan));
-    return QueryForEachRow(condition, used, columns, table);
+    const std::set<ColumnId> used = ColumnsUsedBy(**bound, pending);
+    std::vector<ExprBinder::NamedField> row;
+    for (size_t i = 0; i < columns.size(); ++i) {
+      const ColumnDescriptor& column = table.columns[i];
+      if (column.hidden || !used.contains(columns[i])) continue;
+      row.push_back({column.name, MakeColumn(static_cast<int>(i), column.type, column.name)});
+    }
+    return QueryForEachRow("(" + ToSql(condition) + ")::boolean", Type{TypeId::kBool}, table.name,
+                           row);
   }
   return RemapColumns(*bound, [&](int id) { return id - columns[0]; });
 }

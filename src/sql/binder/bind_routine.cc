@@ -65,7 +65,9 @@ bool Fits(const RoutineCallText& call, size_t count, Candidate* out) {
     out->expands = out->expands || element;
     out->places.push_back(place);
     const TypeId type = inputs[place]->type.id;
-    const TypeId of = type == TypeId::kAnyArray ? TypeId::kAnyElement : ElementOf(type);
+    const TypeId of = type == TypeId::kAnyArray             ? TypeId::kAnyElement
+                      : type == TypeId::kAnyCompatibleArray ? TypeId::kAnyCompatible
+                                                            : ElementOf(type);
     out->types.push_back(element ? of : type);
   }
   for (size_t i = 0; i < inputs.size(); ++i) {
@@ -182,6 +184,7 @@ SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const std::string& text, Type
   ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "DEFAULT expression"});
   const Unnoted unnoted(&context_);
   ASSIGN_OR_RETURN(ExprPtr value, binder.Bind(*parsed));
+  if (IsNullConstant(*value)) return MakeNull(Type{type.id});
   return TryCoerce(context_, std::move(value), Type{type.id}, CastContext::kAssignment, true);
 }
 
@@ -216,11 +219,11 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
   OverloadResult chosen = ResolveOverload(types, lists);
-  // Among equal ones the first schema's is meant, and one that needs no default.
+  // Among equal ones the first schema's is meant, and one without VARIADIC or defaults.
   if (chosen.outcome == OverloadOutcome::kAmbiguous &&
       std::ranges::all_of(lists, [&](auto list) { return std::ranges::equal(list, lists[0]); })) {
-    const auto least = std::ranges::min_element(candidates, {},
-                                                [](const Candidate& c) { return c.inputs.size(); });
+    const auto least = std::ranges::min_element(
+        candidates, {}, [](const Candidate& c) { return std::pair(c.expands, c.inputs.size()); });
     chosen = {OverloadOutcome::kFound, static_cast<size_t>(least - candidates.begin())};
   }
   if (chosen.outcome == OverloadOutcome::kNone) {
@@ -256,8 +259,10 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   while (given > 0 && values[given - 1] == nullptr) --given;
   for (size_t i = 0; i < values.size(); ++i) {
     if (values[i] != nullptr) continue;
-    ASSIGN_OR_RETURN(values[i],
-                     BindDefaultArgument(found.inputs[i]->default_expr, found.inputs[i]->type));
+    const auto decided = BindPolymorphic(found.types, found.inputs[i]->type.id, types);
+    ASSIGN_OR_RETURN(values[i], BindDefaultArgument(found.inputs[i]->default_expr,
+                                                    decided.has_value() ? Type{decided->result}
+                                                                        : found.inputs[i]->type));
     if (!context_.stored || i < given) continue;
     auto left_out = std::make_shared<Expr>(*values[i]);
     left_out->name = kLeftOut;

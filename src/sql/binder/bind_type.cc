@@ -2,6 +2,7 @@
 
 #include "sql/binder/bind_context.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -133,7 +134,7 @@ SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr*
     // The name of its array type.
     ASSIGN_OR_RETURN(type, view->FindType(schema, std::string_view(names.back()).substr(1)));
     if (type != nullptr && !type->is_domain()) return Type{ArrayOf(type->type_id())};
-    return Type();
+    type = ArrayOfDomain(type);
   }
   if (type == nullptr) return Type();
   if (!type->is_domain()) return Type{type->type_id()};
@@ -189,7 +190,9 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   }
   if (name.array_bounds.empty()) return type;
   if (is_domain) {
-    return errors::FeatureNotSupported("arrays of domains are not supported").At(name.position);
+    if (!IsDomainArray((*domain)->id)) *domain = ArrayOfDomain(*domain);
+    if (*domain != nullptr) return (*domain)->base;
+    return Unsupported("arrays of domains over arrays are", name.position);
   }
   const TypeId array = ArrayOf(type.id);
   if (array == TypeId::kInvalid) {

@@ -141,7 +141,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   ast::QualifiedName table = name;
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
-    ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view));
+    ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view, context));
     // Each is written by the owner of the one that it is seen through.
     for (const ViewPtr& one : target.view->views) {
       if (context->user != kRootRoleId) context->uses.push_back({one, context->user});
@@ -259,23 +259,37 @@ SqlStatus ChangeTarget::DropReadPolicies(BindContext* context, char command,
   return {};
 }
 
-void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids,
-                              Scope* scope) {
+SqlResult<ExprPtr> ChangeTarget::DefaultFor(int ordinal, CatalogView* catalog) const {
+  ColumnDescriptor column =
+      WithDomainDefault(instance.table->columns[static_cast<size_t>(ordinal)], catalog);
+  if (view.has_value() && view->defaults.contains(ordinal)) {
+    if (column.computed || column.identity == 'a') {
+      return GeneratedAlways(
+          column, "cannot insert a non-DEFAULT value into column \"" + column.name + "\"");
+    }
+    column.identity = 0;
+    column.default_expr = view->defaults.at(ordinal);
+  }
+  return DefaultOf(column, catalog);
+}
+
+void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
+                              const std::string& alias) {
   NoteReadable(context, ids);
+  const std::string& name = alias.empty() ? instance.alias : alias;
   if (!view.has_value()) {
-    return AddRowToScope(*instance.table, instance.alias, ids, scope,
+    return AddRowToScope(*instance.table, name, ids, scope,
                          context->view->SchemaName(instance.table->schema_id));
   }
-  scope->AddTable(EntryOf(*context, *view, instance.alias));
+  scope->AddTable(EntryOf(*context, *view, name));
   for (const ViewTarget::Column& column : view->columns) {
     ColumnId id = column.ordinal < 0 ? -1 : ids[static_cast<size_t>(column.ordinal)];
     if (id < 0) {
-      id = context->columns.Add(
-          {.name = column.name, .table = instance.alias, .type = column.value->type});
+      id = context->columns.Add({.name = column.name, .table = name, .type = column.value->type});
       computed_[id] = RemapColumns(column.value,
                                    [&](int ordinal) { return ids[static_cast<size_t>(ordinal)]; });
     }
-    scope->Add({.name = column.name, .table = instance.alias, .id = id});
+    scope->Add({.name = column.name, .table = name, .id = id});
   }
   NoteColumns(context, *scope);
 }
@@ -496,8 +510,6 @@ SqlResult<ExprPtr> BindAssigned(BindContext* context, ExprBinder* binder, const 
                                 ExprPtr bound, const ColumnDescriptor& column,
                                 const ast::TargetColumn& target, ExprPtr whole) {
   if (value.kind == ast::ExprKind::kDefault) {
-    if (target.steps.empty())
-      return DefaultOf(WithDomainDefault(column, context->view), context->view);
     return errors::FeatureNotSupported("cannot set an array element to DEFAULT")
         .At(target.position);
   }
@@ -582,10 +594,13 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
         ASSIGN_OR_RETURN(whole, ValueBefore(binder, target_of_set.instance.alias, target));
       }
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
-      ASSIGN_OR_RETURN(
-          ExprPtr bound,
-          BindAssigned(context, binder, value, values.empty() ? nullptr : std::move(values[i]),
-                       table.columns[static_cast<size_t>(ordinal)], target, std::move(whole)));
+      ASSIGN_OR_RETURN(ExprPtr bound,
+                       value.kind == ast::ExprKind::kDefault && !part
+                           ? target_of_set.DefaultFor(ordinal, context->view)
+                           : BindAssigned(context, binder, value,
+                                          values.empty() ? nullptr : std::move(values[i]),
+                                          table.columns[static_cast<size_t>(ordinal)], target,
+                                          std::move(whole)));
       if (other_part != in_parts.end()) {
         out[other_part->second].value = std::move(bound);
         continue;

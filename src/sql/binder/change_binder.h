@@ -49,8 +49,12 @@ struct ChangeTarget {
   // The ordinal of a column that the statement writes. 42703 `column "x" of relation "t" does not
   // exist`; 0A000 for a view's column that is computed.
   SqlResult<int> OrdinalOf(const ast::TargetColumn& column, std::string_view what) const;
+  // The value of DEFAULT: the view's, the column's, or its domain's.
+  SqlResult<ExprPtr> DefaultFor(int ordinal, CatalogView* catalog) const;
   // Makes the columns of a row of the table known, `ids` by ordinal, as statements see them.
-  void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope);
+  // `alias`: empty for that of the target.
+  void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
+                  const std::string& alias = {});
   // Notes that naming one of `ids`, by ordinal, needs SELECT on that column of the table.
   void NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const;
   // Whether what is bound so far names a column of the table: only then the policies for SELECT

@@ -66,7 +66,9 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   SqlResult<Datum> cut = ApplyTypmod(target, *std::move(value), cast_context);
   if (!cut.has_value()) return std::move(cut).error();  // as from a cast that runs: no position
   constant->value = *std::move(cut);
-  if (context.names != nullptr && (IsOwnType(target.id) || of_session)) {
+  // Readers of a view may have another DateStyle.
+  const bool is_date = target.id == TypeId::kDate || target.id == TypeId::kTimestamp;
+  if (context.names != nullptr && (IsOwnType(target.id) || of_session || is_date)) {
     const auto literal = context.names->literals.find(e->position);
     if (literal != context.names->literals.end()) {
       context.names->values.push_back({literal->second, TextForMessage(target, constant->value)});

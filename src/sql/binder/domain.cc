@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/standalone.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
@@ -46,7 +47,7 @@ SqlResult<ExprList> Branches(const TypeDescriptor& domain, const ExprPtr& value,
                              CatalogView* view) {
   // The rules of the domains below it come first. The view keeps these alive.
   std::vector<const TypeDescriptor*> chain = {&domain};
-  while (chain.back()->base_domain != 0) {
+  while (chain.back()->base_domain != 0 && !IsDomainArray(chain.back()->base_domain)) {
     const DescriptorId id = chain.back()->base_domain;
     ASSIGN_OR_RETURN(const TypePtr below, view->FindType(id));
     if (below == nullptr) return errors::UndefinedType(std::to_string(id));
@@ -77,6 +78,85 @@ ExprPtr Case(ExprList args, Type type, bool has_operand) {
   out->args = std::move(args);
   out->flag = has_operand;
   return out;
+}
+
+// Without the rules of the value's parts.
+SqlResult<ExprPtr> WithOwnChecks(ExprPtr value, const TypeDescriptor& domain, CatalogView* view) {
+  const Type type = value->type;
+  const ExprPtr tested = MakeCaseTest(type);
+  ASSIGN_OR_RETURN(ExprList branches, Branches(domain, tested, type, view));
+  if (branches.empty()) return value;
+  branches.insert(branches.begin(), std::move(value));
+  branches.push_back(tested);
+  return Case(std::move(branches), type, /*has_operand=*/true);
+}
+
+SqlResult<TypePtr> TypeWithId(DescriptorId id, CatalogView* view) {
+  TypePtr type = view->KnownType(id);
+  if (type == nullptr) {
+    ASSIGN_OR_RETURN(type, view->FindType(id));
+  }
+  if (type == nullptr) return errors::UndefinedType(std::to_string(id));
+  return type;
+}
+
+SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView* view);
+
+// Returns the domain of the elements, or 0. `domain` is that of the array, or 0.
+SqlResult<DescriptorId> DomainOfElements(DescriptorId domain, CatalogView* view) {
+  while (domain != 0 && !IsDomainArray(domain)) {
+    ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
+    domain = type->base_domain;
+  }
+  return StoredDomainOf(domain);
+}
+
+// Checks the elements of an array or the fields of a row. Returns `value` if they have no rules.
+SqlResult<ExprPtr> WithChecksOfParts(ExprPtr value, DescriptorId domain, CatalogView* view) {
+  const Type type = value->type;
+  ExprList args = {value};
+  const auto add = [&](const ExprPtr& part, DescriptorId of) -> SqlStatus {
+    ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(part, of, view));
+    if (checked != part) args.push_back(std::move(checked));
+    return {};
+  };
+  if (IsTrueArray(type.id)) {
+    ASSIGN_OR_RETURN(const DescriptorId of, DomainOfElements(domain, view));
+    RETURN_IF_ERROR(add(MakeCaseTest({ElementOf(type.id), type.typmod}), of));
+  } else if (IsComposite(type.id)) {
+    ASSIGN_OR_RETURN(const TypePtr row,
+                     TypeWithId(static_cast<DescriptorId>(EnumOf(type.id)), view));
+    for (size_t i = 0; i < row->fields.size(); ++i) {
+      auto field = std::make_shared<Expr>();
+      field->kind = ExprKind::kField;
+      field->type = row->fields[i].type;
+      field->args = {MakeCaseTest(type)};
+      field->index = static_cast<int>(i);
+      RETURN_IF_ERROR(add(field, row->fields[i].domain));
+    }
+  }
+  if (args.size() == 1) return value;
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCheckParts;
+  out->type = type;
+  out->args = std::move(args);
+  return ExprPtr(std::move(out));
+}
+
+SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView* view) {
+  ASSIGN_OR_RETURN(value, WithChecksOfParts(std::move(value), domain, view));
+  if (domain == 0) return value;
+  ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
+  return WithOwnChecks(std::move(value), *type, view);
+}
+
+// A constant is checked at once.
+SqlResult<ExprPtr> CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSettings& settings) {
+  if (!IsConstant(*value) || VolatilityOf(*checked) != Volatility::kImmutable) return checked;
+  EvalContext eval;
+  eval.settings = &settings;
+  RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
+  return value;
 }
 
 }  // namespace
@@ -112,34 +192,29 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
 
 SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
                                 const FormatSettings& settings, CatalogView* view) {
-  if (!domain.not_null && domain.checks.empty() && domain.base_domain == 0) return value;
-  const Type type = value->type;
-  const ExprPtr tested = MakeCaseTest(type);
-  ASSIGN_OR_RETURN(ExprList branches, Branches(domain, tested, type, view));
-  if (branches.empty()) return value;
-  branches.insert(branches.begin(), value);
-  branches.push_back(tested);
-  ExprPtr checked = Case(std::move(branches), type, /*has_operand=*/true);
-  if (!IsConstant(*value) || VolatilityOf(*checked) != Volatility::kImmutable) return checked;
-  EvalContext eval;
-  eval.settings = &settings;
-  RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
-  return value;
+  ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, domain.id, view));
+  return CheckedEarly(std::move(value), std::move(checked), settings);
+}
+
+SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view) {
+  if (view == nullptr || !IsOwnType(value->type.id)) return value;
+  ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, view));
+  return CheckedEarly(std::move(value), std::move(checked), settings);
 }
 
 SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,
                           std::vector<CheckConstraint>* checks) {
   for (size_t i = 0; i < table.columns.size(); ++i) {
     const ColumnDescriptor& column = table.columns[i];
-    if (column.domain == 0) continue;
-    const TypePtr domain = view == nullptr ? nullptr : view->KnownType(column.domain);
-    if (domain == nullptr) return errors::UndefinedType(std::to_string(column.domain));
+    if (column.domain == 0 && (view == nullptr || !IsOwnType(column.type.id))) continue;
+    if (view == nullptr) return errors::UndefinedType(std::to_string(column.domain));
     const ExprPtr value = MakeColumn(static_cast<int>(i), column.type, column.name);
-    ASSIGN_OR_RETURN(ExprList branches, Branches(*domain, value, kCheckType, view));
-    if (branches.empty()) continue;
-    branches.push_back(MakeBool(true));
+    ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, column.domain, view));
+    if (checked == value) continue;
     // It fails by itself, so that the constraint's name does not show.
-    checks->push_back({domain->name, Case(std::move(branches), kCheckType, /*has_operand=*/false)});
+    checks->push_back(
+        {column.name, Case({MakeIsNull(std::move(checked)), MakeBool(true), MakeBool(true)},
+                           kCheckType, /*has_operand=*/false)});
   }
   return {};
 }

@@ -22,6 +22,9 @@ SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings
 SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
                                 const FormatSettings& settings, CatalogView* view);
 
+// The same for the domains of the fields in a composite value, or in an array of such values.
+SqlResult<ExprPtr> CheckedFields(ExprPtr value, const FormatSettings& settings, CatalogView* view);
+
 // What rows of the table have to hold for the domains of their columns, over ordinals. The domains
 // are known to `view`.
 SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,

@@ -14,6 +14,7 @@
 #include "sql/binder/row_type.h"
 #include "sql/binder/stack_guard.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/bit_string.h"
@@ -265,15 +266,18 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   const Type type = *known;
   if (context_.names != nullptr && (domain != nullptr || IsOwnType(type.id))) {
     const DescriptorId id =
-        domain != nullptr ? domain->id : static_cast<DescriptorId>(EnumOf(type.id));
-    const bool names_array = IsTrueArray(type.id) && e.type.array_bounds.empty();
+        domain != nullptr ? StoredDomainOf(domain->id) : static_cast<DescriptorId>(EnumOf(type.id));
+    const bool is_array = domain != nullptr ? IsDomainArray(domain->id) : IsTrueArray(type.id);
+    const bool names_array = is_array && e.type.array_bounds.empty();
     context_.names->types.push_back({&e.type, id, names_array});
   }
   if (e.operand->kind == ast::ExprKind::kArray && IsTrueArray(type.id) &&
       (!context_.rereads || ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type.id));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
-    if (domain == nullptr || context_.log != nullptr) return array;
+    if (context_.log != nullptr) return array;
+    if (domain == nullptr)
+      return CheckedFields(std::move(array), *context_.settings, context_.view);
     return CheckedValue(std::move(array), *domain, *context_.settings, context_.view);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
@@ -291,11 +295,11 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   if (context_.names != nullptr && type.id == TypeId::kRegClass) {
     ASSIGN_OR_RETURN(value, LookUpRelation(context_, std::move(value)));
   }
-  if (context_.log != nullptr && domain != nullptr) {
-    return context_.log->NoteDomain(e, domain->id, value);
+  if (context_.log != nullptr) {
+    return domain == nullptr ? value : context_.log->NoteDomain(e, domain->id, value);
   }
   return domain == nullptr
-             ? value
+             ? CheckedFields(std::move(value), *context_.settings, context_.view)
              : CheckedValue(std::move(value), *domain, *context_.settings, context_.view);
 }
 

@@ -125,6 +125,11 @@ class ExprBinder {
   };
   // `(row).*`. 0A000 where only the value knows its fields.
   SqlResult<std::vector<NamedField>> BindAllFields(const ast::Indirection& e);
+  // The same of a value that is bound.
+  SqlResult<std::vector<NamedField>> FieldsOf(const ExprPtr& value, int position) const;
+  // The rows that json_populate_record(row, document) or a related function gives, as an array.
+  SqlResult<ExprPtr> PopulatedRows(const std::string& function, const ExprPtr& row,
+                                   ExprPtr document, int position);
   // `r.*` of a record among the variables; none: there is no such record.
   SqlResult<std::vector<NamedField>> BindRecordFields(const ast::ColumnRef& e);
   // The fields of ROW(..), with those of `t.*` and `(row).*` in their place.
@@ -168,7 +173,6 @@ class ExprBinder {
   SqlResult<ExprPtr> BindExpandArray(const ast::FunctionCall& e);
   // jsonb_populate_record(row, document), and the same of json.
   SqlResult<ExprPtr> PopulatedRow(const ExprPtr& row, const ExprPtr& document, int position);
-  SqlResult<std::vector<NamedField>> FieldsOf(const ExprPtr& value, int position) const;
   SqlResult<ExprPtr> BindField(const ExprPtr& value, const std::string& name, int position);
   SqlResult<ExprPtr> AssignField(const ExprPtr& whole, const ast::TargetColumn& target,
                                  std::span<const ast::Indirection::Step> steps, ExprPtr value);

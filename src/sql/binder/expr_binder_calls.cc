@@ -159,6 +159,16 @@ bool IsUntyped(const ast::Expr& e) {
   return type == ast::Literal::Type::kString || type == ast::Literal::Type::kNull;
 }
 
+// substring(x, $1, $2) and substring(x, '1', '2') take positions, as in release 0.2.
+bool AreUntypedPositions(const ExprList& args) {
+  if (args.size() != 3 || args[1]->type.id != TypeId::kUnknown ||
+      args[2]->type.id != TypeId::kUnknown)
+    return false;
+  const Datum& length = args[2]->value;
+  return length.is_null() ||
+         length.as_string().find_first_of("0123456789") != std::string_view::npos;
+}
+
 }  // namespace
 
 ExprList ExprsOf(const AggregateCall& call) {
@@ -463,13 +473,22 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
     }
     return PopulatedRow(args[0], args[1], e.position);
   }
+  if (args.size() == 2 &&
+      (name == "jsonb_populate_recordset" || name == "json_populate_recordset")) {
+    ASSIGN_OR_RETURN(ExprPtr rows, PopulatedRows(name, args[0], args[1], e.position));
+    return MakeCall("unnest", {std::move(rows)}, e.position);
+  }
+  if (name == "substring" && AreUntypedPositions(args)) {
+    ASSIGN_OR_RETURN(args[2], CoerceArgument(context_, std::move(args[2]), TypeId::kInt4));
+  }
   // A type's name with one argument is a cast, unless it is also a function, which literals without
   // a type never mean.
   const std::optional<TypeId> type = args.size() != 1 ? std::nullopt
                                      : name == "char" ? TypeId::kChar
                                                       : TypeByName(name);
   const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
-  if (type.has_value() && (untyped || FindFunctions(name).empty())) {
+  const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
+  if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
     ASSIGN_OR_RETURN(ExprPtr cast,
                      ExplicitCast(context_, std::move(args[0]), Type{*type}, e.position));
     const bool call = context_.stored && cast->kind == ExprKind::kCast && !cast->implicit &&

@@ -286,7 +286,12 @@ SqlResult<ExprPtr> ExprBinder::BindQuantified(const ast::QuantifiedExpr& e) {
   ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));
   ASSIGN_OR_RETURN(ExprPtr array, Bind(*e.array));
   if (array->type.id == TypeId::kUnknown) {
-    const TypeId element = left->type.id == TypeId::kUnknown ? TypeId::kText : left->type.id;
+    TypeId element = left->type.id == TypeId::kUnknown ? TypeId::kText : left->type.id;
+    if (!ResolveOperatorCall(e.op.name, std::array{element, element}).has_value()) {
+      const auto call = ResolveOperatorCall(e.op.name, std::array{element, TypeId::kUnknown});
+      if (call.has_value() && ArrayOf(call->params[1]) != TypeId::kInvalid)
+        element = call->params[1];
+    }
     ASSIGN_OR_RETURN(array, CoerceArgument(context_, std::move(array), ArrayOf(element)));
   }
   const std::string name = NameFor(e.op, *left, *array);

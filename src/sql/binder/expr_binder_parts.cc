@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/domain.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/query_log.h"
@@ -128,7 +129,38 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
   }
   ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
   if (!IsComposite(row->type.id)) return populated;
-  return ExplicitCast(context_, std::move(populated), row->type, position);
+  ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
+  return CheckedFields(std::move(populated), *context_.settings, context_.view);
+}
+
+SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const ExprPtr& row,
+                                             ExprPtr document, int position) {
+  ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(row, position));
+  ExprList values;
+  std::vector<Datum> names;
+  for (const NamedField& field : fields) {
+    names.push_back(Datum::String(field.name));
+    values.push_back(field.value);
+  }
+  const TypeId wanted = function.starts_with("jsonb") ? TypeId::kJsonb : TypeId::kJson;
+  if (document->type.id == TypeId::kUnknown) {
+    ASSIGN_OR_RETURN(document, CoerceArgument(context_, std::move(document), wanted));
+  }
+  if (document->type.id != wanted) {
+    return errors::Make(sqlstate::kUndefinedFunction,
+                        "function " + function + "(" + FormatType(row->type.id) + ", " +
+                            FormatType(document->type.id) + ") does not exist")
+        .At(position);
+  }
+  ASSIGN_OR_RETURN(
+      const ExprPtr call,
+      MakeCall("steno_json_rows",
+               {std::move(document), NamedRow(std::move(values), std::move(names), position),
+                MakeConstant(Type{TypeId::kText}, Datum::String(function))},
+               position));
+  auto rows = std::make_shared<Expr>(*call);
+  rows->type = Type{ArrayOf(row->type.id)};
+  return CheckedFields(std::move(rows), *context_.settings, context_.view);
 }
 
 const ScopeTable* ExprBinder::FindTable(const std::string& alias) const {
@@ -249,8 +281,12 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
 
 SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::BindAllFields(
     const ast::Indirection& e) {
-  if (e.steps.size() != 1) return Unsupported("fields of this row value are", e.position);
-  ASSIGN_OR_RETURN(const ExprPtr value, BindTyped(*e.operand));
+  ASSIGN_OR_RETURN(ExprPtr value, BindTyped(*e.operand));
+  for (const Step& step : std::span(e.steps).first(e.steps.size() - 1)) {
+    ASSIGN_OR_RETURN(value, step.type == StepType::kField
+                                ? BindField(value, step.field, e.position)
+                                : BindSubscripts(value, {&step, 1}, e.position));
+  }
   return FieldsOf(value, e.position);
 }
 
@@ -453,6 +489,16 @@ SqlResult<ExprPtr> ExprBinder::AssignSteps(ExprPtr whole, const ast::TargetColum
   const Type type = whole->type;
   if (IsComposite(type.id) && steps[0].type == StepType::kField) {
     return AssignField(whole, target, steps, std::move(value));
+  }
+  const auto field = std::ranges::find_if_not(steps, IsSubscript);
+  const std::span<const Step> subscripts(steps.begin(), field);
+  const bool of_element = field != steps.end() && !subscripts.empty() && !HasSlice(subscripts) &&
+                          IsComposite(ElementOf(type.id));
+  if (of_element) {
+    ASSIGN_OR_RETURN(ExprPtr element, BindSubscripts(whole, subscripts, target.position));
+    ASSIGN_OR_RETURN(element, AssignSteps(std::move(element), target,
+                                          steps.subspan(subscripts.size()), std::move(value)));
+    return AssignSteps(std::move(whole), target, subscripts, std::move(element));
   }
   for (const Step& step : steps) {
     if (IsSubscript(step)) continue;

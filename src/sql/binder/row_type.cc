@@ -63,19 +63,4 @@ SqlResult<ExprPtr> CastToRelation(BindContext& context, const ast::TypeName& nam
   return ExprPtr(std::move(row));
 }
 
-std::vector<TypeField> FieldsOfNullRow(const BindContext& context, const Expr& row) {
-  if (IsComposite(row.type.id) && IsNullConstant(row) && context.view != nullptr) {
-    const TypePtr own = context.view->KnownType(static_cast<DescriptorId>(EnumOf(row.type.id)));
-    return own == nullptr ? std::vector<TypeField>() : own->fields;
-  }
-  const bool of_nulls =
-      row.kind == ExprKind::kRow && !row.value.is_null() &&
-      std::ranges::all_of(row.args, [](const ExprPtr& field) { return IsNullConstant(*field); });
-  std::vector<TypeField> out;
-  for (size_t i = 0; of_nulls && i < row.args.size(); ++i) {
-    out.push_back({std::string(row.value.as_array().elements[i].as_string()), row.args[i]->type});
-  }
-  return out;
-}
-
 }  // namespace steno::sql

@@ -14,7 +14,4 @@ namespace steno::sql {
 SqlResult<ExprPtr> CastToRelation(BindContext& context, const ast::TypeName& name,
                                   const ExprPtr& operand, int position);
 
-// The fields of a row that is NULL, or of nothing but NULLs. Empty: it is another value.
-std::vector<TypeField> FieldsOfNullRow(const BindContext& context, const Expr& row);
-
 }  // namespace steno::sql

@@ -6,6 +6,10 @@
 #include "sql/binder/bind_context.h"
 #include "sql/binder/define_view.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/query_binder.h"
+#include "sql/binder/row_query.h"
+#include "sql/parser/ast_print.h"
+#include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -52,9 +56,84 @@ SqlError NotUpdatable(std::string_view what, const std::string& view, std::strin
                 " DO INSTEAD rule.");
 }
 
+SqlError NotOfBase(std::string_view what, std::string_view column, const std::string& view) {
+  return errors::FeatureNotSupported("cannot " + std::string(what) + " column \"" +
+                                     std::string(column) + "\" of view \"" + view + "\"")
+      .WithDetail("View columns that are not columns of their base relation are not updatable.");
+}
+
+// Keeps the optimizer from turning a subquery into a join: checks need its result too.
+ExprPtr Opaque(ExprPtr value) {
+  auto wrapped = std::make_shared<Expr>();
+  wrapped->kind = ExprKind::kCoalesce;
+  wrapped->type = value->type;
+  wrapped->args = {std::move(value)};
+  return wrapped;
+}
+
+// Binds the expressions of one view over the columns of what it selects from.
+class LevelBinder {
+ public:
+  // `user`: whose privileges count for the view's subqueries.
+  LevelBinder(const ViewDescriptor& view, const std::string& alias, const ViewTarget& below,
+              DescriptorId user, BindContext* context)
+      : view_(view), alias_(alias), below_(below), user_(user), context_(*context) {}
+
+  // The result is over full rows of the table.
+  SqlResult<ExprPtr> Bind(const ast::Expr& written, bool is_condition) {
+    BindContext alone = ContextOfStored(context_.view);
+    alone.parameters_allowed = false;
+    BindContext& context = HasSubquery(written) ? context_ : alone;
+    Scope scope;
+    scope.AddTable({.alias = alias_});
+    std::map<ColumnId, const ViewTarget::Column*> columns;
+    for (const ViewTarget::Column& column : below_.columns) {
+      const ColumnId id =
+          context.columns.Add({.name = column.name, .table = alias_, .type = column.value->type});
+      scope.Add({.name = column.name, .table = alias_, .id = id});
+      columns.emplace(id, &column);
+    }
+    const BindingStored binding(&context, user_, view_.id);
+    Pending pending;
+    QueryBinder queries(&context);
+    ExprBinder binder(&context, &scope, &queries, &pending, {.construct = "updatable views"});
+    ++context.views;
+    SqlResult<ExprPtr> bound =
+        is_condition ? binder.BindBool(written, "WHERE") : binder.BindTyped(written);
+    --context.views;
+    RETURN_IF_ERROR(bound);
+    if (pending.subqueries.empty()) {
+      ExprPtr over_table = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
+        return node->kind == ExprKind::kColumn ? columns.at(node->index)->value : nullptr;
+      });
+      return &context == &alone ? over_table : Opaque(std::move(over_table));
+    }
+    // The query for each row runs with the privileges of the session's role.
+    if (user_ != context.invoker) {
+      return errors::FeatureNotSupported(
+          "Views with a correlated subquery can be written through only by their owner, or with "
+          "security_invoker.");
+    }
+    std::vector<ExprBinder::NamedField> row;
+    for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
+      if (columns.contains(id)) row.push_back({columns[id]->name, columns[id]->value});
+    }
+    return QueryForEachRow(ToSql(written), (*bound)->type, alias_, row);
+  }
+
+ private:
+  const ViewDescriptor& view_;
+  const std::string& alias_;
+  const ViewTarget& below_;
+  const DescriptorId user_;
+  BindContext& context_;
+};
+
 class Reader {
  public:
-  Reader(std::string_view what, CatalogView* catalog) : what_(what), catalog_(*catalog) {}
+  // `inspects`: nothing will run, so privileges do not count.
+  Reader(std::string_view what, BindContext* context, bool inspects)
+      : what_(what), context_(*context), catalog_(*context->view), inspects_(inspects) {}
 
   SqlResult<ViewTarget> Read(const ViewDescriptor& view) {
     if (++depth_ > kLevelsMax) return errors::StatementTooComplex();
@@ -98,37 +177,29 @@ class Reader {
   // The view over `below`, by which its expressions are bound.
   SqlResult<ViewTarget> Apply(const ViewDescriptor& view, const ast::Select& select,
                               const ast::Alias& alias, ViewTarget below) {
-    BindContext context = ContextOfStored(&catalog_);
-    context.parameters_allowed = false;
-    Scope scope;
-    scope.AddTable({.alias = alias.name});
-    for (const ViewTarget::Column& column : below.columns) {
-      const ColumnId id = context.columns.Add(
-          {.name = column.name, .table = alias.name, .type = column.value->type});
-      scope.Add({.name = column.name, .table = alias.name, .id = id});
-    }
-    Pending pending;
-    ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "updatable views"});
-    const auto over_table = [&](const ExprPtr& e) {
-      return Rewrite(e, [&](const ExprPtr& node) -> ExprPtr {
-        if (node->kind != ExprKind::kColumn) return nullptr;
-        return below.columns[static_cast<size_t>(node->index)].value;
-      });
-    };
+    const bool as_invoker = inspects_ || catalog_.AccessOf(view.id).as_invoker;
+    LevelBinder binder(view, alias.name, below, as_invoker ? context_.invoker : view.owner,
+                       &context_);
     std::vector<ViewTarget::Column> columns;
     for (size_t i = 0; i < select.items.size(); ++i) {
-      SqlResult<ExprPtr> value = binder.BindTyped(*select.items[i].expr);
+      SqlResult<ExprPtr> value = binder.Bind(*select.items[i].expr, /*is_condition=*/false);
       if (!value.has_value()) return Explain(view, std::move(value).error());
-      const bool plain = (*value)->kind == ExprKind::kColumn;
-      const int ordinal = plain ? below.columns[static_cast<size_t>((*value)->index)].ordinal : -1;
-      columns.push_back({view.columns[i].name, over_table(*value), ordinal});
+      const int ordinal = (*value)->kind == ExprKind::kColumn ? (*value)->index : -1;
+      const ViewDescriptor::Column& column = view.columns[i];
+      columns.push_back({column.name, *std::move(value), ordinal});
+      if (column.default_expr.empty()) continue;
+      if (ordinal >= 0) {
+        below.defaults[ordinal] = column.default_expr;
+      } else if (what_ == "insert into") {
+        return NotOfBase(what_, column.name, view.name);
+      }
     }
     ViewTarget::Level level;
     level.view = view.name;
     if (select.where != nullptr) {
-      SqlResult<ExprPtr> where = binder.BindBool(*select.where, "WHERE");
+      SqlResult<ExprPtr> where = binder.Bind(*select.where, /*is_condition=*/true);
       if (!where.has_value()) return Explain(view, std::move(where).error());
-      level.condition = over_table(*where);
+      level.condition = *std::move(where);
     }
     level.checked = view.check != ViewDescriptor::Check::kNone;
     if (view.check == ViewDescriptor::Check::kCascaded) {
@@ -145,7 +216,7 @@ class Reader {
     return below;
   }
 
-  // Aggregates, window functions, sets and subqueries are refused by the binder.
+  // Aggregates, window functions and sets are refused by the binder.
   SqlError Explain(const ViewDescriptor& view, SqlError error) const {
     if (IsNeedsLoading(error)) return error;
     const std::string_view why =
@@ -158,7 +229,9 @@ class Reader {
   }
 
   const std::string_view what_;
+  BindContext& context_;
   CatalogView& catalog_;
+  const bool inspects_;
   int depth_ = 0;
 };
 
@@ -179,9 +252,7 @@ SqlResult<int> ViewTarget::OrdinalOf(std::string_view column, std::string_view w
     return errors::UndefinedColumnOfRelation(std::string(column), name).At(position);
   }
   if (found->ordinal >= 0) return found->ordinal;
-  return errors::FeatureNotSupported("cannot " + std::string(what) + " column \"" +
-                                     std::string(column) + "\" of view \"" + name + "\"")
-      .WithDetail("View columns that are not columns of their base relation are not updatable.");
+  return NotOfBase(what, column, name);
 }
 
 bool HasInsteadOf(const ViewDescriptor& view, std::string_view what) {
@@ -208,13 +279,17 @@ TablePtr TableOfView(const ViewDescriptor& view) {
     out.id = static_cast<uint32_t>(table->columns.size());
     out.name = column.name;
     out.type = column.type;
+    out.default_expr = column.default_expr;
   }
   return table;
 }
 
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
-                                   CatalogView* catalog) {
-  return Reader(what, catalog).Read(view);
+                                   CatalogView* catalog, BindContext* statement) {
+  if (statement != nullptr) return Reader(what, statement, /*inspects=*/false).Read(view);
+  BindContext context = ContextOfStored(catalog);
+  context.user = context.invoker = kRootRoleId;
+  return Reader(what, &context, /*inspects=*/true).Read(view);
 }
 
 }  // namespace steno::sql

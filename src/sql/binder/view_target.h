@@ -5,6 +5,7 @@
 // without joins, groups, DISTINCT, set operations and LIMIT.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,8 @@
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
+
+struct BindContext;  // bind_context.h
 
 struct ViewTarget {
   struct Column {
@@ -33,8 +36,9 @@ struct ViewTarget {
   std::string name;
   TablePtr table;  // or TableOfView of a view that has INSTEAD OF triggers
   std::vector<Column> columns;
-  std::vector<Level> levels;   // innermost first
-  std::vector<ViewPtr> views;  // that it is seen through, outermost first
+  std::vector<Level> levels;            // innermost first
+  std::vector<ViewPtr> views;           // that it is seen through, outermost first
+  std::map<int, std::string> defaults;  // by ordinal: of the outermost view that has one
 
   // What rows are checked for that are written through the view.
   std::vector<CheckConstraint> checks() const;
@@ -48,8 +52,9 @@ bool HasInsteadOf(const ViewDescriptor& view, std::string_view what);
 TablePtr TableOfView(const ViewDescriptor& view);
 
 // 55000, with the reason, for a view that nothing can be written through: `what` is "insert into",
-// "update" or "delete from".
+// "update" or "delete from". The view's subqueries become part of `statement`; null: the target
+// is only inspected.
 SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view what,
-                                   CatalogView* catalog);
+                                   CatalogView* catalog, BindContext* statement = nullptr);
 
 }  // namespace steno::sql

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/status_macros.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -145,7 +146,7 @@ SqlResult<Relation> CatalogView::Use(const Loaded& loaded) {
 SqlStatus CatalogView::UseTypes(const Relation& relation) {
   std::set<DescriptorId> ids;
   const auto add = [&](Type type, DescriptorId domain) {
-    if (domain != 0) ids.insert(domain);
+    if (domain != 0) ids.insert(StoredDomainOf(domain));
     if (IsOwnType(type.id)) ids.insert(static_cast<DescriptorId>(EnumOf(type.id)));
   };
   if (const TablePtr table = AsTable(relation)) {
@@ -153,7 +154,7 @@ SqlStatus CatalogView::UseTypes(const Relation& relation) {
   } else if (const ViewPtr view = AsView(relation)) {
     for (const ViewDescriptor::Column& column : view->columns) add(column.type, 0);
   } else if (const TypePtr type = AsType(relation)) {
-    for (const TypeField& field : type->fields) add(field.type, 0);
+    for (const TypeField& field : type->fields) add(field.type, field.domain);
     add(type->base, type->base_domain);
   } else if (const RoutinePtr routines = AsRoutine(relation)) {
     for (const Routine& routine : routines->routines) {
@@ -300,6 +301,10 @@ SqlResult<RoutinePtr> CatalogView::FindRoutines(DescriptorId id) {
 }
 
 SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
+  if (IsDomainArray(id)) {
+    ASSIGN_OR_RETURN(const TypePtr element, FindType(StoredDomainOf(id)));
+    return ArrayOfDomain(element);
+  }
   const auto it = by_id_.find(id);
   if (it == by_id_.end()) {
     needed_ids_.insert(id);
@@ -311,6 +316,7 @@ SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
 }
 
 TypePtr CatalogView::KnownType(DescriptorId id) const {
+  if (IsDomainArray(id)) return ArrayOfDomain(KnownType(StoredDomainOf(id)));
   const auto it = by_id_.find(id);
   const bool known = it != by_id_.end() && it->second.relation.has_value();
   if (known) return AsType(*it->second.relation);

@@ -8,6 +8,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
@@ -58,7 +59,10 @@ void AddTriggers(const std::vector<TriggerDescriptor>& triggers, DescriptorId re
 
 void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>* out) {
   for (const Routine& routine : routines.routines) {
-    std::set<DescriptorId> used = {routine.result_row_of};
+    const auto stored = [](Type type, DescriptorId row_of) {
+      return type.id == TypeId::kRecord ? row_of : StoredDomainOf(row_of);
+    };
+    std::set<DescriptorId> used = {stored(routine.result, routine.result_row_of)};
     const auto add = [&](Type type) {
       if (IsOwnType(type.id)) used.insert(static_cast<DescriptorId>(EnumOf(type.id)));
     };
@@ -70,7 +74,7 @@ void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>
       }
     }
     for (const Routine::Parameter& parameter : routine.parameters) {
-      used.insert(parameter.row_of);
+      used.insert(stored(parameter.type, parameter.row_of));
       add(parameter.type);
       AddCalls(parameter.default_expr, DependencyKind::kSignature, routines.id, routine.oid, out);
     }
@@ -105,7 +109,7 @@ void AddTable(const TableDescriptor& table, std::vector<DependencyEntry>* out) {
       out->push_back({sequence, 0, DependencyKind::kDefault, table.id, column.id});
     }
     AddCallsOfColumn(table, column, out);
-    DescriptorId type = column.domain;
+    DescriptorId type = StoredDomainOf(column.domain);
     if (type == 0 && IsOwnType(column.type.id)) {
       type = static_cast<DescriptorId>(EnumOf(column.type.id));
     }
@@ -125,17 +129,18 @@ void AddTable(const TableDescriptor& table, std::vector<DependencyEntry>* out) {
 // A field's part is its place, from 1.
 void AddFields(const TypeDescriptor& type, std::vector<DependencyEntry>* out) {
   for (size_t i = 0; i < type.fields.size(); ++i) {
-    const TypeId used = type.fields[i].type.id;
-    if (!IsOwnType(used)) continue;
-    out->push_back({static_cast<DescriptorId>(EnumOf(used)), 0, DependencyKind::kDomain, type.id,
-                    static_cast<uint32_t>(i + 1)});
+    const TypeField& field = type.fields[i];
+    if (field.domain == 0 && !IsOwnType(field.type.id)) continue;
+    const DescriptorId used = field.domain != 0 ? StoredDomainOf(field.domain)
+                                                : static_cast<DescriptorId>(EnumOf(field.type.id));
+    out->push_back({used, 0, DependencyKind::kDomain, type.id, static_cast<uint32_t>(i + 1)});
   }
 }
 
 void AddDomain(const TypeDescriptor& type, std::vector<DependencyEntry>* out) {
   AddCalls(type.default_expr, DependencyKind::kDomain, type.id, 0, out);
   if (type.base_domain != 0) {
-    out->push_back({type.base_domain, 0, DependencyKind::kDomain, type.id, 0});
+    out->push_back({StoredDomainOf(type.base_domain), 0, DependencyKind::kDomain, type.id, 0});
   } else if (IsOwnType(type.base.id)) {
     const auto base = static_cast<DescriptorId>(EnumOf(type.base.id));
     out->push_back({base, 0, DependencyKind::kDomain, type.id, 0});

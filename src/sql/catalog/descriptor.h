@@ -16,10 +16,9 @@
 // Encoding: base/bytes.h with a version byte in front. Version 1 has no identity columns and no
 // foreign keys, 2 no computed columns, and of indexes only plain ones over all rows, 3 no types
 // that users made, 4 no composite ones, 5 no exclusion constraints and no collations, 6 no
-// partitions, inverted indexes, deferrable keys, NULLS NOT DISTINCT, aggregates or domains over
-// domains. Each
-// descriptor is written in the oldest version that can express it, for the nodes of a cluster that
-// is being updated.
+// partitions, inverted indexes, deferrable keys, NULLS NOT DISTINCT, aggregates, defaults of view
+// columns, or domains inside other types. Each descriptor is written in the oldest version that can
+// express it, for the nodes of a cluster that is being updated.
 #pragma once
 
 #include <cstdint>
@@ -69,6 +68,7 @@ struct ColumnDescriptor {
   char identity = 0;
   DescriptorId identity_sequence = 0;
   // The domain that it is declared with; `type` is what that is based on. 0: none.
+  // For an array of a domain, the id of that array type (domain_arrays.h).
   DescriptorId domain = 0;
   // COLLATE: the number in pg_collation; 0: the default one. What it does is the type's business.
   DescriptorId collation = 0;
@@ -306,6 +306,7 @@ struct ViewDescriptor {
   struct Column {
     std::string name;
     Type type;
+    std::string default_expr = {};  // for INSERT and UPDATE through the view; empty: none
     friend bool operator==(const Column&, const Column&) = default;
   };
   // WITH CHECK OPTION: what is written through the view must be in it; cascaded: and in those

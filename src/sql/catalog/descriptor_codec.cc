@@ -9,10 +9,12 @@
 #include "base/check.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/text/citext.h"
@@ -65,6 +67,7 @@ bool WasWrittenEarly(TypeId id) {
 uint8_t FirstVersionOf(TypeId id) {
   if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
   const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
+  if (IsMacAddress(element)) return 7;
   if (IsBitString(element) || element == kLsnType || element == kHstoreType) return 7;
   if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
   if (IsMultirange(element)) return 6;
@@ -235,6 +238,7 @@ void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
   for (const ViewDescriptor::Column& c : v.columns) {
     w.String(c.name);
     WriteType(w, c.type);
+    if (version >= 7) w.String(c.default_expr);
   }
   WriteQuery(w, v.query);
   w.U8(static_cast<uint8_t>(v.check));
@@ -299,6 +303,7 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
   for (const TypeField& field : t.fields) {
     w.String(field.name);
     WriteType(w, field.type);
+    if (version >= 7) w.Varint(field.domain);
   }
   if (version < 6) return;
   w.U8(static_cast<uint8_t>(t.collation_provider));
@@ -450,7 +455,7 @@ class Reader : public RecordReader {
     ReadHead(&v);
     v.columns = List([&] {
       std::string name = String();
-      return ViewDescriptor::Column{std::move(name), ReadType()};
+      return ViewDescriptor::Column{std::move(name), ReadType(), version_ >= 7 ? String() : ""};
     });
     v.query = Query();
     const uint8_t check = U8();
@@ -519,6 +524,7 @@ class Reader : public RecordReader {
     });
     r.source = String();
     if (version_ >= 7) r.aggregate = ReadAggregate(*this);
+    Require(version_ >= 7 || !UsesNewMeanings(r));
     return r;
   }
   TypeDescriptor OwnType() {
@@ -543,7 +549,7 @@ class Reader : public RecordReader {
     t.composite = Bool();
     t.fields = List([&] {
       std::string name = String();
-      return TypeField{std::move(name), ReadType()};
+      return TypeField{std::move(name), ReadType(), version_ >= 7 ? Id() : 0};
     });
     // Composite types in version 6 are on disks without what collations added to it.
     if (version_ < 6 || AtEnd()) return t;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/index_method.h"
 
 namespace steno::sql {
@@ -100,9 +101,20 @@ bool UsesNewMeanings(const TableDescriptor& table) {
     return constraint.deferrable && constraint.index_id != 0;
   };
   return std::ranges::any_of(table.indexes, has_jsonb_key) ||
+         std::ranges::any_of(table.columns, IsDomainArray, &ColumnDescriptor::domain) ||
          std::ranges::any_of(table.constraints, is_new_deferrable) ||
          std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
            return trigger.truncates || (trigger.function != 0 && trigger.function < kFirstUserId);
+         });
+}
+
+bool UsesNewMeanings(const Routine& routine) {
+  const auto is_domain_array = [](Type type, DescriptorId of) {
+    return type.id != TypeId::kRecord && IsDomainArray(of);
+  };
+  return is_domain_array(routine.result, routine.result_row_of) ||
+         std::ranges::any_of(routine.parameters, [&](const Routine::Parameter& parameter) {
+           return is_domain_array(parameter.type, parameter.row_of);
          });
 }
 

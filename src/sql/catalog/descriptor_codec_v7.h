@@ -13,6 +13,7 @@ void ReadReplication(RecordReader& r, TableDescriptor* table);
 
 // Returns whether the table combines older fields in a way that older readers would misread.
 bool UsesNewMeanings(const TableDescriptor& table);
+bool UsesNewMeanings(const Routine& routine);
 void WriteAggregate(RecordWriter& w, const std::optional<Routine::Aggregate>& aggregate);
 std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r);
 

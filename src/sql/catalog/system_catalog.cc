@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sql/catalog/asked_privileges.h"
 #include "sql/catalog/builtin_triggers.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
@@ -577,6 +578,7 @@ class SnapshotCatalog final : public SystemCatalog {
   // The name of a relation or a domain.
   std::string RowTypeName(DescriptorId id) const {
     if (types_.contains(id)) return OwnTypeName(TypeId{id});
+    if (types_.contains(StoredDomainOf(id))) return OwnTypeName(TypeId{id}) + "[]";
     const auto found = relations_.find(id);
     if (found == relations_.end()) return "record";
     const std::string name = QuoteIdentifier(found->second.name);

@@ -96,6 +96,8 @@ class RowEvaluator {
       case ExprKind::kCaseTest:
         CHECK(case_operand_ != nullptr) << "outside of a CASE";
         return *case_operand_;
+      case ExprKind::kCheckParts:
+        return EvalCheckParts(e);
       case ExprKind::kCoalesce:
         return EvalCoalesce(e);
       case ExprKind::kNullIf:
@@ -197,6 +199,21 @@ class RowEvaluator {
     Datum value = EvalBranches(e, 1);
     case_operand_ = outer;
     return value;
+  }
+
+  Datum EvalCheckParts(const Expr& e) {
+    Datum whole = Eval(*e.args[0]);
+    if (context_.failed || whole.is_null()) return Datum::Null();
+    const std::span<const Datum> parts = whole.kind() == Datum::Kind::kArray
+                                             ? std::span<const Datum>(whole.as_array().elements)
+                                             : std::span<const Datum>(&whole, 1);
+    const Datum* const outer = case_operand_;
+    for (const Datum& part : parts) {
+      case_operand_ = &part;
+      for (size_t i = 1; i < e.args.size() && !context_.failed; ++i) Eval(*e.args[i]);
+    }
+    case_operand_ = outer;
+    return context_.failed ? Datum::Null() : whole;
   }
 
   Datum EvalBranches(const Expr& e, size_t first) {

@@ -1,6 +1,7 @@
 #include "sql/expr/expr.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "base/check.h"
@@ -209,9 +210,13 @@ ExprPtr WithConstantOperand(const Expr& e, const ExprPtr& value) {
   // A CASE inside that has an operand of its own names that one.
   const std::function<ExprPtr(const ExprPtr&)> replace = [&](const ExprPtr& node) -> ExprPtr {
     if (node->kind == ExprKind::kCaseTest) return value;
-    if (node->args.empty() || (node->kind == ExprKind::kCase && node->flag)) return node;
+    if (node->args.empty()) return node;
+    const bool has_own =
+        node->kind == ExprKind::kCheckParts || (node->kind == ExprKind::kCase && node->flag);
     auto copy = std::make_shared<Expr>(*node);
-    for (ExprPtr& arg : copy->args) arg = replace(arg);
+    for (ExprPtr& arg : std::span(copy->args).first(has_own ? 1 : copy->args.size())) {
+      arg = replace(arg);
+    }
     return copy;
   };
   auto out = std::make_shared<Expr>(e);

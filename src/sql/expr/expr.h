@@ -42,7 +42,9 @@ enum class ExprKind {
   kCase,        // args: condition, result, condition, result, ..., otherwise; flag: before them
                 // stands the operand, which is evaluated once and kCaseTest stands for; negated:
                 // a record variable, whose fields in `otherwise` are NULL if the record is
-  kCaseTest,    // the operand of the innermost kCase around it that has one
+  kCaseTest,    // the operand of the innermost kCase around it that has one, or of a kCheckParts
+  kCheckParts,  // args[0], after args[1..] were evaluated for their errors, with kCaseTest as each
+                // element of that array, or as that row; nothing is evaluated for NULL
   kCoalesce,    // args
   kNullIf,      // args[0], args[1]; function: equality
   kMinMax,      // args; flag: GREATEST, else LEAST

@@ -235,6 +235,8 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
       return Case(e);
     case ExprKind::kCaseTest:
       return Add("CASE_TEST_EXPR");
+    case ExprKind::kCheckParts:
+      return Print(*e.args[0], implicit);
     case ExprKind::kCoalesce:
       return Call("COALESCE", e);
     case ExprKind::kNullIf:

@@ -8,6 +8,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_build.h"
+#include "sql/types/record_in.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -102,17 +103,32 @@ SqlResult<std::vector<Row>> Keys(const CallFrame& f) {
   return rows;
 }
 
-// The columns of the row type, by name; others of the object are left out.
+SqlResult<Row> RowOf(const JsonValue& object, const RecordValue& type,
+                     const FormatSettings& settings);
+
+// A nested row keeps the fields that the object lacks.
+SqlResult<Datum> Updated(Type type, const Datum& old, const JsonValue& member,
+                         const FormatSettings& settings) {
+  if (old.is_null() || !IsComposite(type.id) || member.kind != Kind::kObject)
+    return FromJson(type, member, settings);
+  RecordValue record = WithFieldNames(old, type, settings).as_record();
+  if (record.names.is_null()) return FromJson(type, member, settings);
+  ASSIGN_OR_RETURN(const Row values, RowOf(member, record, settings));
+  record.values.assign(values.begin(), values.end());
+  return Datum::FromRecord(std::move(record));
+}
+
+// The columns of the row type, by name; those that the object lacks keep the values in `type`.
 SqlResult<Row> RowOf(const JsonValue& object, const RecordValue& type,
                      const FormatSettings& settings) {
   Row row;
   for (size_t i = 0; i < type.types.size(); ++i) {
     const JsonValue* member = object.Find(type.names.as_array().elements[i].as_string());
     if (member == nullptr) {
-      row.emplace_back();
+      row.push_back(type.values[i]);
       continue;
     }
-    ASSIGN_OR_RETURN(row.emplace_back(), FromJson(type.types[i], *member, settings));
+    ASSIGN_OR_RETURN(row.emplace_back(), Updated(type.types[i], type.values[i], *member, settings));
   }
   return row;
 }
@@ -130,34 +146,54 @@ Datum MemberOr(CallFrame& f) {
   if (document->kind != Kind::kObject) return f.Fail(NoObject(*document));
   const JsonValue* const member = document->Find(f.arg(1).as_string());
   if (member == nullptr) return f.arg(2);
-  SqlResult<Datum> value = FromJson(f.call->type, *member, *f.context.settings);
+  SqlResult<Datum> value = Updated(f.call->type, f.arg(2), *member, *f.context.settings);
   return value.has_value() ? *std::move(value) : f.Fail(std::move(value).error());
 }
 
-template <bool kIsJsonb, bool kSet>
-SqlResult<std::vector<Row>> ToRows(const CallFrame& f) {
+// `name`: of the function, for errors.
+SqlResult<std::vector<Row>> RowsOfDocument(const CallFrame& f, std::string_view name) {
   ASSIGN_OR_RETURN(const JsonValue value, ParseJson(f.arg(0).as_string()));
   const RecordValue& type = f.arg(1).as_record();
   std::vector<Row> rows;
-  if (!kSet) {
+  if (!name.ends_with("set")) {
     if (value.kind != Kind::kObject) return NoObject(value);
     ASSIGN_OR_RETURN(rows.emplace_back(), RowOf(value, type, *f.context.settings));
     return rows;
   }
   if (value.kind != Kind::kArray) {
-    const char* kind = kIsJsonb                      ? " non-array"
+    const char* kind = name.starts_with("jsonb")     ? " non-array"
                        : value.kind == Kind::kObject ? "n object"
                                                      : " scalar";
-    return errors::InvalidParameterValue("cannot call " + std::string(NameOf(f)) + " on a" + kind);
+    return errors::InvalidParameterValue("cannot call " + std::string(name) + " on a" + kind);
   }
   for (const JsonValue& item : value.items) {
     if (item.kind != Kind::kObject) {
-      return errors::InvalidParameterValue("argument of " + std::string(NameOf(f)) +
+      return errors::InvalidParameterValue("argument of " + std::string(name) +
                                            " must be an array of objects");
     }
     ASSIGN_OR_RETURN(rows.emplace_back(), RowOf(item, type, *f.context.settings));
   }
   return rows;
+}
+
+SqlResult<std::vector<Row>> ToRows(const CallFrame& f) {
+  return RowsOfDocument(f, NameOf(f));
+}
+
+// steno_json_rows(document, row, name): the rows of the populate function `name`, as an array.
+Datum PopulatedRows(CallFrame& f) {
+  const std::string_view name = f.arg(2).as_string();
+  const RecordValue& base = f.arg(1).as_record();
+  std::vector<Datum> records;
+  if (!f.arg(0).is_null()) {
+    SqlResult<std::vector<Row>> rows = RowsOfDocument(f, name);
+    if (!rows.has_value()) return f.Fail(std::move(rows).error());
+    for (Row& row : *rows)
+      records.push_back(Datum::FromRecord({base.types, {row.begin(), row.end()}, base.names}));
+  } else if (!name.ends_with("set")) {
+    records.push_back(f.arg(1));
+  }
+  return Datum::FromArray(ArrayValue::Of(ElementOf(f.call->type.id), std::move(records)));
 }
 
 template <auto kFunction>
@@ -198,8 +234,8 @@ void AddOf(TypeId type, std::array<std::string_view, 7> names, FunctionList* out
     def.takes_row_type = true;
     out->push_back(std::move(def));
   };
-  rows(names[5], Generate<ToRows<kIsJsonb, false>>);
-  rows(names[6], Generate<ToRows<kIsJsonb, true>>);
+  rows(names[5], Generate<ToRows>);
+  rows(names[6], Generate<ToRows>);
 }
 
 }  // namespace
@@ -207,6 +243,8 @@ void AddOf(TypeId type, std::array<std::string_view, 7> names, FunctionList* out
 void AddJsonSetFunctions(FunctionList* out) {
   for (const TypeId document : {kJson, kJsonb}) {
     out->push_back(LaxFn("steno_json_member", {document, kText, kAnyElement}, kAnyElement, MemberOr,
+                         Volatility::kStable));
+    out->push_back(LaxFn("steno_json_rows", {document, kRecord, kText}, kRecordArray, PopulatedRows,
                          Volatility::kStable));
   }
   AddOf<false>(kJson,

@@ -140,7 +140,8 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
             co_return SqlStatus();
           case Type::kSetStatistics:
           case Type::kSetStorage:
-            co_return SqlStatus();
+            if (target->FindColumn(what->name) != nullptr) co_return SqlStatus();
+            co_return errors::UndefinedColumnOfRelation(what->name, target->name);
           default:
             co_return Unsupported(what->text.empty() ? "this form of ALTER TABLE" : what->text);
         }
@@ -258,9 +259,12 @@ Task<SqlResult<std::string>> AlterRelation(const ast::AlterTableStatement* alter
       CO_RETURN_IF_ERROR(changed);
       continue;
     }
-    if (action.type == AlterAction::Type::kDropDefault && !sequence) continue;
-    if (action.type == AlterAction::Type::kSetDefault && !sequence) {
-      co_return Unsupported("a default for a column of a view");
+    const bool of_default = action.type == AlterAction::Type::kSetDefault ||
+                            action.type == AlterAction::Type::kDropDefault;
+    if (of_default && !sequence) {
+      SqlStatus changed = co_await ChangeViewDefault(&action, IdOf(*relation), context);
+      CO_RETURN_IF_ERROR(changed);
+      continue;
     }
     if (action.type != AlterAction::Type::kOwnerTo) {
       co_return errors::Make(sqlstate::kWrongObjectType,

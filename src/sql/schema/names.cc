@@ -6,6 +6,7 @@
 
 #include "base/utf8.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -127,7 +128,7 @@ Task<SqlStatus> LoadTypes(Relation relation, SchemaContext* context) {
   if (table == nullptr) co_return SqlStatus();
   std::set<DescriptorId> ids;
   for (const ColumnDescriptor& column : table->columns) {
-    if (column.domain != 0) ids.insert(column.domain);
+    if (column.domain != 0) ids.insert(StoredDomainOf(column.domain));
     if (IsOwnType(column.type.id)) {
       ids.insert(static_cast<DescriptorId>(EnumOf(column.type.id)));
     }

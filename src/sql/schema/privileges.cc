@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -112,7 +113,7 @@ Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges need
 void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types) {
   const bool of_relation = RelationOfRowType(static_cast<uint32_t>(type.id)) != 0;
   if (IsOwnType(type.id) && !of_relation) types->insert(static_cast<DescriptorId>(EnumOf(type.id)));
-  if (domain != 0) types->insert(domain);
+  if (domain != 0) types->insert(StoredDomainOf(domain));
 }
 
 Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
@@ -42,6 +43,7 @@ Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaCont
 // The field of a composite type that is of a type which goes; null: it has gone before.
 const TypeField* FieldAt(const TypeDescriptor& type, const DependencyEntry& entry) {
   const auto is_of = [&](const TypeField& field) {
+    if (field.domain != 0) return StoredDomainOf(field.domain) == entry.object;
     return IsOwnType(field.type.id) &&
            static_cast<DescriptorId>(EnumOf(field.type.id)) == entry.object;
   };

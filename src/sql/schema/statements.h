@@ -27,6 +27,9 @@ Task<SqlStatus> DropIndex(std::string name, ast::DropBehavior behavior, TableDes
 // ALTER VIEW .. SET (..) and RESET (..).
 Task<SqlStatus> ChangeViewOptions(const ast::AlterTableAction* action, DescriptorId view,
                                   SchemaContext* context);
+// ALTER VIEW .. SET DEFAULT and DROP DEFAULT.
+Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, DescriptorId view,
+                                  SchemaContext* context);
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* statement,
                                         SchemaContext* context);
 Task<SqlResult<std::string>> Rename(const ast::RenameStatement* statement, SchemaContext* context);

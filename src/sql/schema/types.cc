@@ -7,6 +7,7 @@
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/privileges.h"
@@ -149,14 +150,15 @@ Task<SqlResult<std::string>> AlterEnum(const ast::AlterEnumStatement* alter,
 
 namespace {
 
-SqlResult<Type> TypeOfField(const std::string& name, const ast::TypeName& written,
-                            const SchemaContext& context) {
-  ASSIGN_OR_RETURN(const Type type, BindType(written, context.view));
-  if (CategoryOf(type.id) == TypeCategory::kPseudo) {
-    return errors::Make(sqlstate::kInvalidTableDefinition,
-                        fmt::format("column \"{}\" has pseudo-type {}", name, FormatType(type)));
-  }
-  return type;
+SqlStatus SetFieldType(const ast::TypeName& written, TypeField* field,
+                       const SchemaContext& context) {
+  TypePtr domain;
+  ASSIGN_OR_RETURN(field->type, BindType(written, context.view, &domain));
+  field->domain = domain == nullptr ? 0 : domain->id;
+  if (CategoryOf(field->type.id) != TypeCategory::kPseudo) return {};
+  return errors::Make(
+      sqlstate::kInvalidTableDefinition,
+      fmt::format("column \"{}\" has pseudo-type {}", field->name, FormatType(field->type)));
 }
 
 // `is_new`: the type is being made.
@@ -170,7 +172,7 @@ SqlResult<TypeField> FieldOf(const ast::ColumnDef& definition, const TypeDescrip
   }
   TypeField field;
   field.name = definition.name;
-  ASSIGN_OR_RETURN(field.type, TypeOfField(field.name, definition.type, context));
+  RETURN_IF_ERROR(SetFieldType(definition.type, &field, context));
   ASSIGN_OR_RETURN(field.type, CollatedType(definition.collation, field.type, context));
   return field;
 }
@@ -179,6 +181,11 @@ Task<SqlResult<TypeDescriptor>> LockComposite(ast::QualifiedName name, SchemaCon
   CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockType(std::move(name), context));
   if (!type.composite) co_return errors::WrongObjectType(type.name, "a composite type");
   co_return type;
+}
+
+SqlError UsedByColumn(const TypeDescriptor& type, std::string_view table, std::string_view column) {
+  return errors::FeatureNotSupported(fmt::format(
+      "cannot alter type \"{}\" because column \"{}.{}\" uses it", type.name, table, column));
 }
 
 // 0A000 where a table has a column of the type: its rows would have to be written anew.
@@ -193,9 +200,7 @@ Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* contex
       CO_RETURN_IF_ERROR(unused);
       continue;
     }
-    co_return errors::FeatureNotSupported(
-        fmt::format("cannot alter type \"{}\" because column \"{}.{}\" uses it", type->name,
-                    NameOf(relation), ColumnName(relation, entry.dependent_part)));
+    co_return UsedByColumn(*type, NameOf(relation), ColumnName(relation, entry.dependent_part));
   }
   co_return SqlStatus();
 }
@@ -233,7 +238,7 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
     type->fields.erase(field);
     return {};
   }
-  ASSIGN_OR_RETURN(field->type, TypeOfField(field->name, action.column.type, *context));
+  RETURN_IF_ERROR(SetFieldType(action.column.type, &*field, *context));
   return CheckNotInside(*type, field->type.id, *context);
 }
 
@@ -438,17 +443,23 @@ Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* conditio
   for (const DependencyEntry& entry : dependents) {
     if (entry.kind == DependencyKind::kDomain) {
       CO_ASSIGN_OR_RETURN(const Relation above, co_await LockRelation(entry.dependent, context));
-      CO_RETURN_IF_ERROR(
-          co_await TestValues(AsType(above).get(), condition, failure, sqlstate, context));
+      const TypePtr type = AsType(above);
+      // Only whole values of columns are tested.
+      const bool is_part = type->composite || IsDomainArray(type->base_domain);
+      SqlStatus tested =
+          co_await (is_part ? CheckNoColumns(type.get(), context)
+                            : TestValues(type.get(), condition, failure, sqlstate, context));
+      CO_RETURN_IF_ERROR(tested);
     }
     if (entry.kind != DependencyKind::kColumnType) continue;
     CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(entry.dependent, context));
     const int ordinal = table.OrdinalOf(entry.dependent_part);
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
+    if (IsDomainArray(column.domain)) co_return UsedByColumn(*domain, table.name, column.name);
     ExprPtr test = RemapColumns(*condition, [&](int) { return ordinal; });
     std::function<SqlError()> broken = [&] {
       return errors::Make(sqlstate, fmt::format("column \"{}\" of table \"{}\" contains {}",
-                                                table.columns[static_cast<size_t>(ordinal)].name,
-                                                table.name, failure));
+                                                column.name, table.name, failure));
     };
     SqlStatus tested = co_await TestRows(&table, std::move(test), std::move(broken), context);
     CO_RETURN_IF_ERROR(tested);

@@ -6,9 +6,11 @@
 
 #include "base/limits.h"
 #include "sql/binder/define_view.h"
+#include "sql/binder/standalone.h"
 #include "sql/binder/view_target.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
@@ -66,6 +68,16 @@ SqlStatus CheckReplacement(const ViewDescriptor& before, const std::vector<ViewC
     }
   }
   return {};
+}
+
+// What CREATE OR REPLACE keeps.
+void Inherit(const ViewDescriptor& before, ViewDescriptor* view) {
+  view->id = before.id;
+  view->version = before.version;
+  view->triggers = before.triggers;
+  for (size_t i = 0; i < before.columns.size(); ++i) {
+    view->columns[i].default_expr = before.columns[i].default_expr;
+  }
 }
 
 bool UsesItself(const ViewDescriptor& view) {
@@ -144,6 +156,34 @@ Task<SqlStatus> ChangeViewOptions(const ast::AlterTableAction* action, Descripto
   co_return SqlStatus();
 }
 
+Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, DescriptorId view_id,
+                                  SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(view_id, context));
+  ViewDescriptor view = *AsView(relation);
+  const auto found = std::ranges::find(view.columns, action->name, &ViewColumn::name);
+  if (found == view.columns.end())
+    co_return errors::UndefinedColumnOfRelation(action->name, view.name);
+  std::string& text = found->default_expr;
+  text.clear();
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    if (action->expr == nullptr) return {};
+    ColumnDescriptor column;
+    column.name = found->name;
+    column.type = found->type;
+    RETURN_IF_ERROR(
+        BindDefault(*action->expr, column, *context->eval->settings, context->view, &text));
+    return {};
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  // Nothing would keep these from being dropped.
+  if (!RelationsIn(text).empty() || !RoutinesIn(text).empty()) {
+    co_return Unsupported("a sequence or user-defined function in the default of a view's column");
+  }
+  PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
+  co_return SqlStatus();
+}
+
 Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
                                         SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> recursive, RecursiveQuery(*create));
@@ -180,8 +220,7 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
     CO_RETURN_IF_ERROR(allowed);
     view.owner = OwnerOf(before);
     CO_RETURN_IF_ERROR(CheckReplacement(*AsView(before), view.columns));
-    view.id = taken->id;
-    view.version = AsView(before)->version;
+    Inherit(*AsView(before), &view);
     if (UsesItself(view)) {
       co_return errors::Make(
           sqlstate::kInvalidObjectDefinition,

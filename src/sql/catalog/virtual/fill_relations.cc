@@ -300,6 +300,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       ColumnDescriptor column;
       column.name = from.name;
       column.type = from.type;
+      column.default_expr = from.default_expr;
       ++number;
       EmitAttribute(context.snapshot, row, view.id, number, column, false,
                     acl_of(view.id, static_cast<uint32_t>(number)));
@@ -311,6 +312,7 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       ColumnDescriptor column;
       column.name = field.name;
       column.type = field.type;
+      column.domain = field.domain;
       EmitAttribute(context.snapshot, row, type.id, ++number, column, false);
     }
   });
@@ -335,6 +337,18 @@ void FillAttrdef(const VirtualContext& context, RowMaker& row) {
       row.Int("oid", DefaultOid(table.id, column.id))
           .Int("adrelid", table.id)
           .Int("adnum", column.id)
+          .Text("adbin", column.default_expr)
+          .Emit();
+    }
+  });
+  ForEachView(context, [&](const ViewDescriptor& view) {
+    uint32_t number = 0;
+    for (const ViewDescriptor::Column& column : view.columns) {
+      ++number;
+      if (column.default_expr.empty()) continue;
+      row.Int("oid", DefaultOid(view.id, number))
+          .Int("adrelid", view.id)
+          .Int("adnum", number)
           .Text("adbin", column.default_expr)
           .Emit();
     }

@@ -67,11 +67,10 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       row.Text("typdefaultbin", type.default_expr)
           .Text("typdefault", WithRoutineNames(type.default_expr, nullptr));
     }
-    row.Emit();
-    return;
+    if (ArrayOf(type.base.id) == TypeId::kInvalid) return row.Emit();
   }
   row.Int("typarray", type.array_id()).Emit();
-  const TypeInfo& array = GetType(ArrayOf(type.type_id()));
+  const TypeInfo& array = GetType(ArrayOf(type.is_domain() ? type.base.id : type.type_id()));
   constexpr size_t kNameBytesMax = 63;
   SetFunctions(FunctionsOfType(TypeId{type.array_id()}), row);
   row.Int("oid", type.array_id())

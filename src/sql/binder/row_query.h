@@ -1,0 +1,39 @@
+// Stored expressions with subqueries that are evaluated over one row: policies, and the conditions
+// and columns of views that are written through. Internal to the module.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sql/binder/expr_binder.h"
+
+namespace steno::sql {
+
+// While it lives, expressions are bound with the privileges of `user` and as if they stood alone.
+class BindingStored {
+ public:
+  BindingStored(BindContext* context, DescriptorId user, DescriptorId relation);
+  ~BindingStored();
+  BindingStored(const BindingStored&) = delete;
+
+ private:
+  BindContext& context_;
+  const Unnoted unnoted_;
+  const DescriptorId user_;
+  std::vector<RelationUse> uses_;
+  std::vector<SubqueryPlace> places_;
+  VariableNames* const variables_;
+};
+
+// Returns the columns of the row that `bound` and its correlated subqueries use.
+std::set<ColumnId> ColumnsUsedBy(const Expr& bound, const Pending& pending);
+
+// Returns a call that runs `SELECT text` over a row named `alias`, with the privileges of the
+// session's role.
+ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& alias,
+                        const std::vector<ExprBinder::NamedField>& row);
+
+}  // namespace steno::sql

@@ -291,6 +291,7 @@ alterStatement
         | owner=K_OWNER K_TO role=roleName | change=alterSetting)
     | user=(K_ROLE | K_USER | K_GROUP) role=roleName
       ( rename=K_RENAME K_TO newName=colId | K_WITH? roleOptions+=roleOption+
+      | membership=(K_ADD | K_DROP) K_USER members=roleNames
       | (K_IN K_DATABASE database=colId)? change=alterSetting
       )
     | (K_ROLE | K_USER) everybody=K_ALL (K_IN K_DATABASE database=colId)? change=alterSetting
@@ -341,6 +342,7 @@ alterAction
   | set=K_SET space=K_TABLESPACE name=colId
   | set=K_SET logged=(K_LOGGED | K_UNLOGGED)
   | cluster=K_CLUSTER K_ON name=colId
+  | set=K_SET K_WITHOUT cluster=(K_CLUSTER | K_OIDS)
   | replica=K_REPLICA K_IDENTITY (K_NOTHING | K_FULL | K_DEFAULT | K_USING K_INDEX name=colId)
   | trigger=(K_ENABLE | K_DISABLE) words+=colLabel+
   | K_NO? forced=K_FORCE words+=colLabel+
@@ -364,6 +366,7 @@ alterColumn
   | K_SET kind=K_STATISTICS number=signedNumber
   | K_SET kind=K_STORAGE word=colId
   | K_SET kind=K_COMPRESSION word=colId
+  | kind=(K_SET | K_RESET) storageList
   ;
 
 identityChange

@@ -137,7 +137,10 @@ specialExpr
   | fn=EXTRACT_CALL LPAREN field=extractField K_FROM arg=expr RPAREN
   | fn=POSITION_CALL LPAREN needle=restrictedExpr K_IN haystack=restrictedExpr RPAREN
   | fn=SUBSTRING_CALL LPAREN items=exprList
-    (K_FROM second=expr (K_FOR third=expr)? | K_FOR third=expr (K_FROM second=expr)?)? RPAREN
+    ( K_FROM second=expr (K_FOR third=expr)?
+    | K_FOR third=expr (K_FROM second=expr)?
+    | similar=SIMILAR_PATTERN second=expr SIMILAR_ESCAPE third=expr
+    )? RPAREN
   | fn=OVERLAY_CALL LPAREN items=exprList
     (K_PLACING second=expr K_FROM third=expr (K_FOR fourth=expr)?)? RPAREN
   | fn=TRIM_CALL LPAREN side=(K_BOTH | K_LEADING | K_TRAILING)?

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/types/compare.h"
+#include "sql/types/range.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -99,9 +100,10 @@ std::string RangeOperatorName(const FunctionDef& op) {
 }  // namespace
 
 void DeriveFunctions(const FunctionDef& def, std::deque<DerivedFunction>* out) {
-  if (def.variadic && (def.params.back() == TypeId::kAny || def.params.back() == TypeId::kText)) {
+  const TypeId last = def.variadic ? def.params.back() : TypeId::kInvalid;
+  if (last == TypeId::kAny || last == TypeId::kText || IsRange(last)) {
     FunctionDef& twin = out->emplace_back(DerivedFunction{VariadicKey(def.name), def}).def;
-    twin.params.back() = def.params.back() == TypeId::kAny ? TypeId::kAnyArray : TypeId::kTextArray;
+    twin.params.back() = last == TypeId::kAny ? TypeId::kAnyArray : ArrayOf(last);
     twin.variadic = false;
     twin.strict = false;
     twin.kernel = SpreadArray;

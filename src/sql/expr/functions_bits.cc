@@ -81,6 +81,20 @@ Datum SubstringOfBits(CallFrame& f) {
   return Datum::String(bits.substr(begin, end - begin));
 }
 
+// overlay(bits, placed, start [, replaced])
+Datum OverlayBits(CallFrame& f) {
+  const std::string_view bits = f.arg(0).as_string();
+  const int64_t start = f.arg(2).as_int() - 1;
+  if (start < 0) {
+    return f.Fail(errors::Make(sqlstate::kSubstringError, "negative substring length not allowed"));
+  }
+  const int64_t end = start + (f.size > 3 ? f.arg(3).as_int() : std::ssize(f.arg(1).as_string()));
+  std::string changed(bits.substr(0, static_cast<size_t>(start)));
+  changed.append(f.arg(1).as_string())
+      .append(bits.substr(static_cast<size_t>(std::clamp<int64_t>(end, 0, std::ssize(bits)))));
+  return Give(f, ParseBits(changed));
+}
+
 // get_bit with two arguments, set_bit with three.
 Datum AccessBit(CallFrame& f) {
   const std::string_view bits = f.arg(0).as_string();
@@ -144,6 +158,8 @@ void AddBitFunctions(FunctionList* out) {
   out->push_back(Fn("position", {kBitType, kBitType}, kInt4, PositionOfBits));
   out->push_back(Fn("substring", {kBitType, kInt4}, kBitType, SubstringOfBits));
   out->push_back(Fn("substring", {kBitType, kInt4, kInt4}, kBitType, SubstringOfBits));
+  out->push_back(Fn("overlay", {kBitType, kBitType, kInt4}, kBitType, OverlayBits));
+  out->push_back(Fn("overlay", {kBitType, kBitType, kInt4, kInt4}, kBitType, OverlayBits));
   out->push_back(Fn("get_bit", {kBitType, kInt4}, kInt4, AccessBit));
   out->push_back(Fn("set_bit", {kBitType, kInt4, kInt4}, kBitType, AccessBit));
   AddLsnFunctions(out);

@@ -176,6 +176,41 @@ void AddStable(FunctionList* out, FunctionDef def) {
   out->push_back(std::move(def));
 }
 
+template <SqlResult<Datum> (*kOfTime)(const Datum&, const Datum&)>
+SqlResult<Datum> InOwnZone(const Datum& timetz, const Datum& interval) {
+  ASSIGN_OR_RETURN(const Datum time, kOfTime(Datum::Int(timetz.timetz_micros()), interval));
+  return Datum::TimeTz(time.as_int(), timetz.timetz_zone_west_s());
+}
+
+SqlResult<Datum> DateAddTimeTz(const Datum& date, const Datum& timetz) {
+  ASSIGN_OR_RETURN(const Datum local,
+                   kernels::DateAddTime(date, Datum::Int(timetz.timetz_micros())));
+  if (!IsFiniteTimestamp(local.as_int())) return local;
+  const int64_t utc = local.as_int() + timetz.timetz_zone_west_s() * kMicrosPerSecond;
+  if (!IsValidTimestamp(utc)) return errors::DatetimeOutOfRange(kTimestampTz);
+  return Datum::Int(utc);
+}
+
+SqlResult<Datum> DateAndLocalTime(const Datum& date, const Datum& time,
+                                  const FormatSettings& settings) {
+  ASSIGN_OR_RETURN(const Datum local, kernels::DateAddTime(date, time));
+  if (!IsFiniteTimestamp(local.as_int())) return local;
+  const int32_t east_s = ZoneOffsetOfLocal(local.as_int(), settings.time_zone);
+  return DateAddTimeTz(date, Datum::TimeTz(time.as_int(), -east_s));
+}
+
+void AddTimeTzOperators(FunctionList* out) {
+  constexpr auto kAdd = InOwnZone<kernels::TimeAddInterval>;
+  out->push_back(Op("+", {kTimeTz, kInterval}, kTimeTz, Call<kAdd>, "+"));
+  out->push_back(Op("+", {kInterval, kTimeTz}, kTimeTz, Swapped<kAdd>, "+"));
+  out->push_back(
+      Op("-", {kTimeTz, kInterval}, kTimeTz, Call<InOwnZone<kernels::TimeSubtractInterval>>));
+  out->push_back(Op("+", {kDate, kTimeTz}, kTimestampTz, Call<DateAddTimeTz>, "+"));
+  out->push_back(Op("+", {kTimeTz, kDate}, kTimestampTz, Swapped<DateAddTimeTz>, "+"));
+  out->push_back(Fn("timestamptz", {kDate, kTimeTz}, kTimestampTz, Call<DateAddTimeTz>));
+  out->push_back(Fn("timestamptz", {kDate, kTime}, kTimestampTz, Call<DateAndLocalTime>, kStable));
+}
+
 void AddOperators(FunctionList* out) {
   using namespace kernels;  // NOLINT: only their names
   out->push_back(Op("+", {kDate, kInt4}, kDate, Call<DateAddDays>, "+"));
@@ -269,6 +304,7 @@ void AddDatetimeFunctions(FunctionList* out) {
   out->push_back(Fn("localtime", {}, kTime, LocalTime, kStable));
   out->push_back(Fn("localtimestamp", {}, kTimestamp, LocalTimestamp, kStable));
   AddOperators(out);
+  AddTimeTzOperators(out);
   AddFields<kDate>(out);
   AddFields<kTime>(out);
   AddFields<kTimeTz>(out);

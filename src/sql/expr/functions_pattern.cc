@@ -1,10 +1,13 @@
 // LIKE and its kin, and regular expressions (sql/types/text/text_functions.h).
 #include <string>
+#include <vector>
 
+#include "base/utf8.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/arithmetic.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
@@ -30,6 +33,75 @@ Datum ReplaceWithoutFlags(CallFrame& f) {
 }
 Datum SimilarWithoutEscape(CallFrame& f) {
   return Give(f, kernels::SimilarToEscape(f.arg(0), Datum::String("\\")));
+}
+
+// Returns the regular expressions for the three parts that the escaped double quotes separate.
+SqlResult<std::vector<Datum>> SimilarParts(std::string_view pattern, const Datum& escape) {
+  const std::string_view mark = escape.as_string();
+  std::vector<std::string> parts(1);
+  while (!pattern.empty()) {
+    const size_t escaped = !mark.empty() && pattern.starts_with(mark) ? mark.size() : 0;
+    const std::string_view piece = pattern.substr(0, escaped + 1);
+    if (escaped > 0 && piece.substr(escaped) == "\"") {
+      parts.emplace_back();
+    } else {
+      parts.back() += piece;
+    }
+    pattern.remove_prefix(piece.size());
+  }
+  if (parts.size() > 3) {
+    return errors::Make(
+        "2200C",
+        "SQL regular expression may not contain more than two escape-double-quote separators");
+  }
+  if (parts.size() == 1) parts.insert(parts.begin(), "");
+  parts.resize(3);
+  std::vector<Datum> expressions;
+  for (const std::string& part : parts) {
+    ASSIGN_OR_RETURN(expressions.emplace_back(),
+                     kernels::SimilarToEscape(Datum::String(part), escape));
+  }
+  return expressions;
+}
+
+// The first part matches as little as possible, and then the second as much as possible.
+SqlResult<Datum> SubstringSimilar(const Datum& value, const Datum& pattern, const Datum& escape) {
+  ASSIGN_OR_RETURN(const std::vector<Datum> parts, SimilarParts(pattern.as_string(), escape));
+  const std::string_view text = value.as_string();
+  const auto matches = [&](size_t part, size_t begin, size_t end) {
+    PollCancel();
+    return kernels::RegexMatches(Datum::String(text.substr(begin, end - begin)), parts[part]);
+  };
+  std::vector<size_t> begins;
+  std::vector<size_t> ends;
+  for (size_t at = 0;; at += utf8::PrefixBytes(text.substr(at), 1)) {
+    ASSIGN_OR_RETURN(const Datum may_begin, matches(0, 0, at));
+    ASSIGN_OR_RETURN(const Datum may_end, matches(2, at, text.size()));
+    if (may_begin.as_bool()) begins.push_back(at);
+    if (may_end.as_bool()) ends.push_back(at);
+    if (at == text.size()) break;
+  }
+  for (const size_t begin : begins) {
+    for (auto end = ends.rbegin(); end != ends.rend() && *end >= begin; ++end) {
+      ASSIGN_OR_RETURN(const Datum found, matches(1, begin, *end));
+      if (found.as_bool()) return Datum::String(text.substr(begin, *end - begin));
+    }
+  }
+  return Datum::Null();
+}
+
+// Makes a character of each byte, so that `_` matches one byte.
+Datum AsLatin1(const Datum& bytes) {
+  std::string text;
+  for (const char c : bytes.as_string()) {
+    const auto byte = static_cast<uint8_t>(c);
+    if (byte >= 0x80) text.push_back(static_cast<char>(0xC0 | byte >> 6));
+    text.push_back(static_cast<char>(byte < 0x80 ? byte : byte & 0xBF));
+  }
+  return Datum::String(text);
+}
+SqlResult<Datum> BytesLike(const Datum& bytes, const Datum& pattern) {
+  return kernels::Like(AsLatin1(bytes), AsLatin1(pattern));
 }
 
 kernels::RegexSearch SearchOf(const CallFrame& f, size_t start) {
@@ -96,6 +168,9 @@ void AddPatternFunctions(FunctionList* out) {
     AddPair<kernels::RegexMatches>(left, "~", "!~", out);
     AddPair<kernels::RegexMatchesI>(left, "~*", "!~*", out);
   }
+  out->push_back(Op("~~", {kBytea, kBytea}, kBool, Call<BytesLike>, {}, "!~~"));
+  out->push_back(Op("!~~", {kBytea, kBytea}, kBool, Not<BytesLike>, {}, "~~"));
+  out->push_back(Fn("substring", {kText, kText, kText}, kText, Call<SubstringSimilar>));
   out->push_back(Fn("like_escape", {kText, kText}, kText, Call<kernels::LikeEscape>));
   out->push_back(Fn("similar_to_escape", {kText, kText}, kText, Call<kernels::SimilarToEscape>));
   out->push_back(Fn("similar_to_escape", {kText}, kText, SimilarWithoutEscape));

@@ -1,8 +1,15 @@
 // What a row's system columns say: where it is, and which version of it this is.
 //
 // ctid is made of the primary key, so that it is as long the row's as the key is; xmin of all
-// values, so that it changes with them. Both are the same on all nodes.
+// values, so that it changes with them. Both are the same on all nodes. The operators *= and so on
+// tell versions of a row apart, too.
+#include <algorithm>
+#include <functional>
+#include <string>
+
 #include "sql/expr/function_lists.h"
+#include "sql/types/errors.h"
+#include "sql/types/io.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/values.h"
 
@@ -45,9 +52,39 @@ Datum CurrentTransaction(CallFrame& f) {
   return Datum::Int(f.context.session->transaction_time());
 }
 
+// Compares the binary forms of the fields, so 1.0 and 1.00 differ. NULL is last.
+template <typename Holds>
+Datum CompareImages(CallFrame& f) {
+  const RecordValue& a = f.arg(0).as_record();
+  const RecordValue& b = f.arg(1).as_record();
+  const auto image = [&](const RecordValue& row, size_t i) {
+    const bool is_null = i >= row.values.size() || row.values[i].is_null();
+    std::string bytes(1, is_null ? 1 : 0);
+    if (!is_null) AppendBinary(row.types[i], row.values[i], *f.context.settings, &bytes);
+    return bytes;
+  };
+  // Values from before ADD ATTRIBUTE have fewer fields.
+  const bool same_type = IsComposite(f.arg_type(0).id) && f.arg_type(0).id == f.arg_type(1).id;
+  for (size_t i = 0; i < std::max(a.values.size(), b.values.size()); ++i) {
+    const bool in_both = i < a.values.size() && i < b.values.size();
+    if (!same_type && (!in_both || a.types[i].id != b.types[i].id)) {
+      return f.Fail(errors::DatatypeMismatch("cannot compare record types with different columns"));
+    }
+    const int sign = image(a, i).compare(image(b, i));
+    if (sign != 0) return Datum::Bool(Holds()(sign, 0));
+  }
+  return Datum::Bool(Holds()(0, 0));
+}
+
 }  // namespace
 
 void AddRowFunctions(FunctionList* out) {
+  out->push_back(Op("*=", {kRecord, kRecord}, kBool, CompareImages<std::equal_to<>>));
+  out->push_back(Op("*<>", {kRecord, kRecord}, kBool, CompareImages<std::not_equal_to<>>));
+  out->push_back(Op("*<", {kRecord, kRecord}, kBool, CompareImages<std::less<>>));
+  out->push_back(Op("*<=", {kRecord, kRecord}, kBool, CompareImages<std::less_equal<>>));
+  out->push_back(Op("*>", {kRecord, kRecord}, kBool, CompareImages<std::greater<>>));
+  out->push_back(Op("*>=", {kRecord, kRecord}, kBool, CompareImages<std::greater_equal<>>));
   out->push_back(Fn("steno_ctid", {kInt8}, kTid, TidOfNumber));
   out->push_back(Fn("steno_ctid", {kRecord}, kTid, TidOfRow));
   out->push_back(Fn("steno_xmin", {kRecord}, kXid, XidOfRow));

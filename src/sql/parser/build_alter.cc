@@ -102,6 +102,13 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     } else {
       statement = Owner(object, std::move(name), Role(c->role));
     }
+  } else if (c->membership != nullptr) {
+    if (!Is(c->user, P::K_GROUP)) FailNear(c->membership);
+    auto node = MakeNode<ast::GrantStatement>(0);
+    node->revoke = Is(c->membership, P::K_DROP);
+    node->privileges.push_back({Role(c->role), {}});
+    for (auto* member : c->members->items) node->roles.push_back(Role(member));
+    statement = std::move(node);
   } else if (c->rename != nullptr) {
     statement =
         Rename(ast::ObjectType::kRole, Plain(Role(c->role), Pos(c->role)), Word(c->newName));
@@ -267,8 +274,8 @@ void TreeBuilder::ColumnAction(P::AlterColumnContext* c, ast::AlterTableAction* 
       break;
     default:
       action->type = Type::kStorageHint;
-      action->text = "ALTER COLUMN " + QuoteIdentifier(action->name) + " SET COMPRESSION " +
-                     QuoteIdentifier(Word(c->word));
+      action->text = "ALTER COLUMN " + QuoteIdentifier(action->name) + " ";
+      action->text += sql_.substr(Lex(c->start).begin, Lex(c->stop).end - Lex(c->start).begin);
       action->name.clear();
       break;
   }

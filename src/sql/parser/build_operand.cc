@@ -338,6 +338,13 @@ ast::ExprPtr TreeBuilder::SpecialFunction(P::SpecialExprContext* c) {
       if (words && c->items->items.size() > 1) FailAfter(c->items);
       add_all(c->items);
       add(c->second);
+      if (c->similar != nullptr) {
+        // An untyped pattern must not be taken for a position.
+        auto pattern = MakeNode<ast::TypeCast>(0);
+        pattern->operand = std::move(node->args.back().value);
+        pattern->type.names = {"text"};
+        node->args.back().value = std::move(pattern);
+      }
       if (!overlay && c->second == nullptr && c->third != nullptr) {
         auto one = MakeNode<ast::Literal>(0);  // substring(x FOR n) starts at 1
         one->type = ast::Literal::Type::kInteger;

@@ -32,6 +32,8 @@ class TokenPass {
         MarkAsOf();
       } else if (token.type == P::K_ALL) {
         MarkUnsplitAll();
+      } else if (token.type == P::K_SIMILAR || (token.type == P::K_ESCAPE && AwaitsEscape())) {
+        MarkSimilar(token);
       } else {
         token.type = Rename(token.type);
       }
@@ -45,6 +47,7 @@ class TokenPass {
     size_t index;
     int opener;
     int joins = 0;  // JOINs below this bracket that still wait for ON or USING
+    bool awaits_escape = false;
   };
 
   int TypeAt(size_t index) const {
@@ -153,6 +156,17 @@ class TokenPass {
     if (Next() != P::K_OF || Next(2) != P::K_SYSTEM || Next(3) != P::K_TIME) return;
     tokens_[at_].type = P::AS_OF;
     for (size_t i = 1; i <= 3; ++i) tokens_[at_ + i].type = P::IDENT;
+  }
+
+  bool AwaitsEscape() const { return !brackets_.empty() && brackets_.back().awaits_escape; }
+
+  // SUBSTRING(text SIMILAR pattern ESCAPE character), whose words are no operators.
+  void MarkSimilar(Lexeme& token) {
+    if (brackets_.empty() || Next() == P::K_TO) return;
+    Bracket& bracket = brackets_.back();
+    if (bracket.index == 0 || TypeAt(bracket.index - 1) != P::SUBSTRING_CALL) return;
+    bracket.awaits_escape = token.type == P::K_SIMILAR;
+    token.type = bracket.awaits_escape ? P::SIMILAR_PATTERN : P::SIMILAR_ESCAPE;
   }
 
   // UNSPLIT ALL, behind the name in ALTER TABLE or ALTER INDEX.

@@ -38,7 +38,20 @@ struct Clause {
 constexpr Clause kClauses[] = {
     {"alter", "table", {"set", "generated"}, "ALTER COLUMN SET GENERATED"},
     {"alter", "table", {"restart"}, "ALTER COLUMN RESTART"},
-    {"create", "schema", {"grant"}, "CREATE SCHEMA with elements"},
+    {"create", "schema", {"grant"}, "GRANT in CREATE SCHEMA"},
+    {"create", "schema", {"create", "trigger"}, "CREATE TRIGGER in CREATE SCHEMA"},
+    {"alter", "index", {"set", "statistics"}, "ALTER INDEX SET STATISTICS"},
+    {"alter", "sequence", {"set", "logged"}, "ALTER SEQUENCE SET LOGGED"},
+    {"alter", "sequence", {"set", "unlogged"}, "ALTER SEQUENCE SET UNLOGGED"},
+    {"comment", "on", {"on", "domain"}, "COMMENT ON CONSTRAINT of a domain"},
+    {"", "", {"on", "large", "object"}, "a privilege on a large object"},
+    {"", "", {"collation", "for"}, "COLLATION FOR"},
+    {"", "", {"is", "normalized"}, "IS NORMALIZED"},
+    {"", "", {"not", "normalized"}, "IS NORMALIZED"},
+    {"", "", {"nfc", "normalized"}, "IS NORMALIZED"},
+    {"", "", {"nfd", "normalized"}, "IS NORMALIZED"},
+    {"", "", {"nfkc", "normalized"}, "IS NORMALIZED"},
+    {"", "", {"nfkd", "normalized"}, "IS NORMALIZED"},
 };
 
 template <size_t N>
@@ -88,10 +101,11 @@ class Finder {
   }
 
   std::optional<std::string> FindClause() const {
+    if (IsTypedTable()) return "a typed table (OF type)";
     for (const Clause& clause : kClauses) {
       if (!clause.verb.empty() && Word(0) != clause.verb) continue;
       if (!clause.object.empty() && Word(1) != clause.object) continue;
-      for (size_t at = 2; at < tokens_.size(); ++at) {
+      for (size_t at = 1; at < tokens_.size(); ++at) {
         if (StandsAt(at, clause.words)) return std::string(clause.name);
       }
     }
@@ -113,6 +127,16 @@ class Finder {
     const Lexeme& token = tokens_[index];
     const bool word = token.type == P::IDENT || token.type > P::LPAREN_SELECT;
     return word && !token.quoted ? std::string_view(token.value) : std::string_view();
+  }
+
+  // CREATE TABLE t OF type, ALTER TABLE t OF type, ALTER TABLE t NOT OF.
+  bool IsTypedTable() const {
+    bool table = false;
+    for (size_t at = 1; at < tokens_.size() && tokens_[at].type != P::LPAREN; ++at) {
+      if (Word(at) == "of") return table && Word(at - 1) != "partition";
+      table = table || (Word(at) == "table" && (Word(0) == "create" || Word(0) == "alter"));
+    }
+    return false;
   }
 
   // a and b(c) of "IF EXISTS a, b(c)" where the words at `index` say so.

@@ -14,6 +14,7 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/routine_body.h"
 #include "sql/schema/routines.h"
+#include "sql/types/coercion.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"
 
@@ -78,6 +79,7 @@ class Definer {
     RETURN_IF_ERROR(Options());
     RETURN_IF_ERROR(Parameters());
     RETURN_IF_ERROR(Result());
+    RETURN_IF_ERROR(CheckResultsDecided());
     return Body();
   }
 
@@ -121,12 +123,15 @@ class Definer {
       ASSIGN_OR_RETURN(const RoutineTypeFound found, TypeOf(written.type, context_.view));
       parameter.type = found.type;
       parameter.row_of = found.row_of;
-      if (!written.name.empty() && !names.emplace(false, written.name).second) {
+      const bool input = IsInput(out_, parameter);
+      // In SQL, an input and an output may share a name.
+      const bool taken = ((input || out_.plpgsql) && !names.emplace(true, written.name).second) ||
+                         (IsOutput(parameter) && !names.emplace(false, written.name).second);
+      if (taken && !written.name.empty()) {
         return Wrong("parameter name \"" + written.name + "\" used more than once");
       }
-      const bool input = IsInput(out_, parameter);
       if (parameter.mode == 'v' && ElementOf(found.type.id) == TypeId::kInvalid &&
-          found.type.id != TypeId::kAnyArray) {
+          found.type.id != TypeId::kAnyArray && found.type.id != TypeId::kAnyCompatibleArray) {
         return Wrong("VARIADIC parameter must be an array");
       }
       if (written.value == nullptr) {
@@ -172,6 +177,20 @@ class Definer {
     ASSIGN_OR_RETURN(const RoutineTypeFound stated, TypeOf(*create_.result, context_.view));
     out_.result = stated.type;
     out_.result_row_of = stated.row_of;
+    return {};
+  }
+
+  SqlStatus CheckResultsDecided() const {
+    std::vector<TypeId> inputs;
+    std::vector<TypeId> results = {out_.result.id};
+    for (const Routine::Parameter& parameter : out_.parameters) {
+      (IsInput(out_, parameter) ? inputs : results).push_back(parameter.type.id);
+    }
+    for (const TypeId result : results) {
+      if (FollowsFrom(result, inputs)) continue;
+      return Wrong("cannot determine result data type")
+          .WithDetail(fmt::format("No input decides a result of type {}.", FormatType(result)));
+    }
     return {};
   }
 

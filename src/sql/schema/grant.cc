@@ -83,7 +83,12 @@ SqlResult<Change> ChangeOf(const ast::GrantStatement& statement, ObjectClass obj
       statement.object == ast::ObjectType::kLanguage ? "language" : NameOfClass(object);
   for (const ast::GrantStatement::Privilege& privilege : statement.privileges) {
     if (privilege.columns.empty()) {
-      ASSIGN_OR_RETURN(const Privileges one, PrivilegeOf(privilege.name, object, kind));
+      // GRANT .. ON TABLE takes sequences, too; RelationChange checks each relation.
+      const bool of_sequence = object == ObjectClass::kTable && privilege.name == "usage" &&
+                               !statement.all_in_schema && !statement.names.empty();
+      ASSIGN_OR_RETURN(
+          const Privileges one,
+          PrivilegeOf(privilege.name, of_sequence ? ObjectClass::kSequence : object, kind));
       change.whole |= one;
       change.all = change.all || privilege.name == "all";
       continue;
@@ -144,6 +149,10 @@ class RelationChange {
         context_(*context) {}
 
   SqlStatus Run() {
+    if (sql::ClassOf(relation_) == ObjectClass::kTable &&
+        (change_.whole & privilege::kUsage) != 0) {
+      return errors::Make(kInvalidGrant, "invalid privilege type USAGE for table");
+    }
     const Privileges wanted = change_.whole & AllPrivileges(sql::ClassOf(relation_));
     if (wanted != 0) RETURN_IF_ERROR(ChangeWhole(wanted));
     for (const auto& [privileges, columns] : change_.columns) {

@@ -58,6 +58,17 @@ SqlResult<uint32_t> KeyColumnFor(const ast::Expr& expr, TableDescriptor* table,
   return table->columns.back().id;
 }
 
+// Whether the collation and operator class, if any, order as the type does by itself.
+bool HasDefaultOrder(const ast::IndexElement& element, TypeId type) {
+  constexpr std::string_view kByBytes[] = {"C", "POSIX", "default"};
+  const bool collation =
+      element.collation.empty() ||
+      (IsCollatable(type) && std::ranges::count(kByBytes, element.collation.back()) > 0);
+  return collation &&
+         (element.operator_class.empty() ||
+          element.operator_class.back() == fmt::format("{}_ops", GetType(Uncollated(type)).name));
+}
+
 SqlResult<Datum> BoundValue(const ast::Expr& expr, Type type, const SchemaContext& context) {
   if (expr.kind == ast::ExprKind::kColumnRef) {
     return errors::FeatureNotSupported("cannot use column reference in partition bound expression")
@@ -139,7 +150,7 @@ SqlStatus SetPartitionKey(const ast::CreateTableStatement& create, TableDescript
     RETURN_IF_ERROR(CheckKeyType(column));
     // Stored bounds would be out of order with another version of the rules.
     const bool by_rules = IsCollated(column.type.id) && !ComparesBytes(CollationOf(column.type.id));
-    if (by_rules || !element.collation.empty() || !element.operator_class.empty()) {
+    if (by_rules || !HasDefaultOrder(element, column.type.id)) {
       return Unsupported("a collation or operator class in a partition key");
     }
     if (by.strategy == "hash" && !HasPartitionHash(Uncollated(column.type.id))) {

@@ -97,6 +97,46 @@ Task<SqlStatus> Remove(std::vector<SchemaDescriptor> schemas, std::vector<Relati
   co_return SqlStatus();
 }
 
+// An element of CREATE SCHEMA. Lower ranks are made first, so that they can come in any order.
+struct SchemaElement {
+  const ast::Statement* statement = nullptr;
+  int rank = 0;
+  std::string_view schema = {};  // that it names
+};
+
+SchemaElement ElementOfSchema(const ast::Statement& s) {
+  using Kind = ast::StatementKind;
+  switch (s.kind) {
+    case Kind::kCreateSequence:
+      return {&s, 0, ast::As<ast::CreateSequenceStatement>(s).name.schema};
+    case Kind::kCreateTable:
+      return {&s, 1, ast::As<ast::CreateTableStatement>(s).name.schema};
+    case Kind::kCreateView:
+      return {&s, 2, ast::As<ast::CreateViewStatement>(s).name.schema};
+    case Kind::kCreateIndex:
+      return {&s, 3, ast::As<ast::CreateIndexStatement>(s).table.schema};
+    case Kind::kCreateTableAs:
+      return {&s, 2};
+    default:
+      return {&s, 0};
+  }
+}
+
+SqlResult<std::vector<SchemaElement>> ElementsInOrder(const ast::CreateSchemaStatement& create,
+                                                      const std::string& schema) {
+  std::vector<SchemaElement> elements;
+  for (const ast::StatementPtr& statement : create.elements) {
+    const std::string_view named = elements.emplace_back(ElementOfSchema(*statement)).schema;
+    if (named.empty() || named == schema) continue;
+    return errors::Make(
+        "42P15",
+        fmt::format("CREATE specifies a schema ({}) different from the one being created ({})",
+                    named, schema));
+  }
+  std::ranges::stable_sort(elements, {}, &SchemaElement::rank);
+  return elements;
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* create,
@@ -147,18 +187,18 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
     SqlStatus noted = co_await ChangeRoles(RolesChange::kAdds, context);
     CO_RETURN_IF_ERROR(noted);
   }
+  CO_ASSIGN_OR_RETURN(const auto elements, ElementsInOrder(*create, schema.name));
   context->scope.user = owner;
   std::vector<std::string> path = context->scope.search_path;
   path.insert(path.begin(), schema.name);
   std::swap(path, context->scope.search_path);
   CatalogView* const view = context->view;
-  for (const ast::StatementPtr& element : create->elements) {
+  for (const SchemaElement& element : elements) {
     // What an earlier one has made is to be found.
     CatalogView inside(context->scope);
     inside.ReadAnew();
     context->view = &inside;
-    const ast::Statement* const statement = element.get();
-    SqlResult<std::string> made = co_await RunSchemaStatement(statement, context);
+    SqlResult<std::string> made = co_await RunSchemaStatement(element.statement, context);
     context->view = view;
     CO_RETURN_IF_ERROR(made);
   }

@@ -150,7 +150,11 @@ SqlStatus ReadStatements(const Routine& routine, std::string name, CompiledRouti
     const auto number = static_cast<int>(function.variables.size());
     function.variables.push_back({.name = parameter.name});
     if (IsInput(routine, parameter)) function.numbered->push_back(number);
-    if (!parameter.name.empty()) function.scopes[0].names.emplace_back(parameter.name, number);
+    const bool is_hidden =
+        !IsInput(routine, parameter) &&
+        std::ranges::count(routine.parameters, parameter.name, &Routine::Parameter::name) > 1;
+    if (parameter.name.empty() || is_hidden) continue;
+    function.scopes[0].names.emplace_back(parameter.name, number);
   }
   function.found = static_cast<int>(function.variables.size());
   function.variables.push_back({.name = "found", .type = "boolean"});

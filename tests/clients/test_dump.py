@@ -225,6 +225,8 @@ SELECT tgrelid::regclass::text FROM pg_trigger WHERE tgname = 'keep' ORDER BY 1;
 TYPES = """
 CREATE DOMAIN score AS int CHECK (VALUE <= 10);
 CREATE TYPE mark AS (points score, tries score[]);
+CREATE TYPE exam AS (marks mark[]);
+CREATE DOMAIN best_mark AS mark;
 CREATE TABLE device (mac macaddr PRIMARY KEY, scores score[], best mark);
 CREATE TABLE archive (was device, versions device[]);
 CREATE FUNCTION longer(text, text) RETURNS text LANGUAGE sql STRICT
@@ -238,7 +240,7 @@ INSERT INTO archive SELECT device, ARRAY[device] FROM device;
 """
 
 DROP_TYPES = """SET client_min_messages = warning; DROP TABLE archive, device CASCADE;
-DROP FUNCTION longer CASCADE; DROP TYPE mark; DROP DOMAIN score;"""
+DROP FUNCTION longer CASCADE; DROP TYPE exam, best_mark; DROP TYPE mark; DROP DOMAIN score;"""
 
 TYPES_QUESTIONS = """
 TABLE archive; TABLE summary; INSERT INTO good VALUES ('0a:00:00:00:00:02') RETURNING *;

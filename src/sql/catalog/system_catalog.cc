@@ -36,6 +36,11 @@ class SnapshotCatalog final : public SystemCatalog {
         database_id_(session->database_id()),
         session_(*session),
         make_texts_(texts) {
+    for (const TypePtr& type : snapshot_.types) {
+      if (type->database_id != database_id_) continue;
+      types_[type->id] = {SchemaName(snapshot_, type->schema_id), type.get()};
+      if (type->composite) AddRelation(type->id, type->schema_id, type->name);
+    }
     ForEachTable({snapshot_, *session, database_id_}, [&](const TableDescriptor& table) {
       AddRelation(table.id, table.schema_id, table.name);
       for (const IndexDescriptor& index : table.indexes) {
@@ -50,12 +55,7 @@ class SnapshotCatalog final : public SystemCatalog {
       AddRelation(sequence->id, sequence->schema_id, sequence->name);
     }
     for (const ViewPtr& view : snapshot_.views) {
-      if (view->database_id != database_id_) continue;
-      AddRelation(view->id, view->schema_id, view->name);
-    }
-    for (const TypePtr& type : snapshot_.types) {
-      if (type->database_id != database_id_) continue;
-      types_[type->id] = {SchemaName(snapshot_, type->schema_id), type.get()};
+      if (view->database_id == database_id_) AddRelation(view->id, view->schema_id, view->name);
     }
   }
 

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sql/binder/collations.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/parser/parser.h"
@@ -88,7 +89,8 @@ void QueryPrinter::Domain(const Expr& e, const Part& part) {
   Open();
   PrintIn(e, cast ? *value.args[0] : value, false);
   Close();
-  Add("::", TypeMarker(TypeId{part.domain}));
+  Add("::", TypeMarker(TypeId{StoredDomainOf(part.domain)}),
+      IsDomainArray(part.domain) ? "[]" : "");
 }
 
 void QueryPrinter::Operand(const ast::SubqueryExpr& e, const Expr& test) {

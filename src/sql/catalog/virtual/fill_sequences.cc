@@ -87,17 +87,16 @@ void EmitDependency(const Address& dependent, const Address& object, char type, 
 }
 
 void EmitDependencies(const VirtualContext& context, const Relation& relation, RowMaker& row) {
-  const auto is_type = [&](DescriptorId id) {
-    return std::ranges::any_of(context.snapshot.types,
-                               [&](const TypePtr& type) { return type->id == id; });
-  };
   const auto is_routine = [&](DescriptorId id) {
     return std::ranges::any_of(context.snapshot.routines,
                                [&](const RoutinePtr& all) { return all->id == id; });
   };
   for (const DependencyEntry& entry : DependenciesOf(relation)) {
-    Address object = {is_type(entry.object) ? kTypeClass : kRelationClass, entry.object,
-                      entry.object_part};
+    Address object = {kRelationClass, entry.object, entry.object_part};
+    const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
+    if (used != context.snapshot.types.end()) {
+      object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id()), entry.object_part};
+    }
     if (is_routine(entry.object)) object = {kRoutineClass, entry.object_part};
     // The relation makes its row type.
     if (const DescriptorId of = RelationOfRowType(entry.object)) object = {kRelationClass, of};
@@ -210,7 +209,12 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
     if (sequence->database_id == context.database_id) EmitDependencies(context, sequence, row);
   }
   for (const TypePtr& type : context.snapshot.types) {
-    if (type->database_id == context.database_id) EmitDependencies(context, type, row);
+    if (type->database_id != context.database_id) continue;
+    EmitDependencies(context, type, row);
+    if (!type->composite) continue;
+    // By this pg_dump knows that the type needs what its fields need.
+    EmitDependency({kRelationClass, type->id},
+                   {kTypeClass, static_cast<DescriptorId>(type->type_id())}, 'i', row);
   }
   for (const ViewPtr& view : context.snapshot.views) {
     if (view->database_id != context.database_id) continue;

@@ -204,6 +204,22 @@ std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
   return candidates;
 }
 
+// Of candidates that take the same types, one without VARIADIC or defaults is meant, and then the
+// first schema's.
+void DropHidden(std::vector<Candidate>* candidates) {
+  const auto rank = [](const Candidate& c) { return std::pair(c.expands, c.inputs.size()); };
+  std::vector<Candidate> kept;
+  for (Candidate& candidate : *candidates) {
+    const auto same = std::ranges::find(kept, candidate.types, &Candidate::types);
+    if (same == kept.end()) {
+      kept.push_back(std::move(candidate));
+    } else if (rank(candidate) < rank(*same)) {
+      *same = std::move(candidate);
+    }
+  }
+  *candidates = std::move(kept);
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const ExprList& args) {
@@ -213,19 +229,13 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
   if (named.empty()) return ExprPtr();
   std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);
+  DropHidden(&candidates);
   std::vector<TypeId> types;
   for (const ExprPtr& arg : args) types.push_back(arg->type.id);
   std::vector<std::span<const TypeId>> lists;
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
-  OverloadResult chosen = ResolveOverload(types, lists);
-  // Among equal ones the first schema's is meant, and one without VARIADIC or defaults.
-  if (chosen.outcome == OverloadOutcome::kAmbiguous &&
-      std::ranges::all_of(lists, [&](auto list) { return std::ranges::equal(list, lists[0]); })) {
-    const auto least = std::ranges::min_element(
-        candidates, {}, [](const Candidate& c) { return std::pair(c.expands, c.inputs.size()); });
-    chosen = {OverloadOutcome::kFound, static_cast<size_t>(least - candidates.begin())};
-  }
+  const OverloadResult chosen = ResolveOverload(types, lists);
   if (chosen.outcome == OverloadOutcome::kNone) {
     const RoutineDescriptor* const known = id.oid == 0 ? nullptr : named[0].get();
     return errors::UndefinedFunction(TextOf(call, args, known)).At(call.position);

@@ -55,6 +55,10 @@ class AppTest(unittest.TestCase):
     def sql(self, text: str) -> str:
         return self.run_program(c.postgres_program("psql"), "-XqAt", "-d", self.urls[0], "-c", text).strip()
 
+    def load(self, script: str, url: str = "") -> str:
+        return self.run_program(c.postgres_program("psql"), "-XqAt", "-vON_ERROR_STOP=1",
+                                "-d", url or self.urls[0], input=script)
+
     def run_program(self, *command: object, env: dict[str, str] | None = None, **options: typing.Any) -> str:
         result = subprocess.run([str(word) for word in command], capture_output=True, text=True,
                                 timeout=SLOW_S, env={**os.environ, **(env or {})}, **options)

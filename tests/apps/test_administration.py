@@ -48,7 +48,8 @@ class AdministrationTest(apps.AppTest):
             source.executemany("INSERT INTO customer VALUES (?, ?)", [(n, f"c{n}") for n in range(1, 1001)])
             source.executemany("INSERT INTO sale VALUES (?, ?)", [(n, n) for n in range(1, 1001)])
         output = self.run_program("pgloader", "--root-dir", self.directory / "pgloader",
-                                  self.directory / "shop.db", f"postgresql://root@127.0.0.1:{self.ports[1]}/app")
+                                  self.directory / "shop.db",
+                                  f"postgresql://root@127.0.0.1:{self.ports[1]}/app")
         self.assertNotIn("ERROR", output)
         self.assertEqual("1000|1", self.sql(
             "SELECT count(*), (SELECT count(*) FROM pg_constraint WHERE contype = 'f')"

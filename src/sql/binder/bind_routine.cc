@@ -204,8 +204,8 @@ std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
   return candidates;
 }
 
-// Of candidates that take the same types, one without VARIADIC or defaults is meant, and then the
-// first schema's.
+// Keeps one of the candidates that take the same types: one without VARIADIC or defaults, and then
+// the first schema's.
 void DropHidden(std::vector<Candidate>* candidates) {
   const auto rank = [](const Candidate& c) { return std::pair(c.expands, c.inputs.size()); };
   std::vector<Candidate> kept;

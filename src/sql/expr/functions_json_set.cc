@@ -182,6 +182,9 @@ SqlResult<std::vector<Row>> ToRows(const CallFrame& f) {
 
 // steno_json_rows(document, row, name): the rows of the populate function `name`, as an array.
 Datum PopulatedRows(CallFrame& f) {
+  if (f.arg(1).is_null() || f.arg(2).is_null() || f.arg(1).as_record().names.is_null()) {
+    return f.Fail(errors::InvalidParameterValue("steno_json_rows needs a row with named fields"));
+  }
   const std::string_view name = f.arg(2).as_string();
   const RecordValue& base = f.arg(1).as_record();
   std::vector<Datum> records;

@@ -140,7 +140,7 @@ SqlError NoObject(const JsonValue& value) {
 
 // steno_json_member(document, key, old): a field of the row that a document changes.
 Datum MemberOr(CallFrame& f) {
-  if (f.arg(0).is_null()) return f.arg(2);
+  if (f.arg(0).is_null() || f.arg(1).is_null()) return f.arg(2);
   const SqlResult<JsonValue> document = ParseJson(f.arg(0).as_string());
   if (!document.has_value()) return f.Fail(document.error());
   if (document->kind != Kind::kObject) return f.Fail(NoObject(*document));

@@ -45,7 +45,15 @@ Datum TimeOfDayAt(const Datum& time, int64_t east_s) {
 }
 Datum TimeAtDistance(CallFrame& f) {
   const std::optional<int64_t> east = EastOfUtc(f);
-  return east.has_value() ? TimeOfDayAt(f.arg(1), *east / kMicrosPerSecond) : Datum::Null();
+  if (!east.has_value()) return Datum::Null();
+  // The limit of the type's input: a value beyond it could not be read again.
+  constexpr int64_t kZoneLimitS = int64_t{16} * 3600;
+  const int64_t east_s = *east / kMicrosPerSecond;
+  if (east_s <= -kZoneLimitS || east_s >= kZoneLimitS) {
+    return f.Fail(errors::Make(sqlstate::kInvalidTimeZoneDisplacement,
+                               "time zone displacement out of range"));
+  }
+  return TimeOfDayAt(f.arg(1), east_s);
 }
 // As it is there today: summer time counts.
 Datum TimeAtZone(CallFrame& f) {

@@ -50,6 +50,29 @@ std::string ProblemOf(const rpc::RangeReport& range, size_t nodes) {
                       ", but the cluster has only ", nodes, " nodes; add nodes or lower it");
 }
 
+// A follower that has not applied a promotion yet does not ask the new voter for its vote.
+bool KnowsAllVoters(const NodeView& node, const rpc::RangeReport& own,
+                    const rpc::RangeReport& leader) {
+  if (own.leader) return true;
+  const range::RangeDescriptor newest = DescriptorOf(leader);
+  return newest.FindNode(node.node) == nullptr ||
+         cluster::CountVoters(DescriptorOf(own)) >= cluster::CountVoters(newest);
+}
+
+std::set<uint64_t> RangesWithUnknownVoters(const std::vector<NodeView>& nodes,
+                                           const std::map<uint64_t, rpc::RangeReport>& ranges) {
+  std::set<uint64_t> ids;
+  for (const NodeView& node : nodes) {
+    if (!node.report.ok()) continue;
+    for (const rpc::RangeReport& own : node.report->ranges) {
+      const auto leader = ranges.find(own.range_id);
+      if (leader == ranges.end() || own.encoded_descriptor.empty()) continue;
+      if (!KnowsAllVoters(node, own, leader->second)) ids.insert(own.range_id);
+    }
+  }
+  return ids;
+}
+
 // The chart's preStop hook looks for lines that begin with "range ".
 std::string NameRanges(const std::vector<uint64_t>& ids) {
   constexpr size_t kNamedMax = 5;
@@ -112,7 +135,13 @@ std::vector<std::string> ClusterView::Problems() const {
     }
   }
   std::map<std::string, std::vector<uint64_t>> ranges;
-  for (const auto& [id, range] : Ranges()) ranges[ProblemOf(range, nodes.size())].push_back(id);
+  const std::map<uint64_t, rpc::RangeReport> reports = Ranges();
+  const std::set<uint64_t> unsettled = RangesWithUnknownVoters(nodes, reports);
+  for (const auto& [id, range] : reports) {
+    std::string problem = ProblemOf(range, nodes.size());
+    if (problem.empty() && unsettled.contains(id)) problem = "a new replica is being added";
+    ranges[problem].push_back(id);
+  }
   ranges.erase("");
   for (const auto& [problem, ids] : ranges)
     out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));

@@ -27,9 +27,13 @@ void Applier::Apply(std::vector<raft::Entry> entries) {
   storage::Engine* const engine = parts_.options.engine;
   const bool may_block = bytes > parts_.options.apply_here_bytes_max ||
                          MustBeAppliedAlone(entries.front()) || engine->MayStall();
-  const std::shared_ptr<DecodedCommand> command = parts_.state.Begin(
-      std::move(entries),
-      [this](const raft::Entry& entry) { return parts_.raft.ApplyConfChange(entry); });
+  const std::shared_ptr<DecodedCommand> command =
+      parts_.state.Begin(std::move(entries), [this](const raft::Entry& entry) {
+        // Followers use the old voters until they hear of the commit. If the leader fails before
+        // that, a new voter cannot help them to elect another.
+        parts_.raft.SpreadCommit();
+        return parts_.raft.ApplyConfChange(entry);
+      });
   if (may_block) return WriteInBackground(command);
   const absl::Status written = parts_.state.Write(command.get(), engine, parts_.NowNs());
   if (!written.ok()) return parts_.host().OnDiskFailure(written);

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
 #include "sql/catalog/inverted_index.h"
+#include "sql/session/cluster_format.h"
 
 namespace steno::sql {
 namespace {
@@ -38,15 +39,11 @@ Task<SqlStatus> ScheduleUnfilled(kv::Db* db, Catalog* catalog) {
 
 }  // namespace
 
-bool HasFormat6(const kv::ClusterSettings* settings) {
-  return settings == nullptr || kv::HasFormat(*settings, kv::ClusterFormat::kPlacement);
-}
-
 Task<void> WatchIndexBuilds(kv::Db* db, Catalog* catalog, const kv::ClusterSettings* settings,
                             std::function<Task<void>(IndexBuild)> go_on) {
   for (int looks_left = 0;;) {
     co_await Sleep(kLookEveryNs);
-    if (HasFormat6(settings) && --looks_left < 0) {
+    if (IsKnownToHaveFormat(settings, kv::ClusterFormat::kPlacement) && --looks_left < 0) {
       // After a failure the next look tries again.
       const SqlStatus scheduled = co_await ScheduleUnfilled(db, catalog);
       if (scheduled.has_value()) looks_left = kLooksPerCatalogRead;

@@ -11,9 +11,6 @@
 
 namespace steno::sql {
 
-// Returns whether all nodes read descriptors of version 7. Without settings there is no cluster.
-bool HasFormat6(const kv::ClusterSettings* settings);
-
 // Never ends. `go_on` builds, one at a time. Also schedules builds of the empty GIN indexes of
 // older releases. The pointers outlive the task; `settings` may be null.
 Task<void> WatchIndexBuilds(kv::Db* db, Catalog* catalog, const kv::ClusterSettings* settings,

@@ -3,12 +3,10 @@
 #include <memory>
 #include <optional>
 
-#include "absl/strings/numbers.h"
-#include "kv/api/cluster_formats.h"
-#include "kv/api/keys.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/schema_change.h"
+#include "sql/session/cluster_format.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
@@ -18,20 +16,6 @@
 namespace steno::sql {
 
 namespace {
-
-// The node's copy of the setting lags after a start and after a finalize. A TRUNCATE that took it
-// for the truth would not be counted, and change streams would miss it.
-Task<SqlResult<bool>> ReadHasFormat6(kv::Db* db) {
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "format", .read_only = true});
-  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
-  co_await txn->Rollback();
-  if (!got.has_value()) co_return FromKvError(got.error());
-  int64_t format = kv::kFormat.default_value;
-  if (got->value.has_value() && !absl::SimpleAtoi(*got->value, &format)) {
-    co_return errors::DataCorrupted("the setting steno.format is not a number");
-  }
-  co_return kv::HasFormat(format, kv::ClusterFormat::kPlacement);
-}
 
 bool MakesTemporary(const ast::Statement& statement) {
   const auto is_temporary = [](bool written, const ast::QualifiedName& name) {
@@ -157,7 +141,8 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
     return InsertSource(run, source, table);
   };
   context->alone = run->alone && !txn_.is_explicit();
-  context->has_format_6 = HasFormat6(services_->cluster_settings);
+  context->has_format_6 =
+      IsKnownToHaveFormat(services_->cluster_settings, kv::ClusterFormat::kPlacement);
   context->applies_subscription = options_.applies_subscription;
   context->last = run->simple || run->out->IsBeforeSync();
   context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
@@ -206,9 +191,10 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSchema(const StatementCall* run)
     context.make_temporary();
   }
   PrepareSchemaChange(run, &context);
-  if (!context.has_format_6) {
-    CO_ASSIGN_OR_RETURN(context.has_format_6, co_await ReadHasFormat6(services_->db));
-  }
+  // Change streams would miss a TRUNCATE that took a lagging copy of the setting for the truth.
+  CO_ASSIGN_OR_RETURN(context.has_format_6,
+                      co_await ReadHasFormat(services_->db, services_->cluster_settings,
+                                             kv::ClusterFormat::kPlacement));
   context.eval = &eval;
   BuildProgress progress(activity_.get());
   context.tell_progress = [&](const IndexBuild& build) { progress.Tell(build); };

@@ -4,13 +4,12 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "base/limits.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/temporary.h"
-#include "sql/session/index_builds.h"
+#include "sql/session/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -37,21 +36,8 @@ SqlError NotAvailable(const std::string& relation) {
                       "could not obtain lock on relation \"" + relation + "\"");
 }
 
-// Whether all nodes know the locks of tables. One that has just started asks for the setting.
 Task<SqlResult<bool>> HaveTableLocks(const SessionServices* services) {
-  constexpr kv::ClusterFormat kSince = kv::ClusterFormat::kTableLocks;
-  const kv::ClusterSettings* const cluster = services->cluster_settings;
-  if (cluster == nullptr) co_return true;
-  if (cluster->known()) co_return kv::HasFormat(*cluster, kSince);
-  const std::unique_ptr<kv::Txn> txn =
-      services->db->Begin({.label = "settings", .read_only = true});
-  kv::Key key = kv::keys::Setting(kv::kFormat.name);
-  const auto got = co_await txn->Get(std::move(key), {});
-  co_await txn->Rollback();
-  if (!got.has_value()) co_return FromKvError(got.error());
-  int64_t format = kv::kFormat.default_value;
-  const bool read = !got->value.has_value() || absl::SimpleAtoi(*got->value, &format);
-  co_return (read && kv::HasFormat(format, kSince));
+  return ReadHasFormat(services->db, services->cluster_settings, kv::ClusterFormat::kTableLocks);
 }
 
 Task<kv::KvResult<bool>> TellClaim(TableLocks* locks, TableClaim claim) {
@@ -265,7 +251,7 @@ Task<SqlStatus> SessionTables::LockYielding(kv::Txn* txn, DescriptorId table) {
   const bool is_step = !txn_.has_kv() || txn != txn_.BeginKvIfNeeded();
   if (!is_step && KeepsWritersOff(table)) co_return SqlStatus();
   // Nodes of an earlier release cannot end a wait.
-  if (!HasFormat6(services_.cluster_settings)) {
+  if (!IsKnownToHaveFormat(services_.cluster_settings, kv::ClusterFormat::kPlacement)) {
     if (is_step) co_return SqlStatus();
     co_return co_await LockNow(table);
   }
@@ -321,7 +307,8 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
     }
     locks.covered = true;
   } else if (transaction.looks_again() && !transaction.changes().changed &&
-             HasFormat6(tables_.services_.cluster_settings)) {
+             IsKnownToHaveFormat(tables_.services_.cluster_settings,
+                                 kv::ClusterFormat::kPlacement)) {
     locks.max = kStatementLocksMax;
     locks_before_ = txn->MarkLocks();
   }

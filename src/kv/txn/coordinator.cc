@@ -132,6 +132,14 @@ void Coordinator::BeginTime(ReadView* view) {
   if (began_.empty()) began_ = now;
 }
 
+bool Coordinator::RestartTime(ReadView* view, const kv::Refusal& refusal) {
+  if (!std::holds_alternative<kv::TxnAborted>(refusal)) return false;
+  const bool is_fixed = view->time.uncertainty_limit(kv::RangeId()) == view->time.read_ts();
+  if (is_fixed || may_hold_locks_ || has_read_ || view->has_reads()) return false;
+  view->time = ReadTime(context_->clock->Now(), context_->clock->max_offset_us());
+  return true;
+}
+
 void Coordinator::MayLock(const std::vector<Key>& keys) {
   BeginTime();
   // In this order, as a rollback may come in between.
@@ -238,6 +246,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       skipped.PutBack(&replies);
       co_return replies;
     }
+    if (moves == 0 && RestartTime(view.get(), response.refusal())) continue;
     const std::optional<Timestamp> later = TimeToMoveTo(response.refusal());
     if (!later.has_value()) {
       keep();

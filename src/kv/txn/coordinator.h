@@ -192,6 +192,9 @@ class Coordinator final : public kv::Txn {
   // Before anything is sent, and before Meta.
   void BeginTime(ReadView* view);
   void BeginTime() { BeginTime(view_.get()); }
+  // A node refuses timestamps from when it did not trust its clock, as just after a start. Returns
+  // true if nothing depends on the view's timestamp yet, so that it could take a new one.
+  bool RestartTime(ReadView* view, const kv::Refusal& refusal);
   kv::TxnMeta Meta(const ReadView& view) const;
   kv::TxnMeta Meta() const { return Meta(*view_); }
 

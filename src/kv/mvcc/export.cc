@@ -1,3 +1,6 @@
+#include <optional>
+#include <string>
+
 #include "base/limits.h"
 #include "base/status_macros.h"
 #include "kv/api/versions.h"
@@ -15,35 +18,53 @@ kv::KeyVersion VersionAt(const VersionCursor& cursor) {
           .value = IsValue(bytes) ? std::optional(bytes.substr(1)) : std::nullopt};
 }
 
+// Appends the wanted versions of the cursor's key.
+absl::Status ExportKey(const ExportOptions& options, VersionCursor* cursor, std::string* out) {
+  cursor->DescendTo(options.upto);
+  // From the beginning, only what is seen in the end counts.
+  const bool whole = options.after.empty();
+  const size_t size_before = out->size();
+  for (; cursor->OnVersion() && cursor->ts() > options.after; cursor->NextVersion()) {
+    RETURN_IF_ERROR(CheckVersionBytes(cursor->bytes()));
+    const kv::KeyVersion version = VersionAt(*cursor);
+    if (!whole || version.value.has_value()) AppendVersion(version, out);
+    if (whole) break;
+  }
+  if (options.with_previous && cursor->OnVersion() && out->size() > size_before) {
+    RETURN_IF_ERROR(CheckVersionBytes(cursor->bytes()));
+    AppendVersion(VersionAt(*cursor), out);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
+// The files that were written since `after` name the keys that may have changed. Their versions come
+// from a second cursor, which sees all files.
 absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::Span& span,
                                       const ExportOptions& options) {
   kv::ExportPage page;
-  VersionCursor cursor(reader, span);
-  for (int64_t keys = 0; cursor.Valid(); cursor.NextKey(), ++keys) {
-    // Most keys have nothing new for an incremental backup, and each takes as long as a scan's row.
+  VersionCursor recent(reader, span, options.after);
+  std::optional<VersionCursor> all;
+  for (int64_t keys = 0; recent.Valid(); recent.NextKey(), ++keys) {
+    // A key that has nothing new takes as long as a scan's row.
     if (static_cast<int64_t>(page.versions.size()) >= options.max_bytes || keys == kScanPageRows ||
         options.deadline.PassedAfter(keys)) {
-      page.resume = kv::Key(cursor.key());
+      page.resume = kv::Key(recent.key());
       break;
     }
-    cursor.DescendTo(options.upto);
-    // From the beginning, only what is seen in the end counts.
-    const bool whole = options.after.empty();
-    const size_t size_before = page.versions.size();
-    for (; cursor.OnVersion() && cursor.ts() > options.after; cursor.NextVersion()) {
-      RETURN_IF_ERROR(CheckVersionBytes(cursor.bytes()));
-      const kv::KeyVersion version = VersionAt(cursor);
-      if (!whole || version.value.has_value()) AppendVersion(version, &page.versions);
-      if (whole) break;
+    if (options.after.empty()) {
+      RETURN_IF_ERROR(ExportKey(options, &recent, &page.versions));
+      continue;
     }
-    if (options.with_previous && cursor.OnVersion() && page.versions.size() > size_before) {
-      RETURN_IF_ERROR(CheckVersionBytes(cursor.bytes()));
-      AppendVersion(VersionAt(cursor), &page.versions);
-    }
+    if (recent.ts() <= options.after) continue;
+    if (!all.has_value()) all.emplace(reader, kv::Span{kv::Key(recent.key()), span.end});
+    all->SkipTo(recent.key());
+    if (!all->Valid() || all->key() != recent.key()) continue;
+    RETURN_IF_ERROR(ExportKey(options, &*all, &page.versions));
   }
-  RETURN_IF_ERROR(cursor.status());
+  RETURN_IF_ERROR(recent.status());
+  if (all.has_value()) RETURN_IF_ERROR(all->status());
   return page;
 }
 

@@ -1,5 +1,7 @@
 #include "kv/mvcc/version_cursor.h"
 
+#include <utility>
+
 #include "base/check.h"
 #include "kv/storage/mvcc_key.h"
 
@@ -15,8 +17,11 @@ storage::IterOptions BoundsOf(const kv::Span& span) {
   return options;
 }
 
-VersionCursor::VersionCursor(const storage::Reader& reader, const kv::Span& span)
-    : iter_(reader.NewIterator(storage::Cf::kData, BoundsOf(span))) {
+VersionCursor::VersionCursor(const storage::Reader& reader, const kv::Span& span,
+                             Timestamp newer_than) {
+  storage::IterOptions options = BoundsOf(span);
+  options.newer_than = newer_than;
+  iter_ = reader.NewIterator(storage::Cf::kData, std::move(options));
   iter_->Seek(storage::MvccBound(span.start));
   Load();
   EnterKey();
@@ -65,6 +70,14 @@ void VersionCursor::NextKey() {
     Load();
     break;
   }
+  EnterKey();
+}
+
+void VersionCursor::SkipTo(kv::KeyView key) {
+  if (valid_ && key_ < key) NextKey();
+  if (!valid_ || key_ >= key) return;
+  iter_->Seek(storage::MvccBound(key));
+  Load();
   EnterKey();
 }
 

@@ -19,8 +19,9 @@ storage::IterOptions BoundsOf(const kv::Span& span);
 
 class VersionCursor {
  public:
-  // On the newest version of the first key.
-  VersionCursor(const storage::Reader& reader, const kv::Span& span);
+  // On the newest version of the first key. See IterOptions::newer_than.
+  VersionCursor(const storage::Reader& reader, const kv::Span& span,
+                hlc::Timestamp newer_than = {});
 
   // On a key; false: behind the last one, or status() is an error.
   bool Valid() const { return valid_; }
@@ -39,6 +40,8 @@ class VersionCursor {
   // To the next older version.
   void NextVersion();
   void NextKey();
+  // To the newest version of the first key at or after `key`, unless it is on such a key already.
+  void SkipTo(kv::KeyView key);
 
  private:
   // Looks at the engine's entry.
@@ -46,7 +49,7 @@ class VersionCursor {
   // Its key becomes the one that the cursor is on.
   void EnterKey();
 
-  const std::unique_ptr<storage::Iterator> iter_;
+  std::unique_ptr<storage::Iterator> iter_;
   bool at_end_ = false;
   kv::KeyView at_;  // the key of the engine's entry, unless at_end_
   std::string key_;

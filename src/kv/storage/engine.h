@@ -19,6 +19,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "kv/hlc/timestamp.h"
 #include "kv/storage/write_batch.h"
 
 namespace steno::storage {
@@ -33,6 +34,9 @@ struct IterOptions {
   bool single_key = false;
   // The iterator fails with NotCachedError() instead of reading a file.
   bool cached_only = false;
+  // Cf::kData only: the iterator may skip files that have no version above this time. It then shows
+  // every newer version, but also some that were deleted, and not all older ones.
+  hlc::Timestamp newer_than = {};
 };
 
 inline absl::Status NotCachedError() {

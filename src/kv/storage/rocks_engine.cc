@@ -20,6 +20,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/storage/rocks_backlog.h"
+#include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_ingester.h"
 #include "kv/storage/rocks_read_latency.h"
 #include "kv/storage/rocks_reader.h"
@@ -120,6 +121,7 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
   if (cf == Cf::kData) {
     result.comparator = MvccKeyComparator();
     result.prefix_extractor = UserKeyExtractor();
+    result.table_properties_collector_factories.push_back(NewFileTimeRecorder());
   } else {
     // With this, RocksDB 7.8 corrupts the memtable if a batch deletes a range of this family.
     result.memtable_insert_with_hint_prefix_extractor = LocalPlaceExtractor();

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_util.h"
 
 namespace steno::storage {
@@ -25,6 +26,10 @@ class RocksIterator final : public Iterator {
     if (!lower_.empty()) read.iterate_lower_bound = &lower_;
     if (!upper_.empty()) read.iterate_upper_bound = &upper_;
     if (options_.cached_only) read.read_tier = rocksdb::kBlockCacheTier;
+    if (const hlc::Timestamp ts = options_.newer_than; !ts.empty()) {
+      read.table_filter = [ts](const auto& file) { return MayHaveVersionsAbove(file, ts); };
+      read.ignore_range_deletions = true;
+    }
     read.prefix_same_as_start = options_.single_key;
     read.total_order_seek = !options_.single_key;
     Watch([&] {

@@ -45,6 +45,10 @@ struct Guard {
   bool for_statement = false;
 };
 
+// Guard::version of a key that the transaction inserts without having read or locked it. The key
+// must have no value, and no other transaction may hold its lock. Feature::kPlacement.
+inline constexpr Timestamp kAssumedAbsent = Timestamp(1);
+
 struct Write {
   Key key;
   std::optional<std::string> value;  // none: delete

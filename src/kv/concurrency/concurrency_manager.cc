@@ -199,6 +199,10 @@ bool ConcurrencyManager::IsAborted(const TxnId& txn) const {
   return state_->locks.IsAborted(txn);
 }
 
+bool ConcurrencyManager::IsLockedByOther(const TxnId& txn, KeyView key) const {
+  return state_->locks.IsHeldByOther(txn, key);
+}
+
 bool ConcurrencyManager::HoldsUp(KeyView key, Timestamp ts) const {
   return state_->latches.HoldsUp(key, ts);
 }

@@ -149,6 +149,8 @@ class ConcurrencyManager final : public RequestSequencer, public TxnTracker, pub
   // Whether the transaction was ended for its silence, as far as that is remembered.
   bool IsAborted(const TxnId& txn) const;
 
+  bool IsLockedByOther(const TxnId& txn, KeyView key) const;
+
   // Whether a read of `key` at `ts` would have to wait for a write that is here.
   bool HoldsUp(KeyView key, Timestamp ts) const;
 

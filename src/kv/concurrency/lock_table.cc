@@ -329,6 +329,13 @@ void LockTable::LetGoFrom(KeyView from, Effects* effects) {
   for (KeyLocks* key : keys) EraseIfFree(key);
 }
 
+bool LockTable::IsHeldByOther(const TxnId& txn, KeyView key) const {
+  const auto found = keys_.find(key);
+  return found != keys_.end() &&
+         std::ranges::any_of(found->second->holders,
+                             [&txn](const LockHolder& holder) { return holder.txn->id != txn; });
+}
+
 void LockTable::Touch(const TxnId& txn, int64_t now_ns) {
   now_ns_ = std::max(now_ns_, now_ns);
   const auto it = txns_.find(txn);

@@ -94,6 +94,7 @@ class LockTable {
 
   // The transaction was heard of.
   void Touch(const TxnId& txn, int64_t now_ns);
+  bool IsHeldByOther(const TxnId& txn, KeyView key) const;
   bool IsAborted(const TxnId& txn) const { return aborted_.contains(txn); }
 
   int64_t locks() const { return locks_; }

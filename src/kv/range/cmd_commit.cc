@@ -120,7 +120,8 @@ class CommitEvaluation : public Evaluation {
       } else {
         ASSIGN_OR_RETURN(newest, NewestOf(key.key, context));
       }
-      if (!IsStill(key, newest)) return kv::Refusal(kv::RefreshFailed{key.key, newest.ts});
+      if (!IsStillHeld(key, newest, context))
+        return kv::Refusal(kv::RefreshFailed{key.key, newest.ts});
       commit_ts_ = std::max(commit_ts_, newest.ts.Next());
     }
     return std::nullopt;

@@ -71,7 +71,7 @@ class RefreshEvaluation : public Evaluation {
       if (other.has_value()) return kv::RefreshFailed{other->first, other->second};
     }
     ASSIGN_OR_RETURN(const NewestVersions::Newest newest, NewestOf(key.key, context));
-    if (IsStill(key, newest) && newest.ts <= context.txn->read_ts) return std::nullopt;
+    if (IsStillHeld(key, newest, context) && newest.ts <= context.txn->read_ts) return std::nullopt;
     return kv::RefreshFailed{key.key, newest.ts};
   }
 

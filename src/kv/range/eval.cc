@@ -107,6 +107,14 @@ bool IsStill(const kv::Guard& guard, const NewestVersions::Newest& newest) {
   return guard.version.empty() ? !newest.live : newest.live && newest.ts == guard.version;
 }
 
+bool IsStillHeld(const kv::Guard& key, const NewestVersions::Newest& newest,
+                 const EvalContext& context) {
+  if (key.version != kv::kAssumedAbsent) return IsStill(key, newest);
+  // The lock's holder is inserting the key. It was first, so it must not be the one that fails.
+  return !newest.live &&
+         (context.locks == nullptr || !context.locks->IsLockedByOther(context.txn->id, key.key));
+}
+
 bool IsQuietSince(const kv::Span& span, kv::Timestamp ts, const EvalContext& context) {
   return context.cache->index_writes().NewestIn(span) <= ts;
 }

@@ -13,6 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "kv/api/messages.h"
+#include "kv/concurrency/concurrency_manager.h"
 #include "kv/concurrency/timestamp_cache.h"
 #include "kv/range/budget.h"
 #include "kv/range/quiet_keys.h"
@@ -39,6 +40,7 @@ struct EvalContext {
   // transaction that was silent for too long, too.
   kv::Timestamp lease_began;
   bool lost_locks = false;
+  const concurrency::ConcurrencyManager* locks = nullptr;  // null: nothing is locked
   // What nobody may change yet, and up to when an earlier leaseholder may have promised the same of
   // any key; null: nothing was ever promised.
   QuietKeys* quiet = nullptr;
@@ -108,6 +110,9 @@ std::optional<kv::Refusal> WhyBelowThreshold(kv::Timestamp ts, const EvalContext
 std::optional<kv::Refusal> WhyTooOld(const kv::Span& span, const EvalContext& context);
 // Whether the guard is right about the newest version.
 bool IsStill(const kv::Guard& guard, const NewestVersions::Newest& newest);
+// The same for one of HeldKeys, which may be kAssumedAbsent.
+bool IsStillHeld(const kv::Guard& key, const NewestVersions::Newest& newest,
+                 const EvalContext& context);
 // Whether the transaction has had all of its locks since it says so.
 bool HasLocks(const kv::HeldKeys& held, const EvalContext& context);
 EvalResult EvalGuard(const kv::Guard& guard, const EvalContext& context);

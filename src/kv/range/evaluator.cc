@@ -110,6 +110,7 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .timestamps = &parts_.concurrency.timestamps(),
       .lease_began = parts_.lease.BeganAbove(),
       .lost_locks = parts_.concurrency.IsAborted(pending.request.txn.id),
+      .locks = &parts_.concurrency,
       .quiet = promises ? &quiet_ : nullptr,
       .quiet_before = kv::Timestamp(promises ? parts_.raft.InheritedLeaseUntil() : 0),
       .now = parts_.clock().Now(),

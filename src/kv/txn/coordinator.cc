@@ -374,8 +374,9 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
 Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> keys,
                                                              kv::GetOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
-  options = WithRoomForPresence(Limited(options, keys.size()), keys.size());
   std::vector<GetResult> results(keys.size());
+  if (options.assume_absent && AssumeAbsent(keys)) co_return results;
+  options = WithRoomForPresence(Limited(options, keys.size()), keys.size());
   std::vector<size_t> asked;
   for (size_t i = 0; i < keys.size(); ++i) {
     const bool needs_lock = options.lock != LockStrength::kNone &&

@@ -258,6 +258,8 @@ class Coordinator final : public kv::Txn {
   // Returns the options with the lock that is to be taken: one that all nodes know, and none where
   // the transaction has very many already.
   kv::GetOptions Limited(kv::GetOptions options, size_t keys);
+  // See GetOptions::assume_absent. Returns false if the keys have to be read.
+  bool AssumeAbsent(const std::vector<kv::Key>& keys);
   void LogLock(const kv::Key& key, const kv::GetOptions& options);
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);

@@ -79,6 +79,9 @@ void Coordinator::LetGo(const RangedCommit* staged) {
 Task<KvResult<bool>> Coordinator::CheckPendingGuards() {
   RelyOnGuards();
   if (relied_.empty()) co_return true;
+  BeginTime();
+  context_->guard_holds->Take(view_->time.read_ts(), &relied_, &known_guards_);
+  if (relied_.empty()) co_return true;
   const kv::Key key = relied_[0].key;
   std::vector<kv::Request> requests;
   requests.emplace_back(kv::GetRequest{.key = key});
@@ -150,7 +153,8 @@ Task<KvResult<Timestamp>> Coordinator::Commit() {
     batch.txn.uncertainty_limit = batch.txn.read_ts;
   } else {
     commit.reads = view_->ReadSpans();
-    commit.held.keys = guards;
+    commit.held = held_.ToProve(/*proves_locks=*/false);
+    commit.held.keys.insert(commit.held.keys.end(), guards.begin(), guards.end());
   }
   const Timestamp present_at = present_.empty() ? batch.txn.read_ts : present_at_;
   commit.present = TakePresent();

@@ -71,6 +71,14 @@ void Coordinator::LogLock(const kv::Key& key, const kv::GetOptions& options) {
   }
 }
 
+bool Coordinator::AssumeAbsent(const std::vector<kv::Key>& keys) {
+  const bool can = writes_.empty() && locks_.asked == 0 && held_.HasRoomFor(keys.size()) &&
+                   context_->features->Has(kv::Feature::kPlacement);
+  if (!can) return false;
+  for (const kv::Key& key : keys) held_.Add(key, kv::kAssumedAbsent, LockStrength::kNone);
+  return true;
+}
+
 void Coordinator::NoteGuard(ReadView* view, const kv::Guard& guard) {
   view->reads.Add(kv::Span::Point(guard.key));
   const bool ends = guard.for_statement && options_.isolation == kv::Isolation::kReadCommitted;

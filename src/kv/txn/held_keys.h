@@ -55,6 +55,7 @@ class HeldKeys {
   }
   // Stays true after Reduce: what was left out is still not noted.
   bool full() const { return overflown_; }
+  bool HasRoomFor(size_t keys) const { return !full() && keys_.size() + keys < max_; }
   bool has_locks() const { return !since_.empty(); }
   const absl::btree_map<kv::Key, Held>& keys() const { return keys_; }
 

@@ -79,6 +79,9 @@ struct ExecContext {
   // Whether an index is so new that only this transaction can reach its keys, so that rows may be
   // written in bulk (kv/api/txn.h, BulkWrite). May be empty: none is.
   std::function<bool(DescriptorId table, uint32_t index)> is_private;
+  // Whether the statement's transaction commits next, and the session can run it again if that
+  // fails. May be empty: no.
+  std::function<bool()> can_rerun_at_commit;
   // Waits until unique_rowid() can be called so many times: a function cannot wait itself. May be
   // empty: it cannot be called.
   std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;

@@ -207,6 +207,7 @@ class InsertCursor : public Cursor {
       case InsertNode::OnConflict::Action::kNone: {
         CO_RETURN_IF_ERROR(Return(rows));
         CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
+        if (CanRerunAtCommit(rows)) writer_.AssumeUnique();
         co_return co_await writer_.Insert(std::move(rows));
       }
       case InsertNode::OnConflict::Action::kNothing: {
@@ -225,6 +226,21 @@ class InsertCursor : public Cursor {
         co_return co_await UpsertAll(std::move(rows));
     }
     co_return errors::Internal("unknown kind of ON CONFLICT");
+  }
+
+  // The session can rerun a statement only while it holds back all of its output.
+  bool CanRerunAtCommit(const std::vector<Row>& rows) const {
+    constexpr int64_t kReturnedBytesMax = 2048;
+    if (!context_->can_rerun_at_commit || !node_.table->triggers.empty()) return false;
+    if (returning_.wanted()) {
+      int64_t bytes = 0;
+      for (const Row& row : rows) bytes += BytesOf(row);
+      const auto is_column = [](const ExprPtr& e) { return e->kind == ExprKind::kColumn; };
+      if (bytes > kReturnedBytesMax || !std::ranges::all_of(node_.returning, is_column) ||
+          node_.returning.size() > node_.table->columns.size())
+        return false;
+    }
+    return context_->can_rerun_at_commit();
   }
 
   Task<SqlStatus> UpsertAll(std::vector<Row> rows) {

@@ -249,8 +249,9 @@ Task<SqlResult<std::vector<bool>>> RowWriter::Exist(const std::vector<UniqueEntr
   std::vector<kv::Key> keys;
   keys.reserve(entries.size());
   for (const UniqueEntry& entry : entries) keys.push_back(entry.key);
-  kv::GetOptions options{.lock = kv::LockStrength::kExclusive, .newest = newest};
-  auto got = co_await context_->txn->MultiGet(std::move(keys), options);
+  auto got = co_await context_->txn->MultiGet(
+      std::move(keys),
+      {.lock = kv::LockStrength::kExclusive, .newest = newest, .assume_absent = assumes_unique_});
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < entries.size(); ++i) exist[i] = (*got)[i].value.has_value();
   co_return exist;

@@ -54,6 +54,9 @@ class RowWriter {
   bool calls() const { return calls_; }
   Task<SqlStatus> ComputeWithCalls(std::vector<Row>* rows) const;
 
+  // Lets the commit check that the next inserted keys are unique, which saves a round trip. See
+  // kv::GetOptions::assume_absent. No effect if another check's error could come before 23505.
+  void AssumeUnique() { assumes_unique_ = references_.idle() && exclusions_.idle() && !calls_; }
   // Inserts full rows. 23502, 23514, 23505.
   Task<SqlStatus> Insert(std::vector<Row> rows);
   // NOT NULL and CHECK: 23502, 23514. And policies: 42501, see CheckConstraint::policy. Rows that
@@ -136,6 +139,7 @@ class RowWriter {
   Exclusions exclusions_;
   const bool calls_;
   bool reads_own_rows_ = false;
+  bool assumes_unique_ = false;
   int64_t inserted_ = 0;
   std::set<kv::Key> planned_;       // unique keys of rows that FindUnlessConflict has let through
   std::optional<BulkWriter> bulk_;  // once something was written so

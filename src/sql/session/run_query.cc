@@ -95,6 +95,21 @@ void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
   statement->plan = nullptr;
 }
 
+// Whether the plan inserts one batch of VALUES, and does nothing else.
+bool InsertsValuesOnly(const PlannedStatement& plan) {
+  if (plan.root->kind != PhysicalKind::kInsert || !plan.ctes.empty() || !plan.init_plans.empty())
+    return false;
+  const PhysicalNode* input = plan.root->inputs[0].get();
+  for (; input->kind == PhysicalKind::kProject; input = input->inputs[0].get()) {
+    if (Awaited::By(As<ProjectNode>(*input).exprs).routines) return false;
+  }
+  if (input->kind != PhysicalKind::kValues) return false;
+  constexpr size_t kRowsMax = 16;
+  const std::vector<ExprList>& rows = As<ValuesNode>(*input).rows;
+  return rows.size() <= kRowsMax &&
+         std::ranges::none_of(rows, [](const ExprList& row) { return Awaited::By(row).routines; });
+}
+
 }  // namespace
 
 SqlStatus SessionImpl::CheckReadOnly(const PlannedStatement& plan) const {
@@ -175,6 +190,17 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   SqlStatus opened = co_await execution->Open();
   CO_RETURN_IF_ERROR(opened);
   co_return execution;
+}
+
+void SessionImpl::AllowRerunAtCommit(const StatementCall& run, Execution* execution) {
+  if (!run.may_commit || txn_.has_failed_since_commit()) return;
+  // A simple Query cannot rerun a transaction that earlier messages have begun.
+  const bool can_rerun = run.simple ? txn_.start_micros() == statement_micros_
+                                    : run.max_rows == 0 && run.out->IsBeforeSync();
+  if (!can_rerun || !InsertsValuesOnly(execution->plan())) return;
+  execution->context().can_rerun_at_commit = [this, out = run.out] {
+    return !locks_.called() && !out->sent();
+  };
 }
 
 // Gives the rows, and the tag unless the portal is suspended.
@@ -290,7 +316,10 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
     auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
     Outcome outcome = execution.has_value() ? Outcome() : execution.error();
-    if (execution.has_value()) outcome = co_await Drain(execution->get(), run);
+    if (execution.has_value()) {
+      AllowRerunAtCommit(*run, execution->get());
+      outcome = co_await Drain(execution->get(), run);
+    }
     sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
     if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;

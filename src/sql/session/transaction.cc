@@ -179,6 +179,7 @@ Task<void> Transaction::Restart() {
   services_->dropped_rows->ClearNow(std::move(changes_.created));
   changes_ = {};
   data_statements_ = 0;
+  has_failed_since_commit_ = true;
 }
 
 Task<void> Transaction::DropUnusedKv() {
@@ -238,6 +239,7 @@ Task<SqlStatus> Transaction::Commit() {
   }
   services_->dropped_rows->Record(changes_.dropped, kv_.get());
   kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
+  has_failed_since_commit_ = !committed.has_value();
   if (changes_.changed) ForgetCatalog();
   if (committed.has_value()) {
     settings_->Commit();

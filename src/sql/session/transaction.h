@@ -248,6 +248,8 @@ class Transaction {
   bool IsPrivate(DescriptorId table, uint32_t index) const {
     return savepoints_.empty() && changes_.private_indexes.contains({table, index});
   }
+  // Whether an attempt has failed since the session's last successful commit.
+  bool has_failed_since_commit() const { return has_failed_since_commit_; }
 
  private:
   struct SavepointState {
@@ -298,6 +300,7 @@ class Transaction {
   kv::Timestamp as_of_;
   std::unique_ptr<Catalog> past_catalog_;
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
+  bool has_failed_since_commit_ = false;
   bool expects_query_ = false;
   bool is_stale_ = false;       // kv_ is
   bool needs_present_ = false;  // the next kv_ repeats a stale one that has failed

@@ -9,7 +9,7 @@ namespace {
 
 using Maker = std::unique_ptr<Scenario> (*)(const ScenarioOptions&);
 constexpr std::pair<std::string_view, Maker> kScenarios[] = {
-    {"tpcc", MakeTpcc}, {"kv", MakeKv}, {"bank", MakeBank}, {"ycsb", MakeYcsb}};
+    {"tpcc", MakeTpcc}, {"tpch", MakeTpch}, {"kv", MakeKv}, {"bank", MakeBank}, {"ycsb", MakeYcsb}};
 
 }  // namespace
 

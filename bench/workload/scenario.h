@@ -89,6 +89,7 @@ class Scenario {
 
 // Whoever makes a scenario says what size its tables have: `options.size` as they were loaded.
 std::unique_ptr<Scenario> MakeTpcc(const ScenarioOptions& options);
+std::unique_ptr<Scenario> MakeTpch(const ScenarioOptions& options);
 std::unique_ptr<Scenario> MakeKv(const ScenarioOptions& options);
 std::unique_ptr<Scenario> MakeBank(const ScenarioOptions& options);
 std::unique_ptr<Scenario> MakeYcsb(const ScenarioOptions& options);

@@ -66,6 +66,18 @@ class WorkloadTest(unittest.TestCase):
                 self.assertRegex(out, r"[1-9][\d,.]* operations a second")
                 self.workload("check", name)
 
+    def test_tpch(self) -> None:
+        self.workload("init", "tpch", "--rows=1500", "--drop")
+        # Each client begins with another report.
+        self.workload("run", "tpch", "--duration=5", "--warmup=0", "--clients=22", "--output=run.json")
+        operations = json.loads((self.directory / "run.json").read_text())["operations"]
+        self.assertEqual(22, len(operations))
+        self.assertGreater(sum(operation["done"] for operation in operations), 0)
+        self.workload("check", "tpch")
+        self.sql("DELETE FROM tpch.lines WHERE order_id = 7")
+        out, _ = self.workload("check", "tpch", exit_code=1)
+        self.assertRegex(out, r"2  BROKEN .*\n +7 \| ")
+
     def test_tables_that_are_not_as_asked_for(self) -> None:
         _, err = self.workload("run", "kv", "--rows=7", exit_code=2)
         self.assertIn("steno workload init kv", err)
@@ -88,7 +100,7 @@ class WorkloadTest(unittest.TestCase):
         for arguments, text in ((["run", "kv", "--output=a.pdf"], "ends in none of"),
                                 (["run", "kv", "--think-time"], "only tpcc"),
                                 (["init", "tpcc", "--rows=7"], "--warehouses"),
-                                (["run", "tpch"], "tpch"),
+                                (["run", "tpcx"], "tpcx"),
                                 (["run", "kv", "--output=nowhere/a.csv"], "nowhere/a.csv")):
             with self.subTest(arguments):
                 _, err = self.workload(*arguments, exit_code=2)

@@ -28,9 +28,9 @@ std::string CheckOutput(const std::string& file) {
 
 void AddCommonFlags(CLI::App* command, WorkloadFlags* flags, workload::CommonOptions* options) {
   command
-      ->add_option(
-          "workload", options->scenario,
-          "tpcc: TPC-C; kv: single-row reads and writes; bank: transfers; ycsb: YCSB A to F")
+      ->add_option("workload", options->scenario,
+                   "tpcc: TPC-C; tpch: reports like those of TPC-H; kv: single-row reads and "
+                   "writes; bank: transfers; ycsb: YCSB A to F")
       ->required()
       ->check(CLI::IsMember(workload::ScenarioNames()));
   constexpr int64_t kWarehousesMost = 100'000;
@@ -42,8 +42,8 @@ void AddCommonFlags(CLI::App* command, WorkloadFlags* flags, workload::CommonOpt
           ->check(CLI::Range(int64_t{1}, kWarehousesMost));
   command
       ->add_option("--rows", flags->rows,
-                   "Number of rows for kv and ycsb (default: 100,000), or of accounts for bank "
-                   "(default: 1,000)")
+                   "Number of rows for kv and ycsb (default: 100,000), of accounts for bank "
+                   "(default: 1,000), or of orders for tpch (default: 75,000)")
       ->check(CLI::Range(int64_t{2}, kRowsMost))
       ->excludes(warehouses);
   AddSqlAddress(command, &options->connection);
@@ -115,7 +115,7 @@ int Run(const WorkloadFlags& flags) {
 
 void AddWorkloadCommand(CLI::App& app, int* exit_code) {
   CLI::App* command = app.add_subcommand(
-      "workload", "Benchmark Steno or PostgreSQL with the tpcc, kv, bank or ycsb workload");
+      "workload", "Benchmark Steno or PostgreSQL with the tpcc, tpch, kv, bank or ycsb workload");
   command->require_subcommand(1);
   auto flags = std::make_shared<WorkloadFlags>();
 

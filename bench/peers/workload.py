@@ -4,16 +4,33 @@ import json
 import pathlib
 import subprocess
 import tempfile
+import urllib.parse
 
 import pgbench
 import procstat
 from cluster import binary
 
 SCENARIOS = ("tpcc", "kv", "bank", "ycsb")
+# The tables whose keys begin with the warehouse.
+TPCC_TABLES = ("warehouse", "district", "customer", "orders", "new_order", "order_line", "stock")
 
 
-def load(system, scenario: str):
-    _run("init", scenario, "--drop", f"--url={system.urls[0]}")
+def load(system, scenario: str, warehouses: int = 1):
+    size = [f"--warehouses={warehouses}"] if scenario == "tpcc" else []
+    _run("init", scenario, "--drop", *size, f"--url={system.urls[0]}")
+
+
+def split_tpcc(system, warehouses: int) -> None:
+    points = ", ".join(f"({number})" for number in range(1, warehouses + 1))
+    for table in TPCC_TABLES:
+        system.sql(f"ALTER TABLE tpcc.{table} SPLIT AT VALUES {points}")
+
+
+def url_of_all(urls: list[str]) -> str:
+    """One URL with the hosts of all, over which the workload spreads its clients."""
+    parts = [urllib.parse.urlsplit(url) for url in urls]
+    hosts = ",".join(f"{part.hostname}:{part.port}" for part in parts)
+    return parts[0]._replace(netloc=f"{parts[0].username}@{hosts}").geturl()
 
 
 def run(system, scenario: str, *, clients: int, seconds: int, isolation: str) -> pgbench.Result:
@@ -22,7 +39,7 @@ def run(system, scenario: str, *, clients: int, seconds: int, isolation: str) ->
     with tempfile.TemporaryDirectory(prefix="steno-workload.") as directory:
         report = pathlib.Path(directory, "report.json")
         cpu_before = procstat.cpu_ms(system.roots)
-        _run("run", scenario, f"--url={system.urls[0]}", f"--clients={clients}",
+        _run("run", scenario, f"--url={url_of_all(system.urls)}", f"--clients={clients}",
              f"--duration={seconds}", "--warmup=0", f"--isolation={isolation or 'serializable'}",
              f"--output={report}")
         cpu = procstat.cpu_ms(system.roots) - cpu_before

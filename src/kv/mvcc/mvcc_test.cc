@@ -327,6 +327,49 @@ TEST(Mvcc, APageOfAnExportEndsInTimeWhereNothingIsNew) {
   ASSERT_TRUE(page.ok()) << page.status();
   EXPECT_TRUE(page->versions.empty());
   EXPECT_EQ(page->resume, key_of(kScanPageRows));
+
+  // Once the keys are in a file, they are not looked at.
+  ASSERT_TRUE(engine->Flush().ok());
+  const auto skipped = Export(*engine, {"k", "l"}, {.after = Timestamp(1), .upto = Timestamp(2)});
+  ASSERT_TRUE(skipped.ok()) << skipped.status();
+  EXPECT_EQ(skipped->resume, std::nullopt);
+}
+
+TEST(Mvcc, AnExportIsTheSameWhicheverFilesHoldTheVersions) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    SCOPED_TRACE(seed);
+    Rng rng(seed);
+    storage::MemoryDisk disks[2];
+    const auto in_memory = OpenEngine(&disks[0]);
+    const auto in_files = OpenEngine(&disks[1]);
+    const auto any_key = [&rng] { return absl::StrCat("k", rng.Between(10, 40)); };
+    for (uint64_t now = 10; now < 160; ++now) {
+      const std::string key = any_key();
+      const Timestamp ts(now - rng.Below(8));
+      const uint64_t kind = rng.Below(12);
+      for (storage::Engine* engine : {in_memory.get(), in_files.get()}) {
+        WriteBatch batch;
+        if (kind == 0) {
+          batch.DeleteRange(storage::Cf::kData, storage::MvccBound(key),
+                            storage::MvccBound(key + "~"));
+        } else if (kind < 3) {
+          Delete(&batch, key, ts);
+        } else {
+          Put(&batch, key, ts, absl::StrCat(now));
+        }
+        ASSERT_TRUE(engine->Write(std::move(batch)).ok());
+      }
+      if (rng.Chance(1, 6)) ASSERT_TRUE(in_files->Flush().ok());
+      const ExportOptions options{.after = Timestamp(1 + rng.Below(now - 1)),
+                                  .upto = Timestamp(now),
+                                  .with_previous = rng.Chance(1, 2)};
+      const kv::Span span{any_key(), "l"};
+      const auto expected = Export(*in_memory, span, options);
+      const auto exported = Export(*in_files, span, options);
+      ASSERT_TRUE(expected.ok() && exported.ok());
+      ASSERT_EQ(exported->versions, expected->versions) << now;
+    }
+  }
 }
 
 TEST(Mvcc, AgreesWithAModel) {

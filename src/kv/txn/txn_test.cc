@@ -348,6 +348,7 @@ class TxnRunner : public datadriven::Runner {
         {"ambiguous-lost", Fault::kAmbiguousLost},
         {"ambiguous-done", Fault::kAmbiguousDone},
         {"not-leaseholder", Fault::kNotLeaseholder},
+        {"distrusted-clock", Fault::kDistrustedClock},
         {"late", Fault::kLate}};
     faults_.clear();
     fault_after_ns_ = c.IntArg("after-ms", 0) * kNsPerMs;

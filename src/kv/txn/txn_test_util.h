@@ -44,6 +44,7 @@ enum class Fault {
   kAmbiguousLost,  // the range does not know; not executed
   kAmbiguousDone,  // the range does not know; executed
   kNotLeaseholder,
+  kDistrustedClock,
   kLate,  // no answer; executed some time later
 };
 
@@ -142,6 +143,7 @@ class FakeCluster : public NodeSender {
     }
     if (what == Fault::kLoseRequest) co_return std::nullopt;
     if (what == Fault::kUnavailable) co_return Refuse(kv::Unavailable{"out of order"});
+    if (what == Fault::kDistrustedClock) co_return Refuse(kv::TxnAborted{"the clock was wrong"});
     if (what == Fault::kNotLeaseholder) co_return Refuse(kv::NotLeaseholder{});
     if (what == Fault::kAmbiguousLost) co_return Refuse(kv::Ambiguous{"the lease was lost"});
     if (node != leaseholder) co_return Refuse(kv::NotLeaseholder{leaseholder});

@@ -98,3 +98,13 @@ get T a
 fault next=(none)
 ----
 error: unavailable: no leaseholder for range 1: no quorum reachable within 8 s; node 2 did not answer
+
+# A timestamp from when the node did not trust its clock is replaced, unless something was read.
+seed rows=(clock=1 second=2)
+begin T
+fault next=(distrusted-clock none distrusted-clock)
+get T clock
+get T second
+----
+1
+error: retry: the transaction was aborted: the clock was wrong

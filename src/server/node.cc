@@ -53,6 +53,11 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                   &clock_, &clock_monitor_, seams_.rng.Fork());
   features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());
   store_ = std::make_unique<store::Store>(MakeStoreOptions());
+  front_ = std::make_unique<StoreFront>(StoreFront::Context{.store = store_.get(),
+                                                            .clock = seams_.clock,
+                                                            .executor = seams_.executor,
+                                                            .memory = &statement_memory_},
+                                        options_.tuning.busy_rate);
   router_ = std::make_unique<txn::Router>(
       txn::RouterOptions{
           .nodes = this,
@@ -239,7 +244,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.on_request = [this](kv::NodeId from, kv::BatchRequest request,
                                absl::AnyInvocable<void(kv::BatchResponse)> done) {
     if (auto own = db_->Answer(request)) return done(*std::move(own));
-    store_->Execute(std::move(request), std::move(done), from);
+    front_->Execute(std::move(request), std::move(done), from);
   };
   handlers.on_raft = [this](kv::NodeId from, std::vector<store::RaftMessage> messages) {
     store_->OnRaft(from, std::move(messages));
@@ -382,7 +387,7 @@ Task<std::optional<kv::BatchResponse>> Node::SendTo(kv::NodeId node, kv::BatchRe
   }
   if (auto own = db_->Answer(request)) co_return own;
   Promise<std::optional<kv::BatchResponse>> promise;
-  store_->Execute(std::move(request),
+  front_->Execute(std::move(request),
                   [promise](kv::BatchResponse response) { promise.Set(std::move(response)); });
   Future<std::optional<kv::BatchResponse>> future = promise.GetFuture();
   co_return co_await std::move(future);
@@ -399,6 +404,7 @@ Task<std::optional<kv::BatchResponse>> Node::SendBriefly(kv::NodeId node, kv::Ba
 bool Node::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
   const bool distrusted = read.txn.valid() && read.read_ts <= clock_monitor_.distrusted_until();
   if (distrusted || !store_->TryRead(read, value)) return false;
+  front_->admission().CountForeground();
   SampleKey(seams_.monitor, read.range, read.key);
   return true;
 }

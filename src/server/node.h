@@ -49,6 +49,7 @@
 #include "server/backup_service.h"
 #include "server/node_access.h"
 #include "server/placement_driver.h"
+#include "server/store_front.h"
 #include "server/txn_overflow.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/spill.h"
@@ -148,6 +149,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   kv::Db* db() { return db_.get(); }
   coord::Coordination& coordination() { return *coordination_; }
   store::Store& store() { return *store_; }
+  StoreFront& front() { return *front_; }
   NodeRegistry& registry() { return *registry_; }
   const PlacementStats& placement_stats() const { return placement_->stats(); }
   BackupService& backups() { return *backups_; }
@@ -201,6 +203,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;
   MemoryPool statement_memory_;
+  std::unique_ptr<StoreFront> front_;
   txn::RangeCache ranges_;
   std::unique_ptr<txn::Router> router_;
   std::unique_ptr<TxnOverflow> txn_overflow_;  // null: there is no space for it

@@ -216,6 +216,19 @@ void Server::Impl::AddClusterMetrics() {
         absl::MutexLock lock(&mu_);
         return node_ == nullptr ? 0 : static_cast<double>(node_->store().follower_reads());
       });
+  metrics_.AddCounterCallback(
+      "steno_pushdown_pages_total", "Pages of scans that were filtered or aggregated here.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->front().pushed_down_pages());
+      });
+  metrics_.AddCounterCallback(
+      "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0
+                                : static_cast<double>(node_->front().admission().paused_ns()) / 1e9;
+      });
   const auto planner = [this](std::atomic<uint64_t> PlacementStats::* field) {
     return [this, field]() -> double {
       absl::MutexLock lock(&mu_);

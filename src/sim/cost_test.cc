@@ -118,6 +118,14 @@ class TransactionCost : public testing::Test {
     return trips[trips.size() / 2];
   }
 
+  // What all nodes receive while the statement runs at another node than the leader.
+  uint64_t RemoteBytesOf(const std::string& text) {
+    Execute({{"UPDATE branches SET balance = 1", {}}});  // recalls read leases
+    const uint64_t before = network_.counters().delivered_bytes;
+    Execute({{text, {}}}, 1);
+    return network_.counters().delivered_bytes - before;
+  }
+
  private:
   static Task<void> Run(SqlConnection* connection, Transaction transaction,
                         std::shared_ptr<bool> done) {
@@ -213,7 +221,26 @@ TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {
   EXPECT_LE(RemoteRoundTripsOf([](int v) {
               return Transaction{{"INSERT INTO events (v) VALUES ($1)", {int64_t{v}}}};
             }),
-            4);
+            3);
+}
+
+TEST_F(TransactionCost, OfARemoteInsert) {
+  EXPECT_LE(
+      RemoteRoundTripsOf([](int round) {
+        return Transaction{{"INSERT INTO accounts VALUES ($1, 1, 0)", {int64_t{round} + 100}}};
+      }),
+      2);
+}
+
+TEST_F(TransactionCost, OfRemoteReports) {
+  Execute({{"INSERT INTO accounts SELECT i, i % 3, i FROM generate_series(101, 20000) i", {}}});
+  Execute({{"ANALYZE accounts", {}}});
+  RemoteBytesOf("SELECT * FROM accounts WHERE aid = 1");  // loads the catalog
+  EXPECT_GE(RemoteBytesOf("SELECT * FROM accounts"), 500'000u);
+  EXPECT_LE(RemoteBytesOf("SELECT bid, count(*), avg(balance) FROM accounts GROUP BY bid"),
+            20'000u);
+  EXPECT_LE(RemoteBytesOf("SELECT aid FROM accounts ORDER BY balance DESC LIMIT 10"), 20'000u);
+  EXPECT_LE(RemoteBytesOf("SELECT * FROM accounts WHERE balance % 1000 = 7"), 20'000u);
 }
 
 TEST_F(TransactionCost, OfARemoteUpsertOfFiftyRows) {

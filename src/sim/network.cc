@@ -113,6 +113,7 @@ void SimNetwork::Arrive(kv::NodeId from, kv::NodeId to, std::string frame) {
   const auto it = ends_.find(to);
   if (it == ends_.end() || !it->second->handler) return;
   ++counters_.delivered;
+  counters_.delivered_bytes += frame.size();
   // As work of the receiver, so that a paused one gets it when it goes on.
   scheduler_->At(scheduler_->now_ns(), it->second->process,
                  [end = it->second, from, frame = std::move(frame)]() mutable {

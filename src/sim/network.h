@@ -35,6 +35,7 @@ struct NetworkWeather {
 
 struct NetworkCounters {
   uint64_t delivered = 0;
+  uint64_t delivered_bytes = 0;
   uint64_t lost = 0;
   uint64_t connections_lost = 0;
   uint64_t cut = 0;

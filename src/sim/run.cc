@@ -151,6 +151,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
     drawn.cluster.tuning.read_lease_quiet_ns = rng.Between(0, 20) * kNsPerMs;
     drawn.cluster.tuning.read_lease_reads_min = rng.Between(1, 3);
   }
+  if (drawn.cluster.tuning.read_lease_reads_min <= 2) drawn.cluster.tuning.busy_rate = 1;
   drawn.cluster.closed_lag_ms = rng.Between(kv::kClosedTimestampLag.lowest, 1'000);
   return drawn;
 }

@@ -100,6 +100,8 @@ Task<sql::SqlStatus> SqlConnection::Open() {
   options.process_id = client_ + 2;
   // Some clients are less patient than others.
   if (client_ % 3 == 2) options.settings["statement_timeout"] = "3s";
+  // The tables here are too small to be pushed down otherwise.
+  if (client_ % 2 == 1) options.settings["steno.pushdown"] = "on";
   auto opened = co_await sessions_->Open(std::move(options));
   if (!opened.has_value()) co_return opened.error();
   session_ = *std::move(opened);

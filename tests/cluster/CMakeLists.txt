@@ -21,6 +21,6 @@ if(TARGET steno)
                        PROPERTIES RUN_SERIAL OFF COST 100)
   # These assert no duration, rate, memory use or stable leader, so another test may run beside them.
   set_tests_properties(cluster_addresses cluster_backup cluster_disk_hang cluster_init
-                       cluster_privileges cluster_replication cluster_replication_kill cluster_stores
+                       cluster_privileges cluster_pushdown cluster_replication cluster_replication_kill cluster_stores
                        PROPERTIES RUN_SERIAL OFF)
 endif()

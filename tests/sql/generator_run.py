@@ -147,6 +147,8 @@ class Run:
         self._diverged = False
 
     def go(self, statements: int):
+        if self._seed % 3 == 0:  # the tables are too small to be pushed down otherwise
+            self._steno.run("SET steno.pushdown = on")
         self._drop()
         for table in self._tables:
             self._definitions[table.name] = table.definition(self._choice)

@@ -64,6 +64,8 @@ struct ScanReply {
   std::vector<Row> rows;
   // Where the next page begins (reverse: the exclusive upper end); none: the span is done.
   std::optional<Key> resume;
+  // Empty unless the node has run the request's program, which has then also made `rows`.
+  std::string computed = {};
 
   KeyView key(size_t i) const {
     return KeyView(arena).substr(rows[i].key_offset, rows[i].key_size);

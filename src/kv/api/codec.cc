@@ -1,5 +1,6 @@
 #include "kv/api/codec.h"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -9,11 +10,19 @@ namespace steno::kv {
 namespace {
 
 constexpr uint8_t kVersion = 1;
+// Has TxnMeta::background, BatchRequest::program and ScanReply::computed, and is used only if one
+// of them is set, because nodes before cluster format 6 cannot read it.
+constexpr uint8_t kExtendedVersion = 2;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
 class Encoder {
  public:
+  explicit Encoder(bool extended) : extended_(extended) {
+    Tag(extended ? kExtendedVersion : kVersion);
+  }
+
+  bool extended() const { return extended_; }
   void Value(const bool& v) { w_.U8(v); }
   void Value(const uint32_t& v) { w_.Varint(v); }
   void Value(const uint64_t& v) { w_.Varint(v); }
@@ -28,13 +37,19 @@ class Encoder {
   std::string Take() { return w_.Take(); }
 
  private:
+  const bool extended_;
   ByteWriter w_;
 };
 
 class Decoder {
  public:
-  explicit Decoder(std::string_view in) : r_(in) {}
+  explicit Decoder(std::string_view in) : r_(in) {
+    const uint8_t version = Tag(kExtendedVersion + 1);
+    ok_ = version >= kVersion;
+    extended_ = version == kExtendedVersion;
+  }
 
+  bool extended() const { return extended_; }
   void Value(bool& v) {
     const uint8_t byte = Tag(2);
     v = byte == 1;
@@ -83,6 +98,7 @@ class Decoder {
  private:
   ByteReader r_;
   bool ok_ = true;
+  bool extended_ = false;
 };
 
 // Every message type M has Fields(A&, M&), where M is const for an Encoder.
@@ -163,7 +179,6 @@ void LateFields(A& a, M& m) {
 
 STENO_FIELDS(GetReply, m.value, m.version, m.skipped)
 STENO_FIELDS(ScanReply::Row, m.key_offset, m.key_size, m.value_offset, m.value_size, m.version)
-STENO_FIELDS(ScanReply, m.arena, m.rows, m.resume)
 STENO_FIELDS(CommitReply, m.commit_ts)
 STENO_FIELDS(RangeInfo, m.id, m.span, m.replicas, m.leaseholder, m.bytes, m.generation)
 STENO_FIELDS(DescribeReply, m.range)
@@ -201,8 +216,16 @@ template <typename A, typename M>
 void Fields(A&, M&) {}
 
 template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, ScanReply>
+void Fields(A& a, M& m) {
+  All(a, m.arena, m.rows, m.resume);
+  if (a.extended()) Put(a, m.computed);
+}
+
+template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, BatchRequest>
 void Fields(A& a, M& m) {
+  if (a.extended()) All(a, m.txn.background, m.program);
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -323,9 +346,8 @@ bool RowsFit(const ScanReply& scan) {
 }
 
 template <typename M>
-std::string Encode(const M& message) {
-  Encoder a;
-  a.Tag(kVersion);
+std::string Encode(const M& message, bool extended = false) {
+  Encoder a(extended);
   Put(a, message);
   return a.Take();
 }
@@ -333,7 +355,7 @@ std::string Encode(const M& message) {
 template <typename M>
 bool Decode(std::string_view bytes, M* message) {
   Decoder a(bytes);
-  if (a.Tag(kVersion + 1) != kVersion) return false;
+  if (!a.ok()) return false;
   Put(a, *message);
   return a.Done();
 }
@@ -341,14 +363,19 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
-  return Encode(request);
+  return Encode(request, request.txn.background || !request.program.empty());
 }
 bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
   return Decode(bytes, request);
 }
 
 std::string EncodeResponse(const BatchResponse& response) {
-  return Encode(response);
+  const auto is_computed = [](const Reply& reply) {
+    const auto* scan = std::get_if<ScanReply>(&reply);
+    return scan != nullptr && !scan->computed.empty();
+  };
+  const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
+  return Encode(response, replies != nullptr && std::ranges::any_of(*replies, is_computed));
 }
 std::string EncodeRange(const RangeInfo& range) {
   return Encode(range);

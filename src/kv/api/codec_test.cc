@@ -211,6 +211,24 @@ TEST(Codec, EveryRefusalRoundTrips) {
   }
 }
 
+TEST(Codec, OnlyPushdownAndBackgroundNeedTheSecondVersion) {
+  BatchRequest request = SampleRequest();
+  EXPECT_EQ(EncodeRequest(request)[0], 1);
+  request.program = "program";
+  request.txn.background = true;
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(decoded.program, "program");
+  EXPECT_TRUE(decoded.txn.background);
+
+  EXPECT_EQ(EncodeResponse(SampleResponse())[0], 1);
+  ScanReply page;
+  page.computed = "sums";
+  BatchResponse response;
+  ASSERT_TRUE(DecodeResponse(EncodeResponse({.result = std::vector<Reply>{page}}), &response));
+  EXPECT_EQ(std::get<ScanReply>(response.replies()[0]).computed, "sums");
+}
+
 TEST(Codec, CutAndDamagedBytesAreRefusedOrDecodeToSomethingElse) {
   const std::string request = EncodeRequest(SampleRequest());
   const std::string response = EncodeResponse(SampleResponse());

@@ -49,6 +49,8 @@ struct TxnMeta {
   bool can_forward_read_ts = false;
   // Who holds what, for people: "pgbench (pid 71)". Not interpreted.
   std::string label;
+  // Part of a long job, which yields to transactions (server/admission.h). Feature::kPlacement.
+  bool background = false;
 };
 
 struct GetRequest {
@@ -279,6 +281,8 @@ struct BatchRequest {
   TxnMeta txn;
   std::vector<Guard> guards;
   std::vector<Request> requests;
+  // See ScanOptions::program. Ranges ignore it: their node runs it. Feature::kPlacement.
+  std::string program = {};
 };
 
 // --- answers ---

@@ -72,6 +72,11 @@ struct ScanOptions {
   bool reverse = false;
   int64_t max_rows = 0;  // of this page; 0: the server's page size
   bool newest = false;   // as in GetOptions; what was read has to stand until the commit
+  // Bytes that SQL on the serving node may run over the rows, to return less (ScanReply::computed).
+  // Any page may come back as plain rows. REQUIRES: max_rows is 0.
+  std::shared_ptr<const std::string> program = nullptr;
+  // Run it even for a single span that this node serves.
+  bool runs_program_locally = false;
 };
 
 // A page: rows in scan order, own writes merged in. Continue with the span cut at `resume`
@@ -104,6 +109,8 @@ struct TxnOptions {
   // If set, the transaction reads the state at exactly this time, from any replica that has closed
   // it. Writes and locks fail with kReadOnly. Guards are checked against the versions of that time.
   Timestamp as_of = {};
+  // A step of a long job, which yields to other transactions.
+  bool background = false;
 };
 
 // One state of the map that a transaction reads.
@@ -150,6 +157,11 @@ class Txn {
   // pages; `options.max_rows` is for each. Their ReadIds follow each other.
   virtual Task<KvResult<std::vector<ScanPage>>> MultiScan(std::vector<Span> spans,
                                                           ScanOptions options) = 0;
+
+  // Cuts the span where the first ranges are believed to end, into at most `parts` pieces. No I/O.
+  virtual std::vector<Span> CutAtRanges(Span span, size_t /*parts*/) const {
+    return {std::move(span)};
+  }
 
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
   // view; otherwise this changes nothing.

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "base/limits.h"
+#include "kv/api/messages.h"
 #include "kv/mvcc/deadline.h"
 
 namespace steno::range {
@@ -12,6 +13,16 @@ namespace steno::range {
 inline constexpr int64_t kSliceNs = 5'000'000;
 // A scan or an export may run this much longer, because each short page costs a round trip.
 inline constexpr int64_t kPageGraceNs = 20'000'000;
+
+// Both for a background request on a busy node, because transactions wait behind each slice.
+inline constexpr int64_t kBackgroundSliceNs = 500'000;
+
+inline int64_t SliceNsOf(const kv::TxnMeta& txn) {
+  return txn.background ? kBackgroundSliceNs : kSliceNs;
+}
+inline int64_t PageGraceNsOf(const kv::TxnMeta& txn) {
+  return txn.background ? kBackgroundSliceNs : kPageGraceNs;
+}
 
 // How much one request does before it returns a partial result, which its sender continues.
 struct RequestSizes {

@@ -47,7 +47,7 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
                                   {.after = request.after,
                                    .upto = txn.read_ts,
                                    .with_previous = request.with_previous,
-                                   .deadline = context.deadline.Plus(kPageGraceNs)},
+                                   .deadline = context.deadline.Plus(PageGraceNsOf(txn))},
                                   context));
   kv::Span seen = request.span;
   if (page.resume.has_value()) seen.end = *page.resume;

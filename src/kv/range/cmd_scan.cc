@@ -27,7 +27,7 @@ EvalResult EvalScan(const kv::ScanRequest& request, const EvalContext& context) 
   mvcc::ScanOptions options;
   options.ts = txn.read_ts;
   options.uncertainty_limit = txn.uncertainty_limit;
-  options.deadline = context.deadline.Plus(kPageGraceNs);
+  options.deadline = context.deadline.Plus(PageGraceNsOf(txn));
   options.reverse = request.reverse;
   options.max_rows = Limit(request.max_rows, context.sizes.scan_rows);
   options.max_bytes = Limit(request.max_bytes, kScanPageBytes);

@@ -118,7 +118,7 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .max_offset_us = parts_.clock().max_offset_us(),
       .wall_us = clock.WallUs(),
       .now_ns = now_ns,
-      .deadline = mvcc::Deadline(&clock, now_ns + kSliceNs)};
+      .deadline = mvcc::Deadline(&clock, now_ns + SliceNsOf(pending.request.txn))};
 }
 
 std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {

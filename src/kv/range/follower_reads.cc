@@ -54,7 +54,8 @@ void FollowerReads::Continue(Position read) {
       .txn = &read->request.txn,
       .timestamps = &unused_marks,
       .now = parts_.clock().Latest(),
-      .deadline = mvcc::Deadline(&parts_.clock().clock(), parts_.NowNs() + kSliceNs)};
+      .deadline =
+          mvcc::Deadline(&parts_.clock().clock(), parts_.NowNs() + SliceNsOf(read->request.txn))};
   if (!read->reads.Continue(parts_, read->request, {}, context)) {
     return read->reads.ContinueLater(parts_, read->request, [this, read] {
       if (CanServe(read->request)) return Continue(read);

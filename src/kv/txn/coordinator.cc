@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/clock_round.h"
@@ -118,11 +119,14 @@ Coordinator::ReadViewPtr Coordinator::NewView() {
 }
 
 kv::TxnMeta Coordinator::Meta(const ReadView& view) const {
+  // Delaying a transaction that holds locks would delay those that wait for it.
+  const bool yields = (options_.background || view.is_long) && (locks_.asked == 0 || commits_);
   return {.id = id_,
           .read_ts = view.time.read_ts(),
           .uncertainty_limit = view.time.read_ts(),  // the router knows that of each range
           .can_forward_read_ts = !view.has_reads(),
-          .label = options_.label};
+          .label = options_.label,
+          .background = yields && context_->features->Has(kv::Feature::kPlacement)};
 }
 
 void Coordinator::BeginTime(ReadView* view) {
@@ -195,7 +199,8 @@ void Coordinator::KeepLockedRows(const std::vector<kv::Request>& requests,
 }
 
 Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
-                                                          std::vector<kv::Request> requests) {
+                                                          std::vector<kv::Request> requests,
+                                                          std::string program) {
   if (chunk_.has_value() && MayRead(requests, chunk_->span)) {
     CO_RETURN_IF_ERROR(co_await ChunkArrived());
   }
@@ -215,7 +220,11 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (GivenUp(locks)) co_return AlreadyEnded();
-    kv::BatchRequest batch{.range = {}, .txn = Meta(*view), .guards = guards, .requests = requests};
+    kv::BatchRequest batch{.range = {},
+                           .txn = Meta(*view),
+                           .guards = guards,
+                           .requests = requests,
+                           .program = program};
     if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await context_->router->Send(batch, &view->time);
@@ -433,24 +442,29 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
+  const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
+  // The other node does not know this transaction's writes.
+  const auto is_written = [this](const Span& span) { return writes_.HasIn(span); };
+  if (options.program != nullptr && std::ranges::any_of(spans, is_written))
+    options.program = nullptr;
+  const std::string program = ProgramToSend(*context_, spans, options);
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewForChecks());
   }
   RangeCache& ranges = context_->router->ranges();
-  const bool may_be_long =
-      count == 1 && options.max_rows == 0 && view == view_ && !ranges.has_one();
+  const bool may_be_long = is_whole && view == view_ && !ranges.has_one();
   const bool crosses = may_be_long && !ranges.Apart(spans[0].start, spans).empty();
   if (crosses) {
     BeginTime(view.get());
     co_await MoveAboveClocks(context_->router, context_->background, Meta(*view), view.get(),
                              spans[0].start);
   }
-  CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await SendReads(view, requests));
+  CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await SendReads(view, requests, program));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
       co_await MoveAboveClocks(context_->router, context_->background, Meta(*view), view.get(),
                                spans[0].start)) {
-    CO_ASSIGN_OR_RETURN(replies, co_await SendReads(view, std::move(requests)));
+    CO_ASSIGN_OR_RETURN(replies, co_await SendReads(view, std::move(requests), program));
   }
   std::vector<ScanPage> pages;
   pages.reserve(spans.size());
@@ -459,6 +473,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
     if (page == nullptr) co_return Fail(ReplyOfWrongKind());
     Span covered = spans[i];
     if (page->resume) (options.reverse ? covered.start : covered.end) = *page->resume;
+    view->is_long = view->is_long || (is_whole && IsLongPage(*page));
     view->recent.AddScan(std::move(covered), options.reverse);
     pages.push_back(writes_.Overlay(spans[i], options.reverse, options.max_rows, std::move(*page)));
   }

@@ -122,6 +122,9 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override;
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override;
+  std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
+    return context_->router->ranges().Cut(std::move(span), parts);
+  }
   kv::ViewPtr BeginView() override;
   void UseView(kv::ViewPtr view) override;
   kv::ReadId last_read() const override { return last_read_; }
@@ -202,7 +205,8 @@ class Coordinator final : public kv::Txn {
   bool TryRead(kv::KeyView key, std::span<const kv::Guard> guards, kv::LocalValue* value);
   // Sends reads, moving the view's time as needed; gives one reply a request.
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
-                                                       std::vector<kv::Request> requests);
+                                                       std::vector<kv::Request> requests,
+                                                       std::string program = {});
   void KeepLockedRows(const std::vector<kv::Request>& requests,
                       const std::vector<kv::Reply>& replies, const ReadView& view);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/status_macros.h"
+#include "kv/api/cluster_features.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/scan_requests.h"
 
@@ -65,7 +66,8 @@ std::optional<kv::Error> HistoricalTxn::CheckGuards(std::span<const kv::Reply> r
   return std::nullopt;
 }
 
-Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::Request> requests) {
+Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::Request> requests,
+                                                               std::string program) {
   if (failure_.has_value()) co_return *failure_;
   // The time may come from a node whose clock is ahead. A read ahead of all clocks would push
   // writers into the future.
@@ -73,7 +75,8 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
     co_await Sleep((meta_.read_ts.wall_us() - now.wall_us() + 1) * 1000);
   }
   const size_t count = requests.size();
-  kv::BatchRequest batch{.txn = meta_, .requests = std::move(requests)};
+  kv::BatchRequest batch{
+      .txn = meta_, .requests = std::move(requests), .program = std::move(program)};
   for (const kv::Guard& guard : guards_) {
     batch.requests.emplace_back(kv::GetRequest{.key = guard.key});
   }
@@ -129,11 +132,14 @@ Task<kv::KvResult<kv::ScanPage>> HistoricalTxn::Scan(kv::Span span, kv::ScanOpti
 Task<kv::KvResult<std::vector<kv::ScanPage>>> HistoricalTxn::MultiScan(std::vector<kv::Span> spans,
                                                                        kv::ScanOptions options) {
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
-  CO_ASSIGN_OR_RETURN(std::vector<kv::Reply> replies, co_await Send(std::move(requests)));
+  CO_ASSIGN_OR_RETURN(std::vector<kv::Reply> replies,
+                      co_await Send(std::move(requests), ProgramToSend(*context_, spans, options)));
   std::vector<kv::ScanPage> pages;
   for (kv::Reply& reply : replies) {
     auto* rows = std::get_if<kv::ScanReply>(&reply);
     if (rows == nullptr) co_return ReplyOfWrongKind();
+    if (options.max_rows == 0 && IsLongPage(*rows))
+      meta_.background = context_->features->Has(kv::Feature::kPlacement);
     std::optional<kv::Key> resume = rows->resume;
     pages.push_back({std::move(*rows), std::move(resume)});
   }

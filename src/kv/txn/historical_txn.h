@@ -22,6 +22,9 @@ class HistoricalTxn final : public kv::Txn {
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override;
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override;
+  std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
+    return context_->router->ranges().Cut(std::move(span), parts);
+  }
   void AddGuard(kv::Guard guard) override;
   void RelyOnGuards() override { relied_ = guards_.size(); }
 
@@ -63,11 +66,12 @@ class HistoricalTxn final : public kv::Txn {
  private:
   kv::Error RefuseWrite();
   // Sends the requests together with reads of the unproven guards. Returns one reply per request.
-  Task<kv::KvResult<std::vector<kv::Reply>>> Send(std::vector<kv::Request> requests);
+  Task<kv::KvResult<std::vector<kv::Reply>>> Send(std::vector<kv::Request> requests,
+                                                  std::string program = {});
   std::optional<kv::Error> CheckGuards(std::span<const kv::Reply> replies);
 
   const TxnContext* const context_;
-  const kv::TxnMeta meta_;
+  kv::TxnMeta meta_;
   OpenReads::Pin pin_;
   std::vector<kv::Guard> guards_;  // not proven yet
   size_t relied_ = 0;              // how many of the first of them were relied on

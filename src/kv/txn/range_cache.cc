@@ -34,6 +34,19 @@ bool RangeCache::InOneRange(const std::vector<kv::Write>& writes) {
                              [&](const kv::Write& write) { return piece.Holds(write.key, {}); });
 }
 
+std::vector<kv::Span> RangeCache::Cut(kv::Span span, size_t parts) {
+  absl::MutexLock lock(&mu_);
+  std::vector<kv::Span> pieces;
+  while (pieces.size() + 1 < parts && !span.point()) {
+    kv::Key border(map_.Find(span.start).end);
+    if (border.empty() || border >= span.end) break;
+    pieces.push_back({span.start, border});
+    span.start = std::move(border);
+  }
+  pieces.push_back(std::move(span));
+  return pieces;
+}
+
 kv::RangeId RangeCache::RangeOf(kv::KeyView key) {
   absl::MutexLock lock(&mu_);
   return map_.Find(key).range;

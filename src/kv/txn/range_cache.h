@@ -37,6 +37,8 @@ class RangeCache {
   // The spans, in their order, by the ranges that they are in. Nothing if one is in several.
   using SpansByRange = std::vector<std::pair<kv::RangeId, std::vector<kv::Span>>>;
   SpansByRange ByRange(const std::vector<kv::Span>& spans);
+  // See Txn::CutAtRanges.
+  std::vector<kv::Span> Cut(kv::Span span, size_t parts);
   kv::RangeId RangeOf(kv::KeyView key);
 
   // The range that has the key, if `node` served it last; and whether it is the only one.

@@ -160,6 +160,7 @@ class Cutter {
     const auto [it, is_new] = parts_.try_emplace(start);
     if (is_new) {
       it->second.batch.txn = batch_.txn;
+      it->second.batch.program = batch_.program;
       // Two parts would read at two times.
       it->second.batch.txn.can_forward_read_ts = false;
     }

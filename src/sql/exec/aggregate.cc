@@ -14,10 +14,10 @@ namespace {
 
 class AggregateCursor : public Cursor {
  public:
-  AggregateCursor(const AggregateNode& node, ExecContext* context)
+  AggregateCursor(const AggregateNode& node, CursorPtr input, ExecContext* context)
       : node_(node),
         context_(context),
-        input_(OpenNode(*node.inputs[0], context)),
+        input_(std::move(input)),
         rows_(input_.get()),
         charges_(context, &node),
         groups_(KeyTypesOf(node)) {
@@ -253,7 +253,12 @@ class AggregateCursor : public Cursor {
 }  // namespace
 
 CursorPtr MakeAggregate(const AggregateNode& node, ExecContext* context) {
-  return std::make_unique<AggregateCursor>(node, context);
+  if (CursorPtr pushed = MakePushedAggregate(node, context)) return pushed;
+  return MakeAggregateOver(node, OpenNode(*node.inputs[0], context), context);
+}
+
+CursorPtr MakeAggregateOver(const AggregateNode& node, CursorPtr input, ExecContext* context) {
+  return std::make_unique<AggregateCursor>(node, std::move(input), context);
 }
 
 }  // namespace steno::sql

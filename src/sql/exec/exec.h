@@ -48,6 +48,15 @@ class RowSieve;          // row_sieve.h
 struct TriggeredChange;  // row_triggers.h
 struct WorkTable;
 
+// steno.pushdown: whether scans run on the nodes that have their rows (scan_program.h).
+enum class Pushdown : uint8_t { kOff, kAuto, kOn };
+
+// The first `rows` rows in the order of `keys`; 0: all rows.
+struct TopRows {
+  std::vector<AggregateOrder> keys;
+  int64_t rows = 0;
+};
+
 // What one execution of a statement runs with. Outlives its cursors.
 struct ExecContext {
   // The transaction that reads the rows of `table`.
@@ -65,6 +74,7 @@ struct ExecContext {
   // Fails when the statement is to end: cancelled, timed out. Asked once a batch. May be empty.
   std::function<SqlStatus()> check_cancel;
   MemoryAccount memory;
+  Pushdown pushdown = Pushdown::kOff;
   // What the statement's common table expressions have given so far, by their number.
   std::vector<std::shared_ptr<CteBuffer>> ctes;
   // Where changes wait until all parts of the statement have read; null: they are written as they
@@ -114,6 +124,8 @@ class Cursor {
   // From now on the reader has no use for rows that `sieve` (null: none) refuses. They may come all
   // the same: who takes no notice only does more than it need do.
   virtual void Sift(const RowSieve* /*sieve*/) {}
+  // Before the first Next: the reader wants only these rows. Others may come all the same.
+  virtual void WantTop(const TopRows& /*top*/) {}
   // The reader has enough: Next is not called again. A scan tells the transaction how far its rows
   // were looked at, so that what lies behind them may change until the commit. No I/O; who forgets
   // to call it risks a conflict without need.

@@ -27,6 +27,7 @@ class MeasuredCursor : public Cursor {
     co_return more;
   }
   void Want(int64_t rows) override { inner_->Want(rows); }
+  void WantTop(const TopRows& top) override { inner_->WantTop(top); }
   void Close() override { inner_->Close(); }
   int64_t affected_rows() const override { return inner_->affected_rows(); }
 

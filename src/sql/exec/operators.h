@@ -30,6 +30,10 @@ CursorPtr MakeNestedLoopJoin(const NestedLoopJoinNode& node, ExecContext* contex
 CursorPtr MakeLookupJoin(const LookupJoinNode& node, ExecContext* context);
 CursorPtr MakeApply(const ApplyNode& node, ExecContext* context);
 CursorPtr MakeAggregate(const AggregateNode& node, ExecContext* context);
+// The same with another cursor in place of the node's input.
+CursorPtr MakeAggregateOver(const AggregateNode& node, CursorPtr input, ExecContext* context);
+// Returns null if the aggregate cannot be pushed down, or would not gain by it.
+CursorPtr MakePushedAggregate(const AggregateNode& node, ExecContext* context);
 CursorPtr MakeDistinct(const DistinctNode& node, ExecContext* context);
 CursorPtr MakeSort(const SortNode& node, ExecContext* context);
 CursorPtr MakeTopN(const TopNNode& node, ExecContext* context);
@@ -44,6 +48,11 @@ CursorPtr MakeInsert(const InsertNode& node, ExecContext* context);
 CursorPtr MakeUpdate(const UpdateNode& node, ExecContext* context);
 CursorPtr MakeDelete(const DeleteNode& node, ExecContext* context);
 CursorPtr MakeMerge(const MergeNode& node, ExecContext* context);
+
+// Whether nothing depends on the projection being computed for every row of its input.
+bool MaySkipRows(const ProjectNode& project);
+// Rewrites an expression over the projection's output to one over its input.
+ExprPtr OverInputOf(const ProjectNode& project, const ExprPtr& e);
 
 // Makes the buffers that CteScan reads; runs nothing yet.
 void OpenCtes(const PlannedStatement& plan, ExecContext* context);

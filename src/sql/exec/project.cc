@@ -42,6 +42,13 @@ class ProjectCursor : public Cursor {
     input_.Want(rows);
   }
 
+  void WantTop(const TopRows& top) override {
+    if (!MaySkipRows(node_)) return;
+    TopRows below = top;
+    for (AggregateOrder& key : below.keys) key.expr = OverInputOf(node_, key.expr);
+    input_.WantTop(below);
+  }
+
   void Close() override { input_.Close(); }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
@@ -147,6 +154,20 @@ class ProjectCursor : public Cursor {
 };
 
 }  // namespace
+
+bool MaySkipRows(const ProjectNode& project) {
+  const auto is_volatile = [](const ExprPtr& e) {
+    return VolatilityOf(*e) == Volatility::kVolatile;
+  };
+  return std::ranges::none_of(project.exprs, is_volatile) && Awaited::By(project.exprs).nothing();
+}
+
+ExprPtr OverInputOf(const ProjectNode& project, const ExprPtr& e) {
+  return Rewrite(e, [&project](const ExprPtr& node) {
+    return node->kind == ExprKind::kColumn ? project.exprs[static_cast<size_t>(node->index)]
+                                           : nullptr;
+  });
+}
 
 CursorPtr MakeProject(const ProjectNode& node, ExecContext* context) {
   return std::make_unique<ProjectCursor>(node, context);

@@ -145,6 +145,14 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   co_return pages;
 }
 
+SqlResult<RowSource::Rows> RowSource::Adopt(kv::ScanReply entries, kv::ReadId read) const {
+  Rows rows;
+  rows.entries = std::move(entries);
+  rows.entries_read = read;
+  if (!leaves_encoded_) RETURN_IF_ERROR(Decode(rows.entries, &rows));
+  return rows;
+}
+
 SqlStatus RowSource::Decode(const kv::ScanReply& entries, Rows* rows) const {
   const size_t count = entries.rows.size();
   rows->keys.reserve(count);

@@ -48,6 +48,8 @@ class RowSource {
   Task<SqlResult<std::vector<Page>>> Scan(std::vector<kv::Span> spans, bool reverse,
                                           int64_t max_rows);
   Task<SqlResult<Page>> Scan(kv::Span span, bool reverse, int64_t max_rows);
+  // The rows of entries that the caller has read itself. REQUIRES: direct().
+  SqlResult<Rows> Adopt(kv::ScanReply entries, kv::ReadId read) const;
   // Locks rows that were read; drops those that are to be skipped, and adds their keys to *skipped
   // (null: nobody asks).
   Task<SqlStatus> Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped = nullptr);

@@ -4,7 +4,7 @@
 // need costs time, and what others write there costs them a conflict. Where the first row of each
 // key is enough, the next page begins behind the last key. Where all rows are wanted, the first
 // pages of many spans are one read. Entries that hold all that is wanted, and are not locked,
-// become batches column by column.
+// become batches column by column. A long scan is pushed down (pushed_scan.h).
 #include <algorithm>
 #include <deque>
 #include <iterator>
@@ -14,14 +14,17 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
+#include "sql/exec/pushed_scan.h"
 #include "sql/exec/row_sieve.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/plan/read_ordinals.h"
 #include "sql/plan/scan_spans.h"
+#include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {
@@ -84,6 +87,7 @@ class ScanCursor : public Cursor {
     sieve_ = sieve;
     first_.reset();
   }
+  void WantTop(const TopRows& top) override { top_ = top; }
   void Close() override { LeavePage(/*to_end=*/false); }
 
  private:
@@ -91,6 +95,7 @@ class ScanCursor : public Cursor {
     return page_row_ < (by_column_ ? page_.entries.rows.size() : page_.rows.size());
   }
   bool HasMore() const {
+    if (pushed_ != nullptr) return !pushed_->done();
     return rest_.has_value() || !ahead_.empty() || next_span_ < spans_.size();
   }
 
@@ -105,7 +110,48 @@ class ScanCursor : public Cursor {
 
   Task<SqlStatus> ReadPage() {
     LeavePage(/*to_end=*/true);
-    return points_ ? ReadPoints() : ReadSpans();
+    if (points_) return ReadPoints();
+    if (may_push_down_ && IsLongByNow()) PushDown();
+    return pushed_ != nullptr ? ReadPushed() : ReadSpans();
+  }
+
+  bool ReadsAll() const { return wanted_ == 0 && node_.limit_hint == 0; }
+  // Many short spans are cheaper as one ordinary read, and so are the first rows of a LIMIT.
+  bool IsLongByNow() const {
+    if (!ahead_.empty() || next_span_ + 1 < spans_.size() || !source_.direct()) return false;
+    if (ReadsAll()) return IsLongScan(node_, *context_) || rest_.has_value();
+    return rest_.has_value() && page_rows_ >= kBatchRows;
+  }
+
+  void PushDown() {
+    may_push_down_ = false;
+    bool is_whole = false;
+    std::optional<ScanProgram> program = ProgramOf(node_, context_, &is_whole);
+    if (!program.has_value()) return;
+    if (is_whole && node_.lock.strength == kv::LockStrength::kNone) {
+      for (AggregateOrder& key : top_.keys) key.expr = MakePortable(key.expr, context_->eval);
+      if (std::ranges::count(top_.keys, nullptr, &AggregateOrder::expr) == 0) program->top = top_;
+    }
+    std::vector<kv::Span> spans;
+    if (rest_.has_value()) spans.push_back(*std::move(rest_));
+    if (next_span_ < spans_.size()) spans.push_back(std::move(spans_[next_span_]));
+    // A row that is locked later must not be read long before.
+    const bool reads_all = ReadsAll() && node_.lock.strength == kv::LockStrength::kNone;
+    pushed_ = std::make_unique<PushedScan>(*program, std::move(spans), node_.reverse, reads_all,
+                                           context_);
+  }
+
+  Task<SqlStatus> ReadPushed() {
+    CO_ASSIGN_OR_RETURN(PushedScan::Page page, co_await pushed_->Next());
+    if (context_->actuals != nullptr && !page.reply.computed.empty()) {
+      const std::optional<ScanSummary> summary = DecodeScanSummary(page.reply.computed, 0);
+      if (!summary.has_value()) co_return errors::Internal("malformed result of a scan");
+      NoteRemoved(node_, summary->rows_removed, context_);
+      context_->actuals->parts[&node_].rows += summary->rows_passed - std::ssize(page.reply.rows);
+    }
+    CO_ASSIGN_OR_RETURN(RowSource::Rows rows, source_.Adopt(std::move(page.reply), page.read));
+    BeginPage({.rows = std::move(rows), .rest = std::nullopt}, /*to_lock=*/true);
+    co_return SqlStatus();
   }
 
   Task<SqlStatus> ReadPoints() {
@@ -383,6 +429,9 @@ class ScanCursor : public Cursor {
   bool lock_page_ = false;        // its rows are to be locked when they are taken
   std::vector<kv::Key> skipped_;  // of the page: primary keys of rows that others hold
   int64_t wanted_ = 0;
+  TopRows top_;
+  bool may_push_down_ = true;
+  std::unique_ptr<PushedScan> pushed_;  // if set, it has all spans that are left
 };
 
 }  // namespace

@@ -39,6 +39,7 @@ class SlicedInput {
   explicit SlicedInput(CursorPtr input) : input_(std::move(input)) {}
 
   void Want(int64_t rows) { input_->Want(rows); }
+  void WantTop(const TopRows& top) { input_->WantTop(top); }
   void Close() { input_->Close(); }
   // Replaces `out` by at most `rows` rows, and at least one; false: there are none left.
   Task<SqlResult<bool>> Next(size_t rows, Batch* out);

@@ -15,7 +15,9 @@ class SortCursor : public Cursor {
   // `limit`, `offset`: null where all rows are wanted.
   SortCursor(const PhysicalNode& node, const std::vector<SortKey>& keys, size_t sorted_keys,
              ExprPtr limit, ExprPtr offset, ExecContext* context)
-      : context_(context),
+      : keys_(keys),
+        types_(node.types),
+        context_(context),
         input_(OpenNode(*node.inputs[0], context)),
         limit_(std::move(limit)),
         offset_(std::move(offset)),
@@ -40,7 +42,7 @@ class SortCursor : public Cursor {
       to_skip_ = offset->value_or(0);
       if (sorts_parts_ && wanted_ < kBatchRows) want_.Set(wanted_ + 1);
       // Where a part ends shows in its rows alone.
-      if (!sorts_parts_ && wanted_ != Sorter::kAll) input_->Sift(&sorter_);
+      if (!sorts_parts_ && wanted_ != Sorter::kAll) TellInput();
     }
     while (wanted_ > 0) {
       if (!gives_) {
@@ -64,6 +66,17 @@ class SortCursor : public Cursor {
   }
 
  private:
+  void TellInput() {
+    input_->Sift(&sorter_);
+    if (wanted_ > kBatchRows || to_skip_ > kBatchRows) return;
+    TopRows top{.keys = {}, .rows = wanted_ + to_skip_};
+    for (const SortKey& key : keys_) {
+      top.keys.push_back({MakeColumn(key.slot, types_[static_cast<size_t>(key.slot)]),
+                          key.descending, key.nulls_first});
+    }
+    input_->WantTop(top);
+  }
+
   // Leaves out what OFFSET skips and what LIMIT cuts off.
   void Cut(Batch* out) {
     const auto rows = static_cast<int64_t>(out->rows());
@@ -115,6 +128,8 @@ class SortCursor : public Cursor {
     return given_order_.Compare(last, value(next_)) != 0 ? next_ : batch_.rows();
   }
 
+  const std::vector<SortKey>& keys_;
+  const std::vector<Type>& types_;
   ExecContext* const context_;
   const CursorPtr input_;
   const ExprPtr limit_;

@@ -20,6 +20,7 @@ bool IsConflict(const SqlError& error) {
 Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking locking) {
   CO_RETURN_IF_ERROR(context->check_cancel());
   kv::TxnOptions options;
+  options.background = true;
   if (locking == TableLocking::kOnline) options.isolation = kv::Isolation::kRepeatableRead;
   const std::unique_ptr<kv::Txn> txn = context->db->Begin(std::move(options));
   const TableLocking outer_locking = std::exchange(context->locking, locking);

@@ -124,6 +124,10 @@ void SessionImpl::PrepareWriting(ExecContext* context) {
   context->session = this;
   context->memory.DrawOn(services_->memory);
   context->spill = services_->spill;
+  const std::string_view pushdown = settings_.pushdown();
+  context->pushdown = pushdown == "off"  ? Pushdown::kOff
+                      : pushdown == "on" ? Pushdown::kOn
+                                         : Pushdown::kAuto;
   context->check_cancel = [this] { return CheckGoOn(); };
   context->is_private = [this](DescriptorId table, uint32_t index) {
     return txn_.IsPrivate(table, index);

@@ -58,6 +58,9 @@ class SessionTxn final : public kv::Txn {
                                                           kv::ScanOptions options) override {
     return Run(txn_->MultiScan(std::move(spans), options));
   }
+  std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
+    return txn_->CutAtRanges(std::move(span), parts);
+  }
   kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
   void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));

@@ -114,6 +114,8 @@ class Settings {
   bool replica() const { return replica_; }
   // steno.max_staleness; 0: reads are fresh.
   int64_t max_staleness_ms() const { return max_staleness_ms_; }
+  // steno.pushdown.
+  const std::string& pushdown() const { return pushdown_; }
   // steno.strict.
   bool strict() const { return strict_; }
   // Grows when something changes that plans depend on.
@@ -157,6 +159,7 @@ class Settings {
   bool replica_ = false;
   bool strict_ = false;
   int64_t max_staleness_ms_ = 0;
+  std::string pushdown_;
   bool in_transaction_ = false;
   bool reported_changed_ = true;  // perhaps
   const kv::ClusterSettings* const cluster_;

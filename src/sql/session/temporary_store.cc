@@ -375,6 +375,9 @@ class TemporaryTxn final : public kv::Txn {
     for (const kv::Span& span : spans) pages.push_back(store_.Scan(span, options));
     return Give<std::vector<kv::ScanPage>>(std::move(pages));
   }
+  std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
+    return txn_->CutAtRanges(std::move(span), parts);
+  }
   kv::ViewPtr BeginView() override { return txn_->BeginView(); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }

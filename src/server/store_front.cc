@@ -1,0 +1,124 @@
+#include "server/store_front.h"
+
+#include <memory>
+#include <utility>
+#include <variant>
+
+#include "base/limits.h"
+#include "kv/api/request_info.h"
+#include "sql/exec/scan_program.h"
+
+namespace steno::server {
+namespace {
+
+// The gateway can cancel a scan only between two replies.
+constexpr int64_t kReplyWithinNs = 100'000'000;
+constexpr int kPagesPerReplyMax = 256;
+// A program that takes longer for one page is left to the gateway, which can cancel it.
+constexpr int64_t kProgramPageMaxNs = 500'000'000;
+
+bool IsFullPage(const kv::ScanReply& page) {
+  return std::ssize(page.rows) >= kScanPageRows || std::ssize(page.arena) >= kScanPageBytes;
+}
+
+}  // namespace
+
+void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
+  if (request.program.empty() && !IsBackground(request)) {
+    admission_.CountForeground();
+    return context_.store->Execute(std::move(request), std::move(done), from);
+  }
+  // Not on the caller's thread, which may be that of the connections between nodes.
+  tasks_.Spawn(context_.executor, ServeLong(std::move(request), std::move(done), from));
+}
+
+Task<kv::BatchResponse> StoreFront::ExecutePaced(kv::BatchRequest request,
+                                                 std::optional<kv::NodeId> from) {
+  const Clock& clock = *context_.clock;
+  const bool is_paced = IsBackground(request) && admission_.IsBusy(clock.MonotonicNs());
+  request.txn.background = is_paced;
+  // Others may be waiting for a commit, so the job's next read takes the pause.
+  const kv::Request* const first = request.requests.empty() ? nullptr : request.requests.data();
+  const auto* bulk = std::get_if<kv::BulkWriteRequest>(first);
+  const bool may_wait = kv::IsPlainRead(request) ||
+                        std::get_if<kv::ExportRequest>(first) != nullptr ||
+                        (bulk != nullptr && !bulk->staged);
+  if (is_paced && may_wait) {
+    const int64_t pause_ns = admission_.PauseNs(clock.MonotonicNs());
+    if (pause_ns > 0) co_await Sleep(pause_ns);
+  }
+  const int64_t began_ns = clock.MonotonicNs();
+  const Promise<kv::BatchResponse> answered;
+  context_.store->Execute(
+      std::move(request),
+      [answered](kv::BatchResponse response) { answered.Set(std::move(response)); }, from);
+  kv::BatchResponse response = co_await answered.GetFuture();
+  if (is_paced) admission_.Charge(began_ns, clock.MonotonicNs());
+  co_return response;
+}
+
+Task<void> StoreFront::ServeLong(kv::BatchRequest request, Done done,
+                                 std::optional<kv::NodeId> from) {
+  kv::BatchRequest next{.range = request.range,
+                        .txn = request.txn,
+                        .guards = {},
+                        .requests = {},
+                        .program = std::exchange(request.program, {})};
+  std::vector<std::pair<size_t, kv::ScanRequest>> scans;
+  for (size_t i = 0; i < request.requests.size(); ++i) {
+    const auto* scan = std::get_if<kv::ScanRequest>(&request.requests[i]);
+    if (scan != nullptr && scan->max_rows == 0) scans.emplace_back(i, *scan);
+  }
+  kv::BatchResponse response = co_await ExecutePaced(std::move(request), from);
+  // The first page has fixed the timestamp.
+  next.txn.read_ts = response.read_ts;
+  next.txn.can_forward_read_ts = false;
+  next.txn.background = true;
+  if (!next.txn.is_historical()) {
+    next.txn.uncertainty_limit = std::max(next.txn.uncertainty_limit, response.read_ts);
+  }
+  for (auto& [i, scan] : scans) {
+    if (!response.ok()) break;
+    next.requests.assign(1, std::move(scan));
+    auto* page = std::get_if<kv::ScanReply>(&response.replies()[i]);
+    if (page != nullptr) co_await Extend(next, from, page);
+  }
+  done(std::move(response));
+}
+
+Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> from,
+                              kv::ScanReply* page) {
+  const Clock* const clock = context_.clock;
+  const int64_t began_ns = clock->MonotonicNs();
+  // A node of a later release may send a program that this one cannot read.
+  const std::unique_ptr<sql::ScanProgramRun> run =
+      sql::ScanProgramRun::Decode(std::exchange(next.program, {}));
+  const auto add = [&](const kv::ScanReply& rows) {
+    ++pushed_down_pages_;
+    const int64_t until_ns = clock->MonotonicNs() + kProgramPageMaxNs;
+    return run->TryAdd(rows, context_.memory, [=] { return clock->MonotonicNs() > until_ns; });
+  };
+  // If the program fails, the first page stays as it is, and the gateway finds the error itself.
+  if (run != nullptr && !add(*page)) co_return;
+  auto& scan = std::get<kv::ScanRequest>(next.requests[0]);
+  std::optional<kv::Key> resume = page->resume;
+  for (int pages = 1; resume.has_value() && pages < kPagesPerReplyMax; ++pages) {
+    if (run != nullptr ? run->full() : IsFullPage(*page)) break;
+    if (clock->MonotonicNs() - began_ns > kReplyWithinNs) break;
+    (scan.reverse ? scan.span.end : scan.span.start) = *resume;
+    if (scan.span.start >= scan.span.end) break;
+    kv::BatchResponse more = co_await ExecutePaced(next, from);
+    // The gateway gets the same refusal when it continues.
+    auto* rows = more.ok() ? std::get_if<kv::ScanReply>(more.replies().data()) : nullptr;
+    if (rows == nullptr) break;
+    if (run != nullptr && !add(*rows)) co_return;
+    for (size_t i = 0; run == nullptr && i < rows->rows.size(); ++i) {
+      page->Append(rows->key(i), rows->value(i), rows->rows[i].version);
+    }
+    resume = std::move(rows->resume);
+  }
+  if (run != nullptr && !run->TryFinish(context_.memory, page)) co_return;
+  page->resume = std::move(resume);
+}
+
+}  // namespace steno::server

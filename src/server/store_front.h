@@ -1,0 +1,54 @@
+// StoreFront: passes requests to the node's store, whether they come from this node or another.
+//
+// Most go straight through. Background requests are paced (admission.h). For a long scan it reads
+// page after page, runs the scan's program over them (sql/exec/scan_program.h), and answers once:
+// the store's strand is held for one short page at a time, and SQL runs on the worker pool.
+//
+// Thread-safe.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+
+#include "base/memory_pool.h"
+#include "kv/store/store.h"
+#include "runtime/task.h"
+#include "server/admission.h"
+
+namespace steno::server {
+
+class StoreFront {
+ public:
+  using Done = absl::AnyInvocable<void(kv::BatchResponse)>;
+  // All outlive it.
+  struct Context {
+    store::Store* store = nullptr;
+    const Clock* clock = nullptr;
+    Executor* executor = nullptr;
+    MemoryPool* memory = nullptr;
+  };
+
+  // See Admission for `busy_rate`.
+  StoreFront(Context context, int64_t busy_rate) : context_(context), admission_(busy_rate) {}
+
+  // `from`: the gateway, if it is another node.
+  void Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from = {});
+
+  Admission& admission() { return admission_; }
+  // Pages that a program has run over.
+  int64_t pushed_down_pages() const { return pushed_down_pages_; }
+
+ private:
+  Task<void> ServeLong(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from);
+  Task<kv::BatchResponse> ExecutePaced(kv::BatchRequest request, std::optional<kv::NodeId> from);
+  // Replaces `*page` by what it and the pages behind it come to. `next` has one ScanRequest.
+  Task<void> Extend(kv::BatchRequest next, std::optional<kv::NodeId> from, kv::ScanReply* page);
+
+  const Context context_;
+  Admission admission_;
+  std::atomic<int64_t> pushed_down_pages_ = 0;
+  TaskScope tasks_;
+};
+
+}  // namespace steno::server

@@ -1,0 +1,112 @@
+#include "sql/exec/pushed_scan.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/temporary.h"
+#include "sql/exec/expr_codec.h"
+#include "sql/plan/read_ordinals.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr size_t kRangesAtOnce = 4;
+// In rows read. Below that, the program costs about as much as it saves.
+constexpr double kLongScanCost = 2000;
+
+bool HasPortableKey(const TableDescriptor& table, const IndexDescriptor& index) {
+  return std::ranges::all_of(index.columns, [&table](const IndexColumn& part) {
+    return IsPortable(table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type.id);
+  });
+}
+
+}  // namespace
+
+bool IsLongScan(const ScanNode& scan, const ExecContext& context) {
+  return context.pushdown == Pushdown::kOn || scan.cost >= kLongScanCost;
+}
+
+std::optional<ScanProgram> ProgramOf(const ScanNode& scan, ExecContext* context, bool* is_whole) {
+  const TableDescriptor& table = *scan.table;
+  const IndexDescriptor& index = *table.FindIndex(scan.index_id);
+  if (context->pushdown == Pushdown::kOff || scan.points || scan.first_of > 0 || index.inverted ||
+      IsTemporary(table.id) || !HasPortableKey(table, index) ||
+      !HasPortableKey(table, table.primary())) {
+    return std::nullopt;
+  }
+  ScanProgram program;
+  program.table = scan.table;
+  program.index_id = scan.index_id;
+  program.ordinals = OrdinalsRead(scan);
+  *is_whole = true;
+  // A volatile filter has to see every row.
+  if (scan.filter == nullptr || VolatilityOf(*scan.filter) == Volatility::kVolatile) {
+    *is_whole = scan.filter == nullptr;
+    return program;
+  }
+  ExprList conjuncts;
+  SplitConjuncts(scan.filter, &conjuncts);
+  for (ExprPtr& conjunct : conjuncts) conjunct = MakePortable(conjunct, context->eval);
+  *is_whole = std::erase(conjuncts, nullptr) == 0;
+  if (!conjuncts.empty()) program.filter = MakeAnd(std::move(conjuncts));
+  return program;
+}
+
+PushedScan::PushedScan(const ScanProgram& program, std::vector<kv::Span> spans, bool reverse,
+                       bool reads_all, ExecContext* context)
+    : txn_(context->TxnFor(*program.table)),
+      options_{.reverse = reverse,
+               .program = std::make_shared<const std::string>(EncodeScanProgram(program)),
+               .runs_program_locally = context->pushdown == Pushdown::kOn},
+      width_(reads_all ? kRangesAtOnce : 1) {
+  for (kv::Span& span : spans) pieces_.push_back({.rest = std::move(span)});
+}
+
+void PushedScan::CutPieces() {
+  for (size_t i = 0; !options_.reverse && i + 1 < width_ && i < pieces_.size(); ++i) {
+    std::optional<kv::Span>& rest = pieces_[i].rest;
+    if (!rest.has_value()) continue;
+    std::vector<kv::Span> parts = txn_->CutAtRanges(*rest, 2);
+    if (parts.size() < 2) continue;
+    rest = std::move(parts[0]);
+    pieces_.insert(pieces_.begin() + static_cast<ptrdiff_t>(i + 1), {.rest = std::move(parts[1])});
+  }
+}
+
+Task<SqlStatus> PushedScan::ReadRound() {
+  CutPieces();
+  std::vector<std::pair<Piece*, kv::Span*>> asked;
+  std::vector<kv::Span> spans;
+  for (size_t i = 0; i < std::min(width_, pieces_.size()); ++i) {
+    Piece& piece = pieces_[i];
+    if (!piece.rest.has_value() || std::cmp_greater_equal(piece.bytes, kScanPageBytes)) continue;
+    asked.emplace_back(&piece, &*piece.rest);
+    spans.push_back(*piece.rest);
+  }
+  auto pages = co_await txn_->MultiScan(std::move(spans), options_);
+  if (!pages.has_value()) co_return FromKvError(pages.error());
+  const kv::ReadId last = txn_->last_read();
+  for (size_t i = 0; i < asked.size(); ++i) {
+    const auto [piece, rest] = asked[i];
+    kv::ScanPage& page = (*pages)[i];
+    if (page.resume.has_value()) (options_.reverse ? rest->end : rest->start) = *page.resume;
+    if (!page.resume.has_value() || rest->start >= rest->end) piece->rest.reset();
+    piece->bytes += page.rows.arena.size() + page.rows.computed.size();
+    piece->pages.push_back({std::move(page.rows), last == 0 ? 0 : last - (asked.size() - 1 - i)});
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlResult<PushedScan::Page>> PushedScan::Next() {
+  if (pieces_.front().pages.empty()) CO_RETURN_IF_ERROR(co_await ReadRound());
+  Piece& first = pieces_.front();
+  Page page = std::move(first.pages.front());
+  first.pages.pop_front();
+  first.bytes -= page.reply.arena.size() + page.reply.computed.size();
+  if (first.pages.empty() && !first.rest.has_value()) pieces_.pop_front();
+  co_return page;
+}
+
+}  // namespace steno::sql

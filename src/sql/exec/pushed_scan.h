@@ -1,0 +1,55 @@
+// PushedScan: the gateway's side of pushdown (scan_program.h). Reads spans with a program, up to
+// four ranges at a time, and returns the pages in the order of the scan. Internal to this directory.
+// Thread-compatible.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sql/exec/scan_program.h"
+
+namespace steno::sql {
+
+// Whether the planner expects the scan to read so much that its first page should be pushed down.
+bool IsLongScan(const ScanNode& scan, const ExecContext& context);
+
+// Returns a program with as much of the scan's filter as is portable, and sets `*is_whole` if that
+// is all. Returns nothing if the scan cannot be pushed down. REQUIRES: the index has all columns.
+std::optional<ScanProgram> ProgramOf(const ScanNode& scan, ExecContext* context, bool* is_whole);
+
+class PushedScan {
+ public:
+  struct Page {
+    kv::ScanReply reply;
+    kv::ReadId read = 0;
+  };
+
+  // `spans` are in the order of the scan. `reads_all`: the reader is expected to want every page.
+  PushedScan(const ScanProgram& program, std::vector<kv::Span> spans, bool reverse, bool reads_all,
+             ExecContext* context);
+
+  bool done() const { return pieces_.empty(); }
+  // REQUIRES: !done().
+  Task<SqlResult<Page>> Next();
+
+ private:
+  struct Piece {
+    std::optional<kv::Span> rest;  // none: all of it was read
+    std::deque<Page> pages = {};
+    size_t bytes = 0;  // of the pages
+  };
+
+  // Cuts the first pieces at range boundaries, as far as these are known by now.
+  void CutPieces();
+  Task<SqlStatus> ReadRound();
+
+  kv::Txn* const txn_;
+  const kv::ScanOptions options_;
+  const size_t width_;  // pieces that are read together
+  std::deque<Piece> pieces_;
+};
+
+}  // namespace steno::sql

@@ -91,8 +91,9 @@ Task<void> StoreFront::Extend(kv::BatchRequest next, std::optional<kv::NodeId> f
   const Clock* const clock = context_.clock;
   const int64_t began_ns = clock->MonotonicNs();
   // A node of a later release may send a program that this one cannot read.
-  const std::unique_ptr<sql::ScanProgramRun> run =
+  std::unique_ptr<sql::ScanProgramRun> run =
       sql::ScanProgramRun::Decode(std::exchange(next.program, {}));
+  if (run != nullptr && !from.has_value() && !run->drops_rows()) run = nullptr;
   const auto add = [&](const kv::ScanReply& rows) {
     ++pushed_down_pages_;
     const int64_t until_ns = clock->MonotonicNs() + kProgramPageMaxNs;

@@ -125,10 +125,9 @@ class ScanCursor : public Cursor {
 
   void PushDown() {
     may_push_down_ = false;
-    bool is_whole = false;
-    std::optional<ScanProgram> program = ProgramOf(node_, context_, &is_whole);
+    std::optional<ScanProgram> program = ProgramOf(node_, context_, &pushes_whole_filter_);
     if (!program.has_value()) return;
-    if (is_whole && node_.lock.strength == kv::LockStrength::kNone) {
+    if (pushes_whole_filter_ && node_.lock.strength == kv::LockStrength::kNone) {
       for (AggregateOrder& key : top_.keys) key.expr = MakePortable(key.expr, context_->eval);
       if (std::ranges::count(top_.keys, nullptr, &AggregateOrder::expr) == 0) program->top = top_;
     }
@@ -149,8 +148,10 @@ class ScanCursor : public Cursor {
       NoteRemoved(node_, summary->rows_removed, context_);
       context_->actuals->parts[&node_].rows += summary->rows_passed - std::ssize(page.reply.rows);
     }
+    const bool is_filtered = pushes_whole_filter_ && !page.reply.computed.empty();
     CO_ASSIGN_OR_RETURN(RowSource::Rows rows, source_.Adopt(std::move(page.reply), page.read));
     BeginPage({.rows = std::move(rows), .rest = std::nullopt}, /*to_lock=*/true);
+    filter_ = is_filtered ? nullptr : node_.filter.get();
     co_return SqlStatus();
   }
 
@@ -218,9 +219,9 @@ class ScanCursor : public Cursor {
     constexpr size_t kFewRows = 64;
     size_t rows = std::min(page_.entries.rows.size() - page_row_, rows_at_once_);
     const auto wanted = static_cast<size_t>(wanted_);
-    if (wanted > 0) rows = std::min(rows, node_.filter == nullptr ? wanted : wanted + kFewRows);
+    if (wanted > 0) rows = std::min(rows, filter_ == nullptr ? wanted : wanted + kFewRows);
     *out = Batch(node_.types);
-    const bool selects = node_.filter != nullptr || (sieve_ != nullptr && wanted == 0);
+    const bool selects = filter_ != nullptr || (sieve_ != nullptr && wanted == 0);
     if (wanted == 0 && selects && rows >= kFewRows && refuses_most_) return TakePassing(rows, out);
     RETURN_IF_ERROR(source_.DecodeSome(page_.entries, page_row_, rows, out));
     if (!selects) {
@@ -242,11 +243,11 @@ class ScanCursor : public Cursor {
   // The rows that pass the filter and that the reader has a use for.
   SqlResult<std::vector<uint32_t>> SelectAll(const Batch& batch) {
     std::vector<uint32_t> selection;
-    if (node_.filter == nullptr) {
+    if (filter_ == nullptr) {
       selection.resize(batch.rows());
       std::iota(selection.begin(), selection.end(), 0);
     } else {
-      ASSIGN_OR_RETURN(selection, EvaluateFilter(*node_.filter, batch, *context_->eval, &lookups_));
+      ASSIGN_OR_RETURN(selection, EvaluateFilter(*filter_, batch, *context_->eval, &lookups_));
       NoteRemoved(node_, static_cast<int64_t>(batch.rows() - selection.size()), context_);
     }
     if (sieve_ != nullptr) sieve_->Sift(batch, &selection);
@@ -304,7 +305,7 @@ class ScanCursor : public Cursor {
     size_t row = 0;
     for (; row < batch.rows() && selection->size() < wanted; ++row) {
       ASSIGN_OR_RETURN(const Datum passes,
-                       EvaluateRow(*node_.filter, batch, row, *context_->eval, &lookups_));
+                       EvaluateRow(*filter_, batch, row, *context_->eval, &lookups_));
       if (!passes.is_null() && passes.as_bool()) selection->push_back(static_cast<uint32_t>(row));
     }
     return row;
@@ -372,9 +373,8 @@ class ScanCursor : public Cursor {
   }
 
   SqlResult<bool> Passes(const Row& row) {
-    if (node_.filter == nullptr) return true;
-    ASSIGN_OR_RETURN(const Datum passes,
-                     EvaluateOn(*node_.filter, row, *context_->eval, &lookups_));
+    if (filter_ == nullptr) return true;
+    ASSIGN_OR_RETURN(const Datum passes, EvaluateOn(*filter_, row, *context_->eval, &lookups_));
     return !passes.is_null() && passes.as_bool();
   }
 
@@ -431,7 +431,9 @@ class ScanCursor : public Cursor {
   int64_t wanted_ = 0;
   TopRows top_;
   bool may_push_down_ = true;
-  std::unique_ptr<PushedScan> pushed_;  // if set, it has all spans that are left
+  bool pushes_whole_filter_ = false;
+  const Expr* filter_ = node_.filter.get();  // of the page; null if its node has applied it
+  std::unique_ptr<PushedScan> pushed_;       // if set, it has all spans that are left
 };
 
 }  // namespace

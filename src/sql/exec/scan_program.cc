@@ -57,6 +57,9 @@ class FilteringRun : public ScanProgramRun {
                 NeededOrdinals()),
         rows_at_once_(RowsAtOnce(ExprsOf(program_))) {}
 
+  bool drops_rows() const final {
+    return program_.filter != nullptr || program_.top.rows > 0 || program_.aggregates;
+  }
   SqlStatus Add(const kv::ScanReply& page) final {
     for (size_t begin = 0; begin < page.rows.size(); begin += rows_at_once_) {
       AbortIfCancelled();

@@ -4,7 +4,7 @@
 //                    ├─► the same, but only the first `top.rows` in some order
 //                    └─► partial aggregates by group
 //
-// Entries come back as the scan's rows, and the gateway filters and sorts them again. Partial
+// Entries come back as the scan's rows, and the gateway sorts them again. Partial
 // aggregates come back in ScanReply::computed. A node may always return plain rows instead, and does
 // if the program fails, so errors are raised only by the gateway. Thread-compatible.
 #pragma once
@@ -59,6 +59,8 @@ class ScanProgramRun {
   virtual ~ScanProgramRun() = default;
 
   virtual SqlStatus Add(const kv::ScanReply& page) = 0;
+  // False if it only drops columns, which is not worth a copy within one node.
+  virtual bool drops_rows() const = 0;
   // Whether the output is as large as a page.
   virtual bool full() const = 0;
   // Call it once. Replaces `*entries` if the program returns any.

@@ -19,8 +19,8 @@ namespace {
 
 // Lookups before the other side is read, too: that would cost other transactions conflicts.
 constexpr int64_t kLookupsAlone = 4096;
-// Ranges of one MultiScan.
-constexpr size_t kRangesPerScan = 128;
+// Ranges of the first MultiScan. Later ones have more if each range has few rows.
+constexpr size_t kRangesPerScanMin = 128;
 // What a lookup costs, in rows that are read and put into a table.
 constexpr int64_t kRowsPerLookup = 2;
 
@@ -123,7 +123,7 @@ class LookupJoinCursor : public Cursor {
   Task<SqlStatus> ReadAhead() {
     pages_.clear();
     place_.clear();
-    const size_t end = std::min(batch_.rows(), next_ + kRangesPerScan);
+    const size_t end = std::min(batch_.rows(), next_ + ranges_per_scan_);
     std::map<std::pair<kv::Key, kv::Key>, size_t> places;
     std::vector<kv::Span> spans;
     std::vector<size_t> shared;
@@ -148,6 +148,11 @@ class LookupJoinCursor : public Cursor {
         co_await source_.Scan(std::move(spans), /*reverse=*/false, max_rows);
     CO_RETURN_IF_ERROR(pages);
     pages_ = *std::move(pages);
+    size_t most = 0;
+    for (const RowSource::Page& page : pages_) most = std::max(most, page.rows.rows.size());
+    // The ranges share one page, and one that is cut short costs a round trip of its own.
+    ranges_per_scan_ =
+        std::max(kRangesPerScanMin, static_cast<size_t>(kScanPageRows) / (2 * most + 1));
     // How much of a page was used can be told by one reader alone.
     for (const size_t place : shared) pages_[place].rows.entries_read = 0;
     co_return SqlStatus();
@@ -282,6 +287,7 @@ class LookupJoinCursor : public Cursor {
   std::vector<RowSource::Page> pages_;
   std::vector<std::optional<size_t>> place_;
   size_t ahead_end_ = 0;  // of batch_
+  size_t ranges_per_scan_ = kRangesPerScanMin;
 
   // The left row at hand, and what is left to read for it.
   Row left_;

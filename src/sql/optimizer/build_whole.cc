@@ -203,7 +203,7 @@ void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
     out->left_keys.push_back(Resolve(pair.outer, left.layout));
     out->right_keys.push_back(Resolve(pair.inner, columns));
   }
-  const double run = std::max(right.node->cost, kRequestCost);
+  const double run = right.node->cost + kRoundTripCost;
   const double all = built.node->cost;
   if (left.node->rows * run < all) out->runs_alone = static_cast<int64_t>(all / run);
   out->whole = std::move(built.node);

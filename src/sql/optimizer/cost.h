@@ -12,10 +12,12 @@ namespace steno::sql {
 inline constexpr double kFilterCost = 0.3;  // evaluating a condition
 inline constexpr double kGetCost = 15;      // a row by its key, among others of a batch
 inline constexpr double kRequestCost = 25;  // a request of its own: a scan's start, a single get
-inline constexpr double kHashCost = 6;      // a row that is put into a hash table, or looked up
-inline constexpr double kMergeCost = 1;     // a row that is merged with others in order
-inline constexpr double kPairCost = 0.5;    // a pair of rows in a nested loop
-inline constexpr double kRowCost = 0.5;     // a row that an operator makes
+// A request that nothing else overlaps with, and that usually goes to another node.
+inline constexpr double kRoundTripCost = 1500;
+inline constexpr double kHashCost = 6;    // a row that is put into a hash table, or looked up
+inline constexpr double kMergeCost = 1;   // a row that is merged with others in order
+inline constexpr double kPairCost = 0.5;  // a pair of rows in a nested loop
+inline constexpr double kRowCost = 0.5;   // a row that an operator makes
 
 inline double SortCost(double rows) {
   return 2 * rows * std::log2(std::max(rows, 2.0));

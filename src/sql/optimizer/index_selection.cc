@@ -9,6 +9,7 @@
 #include "sql/expr/function.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/implies.h"
+#include "sql/optimizer/selectivity.h"
 #include "sql/optimizer/value_parts.h"
 
 namespace steno::sql {
@@ -277,7 +278,7 @@ class IndexChooser {
       }
       // There may be values now that were not there when statistics were gathered.
       constexpr double kPartMin = 1e-9;
-      part = std::max(part * KnownPartOf(one).value_or(PartOf(*one)), kPartMin);
+      part = std::max(part * Selectivity(request_).Of(one), kPartMin);
     }
     return part;
   }
@@ -343,74 +344,11 @@ class IndexChooser {
     choices_.push_back(std::move(choice));
   }
 
-  // What statistics know of a condition on a column's values.
-  std::optional<double> KnownPartOf(const ExprPtr& e) const {
-    const TableStats::Column* const column =
-        request_.stats == nullptr ? nullptr : StatsOfColumnIn(*e);
-    if (column == nullptr) return std::nullopt;
-    const ValueParts parts(request_);
-    const bool differs = e->kind == ExprKind::kFunction && e->function->name == "<>";
-    if (differs) {
-      for (const ExprPtr& arg : e->args) {
-        const std::optional<double> part = parts.At(column->id, *arg);
-        if (part.has_value()) return std::max(1 - column->null_part - *part, 0.0);
-      }
-      return std::nullopt;
-    }
-    const int ordinal = request_.table->OrdinalOf(column->id);
-    std::vector<Restriction> restrictions;
-    AppendRestrictions(e, request_.column_of(ordinal),
-                       request_.table->columns[static_cast<size_t>(ordinal)].type.id,
-                       request_.is_value, &restrictions);
-    if (restrictions.empty()) return std::nullopt;
-    const Restriction& r = restrictions[0];
-    if (r.kind == Restriction::Kind::kInList) {
-      double all = 0;
-      for (const ExprPtr& member : r.members) {
-        const std::optional<double> part = parts.At(column->id, *member);
-        if (!part.has_value()) return std::nullopt;
-        all += *part;
-      }
-      return std::min(all, 1.0);
-    }
-    if (r.kind != Restriction::Kind::kCompare) return std::nullopt;
-    if (r.comparison == Comparison::kEqual) return parts.At(column->id, *r.value);
-    const bool low =
-        r.comparison == Comparison::kGreater || r.comparison == Comparison::kGreaterEqual;
-    const Expr* const other = restrictions.size() > 1 ? restrictions[1].value.get() : nullptr;
-    return parts.Between(column->id, low ? r.value.get() : other, low ? other : r.value.get());
-  }
-
-  // The part of the rows that a condition leaves which no index knows of.
-  double PartOf(const Expr& e) const {
-    const bool equal = e.kind == ExprKind::kFunction && e.function->name == "=";
-    const bool null = e.kind == ExprKind::kIsNull;
-    if (!equal && !null) return kOtherPart;
-    const TableStats::Column* column = request_.stats == nullptr ? nullptr : StatsOfColumnIn(e);
-    if (column == nullptr) return kEqualPart;
-    if (equal) return (1 - column->null_part) / std::max(column->distinct, 1.0);
-    return e.negated ? 1 - column->null_part : column->null_part;
-  }
-
-  const TableStats::Column* StatsOfColumnIn(const Expr& e) const {
-    for (const ExprPtr& arg : e.args) {
-      const ExprPtr& stripped = StripRelabels(arg);
-      if (stripped->kind != ExprKind::kColumn) continue;
-      for (int ordinal : request_.ordinals) {
-        if (request_.column_of(ordinal) != stripped->index) continue;
-        return request_.stats->FindColumn(request_.table->columns[static_cast<size_t>(ordinal)].id);
-      }
-    }
-    return nullptr;
-  }
-
   // How many of the rows that a choice reads pass the rest of the conditions.
   double RowsLeft(const IndexChoice& choice) const {
-    double rows = choice.rows_read;
-    for (const ExprPtr& e : request_.conditions) {
-      if (!Contains(choice.consumed, e)) rows *= KnownPartOf(e).value_or(PartOf(*e));
-    }
-    return std::max(rows, 1.0);
+    ExprList rest = request_.conditions;
+    std::erase_if(rest, [&](const ExprPtr& e) { return Contains(choice.consumed, e); });
+    return std::max(choice.rows_read * Selectivity(request_).OfAll(rest), 1.0);
   }
 
   IndexChoice Cheapest() {
@@ -419,6 +357,13 @@ class IndexChooser {
     for (const IndexChoice& choice : choices_) {
       // Conditions that say what is in a partial index do not leave a part of that again.
       rows = std::min(rows, choice.index->partial() ? choice.rows_read : RowsLeft(choice));
+    }
+    // Costs allow for a small table having grown, but joins need its true share of the rows.
+    if (request_.stats != nullptr && request_.stats->rows >= 1 &&
+        request_.stats->rows < RowsOfTable(request_.stats)) {
+      const double passing =
+          request_.stats->rows * Selectivity(request_).OfAll(request_.conditions);
+      rows = std::min(rows, std::max(passing, 1.0));
     }
     IndexChoice* best = nullptr;
     double best_cost = 0;

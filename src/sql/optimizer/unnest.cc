@@ -193,6 +193,12 @@ class Unnester {
                           IsRepeatable(*init->plan) && CountParameter(test.exec_param) == 1 &&
                           VolatilityOf(*test.operand) != Volatility::kVolatile;
     if (!possible) return false;
+    // Subqueries that the operand does not need then run only for the rows that match.
+    while ((*at)->kind == LogicalKind::kApply &&
+           As<LogicalApply>(**at).mode == ApplyNode::Mode::kScalar &&
+           !RefersTo(*test.operand, {(*at)->columns.back()}) && IsRepeatable(*(*at)->inputs[1])) {
+      at = (*at)->inputs.data();
+    }
     ExprPtr value = statement_.columns.Ref(init->plan->columns[0]);
     LogicalPtr* const right = StripTop(&init->plan, /*exists=*/false, &value);
     LogicalPtr rows = std::move(*right);

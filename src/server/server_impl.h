@@ -119,6 +119,7 @@ class Server::Impl {
   void AddClusterMetrics();
   void AddProcessMetrics();
   void AddGcMetrics();
+  void AddJobMetrics();
   void AddStallMetrics();
   void AddSessionMetrics();
   void AddReplicationMetrics();

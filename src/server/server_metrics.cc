@@ -60,6 +60,7 @@ void Server::Impl::AddMetrics() {
   using storage::EngineStats;
   using storage::RaftLogStats;
   AddClusterMetrics();
+  AddJobMetrics();
   AddProcessMetrics();
   AddGcMetrics();
   AddStallMetrics();
@@ -180,6 +181,22 @@ void Server::Impl::AddGcMetrics() {
                               gc(&GcStats::collected_bytes));
 }
 
+void Server::Impl::AddJobMetrics() {
+  metrics_.AddCounterCallback(
+      "steno_pushdown_pages_total", "Pages of scans that were filtered or aggregated here.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->front().pushed_down_pages());
+      });
+  metrics_.AddCounterCallback(
+      "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0
+                                : static_cast<double>(node_->front().admission().paused_ns()) / 1e9;
+      });
+}
+
 // What an operator is to be told of.
 void Server::Impl::AddClusterMetrics() {
   const auto ranges = [this](uint32_t store::RangeCounts::* field) {
@@ -215,19 +232,6 @@ void Server::Impl::AddClusterMetrics() {
       [this]() -> double {
         absl::MutexLock lock(&mu_);
         return node_ == nullptr ? 0 : static_cast<double>(node_->store().follower_reads());
-      });
-  metrics_.AddCounterCallback(
-      "steno_pushdown_pages_total", "Pages of scans that were filtered or aggregated here.",
-      [this]() -> double {
-        absl::MutexLock lock(&mu_);
-        return node_ == nullptr ? 0 : static_cast<double>(node_->front().pushed_down_pages());
-      });
-  metrics_.AddCounterCallback(
-      "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
-      [this]() -> double {
-        absl::MutexLock lock(&mu_);
-        return node_ == nullptr ? 0
-                                : static_cast<double>(node_->front().admission().paused_ns()) / 1e9;
       });
   const auto planner = [this](std::atomic<uint64_t> PlacementStats::* field) {
     return [this, field]() -> double {

@@ -39,8 +39,8 @@ absl::Status ExportKey(const ExportOptions& options, VersionCursor* cursor, std:
 
 }  // namespace
 
-// The files that were written since `after` name the keys that may have changed. Their versions come
-// from a second cursor, which sees all files.
+// The files that were written since `after` name the keys that may have changed. Their versions
+// come from a second cursor, which sees all files.
 absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::Span& span,
                                       const ExportOptions& options) {
   kv::ExportPage page;

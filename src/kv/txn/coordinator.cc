@@ -59,11 +59,12 @@ class SkippedGets {
     }
   }
   // One reply for each request of the beginning.
-  void PutBack(std::vector<Reply>* replies) const {
+  std::vector<Reply> PutBack(std::vector<Reply> replies) const {
     for (size_t place : places_) {
-      replies->insert(replies->begin() + static_cast<std::ptrdiff_t>(place),
-                      kv::GetReply{.skipped = true});
+      replies.insert(replies.begin() + static_cast<std::ptrdiff_t>(place),
+                     kv::GetReply{.skipped = true});
     }
+    return replies;
   }
 
  private:
@@ -220,11 +221,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (GivenUp(locks)) co_return AlreadyEnded();
-    kv::BatchRequest batch{.range = {},
-                           .txn = Meta(*view),
-                           .guards = guards,
-                           .requests = requests,
-                           .program = program};
+    const kv::BatchRequest batch{{}, Meta(*view), guards, requests, program};
     if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await context_->router->Send(batch, &view->time);
@@ -242,8 +239,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       if (known_guards_.until() < view->time.read_ts()) {
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
       }
-      skipped.PutBack(&replies);
-      co_return std::move(replies);
+      co_return skipped.PutBack(std::move(replies));
     }
     if (MaySkip(*view, response, requests)) {
       // Each time there is one request less: this is no move.
@@ -251,9 +247,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       --moves;
       if (!requests.empty()) continue;
       keep();
-      std::vector<Reply> replies;
-      skipped.PutBack(&replies);
-      co_return replies;
+      co_return skipped.PutBack({});
     }
     if (moves == 0 && RestartTime(view.get(), response.refusal())) continue;
     const std::optional<Timestamp> later = TimeToMoveTo(response.refusal());

@@ -1,6 +1,6 @@
 // PushedScan: the gateway's side of pushdown (scan_program.h). Reads spans with a program, up to
-// four ranges at a time, and returns the pages in the order of the scan. Internal to this directory.
-// Thread-compatible.
+// four ranges at a time, and returns the pages in the order of the scan. Internal to this
+// directory. Thread-compatible.
 #pragma once
 
 #include <deque>

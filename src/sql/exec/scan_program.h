@@ -4,9 +4,9 @@
 //                    ├─► the same, but only the first `top.rows` in some order
 //                    └─► partial aggregates by group
 //
-// Entries come back as the scan's rows, and the gateway sorts them again. Partial
-// aggregates come back in ScanReply::computed. A node may always return plain rows instead, and does
-// if the program fails, so errors are raised only by the gateway. Thread-compatible.
+// Entries come back as the scan's rows, and the gateway sorts them again. Partial aggregates come
+// back in ScanReply::computed. A node may always return plain rows instead, and does if the program
+// fails, so errors are raised only by the gateway. Thread-compatible.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct ScanProgram {
   std::vector<AggregateCall> calls;  // without DISTINCT and ORDER BY
 
   std::vector<Type> ColumnTypes() const;
-  // Of a partial aggregate's row: the groups, then the calls.
+  // A partial aggregate's row has the groups, then the calls.
   std::vector<Type> PartialTypes() const;
 };
 

@@ -211,6 +211,7 @@ void SessionImpl::AllowRerunAtCommit(const StatementCall& run, Execution* execut
 Task<SqlResult<ExecuteOutcome>> SessionImpl::Drain(Execution* execution, const StatementCall* run) {
   const PlannedStatement& plan = execution->plan();
   const bool changes = ChangesRows(plan);
+  if (changes) AllowRerunAtCommit(*run, execution);
   int64_t given = 0;
   // Rows that others have changed make the statement run again: nobody may have seen any by then.
   const bool locks = txn_.looks_again() && !plan.read_only;
@@ -320,10 +321,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
     auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
     Outcome outcome = execution.has_value() ? Outcome() : execution.error();
-    if (execution.has_value()) {
-      AllowRerunAtCommit(*run, execution->get());
-      outcome = co_await Drain(execution->get(), run);
-    }
+    if (execution.has_value()) outcome = co_await Drain(execution->get(), run);
     sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
     if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;

@@ -40,6 +40,7 @@ class CollectingSink final : public sql::ResultSink {
   void OnCopyOut(const sql::CopyDescription&) override {}
   Task<bool> OnCopyRows(sql::CopyRows) override { co_return false; }
   void OnCopyOutDone() override {}
+  bool IsBeforeSync() const override { return true; }
 
   SqlRows& result() { return result_; }
 

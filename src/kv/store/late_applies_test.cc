@@ -24,6 +24,11 @@ class LateAppliesTest : public ::testing::Test {
 TEST_F(LateAppliesTest, FollowersCatchUpByThemselves) {
   EXPECT_GT(Lag(2), 0u);
   EXPECT_GT(Lag(3), 0u);
+  // Followers hear of the last commit with the next heartbeat.
+  ASSERT_TRUE(group_.time().RunUntil(1000, [this] {
+    const uint64_t last = group_.Status(1)->commit;
+    return group_.Status(2)->commit == last && group_.Status(3)->commit == last;
+  }));
   // What waits now, and what has come behind it.
   group_.time().Run(2 * kLateMs + 5);
   EXPECT_EQ(Lag(2), 0u);

@@ -102,8 +102,9 @@ error: unavailable: no leaseholder for range 1: no quorum reachable within 8 s; 
 # A timestamp from when the node did not trust its clock is replaced, unless something was read.
 seed rows=(clock=1 second=2)
 begin T
-fault next=(distrusted-clock none distrusted-clock)
+fault next=(distrusted-clock)
 get T clock
+fault next=(distrusted-clock)
 get T second
 ----
 1

@@ -71,11 +71,11 @@ stats orders rows=1000000 distinct=(user_id:20 created:1000000)
 plan costs
 SELECT count(*) FROM orders o JOIN users u ON u.id = o.user_id
 ----
-Aggregate  (cost=8502050.00..8502050.50 rows=1 width=8)
-  ->  Merge Join  (cost=0.00..2502050.00 rows=1000000 width=8)
-        Merge Cond: (o.user_id = u.id)
-        ->  Index Scan using orders_user on orders o  (cost=0.00..1000025.00 rows=1000000 width=4)
-        ->  Seq Scan on users u  (cost=0.00..1025.00 rows=1000 width=4)
+Aggregate  (cost=7501525.00..7501525.50 rows=1 width=8)
+  ->  Nested Loop  (cost=0.00..1501525.00 rows=1000000 width=8)
+        ->  Seq Scan on users u  (cost=0.00..1025.00 rows=20 width=4)
+        ->  Index Scan using orders_user on orders o  (cost=0.00..75025.00 rows=50000 width=4)
+              Index Cond: (u.id = o.user_id)
 
 # Nothing connects them.
 plan
@@ -124,9 +124,9 @@ stats facts rows=0
 plan costs
 SELECT * FROM facts f JOIN users u ON u.id = f.x WHERE f.a = 1
 ----
-Hash Join  (cost=7025.00..202050.00 rows=10000 width=68)
+Hash Join  (cost=1145.00..196170.00 rows=10000 width=68)
   Hash Cond: (f.x = u.id)
   ->  Seq Scan on facts f  (cost=0.00..130025.00 rows=10000 width=32)
         Filter: (f.a = 1)
-  ->  Hash  (cost=1025.00..1025.00 rows=1000 width=36)
-        ->  Seq Scan on users u  (cost=0.00..1025.00 rows=1000 width=36)
+  ->  Hash  (cost=1025.00..1025.00 rows=20 width=36)
+        ->  Seq Scan on users u  (cost=0.00..1025.00 rows=20 width=36)

@@ -93,7 +93,11 @@ class ColumnEvaluator {
   // Operators ask once a batch, which is seldom where a row takes long.
   bool GoesOn(size_t row) {
     constexpr size_t kRowsBetween = 256;
-    if ((row + 1) % kRowsBetween != 0 || context_.session == nullptr) return true;
+    if ((row + 1) % kRowsBetween != 0) return true;
+    if (context_.session == nullptr) {
+      AbortIfCancelled();  // a pushed-down scan has a deadline, but no session
+      return true;
+    }
     SqlStatus status = context_.session->CheckCancel();
     if (!status.has_value()) context_.Fail(std::move(status).error());
     return status.has_value();

@@ -184,6 +184,17 @@ TEST_F(EngineDamage, AFlippedBitGivesTheRightRowsOrAnError) {
   EXPECT_GT(noticed, 50);
 }
 
+TEST_F(EngineDamage, ACacheMissIsNoReadError) {
+  const auto engine = Open(whole_);
+  ASSERT_TRUE(engine.ok()) << engine.status();
+  const CachedOnlyReader cached_only(engine->get());
+  const auto it = cached_only.NewIterator(Cf::kData, {});
+  it->Seek(EncodeMvccKey(Row(1), hlc::Timestamp::Max()));
+  while (it->Valid()) it->Next();
+  EXPECT_EQ(it->status(), NotCachedError());
+  EXPECT_TRUE((*engine)->ReadError().ok()) << (*engine)->ReadError();
+}
+
 TEST(EngineIngest, TakesAnSstNextToACorruptBlockAndReportsTheCorruption) {
   const fs::path dir = NewEngineDirectory();
   {

@@ -82,6 +82,11 @@ class RocksIterator final : public Iterator {
 
   void Fail() {
     if (!unreadable_.ok()) return;
+    if (options_.cached_only) {
+      // A cache miss is counted as an unread block, but says nothing about the disk.
+      unreadable_ = NotCachedError();
+      return;
+    }
     unreadable_ = ToStatus(iter()->status());
     if (unreadable_.ok()) {
       unreadable_ = absl::DataLossError("storage engine: a part of a table file cannot be read");

@@ -357,6 +357,7 @@ std::string EncodeScanSummary(const ScanSummary& summary) {
 
 std::vector<Type> ScanProgram::ColumnTypes() const {
   std::vector<Type> types;
+  types.reserve(ordinals.size());
   for (const int ordinal : ordinals) {
     types.push_back(ordinal < 0 ? Type{TypeId::kBool}
                                 : table->columns[static_cast<size_t>(ordinal)].type);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sql/expr/function.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/value_parts.h"
 

@@ -1,7 +1,15 @@
 # Models of protocols, of which every reachable state is looked at within bounds.
-add_executable(commit_model commit/check.cc commit/commit_model.cc commit/commit_judge.cc
-                commit/lock_model.cc)
-target_compile_options(commit_model PRIVATE -Wno-missing-field-initializers)
-add_test(NAME commit_model COMMAND commit_model --quick)
-set_tests_properties(commit_model PROPERTIES LABELS unit TIMEOUT 300)
-add_dependencies(unit_tests commit_model)
+function(steno_model name)
+  add_executable(${name} ${ARGN})
+  target_include_directories(${name} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+  # In every preset: without optimization a search takes many times as long.
+  target_compile_options(${name} PRIVATE -O2)
+  add_test(NAME ${name} COMMAND ${name} --quick)
+  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 300)
+  add_dependencies(unit_tests ${name})
+endfunction()
+
+steno_model(commit_model commit/check.cc commit/commit_model.cc commit/commit_judge.cc
+            commit/lock_model.cc)
+steno_model(quiescence_model quiescence/check.cc quiescence/quiescence_model.cc)
+steno_model(read_lease_model read_leases/check.cc read_leases/read_lease_model.cc)

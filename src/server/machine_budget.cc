@@ -52,6 +52,10 @@ int64_t MemtablesOf(int64_t machine_bytes) {
   return std::clamp<int64_t>(machine_bytes / 512, 64 << 20, 256 << 20);
 }
 
+int StoreShardsOf(int cpus) {
+  return std::clamp(cpus / 2, 1, 16);
+}
+
 int BackgroundJobsOf(int cpus) {
   return std::clamp(cpus / 2, 2, 8);
 }

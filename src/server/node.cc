@@ -262,7 +262,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
     store_->OnClosedUpdate(from, std::move(update));
   };
   handlers.on_read_lease = [this](kv::NodeId from, std::string message) {
-    store_->OnReadLease(from, std::move(message));
+    store_->OnReadLease(from, message);
   };
   handlers.put_off = seams_.put_off;
   handlers.own_state = [this] {

@@ -70,8 +70,13 @@ uint32_t StoreFormatOf(int64_t cluster_format) {
   return storage::kStoreFormatVersion;
 }
 
-store::Tuning TuningOf(int64_t machine_bytes) {
-  return {.newest_versions_bytes = static_cast<size_t>(RowCacheOf(machine_bytes)),
+int ShardsOf(const ServerOptions& options) {
+  return options.store_shards > 0 ? options.store_shards : StoreShardsOf(CpusOfMachine());
+}
+
+store::Tuning TuningOf(const ServerOptions& options, int64_t machine_bytes) {
+  return {.shards = static_cast<size_t>(ShardsOf(options)),
+          .newest_versions_bytes = static_cast<size_t>(RowCacheOf(machine_bytes)),
           // Above the memtables, so that they fill before the log's size forces a flush.
           .flush_log_bytes = static_cast<uint64_t>(MemtablesOf(machine_bytes)) / 2 * 3};
 }
@@ -124,7 +129,7 @@ absl::Status Server::Impl::Start() {
   const int workers =
       options_.worker_threads > 0 ? options_.worker_threads : std::max(CpusOfMachine(), 2);
   executor_ = std::make_unique<AsioExecutor>(workers, workers + kLentThreadsMax);
-  store_executor_ = std::make_unique<AsioExecutor>(1);
+  store_executor_ = std::make_unique<AsioExecutor>(ShardsOf(options_));
   log_writer_ = std::make_unique<BlockingThread>();
   background_ = std::make_unique<BlockingThread>();
   applier_ = std::make_unique<BlockingThread>();
@@ -311,7 +316,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
       NodeOptions{.id = identity.node,
                   .lost_replica = store_.lost_replica,
                   .max_offset_us = options_.max_offset_ms * 1000,
-                  .tuning = TuningOf(MemoryOfMachine()),
+                  .tuning = TuningOf(options_, MemoryOfMachine()),
                   .reserve_bytes = options_.disk_reserve_mb << 20,
                   .replace_after_ns = options_.replace_after_s * 1'000'000'000,
                   .locality = options_.locality,

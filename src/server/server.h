@@ -53,6 +53,7 @@ struct ServerOptions {
   // what to do. May be empty.
   std::function<void(std::string)> on_removed;
   int worker_threads = 0;  // 0: one for each processor that it may use
+  int store_shards = 0;    // 0: see StoreShardsOf
   // Files that may be open; 0: as many as the process may have, whose limit is raised.
   int64_t files_max = 0;
 };

@@ -153,6 +153,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   }
   if (drawn.cluster.tuning.read_lease_reads_min <= 2) drawn.cluster.tuning.busy_rate = 1;
   drawn.cluster.closed_lag_ms = rng.Between(kv::kClosedTimestampLag.lowest, 1'000);
+  drawn.cluster.tuning.shards = static_cast<size_t>(rng.Between(1, 4));
   return drawn;
 }
 

@@ -15,6 +15,9 @@ if(TARGET steno)
     set_tests_properties(${name} PROPERTIES LABELS cluster RUN_SERIAL ON TIMEOUT 900
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
   endforeach()
+  # A machine with few cores would have only one shard.
+  set_property(TEST cluster_append cluster_damage cluster_pgbench_kill cluster_ranges cluster_scaling
+               APPEND PROPERTY ENVIRONMENT STENO_STORE_SHARDS=3)
   # They wait for more than they work: begun first, they run beside what takes the processors.
   set_tests_properties(cluster_certificates cluster_damage cluster_garbage_collection
                        cluster_index_builds cluster_scaling cluster_vanished_client

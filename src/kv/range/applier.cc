@@ -56,11 +56,17 @@ void Applier::WriteInBackground(const std::shared_ptr<DecodedCommand>& command) 
   Work write = [command, status, engine = parts_.options.engine] {
     *status = command->WriteInBackground(engine);
   };
-  parts_.host().RunBlocking(std::move(write), [this, command, status] {
+  Work done = [this, command, status] {
     if (!status->ok()) return parts_.host().OnDiskFailure(*status);
     OnWritten(*command);
     parts_.host().RaftHasWork(parts_.options.range);
-  });
+  };
+  const raft::Entry& first = command->entries.front();
+  if (IsSplit(first) || IsAdminCommand(first)) {
+    parts_.host().RunRangeChange(std::move(write), std::move(done));
+  } else {
+    parts_.host().RunBlocking(std::move(write), std::move(done));
+  }
 }
 
 void Applier::OnWritten(const DecodedCommand& command) {

@@ -32,9 +32,8 @@ std::optional<kv::Refusal> CheckRead(const ReplicaParts& parts, const kv::BatchR
   if (auto refusal = CheckRead(parts, request.txn.read_ts)) return refusal;
   const kv::Span& span = parts.state.descriptor().span;
   if (HoldsAllKeys(span)) return std::nullopt;
-  const KeyBounds keys(request);
-  if (keys.Within(span)) return std::nullopt;
-  return kv::WrongRange{parts.host().RangesWith(keys)};
+  if (KeyBounds(request).Within(span)) return std::nullopt;
+  return kv::WrongRange{};  // RequestPath::Respond adds the right ones
 }
 
 }  // namespace steno::range

@@ -148,8 +148,14 @@ void NewestVersions::DropOne() {
   }
 }
 
+size_t VersionMemory::BytesOfAll() {
+  // Wraps around if it has shrunk, and so subtracts.
+  const size_t change = bytes_ - std::exchange(reported_bytes_, bytes_);
+  return change == 0 ? budget_->bytes.load() : budget_->bytes += change;
+}
+
 void VersionMemory::MakeRoom() {
-  while (bytes_ > bytes_max_) {
+  while (BytesOfAll() > budget_->bytes_max && bytes_ > budget_->share_bytes) {
     next_ = (next_ + 1) % users_.size();
     if (users_[next_]->bytes() > 0) users_[next_]->DropOne();
   }

@@ -14,6 +14,7 @@
 // nothing outlives a restart. Thread-compatible.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -31,6 +32,9 @@ namespace steno::range {
 
 // What the tables of several ranges may take together. Where it is used up each gives a little in
 // turn, so those that nobody reads any more go. Thread-compatible, with the tables.
+//
+// Several of them, on different threads, may share a budget. Each evicts only its own entries, and
+// only while it holds more than an equal share, so one may use what the others leave.
 class VersionMemory {
  public:
   class User {
@@ -41,7 +45,16 @@ class VersionMemory {
     virtual void DropOne() = 0;
   };
 
-  explicit VersionMemory(size_t bytes_max) : bytes_max_(bytes_max) {}
+  struct Budget {
+    Budget(size_t max, size_t shares) : bytes_max(max), share_bytes(max / shares) {}
+
+    const size_t bytes_max;
+    const size_t share_bytes;
+    std::atomic<size_t> bytes = 0;
+  };
+
+  explicit VersionMemory(std::shared_ptr<Budget> budget) : budget_(std::move(budget)) {}
+  explicit VersionMemory(size_t bytes_max) : budget_(std::make_shared<Budget>(bytes_max, 1)) {}
   VersionMemory(const VersionMemory&) = delete;
 
   void Add(User* user) { users_.push_back(user); }
@@ -51,8 +64,11 @@ class VersionMemory {
   void MakeRoom();
 
  private:
-  const size_t bytes_max_;
+  size_t BytesOfAll();
+
+  const std::shared_ptr<Budget> budget_;
   size_t bytes_ = 0;
+  size_t reported_bytes_ = 0;  // to the budget
   std::vector<User*> users_;
   size_t next_ = 0;  // of users_: who gives something next
 };

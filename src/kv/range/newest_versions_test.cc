@@ -162,6 +162,22 @@ TEST(NewestVersions, OfARangeThatNobodyReadsMakeRoomForOthers) {
   EXPECT_GT(busy->bytes(), kBytesMax / 2);
 }
 
+TEST(NewestVersions, AShardBorrowsTheBudgetThatOthersLeave) {
+  constexpr size_t kBytesMax = 100'000;
+  const auto budget = std::make_shared<VersionMemory::Budget>(kBytesMax, 2);
+  VersionMemory first_memory(budget);
+  VersionMemory second_memory(budget);
+  NewestVersions first(&first_memory);
+  NewestVersions second(&second_memory);
+  for (uint64_t i = 0; i < 2'000; ++i) first.Insert(KeyOf(i), {.ts = Timestamp(1)});
+  EXPECT_GT(first.bytes(), kBytesMax * 9 / 10);
+  for (uint64_t i = 0; i < 2'000; ++i) second.Insert(KeyOf(i), {.ts = Timestamp(1)});
+  EXPECT_GT(second.bytes(), kBytesMax * 4 / 10);
+  first_memory.MakeRoom();
+  EXPECT_GT(first.bytes(), kBytesMax * 4 / 10);
+  EXPECT_LE(first.bytes() + second.bytes(), kBytesMax);
+}
+
 TEST(NewestVersions, KeepWhatIsAskedForAgain) {
   VersionMemory memory(10'000);
   NewestVersions newest(&memory);

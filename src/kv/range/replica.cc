@@ -108,9 +108,13 @@ void Replica::Tick() {
     // A follower that may not lead gets no ticks, so it never campaigns.
     raft_.Tick(now_ns);
   }
-  if (state_.deferred().IsDue(now_ns) && !options_.engine->MayStall()) parts_.WriteDeferred();
+  if (state_.deferred().IsDue(now_ns)) TryWriteDeferred();
   requests_.Tick(now_ns);
   options_.host->RaftHasWork(options_.range);
+}
+
+void Replica::TryWriteDeferred() {
+  if (!options_.engine->MayStall()) parts_.WriteDeferred();
 }
 
 void Replica::GiveLeadershipAway(absl::FunctionRef<bool(kv::NodeId)> may) {
@@ -154,12 +158,9 @@ void Replica::TakeOver(kv::Timestamp served_until) {
 
 raft::Ready Replica::TakeReady() {
   raft::Ready ready = raft_.TakeReady();
-  // A snapshot replaces the engine's state, or is read from it.
+  // A snapshot replaces the engine's state.
   if (ready.snapshot.has_value()) parts_.WriteDeferred();
   for (raft::Message& message : ready.messages) {
-    if (message.type == raft::MessageType::kSnapshot && !options_.engine->MayStall()) {
-      parts_.WriteDeferred();
-    }
     // The successor must not start at the time of a bad clock.
     if (message.type == raft::MessageType::kTimeoutNow && options_.host->CheckServing().ok()) {
       message.lease_until = lease_.ServedUntil().raw();

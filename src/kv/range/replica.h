@@ -10,7 +10,7 @@
 // bookkeeping of distributed commits follows later (deferred_writes.h).
 //
 // This class owns the parts, and passes Raft's events to them. Thread-compatible: everything runs
-// on the store's strand.
+// on its shard of the store's strand.
 #pragma once
 
 #include <cstdint>
@@ -91,6 +91,8 @@ class Replica {
   // Returns a log index after which no entry writes at or below `closed`, the store's closed
   // timestamp. Returns nothing if this replica cannot promise that now.
   std::optional<uint64_t> IndexThatCloses(kv::Timestamp closed) const;
+  // Gives the deferred writes to the engine, unless that may block.
+  void TryWriteDeferred();
   // Frees the timestamp cache if it is large, at the price of pushing older writers.
   void ShedMemory();
   void CountTruncation() { ++stats_.truncations; }

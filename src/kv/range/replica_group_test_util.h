@@ -104,7 +104,10 @@ class TestMember : public ReplicaHost {
   }
   void OnCleared(const kv::Span& span) override { cleared.push_back(span); }
   void OnVersionsChanged(kv::RangeId, const mvcc::VersionChanges&) override {}
-  std::vector<kv::RangeInfo> RangesWith(const KeyBounds&) override { return {}; }
+  void FindRanges(kv::BatchRequest,
+                  absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) override {
+    done({});
+  }
   bool Has(kv::Feature feature) override {
     if (feature == kv::Feature::kSeveralRanges) return may_split;
     return feature == kv::Feature::kIntentTraces && writes_traces;

@@ -1,10 +1,11 @@
-// ReplicaHost: what a replica needs from the store that holds it. Called on the store's strand.
+// ReplicaHost: what a replica needs from the store that holds it. Called on the replica's shard.
 #pragma once
 
 #include <cstdint>
 #include <utility>
 #include <vector>
 
+#include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "kv/api/messages.h"
 #include "runtime/executor.h"
@@ -18,7 +19,6 @@ struct VersionChanges;
 
 namespace steno::range {
 
-class KeyBounds;
 struct AdminCommand;
 struct ReadLeaseMessage;
 struct Split;
@@ -38,7 +38,12 @@ class ReplicaHost {
   // Runs `blocking` on another thread, then `done` as RunLater would; one call after another.
   // `blocking` must not refer to the replica.
   virtual void RunBlocking(Work blocking, Work done) = 0;
-  // The same on one of several threads, in any order.
+  // The same for a command that concerns other replicas: `done` may call OnSplit and
+  // OnAdminCommand, because no other replica runs meanwhile.
+  virtual void RunRangeChange(Work blocking, Work done) {
+    RunBlocking(std::move(blocking), std::move(done));
+  }
+  // The same as RunBlocking on one of several threads, in any order.
   virtual void RunRead(Work blocking, Work done) {
     RunBlocking(std::move(blocking), std::move(done));
   }
@@ -52,8 +57,10 @@ class ReplicaHost {
   virtual void OnCleared(const kv::Span& span) = 0;
   // Commands were applied that wrote, or removed, versions.
   virtual void OnVersionsChanged(kv::RangeId range, const mvcc::VersionChanges& changes) = 0;
-  // The ranges of this store that hold some of `keys`, as its replicas know them.
-  virtual std::vector<kv::RangeInfo> RangesWith(const KeyBounds& keys) = 0;
+  // Calls `done` with the ranges of this store that hold some of the request's keys, now or later.
+  // `done` must not refer to the replica.
+  virtual void FindRanges(kv::BatchRequest request,
+                          absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) = 0;
   // See kv::ClusterFeatures.
   virtual bool Has(kv::Feature feature) = 0;
   // The engine holds the state of a range that was split off, and nobody serves it yet.

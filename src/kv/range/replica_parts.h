@@ -51,7 +51,7 @@ struct ReplicaOptions {
   // Keys that one slice of a long evaluation looks at.
   int64_t evaluation_steps = kEvaluationSteps;
   RequestSizes sizes = {};
-  // What all replicas of a strand share; null: it has its own.
+  // What all replicas of a shard share; null: it has its own.
   VersionMemory* version_memory = nullptr;
   // Entries of more bytes are applied away from the strand.
   uint64_t apply_here_bytes_max = kApplyHereBytesMax;

@@ -430,9 +430,18 @@ void RequestPath::Respond(RequestId id, Result result) {
     ++parts_.stats.refresh_failures;
   }
   const std::unique_ptr<PendingRequest> pending = Take(id);
-  pending->done({.result = std::move(result),
-                 .read_ts = pending->request.txn.read_ts,
-                 .observed_now = parts_.clock().Now()});
+  const bool is_wrong_range =
+      refusal != nullptr && std::holds_alternative<kv::WrongRange>(*refusal);
+  kv::BatchResponse response{.result = std::move(result),
+                             .read_ts = pending->request.txn.read_ts,
+                             .observed_now = parts_.clock().Now()};
+  if (!is_wrong_range) return pending->done(std::move(response));
+  parts_.host().FindRanges(std::move(pending->request),
+                           [done = std::move(pending->done), response = std::move(response)](
+                               std::vector<kv::RangeInfo> ranges) mutable {
+                             response.result = kv::Refusal(kv::WrongRange{std::move(ranges)});
+                             done(std::move(response));
+                           });
 }
 
 std::unique_ptr<PendingRequest> RequestPath::Take(RequestId id) {

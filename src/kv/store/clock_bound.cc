@@ -23,13 +23,10 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log) : c
   written_lease_ = durable_lease_ = previous_lease_;
 }
 
-absl::Status ClockBound::Check() {
-  if (previous_.has_value()) {
-    if (*previous_ > clock_->Now()) {
-      return absl::UnavailableError(
-          "the clock is behind the time that this node has used before its restart");
-    }
-    previous_.reset();
+absl::Status ClockBound::Check() const {
+  if (previous_.has_value() && *previous_ > clock_->Now()) {
+    return absl::UnavailableError(
+        "the clock is behind the time that this node has used before its restart");
   }
   if (durable_.empty() || clock_->Latest() < durable_) return absl::OkStatus();
   return absl::UnavailableError("the clock is ahead of its persisted bound");
@@ -45,6 +42,7 @@ int64_t ClockBound::AheadUs() const {
 }
 
 void ClockBound::Maintain(LogPipeline* pipeline, bool syncs_anyway) {
+  if (previous_.has_value() && *previous_ <= clock_->Latest()) previous_.reset();
   const int64_t wall_us = std::max(clock_->Latest().wall_us(), clock_->clock().WallUs());
   const int64_t ahead_us = AheadUs();
   const int64_t gain_us_min = syncs_anyway ? kGainUsMin : kAheadUs - kLeftUsMin;

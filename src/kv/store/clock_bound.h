@@ -7,7 +7,7 @@
 // serves nothing until its clock is past the bound of its previous life.
 //
 // The same record holds the highest lease_until of quiescent ranges (quiescer.h).
-// Thread-compatible.
+// Thread-compatible; shards only call the const methods.
 #pragma once
 
 #include <optional>
@@ -32,7 +32,7 @@ class ClockBound {
   // OK if the clock may be used, else Unavailable. The clock is not taken forward to the old bound,
   // which lies ahead of every clock: timestamps there would be above readers' uncertainty
   // intervals.
-  absl::Status Check();
+  absl::Status Check() const;
   // Raises the bound in the gathering batch where it is due, or where that is worth it and the
   // batch `syncs_anyway`.
   void Maintain(LogPipeline* pipeline, bool syncs_anyway = false);

@@ -66,6 +66,7 @@ GcQueue::GcQueue(GcOptions options, Context context)
 GcQueue::~GcQueue() = default;
 
 GcQueue::Range& GcQueue::Of(kv::RangeId range) {
+  absl::MutexLock lock(&shards_mu_);
   std::unique_ptr<Range>& of = ranges_[range];
   if (of == nullptr) {
     const kv::Timestamp wall = kv::Timestamp::FromWall(context_.clock->clock().WallUs());

@@ -13,7 +13,7 @@
 // Between the threshold and the first piece everything is applied that was proposed before the
 // threshold was: from then on nothing is written at or below it.
 //
-// Everything runs on the store's strand, but for stats(), which is thread-safe.
+// OnApplied() runs on the range's shard, and stats() is thread-safe. All else is exclusive work.
 #pragma once
 
 #include <atomic>
@@ -23,6 +23,7 @@
 #include <memory>
 #include <optional>
 
+#include "absl/synchronization/mutex.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/mvcc/garbage_estimate.h"
 #include "kv/mvcc/mvcc.h"
@@ -87,6 +88,7 @@ class GcQueue {
 
   const GcOptions options_;
   const Context context_;
+  absl::Mutex shards_mu_;  // shards hold it to use the map below
   std::map<kv::RangeId, std::unique_ptr<Range>> ranges_;
   uint64_t passes_ = 0;
   std::atomic<uint64_t> collected_versions_ = 0;

@@ -35,7 +35,7 @@ void LateApplies::Apply(range::Replica* replica, std::vector<raft::Entry> commit
     return replica->Apply(std::exchange(late.entries, {}));
   }
   if (std::exchange(timer_runs_, true)) return;
-  executor_->PostAfter(kLateNs, [this] { strand_->Dispatch([this] { ApplyAll(); }); });
+  executor_->PostAfter(kLateNs, [this] { strand_->Dispatch(shard_, [this] { ApplyAll(); }); });
 }
 
 void LateApplies::ApplyAll() {

@@ -9,7 +9,7 @@
 // the rest first. Changes of the range itself, and all before them, do not wait: its other half, or
 // another replica, can do nothing until then.
 //
-// Thread-compatible: on the store's strand.
+// Thread-compatible: each shard has its own.
 #pragma once
 
 #include <cstdint>
@@ -33,9 +33,13 @@ class LateApplies {
   static constexpr uint64_t kEntriesMax = 512;
 
   // `on_applied`: after entries that had waited. All outlive this.
-  LateApplies(const Clock* clock, Executor* executor, Strand* strand,
+  LateApplies(const Clock* clock, Executor* executor, Strand* strand, size_t shard,
               std::function<void(kv::RangeId)> on_applied)
-      : clock_(clock), executor_(executor), strand_(strand), on_applied_(std::move(on_applied)) {}
+      : clock_(clock),
+        executor_(executor),
+        strand_(strand),
+        shard_(shard),
+        on_applied_(std::move(on_applied)) {}
 
   // `entries` go into the replica's log.
   void OnAppended(const range::Replica& replica, std::span<const raft::Entry> entries);
@@ -57,6 +61,7 @@ class LateApplies {
   const Clock* const clock_;
   Executor* const executor_;
   Strand* const strand_;
+  const size_t shard_;
   const std::function<void(kv::RangeId)> on_applied_;
   std::map<kv::RangeId, Late> late_;
   bool timer_runs_ = false;

@@ -59,11 +59,17 @@ LoadBalancer::LoadBalancer(const StoreParts& parts)
            .split = parts.options.split}) {}
 
 void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
+  absl::MutexLock lock(&shards_mu_);
   split_queue_.Note(request);
   used_ns_[request.range] = parts_.NowNs();
   const bool writes =
       std::ranges::any_of(request.requests, [](const auto& r) { return kv::InfoOf(r).writes; });
   gateways_.Note(request.range, gateway, writes);
+}
+
+void LoadBalancer::Spent(kv::RangeId range, int64_t ns) {
+  absl::MutexLock lock(&shards_mu_);
+  split_queue_.Spent(range, ns);
 }
 
 void LoadBalancer::Tick(const range::Replica& replica) {
@@ -103,6 +109,7 @@ std::optional<cluster::Gateway> LoadBalancer::GatewayOf(kv::RangeId range) const
 }
 
 void LoadBalancer::PauseTransfers() {
+  absl::MutexLock lock(&shards_mu_);
   next_transfer_ns_ = std::max(next_transfer_ns_, parts_.NowNs() + kHandOverPauseNs);
 }
 

@@ -1,5 +1,7 @@
 // LoadBalancer: spreads the work of ranges over the nodes. It samples requests, splits ranges
-// (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h). On the store's strand.
+// (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h).
+//
+// Shards may call IsSampled, Note, Spent and PauseTransfers. All else is exclusive work.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/synchronization/mutex.h"
 #include "kv/store/gateways.h"
 #include "kv/store/split_queue.h"
 #include "kv/store/store_parts.h"
@@ -20,7 +23,7 @@ class LoadBalancer {
   // Whether to measure the next request: then call Note() before it, and Spent() after it.
   bool IsSampled() { return split_queue_.IsSampled(); }
   void Note(const kv::BatchRequest& request, kv::NodeId gateway);
-  void Spent(kv::RangeId range, int64_t ns) { split_queue_.Spent(range, ns); }
+  void Spent(kv::RangeId range, int64_t ns);
   uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
   // The node that sends nearly all of the range's requests; invalid if there is none.
   kv::NodeId MainGatewayOf(kv::RangeId range) const;
@@ -43,6 +46,7 @@ class LoadBalancer {
   std::optional<cluster::Gateway> GatewayOf(kv::RangeId range) const;
 
   const StoreParts& parts_;
+  absl::Mutex shards_mu_;  // shards hold it to change what follows
   SplitQueue split_queue_;
   Gateways gateways_;
   std::map<kv::RangeId, int64_t> used_ns_;

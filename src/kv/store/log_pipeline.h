@@ -10,14 +10,20 @@
 // disk holds is unknown then, and trying again could report success for what the first attempt
 // lost.
 //
-// Thread-compatible: all methods on the store's strand; callbacks arrive there too.
+// All shards share the pipeline. Call its methods from work on the store's strand. Callbacks run on
+// the shard that they name, or else as exclusive work, in the order in which they were added.
 #pragma once
 
+#include <atomic>
 #include <functional>
-#include <memory>
+#include <optional>
+#include <utility>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "absl/synchronization/mutex.h"
 #include "kv/storage/raft_log.h"
 #include "runtime/executor.h"
 #include "runtime/strand.h"
@@ -31,38 +37,47 @@ class LogPipeline {
               std::function<void(absl::Status)> on_fatal)
       : log_(log), writer_(writer), strand_(strand), on_fatal_(std::move(on_fatal)) {}
 
-  // The batch that is gathering: add to it, then call After.
+  // For exclusive work: the batch that is gathering. Add to it, then call After.
   storage::LogBatch& batch() { return batch_; }
   // `done` runs once everything that is in the batch now is durable (or, without must_sync, is
   // written).
   void After(bool must_sync, Work done);
+  // For a shard: both in one step, because another shard may start the write at any time. `done`
+  // may be empty.
+  void Append(absl::FunctionRef<void(storage::LogBatch*)> add, bool must_sync,
+              std::optional<size_t> shard, Work done);
   // Runs `done` once no write is under way that has begun already; now, if there is none.
-  void AfterThisWrite(Work done);
+  void AfterThisWrite(size_t shard, Work done);
   // Starts a write if none is under way and something waits. Call it at the end of each round.
   void Flush();
 
-  // Nothing gathers and nothing is under way.
-  bool idle() const { return writing_ == nullptr && done_.empty(); }
-  uint64_t writes() const { return writes_; }
+  // Nothing gathers, nothing is under way, and no callback is queued.
+  bool idle() const;
 
  private:
-  struct Round {
-    storage::LogBatch batch;
-    bool sync = false;
-    std::vector<Work> done;
-    absl::Status status;
+  struct Callback {
+    std::optional<size_t> shard;
+    Work run;
   };
-  void OnWritten(const std::shared_ptr<Round>& round);
+  using Callbacks = std::vector<Callback>;
+
+  void OnWritten();
+  void FinishOnOneShard();
+  void PostCallbacks(std::optional<size_t> shard, Callbacks callbacks)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   storage::RaftLog* const log_;
   BlockingRunner* const writer_;
   Strand* const strand_;
   const std::function<void(absl::Status)> on_fatal_;
-  storage::LogBatch batch_;
-  bool sync_ = false;
-  std::vector<Work> done_;
-  std::shared_ptr<Round> writing_;  // null: none is under way
-  uint64_t writes_ = 0;
+  mutable absl::Mutex mu_;
+  storage::LogBatch batch_;  // shards hold mu_
+  bool sync_ ABSL_GUARDED_BY(mu_) = false;
+  Callbacks gathered_ ABSL_GUARDED_BY(mu_);
+  // The callbacks of the write that is under way, if there is one.
+  std::optional<Callbacks> writing_ ABSL_GUARDED_BY(mu_);
+  // Groups of callbacks that wait on the strand.
+  std::atomic<int> posted_ = 0;
 };
 
 }  // namespace steno::store

@@ -255,10 +255,13 @@ void Quiescer::Wake(RangeRecord* record) {
   range::Replica* const replica = record->replica.get();
   const int64_t now_ns = parts_.NowNs();
   Sync(record);
-  Forget(replica->range());
+  {
+    absl::MutexLock lock(&shards_mu_);
+    Forget(replica->range());
+    parts_.replicas.SetAwake(replica, true);
+  }
   record->quiescence = {.since_ns = now_ns};
   record->heard_ns = now_ns;
-  parts_.replicas.SetAwake(replica, true);
   replica->raft().Resume(now_ns);
 }
 
@@ -301,6 +304,7 @@ void Quiescer::BeforeStep(RangeRecord* record, const raft::Message& message) {
   } else if (quiescence.support->ended || Releases(quiescence, message)) {
     Wake(record);
   } else if (!raft::FromLeader(message.type)) {
+    absl::MutexLock lock(&shards_mu_);
     heartbeats_.AskToWake(quiescence.support->leader, record->replica->range());
   }
 }

@@ -13,7 +13,9 @@
 //
 // Values are copied into a replica only when it is used (Sync), so an idle range costs nothing. If
 // many ranges must wake at once, as after a failure or a restart, those that are needed go first
-// and the others follow at a bounded rate. On the store's strand.
+// and the others follow at a bounded rate.
+//
+// The methods that take a record may be called from its shard, the others from exclusive work.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +25,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/synchronization/mutex.h"
 #include "kv/store/store_heartbeats.h"
 #include "kv/store/store_parts.h"
 
@@ -82,6 +85,8 @@ class Quiescer {
   std::deque<std::pair<kv::RangeId, int64_t>> waking_;
   kv::RangeId visited_;
   std::set<kv::RangeId> changed_;
+  // Shards hold it to change changed_, heartbeats_ and the list of awake replicas.
+  absl::Mutex shards_mu_;
 };
 
 }  // namespace steno::store

@@ -1,57 +1,41 @@
-// RaftScheduler: drives the Raft groups of a store. It alone calls Replica::raft(), together with
-// its LateApplies and the Quiescer.
+// RaftScheduler: drives the Raft groups of a store, on one RaftShard for each shard of the strand.
+// It alone calls Replica::raft(), together with its shards and the Quiescer.
 //
-//   requests ─┐                         1 ┌─► LogPipeline (one fsync a round) ─► acknowledged
-//   messages ─┼─► Replica / raft::Core ─► Ready ─► messages ─► RaftOutbox ─► Messenger
-//   ticks ────┘        strand           3 └─► committed entries ─► Apply ─► answers
-//
-// A round works in this order because the disk takes longest, and the followers' disks start only
-// when the messages arrive.
-//
-// Clients' proposals gather while the log is being written, and while other requests are about to
-// propose: they could not be written sooner, and followers need not hear of them sooner.
-//
-// Ranges share the log batch, the outbox and the row cache's budget. On the store's strand, except
-// for Post.
+// A method that names a range or a replica must be called from that range's shard, or from
+// exclusive work, unless it is marked thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
-#include <functional>
-#include <vector>
+#include <deque>
 
-#include "kv/store/late_applies.h"
-#include "kv/store/quiescer.h"
-#include "kv/store/raft_outbox.h"
-#include "kv/store/snapshot_exchange.h"
-#include "kv/store/store_parts.h"
+#include "kv/store/raft_shard.h"
 
 namespace steno::store {
 
 class RaftScheduler {
  public:
-  struct Hooks {
-    // May add to the round's log batch, and may remove replicas.
-    std::function<void()> before_log_write;
-    std::function<void()> on_elected;
-    // The engine holds the snapshot, and the replica still has its old state. May remove others.
-    std::function<void(const range::Replica&)> on_snapshot_ingested;
-    std::function<void(kv::RangeId)> on_snapshot_installed;
-  };
-
   RaftScheduler(const StoreParts& parts, SnapshotExchange* snapshots, Quiescer* quiescer,
-                Hooks hooks);
+                const RaftHooks& hooks);
 
-  // Runs `work` on the strand, unless the replica has been removed by then. Thread-safe.
+  // Runs `work` on the replica's shard, unless the replica has been removed by then. Thread-safe.
   void Post(ReplicaHandle replica, Work work);
-  // Schedules a round that includes the range.
-  void Wake(kv::RangeId range);
-  // The same for a client's proposal, which may wait for others.
-  void OnProposed(kv::RangeId range);
+  // The same as exclusive work.
+  void PostExclusive(ReplicaHandle replica, Work work);
+  // Runs work that has come from another node. One thread receives from all of them, so it runs
+  // such work itself for at most half of its time. Thread-safe.
+  void Receive(size_t shard, Work work);
+
+  // See RaftShard.
+  void Wake(kv::RangeId range) { ShardOf(range).Wake(range); }
+  void OnProposed(kv::RangeId range) { ShardOf(range).OnProposed(range); }
+  // From exclusive work.
   void TickAwake();
   // Steps a message into its replica, or drops it if the replica cannot keep up.
   void Deliver(kv::NodeId from, range::Replica* replica, raft::Message message);
 
-  // Makes the next round persist the replica's commit index.
+  // Persists the replica's commit index no later than its shard's next exclusive round, and
+  // schedules one.
   void PersistCommit(range::Replica* replica);
   // See raft::Core::ForceCommit.
   void ForceCommit(range::Replica* replica);
@@ -61,39 +45,17 @@ class RaftScheduler {
   static void RaiseLeaseUntil(range::Replica* replica, uint64_t lease_until);
   static raft::HardState HardStateOf(const range::Replica& replica);
   // Call it before the range's replica is removed.
-  void Forget(kv::RangeId range) { late_applies_.Forget(range); }
+  void Forget(kv::RangeId range) { ShardOf(range).Forget(range); }
 
  private:
-  struct Turn {
-    ReplicaHandle replica;
-    raft::Ready ready;
-  };
-
+  RaftShard& ShardOf(kv::RangeId range) { return shards_[parts_.replicas.ShardOf(range)]; }
   bool AcceptsAppends(const range::Replica& replica) const;
-  void NoteReady(kv::RangeId range);
-  void WatchGathering();
-  void SendGathered();
-  void ProcessReady();
-  void TakeTurns(std::vector<Turn>* round);
-  void Persist(Turn* turn);
-  void OnSnapshotInstalled(range::Replica* replica);
-  void SendMessages(range::Replica* replica, std::vector<raft::Message> messages);
-  kv::NodeId NodeOf(const range::Replica& replica, raft::ReplicaId other) const;
 
   const StoreParts& parts_;
-  SnapshotExchange* const snapshots_;
   Quiescer* const quiescer_;
-  const Hooks hooks_;
-  RaftOutbox outbox_;
-  LateApplies late_applies_;
-  // Ranges that may have a Ready, ascending.
-  std::vector<kv::RangeId> ready_;
-  std::vector<kv::RangeId> spare_;  // empty; kept for its memory
-  bool round_posted_ = false;
-  // Ranges whose proposals gather (raft/core.h), until SendGathered.
-  std::vector<kv::RangeId> gathering_;
-  uint64_t gatherings_begun_ = 0;
-  bool gathering_watched_ = false;
+  std::deque<RaftShard> shards_;
+  // Until then Receive() leaves all work to the executor.
+  std::atomic<int64_t> hands_off_until_ns_ = INT64_MIN;
 };
 
 }  // namespace steno::store

@@ -54,7 +54,7 @@ bool ReadLeaseBroker::NoteRead(kv::RangeId range) {
     }
     is_borrowed = now_ns < demand.borrowed_until_ns;
   }
-  if (asks) parts_.strand.Post([this, range] { Ask(range); });
+  if (asks) parts_.strand.Post(parts_.replicas.ShardOf(range), [this, range] { Ask(range); });
   return is_borrowed;
 }
 
@@ -69,31 +69,36 @@ void ReadLeaseBroker::Send(kv::NodeId to, const range::ReadLeaseMessage& message
 }
 
 void ReadLeaseBroker::OnMessage(kv::NodeId from, std::string_view bytes) {
-  using Kind = range::ReadLeaseMessage::Kind;
   const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(bytes);
   if (!message.has_value()) return;  // as if it were lost
-  RangeRecord* const record = parts_.replicas.FindRecord(message->range);
+  parts_.strand.Dispatch(parts_.replicas.ShardOf(message->range),
+                         [this, from, decoded = *message] { Deliver(from, decoded); });
+}
+
+void ReadLeaseBroker::Deliver(kv::NodeId from, const range::ReadLeaseMessage& message) {
+  using Kind = range::ReadLeaseMessage::Kind;
+  RangeRecord* const record = parts_.replicas.FindRecord(message.range);
   int64_t borrowed_until_ns = INT64_MIN;
   if (record != nullptr && record->replica != nullptr) {
     quiescer_->Sync(record);
-    record->replica->OnReadLease(from, *message);
+    record->replica->OnReadLease(from, message);
     borrowed_until_ns = record->replica->borrowed_until_ns();
   }
   // Also without a replica, which may have served before it was removed. After a restart, the
   // clock is past what was served only once the node may serve.
-  if (message->kind == Kind::kRecall && parts_.health.CheckServing().ok()) {
+  if (message.kind == Kind::kRecall && parts_.health.CheckServing().ok()) {
     Send(from, {.kind = Kind::kRelease,
-                .range = message->range,
-                .id = message->id,
+                .range = message.range,
+                .id = message.id,
                 .until = parts_.options.clock->Now().raw()});
   }
   absl::MutexLock lock(&mu_);
-  const auto demand = demands_.find(message->range);
+  const auto demand = demands_.find(message.range);
   if (demand == demands_.end()) return;
-  if (borrowed_until_ns > demand->second.borrowed_until_ns && message->kind == Kind::kGrant) {
+  if (borrowed_until_ns > demand->second.borrowed_until_ns && message.kind == Kind::kGrant) {
     demand->second.pause_ns = 0;
     demand->second.next_ask_ns =
-        std::max(message->id + kAskPauseNsMin, borrowed_until_ns - kRenewAheadNs);
+        std::max(message.id + kAskPauseNsMin, borrowed_until_ns - kRenewAheadNs);
   }
   demand->second.borrowed_until_ns = borrowed_until_ns;
 }

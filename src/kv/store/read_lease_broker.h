@@ -22,7 +22,7 @@ class ReadLeaseBroker {
   // to serve it. Thread-safe, and does not wait for the strand.
   bool NoteRead(kv::RangeId range);
 
-  // On the strand.
+  // Thread-safe.
   void OnMessage(kv::NodeId from, std::string_view bytes);
   void Send(kv::NodeId to, const range::ReadLeaseMessage& message) const;
 
@@ -35,7 +35,9 @@ class ReadLeaseBroker {
     int64_t pause_ns = 0;  // after the last ask; doubles until one is granted
     int64_t borrowed_until_ns = 0;
   };
+  // On the range's shard.
   void Ask(kv::RangeId range);
+  void Deliver(kv::NodeId from, const range::ReadLeaseMessage& message);
 
   const StoreParts& parts_;
   Quiescer* const quiescer_;

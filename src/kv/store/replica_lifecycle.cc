@@ -156,7 +156,7 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   options.inherited = std::move(inherited);
   options.evaluation_steps = parts_.options.tuning.evaluation_steps;
   options.sizes = parts_.options.tuning.sizes;
-  options.version_memory = parts_.replicas.row_cache_memory();
+  options.version_memory = parts_.replicas.RowCacheMemoryOf(range);
   options.apply_here_bytes_max = parts_.options.tuning.apply_here_bytes_max;
   options.sst_bytes_min = parts_.options.tuning.sst_bytes_min;
   options.read_lease_quiet_ns = parts_.options.tuning.read_lease_quiet_ns;
@@ -227,6 +227,14 @@ void ReplicaLifecycle::OnMessage(kv::NodeId from, kv::RangeId range, raft::Messa
   scheduler_->Deliver(from, replica, std::move(message));
 }
 
+bool ReplicaLifecycle::TryDeliver(kv::NodeId from, kv::RangeId range, raft::Message* message) {
+  const RangeRecord* const record = parts_.replicas.FindRecord(range);
+  if (record == nullptr || record->replica == nullptr || record->starting != nullptr) return false;
+  if (message->to != record->replica->id() || !message->from.valid()) return false;
+  scheduler_->Deliver(from, record->replica.get(), std::move(*message));
+  return true;
+}
+
 void ReplicaLifecycle::OnSplit(range::Split split) {
   const kv::RangeId right = split.right.id;
   const range::ReplicaDescriptor* const self = split.right.FindNode(parts_.options.node);
@@ -253,10 +261,12 @@ void ReplicaLifecycle::OnSplit(range::Split split) {
   scheduler_->PersistCommit(left);
 }
 
-void ReplicaLifecycle::StartLogs() {
+void ReplicaLifecycle::StartLogs(size_t shard) {
   if (logs_to_start_.empty()) return;
-  for (const kv::RangeId range : std::exchange(logs_to_start_, {})) {
+  for (const kv::RangeId range : std::set(logs_to_start_)) {
     StartingRange& starting = *parts_.replicas.RecordOf(range).starting;
+    if (parts_.replicas.ShardOf(starting.split.left) != shard) continue;
+    logs_to_start_.erase(range);
     raft::HardState promised;
     if (const range::Replica* const early = parts_.replicas.Find(range)) {
       // A message arrived before the split, and the replica that it created may have voted.

@@ -10,7 +10,7 @@
 //
 //   split applied ─► one log write: old range: commit >= split │ new range: log starts ─► replica
 //
-// On the store's strand.
+// All methods are exclusive work, except for TryDeliver.
 #pragma once
 
 #include <functional>
@@ -32,7 +32,6 @@ class ReplicaLifecycle {
     std::function<std::unique_ptr<range::ReplicaHost>(ReplicaHandle)> new_host;
     // Frees what other components keep of a replica that is about to be removed.
     std::function<void(kv::RangeId)> before_remove;
-    // Frees the disk space of deleted keys.
   };
 
   // `rng` seeds the replicas.
@@ -43,9 +42,13 @@ class ReplicaLifecycle {
   bool Load();
   // Routes a message to its replica, and creates that if the message calls for it.
   void OnMessage(kv::NodeId from, kv::RangeId range, raft::Message message);
+  // The same from the range's shard. Returns false and leaves the message alone if it may create or
+  // replace a replica.
+  bool TryDeliver(kv::NodeId from, kv::RangeId range, raft::Message* message);
   void OnSplit(range::Split split);
-  // Adds the start of new ranges' logs to the batch that the round is about to write.
-  void StartLogs();
+  // Starts the logs of the ranges that were split off those of `shard`, in the batch that its round
+  // is about to write.
+  void StartLogs(size_t shard);
   // See ReplicaSet::Remove. Work in flight for the replica is dropped, but an engine write that has
   // begun still completes.
   void Remove(kv::RangeId range);

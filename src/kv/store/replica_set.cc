@@ -32,20 +32,57 @@ RangePhase RangeRecord::phase() const {
   return replica->initialized() ? RangePhase::kActive : RangePhase::kUninitialized;
 }
 
-range::Replica* ReplicaSet::Find(kv::RangeId range) const {
+ReplicaSet::ReplicaSet(Strand* strand, size_t row_cache_bytes) : strand_(strand) {
+  const auto budget =
+      std::make_shared<range::VersionMemory::Budget>(row_cache_bytes, strand->shards());
+  while (row_cache_memory_.size() < strand->shards()) row_cache_memory_.emplace_back(budget);
+}
+
+const RangeRecord* ReplicaSet::Lookup(kv::RangeId range) const {
+  CHECK(strand_->HoldsAll() || strand_->Holds(ShardOf(range))) << "range " << range;
   const auto it = records_.find(range);
-  return it == records_.end() ? nullptr : it->second.replica.get();
+  return it == records_.end() ? nullptr : &it->second;
+}
+
+range::Replica* ReplicaSet::Find(kv::RangeId range) const {
+  const RangeRecord* const record = Lookup(range);
+  return record == nullptr ? nullptr : record->replica.get();
 }
 
 range::Replica* ReplicaSet::Find(ReplicaHandle handle) const {
-  const auto it = records_.find(handle.range);
-  const bool same = it != records_.end() && it->second.serial == handle.serial;
-  return same ? it->second.replica.get() : nullptr;
+  const RangeRecord* const record = Lookup(handle.range);
+  return record != nullptr && record->serial == handle.serial ? record->replica.get() : nullptr;
+}
+
+ReplicaHandle ReplicaSet::HandleOf(kv::RangeId range) const {
+  const RangeRecord* const record = Lookup(range);
+  CHECK(record != nullptr) << "range " << range;
+  return {range, record->serial};
 }
 
 RangeRecord* ReplicaSet::FindRecord(kv::RangeId range) {
-  const auto it = records_.find(range);
-  return it == records_.end() ? nullptr : &it->second;
+  return const_cast<RangeRecord*>(Lookup(range));
+}
+
+RangeRecord& ReplicaSet::RecordOf(kv::RangeId range) {
+  if (RangeRecord* const record = FindRecord(range)) return *record;
+  CHECK(strand_->HoldsAll());
+  return records_[range];
+}
+
+const std::vector<range::Replica*>& ReplicaSet::all() const {
+  CHECK(strand_->HoldsAll());
+  return all_;
+}
+
+const std::vector<range::Replica*>& ReplicaSet::awake() const {
+  CHECK(strand_->HoldsAll());
+  return awake_;
+}
+
+void ReplicaSet::TrimRowCache() {
+  CHECK(strand_->HoldsAll());
+  for (range::VersionMemory& memory : row_cache_memory_) memory.MakeRoom();
 }
 
 void ReplicaSet::SetAwake(range::Replica* replica, bool awake) {
@@ -56,17 +93,19 @@ void ReplicaSet::SetAwake(range::Replica* replica, bool awake) {
 }
 
 RangePhase ReplicaSet::PhaseOf(kv::RangeId range) const {
-  const auto it = records_.find(range);
-  return it == records_.end() ? RangePhase::kAbsent : it->second.phase();
+  const RangeRecord* const record = Lookup(range);
+  return record == nullptr ? RangePhase::kAbsent : record->phase();
 }
 
 bool ReplicaSet::AnyRecord(absl::FunctionRef<bool(kv::RangeId, const RangeRecord&)> matches) const {
+  CHECK(strand_->HoldsAll());
   return std::ranges::any_of(
       records_, [matches](const auto& entry) { return matches(entry.first, entry.second); });
 }
 
 range::Replica* ReplicaSet::Add(ReplicaHandle handle, std::unique_ptr<range::ReplicaHost> host,
                                 std::unique_ptr<range::Replica> replica) {
+  CHECK(strand_->HoldsAll());
   RangeRecord& record = records_[handle.range];
   CHECK(record.replica == nullptr) << "range " << handle.range << " has a replica already";
   record.serial = handle.serial;
@@ -79,6 +118,7 @@ range::Replica* ReplicaSet::Add(ReplicaHandle handle, std::unique_ptr<range::Rep
 }
 
 void ReplicaSet::Remove(kv::RangeId range) {
+  CHECK(strand_->HoldsAll());
   auto node = records_.extract(range);
   if (node.empty()) return;
   RangeRecord& removed = node.mapped();
@@ -90,6 +130,13 @@ void ReplicaSet::Remove(kv::RangeId range) {
     kept.awaits_split = removed.awaits_split;
   }
   if (removed.replica != nullptr) removed.replica->Close();
+}
+
+void ReplicaSet::FindRanges(kv::BatchRequest request, kv::NodeId self,
+                            absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) const {
+  strand_->Escalate([this, request = std::move(request), self, done = std::move(done)]() mutable {
+    done(RangesWith(range::KeyBounds(request), self));
+  });
 }
 
 std::vector<kv::RangeInfo> ReplicaSet::RangesWith(const range::KeyBounds& keys,
@@ -110,6 +157,7 @@ std::vector<kv::RangeInfo> ReplicaSet::RangesWith(const range::KeyBounds& keys,
 }
 
 bool ReplicaSet::Overlaps(const range::RangeDescriptor& descriptor) const {
+  CHECK(strand_->HoldsAll());
   const kv::Span& span = descriptor.span;
   const auto overlaps = [&span](const kv::Span& other) { return other.Overlaps(span); };
   if (std::ranges::any_of(reserved_, overlaps)) return true;
@@ -121,6 +169,7 @@ bool ReplicaSet::Overlaps(const range::RangeDescriptor& descriptor) const {
 }
 
 std::vector<kv::RangeId> ReplicaSet::AbsorbedBy(const range::RangeDescriptor& descriptor) const {
+  CHECK(strand_->HoldsAll());
   std::vector<kv::RangeId> absorbed;
   for (const auto& [range, record] : records_) {
     if (IsAbsorbedBy(record, descriptor)) absorbed.push_back(range);
@@ -129,6 +178,7 @@ std::vector<kv::RangeId> ReplicaSet::AbsorbedBy(const range::RangeDescriptor& de
 }
 
 std::vector<kv::Span> ReplicaSet::ReserveUnclaimed(std::vector<kv::Span> spans) {
+  CHECK(strand_->HoldsAll());
   reserved_.clear();
   if (spans.empty()) return {};
   std::vector<const kv::Span*> claims;
@@ -153,7 +203,7 @@ bool ReplicaSet::AnyAwaitsSplit() const {
 }
 
 bool ReplicaSet::IsWritingSplit() const {
-  return std::ranges::any_of(awake_, &range::Replica::writes_split);
+  return std::ranges::any_of(awake(), &range::Replica::writes_split);
 }
 
 }  // namespace steno::store

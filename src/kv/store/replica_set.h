@@ -7,20 +7,28 @@
 // After a crash, a range whose state was lost with an unflushed split is awaiting that split.
 //
 // A replica can be removed at any time between two pieces of work on the strand. Work that is
-// deferred therefore holds a ReplicaHandle, never a pointer. Thread-compatible.
+// deferred therefore holds a ReplicaHandle, never a pointer.
+//
+// Each range belongs to one shard of the strand, whose work may use its record. Only exclusive work
+// may add and remove records, or look at several. The methods check this, so that the simulator
+// finds on one thread what would be a data race on several.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
+#include "kv/range/key_bounds.h"
 #include "kv/range/replica.h"
 #include "kv/range/split.h"
 #include "kv/store/quiescence.h"
+#include "runtime/strand.h"
 
 namespace steno::store {
 
@@ -87,20 +95,24 @@ struct RangeRecord {
 
 class ReplicaSet {
  public:
-  explicit ReplicaSet(size_t row_cache_bytes) : row_cache_memory_(row_cache_bytes) {}
+  ReplicaSet(Strand* strand, size_t row_cache_bytes);
+
+  // Thread-safe.
+  size_t ShardOf(kv::RangeId range) const { return range.value() % strand_->shards(); }
 
   // Null if there is no such replica, or no longer.
   range::Replica* Find(kv::RangeId range) const;
   range::Replica* Find(ReplicaHandle handle) const;
-  ReplicaHandle HandleOf(kv::RangeId range) const { return {range, records_.at(range).serial}; }
+  ReplicaHandle HandleOf(kv::RangeId range) const;
   RangePhase PhaseOf(kv::RangeId range) const;
   // Creates the record if there is none.
-  RangeRecord& RecordOf(kv::RangeId range) { return records_[range]; }
+  RangeRecord& RecordOf(kv::RangeId range);
   RangeRecord* FindRecord(kv::RangeId range);
   // By ascending range id. Add and Remove invalidate iterators.
-  const std::vector<range::Replica*>& all() const { return all_; }
+  const std::vector<range::Replica*>& all() const;
   // The replicas that are not quiescent, in the same order.
-  const std::vector<range::Replica*>& awake() const { return awake_; }
+  const std::vector<range::Replica*>& awake() const;
+  // Calls from different shards must not overlap.
   void SetAwake(range::Replica* replica, bool awake);
   bool AnyRecord(absl::FunctionRef<bool(kv::RangeId, const RangeRecord&)> matches) const;
 
@@ -112,8 +124,10 @@ class ReplicaSet {
   // create the range is kept. The engine and the log are not touched.
   void Remove(kv::RangeId range);
 
-  // The ranges here that hold some of `keys`. `self` is this node.
-  std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys, kv::NodeId self) const;
+  // Calls `done` with the ranges here that hold some of the request's keys, now or later. `self` is
+  // this node. Any shard may call it.
+  void FindRanges(kv::BatchRequest request, kv::NodeId self,
+                  absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) const;
   // Whether a snapshot of `descriptor` conflicts with keys that another range here holds or is
   // about to hold, or that are being deleted. Frozen ranges that it has absorbed do not conflict.
   bool Overlaps(const range::RangeDescriptor& descriptor) const;
@@ -126,10 +140,18 @@ class ReplicaSet {
   // Whether another thread is writing the state of a range that has no record yet.
   bool IsWritingSplit() const;
 
-  range::VersionMemory* row_cache_memory() { return &row_cache_memory_; }
+  range::VersionMemory* RowCacheMemoryOf(kv::RangeId range) {
+    return &row_cache_memory_[ShardOf(range)];
+  }
+  // Makes the shards that hold more than their share give it back, if others need it.
+  void TrimRowCache();
 
  private:
-  range::VersionMemory row_cache_memory_;  // outlives the replicas
+  const RangeRecord* Lookup(kv::RangeId range) const;
+  std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys, kv::NodeId self) const;
+
+  Strand* const strand_;
+  std::deque<range::VersionMemory> row_cache_memory_;  // by shard; outlives the replicas
   std::map<kv::RangeId, RangeRecord> records_;
   std::vector<range::Replica*> all_;
   std::vector<range::Replica*> awake_;

@@ -24,6 +24,7 @@ SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marke
       receivers_(parts.options.engine, parts.options.messenger) {}
 
 void SnapshotExchange::Send(range::Replica* replica, const raft::Message& request, kv::NodeId to) {
+  replica->TryWriteDeferred();
   // While the engine lacks deferred writes, it holds no state to send. Raft asks again.
   if (!to.valid() || replica->defers_writes() || senders_.StreamsTo(to) >= kStreamsMax ||
       WillSplitItself(*replica, request.to)) {

@@ -12,6 +12,7 @@
 // their own. Everything else runs on the store's strand.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -54,6 +55,7 @@ class SplitQueue {
   ~SplitQueue();
 
   // Whether the next request is one to look at: then Note(), and Spent() once it was worked on.
+  // Thread-safe.
   bool IsSampled() { return ++requests_ % kSampledOf == 0; }
   void Note(const kv::BatchRequest& request);
   void Spent(kv::RangeId range, int64_t ns);
@@ -91,7 +93,7 @@ class SplitQueue {
 
   const Context context_;
   std::map<kv::RangeId, std::unique_ptr<Range>> ranges_;
-  uint64_t requests_ = 0;
+  std::atomic<uint64_t> requests_ = 0;
   std::deque<Due> due_;
   bool splits_ = false;
   int64_t next_split_ns_ = 0;

@@ -172,12 +172,15 @@ void RunRandom(uint64_t seed) {
   constexpr int kKeys = 30;
   Rng rng(seed);
   GroupOptions options = ThreeWithShortLogs();
+  options.tuning.shards = 1 + rng.Below(3);
   options.tuning.apply_here_bytes_max = rng.Below(400);
   options.gc_ttl_ms = 500;
   options.tuning.gc = {.trigger = {.versions = 5}, .piece_versions = 7, .piece_keys = 5};
   StoreGroup group(options);
   ASSERT_TRUE(PutRows(&group, 0, 3));
   ASSERT_TRUE(group.WaitForVoters(3));
+  // The third voter counts after a power cut only once the commit of its promotion is on disk.
+  group.time().Run(1'000);
   std::map<std::string, std::string> written;
   uint64_t next_range = 2;
   const auto heal = [&] {

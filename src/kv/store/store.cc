@@ -22,9 +22,9 @@ bool IsUse(const kv::BatchRequest& batch) {
 
 Store::Store(StoreOptions options)
     : options_(std::move(options)),
-      strand_(options_.executor),
+      strand_(options_.executor, options_.tuning.shards),
       pipeline_(options_.log, options_.log_writer, &strand_, options_.on_fatal),
-      replicas_(options_.tuning.newest_versions_bytes),
+      replicas_(&strand_, options_.tuning.newest_versions_bytes),
       health_(&options_, &strand_, &replicas_),
       marker_(options_.on_replica),
       snapshots_(parts_, &marker_, options_.rng.Fork()),
@@ -32,7 +32,7 @@ Store::Store(StoreOptions options)
                 [this](kv::RangeId range) { return gc_queue_.IsCollecting(range); }),
       scheduler_(
           parts_, &snapshots_, &quiescer_,
-          {.before_log_write = [this] { lifecycle_.StartLogs(); },
+          {.before_log_write = [this](size_t shard) { lifecycle_.StartLogs(shard); },
            .on_elected = [this] { balancer_.PauseTransfers(); },
            .on_snapshot_ingested =
                [this](const range::Replica& replica) { lifecycle_.OnSnapshotIngested(replica); },
@@ -106,36 +106,47 @@ void Store::WhenDrained(Work done) {
 
 void Store::Execute(kv::BatchRequest request, range::Replica::Done done,
                     std::optional<kv::NodeId> from) {
-  strand_.Dispatch([this, from, request = std::move(request), done = std::move(done)]() mutable {
-    RangeRecord* const record = replicas_.FindRecord(request.range);
-    range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
-    if (replica == nullptr) return done({.result = RefusalWithoutReplica(request)});
-    quiescer_.BeforeRequest(record);
-    if (!IsUse(request) || !balancer_.IsSampled()) {
-      replica->Execute(std::move(request), std::move(done));
-    } else {
-      balancer_.Note(request, from.value_or(options_.node));
-      const int64_t began_ns = parts_.NowNs();
-      replica->Execute(std::move(request), std::move(done));
-      balancer_.Spent(replica->range(), parts_.NowNs() - began_ns);
-    }
-    quiescer_.AfterRequest(record);
-  });
+  const size_t shard = replicas_.ShardOf(request.range);
+  Work serve = [this, gateway = from.value_or(options_.node), request = std::move(request),
+                done = std::move(done)]() mutable {
+    Serve(std::move(request), std::move(done), gateway);
+  };
+  from.has_value() ? scheduler_.Receive(shard, std::move(serve))
+                   : strand_.Dispatch(shard, std::move(serve));
+}
+
+void Store::Serve(kv::BatchRequest request, range::Replica::Done done, kv::NodeId gateway) {
+  RangeRecord* const record = replicas_.FindRecord(request.range);
+  range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
+  if (replica == nullptr) return RefuseWithoutReplica(std::move(request), std::move(done));
+  quiescer_.BeforeRequest(record);
+  if (!IsUse(request) || !balancer_.IsSampled()) {
+    replica->Execute(std::move(request), std::move(done));
+  } else {
+    balancer_.Note(request, gateway);
+    const int64_t began_ns = parts_.NowNs();
+    replica->Execute(std::move(request), std::move(done));
+    balancer_.Spent(replica->range(), parts_.NowNs() - began_ns);
+  }
+  quiescer_.AfterRequest(record);
 }
 
 // Only a range that is gone for good makes the gateway look for another one. Otherwise the replicas
 // here may simply be behind.
-kv::Refusal Store::RefusalWithoutReplica(const kv::BatchRequest& request) {
+void Store::RefuseWithoutReplica(kv::BatchRequest request, range::Replica::Done done) {
   const RangeRecord* const record = replicas_.FindRecord(request.range);
   const bool is_merged = (record != nullptr && record->remains == kMergedAway) ||
                          ReadTombstone(*options_.engine, request.range) == kMergedAway;
-  if (!is_merged) return kv::NotLeaseholder{};
-  return kv::WrongRange{replicas_.RangesWith(range::KeyBounds(request), options_.node)};
+  if (!is_merged) return done({.result = kv::Refusal(kv::NotLeaseholder{})});
+  replicas_.FindRanges(std::move(request), options_.node,
+                       [done = std::move(done)](std::vector<kv::RangeInfo> ranges) mutable {
+                         done({.result = kv::Refusal(kv::WrongRange{std::move(ranges)})});
+                       });
 }
 
 bool Store::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
   bool answered = false;
-  strand_.TryRun([&] {
+  strand_.TryRun(replicas_.ShardOf(read.range), [&] {
     RangeRecord* const record = replicas_.FindRecord(read.range);
     range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
     if (replica == nullptr) return;
@@ -155,8 +166,26 @@ bool Store::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
 }
 
 void Store::OnRaft(kv::NodeId from, std::vector<RaftMessage> messages) {
-  strand_.Dispatch([this, from, messages = std::move(messages)]() mutable {
-    for (auto& [range, message] : messages) lifecycle_.OnMessage(from, range, std::move(message));
+  if (strand_.shards() == 1) return Deliver(0, from, std::move(messages));
+  std::vector<std::vector<RaftMessage>> by_shard(strand_.shards());
+  for (RaftMessage& message : messages) {
+    by_shard[replicas_.ShardOf(message.range)].push_back(std::move(message));
+  }
+  for (size_t shard = 0; shard < by_shard.size(); ++shard) {
+    if (!by_shard[shard].empty()) Deliver(shard, from, std::move(by_shard[shard]));
+  }
+}
+
+void Store::Deliver(size_t shard, kv::NodeId from, std::vector<RaftMessage> messages) {
+  scheduler_.Receive(shard, [this, from, messages = std::move(messages)]() mutable {
+    std::vector<RaftMessage> rest;
+    for (RaftMessage& one : messages) {
+      if (!lifecycle_.TryDeliver(from, one.range, &one.message)) rest.push_back(std::move(one));
+    }
+    if (rest.empty()) return;
+    strand_.Escalate([this, from, rest = std::move(rest)]() mutable {
+      for (auto& [range, message] : rest) lifecycle_.OnMessage(from, range, std::move(message));
+    });
   });
 }
 
@@ -180,9 +209,8 @@ void Store::OnClosedUpdate(kv::NodeId from, std::string update) {
       [this, from, update = std::move(update)] { followers_.closer.OnUpdate(from, update); });
 }
 
-void Store::OnReadLease(kv::NodeId from, std::string message) {
-  strand_.Dispatch(
-      [this, from, message = std::move(message)] { followers_.leases.OnMessage(from, message); });
+void Store::OnReadLease(kv::NodeId from, std::string_view message) {
+  followers_.leases.OnMessage(from, message);
 }
 
 void Store::OnPlannerRequest(cluster::PlannerRequest request,
@@ -243,7 +271,8 @@ void Store::Tick(int64_t due_ns) {
   const bool maintenance_is_due =
       turns() % static_cast<uint64_t>(kMaintenanceNs / options_.tick_ns) == 0;
   if (maintenance_is_due) Maintain();
-  health_.damage_watch().Poll(parts_.NowNs());
+  health_.PollDamage(parts_.NowNs());
+  replicas_.TrimRowCache();
   const ClusterView cluster = survey_.ViewOfCluster();
   for (range::Replica* replica : replicas_.awake()) {
     balancer_.LeaveFullDisk(replica);

@@ -8,8 +8,11 @@
 //   PlacementAgent     carries out the planner's orders
 //   LogKeeper, GcQueue, LoadBalancer, Survey     background jobs, run by the tick
 //
-// Everything that touches a replica runs on one strand, so replicas need no locks. If the strand is
-// idle, a request runs on the caller's thread.
+// Everything that touches a replica runs on the store's strand, so replicas need no locks. Ranges
+// are divided among its shards by id. Requests, Raft messages and applying commands run on the
+// range's shard, in parallel with other shards; if the shard is idle, on the caller's thread. What
+// concerns several ranges (ticks, splits, merges, snapshots, background jobs) is exclusive work,
+// and so is every method of a component that does not say otherwise.
 //
 // Thread-safe unless said otherwise.
 #pragma once
@@ -19,6 +22,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kv/store/bootstrap.h"
@@ -58,7 +62,7 @@ class Store {
   void OnSnapshotAck(kv::NodeId from, SnapshotAck ack);
   void OnStoreHeartbeat(kv::NodeId from, std::string heartbeat);
   void OnClosedUpdate(kv::NodeId from, std::string update);
-  void OnReadLease(kv::NodeId from, std::string message);
+  void OnReadLease(kv::NodeId from, std::string_view message);
   // See kv::LocalReads.
   bool Borrows(kv::RangeId range) { return followers_.leases.NoteRead(range); }
   // See kv::Db.
@@ -97,7 +101,9 @@ class Store {
   void Tick(int64_t due_ns);
   void Maintain();
   void Visit(kv::RangeId range, bool measures);
-  kv::Refusal RefusalWithoutReplica(const kv::BatchRequest& request);
+  void Serve(kv::BatchRequest request, range::Replica::Done done, kv::NodeId gateway);
+  void RefuseWithoutReplica(kv::BatchRequest request, range::Replica::Done done);
+  void Deliver(size_t shard, kv::NodeId from, std::vector<RaftMessage> messages);
   void PublishDescriptor(const range::Replica& replica);
   void OnSplit(range::Split split);
   void Forget(kv::RangeId range);

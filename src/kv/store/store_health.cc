@@ -17,14 +17,16 @@ StoreHealth::StoreHealth(const StoreOptions* options, Strand* strand, const Repl
       disk_space_(options_.free_bytes, options_.reserve_bytes),
       damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()) {}
 
-bool StoreHealth::HasOnlyCopy() const {
-  return std::ranges::all_of(replicas_.all(), [](const range::Replica* replica) {
+void StoreHealth::PollDamage(int64_t now_ns) {
+  damage_watch_.Poll(now_ns);
+  if (!damage_watch_.suspect()) return;
+  has_only_copy_ = std::ranges::all_of(replicas_.all(), [](const range::Replica* replica) {
     return cluster::CountVoters(replica->descriptor()) <= 1;
   });
 }
 
-absl::Status StoreHealth::CheckServing() {
-  if (damage_watch_.suspect() && !HasOnlyCopy()) {
+absl::Status StoreHealth::CheckServing() const {
+  if (damage_watch_.suspect() && !has_only_copy_) {
     return absl::UnavailableError("the node cannot read all of its data");
   }
   const Clock& clock = options_.clock->clock();

@@ -1,5 +1,5 @@
 // StoreHealth: whether this node may serve, lead and write, judged by its clock and its disk.
-// On the store's strand.
+// Shards may call the const methods. All else is exclusive work.
 #pragma once
 
 #include "kv/store/clock_bound.h"
@@ -16,25 +16,26 @@ class StoreHealth {
   StoreHealth(const StoreOptions* options, Strand* strand, const ReplicaSet* replicas);
 
   // See range::ReplicaHost for these two.
-  absl::Status CheckServing();
+  absl::Status CheckServing() const;
   absl::Status CheckWriting(range::Footprint footprint) const;
+  void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();
 
   ClockBound& clock_bound() { return clock_bound_; }
   const DiskSpace& disk_space() const { return disk_space_; }
-  DamageWatch& damage_watch() { return damage_watch_; }
+  const DamageWatch& damage_watch() const { return damage_watch_; }
   void Drain() { draining_ = true; }
   bool draining() const { return draining_; }
 
  private:
-  bool HasOnlyCopy() const;
-
   const StoreOptions& options_;
   const ReplicaSet& replicas_;
   ClockBound clock_bound_;
   DiskSpace disk_space_;
   DamageWatch damage_watch_;
+  // Whether no range here has another voter. Kept up to date only while the data is suspect.
+  bool has_only_copy_ = false;
   bool draining_ = false;
 };
 

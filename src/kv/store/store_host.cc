@@ -13,6 +13,17 @@ void StoreHost::RunBlocking(Work blocking, Work done) {
   RunOn(options().applier, std::move(blocking), std::move(done));
 }
 
+void StoreHost::RunRangeChange(Work blocking, Work done) {
+  options().applier->Run(std::move(blocking), [scheduler = &services_.scheduler, replica = replica_,
+                                               done = std::move(done)]() mutable {
+    scheduler->PostExclusive(replica, std::move(done));
+  });
+}
+
+void StoreHost::OnCleared(const kv::Span& span) {
+  services_.parts.strand.Escalate([services = &services_, span] { services->reclaim(span); });
+}
+
 // In turn, but skipping busy threads: work that was just handed over may not have begun yet.
 void StoreHost::RunRead(Work blocking, Work done) {
   const std::vector<BlockingRunner*>& readers = options().readers;

@@ -2,7 +2,9 @@
 // that it defers is dropped if it is removed.
 #pragma once
 
+#include <atomic>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include "kv/store/gc_queue.h"
@@ -26,7 +28,7 @@ class StoreHost final : public range::ReplicaHost {
     RaftScheduler& scheduler;
     GcQueue& gc_queue;
     FollowerServices& followers;
-    mutable size_t next_reader = 0;
+    mutable std::atomic<size_t> next_reader = 0;
     std::function<void(const kv::Span&)> reclaim;
     std::function<void(range::Split)> on_split;
     std::function<void(kv::RangeId, const range::AdminCommand&, uint64_t index)> on_admin_command;
@@ -40,18 +42,20 @@ class StoreHost final : public range::ReplicaHost {
   void OnProposed(kv::RangeId range) override { services_.scheduler.OnProposed(range); }
   void RunLater(Work work) override;
   void RunBlocking(Work blocking, Work done) override;
+  void RunRangeChange(Work blocking, Work done) override;
   void RunRead(Work blocking, Work done) override;
   void OnDiskFailure(const absl::Status& status) override { options().on_fatal(status); }
   absl::Status CheckServing() override { return health().CheckServing(); }
   absl::Status CheckWriting(range::Footprint footprint) override {
     return health().CheckWriting(footprint);
   }
-  void OnCleared(const kv::Span& span) override { services_.reclaim(span); }
+  void OnCleared(const kv::Span& span) override;
   void OnVersionsChanged(kv::RangeId range, const mvcc::VersionChanges& changes) override {
     services_.gc_queue.OnApplied(range, changes);
   }
-  std::vector<kv::RangeInfo> RangesWith(const range::KeyBounds& keys) override {
-    return services_.parts.replicas.RangesWith(keys, options().node);
+  void FindRanges(kv::BatchRequest request,
+                  absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) override {
+    services_.parts.replicas.FindRanges(std::move(request), options().node, std::move(done));
   }
   bool Has(kv::Feature feature) override { return options().features->Has(feature); }
   void OnSplit(range::Split split) override;

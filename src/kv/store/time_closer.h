@@ -11,7 +11,7 @@
 // Closing pushes transactions that are older than C, which then fail if what they read has changed.
 // So C stays below the oldest open transaction of any node, unless some node has stale readers.
 //
-// On the store's strand, unless noted otherwise.
+// Shards may call the const methods. All else is exclusive work, unless noted otherwise.
 #pragma once
 
 #include <atomic>

@@ -21,6 +21,8 @@ struct GcOptions {
 };
 
 struct Tuning {
+  // How many threads may work on replicas at a time (store.h).
+  size_t shards = 1;
   // See range::Replica::Options.
   int64_t evaluation_steps = range::kEvaluationSteps;
   range::RequestSizes sizes = {};

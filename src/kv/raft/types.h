@@ -114,7 +114,8 @@ struct Message {
   // Requests of a leader: for how long the receiver is to elect nobody else. 0 where it does not
   // say, as the first program did not: kLeaseNsMax.
   int64_t lease_ns = 0;
-  // Heartbeats: the round of reads, echoed. ReadIndex(Resp): the asker's context.
+  // Heartbeats: the round of reads, echoed. ReadIndex(Resp): the asker's context. TimeoutNow: for
+  // the caller's use.
   uint64_t context = 0;
   std::optional<SnapshotMeta> snapshot;
 };

@@ -30,8 +30,15 @@ bool Lease::Serves() {
   concurrency_->SetLowWater(before);
   serving_term_ = raft_->term();
   began_above_ = before;
+  uncertain_until_ = transferred_.first == serving_term_ ? transferred_.second : before;
   LOG_INFO("range: lease taken up term={} above={}", serving_term_, before.ToString());
   return true;
+}
+
+void Lease::OnTransfer(uint64_t term, kv::Timestamp served_until, kv::Timestamp uncertain_until) {
+  const int64_t ahead_us = served_until.wall_us() - clock_->clock().WallUs();
+  if (served_until.empty() || ahead_us > clock_->max_offset_us()) return;
+  if (term > transferred_.first) transferred_ = {term, uncertain_until};
 }
 
 // Reads have left their marks, and each write's time was taken into the clock.
@@ -55,6 +62,7 @@ void Lease::Extend() {
 void Lease::RaiseFloor(kv::Timestamp ts) {
   concurrency_->SetLowWater(ts);
   began_above_ = std::max(began_above_, ts);
+  uncertain_until_ = std::max(uncertain_until_, ts);
 }
 
 bool Lease::ContinueTransfer() {

@@ -22,8 +22,10 @@
 // What an earlier leader wrote is at or below the time that this one began above, and may have been
 // acknowledged before a transaction began whose read timestamp is lower still: clocks that were
 // ahead by more than their bound, and agreed about it, leave such versions to those who come after
-// them. So versions up to there are uncertain for every reader (BeganAbove). Where clocks are
-// healthy that concerns the few transactions that are older than the lease.
+// them. So versions up to there are uncertain for every reader (UncertainUntil). Where clocks are
+// healthy that concerns the few transactions that are older than the lease. A transfer or a split
+// between healthy clocks continues the service, so the successor keeps its predecessor's bound, and
+// long transactions do not notice that a range has moved.
 //
 // The leader extends lease_until ahead of its clock in coarse steps (an extension costs every
 // replica an fsync), but not so far that a successor would have to wait for much longer than the
@@ -58,6 +60,10 @@ class Lease {
   kv::Timestamp Until() const { return kv::Timestamp(raft_->QuorumLeaseUntil()); }
   // The highest timestamp that an earlier leader may have written at. REQUIRES: Serves().
   kv::Timestamp BeganAbove() const { return began_above_; }
+  // Versions up to this are uncertain for every reader. REQUIRES: it has served in this term.
+  kv::Timestamp UncertainUntil() const { return uncertain_until_; }
+  // The leader of the term before `term` has transferred the lease, with these two values.
+  void OnTransfer(uint64_t term, kv::Timestamp served_until, kv::Timestamp uncertain_until);
   // For the successor: no leader has read or written above it. Zero where this one has not served
   // in its term, and does not know. REQUIRES: it serves no more.
   kv::Timestamp ServedUntil() const;
@@ -86,7 +92,9 @@ class Lease {
   concurrency::ConcurrencyManager* const concurrency_;
   uint64_t serving_term_ = 0;
   kv::Timestamp began_above_;
-  std::pair<uint64_t, uint64_t> suspended_;  // term and index
+  kv::Timestamp uncertain_until_;
+  std::pair<uint64_t, kv::Timestamp> transferred_;  // term, and uncertain_until_ for it
+  std::pair<uint64_t, uint64_t> suspended_;         // term and index
   ReadLeases read_leases_;
   std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
 };

@@ -89,6 +89,10 @@ void Replica::Step(raft::Message message) {
   // The leader may have heard from the empty replica that was here before the split was applied.
   const bool begins = message.type == raft::MessageType::kHeartbeat && initialized() &&
                       raft_.last_index() == kBeginIndex;
+  if (message.type == raft::MessageType::kTimeoutNow && message.context != 0) {
+    lease_.OnTransfer(message.term + 1, kv::Timestamp(message.lease_until),
+                      kv::Timestamp(message.context - 1));
+  }
   raft_.Step(std::move(message), parts_.NowNs());
   if (begins) raft_.TellCommitted();
   options_.host->RaftHasWork(options_.range);
@@ -151,8 +155,11 @@ void Replica::OnReadLease(kv::NodeId from, const ReadLeaseMessage& message) {
   ContinueTransfer();
 }
 
-void Replica::TakeOver(kv::Timestamp served_until) {
-  raft_.CampaignFirst(served_until.raw(), parts_.NowNs());
+void Replica::TakeOver(kv::Timestamp served_until, kv::Timestamp uncertain_until) {
+  const uint64_t term = raft_.term() + 1;
+  if (raft_.CampaignFirst(served_until.raw(), parts_.NowNs())) {
+    lease_.OnTransfer(term, served_until, uncertain_until);
+  }
   options_.host->RaftHasWork(options_.range);
 }
 
@@ -164,6 +171,8 @@ raft::Ready Replica::TakeReady() {
     // The successor must not start at the time of a bad clock.
     if (message.type == raft::MessageType::kTimeoutNow && options_.host->CheckServing().ok()) {
       message.lease_until = lease_.ServedUntil().raw();
+      // Plus one, because earlier releases send 0.
+      message.context = lease_.UncertainUntil().raw() + 1;
     }
   }
   return ready;
@@ -208,6 +217,7 @@ void Replica::OnSplitWritten(const DecodedCommand& command) {
     // The new range must not start at the time of a bad clock.
     const bool good = options_.host->CheckServing().ok();
     done.served_until = good ? lease_.ServedUntil() : kv::Timestamp();
+    done.uncertain_until = lease_.UncertainUntil();
   }
   options_.host->OnSplit(std::move(done));
 }

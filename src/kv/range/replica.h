@@ -84,8 +84,8 @@ class Replica {
     return true;
   });
   // Campaigns for a range that was just split off, and whose keys this node has served up to
-  // `served_until` (zero if unknown).
-  void TakeOver(kv::Timestamp served_until);
+  // `served_until` (zero if unknown). See lease.h for both.
+  void TakeOver(kv::Timestamp served_until, kv::Timestamp uncertain_until);
   // Removes expired transaction records, if a pass is due and this replica serves.
   void CollectRecords();
   // Returns a log index after which no entry writes at or below `closed`, the store's closed

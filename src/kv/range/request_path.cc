@@ -34,7 +34,7 @@ struct ToRefusal {
 // See lease.h.
 void WidenUncertainty(const Lease& lease, kv::TxnMeta* txn) {
   if (txn->is_historical()) return;
-  txn->uncertainty_limit = std::max(txn->uncertainty_limit, lease.BeganAbove());
+  txn->uncertainty_limit = std::max(txn->uncertainty_limit, lease.UncertainUntil());
 }
 
 std::vector<kv::Reply> OneReply(kv::Reply reply) {

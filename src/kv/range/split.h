@@ -73,6 +73,7 @@ struct Split {
   // Set where this replica has led the left range since before the split: up to where that was
   // served, zero if it cannot tell. The right range can be led from here at once.
   std::optional<kv::Timestamp> served_until;
+  kv::Timestamp uncertain_until = {};  // with served_until; see lease.h
   std::shared_ptr<Inherited> inherited;
 };
 

@@ -290,7 +290,7 @@ void ReplicaLifecycle::CreateAfterSplit(kv::RangeId range) {
   if (parts_.replicas.Find(range) != nullptr) Remove(range);
   range::Split& split = starting->split;
   range::Replica* const replica = Create(range, starting->replica, std::move(split.inherited));
-  if (split.served_until.has_value()) replica->TakeOver(*split.served_until);
+  if (split.served_until.has_value()) replica->TakeOver(*split.served_until, split.uncertain_until);
   for (auto& [from, message] : starting->messages) OnMessage(from, range, std::move(message));
   scheduler_->Wake(range);
 }

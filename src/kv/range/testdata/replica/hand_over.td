@@ -21,10 +21,10 @@ g2: refused: NotLeaseholder(3)
 c2: committed @1900+
 g3: 2 @1900+
 
-# A version of the old leader's time is not certain for who reads below it.
+# The transfer does not widen a reader's uncertainty interval.
 get g4 at=leader txn=d k=x ts=1690
 ----
-g4: refused: ReadUncertain(x @1001700000,2)
+g4: none
 
 # It does not ask for leadership again, whoever else is gone.
 cut 2

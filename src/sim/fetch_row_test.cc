@@ -48,6 +48,11 @@ class FetchRow : public testing::Test {
     const auto status = cluster_.Status(0);
     return status.has_value() && status->serves ? 1 : 0;
   }
+  int Leaseholder() {
+    int n = 0;
+    while (!cluster_.Status(n).value_or(store::RangeStatus()).serves) ++n;
+    return n;
+  }
   void Run(int n, Task<void> task) {
     const auto done = std::make_shared<bool>(false);
     const auto run = [](Task<void> all, std::shared_ptr<bool> ended) -> Task<void> {
@@ -75,7 +80,9 @@ Task<void> MakeTable(SqlConnection* sql, const char* create, const char* insert)
   }
 }
 
-Task<void> FetchBesideAChange(SqlConnection* other, sql::SessionFactory* sessions) {
+Task<std::unique_ptr<sql::Session>> OpenWithTable(SqlConnection* other,
+                                                  sql::SessionFactory* sessions,
+                                                  const char* first_statement) {
   co_await MakeTable(other, "CREATE TABLE t (id int PRIMARY KEY, a int)",
                      "INSERT INTO t VALUES (1, 5)");
   sql::SessionOptions options;
@@ -84,11 +91,16 @@ Task<void> FetchBesideAChange(SqlConnection* other, sql::SessionFactory* session
   options.process_id = 100;
   auto opened = co_await sessions->Open(std::move(options));
   CHECK(opened.has_value()) << opened.error().message;
-  const std::unique_ptr<sql::Session> session = *std::move(opened);
+  std::unique_ptr<sql::Session> session = *std::move(opened);
   // Sessions answer at once from their second statement on.
   SilentSink sink;
-  const sql::SqlStatus first = co_await session->Query("SELECT 1", &sink);
+  const sql::SqlStatus first = co_await session->Query(first_statement, &sink);
   EXPECT_TRUE(first.has_value());
+  co_return session;
+}
+
+Task<void> FetchBesideAChange(SqlConnection* other, sql::SessionFactory* sessions) {
+  const auto session = co_await OpenWithTable(other, sessions, "SELECT 1");
   sql::QuickAnswer answer;
   EXPECT_FALSE(session->TryQuery(kSelect, &answer));
   EXPECT_TRUE(session->LacksRow());
@@ -106,6 +118,45 @@ Task<void> FetchBesideAChange(SqlConnection* other, sql::SessionFactory* session
 TEST_F(FetchRow, IsNotForAPlanThatWasMadeMeanwhile) {
   const int n = Follower();
   Run(n, FetchBesideAChange(cluster_.gateway(n, kFetchingClient).sql, cluster_.node(n).sessions()));
+}
+
+// Pauses the leaseholder for 200 ms while the row is fetched.
+Task<void> FetchFromASlowNode(SimScheduler* scheduler, SimCluster* cluster, int n, int leaseholder,
+                              bool times_out) {
+  const auto session =
+      co_await OpenWithTable(cluster->gateway(n, kFetchingClient).sql, cluster->node(n).sessions(),
+                             times_out ? "SET statement_timeout = 50" : "SELECT 1");
+  SilentSink sink;
+  // So that the node knows the plan under these settings.
+  for (int i = 0; i < 4; ++i) EXPECT_TRUE((co_await session->Query(kSelect, &sink)).has_value());
+  sql::QuickAnswer answer;
+  EXPECT_FALSE(session->TryQuery(kSelect, &answer));
+  EXPECT_TRUE(session->LacksRow());
+  const int64_t began_ns = scheduler->now_ns();
+  cluster->Pause(leaseholder);
+  scheduler->After(200 * kNsPerMs, kWorld,
+                   [cluster, leaseholder] { cluster->Resume(leaseholder); });
+  EXPECT_EQ(co_await session->FetchRow(), !times_out);
+  if (!times_out) {
+    EXPECT_TRUE(session->TryQuery(kSelect, &answer));
+    co_return;
+  }
+  const sql::SqlStatus status = co_await session->Query(kSelect, &sink);
+  EXPECT_EQ(status.has_value() ? "" : status.error().message,
+            "canceling statement due to statement timeout");
+  EXPECT_LT(scheduler->now_ns() - began_ns, 75 * kNsPerMs);
+  co_await Sleep(300 * kNsPerMs);
+  EXPECT_TRUE((co_await session->Query(kSelect, &sink)).has_value());
+}
+
+TEST_F(FetchRow, WaitsForASlowNodeInsteadOfAskingAgain) {
+  const int n = Follower();
+  Run(n, FetchFromASlowNode(&scheduler_, &cluster_, n, Leaseholder(), /*times_out=*/false));
+}
+
+TEST_F(FetchRow, EndsAtTheStatementTimeout) {
+  const int n = Follower();
+  Run(n, FetchFromASlowNode(&scheduler_, &cluster_, n, Leaseholder(), /*times_out=*/true));
 }
 
 }  // namespace

@@ -98,7 +98,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   const std::function<kv::Timestamp(int64_t)> stale_read_time_;
   const TxnContext context_;
   const TxnContext earlier_context_;  // without Feature::kWeakIsolation
-  std::atomic<int64_t> fetch_paused_until_ns_ = INT64_MIN;
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
 };

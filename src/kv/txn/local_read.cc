@@ -11,12 +11,6 @@
 namespace steno::txn {
 namespace {
 
-// Who has not answered by then is asked again by the long way, which can be cancelled.
-constexpr int64_t kFetchNs = 20'000'000;
-// After that, all reads take the long way for this time, so a slow or distant node does not get
-// each of them twice.
-constexpr int64_t kFetchPauseNs = 2'000'000'000;
-
 // Returns the range of `key` if this node leads it or holds a read lease.
 std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key) {
   RangeCache& ranges = context.router->ranges();
@@ -51,8 +45,7 @@ std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard
 Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::Guard> guards,
                                            std::string* value) {
   const auto there = context_.router->ranges().FindServedApart(node_, key);
-  const int64_t began_ns = clock_->clock().MonotonicNs();
-  if (!there.has_value() || began_ns < fetch_paused_until_ns_) co_return std::nullopt;
+  if (!there.has_value()) co_return std::nullopt;
   const auto& [range, node] = *there;
   // An ordinary request gets it from this node's replica, and fills its cache for TryGet.
   if (context_.local != nullptr && context_.local->Borrows(range.range)) co_return std::nullopt;
@@ -72,8 +65,7 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   }
   batch.requests.emplace_back(kv::GetRequest{.key = kv::Key(key)});
   std::optional<kv::BatchResponse> response =
-      co_await context_.router->AskOnce(node, std::move(batch), kFetchNs);
-  if (!response.has_value()) fetch_paused_until_ns_ = began_ns + kFetchPauseNs;
+      co_await context_.router->AskOnce(node, std::move(batch));
   if (!response.has_value() || !response->ok()) co_return std::nullopt;
   if (!known.empty() && response->read_ts > known.until().Plus(-clock_->max_offset_us())) {
     co_return std::nullopt;

@@ -134,6 +134,9 @@ class Router {
   Task<std::optional<kv::Reply>> Ask(const kv::TxnId& txn, kv::Timestamp at, kv::Request request);
 
   // One attempt, as NodeSender makes it.
+  Task<std::optional<kv::BatchResponse>> AskOnce(kv::NodeId node, kv::BatchRequest request) {
+    return options_.nodes->SendTo(node, std::move(request));
+  }
   Task<std::optional<kv::BatchResponse>> AskOnce(kv::NodeId node, kv::BatchRequest request,
                                                  int64_t patience_ns) {
     return options_.nodes->SendBriefly(node, std::move(request), patience_ns);

@@ -302,7 +302,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
   const int64_t began = clock_time();
   BeginMessage(run.statement->source);
   const ActiveStatement active(interrupt_.get(), services_->memory, statement->source);
-  deadline_.Start(settings_.timeouts().statement_ms);
+  StartStatementTime();
   if (!txn_.is_explicit() || !script_.has_lines()) sequences_.Settle();
   Outcome outcome = co_await RunWithRetries(run);
   SpendPortal(portal, outcome);

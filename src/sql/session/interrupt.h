@@ -34,6 +34,8 @@ class Interrupt {
   void Arm() ABSL_LOCKS_EXCLUDED(mu_);
   // The client wants it to end.
   void Cancel() ABSL_LOCKS_EXCLUDED(mu_) { Raise(Reason::kCancel, 0); }
+  // Raises again what an Arm() has forgotten.
+  void Repeat(Reason reason) ABSL_LOCKS_EXCLUDED(mu_) { Raise(reason, 0); }
   // A time begins that can be up, the one for `reason`; the result names it to Expire.
   uint64_t BeginTime(Reason reason) ABSL_LOCKS_EXCLUDED(mu_);
   // Nothing if it has ended, or another one for the same reason has begun.

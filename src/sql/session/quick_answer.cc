@@ -8,9 +8,9 @@
 // The answer is the one that the long way gives. The plan is one that it would use again, and the
 // guards prove with the read that the schema, the names in it and the user's privileges are still
 // as they were. The read is linearizable by itself, and belongs to the transaction in a block: its
-// commit proves it, and the script has it. Nothing waits here, but for the other node for some
-// milliseconds, so nothing can be cancelled or time out; whatever would have to wait, or fails, or
-// has something to tell beside rows, takes the long way, which then says so.
+// commit proves it, and the script has it. Only FetchRow waits. If it is interrupted, the long way
+// reports that. Whatever else would have to wait, or fails, or has something to tell beside rows,
+// takes the long way too.
 #include <utility>
 
 #include "base/limits.h"
@@ -29,6 +29,13 @@ bool SameTypes(const std::vector<TypeId>& declared, std::span<const uint32_t> ty
   return std::ranges::equal(declared, types, [](TypeId id, uint32_t oid) {
     return id == (TypeId{oid} == TypeId::kUnknown ? TypeId::kInvalid : TypeId{oid});
   });
+}
+
+// Owns its arguments, because it continues if the session is interrupted.
+Task<kv::KvResult<std::optional<bool>>> FetchInto(kv::Db* db, kv::Key key,
+                                                  std::shared_ptr<const QuickPoint> point,
+                                                  std::shared_ptr<std::string> value) {
+  co_return co_await db->Fetch(key, point->guards(), value.get());
 }
 
 }  // namespace
@@ -161,9 +168,29 @@ Task<bool> SessionImpl::FetchRow() {
   quick_.asked_micros = clock_time();
   quick_.fetched_key = quick_.key;
   quick_.fetched_by = statement->quick;
-  quick_.fetched =
-      co_await services_->db->Fetch(quick_.key, statement->quick->guards(), &quick_.value);
+  interrupt_->Arm();
+  activity_->Begin(statement->source, quick_.asked_micros);
+  deadline_.Start(settings_.timeouts().statement_ms);
+  const auto value = std::make_shared<std::string>();
+  bool abandoned = false;
+  const kv::KvResult<std::optional<bool>> found = co_await RaceInterrupt<std::optional<bool>>(
+      interrupt_.get(), services_->scope, services_->executor, nullptr,
+      FetchInto(services_->db, quick_.key, statement->quick, value), &abandoned);
+  quick_.fetched = found.has_value() ? *found : std::nullopt;
+  if (quick_.fetched.has_value()) {
+    quick_.value = std::move(*value);
+  } else {
+    quick_.interrupted = interrupt_->reason();
+  }
+  deadline_.Stop();
+  activity_->End("idle", /*transaction_start=*/0, clock_time(), txn_.ended());
   co_return quick_.fetched.has_value();
+}
+
+void SessionImpl::StartStatementTime() {
+  deadline_.Start(settings_.timeouts().statement_ms);
+  const Interrupt::Reason reason = std::exchange(quick_.interrupted, Interrupt::Reason::kNone);
+  if (reason != Interrupt::Reason::kNone) interrupt_->Repeat(reason);
 }
 
 bool SessionImpl::AnswerQuick(const PreparedPtr& statement, QuickAnswer* answer) {

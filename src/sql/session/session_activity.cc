@@ -75,6 +75,8 @@ void SessionImpl::BeginMessage(std::shared_ptr<const std::string> text) {
 }
 
 Task<void> SessionImpl::EndMessage() {
+  // The statement may have failed before it began to run.
+  quick_.interrupted = Interrupt::Reason::kNone;
   // A failed transaction keeps its locks only where it may go on from a savepoint.
   const bool over =
       txn_.state() == Transaction::State::kIdle || (txn_.failed() && txn_.savepoints() == 0);

@@ -508,7 +508,7 @@ Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, Resu
       txn_.MarkRestart();
     }
     if (run.next == timed) {
-      deadline_.Start(settings_.timeouts().statement_ms);
+      StartStatementTime();
       ++timed;
     }
     const ResultBuffer::Mark before = out->mark();

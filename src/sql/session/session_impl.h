@@ -249,6 +249,8 @@ class SessionImpl final : public Session, public FunctionHost {
   bool AnswerQuick(const PreparedPtr& statement, QuickAnswer* answer);
   std::optional<bool> ReadAlone(const PreparedPtr& statement);
   void BeginQuick();
+  // Starts statement_timeout, and repeats what has interrupted the statement's FetchRow.
+  void StartStatementTime();
   // kv::Txn::TryGet of quick_.key.
   std::optional<bool> ReadInBlock(const PreparedStatement& statement);
 
@@ -570,6 +572,7 @@ class SessionImpl final : public Session, public FunctionHost {
     kv::Key fetched_key;
     std::shared_ptr<const QuickPoint> fetched_by;
     int64_t asked_micros = 0;  // when that node was asked
+    Interrupt::Reason interrupted = Interrupt::Reason::kNone;
   };
   Quick quick_;
   std::optional<PreparedPtr> found_known_;  // by TryQuery, for the Query that follows

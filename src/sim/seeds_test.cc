@@ -96,6 +96,11 @@ TEST(SimSeeds, DrawnFaults) {
   }
 }
 
+TEST(SimSeeds, FewEnoughForSanitizers) {
+  EXPECT_EQ(RunSeeds(301, 6), 0);
+  EXPECT_EQ(RunSeeds(311, 6, {"crash", "split", "merge", "join", "decommission"}), 0);
+}
+
 TEST(SimSeeds, ClocksBeyondTheBound) {
   EXPECT_EQ(RunSeeds(1001, 40, {"jump", "skew", "crash"}, {"register"}), 0);
 }

@@ -1,0 +1,51 @@
+# Runs the tests of the storage layer, and some simulator seeds, under the address and undefined
+# behaviour sanitizers in an ordinary build. Only the libraries of src/kv and src/runtime are
+# compiled a second time. The tests' objects and all other libraries are reused, which costs a
+# fraction of the asan preset.
+if(STENO_SANITIZE)
+  return()
+endif()
+
+set(sanitize -fsanitize=address,undefined -fno-sanitize-recover=all)
+get_property(modules GLOBAL PROPERTY STENO_STORAGE_MODULES)
+set(sanitized_libraries)
+foreach(module ${modules})
+  get_target_property(units steno_${module} SOURCES)
+  set(copies)
+  # Copies, because the originals have the options of another precompiled header.
+  foreach(unit ${units})
+    get_filename_component(name ${unit} NAME)
+    configure_file(${unit} sanitized/${name} COPYONLY)
+    list(APPEND copies ${CMAKE_BINARY_DIR}/sanitized/${name})
+  endforeach()
+  set(library steno_${module}_sanitized)
+  add_library(${library} STATIC EXCLUDE_FROM_ALL ${copies})
+  foreach(property INCLUDE_DIRECTORIES COMPILE_DEFINITIONS)
+    set_property(TARGET ${library} PROPERTY ${property} $<TARGET_PROPERTY:steno_${module},${property}>)
+  endforeach()
+  steno_precompile(${library} FLAGS -O1 ${sanitize} -D_GLIBCXX_ASSERTIONS)
+  list(APPEND sanitized_libraries ${library})
+endforeach()
+
+function(steno_sanitized_test module)
+  set(program ${module}_sanitized_test)
+  add_executable(${program} $<TARGET_OBJECTS:${module}_test>)
+  get_target_property(libraries ${module}_test LINK_LIBRARIES)
+  list(FILTER libraries EXCLUDE REGEX "^::@")
+  list(JOIN sanitized_libraries "," group)
+  # The linker takes each symbol from the first library that has it.
+  target_link_libraries(${program} PRIVATE "$<LINK_GROUP:RESCAN,${group}>" ${libraries})
+  target_link_options(${program} PRIVATE ${sanitize})
+  get_target_property(directory ${module}_test SOURCE_DIR)
+  add_test(NAME ${module}_sanitized COMMAND ${program} ${ARGN} WORKING_DIRECTORY ${directory})
+  # Abseil's containers poison their free slots, but only in the code that is instrumented.
+  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1200 COST 50
+                       ENVIRONMENT "ASAN_OPTIONS=allow_user_poisoning=0;UBSAN_OPTIONS=print_stacktrace=1")
+endfunction()
+
+foreach(module ${modules})
+  if(TARGET ${module}_test)
+    steno_sanitized_test(${module})
+  endif()
+endforeach()
+steno_sanitized_test(sim --gtest_filter=SimSeeds.FewEnoughForSanitizers)

@@ -116,6 +116,7 @@ class Node:
         self.log = directory / f"{name}.log"
         self.rpc_port, self.sql_port, self.http_port = ports
         self.join = ""
+        self.binary = None  # None: binary()
         self.environment = {}
         self.files = None  # that it may have open: (soft, hard)
         self.process = None
@@ -133,9 +134,9 @@ class Node:
         return self.process.pid
 
     def command(self, *extra: str):
-        return [binary(), "start", "--insecure", f"--store={self.store}", f"--listen={self.rpc}",
-                f"--sql=127.0.0.1:{self.sql_port}", f"--http=127.0.0.1:{self.http_port}",
-                f"--join={self.join or self.rpc}", *extra]
+        return [self.binary or binary(), "start", "--insecure", f"--store={self.store}",
+                f"--listen={self.rpc}", f"--sql=127.0.0.1:{self.sql_port}",
+                f"--http=127.0.0.1:{self.http_port}", f"--join={self.join or self.rpc}", *extra]
 
     def start(self, *extra: str):
         assert not self.alive(), f"{self.name} runs already"

@@ -44,7 +44,7 @@ def create_split_table(node, ranges):
     return node.sql("SELECT count(*), sum(v) FROM t")
 
 
-class ScalingTest(unittest.TestCase):
+class LoadedClusterTest(unittest.TestCase):
     def setUp(self):
         self.cluster = self.enterContext(c.Cluster(nodes=3))
 
@@ -72,16 +72,28 @@ class ScalingTest(unittest.TestCase):
         self.assertEqual([], violations(history, final))
         self.assertGreater(sum(txn.outcome == "ok" for txn in history), 50)
 
+    def create_workload_tables(self, node):
+        subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-s", "1", node.url], check=True,
+                       capture_output=True, timeout=300)
+        node.sql("ALTER TABLE pgbench_accounts SPLIT AT VALUES "
+                 + ", ".join(f"({10000 * i})" for i in range(1, 10)))
+        node.sql("CREATE TABLE lists (id int PRIMARY KEY, elements int[] NOT NULL DEFAULT '{}'); "
+                 f"INSERT INTO lists SELECT generate_series(0, {append_client.LISTS - 1})")
+        node.sql("ALTER TABLE lists SPLIT AT VALUES (2), (3), (5), (7)")
+
+    def check_bank(self, node, load):
+        *sums, count = node.sql(
+            "SELECT (SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(bbalance) FROM "
+            "pgbench_branches), sum(delta), count(*) FROM pgbench_history").split("|")
+        self.assertEqual(1, len(set(sums)), sums)
+        self.assertGreaterEqual(int(count), load.acknowledged)
+
+
+class ScalingTest(LoadedClusterTest):
     def test_grows_to_six_nodes_and_loses_the_first_three_under_load(self):
         first = self.start()
         old = list(self.cluster.nodes)
-        subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-s", "1", first.url], check=True,
-                       capture_output=True, timeout=300)
-        first.sql("ALTER TABLE pgbench_accounts SPLIT AT VALUES "
-                  + ", ".join(f"({10000 * i})" for i in range(1, 10)))
-        first.sql("CREATE TABLE lists (id int PRIMARY KEY, elements int[] NOT NULL DEFAULT '{}'); "
-                  f"INSERT INTO lists SELECT generate_series(0, {append_client.LISTS - 1})")
-        first.sql("ALTER TABLE lists SPLIT AT VALUES (2), (3), (5), (7)")
+        self.create_workload_tables(first)
         refused = steno(first, "node", "decommission", "1")
         self.assertEqual(1, refused.returncode)
         self.assertIn("needs 3 replicas, but only 2 running nodes would remain", refused.stderr)
@@ -97,11 +109,7 @@ class ScalingTest(unittest.TestCase):
             for node in old:
                 self.assertEqual(5, node.wait(TIMEOUT_S))
         self.check_appends(new[1], clients)
-        *sums, count = new[2].sql(
-            "SELECT (SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(bbalance) FROM "
-            "pgbench_branches), sum(delta), count(*) FROM pgbench_history").split("|")
-        self.assertEqual(1, len(set(sums)), sums)
-        self.assertGreaterEqual(int(count), load.acknowledged)
+        self.check_bank(new[2], load)
         self.assertEqual({frozenset(node.number() for node in new)}, set(map(frozenset, replicas(new[0]))))
         c.wait_until(self.cluster.whole, TIMEOUT_S, "no problem is left")
         self.assertEqual(3, len(steno(new[0], "node", "status").stdout.splitlines()))

@@ -1,0 +1,66 @@
+"""Upgrades three nodes of release 0.2 one at a time under load, finalizes, and adds a node.
+
+CI has no build of that release, so run this by hand:
+
+    STENO_OLD_BINARY=/path/to/0.2/steno python3 -m unittest rolling_upgrade
+"""
+
+import os
+import unittest
+
+import cluster as c
+from test_pgbench_kill import PROGRESS, Load
+from test_scaling import TIMEOUT_S, LoadedClusterTest, add_node, replicas, steno
+
+
+class RollingUpgradeTest(LoadedClusterTest):
+    def wait_for_progress(self, load, what):
+        goal = load.acknowledged + PROGRESS
+        c.wait_until(lambda: load.acknowledged >= goal, TIMEOUT_S, f"progress {what}")
+
+    def restart(self, node, binary, load):
+        self.assertEqual(0, node.stop())
+        node.binary = binary
+        node.start()
+        self.cluster.wait_serving(node)
+        c.wait_until(self.cluster.whole, TIMEOUT_S, f"the cluster is healthy with {node.name}")
+        self.wait_for_progress(load, f"with {node.name} restarted")
+
+    def test_upgrade_under_load(self):
+        old = os.environ["STENO_OLD_BINARY"]
+        for node in self.cluster.nodes:
+            node.binary = old
+        first = self.start()
+        _, second, third = self.cluster.nodes
+        self.create_workload_tables(first)
+        with Load(self.cluster) as load:
+            clients = [self.start_appends(third, 1)]
+            self.wait_for_progress(load, "before the upgrade")
+            self.restart(first, None, load)
+            clients.append(self.start_appends(first, 1_000_000))
+            refused = steno(first, "cluster", "finalize")
+            self.assertIn("the nodes run different releases", refused.stderr)
+            first.sql("ALTER TABLE pgbench_accounts SPLIT AT VALUES (5000)")
+            # Until the upgrade is finalized, a node can go back.
+            for binary in (None, old, None):
+                self.restart(second, binary, load)
+            self.restart(third, None, load)
+            self.assertEqual("5", first.sql("SHOW steno.format"))
+            finalized = steno(first, "cluster", "finalize")
+            self.assertEqual(0, finalized.returncode, finalized.stderr)
+            added = add_node(self.cluster)
+            c.wait_until(lambda: sum(added.number() in nodes for nodes in replicas(first)) >= 5,
+                         TIMEOUT_S, "the new node has its share")
+            second.kill()
+            self.wait_for_progress(load, "after a crash")
+            second.start()
+            self.cluster.wait_serving(second)
+        self.check_appends(second, clients)
+        for node in self.cluster.nodes:
+            self.check_bank(node, load)
+        checked = steno(first, "check")
+        self.assertEqual(0, checked.returncode, checked.stdout + checked.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

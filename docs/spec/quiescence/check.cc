@@ -69,6 +69,8 @@ std::vector<Model> LargeScenarios() {
 
 std::vector<Mutation<Model>> Mutations() {
   return {
+      {"a request revives a lapsed epoch", &Rules::late_request_ends_epoch, kRestart},
+      {"a queued wake outlives its epoch", &Rules::queued_wake_needs_ended_epoch, kOldOffer},
       {"an offer of an earlier term is accepted", &Rules::offer_needs_same_term, kRestart},
       {"a delayed offer lowers since_ns", &Rules::old_offer_keeps_since, kReordered},
       {"a delayed heartbeat releases the follower", &Rules::old_heartbeat_keeps_bound, kOldRelease},
@@ -96,10 +98,6 @@ int main(int argc, char** argv) {
   const Checks<Model> checks{
       .small = {kBothFollowers, kRestart, kDelay, kOldOffer, kOldRelease, kLeaseUntil},
       .large = LargeScenarios(),
-      .mutations = Mutations(),
-      .known_faults = {
-          {"a request revives a lapsed epoch", &Rules::late_request_ends_epoch, kRestart},
-          {"a queued wake outlives its epoch", &Rules::queued_wake_needs_ended_epoch, kOldOffer},
-      }};
+      .mutations = Mutations()};
   return RunChecks(checks, argc, argv);
 }

@@ -66,6 +66,9 @@ void Quiescer::Tick() {
     RangeRecord* const record = parts_.replicas.FindRecord(waking_.front().first);
     if (record == nullptr || record->quiescence.state == QuiescenceState::kAwake) continue;
     if (record->quiescence.since_ns != waking_.front().second) continue;
+    // A delayed offer may have bound it again, in a new epoch but with the old since_ns.
+    const Support* const support = record->quiescence.support.get();
+    if (support != nullptr && !support->ended) continue;
     Wake(record);
     ++woken;
   }

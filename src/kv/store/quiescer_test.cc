@@ -51,6 +51,17 @@ TEST(Quiescer, IdleWorkDoesNotGrowWithTheRangesEvenIfANodeIsDown) {
   EXPECT_LE(IdleBytes(&many), IdleBytes(&few) * 11 / 10);
 }
 
+TEST(StoreHeartbeats, ARequestAfterThePromiseHasRunOutBeginsANewEpoch) {
+  StoreHeartbeats heartbeats(Rng(1));
+  const auto request_at = [&heartbeats](int64_t now_ns) {
+    return heartbeats.OnRequest(kv::NodeId(1), {.life = 7}, now_ns, [](const Support*) {});
+  };
+  const std::shared_ptr<const Support> first = request_at(0);
+  EXPECT_EQ(request_at(first->promised_until_ns - 1), first);
+  EXPECT_NE(request_at(first->promised_until_ns)->epoch, first->epoch);
+  EXPECT_TRUE(first->ended);
+}
+
 TEST(Quiescer, AReadWakesNothingAndAWriteWakesItsRange) {
   StoreGroup group({.nodes = 3});
   Quiesce(&group);

@@ -53,7 +53,9 @@ std::shared_ptr<const Support> StoreHeartbeats::OnRequest(
     kv::NodeId from, const StoreHeartbeat& request, int64_t now_ns,
     absl::FunctionRef<void(const Support*)> on_ended) {
   Leader& leader = leaders_[from];
-  if (leader.support != nullptr && leader.life != request.life) {
+  // A replica may have voted since the promise ran out, even if no tick has noticed that yet.
+  if (leader.support != nullptr &&
+      (leader.life != request.life || now_ns >= leader.support->promised_until_ns)) {
     // Its replicas still keep the promise that was made so far.
     leader.support->ended = true;
     on_ended(leader.support.get());

@@ -25,8 +25,6 @@ struct Checks {
   std::vector<Model> small;
   std::vector<Model> large;
   std::vector<Mutation<Model>> mutations;
-  // Mutations that describe the implementation: it lacks these rules.
-  std::vector<Mutation<Model>> known_faults;
 };
 
 template <typename Model>
@@ -62,19 +60,15 @@ int RunChecks(const Checks<Model>& checks, int argc, char** argv) {
   const auto verify = [&](const std::vector<Model>& scenarios) {
     for (const Model& model : scenarios) good &= Explore(model, model.name, false, traces);
   };
-  const auto mutate = [&](const char* title, const std::vector<Mutation<Model>>& mutations) {
-    if (!mutations.empty()) std::puts(title);
-    for (const Mutation<Model>& mutation : mutations) {
-      Model model = mutation.scenario;
-      model.rules.*mutation.rule = false;
-      good &= Explore(model, mutation.name, true, traces);
-    }
-  };
   std::puts("All rules: the invariants must hold.");
   verify(checks.small);
   if (!quick) verify(checks.large);
-  mutate("One rule removed: a violation must be found.", checks.mutations);
-  mutate("Rules that the implementation lacks: a violation must be found.", checks.known_faults);
+  std::puts("One rule removed: a violation must be found.");
+  for (const Mutation<Model>& mutation : checks.mutations) {
+    Model model = mutation.scenario;
+    model.rules.*mutation.rule = false;
+    good &= Explore(model, mutation.name, true, traces);
+  }
   std::puts(good ? "All as expected." : "NOT as expected.");
   return good ? 0 : 1;
 }

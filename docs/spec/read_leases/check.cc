@@ -37,6 +37,7 @@ std::vector<Model> LargeScenarios() {
 
 std::vector<Mutation<Model>> Mutations() {
   return {
+      {"a deposed leader votes while its grant lasts", &Rules::grant_binds_own_vote, kNewLeader},
       {"a grant outlasts the leader's lease", &Rules::grant_ends_within_lease, kNewLeader},
       {"a grant exceeds lease_until", &Rules::grant_stays_below_lease_until, kNewLeader},
       {"a grant while a write is evaluated", &Rules::grant_waits_for_evaluation, kDelay},
@@ -64,10 +65,6 @@ std::vector<Mutation<Model>> Mutations() {
 int main(int argc, char** argv) {
   const Checks<Model> checks{.small = {kTwoHolders, kDelay, kNewLeader},
                              .large = LargeScenarios(),
-                             .mutations = Mutations(),
-                             .known_faults = {
-                                 {"a deposed leader votes while its grant lasts",
-                                  &Rules::grant_binds_own_vote, kNewLeader},
-                             }};
+                             .mutations = Mutations()};
   return RunChecks(checks, argc, argv);
 }

@@ -62,6 +62,8 @@ void ReadLeases::Grant(kv::NodeId to, int64_t id) {
                                        parts_.options.raft.lease_duration_ns);
   if (duration_ns <= 0) return;
   const kv::Timestamp until = std::min(now.Plus(duration_ns / 1000), parts_.lease.Until());
+  // The lease counts on this replica's own vote, which it could give away once it is deposed.
+  parts_.raft.ExtendPromise(now_ns + duration_ns, 0);
   is_recalling_ = false;
   Holder& holder = holders_[to];
   holder = {std::max(holder.expires_ns, now_ns + duration_ns), std::max(holder.until, until)};

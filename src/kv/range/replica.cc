@@ -167,6 +167,11 @@ raft::Ready Replica::TakeReady() {
   raft::Ready ready = raft_.TakeReady();
   // A snapshot replaces the engine's state.
   if (ready.snapshot.has_value()) parts_.WriteDeferred();
+  // A leader that was removed hands over without a recall. If followers may still serve reads, the
+  // successor has to be elected after the lease has run out instead.
+  std::erase_if(ready.messages, [this](const raft::Message& message) {
+    return message.type == raft::MessageType::kTimeoutNow && !lease_.read_leases().Recall();
+  });
   for (raft::Message& message : ready.messages) {
     // The successor must not start at the time of a bad clock.
     if (message.type == raft::MessageType::kTimeoutNow && options_.host->CheckServing().ok()) {

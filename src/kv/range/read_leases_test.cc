@@ -1,0 +1,62 @@
+#include "kv/range/read_leases.h"
+
+#include <gtest/gtest.h>
+
+#include <utility>
+
+#include "kv/range/replica_group_test_util.h"
+
+namespace steno::range {
+namespace {
+
+// Replica 1 leads, and has granted replica 2 a read lease.
+class ReadLeaseGranted : public testing::Test {
+ protected:
+  ReadLeaseGranted() {
+    group_.Advance(1'600);
+    leader().raft().Campaign(group_.member(1).clock().MonotonicNs());
+    group_.Pump();
+    for (int tick = 0; tick < 20; ++tick) {
+      group_.Advance(kTestTickMs);
+      for (int n = 1; n <= group_.size(); ++n) group_.member(n).replica().Tick();
+      group_.Pump();
+    }
+    EXPECT_TRUE(leader().ServesNow());
+    leader().OnReadLease(kv::NodeId(2), {.kind = ReadLeaseMessage::Kind::kAsk});
+  }
+
+  Replica& leader() { return group_.member(1).replica(); }
+  void StepFromThird(raft::MessageType type, uint64_t term) {
+    raft::Message message;
+    message.type = type;
+    message.from = raft::ReplicaId(3);
+    message.to = raft::ReplicaId(1);
+    message.term = term;
+    message.index = leader().raft().last_index();
+    message.log_term = term;
+    leader().Step(std::move(message));
+  }
+
+  TestGroup group_{3};
+};
+
+TEST_F(ReadLeaseGranted, ADeposedLeaderElectsNobodyUntilTheGrantEnds) {
+  const uint64_t term = leader().raft().term() + 1;
+  StepFromThird(raft::MessageType::kAppendResp, term);
+  ASSERT_EQ(leader().raft().role(), raft::Role::kFollower);
+  StepFromThird(raft::MessageType::kVote, term);
+  EXPECT_FALSE(leader().raft().hard_state().vote.valid());
+  group_.Advance(raft::Config().lease_duration_ns / 1'000'000);
+  StepFromThird(raft::MessageType::kVote, term);
+  EXPECT_EQ(leader().raft().hard_state().vote, raft::ReplicaId(3));
+}
+
+TEST_F(ReadLeaseGranted, NoSuccessorIsToldToTakeOverWithoutARecall) {
+  const uint64_t term = leader().raft().term();
+  leader().raft().TransferLeadership(raft::ReplicaId(3), group_.member(1).clock().MonotonicNs());
+  group_.Pump();
+  EXPECT_EQ(group_.member(3).replica().raft().term(), term);
+}
+
+}  // namespace
+}  // namespace steno::range

@@ -57,7 +57,9 @@ class Balancer {
              const Layout::Node& to) const {
     for (size_t m = 0; m < measure; ++m) {
       const int64_t weight = range.weights[m];
-      if (matters_[m] && weight > 0 && to.total[m] + weight > from.total[m]) return true;
+      const int64_t after = to.total[m] + weight;
+      // The move itself may make the measure matter, and would then be undone.
+      if ((matters_[m] || after > kGapMin[m]) && weight > 0 && after > from.total[m]) return true;
     }
     return false;
   }

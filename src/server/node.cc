@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/store/gc_horizon.h"
 #include "kv/store/node_features.h"
@@ -13,6 +14,7 @@
 #include "kv/txn/settings_watch.h"
 #include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
+#include "sql/catalog/descriptor.h"
 #include "sql/session/factory.h"
 #include "sql/subscriber/replication_service.h"
 
@@ -111,6 +113,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                .inquiries = &inquiries_,
                                .settings = &cluster_settings_,
                                .registry = registry_.get(),
+                               .ranges = &ranges_,
                                .replace_after_ns = options_.replace_after_ns},
       seams_.rng.Fork());
   backups_ = std::make_unique<BackupService>(
@@ -141,7 +144,18 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
                 for (const auto& [peer, status] : messenger_->Peers()) peers.push_back(peer);
                 return peers;
               },
-          .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); }};
+          .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
+          .loads = {.range_max_bytes =
+                        [this] {
+                          return registry_->enabled()
+                                     ? cluster_settings_.Get(kv::kRangeMaxSize) << 10
+                                     : 0;
+                        },
+                    .place =
+                        [this](kv::Key start, int64_t bytes) {
+                          return placement_->PlaceForLoad(std::move(start), bytes);
+                        },
+                    .first_key = kv::keys::TableSpan(sql::kFirstUserId).start}};
 }
 
 // Dropped tables are history too, but a DROP must still free a disk that is filling up.
@@ -220,6 +234,7 @@ store::StoreOptions Node::MakeStoreOptions() {
 
 void Node::Answer(std::string question, std::function<void(std::string)> reply) {
   if (question.starts_with(kPlannerQuestion)) return placement_->Answer(question, std::move(reply));
+  if (question.starts_with(kLoadQuestion)) return reply(placement_->AnswerLoad(question));
   if (question == kDescribeQuestion && seams_.describe) return reply(seams_.describe());
   if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
     return answers_.Spawn(seams_.executor,

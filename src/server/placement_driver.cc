@@ -5,8 +5,10 @@
 #include <set>
 #include <utility>
 
+#include "base/bytes.h"
 #include "base/log.h"
 #include "kv/cluster/auditor.h"
+#include "kv/txn/load_splitter.h"
 #include "server/placement_policy.h"
 
 namespace steno::server {
@@ -14,6 +16,8 @@ namespace {
 
 constexpr int64_t kCalmRoundNs = 1'000'000'000;
 constexpr int64_t kBusyRoundNs = 100'000'000;
+// While a load waits for its range: between two rounds, and between two of its requests.
+constexpr int64_t kLoadRoundNs = 20'000'000;
 // A new cluster gets its replicas as soon as its nodes appear.
 constexpr int64_t kFormingNs = 10'000'000'000;
 // Reading the policy costs a few microseconds for each record, and so does a plan for each range.
@@ -74,6 +78,39 @@ void PlacementDriver::Answer(std::string_view question, std::function<void(std::
       [reply = std::move(reply)](const cluster::StoreReport& report) { reply(report.Encode()); });
 }
 
+Task<bool> PlacementDriver::PlaceForLoad(kv::Key start, int64_t bytes) {
+  ByteWriter w;
+  w.U8(static_cast<uint8_t>(kLoadQuestion));
+  w.U64(static_cast<uint64_t>(bytes));
+  w.String(start);
+  const std::string question = w.Take();
+  const int64_t until_ns = context_.clock->MonotonicNs() + txn::LoadSplitter::kPatienceNs;
+  while (context_.clock->MonotonicNs() < until_ns) {
+    // The registry reads range 1 every second, which keeps this up to date.
+    const kv::NodeId planner = context_.ranges->Find(context_.ranges->first()).leaseholder;
+    Inquiries::Answer answer;
+    if (context_.store->range_counts().leads_first) {
+      answer = AnswerLoad(question);
+    } else if (planner.valid() && planner != context_.self) {
+      answer = co_await context_.inquiries->Ask(planner, question);
+    }
+    if (answer.has_value() && !answer->empty()) co_return true;
+    co_await Sleep(kLoadRoundNs);
+  }
+  co_return false;
+}
+
+std::string PlacementDriver::AnswerLoad(std::string_view question) {
+  ByteReader in(question.substr(1));
+  uint64_t bytes = 0;
+  std::string_view start;
+  if (!in.U64(&bytes) || !in.String(&start) || bytes > uint64_t{kv::kRangeMaxSize.highest} << 10) {
+    return "";
+  }
+  const int64_t now_ns = context_.clock->MonotonicNs();
+  return loads_.Ask(kv::Key(start), static_cast<int64_t>(bytes), now_ns) ? "placed" : "";
+}
+
 Task<void> PlacementDriver::Run() {
   std::unique_ptr<Term> term;
   for (;;) {
@@ -88,7 +125,7 @@ Task<void> PlacementDriver::Run() {
     if (context_.clock->MonotonicNs() - started_ns_ < kFormingNs) {
       pause_ns = std::min(pause_ns, kBusyRoundNs);
     }
-    co_await Sleep(pause_ns);
+    co_await loads_.Pause(pause_ns);
   }
 }
 
@@ -105,11 +142,15 @@ Task<int64_t> PlacementDriver::Round(Term* term) {
   std::vector<cluster::NodeFacts> nodes = FactsOfNodes(term, *records);
   if (nodes != term->nodes) term->needs_plan = true;
   term->nodes = std::move(nodes);
-  if (term->needs_plan) co_await Plan(term);
+  cluster::ExpectedLoads loads = loads_.Current(context_.clock->MonotonicNs());
+  const bool load_waits =
+      std::ranges::any_of(loads, [](const auto& load) { return load.second.waits; });
+  if (term->needs_plan || load_waits) co_await Plan(term, std::move(loads));
   Audit(term);
   co_await UpdateNodeRecords(term, *records);
-  const int64_t busy_ns =
-      kBusyRoundNs + static_cast<int64_t>(term->table.size()) * kRoundPerRangeNs;
+  const int64_t ranges_ns = static_cast<int64_t>(term->table.size()) * kRoundPerRangeNs;
+  if (load_waits) co_return kLoadRoundNs + ranges_ns;
+  const int64_t busy_ns = kBusyRoundNs + ranges_ns;
   co_return term->needs_plan || term->HasMessages() ? busy_ns : std::max(busy_ns, kCalmRoundNs);
 }
 
@@ -189,7 +230,7 @@ std::vector<cluster::NodeFacts> PlacementDriver::FactsOfNodes(
   return nodes;
 }
 
-Task<void> PlacementDriver::Plan(Term* term) {
+Task<void> PlacementDriver::Plan(Term* term, cluster::ExpectedLoads loads) {
   PlacementPolicy::Context context{
       .now = context_.db->Now(), .merge_after_us = context_.settings->Get(kv::kMergeAfter) * 1000};
   for (const cluster::NodeFacts& node : term->nodes) {
@@ -203,7 +244,10 @@ Task<void> PlacementDriver::Plan(Term* term) {
                                           .ranges = term->table.All(),
                                           .has_all_ranges = term->table.IsComplete(),
                                           .merged_bytes_max = range_bytes_max / 2,
-                                          .now = context.now});
+                                          .now = context.now,
+                                          .loads = std::move(loads)});
+  loads_.OnPlaced(plan.placed);
+  stats_.loads_placed += plan.placed.size();
   term->needs_plan = !plan.orders.empty() || plan.in_flight > 0 || !chores.splits.empty();
   stats_.orders += plan.orders.size();
   stats_.in_flight = static_cast<uint64_t>(plan.in_flight);

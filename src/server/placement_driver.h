@@ -5,28 +5,35 @@
 //
 // All its knowledge comes from the stores and from range 1, so nothing is handed over when another
 // node takes its place. Two drivers that act at once do no harm, since an order is valid for one
-// generation of its range. Run() is one coroutine; stats() is thread-safe.
+// generation of its range. Run() is one coroutine; the other methods are thread-safe.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "kv/cluster/planner.h"
 #include "kv/store/store.h"
+#include "kv/txn/range_cache.h"
 #include "server/inquiries.h"
+#include "server/load_requests.h"
 #include "server/node_registry.h"
 
 namespace steno::server {
 
 // The first byte of an inquiry that holds a cluster::PlannerRequest.
 inline constexpr char kPlannerQuestion = '\x91';
+// The first byte of an inquiry from PlaceForLoad.
+inline constexpr char kLoadQuestion = '\x92';
 
 struct PlacementStats {
   std::atomic<uint64_t> orders = 0;
   std::atomic<uint64_t> in_flight = 0;  // moves and merges
+  std::atomic<uint64_t> loads_placed = 0;
   std::atomic<uint64_t> audits = 0;
   std::atomic<uint64_t> audit_differences = 0;
 };
@@ -43,6 +50,7 @@ class PlacementDriver {
     Inquiries* inquiries = nullptr;
     const kv::ClusterSettings* settings = nullptr;
     NodeRegistry* registry = nullptr;
+    txn::RangeCache* ranges = nullptr;
     // From --replace-after. It counts while steno.replace_after has its default.
     int64_t replace_after_ns = 0;
   };
@@ -54,6 +62,11 @@ class PlacementDriver {
   Task<void> Run();
   // Answers the question of another node's driver.
   void Answer(std::string_view question, std::function<void(std::string)> reply);
+  // Asks the planner, on whichever node it runs, to place the new range at `start` for a load of
+  // `bytes`. Returns false if that takes too long.
+  Task<bool> PlaceForLoad(kv::Key start, int64_t bytes);
+  // Answers that question; the answer is empty unless the range is placed.
+  std::string AnswerLoad(std::string_view question);
   const PlacementStats& stats() const { return stats_; }
 
  private:
@@ -64,7 +77,7 @@ class PlacementDriver {
   Task<void> Exchange(Term* term);
   Task<void> RefreshPolicy(Term* term);
   std::vector<cluster::NodeFacts> FactsOfNodes(Term* term, const kv::NodeRecords& records) const;
-  Task<void> Plan(Term* term);
+  Task<void> Plan(Term* term, cluster::ExpectedLoads loads);
   void Audit(Term* term);
   Task<void> UpdateNodeRecords(Term* term, const kv::NodeRecords& records);
 
@@ -72,6 +85,7 @@ class PlacementDriver {
   const int64_t started_ns_;
   Rng rng_;
   PlacementStats stats_;
+  LoadRequests loads_;
 };
 
 }  // namespace steno::server

@@ -154,6 +154,10 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   if (drawn.cluster.tuning.read_lease_reads_min <= 2) drawn.cluster.tuning.busy_rate = 1;
   drawn.cluster.closed_lag_ms = rng.Between(kv::kClosedTimestampLag.lowest, 1'000);
   drawn.cluster.tuning.shards = static_cast<size_t>(rng.Between(1, 4));
+  if (rng.Chance(1, 4)) {
+    drawn.cluster.thresholds.load_commit_bytes = rng.Between(1, 400);
+    drawn.cluster.thresholds.load_range_bytes = rng.Between(200, 1'000);
+  }
   return drawn;
 }
 
@@ -205,6 +209,10 @@ class Run {
     report.counters = cluster_.counters();
     for (const auto& workload : workloads_) {
       for (const auto& [name, count] : workload->counters()) report.counters[name] += count;
+    }
+    for (const int n : cluster_.members()) {
+      if (!cluster_.running(n)) continue;
+      report.counters["ranges placed for loads"] += cluster_.node(n).placement_stats().loads_placed;
     }
     AddNetworkCounters(&report.counters);
     return report;

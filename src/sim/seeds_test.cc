@@ -164,6 +164,13 @@ TEST(SimSeeds, Merges) {
   EXPECT_GE(counted["replicas of merged ranges"], 30U);
 }
 
+TEST(SimSeeds, LoadsSplitAhead) {
+  const Names faults = {"join", "merge", "crash", "weather"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(14001, 16, faults, {"sql_replace", "sql_index"}, &counted), 0);
+  EXPECT_GE(counted["ranges placed for loads"], 10U);
+}
+
 TEST(SimSeeds, AuditsReplaceACorruptReplica) {
   Counters counted;
   EXPECT_EQ(RunSeeds(12001, 6, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);

@@ -86,7 +86,8 @@ class RangesTest(unittest.TestCase):
         node = cluster.nodes[0]
         node.sql("ALTER SYSTEM SET steno.range_max_size = '2MB'")
         node.sql("CREATE TABLE t (id int PRIMARY KEY, body text)")
-        for first in range(0, 8000, 1000):
+        # In descending order, so that the gateway does not split ahead.
+        for first in reversed(range(0, 8000, 1000)):
             node.sql("INSERT INTO t SELECT g, repeat(md5(g::text), 32) "
                      f"FROM generate_series({first + 1}, {first + 1000}) g")
         try:

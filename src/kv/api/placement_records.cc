@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/kept_boundaries.h"
 #include "kv/api/keys.h"
 
 namespace steno::kv {
@@ -148,6 +149,25 @@ Task<KvResult<bool>> DeleteBoundaryRecords(Db* db, BoundaryRecords records) {
     if (row.value == EncodeBoundaryRecord(entry.second)) txn->Delete(key);
   }
   CO_RETURN_IF_ERROR(co_await txn->Commit());
+  co_return true;
+}
+
+Task<KvResult<bool>> CopyKeptBoundaries(Db* db, Txn* txn,
+                                        std::vector<std::pair<Key, Key>> indexes) {
+  // Not read by `txn`, which would fail if a range of the old index was split before its commit.
+  const std::unique_ptr<Txn> reader = db->Begin({.label = "range boundaries", .read_only = true});
+  for (const auto& index : indexes) {
+    const Span span{BoundaryKey(index.first), PrefixEnd(BoundaryKey(index.first))};
+    std::function<void(KeyView, std::string_view)> copy = [&](KeyView key, std::string_view value) {
+      if (!DecodeBoundaryRecord(value).value_or(BoundaryRecord()).kept) return;
+      // Without a time, since no statement is about to make this split itself.
+      txn->Put(BoundaryKey(index.second).append(key.substr(span.start.size())),
+               EncodeBoundaryRecord({true, {}}));
+    };
+    for (const Write& own : txn->BufferedWritesIn(span)) copy(own.key, own.value.value_or(""));
+    CO_RETURN_IF_ERROR(co_await ScanAll(reader.get(), span, std::move(copy)));
+  }
+  co_await reader->Rollback();
   co_return true;
 }
 

@@ -9,10 +9,6 @@
 namespace steno::cluster {
 namespace {
 
-// Smaller amounts count as nothing, so that small, idle ranges can always move.
-constexpr int64_t kLoadUnit = 10;
-constexpr int64_t kBytesUnit = 1 << 20;
-
 // A difference in a wider tier outweighs all differences in narrower ones.
 int64_t DistanceBetween(const std::string& a, const std::string& b) {
   if (a == b) return 0;
@@ -45,7 +41,7 @@ bool Layout::Range::IsStable() const {
 Layout::Layout(const PlannerInput& input) {
   AddNodes(input);
   ranges_.reserve(input.ranges.size());
-  for (const RangeFacts* facts : input.ranges) AddRange(*facts);
+  for (const RangeFacts* facts : input.ranges) AddRange(*facts, input.loads);
 }
 
 void Layout::AddNodes(const PlannerInput& input) {
@@ -69,11 +65,15 @@ void Layout::AddNodes(const PlannerInput& input) {
   }
 }
 
-void Layout::AddRange(const RangeFacts& facts) {
+void Layout::AddRange(const RangeFacts& facts, const ExpectedLoads& loads) {
   Range& range = ranges_.emplace_back();
   range.facts = &facts;
   range.weights = {facts.report.load / kLoadUnit,
                    static_cast<int64_t>(facts.report.bytes) / kBytesUnit, 1};
+  if (const auto load = loads.find(facts.descriptor().span.start); load != loads.end()) {
+    range.expected_bytes =
+        std::max<int64_t>(load->second.bytes - range.weights[kBytes] * kBytesUnit, 0);
+  }
   const range::ReplicaDescriptor* const learner = range.descriptor().FindLearner();
   Node* const arriving = Find(learner != nullptr ? learner->node : facts.adding);
   const raft::ReplicaId departing = learner != nullptr ? learner->replaces : facts.adding_for;
@@ -102,6 +102,7 @@ Layout::Node* Layout::Find(kv::NodeId id) {
 
 void Layout::Count(const Range& range, Node* node, int64_t sign) {
   for (size_t m = 0; m < kMeasures; ++m) node->total[m] += sign * range.weights[m];
+  node->expected_bytes += sign * range.expected_bytes;
 }
 
 int64_t Layout::Spread(const Range& range, const Node* node, const Node* without) const {

@@ -25,12 +25,16 @@ class Layout {
   // Learners on one node. Repairs may use all slots, other moves half of them.
   static constexpr int kRepairSlots = 8;
   static constexpr int kMoveSlots = 4;
+  // Weights count smaller amounts as nothing, so that small, idle ranges can always move.
+  static constexpr int64_t kLoadUnit = 10;
+  static constexpr int64_t kBytesUnit = 1 << 20;
 
   struct Range;
   struct Node {
     NodeFacts facts;
     size_t zone = 0;
     Weights total = {};
+    int64_t expected_bytes = 0;  // the sum over its ranges
     int learners = 0;
     std::vector<Range*> ranges = {};
 
@@ -45,6 +49,8 @@ class Layout {
     const RangeFacts* facts = nullptr;
     absl::InlinedVector<Node*, 3> voters = {};
     Weights weights = {};
+    // What a load has announced beyond the bytes in `weights`.
+    int64_t expected_bytes = 0;
     // It is changing, has an order, or has no reachable leader.
     bool busy = false;
 
@@ -77,11 +83,12 @@ class Layout {
   void Remove(Range* range, raft::ReplicaId replica, const char* reason);
   void Give(Range* range, Order order, const char* reason);
 
+  void NotePlaced(const Range& range) { plan_.placed.push_back(range.descriptor().span.start); }
   Plan TakePlan() { return std::move(plan_); }
 
  private:
   void AddNodes(const PlannerInput& input);
-  void AddRange(const RangeFacts& facts);
+  void AddRange(const RangeFacts& facts, const ExpectedLoads& loads);
   static void Count(const Range& range, Node* node, int64_t sign);
   int64_t BestSpread(size_t voters) const;
 
@@ -93,9 +100,10 @@ class Layout {
   Plan plan_;
 };
 
-// The planner's steps, in repair.cc, merges.cc and balance.cc.
+// The planner's steps, in repair.cc, loads.cc, merges.cc and balance.cc.
 void PlanRepairs(Layout* layout);
 void PlanSpread(Layout* layout);
+void PlanLoads(Layout* layout, const PlannerInput& input);
 void FinishMerges(Layout* layout, kv::Timestamp now);
 void StartMerges(Layout* layout, uint64_t merged_bytes_max);
 void PlanBalance(Layout* layout);

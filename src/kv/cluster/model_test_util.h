@@ -19,6 +19,7 @@ class ClusterModel {
   std::vector<RangeFacts> ranges;
   uint64_t merged_bytes_max = 256 << 20;
   kv::Timestamp now = kv::Timestamp::FromWall(1'000'000'000);
+  ExpectedLoads loads;
   int moves = 0;
 
   NodeFacts& AddNode(const std::string& locality = "") {
@@ -42,7 +43,8 @@ class ClusterModel {
   }
 
   PlannerInput Input() const {
-    PlannerInput input{.nodes = nodes, .merged_bytes_max = merged_bytes_max, .now = now};
+    PlannerInput input{
+        .nodes = nodes, .merged_bytes_max = merged_bytes_max, .now = now, .loads = loads};
     input.ranges.reserve(ranges.size());
     for (const RangeFacts& range : ranges) input.ranges.push_back(&range);
     return input;
@@ -50,6 +52,7 @@ class ClusterModel {
 
   // Ends the moves in flight, and then executes the orders. Each fails with the given chance.
   void Step(const Plan& plan, Rng* rng, uint64_t failure_percent = 0) {
+    for (const kv::Key& start : plan.placed) loads.at(start).waits = false;
     std::map<kv::RangeId, const Order*> orders;
     for (const PlannedOrder& planned : plan.orders) orders[planned.order.range] = &planned.order;
     std::vector<kv::RangeId> merged;
@@ -72,7 +75,7 @@ class ClusterModel {
   bool Settle(Rng* rng, int rounds_max, uint64_t failure_percent = 0) {
     for (int round = 0; round < rounds_max; ++round) {
       const Plan plan = MakePlan(Input());
-      if (plan.orders.empty() && plan.in_flight == 0) return true;
+      if (plan.orders.empty() && plan.in_flight == 0 && plan.placed.empty()) return true;
       Step(plan, rng, failure_percent);
     }
     return false;

@@ -1,5 +1,7 @@
 #include "kv/cluster/planner.h"
 
+#include <algorithm>
+
 #include "kv/cluster/layout.h"
 
 namespace steno::cluster {
@@ -27,8 +29,12 @@ Plan MakePlan(const PlannerInput& input) {
   PlanFactors(&layout);
   if (!input.has_all_ranges) return layout.TakePlan();
   PlanSpread(&layout);
+  PlanLoads(&layout, input);
   StartMerges(&layout, input.merged_bytes_max);
-  PlanBalance(&layout);
+  // It would move full ranges to even out what the moves of an empty one are about to.
+  const bool load_waits =
+      std::ranges::any_of(input.loads, [](const auto& load) { return load.second.waits; });
+  if (!load_waits) PlanBalance(&layout);
   return layout.TakePlan();
 }
 

@@ -7,14 +7,16 @@
 //   1. finish or abort merges, since a frozen range is unavailable
 //   2. repair: ranges close to losing their quorum, missing replicas, decommissioned nodes
 //   3. spread replicas over localities, and leave disks that are filling up
-//   4. start merges
-//   5. balance load, then bytes, then follow clients, then balance the number of replicas
+//   4. move the empty ranges that a bulk load is about to fill to the least used nodes
+//   5. start merges
+//   6. balance load, then bytes, then follow clients, then balance the number of replicas
 //
 // A balancing move must narrow the gap between two nodes and widen none of higher priority, so a
 // cluster whose load is steady reaches a state in which there are no orders.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,6 +55,15 @@ struct RangeFacts {
   const range::RangeDescriptor& descriptor() const { return report.descriptor; }
 };
 
+// What a gateway has announced that it will load into a new range.
+struct ExpectedLoad {
+  int64_t bytes = 0;
+  // The gateway is waiting for the range to be placed.
+  bool waits = false;
+};
+// By the first key of the range.
+using ExpectedLoads = std::map<kv::Key, ExpectedLoad>;
+
 struct PlannerInput {
   std::vector<NodeFacts> nodes;
   // By first key. Some may be missing, but none overlap.
@@ -62,6 +73,7 @@ struct PlannerInput {
   // Two ranges merge only if they hold less together.
   uint64_t merged_bytes_max = 0;
   kv::Timestamp now;
+  ExpectedLoads loads = {};
 };
 
 struct PlannedOrder {
@@ -74,6 +86,8 @@ struct Plan {
   std::vector<PlannedOrder> orders;
   // Moves and merges that began earlier.
   int in_flight = 0;
+  // The waiting loads whose ranges need no further move.
+  std::vector<kv::Key> placed;
 };
 
 Plan MakePlan(const PlannerInput& input);

@@ -4,6 +4,7 @@
 //   node N [down] [lost] [leaving] [damaged] [full] [disk=PERCENT]      down and lost ones lag
 //   ranges COUNT on=(N...) [factor=F] [mib=M] [load=L] [gateway=N] [mergeable]   the first N leads
 //   range R [corrupt=N] [frozen-for=GENERATION] [flushed=(N...)] [generation=G] [neighbor=R]
+//   load R mib=M [placed]      a gateway is about to write so much to the range
 //   later SECONDS
 //   plan        prints the orders
 //   settle      runs plans until there is nothing to do; prints the moves and the replicas
@@ -49,6 +50,9 @@ class PlannerRunner : public datadriven::Runner {
       for (size_t i = 0; i < number; ++i) AddRange(command);
     } else if (command.name == "range") {
       SetRange(command, &model_.ranges.at(number - 1));
+    } else if (command.name == "load") {
+      model_.loads[model_.ranges.at(number - 1).descriptor().span.start] = {
+          .bytes = command.IntArg("mib") << 20, .waits = !command.Flag("placed")};
     } else if (command.name == "later") {
       model_.now = model_.now.Plus(static_cast<int64_t>(number) * 1'000'000);
     } else {
@@ -96,7 +100,10 @@ class PlannerRunner : public datadriven::Runner {
   std::string PrintPlan() const {
     static constexpr std::array kKinds = {"add", "remove", "bump", "freeze", "merge", "audit"};
     std::string out;
-    for (const auto& [leader, order, reason] : MakePlan(model_.Input()).orders) {
+    const Plan plan = MakePlan(model_.Input());
+    for (const kv::Key& start : plan.placed)
+      absl::StrAppend(&out, "r", std::stoi(start), ": placed\n");
+    for (const auto& [leader, order, reason] : plan.orders) {
       const auto range = std::ranges::find(model_.ranges, order.range,
                                            [](const RangeFacts& r) { return r.descriptor().id; });
       absl::StrAppend(&out, "r", order.range.value(), ": ",
@@ -145,6 +152,9 @@ ClusterModel RandomCluster(Rng* rng) {
     range.report.load = rng->Chance(1, 5) ? static_cast<uint32_t>(rng->Below(400)) : 0;
     if (rng->Chance(1, 5))
       range.report.gateway = kv::NodeId(static_cast<uint32_t>(rng->Below(nodes)) + 1);
+  }
+  for (const RangeFacts& range : model.ranges) {
+    if (rng->Chance(1, 10)) model.loads[range.descriptor().span.start] = {384 << 20, true};
   }
   return model;
 }

@@ -80,6 +80,7 @@ struct LocalValue;
 namespace steno::txn {
 
 class CommitNews;
+class LoadSplitter;
 class SettleTogether;
 
 // What the coordinators of one gateway share. All pointers outlive them.
@@ -94,6 +95,7 @@ struct TxnContext {
   OpenCommits* open_commits = nullptr;
   CommitNews* commit_news = nullptr;
   SettleTogether* settle_together = nullptr;
+  LoadSplitter* loads = nullptr;
   const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;

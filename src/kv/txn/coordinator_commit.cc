@@ -13,6 +13,7 @@
 #include "kv/txn/backup_fence.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/load_splitter.h"
 #include "kv/txn/ranged_commit.h"
 #include "kv/txn/settle_together.h"
 
@@ -33,6 +34,37 @@ Task<void> SendRollback(Router* router, kv::TxnMeta meta, std::vector<kv::Span> 
   batch.requests.emplace_back(kv::RollbackRequest{.locks = std::move(locks)});
   // Where it does not arrive, the range ends the transaction for its silence.
   (void)co_await router->Send(batch);
+}
+
+Task<void> SplitAhead(LoadSplitter* loads, const kv::SortedRows* rows) {
+  LoadSplitter::Batch batch(loads);
+  kv::SortedRows::Reader reader(*rows);
+  kv::KeyView key;
+  std::string_view value;
+  while (batch.counts() && reader.Next(&key, &value)) {
+    if (batch.Add(key, value.size())) co_await batch.Split(LoadSplitter::Wait::kForPlacement);
+  }
+}
+
+// A client waits for this commit, and the few rows that it has can move with the range.
+Task<void> SplitAhead(LoadSplitter* loads, const std::vector<kv::Write>* writes) {
+  LoadSplitter::Batch batch(loads);
+  for (const kv::Write& write : *writes) {
+    if (!write.value.has_value() || !batch.Add(write.key, write.value->size())) continue;
+    co_await batch.Split(LoadSplitter::Wait::kForSplit);
+  }
+}
+
+Task<void> SplitAhead(LoadSplitter* loads, const Overflow* writes,
+                      const std::atomic<bool>* given_up) {
+  LoadSplitter::Batch batch(loads);
+  Overflow::Reader reader(writes, {kv::Key(), kv::keys::kGlobalMax});
+  for (kv::Write write; batch.counts() && !*given_up;) {
+    // If the file cannot be read, the commit reports it.
+    if (const KvResult<bool> more = reader.Next(&write); !more.has_value() || !*more) break;
+    if (!write.value.has_value() || !batch.Add(write.key, write.value->size())) continue;
+    co_await batch.Split(LoadSplitter::Wait::kForPlacement);
+  }
 }
 
 }  // namespace
@@ -162,7 +194,9 @@ Task<KvResult<Timestamp>> Coordinator::Commit() {
     batch.requests.emplace_back(std::move(commit));
     co_return co_await CommitLarge(std::move(batch), present_at);
   }
+  const bool is_load = writes_.bytes() >= context_->thresholds.load_commit_bytes;
   commit.writes = writes_.TakeAll();
+  if (is_load) co_await SplitAhead(context_->loads, &commit.writes);
   batch.requests.emplace_back(std::move(commit));
   KvResult<Timestamp> committed = co_await SendCommit(std::move(batch), present_at);
   if (committed.has_value() || committed.error().kind != kv::ErrorKind::kRetry) co_return committed;
@@ -251,6 +285,11 @@ Task<KvResult<Timestamp>> Coordinator::CommitLarge(kv::BatchRequest batch, Times
     }
     co_return co_await SendCommit(std::move(batch), present_at);
   }
+  // Ranges cannot split under its span intents, so this comes first. But a new range has none of
+  // the locks that a READ COMMITTED transaction has to prove.
+  if (std::get<kv::CommitRequest>(batch.requests[0]).held.since.empty()) {
+    co_await SplitAhead(context_->loads, writes.get(), &given_up_);
+  }
   RangedCommit commit(context_, std::move(batch), began_, present_at, known_guards_);
   const KvResult<Timestamp> committed = co_await commit.RunLarge(writes.get(), &given_up_);
   LetGo();
@@ -313,6 +352,7 @@ Task<KvResult<bool>> Coordinator::BulkWrite(kv::SortedRows rows, bool must_be_ab
   if (rows.empty()) co_return co_await ChunkArrived();
   locked_rows_.Clear();
   if (is_weak()) NoteOwn(rows);
+  co_await SplitAhead(context_->loads, &rows);
   const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
   // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
   const int64_t chunk_bytes = plain ? kBulkChunkBytes : kv::kRowsBytes;

@@ -51,6 +51,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .open_commits = &open_commits_,
                .commit_news = &commit_news_,
                .settle_together = &settle_together_,
+               .loads = &loads_,
                .features = options.features,
                .overflow = options.overflow,
                .thresholds = options.thresholds,
@@ -59,7 +60,8 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .executor = executor,
                .background = &background_},
       earlier_context_(ForEarlierRelease(context_)),
-      rng_(rng) {}
+      rng_(rng),
+      loads_(this, &clock->clock(), executor, options.thresholds, options.loads) {}
 
 kv::TxnId GatewayDb::NewTxnId() {
   kv::TxnId id;

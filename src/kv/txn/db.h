@@ -22,6 +22,7 @@
 #include "kv/txn/clock_exchange.h"
 #include "kv/txn/commit_news.h"
 #include "kv/txn/coordinator.h"
+#include "kv/txn/load_splitter.h"
 #include "kv/txn/settle_together.h"
 
 namespace steno::txn {
@@ -38,6 +39,7 @@ struct GatewayOptions {
   ClockExchange::Peers peers = nullptr;
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
+  LoadSplitOptions loads = {};
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {
@@ -100,6 +102,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
+  LoadSplitter loads_;  // last, because its tasks hold transactions
 };
 
 }  // namespace steno::txn

@@ -30,6 +30,10 @@ struct Thresholds {
   int64_t locks = kTxnLocksMax;
   // Keys that a commit checks for presence alone. Further ones are validated like other reads.
   size_t present_keys = 1 << 14;
+  // A commit that writes this much counts as part of a load (load_splitter.h).
+  int64_t load_commit_bytes = 16 << 10;
+  // A load starts a new range after this much, even if steno.range_max_size allows more.
+  int64_t load_range_bytes = INT64_MAX;
 };
 
 }  // namespace steno::txn

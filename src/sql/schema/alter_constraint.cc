@@ -8,6 +8,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/split_points.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -166,6 +167,8 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
     // Rows that later statements wrote in bulk would look like rewritten ones to change streams.
     if (!was_private) context->changes->private_indexes.erase({table->id, index.id});
   }
+  SqlStatus kept = co_await KeepSplitPoints(before, table, context);
+  CO_RETURN_IF_ERROR(kept);
   const SqlStatus filled =
       co_await FillIndexes(before, table, std::move(ids), std::move(map), context, calls);
   if (!filled.has_value() || was_private || !context->has_format_6 || IsTemporary(table->id)) {

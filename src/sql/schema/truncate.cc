@@ -9,6 +9,7 @@
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
+#include "sql/schema/split_points.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -107,6 +108,7 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
 }  // namespace
 
 Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context) {
+  const TableDescriptor before = *table;
   const auto count = static_cast<uint32_t>(table->indexes.size());
   CO_ASSIGN_OR_RETURN(DescriptorId next, co_await AllocateDescriptorIds(context->db, count));
   for (IndexDescriptor& index : table->indexes) {
@@ -117,7 +119,7 @@ Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context) {
     index.id = next++;
     context->changes->AddIndex(table->id, index.id);
   }
-  co_return SqlStatus();
+  co_return co_await KeepSplitPoints(&before, table, context);
 }
 
 Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,

@@ -224,7 +224,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
     const kv::BatchRequest batch{{}, Meta(*view), guards, requests, program};
     if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
-    RoutedResponse response = co_await context_->router->Send(batch, &view->time);
+    RoutedResponse response = co_await prefetched_.Send(context_->router, *view, batch);
     CountCosts(response, sent_ns, !locks.empty());
     if (!locks.empty()) {
       locks_.answered = true;
@@ -424,6 +424,22 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   co_return results;
 }
 
+std::string Coordinator::ProgramFor(const std::vector<Span>& spans,
+                                    const kv::ScanOptions& options) const {
+  // The other node does not know this transaction's writes.
+  const auto is_written = [this](const Span& span) { return writes_.HasIn(span); };
+  if (options.program == nullptr || std::ranges::any_of(spans, is_written)) return {};
+  return ProgramToSend(*context_, spans, options);
+}
+
+void Coordinator::PrefetchScan(std::vector<Span> spans, kv::ScanOptions options) {
+  if (CheckUsable().has_value() || !view_->has_begun || options.newest) return;
+  std::vector<kv::Request> requests = ScanRequests(&spans, &options);
+  if (chunk_.has_value() && MayRead(requests, chunk_->span)) return;
+  prefetched_.Start(context_->router, context_->executor, context_->background, *view_,
+                    {{}, Meta(), {}, std::move(requests), ProgramFor(spans, options)});
+}
+
 Task<KvResult<ScanPage>> Coordinator::Scan(Span span, kv::ScanOptions options) {
   std::vector<Span> spans;
   spans.push_back(std::move(span));
@@ -437,11 +453,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
-  // The other node does not know this transaction's writes.
-  const auto is_written = [this](const Span& span) { return writes_.HasIn(span); };
-  if (options.program != nullptr && std::ranges::any_of(spans, is_written))
-    options.program = nullptr;
-  const std::string program = ProgramToSend(*context_, spans, options);
+  const std::string program = ProgramFor(spans, options);
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewForChecks());

@@ -57,21 +57,24 @@
 #include <set>
 #include <vector>
 
+#include "kv/api/scan_prefetch.h"
 #include "kv/api/txn.h"
-#include "kv/hlc/hybrid_clock.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
 #include "kv/txn/held_keys.h"
 #include "kv/txn/lock_log.h"
 #include "kv/txn/locked_rows.h"
-#include "kv/txn/open_commits.h"
 #include "kv/txn/open_reads.h"
+#include "kv/txn/prefetched_scans.h"
 #include "kv/txn/read_view.h"
 #include "kv/txn/router.h"
 #include "kv/txn/thresholds.h"
 #include "kv/txn/write_buffer.h"
 
+namespace steno::hlc {
+class HybridClock;
+}  // namespace steno::hlc
 namespace steno::kv {
 class ClusterFeatures;
 class LocalReads;
@@ -81,6 +84,7 @@ namespace steno::txn {
 
 class CommitNews;
 class LoadSplitter;
+class OpenCommits;
 class SettleTogether;
 
 // What the coordinators of one gateway share. All pointers outlive them.
@@ -111,7 +115,7 @@ struct TxnContext {
 
 class RangedCommit;
 
-class Coordinator final : public kv::Txn {
+class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
  public:
   Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions options);
   ~Coordinator() override;
@@ -124,6 +128,7 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override;
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override;
+  void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override;
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
@@ -209,6 +214,8 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
                                                        std::vector<kv::Request> requests,
                                                        std::string program = {});
+  // Returns the program to send with a scan of the spans; empty if there is none.
+  std::string ProgramFor(const std::vector<kv::Span>& spans, const kv::ScanOptions& options) const;
   void KeepLockedRows(const std::vector<kv::Request>& requests,
                       const std::vector<kv::Reply>& replies, const ReadView& view);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and
@@ -314,6 +321,7 @@ class Coordinator final : public kv::Txn {
   std::set<kv::Key> own_;
   HeldKeys held_;
   LockedRows locked_rows_;
+  PrefetchedScans prefetched_;
   kv::Timestamp highest_read_;
   kv::TxnCosts costs_;
   WriteBuffer writes_;

@@ -385,6 +385,7 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
                       ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
                       : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
   span.end.push_back('\0');
+  prefetched_.Drop(span);
   batch.requests.emplace_back(std::move(chunk));
   Promise<RoutedResponse> response;
   chunk_.emplace(Chunk{std::move(span), response.GetFuture(), batch.txn.read_ts});
@@ -431,6 +432,7 @@ Task<KvResult<bool>> Coordinator::ClearSpan(kv::Span span) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   CO_RETURN_IF_ERROR(co_await ChunkArrived());
   locked_rows_.Clear();
+  prefetched_.Drop(span);
   kv::Request request = kv::ClearSpanRequest{.span = std::move(span)};
   co_return co_await SendAlone(std::move(request));
 }

@@ -103,6 +103,7 @@ Task<KvResult<bool>> Coordinator::MoveToNow(ReadViewPtr view) {
   const Timestamp now = context_->clock->Now();
   if (now > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, now));
   view->time = ReadTime(view->time.read_ts(), context_->clock->max_offset_us());
+  prefetched_.Clear();  // they were sent with a narrower uncertainty
   co_return true;
 }
 

@@ -23,6 +23,7 @@
 #include "kv/txn/commit_news.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/load_splitter.h"
+#include "kv/txn/open_commits.h"
 #include "kv/txn/settle_together.h"
 
 namespace steno::txn {

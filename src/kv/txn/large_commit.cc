@@ -16,6 +16,7 @@
 #include "base/limits.h"
 #include "kv/api/keys.h"
 #include "kv/txn/errors.h"
+#include "kv/txn/open_commits.h"
 #include "kv/txn/ranged_commit.h"
 #include "kv/txn/txn_ids.h"
 

@@ -4,7 +4,7 @@
 //   begin T [read-only] [level=rc|rr]
 //   get T K [lock=shared|exclusive] [wait=error|skip] [presence] [newest]
 //   multiget T K ... [lock=exclusive] scan T FROM..TO [reverse] [max=N] [newest]
-//   multiscan T FROM..TO ... [max=N]
+//   multiscan T FROM..TO ... [max=N]  prefetch T FROM..TO
 //   view T [keep=V] (begins one)      to-view T V
 //   use T [last=K | nothing] [unused=(K ...)]    how much of its last read it has looked at
 //   put T K V | del T K | has T FROM..TO
@@ -25,6 +25,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "kv/api/scan_prefetch.h"
 #include "kv/txn/db.h"
 #include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
@@ -297,6 +298,9 @@ class TxnRunner : public datadriven::Runner {
     if (c.name == "clear-span") return Wait(Clear(txn, ParseSpan(c.Word(1))));
     if (c.name == "put") {
       txn->Put(c.Word(1), c.Word(2));
+    } else if (c.name == "prefetch") {
+      kv::PrefetchScan(txn, {ParseSpan(c.Word(1))}, {});
+      return Wait(Idle());
     } else if (c.name == "del") {
       txn->Delete(c.Word(1));
     } else if (c.name == "drop") {
@@ -421,6 +425,10 @@ class TxnRunner : public datadriven::Runner {
     std::string out;
     for (const kv::ScanPage& page : *pages) out += PageText(page);
     co_return out;
+  }
+  static Task<std::string> Idle() {
+    co_await Sleep(10 * kNsPerMs);
+    co_return "";
   }
   static Task<std::string> Commit(kv::Txn* txn) {
     const kv::KvResult<kv::Timestamp> result = co_await txn->Commit();

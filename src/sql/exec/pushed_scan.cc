@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "kv/api/scan_prefetch.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/expr_codec.h"
@@ -60,6 +61,7 @@ PushedScan::PushedScan(const ScanProgram& program, std::vector<kv::Span> spans, 
       options_{.reverse = reverse,
                .program = std::make_shared<const std::string>(EncodeScanProgram(program)),
                .runs_program_locally = context->pushdown == Pushdown::kOn},
+      reads_all_(reads_all),
       width_(reads_all ? kRangesAtOnce : 1) {
   for (kv::Span& span : spans) pieces_.push_back({.rest = std::move(span)});
 }
@@ -75,24 +77,38 @@ void PushedScan::CutPieces() {
   }
 }
 
-Task<SqlStatus> PushedScan::ReadRound() {
+std::vector<PushedScan::Piece*> PushedScan::PiecesToRead() {
   CutPieces();
-  std::vector<std::pair<Piece*, kv::Span*>> asked;
-  std::vector<kv::Span> spans;
+  std::vector<Piece*> asked;
   for (size_t i = 0; i < std::min(width_, pieces_.size()); ++i) {
     Piece& piece = pieces_[i];
     if (!piece.rest.has_value() || std::cmp_greater_equal(piece.bytes, kScanPageBytes)) continue;
-    asked.emplace_back(&piece, &*piece.rest);
-    spans.push_back(*piece.rest);
+    asked.push_back(&piece);
   }
-  auto pages = co_await txn_->MultiScan(std::move(spans), options_);
+  return asked;
+}
+
+std::vector<kv::Span> PushedScan::RestsOf(const std::vector<Piece*>& pieces) {
+  std::vector<kv::Span> spans;
+  for (const Piece* piece : pieces) {
+    if (piece->rest.has_value()) spans.push_back(*piece->rest);
+  }
+  return spans;
+}
+
+Task<SqlStatus> PushedScan::ReadRound() {
+  const std::vector<Piece*> asked = PiecesToRead();
+  std::vector<kv::Span> spans = RestsOf(asked);
+  auto pages = co_await txn_->MultiScan(spans, options_);
   if (!pages.has_value()) co_return FromKvError(pages.error());
   const kv::ReadId last = txn_->last_read();
   for (size_t i = 0; i < asked.size(); ++i) {
-    const auto [piece, rest] = asked[i];
+    Piece* const piece = asked[i];
+    kv::Span& rest = spans[i];
     kv::ScanPage& page = (*pages)[i];
-    if (page.resume.has_value()) (options_.reverse ? rest->end : rest->start) = *page.resume;
-    if (!page.resume.has_value() || rest->start >= rest->end) piece->rest.reset();
+    if (page.resume.has_value()) (options_.reverse ? rest.end : rest.start) = *page.resume;
+    const bool goes_on = page.resume.has_value() && rest.start < rest.end;
+    piece->rest = goes_on ? std::optional(std::move(rest)) : std::nullopt;
     piece->bytes += page.rows.arena.size() + page.rows.computed.size();
     piece->pages.push_back({std::move(page.rows), last == 0 ? 0 : last - (asked.size() - 1 - i)});
   }
@@ -106,6 +122,9 @@ Task<SqlResult<PushedScan::Page>> PushedScan::Next() {
   first.pages.pop_front();
   first.bytes -= page.reply.arena.size() + page.reply.computed.size();
   if (first.pages.empty() && !first.rest.has_value()) pieces_.pop_front();
+  if (reads_all_ && !done() && pieces_.front().pages.empty()) {
+    kv::PrefetchScan(txn_, RestsOf(PiecesToRead()), options_);
+  }
   co_return page;
 }
 

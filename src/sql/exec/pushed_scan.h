@@ -1,6 +1,7 @@
 // PushedScan: the gateway's side of pushdown (scan_program.h). Reads spans with a program, up to
-// four ranges at a time, and returns the pages in the order of the scan. Internal to this
-// directory. Thread-compatible.
+// four ranges at a time, and returns the pages in the order of the scan. If every page is wanted,
+// the next round is in flight while the reader works. Internal to this directory.
+// Thread-compatible.
 #pragma once
 
 #include <deque>
@@ -44,10 +45,14 @@ class PushedScan {
 
   // Cuts the first pieces at range boundaries, as far as these are known by now.
   void CutPieces();
+  // Returns the pieces that the next round reads on.
+  std::vector<Piece*> PiecesToRead();
+  static std::vector<kv::Span> RestsOf(const std::vector<Piece*>& pieces);
   Task<SqlStatus> ReadRound();
 
   kv::Txn* const txn_;
   const kv::ScanOptions options_;
+  const bool reads_all_;
   const size_t width_;  // pieces that are read together
   std::deque<Piece> pieces_;
 };

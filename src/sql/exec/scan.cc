@@ -14,6 +14,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "kv/api/scan_prefetch.h"
 #include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
@@ -134,10 +135,8 @@ class ScanCursor : public Cursor {
     std::vector<kv::Span> spans;
     if (rest_.has_value()) spans.push_back(*std::move(rest_));
     if (next_span_ < spans_.size()) spans.push_back(std::move(spans_[next_span_]));
-    // A row that is locked later must not be read long before.
-    const bool reads_all = ReadsAll() && node_.lock.strength == kv::LockStrength::kNone;
-    pushed_ = std::make_unique<PushedScan>(*program, std::move(spans), node_.reverse, reads_all,
-                                           context_);
+    pushed_ = std::make_unique<PushedScan>(*program, std::move(spans), node_.reverse,
+                                           MayReadEarly(), context_);
   }
 
   Task<SqlStatus> ReadPushed() {
@@ -196,7 +195,17 @@ class ScanCursor : public Cursor {
         co_await source_.Scan(std::move(span), node_.reverse, PageRows());
     CO_RETURN_IF_ERROR(page);
     BeginPage(*std::move(page), /*to_lock=*/true);
+    PrefetchRest();
     co_return SqlStatus();
+  }
+
+  // A row that is locked later must not be read long before.
+  bool MayReadEarly() const { return ReadsAll() && node_.lock.strength == kv::LockStrength::kNone; }
+
+  void PrefetchRest() {
+    if (!rest_.has_value() || !MayReadEarly() || page_rows_ != 0) return;
+    if (may_push_down_ && IsLongByNow()) return;  // the next request will be another
+    kv::PrefetchScan(context_->TxnFor(*node_.table), {*rest_}, {.reverse = node_.reverse});
   }
 
   // Whether there are several spans, and all of their rows are wanted. How much of a page was used

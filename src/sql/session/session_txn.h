@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/memory_pool.h"
+#include "kv/api/scan_prefetch.h"
 #include "kv/api/txn.h"
 #include "sql/exec/memory_account.h"
 #include "sql/session/interrupt.h"
@@ -25,7 +26,7 @@
 
 namespace steno::sql {
 
-class SessionTxn final : public kv::Txn {
+class SessionTxn final : public kv::Txn, public kv::ScanPrefetcher {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
   SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
@@ -57,6 +58,9 @@ class SessionTxn final : public kv::Txn {
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override {
     return Run(txn_->MultiScan(std::move(spans), options));
+  }
+  void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) noexcept override {
+    if (!abandoned_) kv::PrefetchScan(txn_.get(), std::move(spans), std::move(options));
   }
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
     return txn_->CutAtRanges(std::move(span), parts);

@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "kv/api/scan_prefetch.h"
 #include "sql/catalog/dependencies.h"
 
 namespace steno::sql {
@@ -318,7 +319,7 @@ void Merge(const TemporaryStore::Entries& own, kv::ScanPage* page) {
 
 // Operations that were given up may go on while the session does something else: all of them are
 // done with the store before they wait.
-class TemporaryTxn final : public kv::Txn {
+class TemporaryTxn final : public kv::Txn, public kv::ScanPrefetcher {
  public:
   TemporaryTxn(std::unique_ptr<kv::Txn> txn, TemporaryStore* store)
       : txn_(std::move(txn)), store_(*store) {}
@@ -374,6 +375,10 @@ class TemporaryTxn final : public kv::Txn {
     pages.reserve(spans.size());
     for (const kv::Span& span : spans) pages.push_back(store_.Scan(span, options));
     return Give<std::vector<kv::ScanPage>>(std::move(pages));
+  }
+  void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override {
+    if (spans.empty() || store_.Owns(spans[0].start)) return;
+    kv::PrefetchScan(txn_.get(), std::move(spans), std::move(options));
   }
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return txn_->CutAtRanges(std::move(span), parts);

@@ -19,7 +19,7 @@ constexpr int64_t kRecent = 30;
 
 constexpr std::array kSchemaChanges = {
     "CREATE INDEX IF NOT EXISTS items_a ON items (a)",
-    "CREATE INDEX IF NOT EXISTS items_b ON items (b DESC)",
+    "CREATE INDEX CONCURRENTLY IF NOT EXISTS items_b ON items (b DESC)",
     "CREATE UNIQUE INDEX IF NOT EXISTS items_c ON items (c)",
     "DROP INDEX IF EXISTS items_a",
     "DROP INDEX IF EXISTS items_b",
@@ -52,7 +52,8 @@ Task<bool> SqlIndexWorkload::Setup(Gateway gateway) {
 }
 
 bool SqlIndexWorkload::Expects(std::string_view sqlstate) const {
-  return sqlstate == sql::sqlstate::kUniqueViolation;
+  // The latter if an index is dropped while it is built.
+  return sqlstate == sql::sqlstate::kUniqueViolation || sqlstate == sql::sqlstate::kUndefinedObject;
 }
 
 Task<void> SqlIndexWorkload::RunSqlOp(OpContext context) {

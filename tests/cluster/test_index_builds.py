@@ -15,6 +15,8 @@ import wire  # noqa: E402 (found by the path above)
 ROWS = 60_000
 # Until another node has noticed, and then built.
 TAKE_OVER_S = 120
+# An index column that makes a build last for seconds.
+SLOW = "md5(repeat(v, 3000))"
 
 
 class Writer:
@@ -97,8 +99,20 @@ class IndexBuildsTest(unittest.TestCase):
         self.assertEqual("", self.progress())
         self.check_index()
 
+    def test_from_snapshots_while_others_write(self):
+        writer = Writer(self.writes, ROWS)
+        build = self.begin(f"CREATE INDEX big_v ON big (v, {SLOW})")
+        c.wait_until(lambda: self.progress() == "CREATE INDEX|t", 60, "progress")
+        # These rows are in the snapshot, and their entries are not written yet.
+        self.looks.sql("UPDATE big SET v = v || '!' WHERE id BETWEEN 5000 AND 5100")
+        self.looks.sql("DELETE FROM big WHERE id BETWEEN 6000 AND 6100")
+        build.join()
+        writer.stop()
+        self.assertEqual(([], ""), (writer.errors, self.answer))
+        self.check_index()
+
     def test_the_builder_is_killed(self):
-        build = self.begin("CREATE INDEX CONCURRENTLY big_v ON big (v)")
+        build = self.begin(f"CREATE INDEX CONCURRENTLY big_v ON big (v, {SLOW})")
         c.wait_until(lambda: self.progress() == "CREATE INDEX CONCURRENTLY|t", 60, "progress")
         self.builds.kill()
         build.join()

@@ -46,6 +46,11 @@ class BulkRowsEvaluation : public Evaluation {
           context.txn->read_ts <= context.state->gc_threshold()) {
         return kv::Refusal(kv::SnapshotTooOld{context.state->gc_threshold()});
       }
+      // The index was dropped after the snapshot of its build, and nobody would clear these rows.
+      const kv::Timestamp cleared = context.state->cleared().NewestIn(Bounds());
+      if (cleared > context.txn->read_ts) {
+        return kv::Refusal(kv::RefreshFailed{kv::Key(rows_.first()), cleared});
+      }
       ASSIGN_OR_RETURN(const bool fits, FitsSst(context));
       if (fits) writer_ = context.ssts->NewSst();
     }
@@ -54,14 +59,15 @@ class BulkRowsEvaluation : public Evaluation {
   }
 
  private:
+  kv::Span Bounds() const { return {kv::Key(rows_.first()), kv::Key(rows_.last()) + '\0'}; }
+
   // An SST between versions that are there would have to be merged with them, again and again.
   absl::StatusOr<bool> FitsSst(const EvalContext& context) const {
     if (context.ssts == nullptr || rows_.bytes().size() < context.sst_bytes_min) return false;
     const bool one_index =
         kv::keys::IndexPrefixOf(rows_.first()) == kv::keys::IndexPrefixOf(rows_.last());
     if (!one_index) return false;
-    const kv::Span span{kv::Key(rows_.first()), kv::Key(rows_.last()) + '\0'};
-    ASSIGN_OR_RETURN(const bool versions, HasVersions(*context.reader, span));
+    ASSIGN_OR_RETURN(const bool versions, HasVersions(*context.reader, Bounds()));
     return !versions;
   }
 

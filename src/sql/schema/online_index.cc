@@ -7,11 +7,14 @@
 
 #include "base/bytes.h"
 #include "kv/api/keys.h"
+#include "kv/api/scan_prefetch.h"
+#include "kv/api/sorted_rows.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/inverted_index.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
+#include "sql/exec/memory_account.h"
 #include "sql/schema/index_expressions.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/statements.h"
@@ -24,6 +27,14 @@ constexpr uint8_t kVersion = 1;
 constexpr int64_t kMostRows = 1000;  // of one transaction
 constexpr int64_t kLargeRows = 10'000;
 constexpr int64_t kNoteEveryUs = 1'000'000;
+// One snapshot is read for so long, or so many bytes of entries. With the time to write them, that
+// stays well within kIndexBuildSilentUs.
+constexpr int64_t kSnapshotReadUs = 2'000'000;
+constexpr int64_t kSnapshotEntryBytes = 32 << 20;
+// Sorting and cutting entries takes so many times their size.
+constexpr int64_t kSortCopies = 5;
+// The smallest that a range ingests as a file. Writers of the same keys wait for one chunk.
+constexpr int64_t kEntryChunkBytes = 1 << 20;
 
 using Step = SchemaStep;
 
@@ -146,6 +157,10 @@ class Filler {
     if (index->state == ElementState::kPublic) co_return SqlStatus();
     kv::Span span = kv::keys::IndexSpan(table->id, table->primary().id);
     if (!build_.next.empty() && span.Contains(build_.next)) span.start = build_.next;
+    // An earlier release was not made for bulk writes into keys that others write.
+    if (!index->unique && context_.has_format_6) {
+      co_return co_await FillFromSnapshot(table, index, std::move(span));
+    }
     kv::ScanOptions options;
     options.max_rows = rows_;
     auto page = co_await context_.txn->Scan(std::move(span), options);
@@ -154,6 +169,62 @@ class Filler {
     next_ = page->resume;
     CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
     co_return co_await Write(table, index, &rows);
+  }
+
+  Task<SqlStatus> FillFromSnapshot(const TableDescriptor* table, const IndexDescriptor* index,
+                                   kv::Span span) {
+    // Otherwise concurrent writes would keep moving the snapshot.
+    const auto fixed = co_await context_.txn->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+    MemoryAccount memory(context_.memory == nullptr ? kStatementMemoryBytesMax
+                                                    : context_.memory->limit_bytes() / 4);
+    memory.DrawOn(context_.memory);
+    CO_ASSIGN_OR_RETURN(kv::SortedRows entries,
+                        co_await ReadEntries(table, index, std::move(span), &memory));
+    std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(entries), kEntryChunkBytes);
+    for (kv::SortedRows& chunk : chunks) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      const auto written =
+          co_await context_.txn->BulkWrite(std::move(chunk), /*must_be_absent=*/false);
+      if (!written.has_value()) co_return FromKvError(written.error());
+    }
+    co_return SqlStatus();
+  }
+
+  // Returns the entries of the first rows of `span`, and sets filled_ and next_.
+  Task<SqlResult<kv::SortedRows>> ReadEntries(const TableDescriptor* table,
+                                              const IndexDescriptor* index, kv::Span span,
+                                              MemoryAccount* memory) {
+    const int64_t until_us = context_.db->Now().wall_us() + kSnapshotReadUs;
+    kv::RowSorter entries;
+    for (bool more = true; more;) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
+      if (!page.has_value()) co_return FromKvError(page.error());
+      next_ = page->resume;
+      more = next_.has_value() && entries.bytes() < kSnapshotEntryBytes &&
+             context_.db->Now().wall_us() < until_us &&
+             memory->Charge(kSortCopies * entries.bytes() - memory->used_bytes()).has_value();
+      if (more) {
+        span.start = *next_;
+        kv::PrefetchScan(context_.txn, {span}, {});
+      }
+      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+      for (const Row& row : rows) {
+        for (const IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
+          CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
+          entries.Add(entry.key, entry.value);
+        }
+      }
+      filled_ += std::ssize(rows);
+      IndexBuild progress = build_;
+      progress.rows_done += filled_;
+      if (context_.tell_progress) context_.tell_progress(progress);
+    }
+    std::optional<kv::Key> duplicate;
+    kv::SortedRows sorted = entries.Sort(&duplicate);
+    if (duplicate.has_value()) co_return errors::Internal("two rows have the same index entry");
+    co_return sorted;
   }
 
   // The rows of the page, with what indexes compute of them.

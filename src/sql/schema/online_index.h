@@ -2,8 +2,14 @@
 // where the table is large and the statement stands alone.
 //
 //   one transaction   the index is known to writers, and an IndexBuild is on record
-//   many small ones   fill it; now and then the record says how far they are
+//   several steps     fill it; now and then the record says how far they are
 //   the last one      the index is known to readers, and the record goes
+//
+// A step reads rows at one timestamp, sorts their entries, and writes them in bulk at that same
+// timestamp. A later change of a row has written or deleted its entry at a higher timestamp, which
+// hides the step's version, so there is nothing to catch up with and no conflict. Writers of a
+// unique index read its entries, and would not notice one that appears in their past. Its steps are
+// therefore ordinary, small transactions.
 //
 // Whoever builds may end in between: another node finds a record that nobody keeps up any more, and
 // goes on where it says (session/index_builds.h). Rows may be done twice.

@@ -112,6 +112,8 @@ Task<SqlStatus> SessionImpl::ContinueIndexBuild(IndexBuild build) {
   context.routines = routines_.get();
   context.changes = &changes;
   context.locker = tables_.get();
+  context.has_format_6 =
+      IsKnownToHaveFormat(services_->cluster_settings, kv::ClusterFormat::kPlacement);
   CatalogView view(Scope());
   context.view = &view;
   const SessionTypes::Following following(&types_, &context.view);

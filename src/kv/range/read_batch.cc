@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "base/log.h"
+#include "kv/range/adjacent_gets.h"
 #include "kv/range/prefetch.h"
 
 namespace steno::range {
@@ -63,12 +64,17 @@ bool ReadBatch::Continue(const ReplicaParts& parts, const kv::BatchRequest& batc
   const storage::CachedOnlyReader cached_only(context.reader);
   EvalContext reading = context;
   if (!has_prefetched_ && AvoidsDisk(parts)) reading.reader = &cached_only;
+  // For fewer keys, an iterator of its own is not worth trying.
+  const bool is_large = std::ssize(batch.requests) > 1 + parts.options.evaluation_steps / 16;
+  AdjacentGets adjacent;
   for (int64_t steps = parts.options.evaluation_steps;;) {
     const kv::Request& request = batch.requests[replies_.size()];
     const uint32_t locks_seen = locks_seen_;
     if (SkipsLock(request, skipped_locks)) {
       replies_.emplace_back(kv::GetReply{.skipped = true});
     } else {
+      const auto* get = std::get_if<kv::GetRequest>(&request);
+      if (is_large && get != nullptr) adjacent.Prepare(get->key, reading);
       EvalResult result = std::visit(ReadEvaluator{reading}, request);
       misses_ = !result.ok() && result.status() == storage::NotCachedError();
       if (misses_) {

@@ -18,6 +18,18 @@ inline constexpr int kMemtablesMax = 3;
 // Thread-safe.
 class RocksBacklog final : public rocksdb::EventListener {
  public:
+  // RocksDB stops all writes while it ingests a file, and may flush first.
+  class Ingestion {
+   public:
+    explicit Ingestion(RocksBacklog* backlog) : backlog_(backlog) { ++backlog_->ingestions_; }
+    Ingestion(const Ingestion&) = delete;
+    ~Ingestion() { --backlog_->ingestions_; }
+
+   private:
+    RocksBacklog* const backlog_;
+  };
+
+  bool IsIngesting() const { return ingestions_ > 0; }
   // Reads RocksDB's properties only after an event that may have changed them.
   bool NearStall(rocksdb::DB* db, std::span<rocksdb::ColumnFamilyHandle* const> families);
 
@@ -39,6 +51,7 @@ class RocksBacklog final : public rocksdb::EventListener {
   void OnStallConditionsChanged(const rocksdb::WriteStallInfo& info) override;
 
  private:
+  std::atomic<int> ingestions_ = 0;
   std::atomic<bool> sealed_ = false;
   std::atomic<bool> stale_ = true;
   std::atomic<bool> near_stall_ = false;

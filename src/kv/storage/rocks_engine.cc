@@ -291,7 +291,7 @@ absl::Status RocksEngine::Write(WriteBatch batch) {
 }
 
 bool RocksEngine::MayStall() const {
-  if (rep_->simulates_backlog) return true;
+  if (rep_->simulates_backlog || rep_->backlog->IsIngesting()) return true;
   return !rep_->simulated() && rep_->backlog->NearStall(rep_->db.get(), rep_->handles);
 }
 
@@ -325,15 +325,17 @@ absl::Status RocksEngine::Ingest(std::string_view sst) {
   ++rep_->ssts;
   const std::string path =
       absl::StrCat(rep_->ingest_dir(), "/", rep_->ingest_number.fetch_add(1), ".sst");
+  const RocksBacklog::Ingestion ingestion(rep_->backlog.get());
   return IngestSst(rep_->db.get(), rep_->handle(Cf::kData), path, sst, &rep_->read_errors);
 }
 
 absl::StatusOr<std::unique_ptr<SnapshotIngester>> RocksEngine::NewIngester(
     std::span<const EngineSpan> spans) {
   const uint64_t number = rep_->ingest_number.fetch_add(1);
-  auto ingester = std::make_unique<RocksIngester>(
-      rep_->db.get(), rep_->handles, std::vector<EngineSpan>(spans.begin(), spans.end()),
-      absl::StrCat(rep_->ingest_dir(), "/", number));
+  auto ingester =
+      std::make_unique<RocksIngester>(rep_->db.get(), rep_->handles, rep_->backlog.get(),
+                                      std::vector<EngineSpan>(spans.begin(), spans.end()),
+                                      absl::StrCat(rep_->ingest_dir(), "/", number));
   RETURN_IF_ERROR(ingester->Start());
   return ingester;
 }

@@ -22,10 +22,11 @@ bool Contains(const EngineSpan& span, Cf cf, std::string_view key) {
 
 }  // namespace
 
-RocksIngester::RocksIngester(rocksdb::DB* db, const RocksHandles& handles,
+RocksIngester::RocksIngester(rocksdb::DB* db, const RocksHandles& handles, RocksBacklog* backlog,
                              std::vector<EngineSpan> spans, std::string files_prefix)
     : db_(db),
       handles_(handles),
+      backlog_(backlog),
       spans_(std::move(spans)),
       files_prefix_(std::move(files_prefix)) {}
 
@@ -89,6 +90,7 @@ absl::Status RocksIngester::Commit() {
   RETURN_IF_ERROR(failed_);
   if (!complete_) return absl::FailedPreconditionError("snapshot: the last chunk is missing");
   failed_ = absl::FailedPreconditionError("snapshot: already committed");
+  const RocksBacklog::Ingestion ingestion(backlog_);
   std::vector<rocksdb::IngestExternalFileArg> files;
   for (size_t cf = 0; cf < kCfCount; ++cf) {
     if (writers_[cf] == nullptr) continue;

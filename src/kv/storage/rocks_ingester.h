@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "kv/storage/engine.h"
+#include "kv/storage/rocks_backlog.h"
 #include "kv/storage/rocks_reader.h"
 
 namespace steno::storage {
@@ -22,8 +23,8 @@ namespace steno::storage {
 class RocksIngester final : public SnapshotIngester {
  public:
   // `files_prefix`: path of the staged files, up to their suffix.
-  RocksIngester(rocksdb::DB* db, const RocksHandles& handles, std::vector<EngineSpan> spans,
-                std::string files_prefix);
+  RocksIngester(rocksdb::DB* db, const RocksHandles& handles, RocksBacklog* backlog,
+                std::vector<EngineSpan> spans, std::string files_prefix);
   ~RocksIngester() override;
   absl::Status Start();
   absl::Status Add(std::string_view chunk) override;
@@ -35,6 +36,7 @@ class RocksIngester final : public SnapshotIngester {
 
   rocksdb::DB* const db_;
   const RocksHandles handles_;
+  RocksBacklog* const backlog_;
   const std::vector<EngineSpan> spans_;
   const std::string files_prefix_;
   std::array<std::unique_ptr<rocksdb::SstFileWriter>, kCfCount> writers_;  // null: no span

@@ -120,7 +120,7 @@ void RaftShard::TakeTurns(std::vector<Turn>* round) {
   for (const kv::RangeId range : ranges) {
     RangeRecord* const record = parts_.replicas.FindRecord(range);
     range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
-    if (replica == nullptr || !replica->raft().HasReady()) continue;
+    if (replica == nullptr || record->ingesting || !replica->raft().HasReady()) continue;
     if (record->installing.has_value() && !parts_.strand.HoldsAll()) {
       WakeExclusively(range);
       continue;
@@ -134,15 +134,32 @@ void RaftShard::TakeTurns(std::vector<Turn>* round) {
 }
 
 void RaftShard::Persist(Turn* turn) {
-  if (parts_.replicas.Find(turn->replica) == nullptr) return;
-  const range::Replica& replica = *parts_.replicas.Find(turn->replica);
+  const range::Replica* const replica = parts_.replicas.Find(turn->replica);
+  if (replica == nullptr) return;
+  turn->ready.snapshot.has_value() ? InstallSnapshot(*replica, turn) : AppendToLog(*replica, turn);
+}
+
+void RaftShard::InstallSnapshot(const range::Replica& replica, Turn* turn) {
+  // The round goes on with the rest of the Ready.
+  raft::Ready& ready = turn->ready;
+  Turn durable{turn->replica,
+               {.persist_id = ready.persist_id,
+                .hard_state = ready.hard_state,
+                .entries = std::move(ready.entries),
+                .snapshot = ready.snapshot,
+                .messages_after_persist = std::move(ready.messages_after_persist)}};
+  parts_.replicas.RecordOf(replica.range()).ingesting = true;
+  snapshots_->Install(replica, [this, &replica, durable = std::move(durable)]() mutable {
+    parts_.replicas.RecordOf(replica.range()).ingesting = false;
+    hooks_.on_snapshot_ingested(replica);
+    AppendToLog(replica, &durable);
+    Wake(replica.range());
+  });
+}
+
+void RaftShard::AppendToLog(const range::Replica& replica, Turn* turn) {
   const raft::Ready& ready = turn->ready;
   const std::optional<raft::SnapshotMeta>& snapshot = ready.snapshot;
-  if (snapshot.has_value()) {
-    const absl::Status installed = snapshots_->Install(replica);
-    if (!installed.ok()) return parts_.options.on_fatal(installed);
-    hooks_.on_snapshot_ingested(replica);
-  }
   const bool syncs = ready.persist_id != 0;
   const bool has_callback = syncs || !ready.messages_after_persist.empty();
   if (!has_callback && !snapshot && ready.entries.empty() && !ready.hard_state) return;

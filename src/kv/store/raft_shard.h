@@ -62,6 +62,8 @@ class RaftShard {
   void ProcessReady();
   void TakeTurns(std::vector<Turn>* round);
   void Persist(Turn* turn);
+  void InstallSnapshot(const range::Replica& replica, Turn* turn);
+  void AppendToLog(const range::Replica& replica, Turn* turn);
   Work AfterPersist(Turn* turn);
   void SendMessages(range::Replica* replica, std::vector<raft::Message> messages);
   void SendSnapshot(ReplicaHandle handle, raft::Message request, kv::NodeId to);

@@ -74,6 +74,9 @@ struct RangeRecord {
   bool awaits_split = false;
   // The keys of a snapshot that Raft has accepted, until it is installed.
   std::optional<kv::Span> installing;
+  bool installs_in_background = false;
+  // The engine is swapping the snapshot in. No later Ready may overtake its own.
+  bool ingesting = false;
   // The replica that is to take the place of this damaged one, if a leader has said so.
   raft::ReplicaId replaced_by;
   // The nodes of replicas that the descriptor may not list yet.

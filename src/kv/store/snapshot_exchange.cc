@@ -1,10 +1,10 @@
 #include "kv/store/snapshot_exchange.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "base/check.h"
-#include "base/status_macros.h"
 #include "kv/range/key_bounds.h"
 
 namespace steno::store {
@@ -109,18 +109,39 @@ void SnapshotExchange::Receive(kv::NodeId from, SnapshotChunk chunk) {
   const bool was_applying = replica->View().applying;
   replica->Step(*std::move(message));
   const bool accepted = !was_applying && replica->View().applying;
-  if (accepted) parts_.replicas.RecordOf(range).installing = descriptor->span;
+  if (!accepted) return;
+  RangeRecord& record = parts_.replicas.RecordOf(range);
+  record.installing = descriptor->span;
+  // Splits and merges count on the keys of an existing replica changing between two turns only.
+  record.installs_in_background =
+      !replica->initialized() && parts_.replicas.AbsorbedBy(*descriptor).empty();
 }
 
-absl::Status SnapshotExchange::Install(const range::Replica& replica) {
-  const std::optional<kv::Span>& span = parts_.replicas.RecordOf(replica.range()).installing;
-  CHECK(span.has_value());
+void SnapshotExchange::Install(const range::Replica& replica, Work done) {
+  const RangeRecord& record = parts_.replicas.RecordOf(replica.range());
+  CHECK(record.installing.has_value());
   // An earlier release would take a part of the keys for all of them.
-  if (!range::HoldsAllKeys(*span)) {
+  if (!range::HoldsAllKeys(*record.installing)) {
     marker_->NoteSeveralRanges();
-    RETURN_IF_ERROR(marker_->Note(replica.range(), replica.id()));
+    const absl::Status noted = marker_->Note(replica.range(), replica.id());
+    if (!noted.ok()) return parts_.options.on_fatal(noted);
   }
-  return receivers_.Install(replica.range());
+  const auto status = std::make_shared<absl::Status>();
+  Work commit = [status, staged = receivers_.TakeStaged(replica.range())]() mutable {
+    *status = std::exchange(staged, nullptr)->Commit();
+  };
+  Work finish = [this, status, handle = parts_.replicas.HandleOf(replica.range()),
+                 done = std::move(done)]() mutable {
+    if (!status->ok()) return parts_.options.on_fatal(*status);
+    if (parts_.replicas.Find(handle) != nullptr) done();
+  };
+  if (!record.installs_in_background) {
+    commit();
+    return finish();
+  }
+  parts_.options.applier->Run(std::move(commit), [this, finish = std::move(finish)]() mutable {
+    parts_.strand.Post(std::move(finish));
+  });
 }
 
 void SnapshotExchange::Forget(kv::RangeId range) {

@@ -172,12 +172,10 @@ void SnapshotReceivers::DropSilent(int calls, absl::FunctionRef<bool(kv::RangeId
   });
 }
 
-absl::Status SnapshotReceivers::Install(kv::RangeId range) {
+std::unique_ptr<storage::SnapshotIngester> SnapshotReceivers::TakeStaged(kv::RangeId range) {
   const auto it = streams_.find(range);
   CHECK(it != streams_.end() && it->second.ingester != nullptr) << "no staged data to install";
-  absl::Status status = it->second.ingester->Commit();
-  streams_.erase(it);
-  return status;
+  return std::move(streams_.extract(it).mapped().ingester);
 }
 
 }  // namespace steno::store

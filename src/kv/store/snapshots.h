@@ -77,10 +77,10 @@ class SnapshotReceivers {
       : engine_(engine), messenger_(messenger) {}
 
   // Takes a chunk and answers it. A message: the data is complete, step this into raft; if raft
-  // takes it, Ready.snapshot comes out, and Install() must follow.
+  // takes it, Ready.snapshot comes out, and TakeStaged() must follow.
   std::optional<raft::Message> OnChunk(kv::NodeId from, SnapshotChunk chunk);
-  // Swaps the staged data of the range in, atomically and durably.
-  absl::Status Install(kv::RangeId range);
+  // Ends the range's stream. The caller commits its data.
+  std::unique_ptr<storage::SnapshotIngester> TakeStaged(kv::RangeId range);
   void Drop(kv::RangeId range) { streams_.erase(range); }
   // The streams of other ranges that are still receiving.
   size_t OpenStreamsBeside(kv::RangeId range) const;
@@ -92,7 +92,7 @@ class SnapshotReceivers {
     kv::NodeId from;
     uint64_t id = 0;
     uint64_t next_sequence = 0;
-    // Its last chunk is here: what follows is Install(), or another stream.
+    // Its last chunk is here: what follows is TakeStaged(), or another stream.
     bool complete = false;
     int silent_calls = 0;
     std::unique_ptr<storage::SnapshotIngester> ingester;

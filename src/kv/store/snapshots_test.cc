@@ -88,7 +88,7 @@ TEST_F(SnapshotReceiversTest, ALateChunkOfTheReplacedStreamHarmsNothing) {
     EXPECT_FALSE(receivers_->OnChunk(kOldLeader, before[1]).has_value());
   }
   ASSERT_TRUE(complete);
-  EXPECT_TRUE(receivers_->Install(kRange).ok());
+  EXPECT_TRUE(receivers_->TakeStaged(kRange)->Commit().ok());
 }
 
 TEST_F(SnapshotReceiversTest, AChunkBehindTheEndHarmsNothing) {
@@ -97,7 +97,7 @@ TEST_F(SnapshotReceiversTest, AChunkBehindTheEndHarmsNothing) {
   SnapshotChunk behind = chunks.back();
   ++behind.sequence;
   EXPECT_FALSE(receivers_->OnChunk(kNewLeader, behind).has_value());
-  EXPECT_TRUE(receivers_->Install(kRange).ok());
+  EXPECT_TRUE(receivers_->TakeStaged(kRange)->Commit().ok());
 }
 
 TEST_F(SnapshotReceiversTest, AGapEndsTheStream) {

@@ -10,7 +10,7 @@ using QuiescenceState = Quiescence::State;
 
 constexpr size_t kWakesPerTick = 64;
 constexpr size_t kOffersPerHeartbeat = 2048;
-constexpr size_t kVisitsPerSecond = 100;
+constexpr size_t kVisitsPerSecond = 50;
 // A follower's store that has not answered for this long gets no offers until it does.
 constexpr int64_t kStoreSilenceNs = 1'000'000'000;
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr int64_t kBusyPeriodPerReplicaNs = 1'000'000;
 constexpr int64_t kBusyPeriodNsMax = 2'000'000'000;
-constexpr int64_t kCalmPeriodPerReplicaNs = 2'000'000;
+constexpr int64_t kCalmPeriodPerReplicaNs = 5'000'000;
 // Until a follower's silence, or its return, shows in all views.
 constexpr int64_t kCalmAfterNs = 5'000'000'000;
 

@@ -1,5 +1,6 @@
 #include "server/membership.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -24,6 +25,8 @@ std::vector<std::string> AddressesOf(const std::string& join) {
   return out;
 }
 
+// About ten minutes.
+constexpr int kFormerPeerRounds = 600;
 constexpr int64_t kPatienceNs = 10'000'000'000;
 // A handshake with certificates takes both nodes milliseconds. But names and certificates change,
 // and are looked at for new connections only.
@@ -50,7 +53,8 @@ void Membership::Stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Membership::SetSelf(const std::string& cluster_id, rpc::NodeAddress self) {
+void Membership::SetSelf(const std::string& cluster_id, rpc::NodeAddress self, PeerFile file) {
+  former_ = saved_ = peer_file_.emplace(std::move(file)).Read();
   absl::MutexLock lock(&mu_);
   cluster_id_ = cluster_id;
   book_.SetSelf(std::move(self));
@@ -130,6 +134,32 @@ void Membership::Gossip() {
     absl::MutexLock lock(&mu_);
     met_.insert(name);
   }
+  GossipWithFormerPeers(peers);
+}
+
+void Membership::GossipWithFormerPeers(const std::set<std::string>& peers) {
+  {
+    absl::MutexLock lock(&mu_);
+    for (const rpc::NodeAddress& entry : book_.Entries()) former_.erase(entry.rpc);
+  }
+  // A node that returns later will call this node.
+  if (!peers.empty() && !former_.empty() && ++rounds_with_peers_ > kFormerPeerRounds) {
+    former_.clear();
+  }
+  for (const std::string& address : former_) {
+    if (std::ranges::find(join_, address) == join_.end()) GossipWith(address);
+  }
+  std::set<std::string> addresses = former_;
+  {
+    absl::MutexLock lock(&mu_);
+    for (const auto& [node, address] : book_.Members()) {
+      if (node != book_.self()) addresses.insert(address.rpc);
+    }
+  }
+  if (addresses == saved_ || !peer_file_.has_value()) return;
+  saved_ = std::move(addresses);
+  const absl::Status written = peer_file_->Write(saved_);
+  if (!written.ok()) LOG_WARN("membership: cannot save the peers error={}", written.ToString());
 }
 
 bool Membership::GossipWith(const std::string& address) {

@@ -9,6 +9,8 @@
 // decommissioned stays in the book as such, so that nobody learns of it anew; one that speaks again
 // after all is a member again, in the same way.
 //
+// After a restart it also calls the nodes that it knew before (peer_file.h).
+//
 // One thread of its own, as the calls block. Thread-safe.
 #pragma once
 
@@ -16,6 +18,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <thread>
@@ -26,6 +29,7 @@
 #include "net/rpc/rpc.h"
 #include "runtime/event.h"
 #include "server/address_book.h"
+#include "server/peer_file.h"
 
 namespace steno::server {
 
@@ -54,7 +58,7 @@ class Membership {
   void Start();
   void Stop();
   // This node belongs to a cluster.
-  void SetSelf(const std::string& cluster_id, rpc::NodeAddress self);
+  void SetSelf(const std::string& cluster_id, rpc::NodeAddress self, PeerFile file);
 
   // An exchange that another node began. FailedPrecondition for another cluster's.
   absl::StatusOr<rpc::GossipReport> OnGossip(const rpc::GossipReport& theirs);
@@ -83,6 +87,7 @@ class Membership {
   void LogAnswer(const std::string& address, const absl::Status& status);
   void TryJoin();
   void Gossip();
+  void GossipWithFormerPeers(const std::set<std::string>& peers);
   // False if nobody of this cluster answers at `address`.
   bool GossipWith(const std::string& address);
   void Merge(const std::vector<rpc::NodeAddress>& addresses);
@@ -97,6 +102,11 @@ class Membership {
   std::set<std::string> met_ ABSL_GUARDED_BY(mu_);  // of join_, by which a node was met
   std::map<std::string, Trouble> troubles_;         // by address; of thread_ alone
   std::map<std::string, Line> lines_;               // likewise
+  // Set once, before cluster_id_. From then on these belong to thread_ too.
+  std::optional<PeerFile> peer_file_;
+  std::set<std::string> saved_;   // in that file
+  std::set<std::string> former_;  // of those, the ones that this process has not heard of
+  int rounds_with_peers_ = 0;
   Event stop_;
   std::thread thread_;
 };

@@ -2,7 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
 #include <vector>
+
+#include "kv/storage/mem_file_system.h"
 
 namespace steno::server {
 namespace {
@@ -20,7 +24,7 @@ struct Member {
       : membership({}, {},
                    {.on_peer = [this](const rpc::NodeAddress& peer) { met.push_back(peer); },
                     .on_forgotten = [this](kv::NodeId node) { forgotten.push_back(node); }}) {
-    membership.SetSelf("c1", self);
+    membership.SetSelf("c1", self, PeerFile(&files, "/", self.rpc));
   }
   // One exchange that `other` began.
   void HearFrom(Member* other, const rpc::GossipReport& report) {
@@ -30,6 +34,7 @@ struct Member {
   }
   std::vector<rpc::NodeAddress> met;
   std::vector<kv::NodeId> forgotten;
+  storage::MemFileSystem files;
   Membership membership;
 };
 
@@ -43,6 +48,17 @@ std::vector<uint32_t> NodesKnownTo(const Member& member) {
   std::vector<uint32_t> nodes;
   for (const auto& [node, address] : member.membership.Known()) nodes.push_back(node.value());
   return nodes;
+}
+
+TEST(PeerFile, IsIgnoredByACopyOfTheStoreUnderAnotherAddress) {
+  storage::MemFileSystem files;
+  ASSERT_TRUE(files.CreateDir("/store").ok());
+  const PeerFile file(&files, "/store", "a:1");
+  EXPECT_TRUE(file.Read().empty());
+  const std::set<std::string> peers = {"b:1", "c:1"};
+  ASSERT_TRUE(file.Write(peers).ok());
+  EXPECT_EQ(file.Read(), peers);
+  EXPECT_TRUE(PeerFile(&files, "/store", "z:1").Read().empty());
 }
 
 TEST(Membership, ANodeThatMovedAndWhoseClockWasSetBackIsFoundAgain) {

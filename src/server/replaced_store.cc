@@ -18,6 +18,7 @@
 #include "base/bytes.h"
 #include "base/checksum.h"
 #include "base/status_macros.h"
+#include "kv/storage/replace_file.h"
 
 namespace steno::server {
 namespace {
@@ -53,14 +54,7 @@ absl::Status ReplacedStore::Write(const std::string& path, const store::ReplicaI
     }
   }
   out.U64(Checksum(out.str()));
-  const std::string temporary = path + ".new";
-  {
-    ASSIGN_OR_RETURN(const auto file, fs_->Open(temporary, storage::OpenMode::kCreate));
-    RETURN_IF_ERROR(file->Truncate(0));  // what an earlier attempt left
-    RETURN_IF_ERROR(file->WriteAt(0, out.str()));
-    RETURN_IF_ERROR(file->Sync());
-  }
-  return fs_->Rename(temporary, path);
+  return storage::ReplaceFile(fs_, path, out.str());
 }
 
 absl::StatusOr<std::optional<store::ReplicaIds>> ReplacedStore::Read(const std::string& path) {

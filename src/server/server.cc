@@ -339,7 +339,8 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                         .sql = advertised_.sql,
                         .http = advertised_.http,
                         .started_at_us = clock_.WallUs()};
-  membership_->SetSelf(identity.cluster_id, self);
+  membership_->SetSelf(identity.cluster_id, self,
+                       PeerFile(storage::PosixFileSystem(), options_.store_dir, self.rpc));
   ready_ = true;
   LOG_INFO("server: node ready node={} cluster={} rpc={} sql={} http={}", identity.node.value(),
            identity.cluster_id, self.rpc, self.sql, self.http);

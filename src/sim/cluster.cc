@@ -214,7 +214,8 @@ void SimCluster::Gossip(int n, int round) {
                            : forming  ? Membership::kFormingIntervalMs
                                       : Membership::kIntervalMs;
   scheduler_->After(pause_ms * kNsPerMs, machines_[n]->life->process, [this, n, round, &book] {
-    const auto known = book.Members();
+    std::set<kv::NodeId>& known = machines_[n]->peer_file;
+    for (const auto& [node, address] : book.Members()) known.insert(node);
     for (int peer = 0; peer < size(); ++peer) {
       // The first nodes are those of --join.
       if (peer == n || (peer >= options_.nodes && !known.contains(id(peer)))) continue;

@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -182,13 +183,15 @@ class SimCluster {
     DiskSpeed disk_speed;
     uint64_t lives = 0;
     bool lost = false;
+    std::set<kv::NodeId> peer_file;
     std::unique_ptr<Life> life;
   };
 
   void MakeMachine();
   absl::Status OpenStore(int n, Life* life);
   server::NodeSeams SeamsOf(int n, Life* life);
-  // As server::Membership does: a node knows only the peers that it has heard of in this life.
+  // As server::Membership does: a node knows only the peers that it has heard of in this life,
+  // but also calls those of earlier lives.
   void Gossip(int n, int round);
   void Learn(int n, const std::vector<rpc::NodeAddress>& entries);
   void CutLogWriteShort(Machine* machine);

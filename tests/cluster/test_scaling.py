@@ -114,6 +114,16 @@ class ScalingTest(LoadedClusterTest):
         c.wait_until(self.cluster.whole, TIMEOUT_S, "no problem is left")
         self.assertEqual(3, len(steno(new[0], "node", "status").stdout.splitlines()))
 
+        # Their --join names none of each other.
+        for node in new:
+            node.kill()
+        for node in new:
+            node.join = first.rpc
+            node.start()
+        for node in new:
+            self.cluster.wait_serving(node)
+        self.check_bank(new[0], load)
+
         first.join = new[0].rpc
         first.start()
         self.assertEqual(5, first.wait(TIMEOUT_S))

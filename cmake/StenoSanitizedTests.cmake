@@ -23,7 +23,9 @@ foreach(module ${modules})
   foreach(property INCLUDE_DIRECTORIES COMPILE_DEFINITIONS)
     set_property(TARGET ${library} PROPERTY ${property} $<TARGET_PROPERTY:steno_${module},${property}>)
   endforeach()
-  steno_precompile(${library} FLAGS -O1 ${sanitize} -D_GLIBCXX_ASSERTIONS)
+  # Abseil changes the layout of its containers if it detects the sanitizer, and the other objects
+  # would disagree. The macro hides the feature from Abseil's test, which expands its argument.
+  steno_precompile(${library} FLAGS -O1 ${sanitize} -D_GLIBCXX_ASSERTIONS -Daddress_sanitizer=hidden)
   list(APPEND sanitized_libraries ${library})
 endforeach()
 
@@ -40,9 +42,8 @@ function(steno_sanitized_test module)
   target_link_options(${program} PRIVATE ${sanitize})
   get_target_property(directory ${module}_test SOURCE_DIR)
   add_test(NAME ${module}_sanitized COMMAND ${program} ${ARGN} WORKING_DIRECTORY ${directory})
-  # Abseil's containers poison their free slots, but only in the code that is instrumented.
   set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1200 COST 50
-                       ENVIRONMENT "ASAN_OPTIONS=allow_user_poisoning=0;UBSAN_OPTIONS=print_stacktrace=1")
+                       ENVIRONMENT UBSAN_OPTIONS=print_stacktrace=1)
 endfunction()
 
 foreach(module ${modules})

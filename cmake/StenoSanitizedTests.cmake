@@ -34,12 +34,12 @@ function(steno_sanitized_test module)
   add_executable(${program} $<TARGET_OBJECTS:${module}_test>)
   get_target_property(libraries ${module}_test LINK_LIBRARIES)
   list(FILTER libraries EXCLUDE REGEX "^::@")
-  # An inline function may pull in any of them, which then needs its dependencies.
   list(TRANSFORM modules PREPEND steno_ OUTPUT_VARIABLE originals)
-  list(JOIN sanitized_libraries "," group)
-  # The linker takes each symbol from the first library that has it.
-  target_link_libraries(${program} PRIVATE "$<LINK_GROUP:RESCAN,${group}>" ${libraries} ${originals})
-  target_link_options(${program} PRIVATE ${sanitize})
+  list(JOIN sanitized_libraries "," all)
+  # The originals bring the dependencies. A template instantiation may pull in one of their objects,
+  # and then the linker keeps the first definition of each symbol, which is the sanitized one.
+  target_link_libraries(${program} PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,${all}>" ${libraries} ${originals})
+  target_link_options(${program} PRIVATE ${sanitize} LINKER:--allow-multiple-definition)
   get_target_property(directory ${module}_test SOURCE_DIR)
   add_test(NAME ${module}_sanitized COMMAND ${program} ${ARGN} WORKING_DIRECTORY ${directory})
   set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1200 COST 50

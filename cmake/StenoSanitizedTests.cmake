@@ -52,3 +52,5 @@ foreach(module ${modules})
   endif()
 endforeach()
 steno_sanitized_test(sim --gtest_filter=SimSeeds.FewEnoughForSanitizers)
+# sim/cost_test.cc replaces some forms of operator new, to count allocations.
+set_property(TEST sim_sanitized APPEND PROPERTY ENVIRONMENT ASAN_OPTIONS=alloc_dealloc_mismatch=0)

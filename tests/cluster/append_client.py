@@ -66,7 +66,10 @@ def client(port: int, values: "itertools.count[int]", stop: threading.Event) -> 
         except Failed as error:
             if str(error) in UNDONE:
                 done["outcome"] = "failed"
-            connection.simple("ROLLBACK")
+            try:
+                connection.simple("ROLLBACK")
+            except wire.ConnectionLost:
+                connection = None
         sys.stdout.write(json.dumps(done) + "\n")
 
 

@@ -6,6 +6,7 @@ CI has no build of that release, so run this by hand:
 """
 
 import os
+import subprocess
 import unittest
 
 import cluster as c
@@ -58,7 +59,7 @@ class RollingUpgradeTest(LoadedClusterTest):
         self.check_appends(second, clients)
         for node in self.cluster.nodes:
             self.check_bank(node, load)
-        checked = steno(first, "check")
+        checked = subprocess.run([c.binary(), "check", "--url", first.url], capture_output=True, text=True)
         self.assertEqual(0, checked.returncode, checked.stdout + checked.stderr)
 
 

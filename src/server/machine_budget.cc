@@ -53,7 +53,7 @@ int64_t MemtablesOf(int64_t machine_bytes) {
 }
 
 int StoreShardsOf(int cpus) {
-  return std::clamp(cpus / 2, 1, 16);
+  return std::clamp(cpus / 3, 1, 16);
 }
 
 int BackgroundJobsOf(int cpus) {

@@ -116,7 +116,7 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
           "Number of worker threads; 0: one per available CPU")
       ->check(CLI::Range(0, 256));
   AddFlag(command, "store-shards", server.store_shards,
-          "Number of ranges that the store works on in parallel; 0: one per two CPUs, up to 16")
+          "Number of ranges that the store works on in parallel; 0: one per three CPUs, up to 16")
       ->check(CLI::Range(0, 64));
   AddFlag(command, "log-file", flags->log_file,
           "Log to this file, with rotation, instead of stderr")

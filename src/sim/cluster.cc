@@ -38,7 +38,13 @@ void SimCluster::MakeMachine() {
 }
 
 void SimCluster::AddMachine() {
+  const std::vector<int> others = members();
   MakeMachine();
+  // A real node gets its id from a running one, so its --join must name the later nodes too.
+  const auto is_first_and_runs = [this](int n) { return n < options_.nodes && running(n); };
+  if (std::ranges::none_of(others, is_first_and_runs)) {
+    for (const int n : others) machines_.back()->peer_file.insert(id(n));
+  }
   Restart(size() - 1);
 }
 

@@ -164,7 +164,7 @@ TEST(SimSeeds, NodesFindEachOtherAfterAllThoseToJoinAreGone) {
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(11001, 25, faults, {"register", "bank"}, &counted), 0);
+  EXPECT_EQ(RunSeeds(11001, 40, faults, {"register", "bank"}, &counted), 0);
   EXPECT_GE(counted["replicas of merged ranges"], 30U);
 }
 

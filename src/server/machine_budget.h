@@ -29,8 +29,8 @@ int64_t RowCacheOf(int64_t machine_bytes);
 int64_t MemtablesOf(int64_t machine_bytes);
 // Flushes and compactions that run at a time: one for two cores, between 2 and 8.
 int BackgroundJobsOf(int cpus);
-// Shards of the store: one for three cores, because replicas take about a third of a busy node's CPU
-// time. At most 16.
+// Shards of the store: one for three cores, because replicas take about a third of a busy node's
+// CPU time. At most 16.
 int StoreShardsOf(int cpus);
 
 }  // namespace steno::server

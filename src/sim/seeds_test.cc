@@ -161,6 +161,10 @@ TEST(SimSeeds, NodesFindEachOtherAfterAllThoseToJoinAreGone) {
   EXPECT_EQ(RunSeeds(2029, 1, {"crash", "split", "merge", "join", "decommission", "lose"}), 0);
 }
 
+TEST(SimSeeds, ARecordOutlivesAllIntentsOfACondensedWriteSet) {
+  EXPECT_EQ(RunSeeds(502039, 1), 0);
+}
+
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;

@@ -99,7 +99,9 @@ Task<void> SettleTogether::SettleWaiting() {
   std::vector<Part> records;
   for (Unsettled& commit : commits) {
     RangeCache::SpansByRange spans;
-    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax &&
+    // HasCommitted counts one intent for each span.
+    const bool lists_keys = std::ranges::all_of(commit.writes.spans, &kv::Span::point);
+    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax && lists_keys &&
                              features_->Has(kv::Feature::kSortedRows);
     if (has_company) spans = router_->ranges().ByRange(commit.writes.spans);
     if (spans.empty()) {

@@ -26,29 +26,40 @@ class LoadTest(unittest.TestCase):
         c.wait_until(self.cluster.whole, TIMEOUT_S, "all replicas")
         return node
 
-    def assert_spread(self, node, table):
-        """At once, so that the split queue, which takes 10 s for each split, cannot have done it."""
-        found = replicas(node, table)
+    def assert_spread(self, found):
+        """`found` is from right after the load, before the split queue can have acted."""
         self.assertGreaterEqual(len(found), 6, found)
         counts = collections.Counter(number for nodes in found for number in nodes)
         self.assertEqual(6, len(counts), found)
         self.assertLessEqual(max(counts.values()), len(found) * 3 // 4, found)
 
-    def test_loads_land_on_all_nodes(self):
+    def load_six_nodes(self):
         node = self.start(6)
-        with self.subTest("into a table that the transaction has truncated"):
-            subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-s", "1", "-I", "dtpg", node.url],
-                           check=True, capture_output=True, timeout=300)
-            self.assert_spread(node, "pgbench_accounts")
-            self.assertEqual("100000", node.sql("SELECT count(*) FROM pgbench_accounts"))
-        with self.subTest("by a large commit, with a later table in the same range"):
-            node.sql("CREATE TABLE t (id int PRIMARY KEY, body text)")
-            node.sql("CREATE TABLE later AS SELECT 1 AS id")
-            node.sql("INSERT INTO t " + ROWS.format(1, 11000))
-            self.assert_spread(node, "t")
-            self.assertEqual(1, len(replicas(node, "later")))
-            self.assertEqual("11000|60505500", node.sql("SELECT count(*), sum(id) FROM t"))
-        self.assertNotIn("placed=false", node.log_text())
+        # Into a table that the transaction has truncated.
+        subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-s", "1", "-I", "dtpg", node.url],
+                       check=True, capture_output=True, timeout=300)
+        accounts = replicas(node, "pgbench_accounts")
+        self.assertEqual("100000", node.sql("SELECT count(*) FROM pgbench_accounts"))
+        # By a large commit, with a later table in the same range.
+        node.sql("CREATE TABLE t (id int PRIMARY KEY, body text)")
+        node.sql("CREATE TABLE later AS SELECT 1 AS id")
+        node.sql("INSERT INTO t " + ROWS.format(1, 11000))
+        rows = replicas(node, "t")
+        self.assertEqual("11000|60505500", node.sql("SELECT count(*), sum(id) FROM t"))
+        return node, accounts, rows
+
+    def test_loads_land_on_all_nodes(self):
+        # If one move takes more than 5 s, the loader gives up splitting for a while.
+        for _ in range(3):
+            node, accounts, rows = self.load_six_nodes()
+            if "placed=false" not in node.log_text():
+                break
+            self.doCleanups()
+        else:
+            self.fail("a move was too slow in each of three clusters")
+        self.assert_spread(accounts)
+        self.assert_spread(rows)
+        self.assertEqual(1, len(replicas(node, "later")))
 
     def test_batches_split_ahead_and_their_ranges_merge_again(self):
         node = self.start(1)

@@ -130,7 +130,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
   nodes_.insert(options_.id);
 }
 
-Node::~Node() = default;
+Node::~Node() {
+  router_->AbandonTasks();
+}
 
 txn::GatewayOptions Node::MakeGatewayOptions() {
   return {.node = options_.id,

@@ -345,7 +345,7 @@ Task<RoutedResponse> Router::SendParts(const BatchRequest& batch, std::vector<Ba
     }
     Promise<bool> done;
     others.push_back(done.GetFuture());
-    tasks_.Start(executor, SendPart(&parts[i].batch, time, &routed[i], std::move(done)));
+    tasks_->Start(executor, SendPart(&parts[i].batch, time, &routed[i], std::move(done)));
   }
   std::vector<bool> sent(parts.size(), true);
   bool refused = false;

@@ -42,6 +42,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -146,6 +147,10 @@ class Router {
   // `committed_at`: see kv::IntentMet.
   Task<std::optional<kv::WantsReply>> AskGateway(kv::TxnId txn, kv::Timestamp committed_at = {});
 
+  // Destroys the unfinished tasks, under the conditions of the destructor. They may hold
+  // transactions of RouterOptions::look_up, whose Db is destroyed before the router.
+  void AbandonTasks() { tasks_ = std::make_unique<TaskScope>(); }
+
   RangeCache& ranges() { return *options_.ranges; }
 
  private:
@@ -169,7 +174,7 @@ class Router {
   Task<std::optional<kv::RecordReply>> SettleRecord(const kv::IntentInWay& intent);
 
   const RouterOptions options_;
-  TaskScope tasks_;
+  std::unique_ptr<TaskScope> tasks_ = std::make_unique<TaskScope>();
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
   // When each range was last refreshed, if that was recently.

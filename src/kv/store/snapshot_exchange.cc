@@ -38,6 +38,9 @@ void SnapshotExchange::Send(range::Replica* replica, const raft::Message& reques
 bool SnapshotExchange::WillSplitItself(const range::Replica& leader, raft::ReplicaId follower) {
   const kv::RangeId range = leader.range();
   if (parts_.options.log->FirstIndex(range.value()) != range::kBeginIndex + 1) return false;
+  // A learner may have had no state when the range split. If it had, it refuses the snapshot.
+  const range::ReplicaDescriptor* const replica = leader.descriptor().Find(follower);
+  if (replica != nullptr && replica->learner) return false;
   if (follower >= range::Beginning::Read(*parts_.options.engine, range).next_replica) return false;
   const int64_t now_ns = parts_.NowNs();
   const auto since = parts_.replicas.RecordOf(range).asked_for_state.try_emplace(follower, now_ns);

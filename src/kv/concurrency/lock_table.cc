@@ -105,7 +105,14 @@ LockWaiter* LockTable::Enqueue(KeyLocks* key, LockTxn* txn, RequestId request,
   slot = std::make_unique<LockWaiter>();
   LockWaiter* const waiter = slot.get();
   *waiter = {.request = request, .txn = txn, .key = key, .strength = strength};
-  if (FindHolder(key, txn) != nullptr) {
+  const auto is_repeated = [&](const LockWaiter* other) {
+    return other->txn == txn && other->key == key && other->strength == strength;
+  };
+  if (std::ranges::any_of(txn->waits, is_repeated)) {
+    auto at = std::ranges::find_if(key->queue, is_repeated);
+    waiter->place = (*at)->place;
+    for (at = key->queue.insert(at + 1, waiter); at != key->queue.end(); ++at) ++(*at)->place;
+  } else if (FindHolder(key, txn) != nullptr) {
     waiter->place = key->queue.empty() ? 0 : key->queue.front()->place - 1;
     key->queue.insert(key->queue.begin(), waiter);
   } else {

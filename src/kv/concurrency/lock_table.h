@@ -9,7 +9,8 @@
 // passes over, as its WaitPolicy says. When a holder leaves, the queue is granted from the front up
 // to the first that still conflicts with a holder: so shared waiters that stand together go
 // together, and nobody overtakes, except a holder that strengthens its lock. That one goes to the
-// front, because everybody who queues waits for it anyway.
+// front, because everybody who queues waits for it anyway. A repeated request joins the first one:
+// further back, it would wait for transactions that wait for its own.
 //
 // Rows and tables are locked in PostgreSQL's modes (kv/api/lock_modes.h). These are more than two,
 // so a waiter may go on before others that stand in front of it, where it conflicts with none.

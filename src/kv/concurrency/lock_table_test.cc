@@ -43,7 +43,10 @@ class Model {
     }
     if (wait == WaitPolicy::kSkip) return Answer::kSkipped;
     if (wait == WaitPolicy::kError) return Answer::kConflict;
-    const auto place = mine != row.holders.end() ? row.queue.begin() : row.queue.end();
+    auto place = mine != row.holders.end() ? row.queue.begin() : row.queue.end();
+    const auto repeated = std::ranges::find_if(
+        row.queue, [&](const Claim& c) { return c.txn == txn && c.exclusive == exclusive; });
+    if (repeated != row.queue.end()) place = repeated + 1;
     row.queue.insert(place, claim);
     if (!Reaches(txn, txn, {})) return Answer::kWaits;
     std::erase_if(row.queue, [&](const Claim& c) { return c.request == request; });

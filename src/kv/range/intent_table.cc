@@ -335,7 +335,11 @@ std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& ba
   if (owner != nullptr && !held.committed) {
     const bool younger =
         std::pair(owner->began, batch.txn.id) > std::pair(held.owner.began, held.txn);
-    if (younger) wait.until_ns = std::min(wait.until_ns, arrived_ns + kYieldNs);
+    // Recovery leaves a live large commit alone, so only yielding ends a cycle of two of them.
+    const bool both_large =
+        std::holds_alternative<kv::StageSpansRequest>(batch.requests[0]) && !held.end.empty();
+    const int64_t yield_ns = arrived_ns + kYieldNs;
+    if (younger) wait.until_ns = both_large ? yield_ns : std::min(wait.until_ns, yield_ns);
     yields = younger && arrived_ns + kYieldNs <= now_ns;
   }
   if (wait.until_ns <= now_ns) {

@@ -19,6 +19,7 @@
 //   scan ID at=N txn=X k=K end=K [ts=MS]
 //   commit ID at=N txn=X [ts=MS] put=(K=V) [read=(K K-K)]
 //   clear ID at=N txn=X k=K end=K
+//   spans ID at=N txn=X ts=MS
 //   stage ID at=N txn=X ts=MS put=(K=V) [record] | resolve ID at=N txn=X ts=MS k=K [commit]
 //   record ID at=N txn=X ts=MS [commit | abort] [resolve=K]    its anchor is `a`
 //   describe ID at=N txn=X k=K | split ID at=N txn=X k=K right=R
@@ -222,6 +223,7 @@ class ReplicaRunner : public datadriven::Runner {
     if (command.name == "told") {
       return kv::CommittedRequest{{kv::Span::Point(command.Arg("k"))}};
     }
+    if (command.name == "spans") return kv::StageSpansRequest{owner, {kv::Span{"a", "z"}}};
     if (command.name == "stage") {
       kv::StageRequest stage{.owner = owner, .writes = WritesOf(command)};
       if (command.Flag("record")) stage.record = kv::WriteSet{{kv::Span{"a", "z"}}, 1};

@@ -89,7 +89,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
 
   const kv::NodeId node_;
   hlc::HybridClock* const clock_;
-  TaskScope background_;
   Heartbeater heartbeater_;
   DeadlockWatch deadlocks_;
   GuardHolds guard_holds_;
@@ -103,7 +102,10 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
-  LoadSplitter loads_;  // last, because its tasks hold transactions
+  // Last, because their tasks hold transactions, which use the other members until they end. Any
+  // request may hold one, to look up a range.
+  TaskScope background_;
+  LoadSplitter loads_;
 };
 
 }  // namespace steno::txn

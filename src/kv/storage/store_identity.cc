@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/checksum.h"
 #include "base/status_macros.h"
+#include "kv/storage/replace_file.h"
 
 namespace steno::storage {
 namespace {
@@ -65,14 +66,7 @@ absl::StatusOr<StoreIdentity> Decode(std::string_view bytes, const std::string& 
 }
 
 absl::Status Replace(FileSystem* fs, const std::string& dir, const StoreIdentity& identity) {
-  const std::string temporary = PathOf(dir) + ".new";
-  {
-    ASSIGN_OR_RETURN(const std::unique_ptr<File> file, fs->Open(temporary, OpenMode::kCreate));
-    RETURN_IF_ERROR(file->Truncate(0));  // what an earlier attempt left
-    RETURN_IF_ERROR(file->WriteAt(0, Encode(identity)));
-    RETURN_IF_ERROR(file->Sync());
-  }
-  return fs->Rename(temporary, PathOf(dir));
+  return ReplaceFile(fs, PathOf(dir), Encode(identity));
 }
 
 }  // namespace

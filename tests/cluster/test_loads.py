@@ -33,7 +33,7 @@ class LoadTest(unittest.TestCase):
         self.assertEqual(6, len(counts), found)
         self.assertLessEqual(max(counts.values()), len(found) * 3 // 4, found)
 
-    def load_six_nodes(self):
+    def test_loads_land_on_all_nodes(self):
         node = self.start(6)
         # Into a table that the transaction has truncated.
         subprocess.run([c.postgres_program("pgbench"), "-i", "-q", "-s", "1", "-I", "dtpg", node.url],
@@ -46,17 +46,6 @@ class LoadTest(unittest.TestCase):
         node.sql("INSERT INTO t " + ROWS.format(1, 11000))
         rows = replicas(node, "t")
         self.assertEqual("11000|60505500", node.sql("SELECT count(*), sum(id) FROM t"))
-        return node, accounts, rows
-
-    def test_loads_land_on_all_nodes(self):
-        # If one move takes more than 5 s, the loader gives up splitting for a while.
-        for _ in range(3):
-            node, accounts, rows = self.load_six_nodes()
-            if "placed=false" not in node.log_text():
-                break
-            self.doCleanups()
-        else:
-            self.fail("a move was too slow in each of three clusters")
         self.assert_spread(accounts)
         self.assert_spread(rows)
         self.assertEqual(1, len(replicas(node, "later")))

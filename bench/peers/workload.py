@@ -26,20 +26,25 @@ def split_tpcc(system, warehouses: int) -> None:
         system.sql(f"ALTER TABLE tpcc.{table} SPLIT AT VALUES {points}")
 
 
-def url_of_all(urls: list[str]) -> str:
-    """One URL with the hosts of all, over which the workload spreads its clients."""
-    parts = [urllib.parse.urlsplit(url) for url in urls]
+def url_of_all(urls: list[str], warehouses: int = 1) -> str:
+    """One URL with the hosts of all, over which the workload spreads its clients.
+
+    Clients take hosts and warehouses in turn. Each host is repeated, so that every warehouse has
+    clients on all hosts, instead of one host that its leases could move to."""
+    parts = [urllib.parse.urlsplit(url) for url in urls for _ in range(warehouses)]
     hosts = ",".join(f"{part.hostname}:{part.port}" for part in parts)
     return parts[0]._replace(netloc=f"{parts[0].username}@{hosts}").geturl()
 
 
-def run(system, scenario: str, *, clients: int, seconds: int, isolation: str) -> pgbench.Result:
+def run(system, scenario: str, *, clients: int, seconds: int, isolation: str,
+        warehouses: int = 1) -> pgbench.Result:
     """`tps` is what the workload counts: new orders a minute for tpcc. Latencies are those of its
     first operation, `failed` how often a transaction had to begin again."""
     with tempfile.TemporaryDirectory(prefix="steno-workload.") as directory:
         report = pathlib.Path(directory, "report.json")
         cpu_before = procstat.cpu_ms(system.roots)
-        _run("run", scenario, f"--url={url_of_all(system.urls)}", f"--clients={clients}",
+        url = url_of_all(system.urls, warehouses if scenario == "tpcc" else 1)
+        _run("run", scenario, f"--url={url}", f"--clients={clients}",
              f"--duration={seconds}", "--warmup=0", f"--isolation={isolation or 'serializable'}",
              f"--output={report}")
         cpu = procstat.cpu_ms(system.roots) - cpu_before

@@ -1,5 +1,5 @@
 // LogPipeline: group commit. What every range of a store wants written goes into one LogBatch;
-// while a write is under way the next batch gathers, so the number of fsyncs follows the disk, not
+// during a write the next batch gathers, so the number of fsyncs follows the disk, not
 // the number of commits.
 //
 //   Add, Add ──► [gathering] ──Flush──► [writing: one write, one fdatasync] ──► done callbacks
@@ -32,7 +32,7 @@ namespace steno::store {
 
 class LogPipeline {
  public:
-  // All outlive the pipeline, and its writes under way.
+  // All outlive the pipeline, and its writes in progress.
   LogPipeline(storage::RaftLog* log, BlockingRunner* writer, Strand* strand,
               std::function<void(absl::Status)> on_fatal)
       : log_(log), writer_(writer), strand_(strand), on_fatal_(std::move(on_fatal)) {}
@@ -46,12 +46,12 @@ class LogPipeline {
   // may be empty.
   void Append(absl::FunctionRef<void(storage::LogBatch*)> add, bool must_sync,
               std::optional<size_t> shard, Work done);
-  // Runs `done` once no write is under way that has begun already; now, if there is none.
+  // Runs `done` once no write is in progress that has begun already; now, if there is none.
   void AfterThisWrite(size_t shard, Work done);
-  // Starts a write if none is under way and something waits. Call it at the end of each round.
+  // Starts a write if none is in progress and something waits. Call it at the end of each round.
   void Flush();
 
-  // Nothing gathers, nothing is under way, and no callback is queued.
+  // Nothing gathers, nothing is in progress, and no callback is queued.
   bool idle() const;
 
  private:
@@ -74,7 +74,7 @@ class LogPipeline {
   storage::LogBatch batch_;  // shards hold mu_
   bool sync_ ABSL_GUARDED_BY(mu_) = false;
   Callbacks gathered_ ABSL_GUARDED_BY(mu_);
-  // The callbacks of the write that is under way, if there is one.
+  // The callbacks of the write that is in progress, if there is one.
   std::optional<Callbacks> writing_ ABSL_GUARDED_BY(mu_);
   // Groups of callbacks that wait on the strand.
   std::atomic<int> posted_ = 0;

@@ -53,7 +53,7 @@ an SST of 3 keys from t/o to t/q @14
 done
 t/l=1 t/o=1 t/p=2 t/q=3
 
-# It may be cleared again, and written anew, but not at a time before that.
+# It may be cleared again, and rewritten, but not at a time before that.
 now 15
 clear k=t/a end=t/z
 bulk txn=t ts=14 put=(t/b=5 t/c=6) sorted ssts

@@ -142,6 +142,8 @@ void SampleKeys(monitor::Monitor* monitor, const kv::BatchRequest& request) {
     NoteAccess(monitor, {.range = request.range.value(), .key = key, .writes = writes}, start,
                weight);
   };
+  if (kv::IsForwardedUpdate(request))
+    note(std::get<kv::GetRequest>(request.requests[0]).key, {}, true);
   for (const kv::Request& one : request.requests) {
     const kv::RequestInfo& info = kv::InfoOf(one);
     if (const auto* const commit = std::get_if<kv::CommitRequest>(&one)) {

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "kv/api/request_info.h"
+#include "server/compound_requests.h"
 #include "sql/exec/scan_program.h"
 
 namespace steno::server {
@@ -24,8 +25,15 @@ bool IsFullPage(const kv::ScanReply& page) {
 }  // namespace
 
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
+  if (kv::IsForwardedUpdate(request)) {
+    admission_.CountForeground();
+    return ServeForwardedUpdate(context_, std::move(request), std::move(done), from);
+  }
   if (request.program.empty() && !IsBackground(request)) {
     admission_.CountForeground();
+    if (request.locks_rows != kv::LockStrength::kNone) {
+      return ServeLockingScan(context_, std::move(request), std::move(done), from);
+    }
     return context_.store->Execute(std::move(request), std::move(done), from);
   }
   // Not on the caller's thread, which may be that of the connections between nodes.

@@ -1,8 +1,9 @@
 // StoreFront: passes requests to the node's store, whether they come from this node or another.
 //
-// Most go straight through. Background requests are paced (admission.h). For a long scan it reads
-// page after page, runs the scan's program over them (sql/exec/scan_program.h), and answers once:
-// the store's strand is held for one short page at a time, and SQL runs on the worker pool.
+// Most go straight through; some take two steps (compound_requests.h). Background requests are
+// paced (admission.h). For a long scan it reads page after page, runs the scan's program over them
+// (sql/exec/scan_program.h), and answers once: the store's strand is held for one short page at a
+// time, and SQL runs on the worker pool.
 //
 // Thread-safe.
 #pragma once

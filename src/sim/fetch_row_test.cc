@@ -7,9 +7,7 @@
 #include <vector>
 
 #include "base/check.h"
-#include "base/log.h"
-#include "sim/cluster.h"
-#include "sim/convergence.h"
+#include "sim/three_nodes_test_util.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/session/session.h"
 
@@ -33,44 +31,7 @@ class SilentSink final : public sql::ResultSink {
   void OnCopyOutDone() override {}
 };
 
-class FetchRow : public testing::Test {
- protected:
-  FetchRow() {
-    InitLog({.level = LogLevel::kOff});
-    cluster_.Start();
-    Convergence convergence(&scheduler_, &cluster_);
-    EXPECT_TRUE(convergence.WaitForReplicas(60 * kNsPerSecond));
-  }
-  ~FetchRow() override { cluster_.CrashAll(); }
-
-  // A node that has to ask another one for rows.
-  int Follower() {
-    const auto status = cluster_.Status(0);
-    return status.has_value() && status->serves ? 1 : 0;
-  }
-  int Leaseholder() {
-    int n = 0;
-    while (!cluster_.Status(n).value_or(store::RangeStatus()).serves) ++n;
-    return n;
-  }
-  void Run(int n, Task<void> task) {
-    const auto done = std::make_shared<bool>(false);
-    const auto run = [](Task<void> all, std::shared_ptr<bool> ended) -> Task<void> {
-      co_await all;
-      *ended = true;
-    };
-    cluster_.SpawnClient(n, run(std::move(task), done));
-    while (!*done) scheduler_.RunNext();
-  }
-
-  SimScheduler scheduler_;
-  SimNetwork network_{&scheduler_, Rng(1)};
-  SimCluster cluster_{&scheduler_,
-                      &network_,
-                      {.tuning = {}, .segment_bytes = 1 << 20},
-                      Rng(2),
-                      [](const std::string& what) { ADD_FAILURE() << what; }};
-};
+using FetchRow = ThreeNodesTest;
 
 // The node knows the statement's plan once the statement has come some times.
 Task<void> MakeTable(SqlConnection* sql, const char* create, const char* insert) {

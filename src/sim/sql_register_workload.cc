@@ -26,9 +26,10 @@ Task<void> SqlRegisterWorkload::RunSqlOp(OpContext context) {
   if (op.type != RegisterOp::Type::kRead) op.written = next_value_++;
   Task<SqlAnswer> run = op.type == RegisterOp::Type::kRead    ? Read(sql, row, lock, &op)
                         : op.type == RegisterOp::Type::kWrite ? Write(sql, row, op.written)
-                                                              : CompareAndSet(sql, row, lock, &op);
+                        : context.rng.Chance(1, 2)            ? CompareAndSet(sql, row, lock, &op)
+                                                              : ConditionalUpdate(sql, row, &op);
   const SqlAnswer answer = co_await run;
-  op.outcome = Judge(answer);
+  op.outcome = answer.has_value() && answer->tag == "UPDATE 0" ? Outcome::kFailed : Judge(answer);
   if (op.outcome != Outcome::kUnknown) op.return_ns = context.now_ns();
   if (op.outcome == Outcome::kOk) ++counters()["sql_register: operations"];
 }
@@ -65,6 +66,20 @@ Task<SqlAnswer> SqlRegisterWorkload::CompareAndSet(SqlConnection* sql, int64_t r
   if (!answer.has_value()) co_return answer;
   if (answer->tag != "UPDATE 1") Violation("a transaction reads a value and does not find it");
   co_return co_await sql->Run("COMMIT");
+}
+
+Task<SqlAnswer> SqlRegisterWorkload::ConditionalUpdate(SqlConnection* sql, int64_t row,
+                                                       RegisterOp* op) {
+  SqlAnswer answer = co_await Read(sql, row, /*lock=*/false, op);
+  if (!answer.has_value()) co_return answer;
+  std::vector<SqlParameter> values = {row, op->written, op->read};
+  answer = co_await sql->Run(
+      "UPDATE registers SET value = $2 WHERE id = $1 AND value = $3 RETURNING value",
+      std::move(values));
+  if (answer.has_value() && !answer->rows.empty() && answer->Int(0, 0) != op->written) {
+    Violation("an update returns a value that it has not written");
+  }
+  co_return answer;
 }
 
 Task<bool> SqlRegisterWorkload::ReadFinal(Gateway gateway) {

@@ -1,5 +1,6 @@
 // SqlRegister: Register in SQL. Reads and writes are statements of their own, without BEGIN, which
-// sessions run again by themselves where they have to; compare-and-set is a transaction.
+// sessions run again by themselves where they have to; compare-and-set is a transaction, or one
+// conditional UPDATE, which a remote gateway forwards to the leaseholder.
 #pragma once
 
 #include <deque>
@@ -29,6 +30,7 @@ class SqlRegisterWorkload : public SqlWorkload {
   Task<SqlAnswer> Read(SqlConnection* sql, int64_t row, bool lock, RegisterOp* op);
   Task<SqlAnswer> Write(SqlConnection* sql, int64_t row, int64_t value);
   Task<SqlAnswer> CompareAndSet(SqlConnection* sql, int64_t row, bool lock, RegisterOp* op);
+  Task<SqlAnswer> ConditionalUpdate(SqlConnection* sql, int64_t row, RegisterOp* op);
 
   const int rows_;
   std::vector<std::deque<RegisterOp>> histories_;  // by row; references stay valid

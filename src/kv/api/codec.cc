@@ -10,8 +10,8 @@ namespace steno::kv {
 namespace {
 
 constexpr uint8_t kVersion = 1;
-// Has TxnMeta::background, BatchRequest::program and ScanReply::computed, and is used only if one
-// of them is set, because nodes before cluster format 6 cannot read it.
+// Has ScanReply::computed and the fields that NeedsExtension looks at. It is used only if one of
+// them is set, because nodes before cluster format 6 cannot read it.
 constexpr uint8_t kExtendedVersion = 2;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
@@ -225,7 +225,10 @@ void Fields(A& a, M& m) {
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, BatchRequest>
 void Fields(A& a, M& m) {
-  if (a.extended()) All(a, m.txn.background, m.program);
+  if (a.extended()) {
+    All(a, m.txn.background, m.txn.can_pass_newer, m.program, m.locks_rows, m.anchor.range,
+        m.anchor.leaseholder);
+  }
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -345,6 +348,11 @@ bool RowsFit(const ScanReply& scan) {
   return true;
 }
 
+bool NeedsExtension(const BatchRequest& request) {
+  return request.txn.background || request.txn.can_pass_newer || !request.program.empty() ||
+         request.locks_rows != LockStrength::kNone || request.anchor.range.valid();
+}
+
 template <typename M>
 std::string Encode(const M& message, bool extended = false) {
   Encoder a(extended);
@@ -363,7 +371,7 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
-  return Encode(request, request.txn.background || !request.program.empty());
+  return Encode(request, NeedsExtension(request));
 }
 bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
   return Decode(bytes, request);

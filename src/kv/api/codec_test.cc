@@ -129,6 +129,20 @@ TEST(Codec, HeldKeysRoundTrip) {
   EXPECT_EQ(std::get<RefreshRequest>(decoded.requests[0]).held.keys[0].version, Timestamp(5));
 }
 
+TEST(Codec, FieldsOfFormat6RoundTrip) {
+  BatchRequest request = SampleRequest();
+  EXPECT_EQ(EncodeRequest(request)[0], 1) << "nodes of release 0.2 read no other version";
+  request.txn.can_pass_newer = true;
+  request.locks_rows = LockStrength::kKeyExclusive;
+  request.anchor = {RangeId(7), NodeId(3)};
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_TRUE(decoded.txn.can_pass_newer);
+  EXPECT_EQ(decoded.locks_rows, LockStrength::kKeyExclusive);
+  EXPECT_EQ(decoded.anchor.range, RangeId(7));
+  EXPECT_EQ(decoded.anchor.leaseholder, NodeId(3));
+}
+
 TEST(Codec, SortedRowsRoundTrip) {
   BatchRequest request = SampleRequest();
   BulkWriteRequest bulk{.writes = {}, .must_be_absent = true};

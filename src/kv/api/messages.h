@@ -51,6 +51,9 @@ struct TxnMeta {
   std::string label;
   // Part of a long job, which yields to transactions (server/admission.h). Feature::kPlacement.
   bool background = false;
+  // If a locking read meets a newer version, the range may move read_ts just above it instead of
+  // refusing. The gateway then refreshes its earlier reads. Feature::kPlacement.
+  bool can_pass_newer = false;
 };
 
 struct GetRequest {
@@ -107,6 +110,9 @@ struct CommitRequest {
   // (HoldRequest). Empty: at any time.
   Timestamp latest = {};
   HeldKeys held = {};
+  // Refuse with TxnAborted if a RecordRequest at the first written key has aborted the transaction.
+  // Not sent: only the node that serves a forwarded update sets it.
+  bool abortable = false;
 };
 
 // Ends the transaction's claims: locks, queued waits. Alone in its batch. Also for transactions
@@ -276,13 +282,28 @@ using Request =
                  WaitsRequest, WantsRequest, ExportRequest, HoldRequest, StageSpansRequest,
                  SettleRequest, CommittedRequest, UnlockRequest>;
 
+// BatchRequest::locks_rows locks nothing if the page has more rows.
+inline constexpr int64_t kScanLockRowsMax = 64;
+
+// The range of a transaction's record, and its leaseholder, as the gateway knows them.
+struct AnchorRange {
+  RangeId range;
+  NodeId leaseholder;
+};
+
 struct BatchRequest {
   RangeId range;
   TxnMeta txn;
   std::vector<Guard> guards;
   std::vector<Request> requests;
-  // See ScanOptions::program. Ranges ignore it: their node runs it. Feature::kPlacement.
+  // Ranges ignore the rest, which is for their node and needs Feature::kPlacement.
+  // See ScanOptions::program, and IsForwardedUpdate in request_info.h.
   std::string program = {};
+  // With a single scan: the node tries to lock the page's rows, without waiting. It adds an
+  // EmptyReply if it has locked them all.
+  LockStrength locks_rows = LockStrength::kNone;
+  // With a StageRequest, so that ranges that are written together can be led together.
+  AnchorRange anchor = {};
 };
 
 // --- answers ---

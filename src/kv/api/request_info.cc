@@ -111,6 +111,12 @@ bool IsPlainRead(const BatchRequest& batch) {
   });
 }
 
+bool IsForwardedUpdate(const BatchRequest& batch) {
+  return !batch.program.empty() && batch.requests.size() == 2 &&
+         std::holds_alternative<GetRequest>(batch.requests[0]) &&
+         std::holds_alternative<CommitRequest>(batch.requests[1]);
+}
+
 void VisitSpans(const Request& request, VisitSpan visit) {
   std::visit(Visitor{visit}, request);
 }

@@ -33,6 +33,11 @@ const RequestInfo& InfoOf(const Request& request);
 // Whether the batch consists of gets and scans that take no locks.
 bool IsPlainRead(const BatchRequest& batch);
 
+// Whether the batch is a locking get, a commit without writes, and a program that computes the
+// write from the row (ADR 17). The reply is the new row and a CommitReply, or just the locked row
+// if nothing was committed.
+bool IsForwardedUpdate(const BatchRequest& batch);
+
 // Calls `visit` with each key and span that the request is about. An empty `end` means the one key
 // `start`. A transaction's end and heartbeats may be about none.
 using VisitSpan = absl::FunctionRef<void(KeyView start, KeyView end)>;

@@ -77,6 +77,9 @@ struct ScanOptions {
   std::shared_ptr<const std::string> program = nullptr;
   // Run it even for a single span that this node serves.
   bool runs_program_locally = false;
+  // The caller will lock every row of the page with this strength, waiting if it has to. The scan
+  // may take the locks that are free, which saves that call its round trip.
+  LockStrength will_lock = LockStrength::kNone;
 };
 
 // A page: rows in scan order, own writes merged in. Continue with the span cut at `resume`
@@ -157,6 +160,21 @@ class Txn {
   // pages; `options.max_rows` is for each. Their ReadIds follow each other.
   virtual Task<KvResult<std::vector<ScanPage>>> MultiScan(std::vector<Span> spans,
                                                           ScanOptions options) = 0;
+  // Announces a Scan or MultiScan with exactly these arguments. It does not wait or fail, and
+  // changes no result: the spans count as read only once that call has come.
+  virtual void PrefetchScan(std::vector<Span> /*spans*/, ScanOptions /*options*/) {}
+
+  // Whether another node serves the key, and the transaction has done nothing that rules out
+  // ForwardUpdate. No I/O.
+  virtual bool MayForwardUpdate(KeyView /*key*/) const { return false; }
+  // Asks that node to lock the key, to compute a new value with `program`, and to commit the
+  // transaction with that one write (ADR 17). Returns the new value if it has; only Commit may
+  // follow then. Otherwise nothing was written, and the caller updates the key itself.
+  // REQUIRES: MayForwardUpdate(key). Like a commit, it must be awaited to its end.
+  virtual Task<KvResult<std::optional<std::string>>> ForwardUpdate(Key /*key*/,
+                                                                   std::string /*program*/) {
+    co_return std::optional<std::string>();
+  }
 
   // Cuts the span where the first ranges are believed to end, into at most `parts` pieces. No I/O.
   virtual std::vector<Span> CutAtRanges(Span span, size_t /*parts*/) const {
@@ -246,7 +264,7 @@ class Db {
                                      std::string* /*value*/) {
     return std::nullopt;
   }
-  // The same where another node serves the key: asks it, once and for a moment. The arguments
+  // The same if another node serves the key: asks it once, and waits for its answer. The arguments
   // outlive the task.
   virtual Task<std::optional<bool>> Fetch(KeyView /*key*/, std::span<const Guard> /*guards*/,
                                           std::string* /*value*/) {

@@ -51,6 +51,13 @@ class CommitEvaluation : public Evaluation {
     if (const TxnRecord* const record = context.state->committed().Find(context.txn->id)) {
       return kv::Reply(kv::CommitReply{record->commit_ts});
     }
+    if (request_.abortable) {
+      ASSIGN_OR_RETURN(const StagedRecord record,
+                       ReadRecord({.anchor = request_.writes[0].key}, context));
+      if (record.state == kv::RecordState::kAborted) {
+        return kv::Refusal(kv::TxnAborted{"its gateway has given it up"});
+      }
+    }
     if (auto refusal = WhyQuiet(request_.writes, context)) return *std::move(refusal);
     if (context.now <= request_.expires_at) return std::nullopt;
     // The record of an earlier copy may have been collected: whether it committed is not known.

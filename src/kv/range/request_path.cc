@@ -275,17 +275,21 @@ void RequestPath::FinishReads(PendingRequest* pending) {
 }
 
 // Moves a transaction's first read up to now, where nothing is newer or uncertain, instead of
-// sending it back to the gateway. Its latches were taken for the old timestamp, so it queues again.
+// sending it back to the gateway. A later read moves no further than it must, because the gateway
+// has to refresh up to there. Its latches were taken for the old timestamp, so it queues again.
 bool RequestPath::ForwardReadTimestamp(PendingRequest* pending, const kv::Refusal& refusal) {
   kv::TxnMeta& txn = pending->request.txn;
-  if (!txn.can_forward_read_ts) return false;
-  if (!std::holds_alternative<kv::ReadUncertain>(refusal) &&
-      !std::holds_alternative<kv::WriteTooOld>(refusal)) {
+  const auto* const newer = std::get_if<kv::WriteTooOld>(&refusal);
+  const bool is_uncertain = std::holds_alternative<kv::ReadUncertain>(refusal);
+  if (txn.can_forward_read_ts && (newer != nullptr || is_uncertain)) {
+    txn.read_ts = txn.uncertainty_limit = parts_.clock().Now();
+  } else if (txn.can_pass_newer && newer != nullptr) {
+    txn.read_ts = newer->version.Next();
+    txn.uncertainty_limit = std::max(txn.uncertainty_limit, txn.read_ts);
+  } else {
     return false;
   }
   parts_.concurrency.Finish(pending->id);
-  txn.read_ts = parts_.clock().Now();
-  txn.uncertainty_limit = txn.read_ts;
   Sequence(Take(pending->id));
   return true;
 }

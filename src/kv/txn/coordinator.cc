@@ -44,6 +44,16 @@ std::vector<Key> LockedKeys(const std::vector<kv::Request>& requests) {
   return keys;
 }
 
+bool MayPassNewer(const kv::BatchRequest& batch, const kv::ClusterFeatures& features) {
+  // SKIP LOCKED leaves out a newer row instead of moving to it.
+  const auto skips = [](const kv::Request& request) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    return get != nullptr && get->wait == kv::WaitPolicy::kSkip;
+  };
+  return !batch.txn.can_forward_read_ts && std::ranges::none_of(batch.requests, skips) &&
+         features.Has(kv::Feature::kPlacement);
+}
+
 // The gets of a batch that are answered by "skipped" and not sent again.
 class SkippedGets {
  public:
@@ -191,17 +201,38 @@ void Coordinator::KeepLockedRows(const std::vector<kv::Request>& requests,
                                  const std::vector<Reply>& replies, const ReadView& view) {
   // Asking this node's own replica again is cheaper than copying every row.
   const auto* first = std::get_if<kv::GetRequest>(requests.data());
+  if (first == nullptr || first->lock == LockStrength::kNone) return;
   RangeCache& ranges = context_->router->ranges();
-  if (first == nullptr || (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)))
-    return;
-  for (size_t i = 0; i < requests.size(); ++i) {
+  if (requests.size() == 1 && ranges.FindServedBy(context_->node, first->key)) return;
+  for (size_t i = 0; i < replies.size(); ++i) {
     locked_rows_.Add(requests[i], replies[i], view.time.read_ts());
   }
 }
 
+Task<KvResult<bool>> Coordinator::AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
+                                                RoutedResponse* routed) {
+  const Timestamp read_ts = routed->response.read_ts;
+  if (batch.txn.can_pass_newer && read_ts > view->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await MoveTo(view, read_ts));
+  }
+  AbsorbReply(view.get(), *routed, batch.guards);
+  KeepLockedRows(batch.requests, routed->response.replies(), *view);
+  co_return true;
+}
+
+Error Coordinator::FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied) {
+  const auto* failed = std::get_if<kv::GuardFailed>(&refusal);
+  if (failed == nullptr) return Fail(ErrorOf(refusal));
+  const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
+  if (too_late) return Fail(ReliedGuardFailed(failed->key));
+  guards_.clear();
+  return Fail(ToError(refusal));
+}
+
 Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
                                                           std::vector<kv::Request> requests,
-                                                          std::string program) {
+                                                          std::string program,
+                                                          LockStrength locks_rows) {
   if (chunk_.has_value() && MayRead(requests, chunk_->span)) {
     CO_RETURN_IF_ERROR(co_await ChunkArrived());
   }
@@ -221,7 +252,8 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (GivenUp(locks)) co_return AlreadyEnded();
-    const kv::BatchRequest batch{{}, Meta(*view), guards, requests, program};
+    kv::BatchRequest batch{{}, Meta(*view), guards, requests, program, locks_rows};
+    batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
     if (!locks.empty()) context_->deadlocks->Asks(id_, locks, locks_.answered);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
     RoutedResponse response = co_await prefetched_.Send(context_->router, *view, batch);
@@ -230,12 +262,16 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
       locks_.answered = true;
       if (auto cycle = context_->deadlocks->Answered(id_)) co_return Fail(ToError(*cycle));
     }
+    if (locks_rows != LockStrength::kNone) KeepScanLocks(batch, &response.response);
     if (GivenUp(locks)) co_return AlreadyEnded();
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
       if (replies.size() != requests.size()) co_return Fail(ReplyOfWrongKind());
-      AbsorbReply(view.get(), response, guards);
-      if (!locks.empty()) KeepLockedRows(requests, replies, *view);
+      if (const auto accepted = co_await AcceptReplies(view, batch, &response);
+          !accepted.has_value()) {
+        keep();
+        co_return accepted.error();
+      }
       if (known_guards_.until() < view->time.read_ts()) {
         CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
       }
@@ -253,12 +289,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
     const std::optional<Timestamp> later = TimeToMoveTo(response.refusal());
     if (!later.has_value()) {
       keep();
-      const auto* failed = std::get_if<kv::GuardFailed>(&response.refusal());
-      if (failed == nullptr) co_return Fail(ErrorOf(response.refusal()));
-      const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
-      if (too_late) co_return Fail(ReliedGuardFailed(failed->key));
-      guards_.clear();
-      co_return Fail(ToError(response.refusal()));
+      co_return FailRead(response.refusal(), relied);
     }
     if (const KvResult<bool> moved = co_await MoveTo(view, *later); !moved.has_value()) {
       keep();
@@ -380,6 +411,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && AssumeAbsent(keys)) co_return results;
   options = WithRoomForPresence(Limited(options, keys.size()), keys.size());
+  const bool at_once = MayLockAtOnce(keys, options);
   std::vector<size_t> asked;
   for (size_t i = 0; i < keys.size(); ++i) {
     const bool needs_lock = options.lock != LockStrength::kNone &&
@@ -412,7 +444,9 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
       requests.emplace_back(
           kv::GetRequest{.key = keys[asked[i]], .lock = options.lock, .wait = options.wait});
     }
-    CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await SendReads(view, std::move(requests)));
+    Task<KvResult<std::vector<Reply>>> send =
+        at_once ? LockAtOnce(view, std::move(requests)) : SendReads(view, std::move(requests));
+    CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     for (size_t i = begin; i < end; ++i) {
       bool counts = false;
       CO_ASSIGN_OR_RETURN(results[asked[i]],
@@ -466,7 +500,12 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
     co_await MoveAboveClocks(context_->router, context_->background, Meta(*view), view.get(),
                              spans[0].start);
   }
-  CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await SendReads(view, requests, program));
+  const LockStrength lock = LockWithScan(spans, options);
+  if (lock != LockStrength::kNone) {
+    for (Future<bool>& release : std::exchange(locks_.releases, {})) co_await std::move(release);
+  }
+  CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
+                      co_await SendReads(view, requests, program, lock));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
       co_await MoveAboveClocks(context_->router, context_->background, Meta(*view), view.get(),
                                spans[0].start)) {

@@ -57,7 +57,6 @@
 #include <set>
 #include <vector>
 
-#include "kv/api/scan_prefetch.h"
 #include "kv/api/txn.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/guard_holds.h"
@@ -115,7 +114,7 @@ struct TxnContext {
 
 class RangedCommit;
 
-class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
+class Coordinator final : public kv::Txn {
  public:
   Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions options);
   ~Coordinator() override;
@@ -129,6 +128,9 @@ class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override;
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override;
+  bool MayForwardUpdate(kv::KeyView key) const override;
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
+                                                               std::string program) override;
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
@@ -174,6 +176,9 @@ class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
 
  private:
   static constexpr int kMovesMax = 100;
+  // How long a commit may take to begin. Its record is kept for as long, so that a repeated request
+  // is recognised; the router gives up before.
+  static constexpr int64_t kCommitExpiryUs = 20'000'000;
 
   using ReadViewPtr = std::shared_ptr<ReadView>;
   // What was read in views that nobody has any more.
@@ -211,9 +216,15 @@ class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
   // See TryGet. False: nothing was read.
   bool TryRead(kv::KeyView key, std::span<const kv::Guard> guards, kv::LocalValue* value);
   // Sends reads, moving the view's time as needed; gives one reply a request.
-  Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
-                                                       std::vector<kv::Request> requests,
-                                                       std::string program = {});
+  // `locks_rows`: see kv::BatchRequest.
+  Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(
+      ReadViewPtr view, std::vector<kv::Request> requests, std::string program = {},
+      kv::LockStrength locks_rows = kv::LockStrength::kNone);
+  // Takes in a response with replies, and moves the view to the time that they were read at.
+  Task<kv::KvResult<bool>> AcceptReplies(ReadViewPtr view, const kv::BatchRequest& batch,
+                                         RoutedResponse* routed);
+  // Returns the error of a read that was refused for good. `relied`: the guards of earlier reads.
+  kv::Error FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied);
   // Returns the program to send with a scan of the spans; empty if there is none.
   std::string ProgramFor(const std::vector<kv::Span>& spans, const kv::ScanOptions& options) const;
   void KeepLockedRows(const std::vector<kv::Request>& requests,
@@ -274,6 +285,16 @@ class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
   // See GetOptions::assume_absent. Returns false if the keys have to be read.
   bool AssumeAbsent(const std::vector<kv::Key>& keys);
   void LogLock(const kv::Key& key, const kv::GetOptions& options);
+  // Whether the locks are worth asking for in all of their ranges at once. Before LogLock.
+  bool MayLockAtOnce(const std::vector<kv::Key>& keys, const kv::GetOptions& options) const;
+  // Like SendReads, but tries all ranges at once first, without waiting.
+  Task<kv::KvResult<std::vector<kv::Reply>>> LockAtOnce(ReadViewPtr view,
+                                                        std::vector<kv::Request> requests);
+  // Returns kv::BatchRequest::locks_rows for a scan.
+  kv::LockStrength LockWithScan(const std::vector<kv::Span>& spans,
+                                const kv::ScanOptions& options) const;
+  // Takes the answer to locks_rows off the replies, and keeps the rows if they were locked.
+  void KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response);
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);
 
@@ -340,8 +361,12 @@ class Coordinator final : public kv::Txn, public kv::ScanPrefetcher {
     kv::Timestamp written_at;
   };
   std::optional<Chunk> chunk_;
-  kv::Timestamp oldest_chunk_at_;  // empty: there was no bulk write
-  kv::Timestamp bulk_floor_;       // the commit must not be below it
+  struct BulkTimes {
+    kv::Timestamp oldest;  // empty: there was no bulk write
+    kv::Timestamp floor;   // the commit must not be below it
+  };
+  BulkTimes bulk_;
+  kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
   bool has_read_ = false;
   Locks locks_;
   // The only ones that a Rollback during an operation shares with it.

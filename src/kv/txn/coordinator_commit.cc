@@ -24,10 +24,6 @@ using kv::Error;
 using kv::KvResult;
 using kv::Timestamp;
 
-// How long a commit may take to begin. Its record is kept for as long, so that a repeated request
-// is recognised; the router gives up before.
-constexpr int64_t kCommitExpiryUs = 20'000'000;
-
 Task<void> SendRollback(Router* router, kv::TxnMeta meta, std::vector<kv::Span> locks) {
   kv::BatchRequest batch;
   batch.txn = std::move(meta);
@@ -147,6 +143,7 @@ std::vector<kv::Key> Coordinator::TakePresent() {
 }
 
 Task<KvResult<Timestamp>> Coordinator::Commit() {
+  if (!forwarded_at_.empty()) co_return forwarded_at_;
   commits_ = true;
   if (auto error = CheckUsable()) {
     Error failure = *std::move(error);
@@ -379,8 +376,7 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
   BeginTime();
   kv::BatchRequest batch;
   batch.txn = Meta();
-  if (oldest_chunk_at_.empty() || batch.txn.read_ts < oldest_chunk_at_)
-    oldest_chunk_at_ = batch.txn.read_ts;
+  if (bulk_.oldest.empty() || batch.txn.read_ts < bulk_.oldest) bulk_.oldest = batch.txn.read_ts;
   kv::Span span = chunk.rows.empty()
                       ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
                       : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
@@ -403,19 +399,19 @@ Task<KvResult<bool>> Coordinator::ChunkArrived() {
   if (!response.ok()) co_return Fail(HiddenRefusalToError(response.refusal()));
   // The range had closed that time, so its followers have these rows only for later reads.
   if (response.response.read_ts > written_at) {
-    bulk_floor_ = std::max(bulk_floor_, response.response.read_ts);
+    bulk_.floor = std::max(bulk_.floor, response.response.read_ts);
   }
   co_return true;
 }
 
 Task<KvResult<bool>> Coordinator::FinishBulkWrites() {
-  if (oldest_chunk_at_.empty()) co_return true;
+  if (bulk_.oldest.empty()) co_return true;
   CO_RETURN_IF_ERROR(co_await ChunkArrived());
-  if (!is_weak() && !writes_.empty() && bulk_floor_ > view_->time.read_ts()) {
-    CO_RETURN_IF_ERROR(co_await MoveTo(view_, bulk_floor_));
+  if (!is_weak() && !writes_.empty() && bulk_.floor > view_->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await MoveTo(view_, bulk_.floor));
   }
-  highest_read_ = std::max(highest_read_, bulk_floor_);
-  co_return co_await CheckBackupFence(context_->db, oldest_chunk_at_);
+  highest_read_ = std::max(highest_read_, bulk_.floor);
+  co_return co_await CheckBackupFence(context_->db, bulk_.oldest);
 }
 
 bool Coordinator::MayRead(const std::vector<kv::Request>& requests, const kv::Span& span) const {

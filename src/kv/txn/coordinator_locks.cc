@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "kv/api/cluster_features.h"
@@ -13,6 +14,9 @@ namespace steno::txn {
 namespace {
 
 using kv::LockStrength;
+
+// A conflict makes all of them wasted work.
+constexpr size_t kLocksAtOnceMax = 32;
 
 struct LocksAt final : kv::LockMark {
   // Copying more for each savepoint would make a loop over savepoints quadratic.
@@ -77,6 +81,69 @@ bool Coordinator::AssumeAbsent(const std::vector<kv::Key>& keys) {
   if (!can) return false;
   for (const kv::Key& key : keys) held_.Add(key, kv::kAssumedAbsent, LockStrength::kNone);
   return true;
+}
+
+bool Coordinator::MayLockAtOnce(const std::vector<kv::Key>& keys,
+                                const kv::GetOptions& options) const {
+  if (keys.size() < 2 || keys.size() > kLocksAtOnceMax || options.lock == LockStrength::kNone ||
+      options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock) ||
+      !context_->features->Has(kv::Feature::kPlacement)) {
+    return false;
+  }
+  RangeCache& ranges = context_->router->ranges();
+  const auto is_remote = [&](const kv::Key& key) {
+    return ranges.FindServedApart(context_->node, key).has_value();
+  };
+  // After a conflict it releases all of them, so none may be held already.
+  return std::ranges::count_if(ranges.OneInEachRange(keys), is_remote) > 1 &&
+         std::ranges::none_of(keys, [this](const kv::Key& key) { return locks_.log.Has(key); });
+}
+
+Task<kv::KvResult<std::vector<kv::Reply>>> Coordinator::LockAtOnce(
+    ReadViewPtr view, std::vector<kv::Request> requests) {
+  std::vector<kv::Request> tries = requests;
+  std::vector<kv::KeyModes> keys;
+  for (kv::Request& request : tries) {
+    auto& get = std::get<kv::GetRequest>(request);
+    get.wait = kv::WaitPolicy::kError;
+    keys.push_back({get.key, kv::SetOf(get.lock)});
+  }
+  kv::KvResult<std::vector<kv::Reply>> tried = co_await SendReads(view, std::move(tries));
+  if (tried.has_value() || tried.error().kind != kv::ErrorKind::kLockNotAvailable) co_return tried;
+  // To wait for one key while holding a later one could deadlock with the same request of another.
+  co_await SendUnlock(context_->router, id_, std::move(keys), context_->thresholds.batch_keys, {});
+  co_return co_await SendReads(view, std::move(requests));
+}
+
+LockStrength Coordinator::LockWithScan(const std::vector<kv::Span>& spans,
+                                       const kv::ScanOptions& options) const {
+  // Own writes could push a locked row off the page.
+  const bool helps =
+      options.will_lock != LockStrength::kNone && spans.size() == 1 && !options.newest &&
+      options.program == nullptr && !held_.full() && locks_.asked < context_->thresholds.locks &&
+      context_->features->Has(kv::Feature::kPlacement) && !writes_.HasIn(spans[0]) &&
+      context_->router->ranges().FindServedApart(context_->node, spans[0].start).has_value();
+  return helps ? options.will_lock : LockStrength::kNone;
+}
+
+void Coordinator::KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response) {
+  if (!response->ok()) return;
+  const bool has_all = response->replies().size() == 2;
+  if (has_all) response->replies().pop_back();
+  const auto* const page = std::get_if<kv::ScanReply>(response->replies().data());
+  if (page == nullptr || page->rows.empty() || std::ssize(page->rows) > kv::kScanLockRowsMax)
+    return;
+  // The node may have locked some of them even if it could not lock all.
+  std::vector<kv::Key> keys;
+  for (size_t i = 0; i < page->rows.size(); ++i) {
+    locks_.log.Add(keys.emplace_back(page->key(i)), batch.locks_rows);
+    if (!has_all) continue;
+    locked_rows_.Add(kv::GetRequest{.key = keys.back(), .lock = batch.locks_rows},
+                     kv::GetReply{std::string(page->value(i)), page->rows[i].version},
+                     response->read_ts);
+  }
+  MayLock(keys);
+  locks_.answered = true;
 }
 
 void Coordinator::NoteGuard(ReadView* view, const kv::Guard& guard) {

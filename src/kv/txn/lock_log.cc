@@ -1,5 +1,7 @@
 #include "kv/txn/lock_log.h"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "kv/api/lock_modes.h"
@@ -9,6 +11,11 @@ namespace steno::txn {
 void LockLog::Add(const kv::Key& key, kv::LockStrength mode) {
   entries_.push_back({key, mode, added_++});
   if (entries_.size() - indexed_ > kUnindexedMax) Index();
+}
+
+bool LockLog::Has(const kv::Key& key) const {
+  const auto unindexed = std::span(entries_).subspan(indexed_);
+  return modes_.contains(key) || std::ranges::find(unindexed, key, &Entry::key) != unindexed.end();
 }
 
 void LockLog::Index() {

@@ -21,6 +21,7 @@ class LockLog {
 
   // kNone stands for a guard on the key.
   void Add(const kv::Key& key, kv::LockStrength mode);
+  bool Has(const kv::Key& key) const;
   uint64_t mark() const { return added_; }
   // Removes what was new since the mark and returns it, the latest first.
   std::vector<Undone> TakeSince(uint64_t mark);

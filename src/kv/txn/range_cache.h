@@ -40,6 +40,10 @@ class RangeCache {
   // See Txn::CutAtRanges.
   std::vector<kv::Span> Cut(kv::Span span, size_t parts);
   kv::RangeId RangeOf(kv::KeyView key);
+  kv::AnchorRange AnchorAt(kv::KeyView key) {
+    const kv::RangeId range = RangeOf(key);
+    return {range, Find(range).leaseholder};
+  }
 
   // The range that has the key, if `node` served it last; and whether it is the only one.
   struct ServedRange {

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "kv/api/cluster_features.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/settle_together.h"
 #include "kv/txn/txn_ids.h"
@@ -69,6 +70,9 @@ void RangedCommit::HoldKnown() {
 void RangedCommit::BeginStaging() {
   staged_ = true;
   news_ = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id);
+  if (context_->features->Has(kv::Feature::kPlacement)) {
+    batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
+  }
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
   batch_.requests[0] = kv::Request(
       kv::StageRequest{.owner = owner_, .writes = std::move(commit.writes), .record = writes_});

@@ -161,8 +161,10 @@ class Cutter {
     if (is_new) {
       it->second.batch.txn = batch_.txn;
       it->second.batch.program = batch_.program;
+      it->second.batch.anchor = batch_.anchor;
       // Two parts would read at two times.
       it->second.batch.txn.can_forward_read_ts = false;
+      it->second.batch.txn.can_pass_newer = false;
     }
     return it->second;
   }

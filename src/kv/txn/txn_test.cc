@@ -25,7 +25,6 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "kv/api/scan_prefetch.h"
 #include "kv/txn/db.h"
 #include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
@@ -299,7 +298,7 @@ class TxnRunner : public datadriven::Runner {
     if (c.name == "put") {
       txn->Put(c.Word(1), c.Word(2));
     } else if (c.name == "prefetch") {
-      kv::PrefetchScan(txn, {ParseSpan(c.Word(1))}, {});
+      txn->PrefetchScan({ParseSpan(c.Word(1))}, {});
       return Wait(Idle());
     } else if (c.name == "del") {
       txn->Delete(c.Word(1));

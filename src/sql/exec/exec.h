@@ -92,6 +92,10 @@ struct ExecContext {
   // Whether the statement's transaction commits next, and the session can run it again if that
   // fails. May be empty: no.
   std::function<bool()> can_rerun_at_commit;
+  // The statement's transaction commits next and needs nothing else for that, so an UPDATE may let
+  // the row's leaseholder commit it (update_program.h). `has_committed`: that has happened.
+  bool may_forward_update = false;
+  bool has_committed = false;
   // Waits until unique_rowid() can be called so many times: a function cannot wait itself. May be
   // empty: it cannot be called.
   std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "kv/api/scan_prefetch.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/expr_codec.h"
+#include "sql/exec/program_codec.h"
 #include "sql/plan/read_ordinals.h"
 
 namespace steno::sql {
@@ -16,12 +16,6 @@ namespace {
 constexpr size_t kRangesAtOnce = 4;
 // In rows read. Below that, the program costs about as much as it saves.
 constexpr double kLongScanCost = 2000;
-
-bool HasPortableKey(const TableDescriptor& table, const IndexDescriptor& index) {
-  return std::ranges::all_of(index.columns, [&table](const IndexColumn& part) {
-    return IsPortable(table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type.id);
-  });
-}
 
 }  // namespace
 
@@ -123,7 +117,7 @@ Task<SqlResult<PushedScan::Page>> PushedScan::Next() {
   first.bytes -= page.reply.arena.size() + page.reply.computed.size();
   if (first.pages.empty() && !first.rest.has_value()) pieces_.pop_front();
   if (reads_all_ && !done() && pieces_.front().pages.empty()) {
-    kv::PrefetchScan(txn_, RestsOf(PiecesToRead()), options_);
+    txn_->PrefetchScan(RestsOf(PiecesToRead()), options_);
   }
   co_return page;
 }

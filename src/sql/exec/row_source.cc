@@ -94,7 +94,8 @@ Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<
 Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, {.newest = newest_});
+  const kv::GetOptions options{.lock = will_lock_, .newest = newest_};
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < primary_keys.size(); ++i) {
     Row row;
@@ -124,6 +125,7 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   options.reverse = reverse;
   options.max_rows = max_rows;
   options.newest = newest_;
+  if (is_primary()) options.will_lock = will_lock_;
   auto read = co_await context_->TxnFor(*table_)->MultiScan(spans, options);
   if (!read.has_value()) co_return FromKvError(read.error());
   const kv::ReadId last = context_->TxnFor(*table_)->last_read();

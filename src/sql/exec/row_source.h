@@ -39,6 +39,13 @@ class RowSource {
   // Reads for a constraint: what is there now, which has to stand until the commit.
   void ReadNewest() { newest_ = true; }
 
+  // The caller will lock every row of the next reads, waiting if it has to; kNone: it may not.
+  // Rows of the primary index may then be locked with their page, and rows behind other indexes
+  // are locked as they are fetched.
+  void WillLockAll(kv::LockStrength strength) { will_lock_ = strength; }
+  // Whether the rows of the last read need no Lock.
+  bool has_locked() const { return will_lock_ != kv::LockStrength::kNone && !direct(); }
+
   // The rows under the given keys of the index (a unique one), in order, absent ones left out.
   // With a lock on the primary index the get itself locks, absent rows included.
   Task<SqlResult<Rows>> Get(std::vector<kv::Key> keys, LockMode lock);
@@ -78,6 +85,7 @@ class RowSource {
   const std::shared_ptr<const RowReader> reader_;  // of the index
   std::optional<const RowReader> primary_;         // of the primary index, for secondary ones
   ExecContext* const context_;
+  kv::LockStrength will_lock_ = kv::LockStrength::kNone;
   bool newest_ = false;
   bool leaves_encoded_ = false;
 };

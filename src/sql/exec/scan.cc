@@ -14,7 +14,6 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
-#include "kv/api/scan_prefetch.h"
 #include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
@@ -164,6 +163,7 @@ class ScanCursor : public Cursor {
     while (next_span_ < spans_.size() && keys.size() < most) {
       keys.push_back(std::move(spans_[next_span_++].start));
     }
+    AnnounceLocks(std::ssize(keys));
     SqlResult<RowSource::Rows> rows =
         co_await source_.Get(std::move(keys), lock_in_get ? node_.lock : LockMode());
     CO_RETURN_IF_ERROR(rows);
@@ -178,6 +178,7 @@ class ScanCursor : public Cursor {
       std::vector<kv::Span> spans(std::move_iterator(begin),
                                   std::move_iterator(begin + static_cast<std::ptrdiff_t>(count)));
       next_span_ += count;
+      source_.WillLockAll(kv::LockStrength::kNone);
       SqlResult<std::vector<RowSource::Page>> pages =
           co_await source_.Scan(std::move(spans), node_.reverse, 0);
       CO_RETURN_IF_ERROR(pages);
@@ -191,12 +192,26 @@ class ScanCursor : public Cursor {
     kv::Span span = rest_.has_value() ? *std::move(rest_) : std::move(spans_[next_span_++]);
     rest_.reset();
     if (!LeaveOutKey(&span)) co_return SqlStatus();
+    const int64_t page_rows = PageRows();
+    AnnounceLocks(page_rows);
     SqlResult<RowSource::Page> page =
-        co_await source_.Scan(std::move(span), node_.reverse, PageRows());
+        co_await source_.Scan(std::move(span), node_.reverse, page_rows);
     CO_RETURN_IF_ERROR(page);
     BeginPage(*std::move(page), /*to_lock=*/true);
     PrefetchRest();
     co_return SqlStatus();
+  }
+
+  // Saves the round trip for the locks if all rows of the next page are sure to be locked.
+  // `page_rows`: its limit; 0: none.
+  void AnnounceLocks(int64_t page_rows) {
+    const kv::LockStrength strength = node_.lock.strength;
+    const bool is_exclusive =
+        strength == kv::LockStrength::kExclusive || strength == kv::LockStrength::kKeyExclusive;
+    const bool takes_all = wanted_ == 0 || (page_rows > 0 && page_rows <= wanted_);
+    const bool locks_all = is_exclusive && node_.lock.wait == kv::WaitPolicy::kBlock &&
+                           node_.filter == nullptr && node_.first_of == 0 && takes_all;
+    source_.WillLockAll(locks_all ? strength : kv::LockStrength::kNone);
   }
 
   // A row that is locked later must not be read long before.
@@ -205,7 +220,7 @@ class ScanCursor : public Cursor {
   void PrefetchRest() {
     if (!rest_.has_value() || !MayReadEarly() || page_rows_ != 0) return;
     if (may_push_down_ && IsLongByNow()) return;  // the next request will be another
-    kv::PrefetchScan(context_->TxnFor(*node_.table), {*rest_}, {.reverse = node_.reverse});
+    context_->TxnFor(*node_.table)->PrefetchScan({*rest_}, {.reverse = node_.reverse});
   }
 
   // Whether there are several spans, and all of their rows are wanted. How much of a page was used
@@ -220,7 +235,7 @@ class ScanCursor : public Cursor {
     page_ = std::move(page.rows);
     rest_ = std::move(page.rest);
     page_row_ = 0;
-    lock_page_ = to_lock && node_.lock.strength != kv::LockStrength::kNone;
+    lock_page_ = to_lock && node_.lock.strength != kv::LockStrength::kNone && !source_.has_locked();
   }
 
   // The page's next rows that pass the filter; maybe fewer than are wanted, or none.

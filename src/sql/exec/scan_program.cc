@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "base/statement_context.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/group_table.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/program_context.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/sorter.h"
 #include "sql/expr/array_lookups.h"
@@ -19,20 +19,6 @@
 
 namespace steno::sql {
 namespace {
-
-// Lets a failed check, a failed allocation or a long computation end the run, not the process.
-class ProgramContext final : public StatementContext {
- public:
-  ProgramContext(MemoryPool* memory, std::function<bool()> is_late)
-      : StatementContext(memory), is_late_(std::move(is_late)) {}
-  std::string Describe() const override { return "statement=pushdown"; }
-  void ThrowIfCancelled() const override {
-    if (is_late_ && is_late_()) AbortStatement(errors::QueryCanceled());
-  }
-
- private:
-  const std::function<bool()> is_late_;
-};
 
 // The expressions that are evaluated for each row.
 ExprList ExprsOf(const ScanProgram& program) {

@@ -1,5 +1,6 @@
 // Update and Delete: change and remove the input's rows, which are locked first where the plan
 // below has not done it.
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -10,6 +11,9 @@
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/update_program.h"
+#include "sql/plan/scan_spans.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -32,14 +36,16 @@ class ChangeCursor : public Cursor {
 
   Task<SqlResult<bool>> Next(Batch* out) final {
     if (!std::exchange(done_, true)) {
-      SqlStatus status = co_await Run();
-      CO_RETURN_IF_ERROR(status);
+      if (std::optional<Task<SqlStatus>> forward = Forward()) CO_RETURN_IF_ERROR(co_await *forward);
+      if (!context_->has_committed) CO_RETURN_IF_ERROR(co_await Run());
     }
     co_return co_await returning_.Next(out);
   }
   int64_t affected_rows() const final { return affected_; }
 
  protected:
+  // Returns a task that asks another node to make the change and commit it, if that is possible.
+  virtual std::optional<Task<SqlStatus>> Forward() { return std::nullopt; }
   // Returns whether Apply may call functions, and so has to get one row at a time.
   virtual bool CallsFunctions() const = 0;
   // Takes rows of the input, which begin with the table's columns.
@@ -151,6 +157,34 @@ class UpdateCursor final : public ChangeCursor {
   }
 
  private:
+  std::optional<Task<SqlStatus>> Forward() override {
+    const ScanNode* const scan = context_->may_forward_update ? PointScanOf(node_) : nullptr;
+    if (scan == nullptr || context_->actuals != nullptr) return std::nullopt;
+    // If this fails, the scan reports it.
+    SqlResult<std::vector<kv::Span>> spans = SpansOf(*scan, *context_->eval);
+    if (!spans.has_value() || spans->size() != 1) return std::nullopt;
+    kv::Key& key = spans->front().start;
+    if (!context_->txn->MayForwardUpdate(key)) return std::nullopt;
+    std::optional<std::string> program = EncodeUpdateProgram(node_, context_->eval);
+    if (!program.has_value()) return std::nullopt;
+    return Send(scan, std::move(key), *std::move(program));
+  }
+
+  Task<SqlStatus> Send(const ScanNode* scan, kv::Key key, std::string program) {
+    const auto value = co_await context_->txn->ForwardUpdate(key, std::move(program));
+    if (!value.has_value()) co_return FromKvError(value.error());
+    if (!value->has_value()) co_return SqlStatus();
+    context_->has_committed = true;
+    context_->check_cancel = nullptr;  // it is too late to cancel
+    affected_ = 1;
+    if (!returning_.wanted()) co_return SqlStatus();
+    Row row;
+    if (!RowReader(&table_, &table_.primary(), scan->ordinals).Decode(key, **value, &row)) {
+      co_return errors::DataCorrupted("a damaged row of table \"" + table_.name + "\"");
+    }
+    co_return returning_.Add(std::move(row));
+  }
+
   bool CallsFunctions() const override { return awaited_.routines || triggers_.fires_before(); }
 
   Task<SqlStatus> Apply(std::vector<Row> rows) override {

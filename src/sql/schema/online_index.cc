@@ -7,7 +7,6 @@
 
 #include "base/bytes.h"
 #include "kv/api/keys.h"
-#include "kv/api/scan_prefetch.h"
 #include "kv/api/sorted_rows.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/entry_size.h"
@@ -207,7 +206,7 @@ class Filler {
              memory->Charge(kSortCopies * entries.bytes() - memory->used_bytes()).has_value();
       if (more) {
         span.start = *next_;
-        kv::PrefetchScan(context_.txn, {span}, {});
+        context_.txn->PrefetchScan({span}, {});
       }
       CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
       for (const Row& row : rows) {

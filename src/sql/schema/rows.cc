@@ -6,7 +6,6 @@
 #include <numeric>
 
 #include "kv/api/keys.h"
-#include "kv/api/scan_prefetch.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/bulk_writer.h"
@@ -29,7 +28,7 @@ Task<SqlResult<kv::ScanReply>> ReadPage(std::optional<kv::Span>* span, SchemaCon
   if (!page.has_value()) co_return FromKvError(page.error());
   if (page->resume.has_value()) {
     (*span)->start = *page->resume;
-    kv::PrefetchScan(context->txn, {**span}, {});
+    context->txn->PrefetchScan({**span}, {});
   } else {
     span->reset();
   }

@@ -614,6 +614,10 @@ Task<SqlResult<std::vector<kv::Key>>> SessionCoordination::NamedFences() {
   co_return keys;
 }
 
+bool SessionCoordination::has_fences() const {
+  return !held_.empty() || !host_.settings->Show("steno.fence").value_or("").empty();
+}
+
 Task<SqlStatus> SessionCoordination::BeforeCommit(kv::Txn* txn) {
   changed_ = placed_ = 0;
   names_.clear();

@@ -68,6 +68,9 @@ class SessionCoordination final : public CommitHooks {
   // Gives up the locks: DISCARD ALL, and the end of the session.
   Task<void> ReleaseAll();
 
+  // Whether a commit with writes has to prove that locks are still held.
+  bool has_fences() const;
+
   // --- CommitHooks ---
   Task<SqlStatus> BeforeCommit(kv::Txn* txn) override;
   SqlError Explain(SqlError error, const kv::Error& failure) override;

@@ -110,6 +110,25 @@ bool InsertsValuesOnly(const PlannedStatement& plan) {
          std::ranges::none_of(rows, [](const ExprList& row) { return Awaited::By(row).routines; });
 }
 
+bool IsUpdateOnly(const PlannedStatement& plan) {
+  return plan.root->kind == PhysicalKind::kUpdate && plan.ctes.empty() && plan.init_plans.empty();
+}
+
+// A forwarded update may wait 250 ms for its lock, and no timeout can end that.
+bool ArePatient(const Timeouts& timeouts) {
+  constexpr int64_t kTimeoutMsMin = 2000;
+  const auto is_long = [](int64_t ms) { return ms == 0 || ms >= kTimeoutMsMin; };
+  return is_long(timeouts.statement_ms) && is_long(timeouts.lock_ms);
+}
+
+// Any other error would tell the client that nothing was written.
+SqlResult<ExecuteOutcome> AfterCommit(SqlResult<ExecuteOutcome> outcome, Execution& execution) {
+  if (outcome.has_value() || !execution.context().has_committed) return outcome;
+  return errors::Make(sqlstate::kStatementCompletionUnknown,
+                      "the update has committed, but its result cannot be returned")
+      .WithDetail(outcome.error().message);
+}
+
 }  // namespace
 
 SqlStatus SessionImpl::CheckReadOnly(const PlannedStatement& plan) const {
@@ -196,12 +215,19 @@ Task<SqlResult<std::unique_ptr<Execution>>> SessionImpl::Begin(PlanPtr plan,
   co_return execution;
 }
 
-void SessionImpl::AllowRerunAtCommit(const StatementCall& run, Execution* execution) {
+void SessionImpl::AllowEarlyCommit(const StatementCall& run, Execution* execution) {
   if (!run.may_commit || txn_.has_failed_since_commit()) return;
   // A simple Query cannot rerun a transaction that earlier messages have begun.
   const bool can_rerun = run.simple ? txn_.start_micros() == statement_micros_
                                     : run.max_rows == 0 && run.out->IsBeforeSync();
-  if (!can_rerun || !InsertsValuesOnly(execution->plan())) return;
+  if (!can_rerun) return;
+  if (IsUpdateOnly(execution->plan())) {
+    ExecContext& context = execution->context();
+    context.may_forward_update = context.pushdown != Pushdown::kOff && is_proven_ &&
+                                 locks_.empty() && ArePatient(settings_.timeouts()) &&
+                                 !coordination_.has_fences();
+  }
+  if (!InsertsValuesOnly(execution->plan())) return;
   execution->context().can_rerun_at_commit = [this, out = run.out] {
     return !locks_.called() && !out->sent();
   };
@@ -211,7 +237,7 @@ void SessionImpl::AllowRerunAtCommit(const StatementCall& run, Execution* execut
 Task<SqlResult<ExecuteOutcome>> SessionImpl::Drain(Execution* execution, const StatementCall* run) {
   const PlannedStatement& plan = execution->plan();
   const bool changes = ChangesRows(plan);
-  if (changes) AllowRerunAtCommit(*run, execution);
+  if (changes) AllowEarlyCommit(*run, execution);
   int64_t given = 0;
   // Rows that others have changed make the statement run again: nobody may have seen any by then.
   const bool locks = txn_.looks_again() && !plan.read_only;
@@ -321,7 +347,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
     auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
     Outcome outcome = execution.has_value() ? Outcome() : execution.error();
-    if (execution.has_value()) outcome = co_await Drain(execution->get(), run);
+    if (outcome.has_value()) outcome = AfterCommit(co_await Drain(&**execution, run), **execution);
     sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
     if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;

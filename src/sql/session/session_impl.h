@@ -387,8 +387,9 @@ class SessionImpl final : public Session, public FunctionHost {
   Task<Outcome> GoOn(const StatementCall* run);
   // All that operators need of the session, but for the context of expressions.
   void PrepareWriting(ExecContext* context);
-  // Sets ExecContext::can_rerun_at_commit for a small INSERT that is a whole transaction.
-  void AllowRerunAtCommit(const StatementCall& run, Execution* execution);
+  // Sets ExecContext::can_rerun_at_commit or may_forward_update for a small change that is a whole
+  // transaction.
+  void AllowEarlyCommit(const StatementCall& run, Execution* execution);
   // `actuals`: gets what the operators do; null: nobody asks.
   Task<SqlResult<std::unique_ptr<Execution>>> Begin(PlanPtr plan, std::vector<Datum> parameters,
                                                     PlanActuals* actuals = nullptr);

@@ -30,6 +30,13 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
   co_return result;
 }
 
+Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key key,
+                                                                         std::string program) {
+  auto result = co_await txn_->ForwardUpdate(std::move(key), std::move(program));
+  if (!result.has_value()) Note(result.error());
+  co_return result;
+}
+
 Task<void> SessionTxn::Rollback() {
   co_await txn_->Rollback();
 }

@@ -14,11 +14,11 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "base/memory_pool.h"
-#include "kv/api/scan_prefetch.h"
 #include "kv/api/txn.h"
 #include "sql/exec/memory_account.h"
 #include "sql/session/interrupt.h"
@@ -26,7 +26,7 @@
 
 namespace steno::sql {
 
-class SessionTxn final : public kv::Txn, public kv::ScanPrefetcher {
+class SessionTxn final : public kv::Txn {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
   SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
@@ -57,11 +57,19 @@ class SessionTxn final : public kv::Txn, public kv::ScanPrefetcher {
   }
   Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
                                                           kv::ScanOptions options) override {
+    if (row_locks_.covered) options.will_lock = kv::LockStrength::kNone;
     return Run(txn_->MultiScan(std::move(spans), options));
   }
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) noexcept override {
-    if (!abandoned_) kv::PrefetchScan(txn_.get(), std::move(spans), std::move(options));
+    if (!abandoned_) txn_->PrefetchScan(std::move(spans), std::move(options));
   }
+  bool MayForwardUpdate(kv::KeyView key) const noexcept override {
+    return !abandoned_ && interrupt_->reason() == Interrupt::Reason::kNone &&
+           txn_->MayForwardUpdate(key);
+  }
+  // An interrupt does not end it, because its outcome must be known.
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
+                                                               std::string program) override;
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
     return txn_->CutAtRanges(std::move(span), parts);
   }

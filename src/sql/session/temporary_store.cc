@@ -5,7 +5,6 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
-#include "kv/api/scan_prefetch.h"
 #include "sql/catalog/dependencies.h"
 
 namespace steno::sql {
@@ -319,7 +318,7 @@ void Merge(const TemporaryStore::Entries& own, kv::ScanPage* page) {
 
 // Operations that were given up may go on while the session does something else: all of them are
 // done with the store before they wait.
-class TemporaryTxn final : public kv::Txn, public kv::ScanPrefetcher {
+class TemporaryTxn final : public kv::Txn {
  public:
   TemporaryTxn(std::unique_ptr<kv::Txn> txn, TemporaryStore* store)
       : txn_(std::move(txn)), store_(*store) {}
@@ -378,7 +377,14 @@ class TemporaryTxn final : public kv::Txn, public kv::ScanPrefetcher {
   }
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override {
     if (spans.empty() || store_.Owns(spans[0].start)) return;
-    kv::PrefetchScan(txn_.get(), std::move(spans), std::move(options));
+    txn_->PrefetchScan(std::move(spans), std::move(options));
+  }
+  bool MayForwardUpdate(kv::KeyView key) const override {
+    return !store_.Owns(key) && store_.pending_bytes() == 0 && txn_->MayForwardUpdate(key);
+  }
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
+                                                               std::string program) override {
+    return txn_->ForwardUpdate(std::move(key), std::move(program));
   }
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return txn_->CutAtRanges(std::move(span), parts);

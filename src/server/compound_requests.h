@@ -1,0 +1,22 @@
+// Requests that a node serves in two steps at its own store, which saves the gateway a round trip.
+// The second step is optional: if it fails, the gateway gets the answer to the first one.
+//
+// Thread-safe. `done` is called once, on any thread.
+#pragma once
+
+#include <optional>
+
+#include "server/store_front.h"
+
+namespace steno::server {
+
+// Locks and reads a row, runs the program on it, and commits the new value (ADR 17).
+// REQUIRES: kv::IsForwardedUpdate(request).
+void ServeForwardedUpdate(const StoreFront::Context& context, kv::BatchRequest request,
+                          StoreFront::Done done, std::optional<kv::NodeId> from);
+
+// Scans a page and locks its rows; see kv::BatchRequest::locks_rows.
+void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest request,
+                      StoreFront::Done done, std::optional<kv::NodeId> from);
+
+}  // namespace steno::server

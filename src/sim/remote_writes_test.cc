@@ -1,0 +1,254 @@
+// Writes through a gateway that is not the leaseholder: forwarded updates (ADR 17), the round trips
+// of locks, and the placement of ranges that are written together.
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "sim/three_nodes_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+class RemoteWrites : public ThreeNodesTest {
+ protected:
+  // So slow that nothing else counts.
+  static constexpr int64_t kTripNs = 20 * kNsPerMs;
+  // The rows and the tag, or the SQLSTATE; empty while the statement runs.
+  using Pending = std::shared_ptr<std::string>;
+
+  RemoteWrites() {
+    network_.SetWeather({.delay_min_us = kTripNs / 2000, .delay_max_us = kTripNs / 2000});
+    // Otherwise planning takes a round trip to look for the schema "$user".
+    Sql(Leaseholder(), "ALTER ROLE root SET search_path = public", 9);
+    Sql(Leaseholder(), "CREATE TABLE c (id int PRIMARY KEY, n int NOT NULL)");
+    Sql(Leaseholder(), "INSERT INTO c SELECT i, 0 FROM generate_series(1, 40) i");
+    // Each gateway loads the table and finds the leaseholder.
+    for (int n = 0; n < 3; ++n) Sql(n, "UPDATE c SET n = 0 WHERE id = 1");
+  }
+
+  static Task<void> Ask(SqlConnection* sql, std::string text, Pending shown) {
+    const SqlAnswer answer = co_await sql->Run(std::move(text));
+    if (!answer.has_value()) {
+      *shown = std::string(answer.error().sqlstate);
+      co_return;
+    }
+    for (const auto& row : answer->rows) {
+      for (const auto& value : row) absl::StrAppend(&*shown, value.value_or("NULL"), "|");
+    }
+    *shown += answer->tag;
+  }
+  Pending Start(int n, std::string text, int client = 1) {
+    auto shown = std::make_shared<std::string>();
+    cluster_.SpawnClient(n, Ask(cluster_.gateway(n, client).sql, std::move(text), shown));
+    return shown;
+  }
+  std::string Await(const Pending& shown) {
+    while (shown->empty()) scheduler_.RunNext();
+    return *shown;
+  }
+  std::string Sql(int n, std::string text, int client = 1) {
+    return Await(Start(n, std::move(text), client));
+  }
+  void Wait(int64_t ns) { scheduler_.RunUntil(scheduler_.now_ns() + ns); }
+  // Sequential round trips, Raft's included.
+  int64_t TripsOf(int n, std::string text, const std::string& expected) {
+    const int64_t began_ns = scheduler_.now_ns();
+    EXPECT_EQ(Sql(n, std::move(text)), expected);
+    return (scheduler_.now_ns() - began_ns) / kTripNs;
+  }
+};
+
+TEST_F(RemoteWrites, AnUpdateByKeyTakesOneRoundTripBesideRaft) {
+  const int n = Follower();
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "5|UPDATE 1"), 2);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id = 2 AND n = 4", "UPDATE 0"), 1);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id = 99", "UPDATE 0"), 1);
+  Sql(n, "SET steno.pushdown = off");
+  Sql(n, "UPDATE c SET n = 0 WHERE id = 1");
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "10|UPDATE 1"), 3);
+}
+
+TEST_F(RemoteWrites, ForwardingChangesNoResult) {
+  const int n = Follower();
+  const int leaseholder = Leaseholder();
+  Sql(leaseholder, "CREATE TYPE mood AS ENUM ('sad', 'fine'); CREATE DOMAIN small AS smallint");
+  for (const char* table : {"here", "there"}) {
+    ASSERT_EQ(
+        Sql(leaseholder,
+            absl::StrReplaceAll(
+                "CREATE TABLE @ (k numeric PRIMARY KEY, gone int, a int NOT NULL CHECK (a < 100), "
+                "b int CHECK (b > 0), m mood, s small, v varchar(3), t text, u int UNIQUE, p int, "
+                "j jsonb);"
+                "CREATE INDEX ON @ (lower(t)); CREATE INDEX ON @ (u) WHERE p > 0;"
+                "INSERT INTO @ VALUES (1.50, 7, 1, NULL, 'fine', 1, 'x', 'Ab', 1, 0, '{}');"
+                "ALTER TABLE @ DROP gone",
+                {{"@", table}})),
+        "ALTER TABLE");
+  }
+  for (const char* change :
+       {"a = a + 1", "a = NULL", "a = 100", "a = 1 / (a - a)", "b = 0", "b = 3", "a = b, b = a",
+        "m = 'sad'", "s = 99999", "s = s + 1", "v = 'long'", "v = v || 'y'", "t = 'Cd'", "u = 2",
+        "p = 1", "k = 1.5", "j = j || '{\"a\": 1}'", "a = DEFAULT", "b = DEFAULT"}) {
+    const std::string update = absl::StrCat(" SET ", change, " WHERE k = 1.5 RETURNING *");
+    EXPECT_EQ(Sql(n, "UPDATE there" + update), Sql(leaseholder, "UPDATE here" + update)) << change;
+    for (const char* where : {"k = 1.5", "lower(t) = 'cd'", "u = 2", "u = 2 AND p > 0"}) {
+      EXPECT_EQ(Sql(n, absl::StrCat("SELECT * FROM there WHERE ", where)),
+                Sql(n, absl::StrCat("SELECT * FROM here WHERE ", where)))
+          << change;
+    }
+  }
+  Sql(n, "UPDATE there SET b = 1 WHERE k = 1.5");
+  EXPECT_EQ(TripsOf(n, "UPDATE there SET b = 2 WHERE k = 1.5", "UPDATE 1"), 2) << "it is forwarded";
+}
+
+TEST_F(RemoteWrites, AnUpdateWhoseAnswerIsLostTakesEffectOnce) {
+  const int n = Follower();
+  const int leaseholder = Leaseholder();
+  const Pending update = Start(n, "UPDATE c SET n = n + 1 WHERE id = 2 AND n = 0 RETURNING n");
+  Wait(kTripNs * 3 / 4);
+  network_.Cut(SimCluster::id(leaseholder), SimCluster::id(n));
+  Wait(5 * kTripNs);
+  EXPECT_EQ(Sql(leaseholder, "UPDATE c SET n = n + 10 WHERE id = 2 RETURNING n"), "11|UPDATE 1");
+  network_.MendAll();
+  EXPECT_EQ(Await(update), "1|UPDATE 1");
+  EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 2"), "11|SELECT 1");
+}
+
+TEST_F(RemoteWrites, AnUpdateWhoseLeaseholderDiesTakesEffectOnce) {
+  for (int quarters = 1; quarters <= 8; ++quarters) {
+    const int n = Follower();
+    const int leaseholder = Leaseholder();
+    Sql(n, "UPDATE c SET n = 0 WHERE id = 2");
+    const Pending update = Start(n, "UPDATE c SET n = n + 1 WHERE id = 2 RETURNING n");
+    Wait(kTripNs * quarters / 4 - 1);
+    cluster_.Crash(leaseholder, CrashKind::kProcess);
+    EXPECT_EQ(Await(update), "1|UPDATE 1") << quarters;
+    EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 2"), "1|SELECT 1") << quarters;
+    cluster_.Restart(leaseholder);
+    Wait(5 * kNsPerSecond);
+  }
+}
+
+TEST_F(RemoteWrites, ALongWaitKeepsItsPlaceAndCanBeCancelled) {
+  const int n = Follower();
+  const int leaseholder = Leaseholder();
+  Sql(leaseholder, "BEGIN; UPDATE c SET n = 1 WHERE id = 2");
+  Sql(n, "SELECT 1", 2);
+  const Pending first = Start(n, "UPDATE c SET n = n * 10 + 2 WHERE id = 2");
+  Wait(2 * kTripNs);
+  const Pending cancelled = Start(n, "UPDATE c SET n = n * 10 + 3 WHERE id = 2", 2);
+  Wait(2 * kTripNs);
+  const Pending last = Start(leaseholder, "UPDATE c SET n = n * 10 + 4 WHERE id = 2", 2);
+  cluster_.gateway(n, 2).sql->Cancel();
+  EXPECT_EQ(Await(cancelled), "57014");
+  Wait(kNsPerSecond);
+  Sql(leaseholder, "COMMIT");
+  EXPECT_EQ(Await(first), "UPDATE 1");
+  EXPECT_EQ(Await(last), "UPDATE 1");
+  EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 2"), "124|SELECT 1");
+}
+
+TEST_F(RemoteWrites, AHotCounterTakesOneRoundTripForEachCommit) {
+  const int64_t began_ns = scheduler_.now_ns();
+  std::vector<Pending> updates(6);
+  int commits = 0;
+  while (commits < 120) {
+    for (int client = 0; client < 6; ++client) {
+      Pending& update = updates[static_cast<size_t>(client)];
+      if (update != nullptr && update->empty()) continue;
+      commits += update != nullptr && *update == "UPDATE 1" ? 1 : 0;
+      update = Start(client % 3, "UPDATE c SET n = n + 1 WHERE id = 2", 1 + client / 3);
+    }
+    Wait(kNsPerMs);
+  }
+  EXPECT_LE(scheduler_.now_ns() - began_ns, commits * kTripNs * 13 / 10);
+}
+
+TEST_F(RemoteWrites, AScanLocksItsRowsInTheSameRoundTrip) {
+  const int n = Follower();
+  const int leaseholder = Leaseholder();
+  const std::string head = "SELECT id FROM c WHERE id > 10 ORDER BY id LIMIT 2 FOR UPDATE";
+  // A scan that is pushed down takes no locks.
+  Sql(n, "SET steno.pushdown = auto");
+  Sql(n, "ANALYZE c");
+  Sql(n, "BEGIN; SAVEPOINT s");
+  EXPECT_EQ(TripsOf(n, head, "11|12|SELECT 2"), 1);
+  EXPECT_EQ(Sql(leaseholder, head + " SKIP LOCKED"), "13|14|SELECT 2");
+  Sql(n, "ROLLBACK TO s");
+  Wait(kTripNs);
+  EXPECT_EQ(Sql(leaseholder, head + " SKIP LOCKED"), "11|12|SELECT 2");
+  Sql(n, "COMMIT");
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id BETWEEN 20 AND 30", "UPDATE 11"), 3);
+}
+
+TEST_F(RemoteWrites, AnUpdateThroughAnIndexLocksRowsAsItFetchesThem) {
+  const int n = Follower();
+  Sql(n, "CREATE TABLE users (id int PRIMARY KEY, mail text UNIQUE, n int)");
+  Sql(n, "INSERT INTO users VALUES (1, 'a', 0)");
+  Sql(n, "UPDATE users SET n = 1 WHERE mail = 'a'");
+  EXPECT_EQ(TripsOf(n, "UPDATE users SET n = 2 WHERE mail = 'a'", "UPDATE 1"), 4);
+}
+
+TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {
+  const int n = Follower();
+  Sql(n, "BEGIN; UPDATE c SET n = 1 WHERE id = 2");
+  Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id = 3");
+  // One for the row, and one to refresh the earlier read.
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 1 WHERE id = 3 RETURNING n", "8|UPDATE 1"), 2);
+  Sql(n, "SELECT n FROM c WHERE id = 4");
+  Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id IN (4, 5)");
+  EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id = 5"), "40001");
+}
+
+class RemoteWritesOfRanges : public RemoteWrites {
+ protected:
+  RemoteWritesOfRanges() {
+    Sql(0, "ALTER TABLE c SPLIT AT VALUES (10), (20), (30)");
+    Wait(30 * kNsPerSecond);
+  }
+};
+
+TEST_F(RemoteWritesOfRanges, LocksInSeveralRangesTakeOneRoundTrip) {
+  const std::string lock = "SELECT id FROM c WHERE id IN (1, 11, 21, 31) FOR UPDATE";
+  const std::string rows = "1|11|21|31|SELECT 4";
+  for (int i = 0; i < 3; ++i) Sql(0, lock);
+  Sql(0, "BEGIN");
+  EXPECT_EQ(TripsOf(0, lock, rows), 1);
+  Sql(0, "COMMIT");
+  // While it waits for one row, it holds no later one.
+  Sql(1, "BEGIN; SELECT id FROM c WHERE id = 11 FOR UPDATE");
+  const Pending waiting = Start(0, lock);
+  Wait(10 * kTripNs);
+  EXPECT_EQ(Sql(1, "SELECT id FROM c WHERE id IN (21, 31) FOR UPDATE NOWAIT"), "21|31|SELECT 2");
+  Sql(1, "COMMIT");
+  EXPECT_EQ(Await(waiting), rows);
+}
+
+TEST_F(RemoteWritesOfRanges, RangesThatAreWrittenTogetherAreLedTogether) {
+  const auto leaders = [this] {
+    // The leaseholder stands before the list of replicas.
+    const std::string ranges = Sql(0, "SHOW RANGES FROM TABLE c");
+    std::set<char> nodes;
+    for (size_t at = ranges.find("|{"); (at = ranges.find("|{", at + 1)) != std::string::npos;) {
+      nodes.insert(ranges[at - 1]);
+    }
+    return nodes;
+  };
+  ASSERT_GT(leaders().size(), 1U);
+  for (int round = 0; round < 3; ++round) {
+    for (int i = 0; i < 150; ++i) {
+      EXPECT_EQ(Sql(i % 3, "UPDATE c SET n = n + 1 WHERE id IN (11, 21, 31)"), "UPDATE 3");
+    }
+    if (round > 0) EXPECT_EQ(leaders().size(), 1U);
+  }
+}
+
+}  // namespace
+}  // namespace steno::sim

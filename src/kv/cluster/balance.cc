@@ -31,7 +31,8 @@ class Balancer {
     }
   }
 
-  // Gives a range a replica on its clients' node. The lease then follows by itself.
+  // Gives a range a replica on the node of its clients or of its partner. The lease then follows
+  // by itself.
   void FollowClients() {
     for (Layout::Range& range : layout_->ranges()) {
       Layout::Node* const to = layout_->Find(range.facts->report.gateway);

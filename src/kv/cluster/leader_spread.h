@@ -7,7 +7,9 @@
 // and forth, and a single range stays where it is.
 //
 // What the clients of one node alone use goes there first of all: whatever that one has to do if
-// they read, and while it has a good part of a core left if they write.
+// they read, and while it has a good part of a core left if they write. Under the same limit, a
+// range goes to the leader of the range that it is written with. From then on they move as a group,
+// until their node has too much to do.
 #pragma once
 
 #include <cstdint>
@@ -33,6 +35,12 @@ struct Gateway {
   friend bool operator==(const Gateway&, const Gateway&) = default;
 };
 
+// The range that another one is mostly written with (kv/store/write_partners.h).
+struct Partner {
+  kv::RangeId range;
+  kv::NodeId node;  // its leader; invalid if there is too little evidence to move for it
+};
+
 struct LedRange {
   kv::RangeId id;
   kv::Key index;      // what its first key is in (kv::keys::IndexPrefixOf)
@@ -40,6 +48,7 @@ struct LedRange {
   // Where it could be served at once.
   std::vector<kv::NodeId> others;
   std::optional<Gateway> gateway = std::nullopt;
+  std::optional<Partner> partner = std::nullopt;
 };
 
 struct HandOver {

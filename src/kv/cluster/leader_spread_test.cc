@@ -64,6 +64,27 @@ TEST(LeaderSpread, WhatOneNodeWritesGoesThereWhileItHasRoom) {
   EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
 }
 
+TEST(LeaderSpread, ARangeGoesToItsPartnerWhileThereIsRoom) {
+  std::vector<LedRange> led = {Range(2, "t", 100)};
+  led[0].partner = Partner{kv::RangeId(1), kB};
+  EXPECT_EQ(NextHandOver(led, {{kB, {.ranges = 9, .load = 400}}}), (HandOver{kv::RangeId(2), kB}));
+  EXPECT_EQ(NextHandOver(led, {{kB, {.ranges = 9, .load = 401}}}), std::nullopt);
+}
+
+TEST(LeaderSpread, PartnersMoveAsAGroupUntilTheirNodeIsBusy) {
+  std::vector<LedRange> led = {Range(1, "s", 100), Range(2, "t", 100), Range(3, "u", 100)};
+  led[1].partner = Partner{kv::RangeId(1), kA};
+  led[2].partner = Partner{kv::RangeId(2), kA};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), std::nullopt);
+  led.push_back(Range(4, "v", 150));
+  led.push_back(Range(5, "w", 150));
+  led[4].partner = Partner{kv::RangeId(4), kA};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(4), kB}));
+  led = {Range(1, "s", 390), Range(2, "t", 400)};
+  led[1].partner = Partner{kv::RangeId(1), kA};
+  EXPECT_EQ(NextHandOver(led, {{kB, {}}}), (HandOver{kv::RangeId(2), kB}));
+}
+
 TEST(LeaderSpread, WhatOneNodeReadsGoesThereAndStays) {
   std::vector<LedRange> led = {Range(1, ""), Range(2, "t"), Range(3, "t")};
   led[1].gateway = Gateway{kB};

@@ -60,7 +60,7 @@ struct RangeReport {
   uint64_t term = 0;
   uint64_t bytes = 0;
   uint32_t load = 0;        // thousandths of a core
-  kv::NodeId gateway = {};  // the node of nearly all its clients, if there is one
+  kv::NodeId gateway = {};  // see LoadBalancer::PreferredNodeOf
   // The nodes of replicas that do not answer, or are far behind.
   std::vector<kv::NodeId> lagging = {};
   friend bool operator==(const RangeReport&, const RangeReport&) = default;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "kv/api/keys.h"
@@ -67,6 +68,15 @@ void LoadBalancer::Note(const kv::BatchRequest& request, kv::NodeId gateway) {
   gateways_.Note(request.range, gateway, writes);
 }
 
+void LoadBalancer::NoteCommit(const kv::BatchRequest& request) {
+  const bool commits =
+      request.anchor.range.valid() ||
+      (!request.requests.empty() && std::holds_alternative<kv::CommitRequest>(request.requests[0]));
+  if (!commits) return;
+  absl::MutexLock lock(&shards_mu_);
+  partners_.Note(request.range, request.anchor, request.anchor.range.valid() ? parts_.NowNs() : 0);
+}
+
 void LoadBalancer::Spent(kv::RangeId range, int64_t ns) {
   absl::MutexLock lock(&shards_mu_);
   split_queue_.Spent(range, ns);
@@ -80,6 +90,7 @@ void LoadBalancer::Tick(const range::Replica& replica) {
 void LoadBalancer::Forget(kv::RangeId range) {
   split_queue_.Forget(range);
   gateways_.Forget(range);
+  partners_.Forget(range);
 }
 
 std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
@@ -92,8 +103,9 @@ std::vector<kv::RangeId> LoadBalancer::RangesInUse() {
   return ranges;
 }
 
-kv::NodeId LoadBalancer::MainGatewayOf(kv::RangeId range) const {
-  return gateways_.Main(range, kRequestsToFollow).value_or(cluster::Gateway()).node;
+kv::NodeId LoadBalancer::PreferredNodeOf(kv::RangeId range) const {
+  if (const auto gateway = gateways_.Main(range, kRequestsToFollow)) return gateway->node;
+  return partners_.Of(range, parts_.NowNs()).value_or(cluster::Partner()).node;
 }
 
 bool LoadBalancer::HasOtherLeaders() const {
@@ -142,7 +154,8 @@ void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
                    .index = kv::Key(kv::keys::IndexPrefixOf(replica->descriptor().span.start)),
                    .load = split_queue_.LoadOf(range),
                    .others = TransferTargets(view, now_ns),
-                   .gateway = GatewayOf(range)});
+                   .gateway = GatewayOf(range),
+                   .partner = partners_.Of(range, now_ns)});
   }
   const size_t transfers_max = std::clamp(led.size() / 8, kHandOversMin, kHandOversMax);
   for (size_t i = 0; i < transfers_max; ++i) {
@@ -163,6 +176,11 @@ void LoadBalancer::SpreadLeaders(absl::FunctionRef<void(kv::RangeId)> sync) {
     share.load += given->load;
     if (given->load > kLoadToTell) next_transfer_ns_ = now_ns + kLoadPauseNs;
     led.erase(given);
+    for (cluster::LedRange& range : led) {
+      if (range.partner.has_value() && range.partner->range == next->range) {
+        range.partner->node = next->to;
+      }
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 // LoadBalancer: spreads the work of ranges over the nodes. It samples requests, splits ranges
 // (split_queue.h) and transfers leadership (kv/cluster/leader_spread.h).
 //
-// Shards may call IsSampled, Note, Spent and PauseTransfers. All else is exclusive work.
+// Shards may call IsSampled, Note, NoteCommit, Spent and PauseTransfers. All else is exclusive
+// work.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include "kv/store/gateways.h"
 #include "kv/store/split_queue.h"
 #include "kv/store/store_parts.h"
+#include "kv/store/write_partners.h"
 
 namespace steno::store {
 
@@ -25,8 +27,11 @@ class LoadBalancer {
   void Note(const kv::BatchRequest& request, kv::NodeId gateway);
   void Spent(kv::RangeId range, int64_t ns);
   uint32_t LoadOf(kv::RangeId range) const { return split_queue_.LoadOf(range); }
-  // The node that sends nearly all of the range's requests; invalid if there is none.
-  kv::NodeId MainGatewayOf(kv::RangeId range) const;
+  // For every request; it counts those that commit.
+  void NoteCommit(const kv::BatchRequest& request);
+  // The node that sends nearly all of the range's requests, else the one that leads its partner
+  // (write_partners.h); invalid if there is neither.
+  kv::NodeId PreferredNodeOf(kv::RangeId range) const;
   // The ranges that need a Tick() every second even if they are quiescent, because they are read.
   std::vector<kv::RangeId> RangesInUse();
 
@@ -49,6 +54,7 @@ class LoadBalancer {
   absl::Mutex shards_mu_;  // shards hold it to change what follows
   SplitQueue split_queue_;
   Gateways gateways_;
+  WritePartners partners_;
   std::map<kv::RangeId, int64_t> used_ns_;
   int64_t next_transfer_ns_ = 0;
 };

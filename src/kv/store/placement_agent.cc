@@ -111,7 +111,7 @@ void PlacementAgent::Observe(range::Replica* replica, bool measures) {
                               .term = view.term,
                               .bytes = led.report.bytes,
                               .load = balancer_->LoadOf(view.range) / kLoadStep * kLoadStep,
-                              .gateway = balancer_->MainGatewayOf(view.range),
+                              .gateway = balancer_->PreferredNodeOf(view.range),
                               .lagging = LaggingNodes(view, parts_.NowNs())};
   if (measures || span != led.report.descriptor.span) {
     const uint64_t bytes = parts_.options.engine->ApproximateBytes(

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "kv/api/local_reads.h"
-#include "kv/range/key_bounds.h"
 #include "kv/store/gc_horizon.h"
 
 namespace steno::store {
@@ -120,6 +119,7 @@ void Store::Serve(kv::BatchRequest request, range::Replica::Done done, kv::NodeI
   range::Replica* const replica = record == nullptr ? nullptr : record->replica.get();
   if (replica == nullptr) return RefuseWithoutReplica(std::move(request), std::move(done));
   quiescer_.BeforeRequest(record);
+  balancer_.NoteCommit(request);
   if (!IsUse(request) || !balancer_.IsSampled()) {
     replica->Execute(std::move(request), std::move(done));
   } else {

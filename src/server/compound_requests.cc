@@ -13,8 +13,9 @@
 namespace steno::server {
 namespace {
 
-// The gateway cannot cancel a forwarded update. After this long it is told to wait for the lock
-// itself; the request stays in the queue, and keeps the transaction's place there.
+// The gateway cannot abandon a forwarded update, and the commit must begin before it expires. After
+// this long the gateway is told to wait for the lock itself; the request stays in the queue, and
+// keeps the transaction's place there.
 constexpr int64_t kLockPatienceNs = 250'000'000;
 constexpr int64_t kUpdateProgramMaxNs = 50'000'000;
 

@@ -189,6 +189,12 @@ void Server::Impl::AddJobMetrics() {
         return node_ == nullptr ? 0 : static_cast<double>(node_->front().pushed_down_pages());
       });
   metrics_.AddCounterCallback(
+      "steno_forwarded_updates_total", "Updates by key that other nodes have sent here to run.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->front().forwarded_updates());
+      });
+  metrics_.AddCounterCallback(
       "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
       [this]() -> double {
         absl::MutexLock lock(&mu_);

@@ -27,6 +27,7 @@ bool IsFullPage(const kv::ScanReply& page) {
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
   if (kv::IsForwardedUpdate(request)) {
     admission_.CountForeground();
+    ++forwarded_updates_;
     return ServeForwardedUpdate(context_, std::move(request), std::move(done), from);
   }
   if (request.program.empty() && !IsBackground(request)) {

@@ -39,6 +39,8 @@ class StoreFront {
   Admission& admission() { return admission_; }
   // Pages that a program has run over.
   int64_t pushed_down_pages() const { return pushed_down_pages_; }
+  // Updates that gateways have asked this node to run, whether or not it committed them.
+  int64_t forwarded_updates() const { return forwarded_updates_; }
 
  private:
   Task<void> ServeLong(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from);
@@ -49,6 +51,7 @@ class StoreFront {
   const Context context_;
   Admission admission_;
   std::atomic<int64_t> pushed_down_pages_ = 0;
+  std::atomic<int64_t> forwarded_updates_ = 0;
   TaskScope tasks_;
 };
 

@@ -155,6 +155,18 @@ TEST_F(RemoteWrites, ALongWaitKeepsItsPlaceAndCanBeCancelled) {
   EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 2"), "124|SELECT 1");
 }
 
+TEST_F(RemoteWrites, ACancelledUpdateDoesNotCommitOnceTheLockIsFree) {
+  const int n = Follower();
+  Sql(Leaseholder(), "BEGIN; SELECT n FROM c WHERE id = 2 FOR UPDATE");
+  const Pending update = Start(n, "UPDATE c SET n = 1 WHERE id = 2");
+  Wait(kTripNs);
+  cluster_.gateway(n, 1).sql->Cancel();
+  Wait(kTripNs);
+  Sql(Leaseholder(), "ROLLBACK");
+  EXPECT_EQ(Await(update), "57014");
+  EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 2"), "0|SELECT 1");
+}
+
 TEST_F(RemoteWrites, AHotCounterTakesOneRoundTripForEachCommit) {
   const int64_t began_ns = scheduler_.now_ns();
   std::vector<Pending> updates(6);

@@ -102,9 +102,11 @@ Task<kv::KvResult<std::optional<std::string>>> Coordinator::ForwardUpdate(kv::Ke
   if (ranges.WholeRange(batch) != batch.range) co_return not_committed;
 
   MayLock({key});
+  context_->deadlocks->Asks(id_, {key}, locks_.answered);
   const int64_t sent_ns = context_->clock->clock().MonotonicNs();
   kv::KvResult<ForwardedOutcome> outcome =
       co_await SendForwardedUpdate(context_->router, there->second, batch);
+  const std::optional<kv::Deadlock> cycle = context_->deadlocks->Answered(id_);
   CountCosts({}, sent_ns, /*locks=*/true);
   if (!outcome.has_value()) co_return Fail(outcome.error());
   if (!outcome->committed_at.empty()) {
@@ -113,6 +115,7 @@ Task<kv::KvResult<std::optional<std::string>>> Coordinator::ForwardUpdate(kv::Ke
     OnCommitted(batch.range);
     co_return std::optional(std::move(outcome->value));
   }
+  if (cycle.has_value()) co_return Fail(ToError(*cycle));
   if (!outcome->read.has_value()) co_return not_committed;
   // The caller's own locking read finds the row here.
   guards_.clear();

@@ -114,7 +114,7 @@ bool IsUpdateOnly(const PlannedStatement& plan) {
   return plan.root->kind == PhysicalKind::kUpdate && plan.ctes.empty() && plan.init_plans.empty();
 }
 
-// A forwarded update may wait 250 ms for its lock, and no timeout can end that.
+// A forwarded update is awaited like a commit, and its 250 ms do not count for lock_timeout.
 bool ArePatient(const Timeouts& timeouts) {
   constexpr int64_t kTimeoutMsMin = 2000;
   const auto is_long = [](int64_t ms) { return ms == 0 || ms >= kTimeoutMsMin; };

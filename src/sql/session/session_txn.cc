@@ -12,6 +12,10 @@ Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
   co_await txn->Rollback();
 }
 
+Task<void> StopWaitingOf(std::shared_ptr<kv::Txn> txn) {
+  co_await txn->StopWaiting();
+}
+
 }  // namespace
 
 Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
@@ -32,7 +36,12 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
 
 Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key key,
                                                                          std::string program) {
+  // This only ends a wait for the lock. The outcome must be known, so the answer is still awaited.
+  interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_] {
+    scope->Spawn(executor, StopWaitingOf(txn));
+  });
   auto result = co_await txn_->ForwardUpdate(std::move(key), std::move(program));
+  interrupt_->ClearWaker();
   if (!result.has_value()) Note(result.error());
   co_return result;
 }

@@ -165,6 +165,10 @@ TEST(SimSeeds, ARecordOutlivesAllIntentsOfACondensedWriteSet) {
   EXPECT_EQ(RunSeeds(502039, 1), 0);
 }
 
+TEST(SimSeeds, NoVoterIsRemovedJustAfterAZoneIsLost) {
+  EXPECT_EQ(RunSeeds(732219, 1), 0);
+}
+
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;

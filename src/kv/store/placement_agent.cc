@@ -139,7 +139,8 @@ void PlacementAgent::Execute(const cluster::Order& order) {
       return Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica));
     case Kind::kRemove:
       if (order.replica == replica->id()) return replica->GiveLeadershipAway();
-      return Propose(replica, cluster::WithoutReplica(descriptor, order.replica));
+      removals_.try_emplace(order.range, Removal{order, parts_.NowNs()});
+      return ContinueRemoval(replica);
     case Kind::kBump:
       proposer.ProposeNextGeneration(order.replication_factor);
       return;
@@ -155,8 +156,26 @@ void PlacementAgent::Execute(const cluster::Order& order) {
   }
 }
 
+// The planner may not know yet of nodes that have just failed, and without the removed voter the
+// range could then lose its quorum for good.
+void PlacementAgent::ContinueRemoval(range::Replica* replica) {
+  const auto found = removals_.find(replica->range());
+  if (found == removals_.end()) return;
+  const auto [order, ordered_ns] = found->second;
+  const range::RangeView view = replica->View();
+  const bool is_current = view.leads && view.descriptor->generation == order.generation &&
+                          parts_.NowNs() - ordered_ns < range::kFollowerSilenceNs;
+  if (is_current && !HasQuorumWithout(view, order.replica, ordered_ns)) return;
+  removals_.erase(found);
+  if (!is_current) return;
+  range::RangeDescriptor descriptor = replica->descriptor();
+  descriptor.replication_factor = order.replication_factor;
+  Propose(replica, cluster::WithoutReplica(descriptor, order.replica));
+}
+
 void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,
                                const ClusterView& cluster) {
+  ContinueRemoval(replica);
   const range::RangeDescriptor& descriptor = replica->descriptor();
   // A full set changes only if a node is lost, which need not be noticed at once.
   if (!maintenance_is_due && cluster::IsFullyReplicated(descriptor)) return;

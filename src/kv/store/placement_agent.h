@@ -28,14 +28,23 @@ class PlacementAgent {
   void Replicate(range::Replica* replica, bool maintenance_is_due, const ClusterView& cluster);
   void OnAdminCommand(kv::RangeId range, const range::AdminCommand& command, uint64_t index);
   // Call it before the range's replica is removed.
-  void Forget(kv::RangeId range) { led_.erase(range); }
+  void Forget(kv::RangeId range) {
+    led_.erase(range);
+    removals_.erase(range);
+  }
 
  private:
   struct Led {
     cluster::RangeReport report;
     uint64_t version = 0;
   };
+  // An order that waits until the voters that would remain have shown that they are alive.
+  struct Removal {
+    cluster::Order order;
+    int64_t ordered_ns = 0;
+  };
 
+  void ContinueRemoval(range::Replica* replica);
   void Execute(const cluster::Order& order);
   void AddReplicas(cluster::StoreReport* report);
 
@@ -47,6 +56,7 @@ class PlacementAgent {
   const uint64_t life_;
   Checksummer checksummer_{parts_};
   std::map<kv::RangeId, Led> led_;
+  std::map<kv::RangeId, Removal> removals_;
   uint64_t version_ = 0;
   size_t next_held_ = 0;
 };

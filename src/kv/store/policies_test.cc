@@ -6,6 +6,7 @@
 //   truncate first=I flushed=I keep=B absent=B live=B    each entry has one byte
 //   replicate [after=SECONDS] [uptime=SECONDS]
 //   health
+//   remove N                                             whether an order of this moment may run
 #include <gtest/gtest.h>
 
 #include <map>
@@ -30,6 +31,10 @@ class PolicyRunner : public datadriven::Runner {
     if (command.name == "truncate") return Truncate(command);
     if (command.name == "replicate") return Replicate(command);
     if (command.name == "health") return Health();
+    if (command.name == "remove") {
+      const raft::ReplicaId removed(static_cast<uint32_t>(std::stoul(command.Word(0))));
+      return HasQuorumWithout(view_, removed, kNow) ? "now\n" : "not yet\n";
+    }
     return command.Unknown();
   }
 

@@ -49,6 +49,21 @@ bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t no
   return follower != nullptr && follower->IsLive(now_ns);
 }
 
+bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns) {
+  size_t voters = 0;
+  size_t answered = 0;
+  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
+    if (other.id == removed && other.learner) return true;
+    if (other.id == removed || !other.is_voter()) continue;
+    const range::FollowerView* const follower = view.Follower(other.id);
+    ++voters;
+    if (other.id == view.id || (follower != nullptr && follower->acked_sent_at_ns >= since_ns)) {
+      ++answered;
+    }
+  }
+  return 2 * answered > voters;
+}
+
 std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns) {
   // Entries that are in flight while clients write.
   static constexpr uint64_t kInFlightMax = 1024;

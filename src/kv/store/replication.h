@@ -24,6 +24,9 @@ struct ClusterView {
 
 // Whether the range's replica on `node` has answered its leader lately.
 bool HasLiveFollowerOn(const range::RangeView& view, kv::NodeId node, int64_t now_ns);
+// Whether a majority of the voters other than `removed` has answered a message that was sent at
+// `since_ns` or later. True if `removed` is a learner. REQUIRES: the view is a leader's.
+bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int64_t since_ns);
 
 // The nodes of the replicas that do not answer the leader, or are far behind it.
 std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns);

@@ -208,6 +208,21 @@ TEST_F(RemoteWrites, AnUpdateThroughAnIndexLocksRowsAsItFetchesThem) {
   EXPECT_EQ(TripsOf(n, "UPDATE users SET n = 2 WHERE mail = 'a'", "UPDATE 1"), 4);
 }
 
+TEST_F(RemoteWrites, PagesThatWereReadAheadAreLockedToo) {
+  const int n = Leaseholder();
+  Sql(n, "CREATE TABLE jobs (id int PRIMARY KEY, k int, v int); CREATE INDEX ON jobs (k)");
+  // The first key has more rows than its share of the first read.
+  Sql(n,
+      "INSERT INTO jobs SELECT i, CASE WHEN i < 200 THEN 1 ELSE i END FROM generate_series(1, "
+      "9000) i");
+  Sql(n, "ANALYZE jobs");
+  std::string keys = "1";
+  for (int k = 200; k < 300; ++k) absl::StrAppend(&keys, ",", k);
+  Sql(n, "BEGIN; UPDATE jobs SET v = 1 WHERE k IN (" + keys + ")");
+  EXPECT_EQ(Sql(n, "SELECT v FROM jobs WHERE id = 250 FOR UPDATE NOWAIT", 2), "55P03");
+  EXPECT_EQ(Sql(n, "SELECT v FROM jobs WHERE id = 300 FOR UPDATE NOWAIT", 2), "NULL|SELECT 1");
+}
+
 TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {
   const int n = Follower();
   Sql(n, "BEGIN; UPDATE c SET n = 1 WHERE id = 2");

@@ -167,7 +167,8 @@ class ScanCursor : public Cursor {
     SqlResult<RowSource::Rows> rows =
         co_await source_.Get(std::move(keys), lock_in_get ? node_.lock : LockMode());
     CO_RETURN_IF_ERROR(rows);
-    BeginPage({.rows = *std::move(rows), .rest = std::nullopt}, !lock_in_get);
+    BeginPage({.rows = *std::move(rows), .rest = std::nullopt},
+              !lock_in_get && !source_.has_locked());
     co_return SqlStatus();
   }
 
@@ -197,7 +198,7 @@ class ScanCursor : public Cursor {
     SqlResult<RowSource::Page> page =
         co_await source_.Scan(std::move(span), node_.reverse, page_rows);
     CO_RETURN_IF_ERROR(page);
-    BeginPage(*std::move(page), /*to_lock=*/true);
+    BeginPage(*std::move(page), /*to_lock=*/!source_.has_locked());
     PrefetchRest();
     co_return SqlStatus();
   }
@@ -235,7 +236,7 @@ class ScanCursor : public Cursor {
     page_ = std::move(page.rows);
     rest_ = std::move(page.rest);
     page_row_ = 0;
-    lock_page_ = to_lock && node_.lock.strength != kv::LockStrength::kNone && !source_.has_locked();
+    lock_page_ = to_lock && node_.lock.strength != kv::LockStrength::kNone;
   }
 
   // The page's next rows that pass the filter; maybe fewer than are wanted, or none.

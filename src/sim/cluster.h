@@ -159,14 +159,15 @@ class SimCluster {
   struct Life {
     ProcessId process;
     std::unique_ptr<SimExecutor> executor;
+    std::unique_ptr<storage::RocksEngine> engine;
+    std::unique_ptr<storage::RaftLog> log;
+    // After the engine, because their unfinished work may hold a staged snapshot.
     std::unique_ptr<SimBlockingRunner> log_writer;
     std::unique_ptr<SimBlockingRunner> background;
     std::unique_ptr<SimBlockingRunner> applier;
     std::vector<std::unique_ptr<SimBlockingRunner>> readers;
     std::unique_ptr<SimBlockingRunner> collector;
     std::unique_ptr<kv::Transport> transport;
-    std::unique_ptr<storage::RocksEngine> engine;
-    std::unique_ptr<storage::RaftLog> log;
     MemorySpill spill;
     server::AddressBook book;
     std::unique_ptr<server::Node> node;

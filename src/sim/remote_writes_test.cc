@@ -217,10 +217,10 @@ TEST_F(RemoteWrites, PagesThatWereReadAheadAreLockedToo) {
       "9000) i");
   Sql(n, "ANALYZE jobs");
   std::string keys = "1";
-  for (int k = 200; k < 300; ++k) absl::StrAppend(&keys, ",", k);
+  for (int k = 200; k < 400; k += 2) absl::StrAppend(&keys, ",", k);
   Sql(n, "BEGIN; UPDATE jobs SET v = 1 WHERE k IN (" + keys + ")");
   EXPECT_EQ(Sql(n, "SELECT v FROM jobs WHERE id = 250 FOR UPDATE NOWAIT", 2), "55P03");
-  EXPECT_EQ(Sql(n, "SELECT v FROM jobs WHERE id = 300 FOR UPDATE NOWAIT", 2), "NULL|SELECT 1");
+  EXPECT_EQ(Sql(n, "SELECT v FROM jobs WHERE id = 251 FOR UPDATE NOWAIT", 2), "NULL|SELECT 1");
 }
 
 TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {

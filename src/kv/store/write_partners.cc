@@ -23,11 +23,16 @@ constexpr int64_t kPartnerKeptNs = 300'000'000'000;
 void WritePartners::Note(kv::RangeId range, const kv::AnchorRange& anchor, int64_t now_ns) {
   if (!anchor.range.valid() || anchor.range == range) {
     const auto vote = votes_.find(range);
-    if (vote != votes_.end() && (vote->second.score -= kVoteForNone) <= 0) votes_.erase(vote);
+    if (vote == votes_.end()) return;
+    vote->second.score -= kVoteForNone;
+    if (vote->second.score <= 0) votes_.erase(vote);
     return;
   }
   Vote& vote = votes_[range];
-  if (vote.candidate.range != anchor.range && (vote.score -= kVoteForOther) > 0) return;
+  if (vote.candidate.range != anchor.range) {
+    vote.score -= kVoteForOther;
+    if (vote.score > 0) return;
+  }
   vote = {anchor, std::clamp(vote.score + kVoteFor, kVoteFor, kScoreMax), now_ns};
 }
 

@@ -2,7 +2,7 @@
 
 A file is blocks, separated by empty lines; lines that start with # are comments. A block is
 
-    [onlyif steno | onlyif postgres | skipif steno | simple]...
+    [onlyif steno | onlyif postgres | skipif steno | simple | once]...
     [connection NAME [DATABASE]]
     HEADER
     one SQL statement, on one line or several
@@ -20,14 +20,15 @@ where HEADER is one of
 
 Rows are written one a line, values separated by |, NULL as NULL, an empty string as (empty),
 backslashes, newlines and tabs escaped. A block without a header is new: recording gives it one. `simple`
-runs a block by the simple protocol only, such as several statements in one.
+runs a block by the simple protocol only, such as several statements in one. `once` keeps --repeat from
+rehearsing a block: a rollback does not undo its effect, or its answer depends on the statements before it.
 """
 
 import dataclasses
 import re
 
 HEADER = re.compile(r"(statement (ok|error)|query|copy out)\b")
-CONDITION = re.compile(r"(onlyif|skipif) (steno|postgres)$|simple$|connection \w+( \w+)?$")
+CONDITION = re.compile(r"(onlyif|skipif) (steno|postgres)$|simple$|once$|connection \w+( \w+)?$")
 
 
 @dataclasses.dataclass
@@ -55,6 +56,10 @@ class Block:
     @property
     def simple_only(self) -> bool:
         return "simple" in self.conditions
+
+    @property
+    def once(self) -> bool:
+        return "once" in self.conditions
 
     @property
     def sorted(self) -> bool:

@@ -1,6 +1,6 @@
-"""The servers that logic files run on: a fresh Steno node, or PostgreSQL 15 as the oracle.
+"""The servers that logic files run on: a fresh Steno node or cluster, or PostgreSQL 15 as the oracle.
 
-Both listen on a free port of loopback, keep their data in a temporary directory and call the user
+All listen on a free port of loopback, keep their data in a temporary directory and call the user
 root and the database defaultdb, so that answers compare.
 """
 
@@ -28,8 +28,9 @@ lc_messages = 'C'
 class StenoServer:
     name = "steno"
 
-    def __init__(self):
-        self._cluster = c.Cluster(nodes=1)
+    def __init__(self, nodes: int = 1):
+        self._cluster = c.Cluster(nodes=nodes)
+        self._gateway = self._cluster.nodes[0]
 
     def __enter__(self):
         self._cluster.start()
@@ -40,11 +41,11 @@ class StenoServer:
 
     @property
     def port(self) -> int:
-        return self._cluster.nodes[0].sql_port
+        return self._gateway.sql_port
 
     def restart_if_dead(self) -> str:
         """Starts the node again where it has ended; the end of its log, else nothing."""
-        node = self._cluster.nodes[0]
+        node = self._gateway
         try:
             node.wait(timeout_s=5)  # a process that aborts takes its time
         except subprocess.TimeoutExpired:
@@ -53,6 +54,26 @@ class StenoServer:
         node.start()
         self._cluster.wait_serving(node)
         return log
+
+
+class RemoteStenoServer(StenoServer):
+    """Three nodes. `port` is that of a node that must send its requests to another."""
+
+    def __init__(self) -> None:
+        super().__init__(nodes=3)
+
+    def __enter__(self) -> "RemoteStenoServer":
+        super().__enter__()
+        c.wait_until(self._cluster.whole, c.START_TIMEOUT_S, "three replicas")
+        return self
+
+    def change_gateway(self) -> None:
+        """Moves on to a node without the lease. Call it often: a lease follows its only gateway."""
+        leaseholder = self._cluster.node(c.wait_until(self._cluster.leader, c.START_TIMEOUT_S, "a lease"))
+        self._gateway = next(node for node in self._cluster.nodes if node not in (leaseholder, self._gateway))
+
+    def total(self, metric: str) -> int:
+        return int(sum(node.metric(metric) for node in self._cluster.nodes))
 
 
 class RunningServer:

@@ -14,6 +14,9 @@ import struct
 
 PROTOCOL_VERSION = 196608
 TIMEOUT_S = 60
+# Values of Connection.transaction_status; "T" is an open transaction.
+IDLE = "I"
+FAILED = "E"
 
 
 class ConnectionLost(Exception):
@@ -62,6 +65,7 @@ def _row(body: bytes) -> list:
 
 class Connection:
     def __init__(self, port: int, user: str, database: str, **parameters):
+        self.transaction_status = IDLE
         self._buffer = b""
         try:
             self._socket = socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT_S)
@@ -114,6 +118,7 @@ class Connection:
         while True:
             kind, body = self._receive()
             if kind == b"Z":
+                self.transaction_status = body.decode()
                 return result
             if kind == b"T":
                 result.columns = _columns(body)

@@ -14,11 +14,11 @@ STORES = c.ROOT / "tests/stores"
 FLIPS = 24
 
 
-def dump(node: c.Node) -> str:
-    """What dump.sql prints, refusals included."""
+def dump(node: c.Node, script: str = "dump.sql") -> str:
+    """What the script prints, refusals included."""
     result = subprocess.run(
         [c.postgres_program("psql"), "-XqAt", "-v", "VERBOSITY=terse", "-d", node.url],
-        input=(STORES / "dump.sql").read_text(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        input=(STORES / script).read_text(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         text=True, timeout=60, check=True)
     return result.stdout
 
@@ -32,6 +32,8 @@ def flip_bit(file: pathlib.Path, offset: int, bit: int) -> None:
 
 
 class StoresTest(unittest.TestCase):
+    maxDiff = None
+
     def setUp(self) -> None:
         self.cluster = self.enterContext(c.Cluster(nodes=1))
         self.node = self.cluster.nodes[0]
@@ -52,6 +54,14 @@ class StoresTest(unittest.TestCase):
         """Written by release 0.2: four ranges, and the node was killed during distributed commits."""
         self.check_opens_whole("format5.tar.xz")
         self.assertEqual("5", self.node.sql("SHOW steno.format"))
+
+    def test_format_6_opens_whole(self) -> None:
+        """Written by release 0.3, with its kinds of indexes, tables and stored definitions (content6.sql)."""
+        self.check_opens_whole("format6.tar.xz")
+        self.assertEqual("6", self.node.sql("SHOW steno.format"))
+        self.assertEqual(5, len(self.node.sql("SHOW RANGES").splitlines()))
+        self.assertEqual("", self.node.sql("CHECK DATABASE"))
+        self.assertEqual((STORES / "expected6.txt").read_text(), dump(self.node, "dump6.sql"))
 
     def check_opens_whole(self, name: str) -> None:
         self.unpack(name)

@@ -10,6 +10,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(StenoOptions)
 include(StenoDependencies)
 include(StenoPrecompile)
+include(StenoTestResources)
 include(StenoModule)
 
 enable_testing()

@@ -44,6 +44,7 @@ function(steno_sanitized_test module)
   add_test(NAME ${module}_sanitized COMMAND ${program} ${ARGN} WORKING_DIRECTORY ${directory})
   set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1200 COST 50
                        ENVIRONMENT UBSAN_OPTIONS=print_stacktrace=1)
+  steno_test_needs(CORE ${module}_sanitized)
 endfunction()
 
 foreach(module ${modules})

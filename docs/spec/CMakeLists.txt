@@ -6,6 +6,7 @@ function(steno_model name)
   target_compile_options(${name} PRIVATE -O2)
   add_test(NAME ${name} COMMAND ${name} --quick)
   set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 300)
+  steno_test_needs(CORE ${name})
   add_dependencies(unit_tests ${name})
 endfunction()
 

@@ -3,4 +3,5 @@ steno_module(NAME sim LABEL sim DEPS steno_server TEST_DEPS steno_testing)
 set_tests_properties(sim PROPERTIES ENVIRONMENT GTEST_FILTER=-SimSeeds.*)
 add_test(NAME sim_seeds COMMAND sim_test --gtest_filter=SimSeeds.*
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-set_tests_properties(sim_seeds PROPERTIES LABELS sim TIMEOUT 1200 COST 100)
+set_tests_properties(sim_seeds PROPERTIES LABELS sim TIMEOUT 2400 COST 100)
+steno_test_needs(CORE sim_seeds)

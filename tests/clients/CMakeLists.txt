@@ -10,5 +10,6 @@ if(TARGET steno)
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
     set_tests_properties(${name} PROPERTIES LABELS clients TIMEOUT 300
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_needs(CORE ${name})
   endforeach()
 endif()

@@ -12,18 +12,23 @@ if(TARGET steno)
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS cluster RUN_SERIAL ON TIMEOUT 900
+    set_tests_properties(${name} PROPERTIES LABELS cluster TIMEOUT 900
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_needs(MACHINE ${name})
   endforeach()
   # A machine with few cores would have only one shard.
   set_property(TEST cluster_append cluster_damage cluster_pgbench_kill cluster_ranges cluster_scaling
                APPEND PROPERTY ENVIRONMENT STENO_STORE_SHARDS=3)
-  # They wait for more than they work: begun first, they run beside what takes the processors.
-  set_tests_properties(cluster_certificates cluster_damage cluster_garbage_collection
-                       cluster_index_builds cluster_scaling cluster_vanished_client
-                       PROPERTIES RUN_SERIAL OFF COST 100)
-  # These assert no duration, rate, memory use or stable leader, so another test may run beside them.
-  set_tests_properties(cluster_addresses cluster_backup cluster_disk_hang cluster_init
-                       cluster_privileges cluster_pushdown cluster_replication cluster_replication_kill cluster_stores
-                       PROPERTIES RUN_SERIAL OFF)
+
+  # The following assert no duration, rate or stable leader. They start early, so that they run beside
+  # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
+  set(waiting addresses backup_store bad_input certificates damage disk_hang flag_precedence
+              garbage_collection history init lost_node node_down pgbench_kill privileges ranges ready
+              replication schema_changes stores vanished_client)
+  set(working backup index_builds pushdown replication_kill scaling)
+  list(TRANSFORM waiting PREPEND cluster_)
+  list(TRANSFORM working PREPEND cluster_)
+  steno_test_needs(LITTLE ${waiting})
+  steno_test_needs(CORE ${working})
+  set_tests_properties(${waiting} ${working} PROPERTIES COST 60)
 endif()

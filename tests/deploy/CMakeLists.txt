@@ -8,7 +8,10 @@ if(TARGET steno)
     string(REPLACE "test_" "deploy_" name ${stem})
     add_test(NAME ${name} COMMAND ${STENO_DEBIAN_PYTHON} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(${name} PROPERTIES LABELS deploy TIMEOUT 300
+    set_tests_properties(${name} PROPERTIES LABELS deploy TIMEOUT 600
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_needs(CORE ${name})
   endforeach()
+  steno_test_needs(LITTLE deploy_console deploy_updates)
+  set_tests_properties(deploy_console deploy_updates PROPERTIES COST 60)
 endif()

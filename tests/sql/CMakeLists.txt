@@ -4,10 +4,19 @@
 # do no harm (tests/sql/mutations).
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 if(TARGET steno)
-  foreach(name logic isolation generator mutations edge_calls)
-    add_test(NAME sql_${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest test_${name}
+  file(GLOB sql_tests CONFIGURE_DEPENDS test_*.py)
+  foreach(path ${sql_tests})
+    get_filename_component(stem ${path} NAME_WE)
+    string(REGEX REPLACE "^test_" "sql_" name ${stem})
+    add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest ${stem}
              WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-    set_tests_properties(sql_${name} PROPERTIES LABELS sql TIMEOUT 600
+    set_tests_properties(${name} PROPERTIES LABELS sql TIMEOUT 1200
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
+    steno_test_needs(CORE ${name})
+    if(name MATCHES "^sql_logic")
+      set_tests_properties(${name} PROPERTIES COST 80) # long, so it starts early
+    endif()
   endforeach()
+  # It uses every core, and must reach every plan node within its time.
+  steno_test_needs(MACHINE sql_generator)
 endif()

@@ -23,6 +23,9 @@ function(steno_precompile target)
     separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${config}}")
     get_directory_property(options DIRECTORY ${CMAKE_SOURCE_DIR} COMPILE_OPTIONS)
     set(includes ${steno_common_headers} ${ARG_HEADERS})
+    # For tools/lint/tidy, whose clang cannot read the compiler's precompiled headers.
+    list(JOIN includes ">\n#include <" text)
+    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/${name}.h CONTENT "#include <${text}>\n")
     list(TRANSFORM includes PREPEND --include=)
     add_custom_command(
       OUTPUT ${pch}

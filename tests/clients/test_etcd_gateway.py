@@ -61,6 +61,16 @@ class EtcdGatewayTest(unittest.TestCase):
         self.assertCountEqual([[f"http://127.0.0.1:{port}"] for port in self.ports],
                               [member["clientURLs"] for member in members])
 
+    def test_nested_transactions_are_answered_or_refused_before_they_run(self):
+        for depth, status in ((30, 200), (31, 400), (32, 400), (45, 400)):
+            key = encoded(f"/nested/{depth}")
+            txn = {"success": [{"request_put": {"key": key}}, {"request_range": {"key": key}}]}
+            for _ in range(depth):
+                txn = {"success": [{"request_txn": txn}]}
+            self.post("kv/txn", status, **txn)
+            self.connection = self.connect()
+            self.assertEqual(status == 200, "kvs" in self.post("kv/range", key=key))
+
     def test_a_leader_key_as_patroni_takes_it(self):
         key = encoded("/service/leader")
         lease = self.post("lease/grant", TTL=30)["ID"]

@@ -4,7 +4,7 @@
 #include <google/protobuf/util/json_util.h>
 
 #include "absl/strings/ascii.h"
-#include "base/check.h"
+#include "base/status_macros.h"
 #include "net/etcd/services.h"
 #include "steno/etcd/election.pb.h"
 #include "steno/etcd/lock.pb.h"
@@ -13,6 +13,10 @@ namespace steno::etcd {
 namespace {
 
 using Messages = absl::StatusOr<std::vector<std::string>>;
+
+// Protobuf prints fewer levels than it parses, and an answer is one level deeper than its request.
+// A deeper request is refused before it runs, because its client could not learn the outcome.
+constexpr int kJsonDepthMax = 64;
 
 // Clients may write rangeEnd for range_end. ID and TTL stay.
 void AppendFieldName(std::string_view quoted, std::string* out) {
@@ -24,7 +28,7 @@ void AppendFieldName(std::string_view quoted, std::string* out) {
 }
 
 // The objects that follow each other in a body. Malformed ones are left for the JSON parser.
-std::vector<std::string> SplitObjects(std::string_view body) {
+Messages SplitObjects(std::string_view body) {
   std::vector<std::string> objects;
   int depth = 0;
   for (size_t at = 0; at < body.size(); ++at) {
@@ -32,6 +36,7 @@ std::vector<std::string> SplitObjects(std::string_view body) {
     if (objects.empty() || (depth == 0 && objects.back().ends_with('}'))) objects.emplace_back();
     if (body[at] != '"') {
       depth += static_cast<int>(body[at] == '{') - static_cast<int>(body[at] == '}');
+      if (depth > kJsonDepthMax) return absl::InvalidArgumentError("request is nested too deeply");
       objects.back() += body[at];
       continue;
     }
@@ -51,7 +56,8 @@ std::vector<std::string> SplitObjects(std::string_view body) {
 
 Messages MessagesOfJson(std::string_view body, google::protobuf::Message* request) {
   std::vector<std::string> messages;
-  for (const std::string& object : SplitObjects(body)) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> objects, SplitObjects(body));
+  for (const std::string& object : objects) {
     request->Clear();
     const auto parsed = google::protobuf::util::JsonStringToMessage(object, request);
     if (!parsed.ok()) return absl::InvalidArgumentError(std::string(parsed.message()));
@@ -60,10 +66,13 @@ Messages MessagesOfJson(std::string_view body, google::protobuf::Message* reques
   return messages;
 }
 
-std::string JsonOfMessage(const std::string& message, google::protobuf::Message* answer) {
+absl::StatusOr<std::string> JsonOfMessage(const std::string& message,
+                                          google::protobuf::Message* answer) {
   std::string json;
-  CHECK(answer->ParseFromString(message));
-  CHECK(google::protobuf::util::MessageToJsonString(*answer, &json).ok());
+  if (!answer->ParseFromString(message) ||
+      !google::protobuf::util::MessageToJsonString(*answer, &json).ok()) {
+    return absl::InternalError("the answer cannot be converted to JSON");
+  }
   return json;
 }
 

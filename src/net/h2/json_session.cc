@@ -100,7 +100,12 @@ void JsonCall::AppendChunk(std::string_view json) {
 }
 
 bool JsonCall::Send(std::string message) {
-  const std::string json = fmt::format("{{\"result\":{}}}\n", route_.to_json(message));
+  const absl::StatusOr<std::string> result = route_.to_json(message);
+  if (!result.ok()) {
+    EndResponse(result.status(), "");
+    return false;
+  }
+  const std::string json = fmt::format("{{\"result\":{}}}\n", *result);
   {
     absl::MutexLock lock(&mu_);
     if (gone_ || finished_) return false;
@@ -123,7 +128,12 @@ Task<bool> JsonCall::Drained() {
 
 void JsonCall::Finish(const absl::Status& status, std::optional<std::string> message) {
   if (route_.streams && message.has_value()) Send(*std::exchange(message, std::nullopt));
-  const std::string json = message.has_value() ? route_.to_json(*message) : "{}";
+  if (!message.has_value()) return EndResponse(status, "{}");
+  const absl::StatusOr<std::string> json = route_.to_json(*message);
+  EndResponse(status.ok() ? json.status() : status, json.value_or(""));
+}
+
+void JsonCall::EndResponse(const absl::Status& status, const std::string& json) {
   {
     absl::MutexLock lock(&mu_);
     if (gone_ || std::exchange(finished_, true)) return;

@@ -41,6 +41,7 @@ class JsonCall final : public Call {
   void Leave();
 
  private:
+  void EndResponse(const absl::Status& status, const std::string& json);
   void AppendChunk(std::string_view json) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const JsonRoute& route_;

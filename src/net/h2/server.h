@@ -67,7 +67,7 @@ struct JsonRoute {
   bool lingers = false;  // the end of the request does not end the client's messages
   // The messages in a request's body; at least one.
   std::function<absl::StatusOr<std::vector<std::string>>(std::string_view body)> from_json;
-  std::function<std::string(const std::string& message)> to_json;
+  std::function<absl::StatusOr<std::string>(const std::string& message)> to_json;
 };
 
 // Who a client is, by its certificate.

@@ -105,6 +105,13 @@ void Server::Impl::AddMetrics() {
 }
 
 void Server::Impl::AddStallMetrics() {
+  metrics_.AddCallback(
+      "steno_closed_timestamp_age_seconds",
+      "How far the node's closed timestamp is behind its clock; 0 until it has closed one.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->store().ClosedAgeUs()) / 1e6;
+      });
   metrics_.AddCounterCallback(
       "steno_engine_write_stall_seconds_total",
       "Time that writes have waited for flushes and compactions.", [this]() -> double {

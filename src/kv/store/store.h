@@ -87,6 +87,7 @@ class Store {
   RangeCounts range_counts() const { return survey_.published().counts(); }
   uint64_t turns() const { return survey_.published().turns(); }
   int64_t longest_delay_ns() const { return survey_.published().longest_delay_ns(); }
+  int64_t ClosedAgeUs() const { return followers_.closer.ClosedAgeUs(); }
   uint64_t follower_reads() const { return followers_.closer.follower_reads(); }
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.

@@ -44,6 +44,7 @@ void TimeCloser::Tick() {
                                     .has_stale_readers = now_ns < stale_readers_until_ns_,
                                     .reads_from = parts_.options.reads_from()};
   closed_ = std::max(closed_, NextClosedTime(now_ns));
+  closed_wall_us_ = closed_.wall_us();
   to_check_.merge(quiescer_->TakeRangesToCheck(closed_));
   for (const range::Replica* replica : parts_.replicas.awake()) to_check_.insert(replica->range());
   std::erase_if(to_check_, [this](kv::RangeId range) { return !Announce(range); });
@@ -116,6 +117,11 @@ void TimeCloser::OnUpdate(kv::NodeId from, std::string_view bytes) {
   gateways_[from] = {.heard_ns = parts_.NowNs(),
                      .has_stale_readers = update->has_stale_readers,
                      .reads_from = kv::Timestamp(update->reads_from)};
+}
+
+int64_t TimeCloser::ClosedAgeUs() const {
+  const int64_t closed_us = closed_wall_us_;
+  return closed_us == 0 ? 0 : parts_.options.clock->Now().wall_us() - closed_us;
 }
 
 kv::Timestamp TimeCloser::StaleReadTime(int64_t max_staleness_us) {

@@ -42,6 +42,8 @@ class TimeCloser {
 
   // --- Thread-safe ---
   uint64_t follower_reads() const { return follower_reads_; }
+  // How far closed() is behind the clock; 0 until a time has been closed.
+  int64_t ClosedAgeUs() const;
   // See kv::Db::StaleReadTime.
   kv::Timestamp StaleReadTime(int64_t max_staleness_us);
 
@@ -69,6 +71,7 @@ class TimeCloser {
   std::map<kv::NodeId, Gateway> gateways_;  // this node too
   std::set<kv::RangeId> to_check_;
   std::atomic<uint64_t> everywhere_ = UINT64_MAX;  // raw
+  std::atomic<int64_t> closed_wall_us_ = 0;
   std::atomic<uint64_t> follower_reads_ = 0;
   std::atomic<int64_t> stale_readers_until_ns_ = INT64_MIN;
 };

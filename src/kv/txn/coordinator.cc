@@ -142,7 +142,7 @@ kv::TxnMeta Coordinator::Meta(const ReadView& view) const {
 
 void Coordinator::BeginTime(ReadView* view) {
   if (std::exchange(view->has_begun, true)) return;
-  const Timestamp now = context_->open_reads->Begin(&view->pin);
+  const Timestamp now = context_->open_reads->Begin(&views_.pins, &view->pin);
   view->time = ReadTime(now, context_->clock->max_offset_us());
   if (began_.empty()) began_ = now;
 }

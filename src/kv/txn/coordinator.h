@@ -333,7 +333,11 @@ class Coordinator final : public kv::Txn {
   // that nobody has any more.
   std::vector<ReadViewPtr> others_;
   Past past_;
-  int64_t views_ = 1;  // there have been
+  struct AllViews {
+    int64_t count = 1;  // including past ones
+    OpenReads::Owner pins;
+  };
+  AllViews views_;
   // What constraints have read, which has to stand until the commit; and in which view last.
   ReadViewPtr checks_;
   int64_t checks_of_ = 0;

@@ -101,6 +101,7 @@ Task<void> Coordinator::LockBeside(kv::Key key, kv::LockStrength lock) {
 
 void Coordinator::LetGo(const RangedCommit* staged) {
   ended_ = true;
+  context_->open_reads->End(&views_.pins);
   ReleaseLocks(staged);
 }
 
@@ -296,6 +297,7 @@ Task<KvResult<Timestamp>> Coordinator::CommitLarge(kv::BatchRequest batch, Times
 
 void Coordinator::OnCommitted(kv::RangeId range) {
   ended_ = true;
+  context_->open_reads->End(&views_.pins);
   if (!may_hold_locks_.exchange(false)) return;
   std::vector<kv::Span> locks =
       context_->router->ranges().Outside(range, context_->heartbeater->Forget(id_));

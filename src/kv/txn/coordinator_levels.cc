@@ -51,7 +51,7 @@ void Coordinator::SetView(ReadViewPtr view) {
 
 kv::ViewPtr Coordinator::BeginView() {
   if (options_.isolation == kv::Isolation::kReadCommitted && view_->has_begun) {
-    ++views_;
+    ++views_.count;
     known_guards_.EndStatement();
     SetView(NewView());
   }
@@ -92,10 +92,10 @@ kv::GetOptions Coordinator::WithRoomForPresence(kv::GetOptions options, size_t k
 Task<KvResult<Coordinator::ReadViewPtr>> Coordinator::ViewForChecks() {
   if (checks_ == nullptr) {
     checks_ = NewView();
-  } else if (checks_of_ != views_) {
+  } else if (checks_of_ != views_.count) {
     CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
   }
-  checks_of_ = views_;
+  checks_of_ = views_.count;
   co_return checks_;
 }
 
@@ -248,7 +248,7 @@ kv::HeldKeys Coordinator::KeysToProve() const {
 Task<KvResult<bool>> Coordinator::ProveLocks() {
   const bool read_committed = options_.isolation == kv::Isolation::kReadCommitted;
   // What one statement has read is of one moment, whatever it has locked.
-  if (!read_committed || views_ == 1) co_return true;
+  if (!read_committed || views_.count == 1) co_return true;
   // Beyond the limit, rows were read without the locks that were asked for.
   if (held_.full() && locks_.asked > 0) CO_RETURN_IF_ERROR(co_await ProveAll(highest_read_));
   if (!held_.has_locks()) co_return true;

@@ -34,7 +34,7 @@ HistoricalTxn::HistoricalTxn(const TxnContext* context, kv::TxnId id, kv::TxnOpt
             .read_ts = options.as_of,
             .uncertainty_limit = kv::kHistorical,
             .label = std::move(options.label)} {
-  context_->open_reads->BeginAt(meta_.read_ts, &pin_);
+  context_->open_reads->BeginAt(meta_.read_ts, &pins_, &pin_);
 }
 
 kv::Error HistoricalTxn::RefuseWrite() {
@@ -146,7 +146,13 @@ Task<kv::KvResult<std::vector<kv::ScanPage>>> HistoricalTxn::MultiScan(std::vect
   co_return pages;
 }
 
+Task<void> HistoricalTxn::Rollback() {
+  context_->open_reads->End(&pins_);
+  co_return;
+}
+
 Task<kv::KvResult<kv::Timestamp>> HistoricalTxn::Commit() {
+  context_->open_reads->End(&pins_);
   if (failure_.has_value()) co_return *failure_;
   co_return meta_.read_ts;
 }

@@ -56,7 +56,7 @@ class HistoricalTxn final : public kv::Txn {
   std::vector<kv::Write> BufferedWritesIn(const kv::Span& /*span*/) const override { return {}; }
 
   Task<kv::KvResult<kv::Timestamp>> Commit() override;
-  Task<void> Rollback() override { co_return; }
+  Task<void> Rollback() override;
 
   kv::Timestamp read_timestamp() const override { return meta_.read_ts; }
   const kv::TxnId& id() const override { return meta_.id; }
@@ -72,6 +72,7 @@ class HistoricalTxn final : public kv::Txn {
 
   const TxnContext* const context_;
   kv::TxnMeta meta_;
+  OpenReads::Owner pins_;
   OpenReads::Pin pin_;
   std::vector<kv::Guard> guards_;  // not proven yet
   size_t relied_ = 0;              // how many of the first of them were relied on

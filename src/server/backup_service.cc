@@ -14,6 +14,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
 #include "kv/txn/backup_fence.h"
+#include "server/history_epoch.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/replication_records.h"
@@ -70,7 +71,7 @@ bool IsRestored(kv::KeyView key) {
   const kv::Key nodes = kv::keys::IdCounter("node");
   const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
   if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
-      key == sql::BackedUpToKey() || key == txn::BackupFenceKey()) {
+      key == sql::BackedUpToKey() || key == txn::BackupFenceKey() || key == HistoryEpochKey()) {
     return false;
   }
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
@@ -233,6 +234,10 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
       co_await exporter_->Export(std::move(query.span), query.after, answer.upto);
   Touch(answer.upto);
   if (!page.has_value()) co_return ToStatus(page.error());
+  // After the read, which may have waited for the recovery.
+  const kv::Timestamp since = query.after.empty() ? answer.upto : query.after;
+  const kv::KvResult<bool> same_epoch = co_await CheckHistoryEpoch(db_, since);
+  if (!same_epoch.has_value()) co_return ToStatus(same_epoch.error());
   answer.page = *std::move(page);
   co_return answer;
 }

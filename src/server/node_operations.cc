@@ -8,6 +8,7 @@
 #include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "server/history_epoch.h"
 
 namespace steno::server {
 namespace {
@@ -15,9 +16,10 @@ namespace {
 // More ids of one kind than a surviving replica of range 1 is likely to have missed.
 constexpr int64_t kSkippedIds = 1000;
 
-// An id that a lost node has handed out may be in use in a range that has survived.
-Task<kv::KvResult<bool>> SkipIds(kv::Db* db) {
+// Also skips ids: one that a lost node has handed out may be in use in a range that has survived.
+Task<kv::KvResult<bool>> RecordRecovery(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "recovery"});
+  BeginHistoryEpoch(txn.get(), db->Now());
   std::vector<kv::Write> writes;
   std::function<void(kv::KeyView, std::string_view)> skip = [&](kv::KeyView key,
                                                                 std::string_view value) {
@@ -37,7 +39,7 @@ Task<kv::KvResult<bool>> SkipIds(kv::Db* db) {
 
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
                                          std::function<void(kv::NodeId)> forget) {
-  CO_RETURN_IF_ERROR(co_await SkipIds(node->db()));
+  CO_RETURN_IF_ERROR(co_await RecordRecovery(node->db()));
   // A node that was restarted without a quorum learns the cluster's format only now.
   while (!node->registry().knows_format()) co_await Sleep(100'000'000);
   for (const kv::NodeId id : lost) {

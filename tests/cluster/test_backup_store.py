@@ -132,6 +132,7 @@ class ScheduledBackupTest(unittest.TestCase):
 
     def test_the_cost_does_not_grow_and_old_backups_go(self) -> None:
         self.back_up()
+        self.back_up("--incremental")
         self.back_up("--incremental", "--workers=1")
         few = len(self.store.requests)
         # Archived long ago: they are listed, but cannot be read.
@@ -144,7 +145,7 @@ class ScheduledBackupTest(unittest.TestCase):
         for name in archived:
             del self.store.objects[name]
         self.assertNotIn("removed", self.back_up("--incremental", "--keep=1d"))
-        self.assertIn("removed 3 old backups", self.back_up("--incremental", "--keep=0"))
+        self.assertIn("removed 4 old backups", self.back_up("--incremental", "--keep=0"))
         self.assertEqual(3, sum(name.endswith("MANIFEST") for name in self.store.objects))
 
     def test_ranges_and_settings_are_restored(self) -> None:

@@ -16,6 +16,7 @@
 #include "backup/restore.h"
 #include "backup/retention.h"
 #include "backup/take.h"
+#include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -170,6 +171,13 @@ class BackupTest : public testing::Test {
       return change.find(what) == std::string::npos ? absl::OkStatus()
                                                     : absl::FailedPreconditionError("denied");
     };
+  }
+
+  void FlipBit(const Manifest& manifest) {
+    const std::string name = manifest.Name() + "/" + manifest.files.back().name;
+    std::string bytes = *place_->Read(name);
+    bytes.back() = static_cast<char>(bytes.back() ^ 1);
+    ASSERT_TRUE(place_->Write(name, bytes).ok());
   }
 
   void ExpectAllFinishedBackupsWhole() {
@@ -410,7 +418,7 @@ TEST_F(BackupTest, ReadsOnlyTheNewestManifests) {
   for (int i = 0; i < 20; ++i) ASSERT_TRUE(Take(50 + i, true).ok());
   place_->reads = 0;
   ASSERT_TRUE(Take(100, true).ok());
-  EXPECT_LE(place_->reads, 4);
+  EXPECT_LE(place_->reads, 6) << "three manifests, the hint, the full one's manifest, the marker";
 }
 
 TEST_F(BackupTest, RetentionKeepsWhatRecentTimesNeed) {
@@ -431,7 +439,76 @@ TEST_F(BackupTest, RetentionKeepsWhatRecentTimesNeed) {
             std::vector<std::string>{"0-notes/MANIFEST"});
   // A full backup that lacks a file replaces nothing.
   ASSERT_TRUE(place_->Remove(place_->ListBetween(NameOfTime(At(120)) + "/data", "")->front()).ok());
-  EXPECT_EQ(*RemoveOldBackups(place_.get(), At(130)), 0);
+  EXPECT_FALSE(RemoveOldBackups(place_.get(), At(130)).ok());
+  EXPECT_EQ(*Restore(80), cluster_.StateAt(80));
+}
+
+TEST_F(BackupTest, RetentionReadsTheBackupThatItKeeps) {
+  ASSERT_TRUE(Take(50, false).ok());
+  FlipBit(*Take(60, false));
+  EXPECT_TRUE(absl::IsDataLoss(RemoveOldBackups(place_.get(), At(70)).status()));
+  EXPECT_EQ(*Restore(50), cluster_.StateAt(50));
+}
+
+TEST_F(BackupTest, RepeatsTheChangesOfACorruptIncremental) {
+  ASSERT_TRUE(Take(50, false).ok());
+  cluster_.Put(Row(20000, 1), 55, "changed");
+  FlipBit(*Take(60, true));
+  EXPECT_EQ(Take(70, true)->after, At(50));
+  EXPECT_EQ(Take(80, true)->after, At(70));
+  for (const int64_t at : {65, 70, 80}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
+}
+
+TEST_F(BackupTest, DoesNotBuildOnACorruptFullBackup) {
+  ASSERT_TRUE(Take(50, false).ok());
+  FlipBit(*Take(60, false));
+  EXPECT_TRUE(Take(70, true)->full());
+}
+
+TEST_F(BackupTest, DoesNotBuildOnAChainWithoutItsFullBackup) {
+  for (int at = 50; at < 100; at += 10) ASSERT_TRUE(Take(at, true).ok());
+  // As an earlier release leaves it.
+  ASSERT_TRUE(place_->Remove(NameOfTime(At(90)) + "/" + kBase).ok());
+  EXPECT_FALSE(Take(100, true)->full());
+  fs::remove_all(directory_ / NameOfTime(At(50)));
+  EXPECT_TRUE(Take(110, true)->full());
+}
+
+TEST_F(BackupTest, VerificationFailsExactlyIfTheRestoreDoes) {
+  for (int at = 50; at <= 110; at += 10) {
+    cluster_.Put(Row(20000, at / 10), at - 5, std::to_string(at));
+    ASSERT_TRUE(Take(at, /*incremental=*/at != 90).ok());
+  }
+  const std::vector<std::string> names = *place_->List();
+  int restored = 0;
+  int refused = 0;
+  for (uint64_t seed = 0; seed < 200; ++seed) {
+    Rng rng(seed);
+    const std::string& name = names[rng.Below(names.size())];
+    SCOPED_TRACE(fmt::format("seed {}, {}", seed, name));
+    const std::string intact = *place_->Read(name);
+    std::string bytes = intact;
+    const size_t offset = rng.Below(bytes.size());
+    bytes[offset] = static_cast<char>(bytes[offset] ^ 2);
+    if (seed % 3 == 1) bytes.resize(offset);
+    ASSERT_TRUE((seed % 3 == 0 ? place_->Remove(name) : place_->Write(name, bytes)).ok());
+    // Both commands begin with this call, and fail if it does.
+    const auto finished =
+        ReadManifests(place_.get(), true, &damaged_).value_or(std::vector<Manifest>());
+    const std::vector<absl::Status> verified = CheckChains(finished, [this](const Manifest& one) {
+      return VerifyBackup(place_.get(), one, [](int64_t) {});
+    });
+    for (size_t i = 0; i < finished.size(); ++i) {
+      const int64_t at = finished[i].upto.wall_us();
+      const auto state = Restore(at);
+      ASSERT_EQ(verified[i].ok(), state.ok()) << at << ": " << verified[i] << state.status();
+      if (state.ok()) EXPECT_EQ(*state, cluster_.StateAt(at));
+      ++(state.ok() ? restored : refused);
+    }
+    ASSERT_TRUE(place_->Write(name, intact).ok());
+  }
+  EXPECT_GT(restored, 100);
+  EXPECT_GT(refused, 100);
 }
 
 TEST_F(BackupTest, LeavesOutRowsWithoutATable) {

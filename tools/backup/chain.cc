@@ -71,6 +71,33 @@ absl::Status NotHeld(kv::Timestamp at, const std::string& what) {
   return absl::OutOfRangeError(fmt::format("{} cannot be restored: {}", FormatTime(at), what));
 }
 
+// Returns the first backup after `last` that holds `wanted`, or else the one that leads furthest.
+// So a chain skips a corrupt backup whose changes a later one has repeated.
+absl::StatusOr<const Manifest*> FindNext(const std::vector<Manifest>& finished,
+                                         const Manifest& last, kv::Timestamp wanted) {
+  const Manifest* furthest = nullptr;
+  const Manifest* inexact = nullptr;
+  for (const Manifest& other : finished) {
+    // One that was taken during a full one builds on what was there before, and reaches beyond it.
+    if (other.full() || other.after > last.settled || other.upto <= last.upto) continue;
+    if (other.exact_from > wanted) {
+      if (inexact == nullptr) inexact = &other;
+    } else if (other.upto.wall_us() >= wanted.wall_us()) {
+      return &other;
+    } else if (furthest == nullptr || other.settled >= furthest->settled) {
+      furthest = &other;
+    }
+  }
+  if (furthest != nullptr) return furthest;
+  if (inexact == nullptr) {
+    return NotHeld(wanted, "the last time before it is " + FormatTime(last.upto));
+  }
+  return NotHeld(wanted,
+                 fmt::format("a table was dropped or truncated then; the nearest times are {} "
+                             "and {}",
+                             FormatTime(last.upto), FormatTime(inexact->exact_from)));
+}
+
 }  // namespace
 
 kv::Timestamp RestorableSince(const std::vector<Manifest>& finished, const Manifest& manifest) {
@@ -90,24 +117,13 @@ absl::StatusOr<Chain> FindChain(const std::vector<Manifest>& finished,
     if (manifest.full() && manifest.upto <= wanted) chain.backups = {manifest};
   }
   if (chain.backups.empty()) {
-    return NotHeld(wanted, "the first backup is of " + FormatTime(finished.front().upto));
+    const auto first = std::ranges::find_if(finished, &Manifest::full);
+    if (first == finished.end()) return NotHeld(wanted, "there is no full backup");
+    return NotHeld(wanted, "the first backup is of " + FormatTime(first->upto));
   }
   // Times are named by microseconds, of which a backup may hold the beginning alone.
   while (chain.backups.back().upto.wall_us() < wanted.wall_us()) {
-    const Manifest& last = chain.backups.back();
-    // One that was taken during a full one builds on what was there before, and reaches beyond it.
-    const auto next = std::ranges::find_if(finished, [&last](const Manifest& other) {
-      return !other.full() && other.after <= last.settled && other.upto > last.upto;
-    });
-    if (next == finished.end()) {
-      return NotHeld(wanted, "the last time before it is " + FormatTime(last.upto));
-    }
-    if (next->exact_from > wanted) {
-      return NotHeld(wanted,
-                     fmt::format("a table was dropped or truncated then; the nearest times are {} "
-                                 "and {}",
-                                 FormatTime(last.upto), FormatTime(next->exact_from)));
-    }
+    ASSIGN_OR_RETURN(const Manifest* const next, FindNext(finished, chain.backups.back(), wanted));
     chain.backups.push_back(*next);
   }
   return chain;
@@ -140,6 +156,33 @@ absl::Status ReadChain(Place* place, const Chain& chain,
       if (version.value.has_value()) RETURN_IF_ERROR(visit(version));
     }
     RETURN_IF_ERROR(advance(static_cast<size_t>(first - streams.begin())));
+  }
+  return absl::OkStatus();
+}
+
+std::vector<absl::Status> CheckChains(
+    const std::vector<Manifest>& finished,
+    const std::function<absl::Status(const Manifest&)>& check_files) {
+  std::vector<absl::Status> results;
+  // The intact backups since the last full one hold all changes up to this time.
+  kv::Timestamp covered;
+  for (const Manifest& manifest : finished) {
+    absl::Status status = check_files(manifest);
+    if (manifest.full()) {
+      covered = {};
+    } else if (status.ok() && manifest.after > covered) {
+      status = absl::DataLossError(manifest.Name() + ": it builds on a missing or corrupt backup");
+    }
+    if (status.ok()) covered = std::max(covered, manifest.settled);
+    results.push_back(std::move(status));
+  }
+  return results;
+}
+
+absl::Status CheckFilesExist(const Manifest& manifest, const std::vector<std::string>& names) {
+  for (const DataFile& file : manifest.files) {
+    const std::string name = manifest.Name() + "/" + file.name;
+    if (!std::ranges::binary_search(names, name)) return absl::DataLossError(name + " is missing");
   }
   return absl::OkStatus();
 }

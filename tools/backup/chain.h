@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -33,6 +34,15 @@ absl::StatusOr<Chain> FindChain(const std::vector<Manifest>& finished,
 absl::Status ReadChain(Place* place, const Chain& chain,
                        const std::function<absl::Status(const kv::KeyVersion&)>& visit,
                        const std::function<void(int64_t bytes)>& on_bytes);
+
+// Returns for each of `finished` OK if its time can be restored, or else why not. `check_files` is
+// called once for each backup.
+std::vector<absl::Status> CheckChains(
+    const std::vector<Manifest>& finished,
+    const std::function<absl::Status(const Manifest&)>& check_files);
+
+// Returns DataLoss if a file of the backup is not among the sorted `names`.
+absl::Status CheckFilesExist(const Manifest& manifest, const std::vector<std::string>& names);
 
 // Reads all files of a backup and checks them. The same.
 absl::Status VerifyBackup(Place* place, const Manifest& manifest,

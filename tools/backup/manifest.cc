@@ -104,6 +104,10 @@ absl::StatusOr<Manifest> Manifest::Decode(std::string_view text) {
   return manifest;
 }
 
+bool IsLost(const absl::Status& status) {
+  return absl::IsDataLoss(status) || absl::IsNotFound(status) || absl::IsFailedPrecondition(status);
+}
+
 absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::string& name,
                                                      std::vector<std::string>* damaged) {
   const absl::StatusOr<std::string> text = place->Read(name);
@@ -111,10 +115,7 @@ absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::st
   if (manifest.ok()) return *std::move(manifest);
   const absl::Status& status = manifest.status();
   std::string why = fmt::format("{}: {}", name, std::string(status.message()));
-  if (!absl::IsDataLoss(status) && !absl::IsNotFound(status) &&
-      !absl::IsFailedPrecondition(status)) {
-    return absl::Status(status.code(), why);
-  }
+  if (!IsLost(status)) return absl::Status(status.code(), why);
   damaged->push_back(std::move(why));
   return std::nullopt;
 }

@@ -4,6 +4,7 @@
 //     data-000001-RUN ..            versions by key (data_file.h), all files together in order
 //     UNFINISHED                    the manifest while it is written; says where to go on
 //     MANIFEST                      comes last: without it there is no backup
+//     BASE                          of an incremental backup: the name of its chain's full backup
 //     DISCARDED                     an unfinished backup that is being removed
 //
 // A full backup holds the values that were seen at `upto`. One that builds on another holds every
@@ -57,8 +58,11 @@ struct Manifest {
 
 inline constexpr char kManifest[] = "MANIFEST";
 inline constexpr char kUnfinishedManifest[] = "UNFINISHED";
+inline constexpr char kBase[] = "BASE";
 inline constexpr char kDiscarded[] = "DISCARDED";
 
+// Whether the error of a read means that the object is corrupt, gone or archived.
+bool IsLost(const absl::Status& status);
 // Reads the manifest in the object `name`. Returns nullopt, and says why in `damaged`, if it is
 // corrupt, gone, or not accessible, as when a lifecycle rule has archived it.
 absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::string& name,

@@ -9,8 +9,9 @@
 
 namespace steno::backup {
 
-// Removes the backups before the newest complete full backup that is not later than `oldest`, so
-// that every time from `oldest` on that could be restored still can. Returns how many it removed.
+// Removes the backups before the newest full backup that is not later than `oldest`, so that every
+// time from `oldest` on that could be restored still can. Returns how many it removed. It first
+// reads that full backup, and fails without removing anything if it is corrupt.
 // If it is interrupted, what remains can be restored, and the next call finishes the work.
 absl::StatusOr<int64_t> RemoveOldBackups(Place* place, kv::Timestamp oldest);
 

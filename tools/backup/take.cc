@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "absl/time/clock.h"
+#include "backup/base_choice.h"
 #include "backup/exporter.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
@@ -20,6 +22,8 @@ using Names = std::set<std::string>;
 
 // Backups that a DROP or the collection of old versions has cut off are begun anew.
 constexpr int kBeginningsMax = 3;
+// How many of the last backups an incremental one may build on.
+constexpr size_t kNewest = 3;
 
 // Returns the directories in which interrupted or concurrent runs may have left files.
 Names WithLeftovers(const Names& names) {
@@ -68,7 +72,6 @@ class Taker {
   // Reads the newest finished backups among `names`, and those that need cleaning up; oldest first.
   absl::StatusOr<std::vector<Manifest>> ReadNewest(const Names& names,
                                                    std::vector<std::string>* damaged) {
-    constexpr size_t kNewest = 3;
     const Names untidy = WithLeftovers(names);
     std::vector<Manifest> finished;
     for (auto name = names.rbegin(); name != names.rend(); ++name) {
@@ -80,6 +83,20 @@ class Taker {
     }
     std::ranges::reverse(finished);
     return finished;
+  }
+
+  absl::Status FindBase(std::span<const Manifest> finished) {
+    ASSIGN_OR_RETURN(
+        const std::optional<Base> base,
+        ChooseBase(place_, finished.last(std::min(kNewest, finished.size())), events_.on_remark));
+    if (!base.has_value()) {
+      events_.on_remark("there is nothing to build on yet: this is a full backup");
+      return absl::OkStatus();
+    }
+    manifest_.after = base->manifest.settled;
+    full_ = base->full;
+    events_.on_base(base->manifest);
+    return absl::OkStatus();
   }
 
   // What it builds on, and whether one like it was cut off.
@@ -104,12 +121,7 @@ class Taker {
           fmt::format("there are backups of another cluster ({}): each needs a place of its own",
                       other.cluster));
     }
-    if (options_.incremental && !finished.empty() && !finished.back().settled.empty()) {
-      manifest_.after = finished.back().settled;
-      events_.on_base(finished.back());
-    } else if (options_.incremental) {
-      events_.on_remark("there is nothing to build on yet: this is a full backup");
-    }
+    if (options_.incremental) RETURN_IF_ERROR(FindBase(finished));
     std::vector<Manifest> unfinished;
     for (const std::string& name : names) {
       if (!name.ends_with(std::string("/") + kUnfinishedManifest)) continue;
@@ -140,6 +152,7 @@ class Taker {
     if (!names.contains(path)) {
       RETURN_IF_ERROR(CheckComplete(manifest_, names));
       manifest_.resume.clear();
+      if (!manifest_.full()) RETURN_IF_ERROR(place_->Write(Path(manifest_, kBase), full_));
       created = place_->Create(path, manifest_.Encode());
     }
     if (absl::IsAlreadyExists(created)) {
@@ -180,6 +193,7 @@ class Taker {
     ASSIGN_OR_RETURN(const Names names, FilesOf(manifest));
     if (!names.contains(Path(manifest, kManifest))) {
       RETURN_IF_ERROR(RemoveDataFiles(manifest, names, /*keep=*/{}));
+      if (!manifest.full()) RETURN_IF_ERROR(place_->Remove(Path(manifest, kBase)));
       RETURN_IF_ERROR(place_->Remove(Path(manifest, kUnfinishedManifest)));
     }
     return place_->Remove(marker);
@@ -228,6 +242,7 @@ class Taker {
   const TakeEvents& events_;
   bool warned_ = false;
   Manifest manifest_;
+  std::string full_;  // the name of the full backup that an incremental one depends on
 };
 
 }  // namespace

@@ -108,8 +108,17 @@ int List(const BackupFlags& flags) {
   int code = 0;
   const auto finished = ReadFinished("backup ls", place->get(), &code);
   if (!finished.ok()) return Fail("backup ls", finished.status());
-  for (const backup::Manifest& manifest : *finished)
-    std::puts(Describe(manifest, *finished).c_str());
+  const auto names = (*place)->List();
+  if (!names.ok()) return Fail("backup ls", names.status());
+  const std::vector<absl::Status> chains = backup::CheckChains(
+      *finished, [&](const backup::Manifest& one) { return backup::CheckFilesExist(one, *names); });
+  for (size_t i = 0; i < chains.size(); ++i) {
+    if (chains[i].ok()) {
+      std::puts(Describe((*finished)[i], *finished).c_str());
+    } else {
+      code = Fail("backup ls", chains[i]);
+    }
+  }
   return code;
 }
 
@@ -125,9 +134,11 @@ int Verify(const BackupFlags& flags) {
   int64_t total = 0;
   for (const backup::Manifest& manifest : *finished) total += BytesOf(manifest);
   shell::CopyProgress progress(total);
-  for (const backup::Manifest& manifest : *finished) {
-    const absl::Status status =
-        backup::VerifyBackup(place->get(), manifest, [&](int64_t bytes) { progress.Add(bytes); });
+  const auto read = [&](const backup::Manifest& manifest) {
+    return backup::VerifyBackup(place->get(), manifest,
+                                [&](int64_t bytes) { progress.Add(bytes); });
+  };
+  for (const absl::Status& status : backup::CheckChains(*finished, read)) {
     if (!status.ok()) code = Fail("backup verify", status);
   }
   if (code == 0) std::puts(fmt::format("{} backups are whole", finished->size()).c_str());
@@ -221,7 +232,7 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
     command->callback([flags, exit_code, run] { *exit_code = run(*flags); });
   };
   add_for_place("ls", "List the backups and the times that can be restored", List);
-  add_for_place("verify", "Read all backups and verify their checksums", Verify);
+  add_for_place("verify", "Read all backups and check that each can be restored", Verify);
   backup->callback([flags, exit_code, backup, to] {
     if (!backup->get_subcommands().empty()) return;
     if (to->count() == 0 && flags->place.empty()) throw CLI::RequiredError("--to");

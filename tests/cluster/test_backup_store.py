@@ -20,6 +20,7 @@ class Store(http.server.ThreadingHTTPServer):
         self.objects: dict[str, bytes] = {}
         self.requests: list[tuple[str, str, int]] = []  # with the client's port
         self.failures: list[bytes] = []
+        self.sts_failures: list[str] = []
         self.lifetime = datetime.timedelta(hours=1)
         self.tokens = 0
 
@@ -40,6 +41,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         store, name = self.server, urllib.parse.unquote(url.path).removeprefix("/bucket/")
         if url.path == "/sts":
+            if store.sts_failures:
+                code = store.sts_failures.pop()
+                return 400, f"<ErrorResponse><Error><Code>{code}</Code></Error></ErrorResponse>".encode()
             form = dict(urllib.parse.parse_qsl(body.decode()))
             if (form["WebIdentityToken"], form["RoleArn"]) != ("pod+token", "arn:role/backup"):
                 return 403, b"<ErrorResponse><Error><Message>not trusted</Message></Error></ErrorResponse>"
@@ -120,6 +124,10 @@ class ScheduledBackupTest(unittest.TestCase):
         self.store.failures.append(b"<Error><Code>RequestTimeout</Code></Error>")
         self.back_up()
         self.assertEqual(1, self.store.tokens)
+        self.store.sts_failures += ["Throttling", "IDPCommunicationError"]
+        self.store.failures.append(b"<Error><Code>ExpiredToken</Code></Error>")
+        self.back_up()
+        self.assertEqual(3, self.store.tokens)
         self.token.write_text("another")
         self.assertIn("not trusted", self.back_up(code=1))
         self.token.write_text("pod+token")
@@ -128,7 +136,7 @@ class ScheduledBackupTest(unittest.TestCase):
         # Credentials that are about to expire are renewed during the run.
         self.store.lifetime = datetime.timedelta(minutes=1)
         self.back_up("--workers=1")
-        self.assertGreater(self.store.tokens, 3)
+        self.assertGreater(self.store.tokens, 5)
 
     def test_the_cost_does_not_grow_and_old_backups_go(self) -> None:
         self.back_up()

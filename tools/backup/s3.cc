@@ -132,12 +132,14 @@ class S3Place final : public Place {
           return absl::AlreadyExistsError(url + " exists");
         if (response->status == kNotImplemented) return absl::UnimplementedError(condition);
       }
+      const std::string code = response.ok() ? ParseXml(response->body).get("Error.Code", "") : "";
+      if (code == "ExpiredToken") credentials_.Expire();
       // kConflict: another conditional write of that object is in flight.
       const bool passes = !response.ok() || response->status >= kServerErrors ||
                           (response->status == kConflict && condition != nullptr) ||
                           response->status == kTooManyRequests ||
-                          response->status == kTemporaryRedirect ||
-                          ParseXml(response->body).get("Error.Code", "") == "RequestTimeout";
+                          response->status == kTemporaryRedirect || code == "RequestTimeout" ||
+                          code == "ExpiredToken";
       if (!passes || attempt == kAttemptsMax) return Explain(url, response);
       std::this_thread::sleep_for(pause);
     }

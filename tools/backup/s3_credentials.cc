@@ -27,10 +27,13 @@ absl::StatusOr<std::string> AskForKeys(const std::string& url, Request* request)
   constexpr long kServerErrors = 500;
   ASSIGN_OR_RETURN(const Response response, request->Send());
   if (response.status == kOk) return response.body;
-  const std::string text =
-      fmt::format("no credentials from {}: HTTP {} {}", url, response.status,
-                  ParseXml(response.body).get("ErrorResponse.Error.Message", ""));
-  const bool passes = response.status >= kServerErrors || response.status == kTooManyRequests;
+  const boost::property_tree::ptree error = ParseXml(response.body);
+  const std::string text = fmt::format("no credentials from {}: HTTP {} {}", url, response.status,
+                                       error.get("ErrorResponse.Error.Message", ""));
+  // STS reports these two with status 400.
+  const std::string code = error.get("ErrorResponse.Error.Code", "");
+  const bool passes = response.status >= kServerErrors || response.status == kTooManyRequests ||
+                      code == "Throttling" || code == "IDPCommunicationError";
   return passes ? absl::UnavailableError(text) : absl::PermissionDeniedError(text);
 }
 
@@ -104,6 +107,11 @@ absl::StatusOr<S3Keys> S3Credentials::Get() {
     ASSIGN_OR_RETURN(keys_, FetchKeys(region_));
   }
   return keys_;
+}
+
+void S3Credentials::Expire() {
+  absl::MutexLock lock(&mu_);
+  keys_.expires = absl::InfinitePast();
 }
 
 }  // namespace steno::backup

@@ -30,6 +30,8 @@ class S3Credentials {
 
   // Returns Unavailable if asking again may help, and InvalidArgument or PermissionDenied if not.
   absl::StatusOr<S3Keys> Get() ABSL_LOCKS_EXCLUDED(mu_);
+  // Makes the next Get fetch new keys.
+  void Expire() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   const std::string region_;

@@ -202,7 +202,10 @@ class BackupTest(unittest.TestCase):
             INSERT INTO "my shop"."Order" (owner, note, how, total, tags) VALUES
                 (1, DEFAULT, 'glad', 1.5, '{a,"b c"}'), (2, E'\\\\N\n', 'sad', 20, NULL),
                 (3, NULL, NULL, NULL, '{}');
-            ALTER TABLE "my shop"."Order" ADD CHECK (total < 10) NOT VALID""")
+            ALTER TABLE "my shop"."Order" ADD CHECK (total < 10) NOT VALID;
+            ALTER TABLE "my shop"."Order" REPLICA IDENTITY FULL, SET (num_replicas = 3);
+            COMMENT ON TABLE "my shop"."Order" IS 'orders';
+            CREATE PUBLICATION feed FOR TABLE "my shop"."Order\"""")
         steno(self.cluster.nodes[0], "backup", f"--to={self.place}")
         rows = 'SELECT * FROM "my shop".{} ORDER BY id'
         before = self.cluster.sql(rows.format('"Order"'))
@@ -215,6 +218,10 @@ class BackupTest(unittest.TestCase):
         self.assertIn('restored "my shop".old_order as of', done.stdout)
         self.assertIn("with 3 rows", done.stdout)
         self.assertIn('ALTER TABLE "my shop".old_order ADD FOREIGN KEY (owner)', done.stderr)
+        self.assertIn("publication feed", done.stderr)
+        self.assertIn("comments are left out", done.stderr)
+        self.assertEqual("f|{num_replicas=3}", self.cluster.sql(
+            "SELECT relreplident, reloptions FROM pg_class WHERE relname = 'old_order'"))
         self.assertEqual(before, self.cluster.sql(rows.format("old_order")))
         self.assertEqual("4|4", self.cluster.sql(
             "INSERT INTO \"my shop\".old_order (total) VALUES (1) RETURNING id, number"))

@@ -9,6 +9,8 @@
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/num_replicas.h"
+#include "sql/catalog/publications.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/snapshot_of.h"
 #include "sql/catalog/virtual/virtual_fill.h"
@@ -259,6 +261,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
                                   text->substr(std::min(text->find(" USING "), text->size()))));
   }
+  AddOptions();
   AddRemarks();
   reader_ = std::make_unique<sql::RowReader>(table_.get(), &table_->primary(), ordinals_);
   rows_ = kv::keys::IndexPrefix(table_->id, table_->primary().id);
@@ -266,7 +269,32 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   for (const Sequence& sequence : sequences_) end_ = std::max(end_, sequence.key + '\0');
 }
 
+// The other options have no effect.
+void TableDefinition::AddOptions() {
+  for (const auto& [option, text] : table_->options) {
+    const auto factor = option == sql::kNumReplicas ? sql::ParseNumReplicas(text) : std::nullopt;
+    if (!factor.has_value()) continue;
+    before_.push_back(fmt::format("ALTER TABLE {} SET ({} = {})", name_, option, *factor));
+  }
+  const char identity = table_->replica_identity;
+  if (identity == 'f' || identity == 'n') {
+    before_.push_back(fmt::format("ALTER TABLE {} REPLICA IDENTITY {}", name_,
+                                  identity == 'f' ? "FULL" : "NOTHING"));
+  } else if (identity == 'i') {
+    remarks_.emplace_back("its REPLICA IDENTITY USING INDEX is left out");
+  }
+}
+
 void TableDefinition::AddRemarks() {
+  for (const sql::Publication& publication : sql::PublicationsOf(*catalog_, table_->database_id)) {
+    if (std::ranges::count(publication.tables, table_->id, &sql::Publication::Table::table) > 0) {
+      remarks_.push_back("it is not added to the publication " + QuoteIdentifier(publication.name));
+    }
+  }
+  if (std::ranges::any_of(catalog_->comments,
+                          [this](const auto& one) { return one.first.object == table_->id; })) {
+    remarks_.emplace_back("its comments are left out");
+  }
   for (const sql::ConstraintDescriptor& constraint : table_->constraints) {
     if (constraint.kind != sql::ConstraintDescriptor::Kind::kForeignKey) continue;
     const auto text = names_->catalog().ConstraintDefinition(constraint.oid, false);

@@ -65,6 +65,7 @@ class TableDefinition {
   void Describe(const std::string& schema, const std::string& new_name, bool renamed);
   void AddSequences(const std::string& schema, const std::string& new_name, bool renamed);
   std::string ColumnText(const sql::ColumnDescriptor& column) const;
+  void AddOptions();
   void AddRemarks();
 
   const std::shared_ptr<const sql::CatalogSnapshot> catalog_;

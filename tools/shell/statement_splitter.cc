@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+
 namespace steno::shell {
 namespace {
 
@@ -59,18 +61,33 @@ void StatementSplitter::StepPlain() {
     return;
   }
   significant_ = true;
-  if (StartQuote() || StartDollar() || Substitute()) return;
+  if (StartQuote() || StartDollar() || Substitute()) return NoteToken("");
   if (IsIdentifierPart(c)) {
     size_t end = at_;
     while (IsIdentifierPart(line_[end])) ++end;
+    NoteToken(absl::AsciiStrToLower(line_.substr(at_, end - at_)));
     return Take(end - at_);
   }
+  NoteToken(std::string(1, c));
   if (c == '(') ++paren_depth_;
   if (c == ')' && paren_depth_ > 0) --paren_depth_;
   Take(1);
-  if (c == ';' && paren_depth_ == 0) {
-    ready_ = Piece{Piece::Kind::kStatement, std::exchange(buffer_, {})};
-    significant_ = false;
+  if (c == ';' && paren_depth_ == 0 && body_depth_ == 0) {
+    ready_ = Piece{Piece::Kind::kStatement, TakePending()};
+  }
+}
+
+void StatementSplitter::NoteToken(std::string token) {
+  const std::string before = std::exchange(last_token_, std::move(token));
+  const std::string& word = last_token_;
+  // After a dot or AS, even a reserved word is a name.
+  if (paren_depth_ > 0 || before == "." || before == "as") return;
+  if (body_depth_ > 0) {
+    body_depth_ += static_cast<int>(word == "case") - static_cast<int>(word == "end");
+  } else if (before == "create" || before == "replace") {
+    is_routine_ = is_routine_ || word == "function" || word == "procedure";
+  } else if (is_routine_ && before == "begin" && word == "atomic") {
+    body_depth_ = 1;
   }
 }
 
@@ -206,6 +223,9 @@ std::string StatementSplitter::TakePending() {
   state_ = State::kPlain;
   comment_depth_ = 0;
   paren_depth_ = 0;
+  last_token_.clear();
+  is_routine_ = false;
+  body_depth_ = 0;
   significant_ = false;
   return std::exchange(buffer_, {});
 }

@@ -1,9 +1,9 @@
 // Cuts what a user types, line by line, into statements and backslash commands.
 //
 // Knows as much of SQL's lexical structure as cutting needs: 'strings' (E'' with backslashes),
-// "identifiers", $tag$dollar quotes$tag$, -- and nested /* */ comments, and parentheses, inside of
-// which a semicolon does not end a statement. :name, :'name' and :"name" outside of quotes are
-// replaced by variables that are set. Pure; thread-compatible.
+// "identifiers", $tag$dollar quotes$tag$, -- and nested /* */ comments, parentheses and BEGIN
+// ATOMIC bodies, inside of which a semicolon does not end a statement. :name, :'name' and :"name"
+// outside of quotes are replaced by variables that are set. Pure; thread-compatible.
 #pragma once
 
 #include <optional>
@@ -54,6 +54,7 @@ class StatementSplitter {
   // Each takes what it can off line_ at at_, into buffer_.
   void StepPlain();
   void StepInside();
+  void NoteToken(std::string token);
   bool StartQuote();
   bool StartComment();
   bool StartDollar();
@@ -69,6 +70,9 @@ class StatementSplitter {
   std::string dollar_tag_;  // with its dollars
   int comment_depth_ = 0;
   int paren_depth_ = 0;
+  std::string last_token_;   // in lower case
+  bool is_routine_ = false;  // the statement is CREATE FUNCTION or CREATE PROCEDURE
+  int body_depth_ = 0;       // BEGIN ATOMIC, and each CASE in it, until their END
   bool significant_ = false;
   std::optional<Piece> ready_;
 };

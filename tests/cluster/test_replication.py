@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+import threading
 import unittest
 
 import psycopg2
@@ -154,13 +155,103 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
         r.wait_until_equal(self.pg, self.steno, "later")
 
-    def migrate(self, code: int, *flags: str) -> str:
+    def start_migrate(self, *flags: str) -> "subprocess.Popen[str]":
         path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
-        ran = subprocess.run([c.binary(), "migrate", f"--from={self.pg}", f"--url={self.steno}", *flags],
-                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
-                             timeout=r.WAIT_S, env={**os.environ, "PATH": path})
-        self.assertEqual(code, ran.returncode, ran.stdout)
-        return ran.stdout
+        run = self.enterContext(subprocess.Popen(
+            [c.binary(), "migrate", f"--from={self.pg}", f"--url={self.steno}", *flags], text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "PATH": path}))
+        self.addCleanup(run.kill)
+        return run
+
+    def finish(self, run: "subprocess.Popen[str]", code: int) -> str:
+        output = run.communicate(timeout=r.WAIT_S)[0]
+        self.assertEqual(code, run.returncode, output)
+        return output
+
+    def migrate(self, code: int, *flags: str) -> str:
+        return self.finish(self.start_migrate(*flags), code)
+
+    def begin_at_source(self, sql: str) -> "psycopg2.extensions.connection":
+        connection = psycopg2.connect(self.pg)
+        self.addCleanup(connection.close)
+        connection.cursor().execute(sql)
+        return connection
+
+    def test_migrate_keeps_access(self) -> None:
+        r.rows(self.pg, f"""
+            CREATE ROLE keeper; CREATE ROLE readers; CREATE ROLE other;
+            CREATE ROLE web LOGIN PASSWORD 'secret' IN ROLE readers;
+            REVOKE CONNECT ON DATABASE {self.name} FROM PUBLIC; GRANT CONNECT ON DATABASE {self.name} TO web;
+            CREATE TABLE doc (id int PRIMARY KEY, tenant text); INSERT INTO doc VALUES (1, 'web'), (2, 'b');
+            ALTER TABLE doc ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO keeper;
+            CREATE POLICY own ON doc USING (tenant = current_user);
+            CREATE VIEW mine AS TABLE doc; ALTER VIEW mine OWNER TO keeper; GRANT SELECT ON mine TO readers;
+            CREATE FUNCTION who() RETURNS text SECURITY DEFINER BEGIN ATOMIC SELECT current_user::text; END;
+            REVOKE ALL ON FUNCTION who FROM PUBLIC; GRANT EXECUTE ON FUNCTION who TO web;
+            ALTER FUNCTION who OWNER TO keeper""")
+        r.rows(self.steno, "CREATE ROLE keeper SUPERUSER")
+        self.assertIn("public.who()", self.migrate(1, "--skip-unsupported"))
+        r.rows(self.steno, "DROP ROLE keeper")
+        self.assertNotIn("password of role web", self.migrate(0, "--check"))
+        self.assertEqual([], r.rows(self.steno, "SELECT 1 FROM pg_roles WHERE rolname = 'web' "
+                                                "UNION SELECT 1 FROM pg_class WHERE relname = 'doc'"))
+        self.migrate(0)
+        self.migrate(0, "--cutover")
+        for query in ("SET ROLE web; SELECT who(), * FROM mine", "SHOW default_transaction_isolation",
+                      "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'web'",
+                      "SELECT has_database_privilege(r, current_database(), 'CONNECT'), "
+                      "has_function_privilege(r, 'who()', 'EXECUTE'), "
+                      "has_table_privilege(r, 'mine', 'SELECT') FROM unnest(ARRAY['web', 'other']) r"):
+            self.assertEqual(r.rows(self.pg, query), r.rows(self.steno, query), query)
+
+    def test_migrate_report(self) -> None:
+        r.rows(self.pg, "CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_read_all_data")
+        r.rows(self.pg, "CREATE DATABASE sorted TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
+        self.pg = self.pg.replace(self.name, "sorted")
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.pg = self.pg.replace("root@", "mover@")
+        report = self.migrate(1, "--check")
+        for text in ("collation en-US", "may not publish table public.t", "password of role mover"):
+            self.assertIn(text, report)
+
+    def test_migrate_after_interruptions(self) -> None:
+        r.rows(self.pg, """
+            CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);
+            ALTER TABLE t ADD CONSTRAINT positive CHECK (n > 0) NOT VALID;
+            COMMENT ON CONSTRAINT positive ON t IS 'for new rows';
+            CREATE FUNCTION low() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT min(n) FROM t); END';
+            CREATE MATERIALIZED VIEW lowest AS SELECT low(); CREATE TABLE z (id int PRIMARY KEY)""")
+        slots = "SELECT 1 FROM pg_replication_slots WHERE database = current_database()"
+        busy = self.begin_at_source("INSERT INTO t VALUES (2, 2)")
+        run = self.start_migrate()
+        c.wait_until(lambda: r.rows(self.pg, slots), r.WAIT_S, "the slot waits for the transaction")
+        run.kill()
+        run.wait()
+        busy.commit()
+        c.wait_until(lambda: not r.rows(self.pg, slots), r.WAIT_S, "no slot retains the log")
+        self.migrate(0)
+
+        # A write arrives while the cutover waits for its last lock.
+        def wait_for_waiter(table: str) -> None:
+            query = f"SELECT 1 FROM pg_locks WHERE NOT granted AND relation = '{table}'::regclass"
+            c.wait_until(lambda: r.rows(self.pg, query), r.WAIT_S, f"a session waits for {table}")
+        busy = self.begin_at_source("LOCK z IN ROW EXCLUSIVE MODE")
+        run = self.start_migrate("--cutover")
+        wait_for_waiter("z")
+        writer = threading.Thread(target=r.rows, args=(self.pg, "INSERT INTO t VALUES (3, 3)"))
+        writer.start()
+        wait_for_waiter("t")
+        busy.commit()
+        self.assertIn("is trying to write to public.t", self.finish(run, 1))
+        writer.join()
+
+        r.rows(self.pg, "CREATE UNIQUE INDEX late ON t (n)")
+        self.assertIn("CREATE UNIQUE INDEX late", self.migrate(1, "--cutover"))
+        self.migrate(0, "--cutover", "--accept-schema-changes")
+        r.wait_until_equal(self.pg, self.steno, "t", "lowest")
+        self.assertEqual([(False, "for new rows")],
+                         r.rows(self.steno, "SELECT convalidated, obj_description(oid, 'pg_constraint') "
+                                            "FROM pg_constraint WHERE conname = 'positive'"))
 
     def test_migrate(self) -> None:
         r.rows(self.pg, SCHEMA + ROWS + """

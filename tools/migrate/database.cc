@@ -1,6 +1,7 @@
 #include "migrate/database.h"
 
 #include <map>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
@@ -22,7 +23,11 @@ absl::Status Database::ErrorOfResult(const PGresult* result) {
   const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
   if (message == nullptr) message = PQerrorMessage(connection_.raw());
   const absl::string_view text = absl::StripAsciiWhitespace(message);
-  return connection_.lost() ? absl::UnavailableError(text) : absl::InvalidArgumentError(text);
+  if (connection_.lost()) return absl::UnavailableError(text);
+  const char* const field = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+  const std::string_view state = field == nullptr ? "" : field;
+  if (state == "40001" || state == "40P01") return absl::AbortedError(text);
+  return state == "42710" ? absl::AlreadyExistsError(text) : absl::InvalidArgumentError(text);
 }
 
 absl::StatusOr<Rows> Database::Select(const std::string& sql) {
@@ -40,6 +45,14 @@ absl::StatusOr<Rows> Database::Select(const std::string& sql) {
 absl::StatusOr<std::string> Database::Value(const std::string& sql) {
   ASSIGN_OR_RETURN(const Rows rows, Select(sql));
   return rows.empty() ? "" : rows[0][0];
+}
+
+absl::StatusOr<std::vector<std::string>> Database::Column(const std::string& sql) {
+  ASSIGN_OR_RETURN(Rows rows, Select(sql));
+  std::vector<std::string> values;
+  values.reserve(rows.size());
+  for (auto& row : rows) values.push_back(std::move(row[0]));
+  return values;
 }
 
 absl::StatusOr<TableChecksum> Database::Checksum(const std::string& query) {

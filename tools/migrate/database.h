@@ -24,10 +24,14 @@ class Database {
   // Also makes both ends print values alike, and names with their schemas.
   absl::Status Open(const shell::ConnectionOptions& options);
 
+  // Errors: Aborted if the transaction can be retried, AlreadyExists for a duplicate object, and
+  // Unavailable if the connection is lost.
   absl::StatusOr<Rows> Select(const std::string& sql);
   absl::Status Run(const std::string& sql) { return Select(sql).status(); }
   // Returns the first value, or "" if there is no row.
   absl::StatusOr<std::string> Value(const std::string& sql);
+  // Returns the first value of each row.
+  absl::StatusOr<std::vector<std::string>> Column(const std::string& sql);
   absl::StatusOr<TableChecksum> Checksum(const std::string& query);
   std::string Literal(const std::string& text) { return connection_.Literal(text); }
 

@@ -5,11 +5,12 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <future>
 
-#include "absl/strings/match.h"
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
+#include "migrate/access.h"
+#include "migrate/cutover.h"
+#include "migrate/publication.h"
 #include "migrate/schema_report.h"
 
 namespace steno::migrate {
@@ -20,11 +21,14 @@ constexpr char kNamePrefix[] = "steno_migrate_";
 constexpr absl::Duration kPollEvery = absl::Milliseconds(250);
 // A subscription retries by itself; the command gives up if it fails for so long.
 constexpr absl::Duration kFailingMax = absl::Seconds(30);
+// Other schema changes in the cluster may make the schema's transaction fail with 40001.
+constexpr int kAttemptsMax = 5;
 
-void PrintFindings(std::string_view heading, const std::vector<Finding>& findings) {
-  if (findings.empty()) return;
-  fmt::print("{}\n", heading);
-  for (const Finding& one : findings) fmt::print("  - {}\n      {}\n", one.problem, one.detail);
+shell::ConnectionOptions SourceOptions(const MigrateOptions& options) {
+  shell::ConnectionOptions from;
+  from.url = options.from;
+  from.program = "steno migrate";
+  return from;
 }
 
 // One line that is redrawn on a terminal, and elsewhere printed every ten seconds.
@@ -57,29 +61,37 @@ std::string CopyBar(int64_t rows, int64_t estimate) {
 
 class Migration {
  public:
-  explicit Migration(const MigrateOptions& options) : options_(options) {}
+  // Both ends are open, and outlive it. `name` is that of the subscription and the publication.
+  Migration(const MigrateOptions& options, Database* source, Database* target,
+            const std::string& name)
+      : options_(options),
+        source_(*source),
+        target_(*target),
+        name_(name),
+        publication_(source, name) {}
 
   absl::Status Run() {
-    shell::ConnectionOptions from;
-    from.url = options_.from;
-    from.program = "steno migrate";
-    RETURN_IF_ERROR(source_.Open(from));
-    RETURN_IF_ERROR(target_.Open(options_.target));
-    ASSIGN_OR_RETURN(
-        const std::string database,
-        target_.Value("SELECT oid FROM pg_database WHERE datname = current_database()"));
-    name_ = kNamePrefix + database;
-    ASSIGN_OR_RETURN(const Rows status, Status());
+    if (options_.check) return BeginWithRetries();
+    ASSIGN_OR_RETURN(Rows status, Status());
+    if (status.empty()) {
+      RETURN_IF_ERROR(publication_.Lock());
+      ASSIGN_OR_RETURN(status, Status());
+    }
+    ASSIGN_OR_RETURN(const bool published, publication_.Load());
     if (status.empty() && options_.cutover) {
+      if (publication_.state().phase == Phase::kVerified) return Complete();
       return absl::FailedPreconditionError("no migration is running: run without --cutover first");
     }
-    if (status.empty() || options_.check) RETURN_IF_ERROR(Begin());
-    if (options_.check) return absl::OkStatus();
-    ASSIGN_OR_RETURN(comment_, source_.Value("SELECT max(obj_description(oid, 'pg_publication')) "
-                                             "FROM pg_publication WHERE pubname = '" +
-                                             name_ + "'"));
+    if (status.empty()) {
+      if (published) RETURN_IF_ERROR(DropLeftovers());
+      RETURN_IF_ERROR(BeginWithRetries());
+    }
+    RETURN_IF_ERROR(SetPhase(Phase::kFollowing));
     RETURN_IF_ERROR(CatchUp());
-    if (options_.cutover) return CutOver();
+    if (options_.cutover) {
+      RETURN_IF_ERROR(CutOver());
+      return Complete();
+    }
     fmt::print(
         "The copy is complete, and Steno keeps following the source.\n"
         "To finish, stop all writes to the source and run this command with --cutover.\n");
@@ -87,11 +99,35 @@ class Migration {
   }
 
  private:
+  using Phase = MigrationState::Phase;
+
+  absl::Status SetPhase(Phase phase) {
+    publication_.state().phase = phase;
+    return publication_.Save();
+  }
+
+  // Another cluster may have a database with the same OID, and follow this source.
+  absl::Status DropLeftovers() {
+    if (publication_.state().phase != Phase::kFollowing) return publication_.Drop();
+    return absl::FailedPreconditionError(
+        "the source has the publication " + name_ +
+        " of another migration. If that was abandoned, drop the publication and its slot");
+  }
+
   absl::StatusOr<Rows> Status() {
     return target_.Select(
         "SELECT state, tables, copied_tables, copied_rows, error FROM steno.subscription_status() "
         "WHERE name = '" +
         name_ + "'");
+  }
+
+  absl::Status BeginWithRetries() {
+    for (int attempt = 1;; ++attempt) {
+      absl::Status status = Begin();
+      if (!absl::IsAborted(status) || attempt == kAttemptsMax) return status;
+      fmt::print("Retrying: {}\n", std::string(status.message()));
+      RETURN_IF_ERROR(target_.Run("ROLLBACK"));
+    }
   }
 
   absl::Status Begin() {
@@ -100,25 +136,53 @@ class Migration {
       return absl::FailedPreconditionError("the target database must be empty, but has the table " +
                                            existing[0][0]);
     }
+    publication_.state() = {};
     ASSIGN_OR_RETURN(const auto problems, FindSourceProblems(source_));
-    ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
-    RETURN_IF_ERROR(target_.Run("BEGIN"));
-    ASSIGN_OR_RETURN(const auto unsupported, LoadSchema(target_, statements));
-    fmt::print("Schema: {} of {} statements work in Steno.\n",
-               statements.size() - unsupported.size(), statements.size());
-    PrintFindings("These fail:", unsupported);
+    // pg_dump would fail on tables that the role may not read.
     PrintFindings("The source needs these changes:", problems);
-    ASSIGN_OR_RETURN(const auto settings, FindDatabaseSettings(source_));
-    PrintFindings("These settings are not copied:", settings);
+    ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+    ASSIGN_OR_RETURN(const AccessPlan access, PlanAccess(source_, target_));
+    RETURN_IF_ERROR(target_.Run("BEGIN"));
+    ASSIGN_OR_RETURN(const auto unsupported, LoadAll(access.statements, statements));
+    PrintFindings("These fail:", unsupported);
+    ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source_));
+    omitted.insert(omitted.end(), access.omitted.begin(), access.omitted.end());
+    PrintFindings("These are not copied:", omitted);
+    ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
+    PrintFindings("These would allow more than at the source:", widened);
     if (!problems.empty()) return absl::FailedPreconditionError("the source is not ready");
     if (!unsupported.empty() && !options_.skip_unsupported) {
       return absl::FailedPreconditionError(
           "the schema is not compatible. Change it, or leave those statements out with "
           "--skip-unsupported");
     }
+    if (!widened.empty()) {
+      return absl::FailedPreconditionError(
+          "access would be widened. Change those objects at the source, or the roles in Steno");
+    }
     ASSIGN_OR_RETURN(const std::string tables, SharedTables());
     if (options_.check) return target_.Run("ROLLBACK");
     return Subscribe(tables);
+  }
+
+  // Returns the statements that fail. NOT VALID constraints are tried, and left for the cutover.
+  absl::StatusOr<std::vector<Finding>> LoadAll(std::vector<std::string> statements,
+                                               const std::vector<std::string>& schema) {
+    MigrationState& state = publication_.state();
+    for (const std::string& statement : schema) state.schema.insert(FingerprintOf(statement));
+    statements.insert(statements.end(), schema.begin(), schema.end());
+    const size_t total = statements.size();
+    const std::vector<std::string> deferred = TakeUnvalidated(&statements);
+    ASSIGN_OR_RETURN(std::vector<Finding> failed, LoadSchema(target_, statements));
+    RETURN_IF_ERROR(target_.Run("SAVEPOINT deferred"));
+    for (const std::string& statement : deferred) {
+      ASSIGN_OR_RETURN(const auto failure, LoadSchema(target_, {statement}));
+      if (failure.empty()) state.deferred.insert(FingerprintOf(statement));
+      failed.insert(failed.end(), failure.begin(), failure.end());
+    }
+    RETURN_IF_ERROR(target_.Run("ROLLBACK TO deferred; RELEASE deferred"));
+    fmt::print("Schema: {} of {} statements work in Steno.\n", total - failed.size(), total);
+    return failed;
   }
 
   // Returns the list of the tables that both ends have.
@@ -129,7 +193,7 @@ class Migration {
     for (const auto& table : there) {
       if (std::ranges::count(here, table) == 0) {
         fmt::print("Table {} is left out.\n", table[0]);
-        comment_ += table[0] + "\n";
+        publication_.state().left_out += table[0] + "\n";
         continue;
       }
       list += (list.empty() ? "ONLY " : ", ONLY ") + table[0];
@@ -138,28 +202,18 @@ class Migration {
     return list;
   }
 
-  std::string SetComment() {
-    return "COMMENT ON PUBLICATION " + name_ + " IS " + source_.Literal(comment_);
-  }
-
   // The schema and the subscription commit together, so a failure leaves the target empty.
   absl::Status Subscribe(const std::string& tables) {
-    RETURN_IF_ERROR(
-        source_.Run("CREATE PUBLICATION " + name_ + " FOR TABLE " + tables + "; " + SetComment()));
-    const std::string slot = "'" + name_ + "'";
-    absl::Status status =
-        source_.Run("SELECT pg_create_logical_replication_slot(" + slot + ", 'pgoutput')");
-    const bool has_slot = status.ok();
-    if (has_slot) {
+    publication_.state().phase = Phase::kSubscribing;
+    absl::Status status = publication_.Create(tables);
+    if (status.ok()) {
       status = target_.Run(fmt::format(
           "CREATE SUBSCRIPTION {0} CONNECTION {1} PUBLICATION {0} WITH (create_slot = false); "
           "COMMIT",
           name_, target_.Literal(source_.ConnectionString(options_.from, /*with_password=*/true))));
     }
     // If the connection broke, the commit may have succeeded.
-    if (status.ok() || absl::IsUnavailable(status)) return status;
-    if (has_slot) RETURN_IF_ERROR(source_.Run("SELECT pg_drop_replication_slot(" + slot + ")"));
-    RETURN_IF_ERROR(source_.Run("DROP PUBLICATION " + name_));
+    if (!status.ok() && !absl::IsUnavailable(status)) RETURN_IF_ERROR(publication_.Drop());
     return status;
   }
 
@@ -204,101 +258,47 @@ class Migration {
   // Returns a position behind all commits so far, also the asynchronous ones: a synchronous commit
   // that writes to the log flushes them.
   absl::StatusOr<std::string> CommitPosition() {
-    RETURN_IF_ERROR(source_.Run("SET synchronous_commit = local; " + SetComment()));
+    RETURN_IF_ERROR(source_.Run("SET synchronous_commit = local"));
+    RETURN_IF_ERROR(publication_.Save());
     return source_.Value("SELECT pg_current_wal_flush_lsn()");
   }
 
-  // Returns whether the table is the same at both ends.
-  absl::StatusOr<bool> Compare(const std::string& table) {
-    ASSIGN_OR_RETURN(const std::string columns,
-                     source_.Value("SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) "
-                                   "FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND "
-                                   "attrelid = " +
-                                   source_.Literal(table) + "::regclass"));
-    const std::string query = "SELECT " + columns + " FROM ONLY " + table;
-    auto reading = std::async(std::launch::async, [&] { return source_.Checksum(query); });
-    const absl::StatusOr<TableChecksum> here = target_.Checksum(query);
-    ASSIGN_OR_RETURN(const TableChecksum there, reading.get());
-    if (!here.ok()) {
-      fmt::print("  {}: DIFFERS: {}\n", table, std::string(here.status().message()));
-      return false;
-    }
-    fmt::print("  {}: {}\n", table,
-               *here == there ? fmt::format("{} rows, checksum {:016x}", there.rows, there.sum)
-                              : fmt::format("DIFFERS: {} rows at the source, {} in Steno",
-                                            there.rows, here->rows));
-    return *here == there;
-  }
-
-  absl::Status CompareTables() {
-    ASSIGN_OR_RETURN(const Rows there, source_.Select(kSourceTables));
-    fmt::print("Comparing the tables:\n");
-    bool equal = true;
-    for (const auto& table : there) {
-      if (absl::StrContains(comment_, "\n" + table[0] + "\n")) {
-        fmt::print("  {}: left out\n", table[0]);
-        continue;
-      }
-      ASSIGN_OR_RETURN(const bool same, Compare(table[0]));
-      equal = equal && same;
-    }
-    if (equal) return absl::OkStatus();
-    return absl::FailedPreconditionError(
-        "the databases differ, so the subscription stays. Check that writes to the source have "
-        "stopped, and that its schema has not changed");
-  }
-
-  absl::Status CopySequences() {
-    constexpr char kSequences[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S'";
-    ASSIGN_OR_RETURN(const Rows sequences, target_.Select(kSequences));
-    for (const auto& sequence : sequences) {
-      ASSIGN_OR_RETURN(const Rows state,
-                       source_.Select("SELECT last_value, is_called FROM " + sequence[0]));
-      RETURN_IF_ERROR(
-          target_.Run(fmt::format("SELECT setval({}, {}, {})", target_.Literal(sequence[0]),
-                                  target_.Literal(state[0][0]), state[0][1] == "t")));
-    }
-    fmt::print("Sequences set: {}.\n", sequences.size());
-    return absl::OkStatus();
-  }
-
-  absl::Status RefreshViews() {
-    // The target has created them in the order of their dependencies.
-    constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
-    ASSIGN_OR_RETURN(const Rows views,
-                     target_.Select(kViews + std::string(" ORDER BY pg_class.oid")));
-    ASSIGN_OR_RETURN(const Rows populated,
-                     source_.Select(kViews + std::string(" AND relispopulated")));
-    for (const auto& view : views) {
-      if (std::ranges::count(populated, view) == 0) continue;
-      RETURN_IF_ERROR(target_.Run("REFRESH MATERIALIZED VIEW " + view[0]));
-    }
-    return absl::OkStatus();
-  }
-
   absl::Status CutOver() {
-    RETURN_IF_ERROR(CompareTables());
-    RETURN_IF_ERROR(CopySequences());
-    RETURN_IF_ERROR(RefreshViews());
-    RETURN_IF_ERROR(target_.Run("DROP SUBSCRIPTION " + name_));
-    RETURN_IF_ERROR(source_.Run("DROP PUBLICATION " + name_));
-    fmt::print(
-        "The migration is complete. Create the application's roles and point it at Steno.\n");
+    Cutover cutover(&options_, &source_, &target_, &publication_);
+    RETURN_IF_ERROR(cutover.BlockWrites(SourceOptions(options_)));
+    RETURN_IF_ERROR(CatchUp());
+    RETURN_IF_ERROR(cutover.Run());
+    RETURN_IF_ERROR(SetPhase(Phase::kVerified));
+    return target_.Run("DROP SUBSCRIPTION " + name_);
+  }
+
+  absl::Status Complete() {
+    RETURN_IF_ERROR(publication_.Drop());
+    fmt::print("The migration is complete. Point the application at Steno.\n");
     return absl::OkStatus();
   }
 
   const MigrateOptions& options_;
-  Database source_;
-  Database target_;
-  std::string name_;
-  // The publication's comment tells later runs which tables the user agreed to leave out.
-  std::string comment_ = "Used by steno migrate. Tables left out:\n";
+  Database& source_;
+  Database& target_;
+  const std::string name_;
+  Publication publication_;
 };
+
+absl::Status Migrate(const MigrateOptions& options) {
+  Database source;
+  Database target;
+  RETURN_IF_ERROR(source.Open(SourceOptions(options)));
+  RETURN_IF_ERROR(target.Open(options.target));
+  ASSIGN_OR_RETURN(const std::string database,
+                   target.Value("SELECT oid FROM pg_database WHERE datname = current_database()"));
+  return Migration(options, &source, &target, kNamePrefix + database).Run();
+}
 
 }  // namespace
 
 int RunMigration(const MigrateOptions& options) {
-  const absl::Status status = Migration(options).Run();
+  const absl::Status status = Migrate(options);
   if (status.ok()) return 0;
   std::fflush(stdout);
   fmt::print(stderr, "steno: {}\n", std::string(status.message()));

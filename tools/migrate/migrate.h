@@ -2,7 +2,8 @@
 //
 //   report ─► schema ─► publication and subscription ─► copy ─► catch up     ...     cutover
 //
-// The subscription is the only state, so the command can be interrupted and run again.
+// All state is in the subscription and the publication (publication.h), so the command can be
+// interrupted and run again.
 #pragma once
 
 #include <string>
@@ -17,6 +18,7 @@ struct MigrateOptions {
   bool check = false;  // only the report
   bool skip_unsupported = false;
   bool cutover = false;
+  bool accept_schema_changes = false;
 };
 
 // Returns the exit code: 0, or 1 after printing why.

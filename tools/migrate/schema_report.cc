@@ -2,15 +2,37 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
 #include "shell/statement_splitter.h"
 
 namespace steno::migrate {
+
+namespace {
+
+// `query` returns a problem and its detail in each row.
+absl::StatusOr<std::vector<Finding>> SelectFindings(Database& source, const std::string& query) {
+  ASSIGN_OR_RETURN(const Rows rows, source.Select(query));
+  std::vector<Finding> findings;
+  findings.reserve(rows.size());
+  for (const auto& row : rows) findings.push_back({row[0], row[1]});
+  return findings;
+}
+
+}  // namespace
+
+void PrintFindings(std::string_view heading, const std::vector<Finding>& findings) {
+  if (findings.empty()) return;
+  fmt::print("{}\n", heading);
+  for (const Finding& one : findings) fmt::print("  - {}\n      {}\n", one.problem, one.detail);
+}
 
 absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
   // Publishing a table without a replica identity would make its UPDATEs and DELETEs fail.
@@ -22,6 +44,19 @@ absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
       UNION ALL SELECT 'role ' || rolname || ' may not replicate',
              'ALTER ROLE ' || quote_ident(rolname) || ' REPLICATION'
         FROM pg_roles WHERE rolname = current_user AND NOT rolsuper AND NOT rolreplication
+      UNION ALL SELECT 'role ' || current_user || ' may not create a publication',
+             format('GRANT CREATE ON DATABASE %I TO %I', current_database(), current_user)
+        WHERE NOT has_database_privilege(current_database(), 'CREATE')
+      UNION ALL SELECT 'role ' || current_user || ' may not publish table ' || name,
+             format('GRANT %s TO %I', relowner::regrole, current_user)
+        FROM t WHERE NOT pg_has_role(relowner, 'USAGE')
+      UNION ALL SELECT 'row security hides rows of table ' || name,
+             format('ALTER ROLE %I BYPASSRLS', current_user)
+        FROM t WHERE row_security_active(oid)
+      UNION ALL SELECT 'fewer than two replication slots are free',
+             'Raise max_replication_slots; then restart the source'
+        WHERE (SELECT count(*) + 2 FROM pg_replication_slots)
+              > current_setting('max_replication_slots')::int
       UNION ALL SELECT 'table ' || name || ' has no primary key or other replica identity',
              'ALTER TABLE ' || name || ' REPLICA IDENTITY FULL'
         FROM t WHERE relreplident <> 'f' AND pg_get_replica_identity_index(oid) IS NULL
@@ -30,23 +65,24 @@ absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
       UNION ALL SELECT 'the database has large objects', 'Move them into bytea columns'
         WHERE EXISTS (SELECT FROM pg_largeobject_metadata))",
                                         kSourceTables);
-  ASSIGN_OR_RETURN(const Rows rows, source.Select(query));
-  std::vector<Finding> findings;
-  for (const auto& row : rows) findings.push_back({row[0], row[1]});
-  return findings;
+  return SelectFindings(source, query);
 }
 
 absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
-  ASSIGN_OR_RETURN(
-      const Rows rows,
-      source.Select("SELECT unnest(setconfig) FROM pg_db_role_setting JOIN pg_database "
-                    "d ON d.oid = setdatabase WHERE setrole = 0 AND datname = "
-                    "current_database()"));
-  std::vector<Finding> findings;
-  for (const auto& row : rows) {
-    findings.push_back({row[0], "Use ALTER DATABASE .. SET if the application relies on it"});
-  }
-  return findings;
+  // The columns for other locale providers depend on the version.
+  return SelectFindings(source, R"(
+      WITH d AS (SELECT oid, coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale',
+                                      datcollate::text) AS locale
+                   FROM pg_database d WHERE datname = current_database())
+      SELECT 'the default collation ' || locale,
+             'Steno sorts and compares text by code point. Use COLLATE where the order matters'
+        FROM d WHERE locale !~* '^(C|POSIX|C\.UTF-?8|PG_UNICODE_FAST)$'
+      UNION ALL SELECT setting,
+             format('Use ALTER %s .. SET if the application relies on it',
+                    CASE setrole WHEN 0 THEN 'DATABASE' ELSE 'ROLE ' || setrole::regrole END)
+        FROM d, pg_db_role_setting, unnest(setconfig) setting
+       WHERE setdatabase IN (0, d.oid)
+         AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%'))");
 }
 
 std::vector<std::string> SplitScript(std::string_view script) {
@@ -69,7 +105,7 @@ absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std:
   setenv("STENO_MIGRATE_SOURCE", source.ConnectionString(url, /*with_password=*/false).c_str(), 1);
   setenv("PGPASSWORD", source.password().c_str(), 1);
   std::FILE* const dump = popen(
-      "pg_dump --schema-only --no-owner --no-privileges --no-publications --no-subscriptions "
+      "pg_dump --schema-only --no-publications --no-subscriptions "
       "--no-tablespaces --encoding=UTF8 --dbname=\"$STENO_MIGRATE_SOURCE\"",
       "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
@@ -84,17 +120,44 @@ absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std:
   return SplitScript(script);
 }
 
+std::vector<std::string> TakeUnvalidated(std::vector<std::string>* statements) {
+  std::vector<std::string> taken;
+  std::vector<std::string> kept;
+  bool takes = false;
+  for (std::string& statement : *statements) {
+    // pg_dump writes a constraint's comment right after it.
+    takes = (statement.starts_with("ALTER ") && statement.ends_with(" NOT VALID;")) ||
+            (takes && statement.starts_with("COMMENT ON CONSTRAINT "));
+    (takes ? taken : kept).push_back(std::move(statement));
+  }
+  *statements = std::move(kept);
+  return taken;
+}
+
+std::string FirstLine(const std::string& statement) {
+  // A password verifier must not reach a log.
+  const size_t password =
+      statement.starts_with("CREATE ROLE ") ? statement.find(" PASSWORD ") : std::string::npos;
+  return statement.substr(0, std::min(statement.find('\n'), password));
+}
+
 absl::StatusOr<std::vector<Finding>> LoadSchema(Database& target,
                                                 const std::vector<std::string>& statements) {
   std::vector<Finding> findings;
   for (const std::string& statement : statements) {
+    // pg_dump writes no such statement, so this would be the end of a body that was split wrongly.
+    if (absl::StartsWithIgnoreCase(statement, "END") ||
+        absl::StartsWithIgnoreCase(statement, "COMMIT")) {
+      return absl::InternalError("the schema's script would commit: " + FirstLine(statement));
+    }
     RETURN_IF_ERROR(target.Run("SAVEPOINT step"));
-    const absl::Status ran = target.Run(statement);
+    absl::Status ran = target.Run(statement);
+    if (absl::IsAborted(ran)) return ran;
     RETURN_IF_ERROR(target.Run(ran.ok() ? "RELEASE step" : "ROLLBACK TO step; RELEASE step"));
     // pg_dump sets the timeouts of its own PostgreSQL version.
     const bool is_timeout = statement.starts_with("SET ") && statement.ends_with("_timeout = 0;");
     if (ran.ok() || is_timeout) continue;
-    findings.push_back({std::string(ran.message()), statement.substr(0, statement.find('\n'))});
+    findings.push_back({std::string(ran.message()), FirstLine(statement)});
   }
   return findings;
 }

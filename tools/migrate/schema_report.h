@@ -21,15 +21,24 @@ struct Finding {
   std::string detail;  // the statement that fails, or the remedy
 };
 
+// Prints nothing if there are no findings.
+void PrintFindings(std::string_view heading, const std::vector<Finding>& findings);
+
 // Returns what has to change at the source before it can publish all its data.
 absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source);
-// Returns the defaults that ALTER DATABASE .. SET has given the source. pg_dump omits them.
+// Returns the settings of the source's database and roles that are not copied, and its collation
+// if that differs from Steno's.
 absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source);
 
 // Returns the statements of a script, without comments and psql's commands.
 std::vector<std::string> SplitScript(std::string_view script);
-// Runs pg_dump.
+// Runs pg_dump. The statements include owners and privileges.
 absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std::string& url);
+// Removes the statements that add NOT VALID constraints, which old rows may violate, and their
+// comments. Returns them.
+std::vector<std::string> TakeUnvalidated(std::vector<std::string>* statements);
+// Returns the start of a statement, for a report.
+std::string FirstLine(const std::string& statement);
 // Runs the statements in the target's open transaction, and returns those that fail.
 absl::StatusOr<std::vector<Finding>> LoadSchema(Database& target,
                                                 const std::vector<std::string>& statements);

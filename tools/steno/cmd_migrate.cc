@@ -18,10 +18,16 @@ void AddMigrateCommand(CLI::App& app, int* exit_code) {
                                          "Print the compatibility report and change nothing");
   command->add_flag("--skip-unsupported", options->skip_unsupported,
                     "Leave out the parts of the schema that Steno does not support");
+  CLI::Option* cutover =
+      command
+          ->add_flag(
+              "--cutover", options->cutover,
+              "Wait for the last changes, compare checksums, set sequences and stop following")
+          ->excludes(check);
   command
-      ->add_flag("--cutover", options->cutover,
-                 "Wait for the last changes, compare checksums, set sequences and stop following")
-      ->excludes(check);
+      ->add_flag("--accept-schema-changes", options->accept_schema_changes,
+                 "Cut over although the source's schema has changed since the copy")
+      ->needs(cutover);
   command->footer(
       "Needs pg_dump and an empty target database. It can be interrupted and run again.");
   command->callback([options, exit_code] {

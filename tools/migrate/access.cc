@@ -1,0 +1,151 @@
+#include "migrate/access.h"
+
+#include <fmt/format.h>
+
+#include <set>
+#include <utility>
+
+#include "base/status_macros.h"
+
+namespace steno::migrate {
+namespace {
+
+// Name, CREATE ROLE without a password, and whether it can log in.
+constexpr char kRoles[] = R"(
+    SELECT rolname, 'CREATE ROLE ' || quote_ident(rolname)
+           || CASE WHEN rolsuper THEN ' SUPERUSER' ELSE '' END
+           || CASE WHEN rolinherit THEN '' ELSE ' NOINHERIT' END
+           || CASE WHEN rolcreaterole THEN ' CREATEROLE' ELSE '' END
+           || CASE WHEN rolcreatedb THEN ' CREATEDB' ELSE '' END
+           || CASE WHEN rolcanlogin THEN ' LOGIN' ELSE '' END
+           || CASE WHEN rolreplication THEN ' REPLICATION' ELSE '' END
+           || CASE WHEN rolbypassrls THEN ' BYPASSRLS' ELSE '' END
+           || ' CONNECTION LIMIT ' || rolconnlimit
+           || coalesce(' VALID UNTIL ' || quote_literal(rolvaliduntil::text), ''), rolcanlogin
+      FROM pg_roles WHERE rolname !~ '^pg_' ORDER BY 1)";
+
+// GRANT, and whether Steno's memberships, which are those of PostgreSQL 15, would allow more.
+constexpr char kMemberships[] = R"(
+    SELECT DISTINCT format('GRANT %I TO %I', r.rolname, m.rolname)
+           || CASE WHEN admin_option THEN ' WITH ADMIN OPTION' ELSE '' END,
+           coalesce(to_jsonb(a) ->> 'set_option' = 'false'
+                    OR m.rolinherit AND to_jsonb(a) ->> 'inherit_option' = 'false', false)
+      FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles m ON m.oid = member
+     WHERE m.rolname !~ '^pg_' ORDER BY 1)";
+
+// {0} is the target database's name, as a literal.
+constexpr char kDatabaseAccess[] = R"(
+    WITH d AS (SELECT * FROM pg_database WHERE datname = current_database())
+    SELECT format('ALTER DATABASE %I OWNER TO %s', {0}, datdba::regrole), 1 FROM d
+    UNION ALL SELECT format('REVOKE ALL ON DATABASE %I FROM PUBLIC', {0}), 2
+      FROM d WHERE datacl IS NOT NULL
+    UNION ALL SELECT format('GRANT %s ON DATABASE %I TO %s%s', privilege_type, {0},
+                            CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+                            CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END), 3
+      FROM d, aclexplode(datacl) WHERE grantee <> datdba
+    ORDER BY 2, 1)";
+
+// An object, and one thing that is allowed on it. It runs at both ends. Each object has a row.
+constexpr char kAllowed[] = R"(
+    WITH n AS (SELECT oid FROM pg_namespace
+                WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'),
+    o(name, owner, acl) AS (
+      SELECT 'relation ' || oid::regclass::text, relowner, relacl FROM pg_class
+       WHERE relkind IN ('r', 'p', 'v', 'm', 'S') AND relnamespace IN (SELECT oid FROM n)
+      UNION ALL SELECT 'function ' || oid::regprocedure::text, proowner,
+                       coalesce(proacl, acldefault('f', proowner)) FROM pg_proc
+       WHERE pronamespace IN (SELECT oid FROM n) AND oid NOT IN (SELECT objid FROM pg_depend
+             WHERE classid = 'pg_proc'::regclass AND deptype = 'e'))
+    SELECT name, 'is owned by ' || pg_get_userbyid(owner) FROM o
+    UNION ALL SELECT name, 'grants ' || privilege_type || ' to '
+           || CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END
+      FROM o, aclexplode(acl) WHERE grantee <> owner
+    UNION ALL SELECT name, 'is owned by a role that bypasses row security'
+      FROM o JOIN pg_roles r ON r.oid = owner WHERE rolsuper OR rolbypassrls
+    UNION ALL SELECT name, 'is owned by a superuser'
+      FROM o JOIN pg_roles r ON r.oid = owner WHERE rolsuper
+    UNION ALL SELECT 'relation ' || oid::regclass::text, 'has no row security' FROM pg_class
+     WHERE relkind IN ('r', 'p') AND NOT relrowsecurity AND relnamespace IN (SELECT oid FROM n))";
+
+// Only a superuser can read the verifiers. Returns an empty string if there is none to copy.
+absl::StatusOr<std::string> ScramVerifierOf(Database& source, const std::string& role) {
+  ASSIGN_OR_RETURN(const std::string readable,
+                   source.Value("SELECT has_table_privilege('pg_authid', 'SELECT')"));
+  if (readable != "t") return "";
+  return source.Value(
+      "SELECT rolpassword FROM pg_authid WHERE rolpassword LIKE 'SCRAM-SHA-256$%' AND rolname = " +
+      source.Literal(role));
+}
+
+absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
+  ASSIGN_OR_RETURN(const auto names, target.Column("SELECT rolname FROM pg_roles"));
+  const std::set<std::string> existing(names.begin(), names.end());
+  ASSIGN_OR_RETURN(const Rows roles, source.Select(kRoles));
+  for (const auto& role : roles) {
+    if (existing.contains(role[0])) {
+      plan->omitted.push_back(
+          {"the attributes and password of role " + role[0],
+           "It exists in Steno already, and gets the source role's privileges"});
+      continue;
+    }
+    ASSIGN_OR_RETURN(const std::string verifier, ScramVerifierOf(source, role[0]));
+    plan->statements.push_back(role[1] +
+                               (verifier.empty() ? "" : " PASSWORD " + target.Literal(verifier)));
+    if (!verifier.empty() || role[2] != "t") continue;
+    plan->omitted.push_back({"the password of role " + role[0],
+                             "It has no readable SCRAM verifier. Use ALTER ROLE .. PASSWORD"});
+  }
+  ASSIGN_OR_RETURN(const Rows memberships, source.Select(kMemberships));
+  for (const auto& membership : memberships) {
+    if (membership[1] == "t") {
+      plan->omitted.push_back({membership[0], "Steno has no memberships without SET or INHERIT"});
+    } else {
+      plan->statements.push_back(membership[0]);
+    }
+  }
+  return absl::OkStatus();
+}
+
+// An isolation level that the user has chosen for the target database stays.
+absl::Status PlanIsolation(Database& source, Database& target, AccessPlan* plan) {
+  ASSIGN_OR_RETURN(
+      const std::string database,
+      target.Value("SELECT quote_ident(datname) FROM pg_database d WHERE datname = "
+                   "current_database() AND NOT EXISTS (SELECT FROM pg_db_role_setting WHERE "
+                   "setdatabase = d.oid AND setrole = 0 AND "
+                   "setconfig::text LIKE '%default_transaction_isolation=%')"));
+  if (database.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::string level, source.Value("SHOW default_transaction_isolation"));
+  plan->statements.push_back(fmt::format("ALTER DATABASE {} SET default_transaction_isolation = {}",
+                                         database, target.Literal(level)));
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target) {
+  AccessPlan plan;
+  RETURN_IF_ERROR(PlanRoles(source, target, &plan));
+  ASSIGN_OR_RETURN(const std::string database, target.Value("SELECT current_database()"));
+  ASSIGN_OR_RETURN(const auto grants,
+                   source.Column(fmt::format(kDatabaseAccess, source.Literal(database))));
+  plan.statements.insert(plan.statements.end(), grants.begin(), grants.end());
+  RETURN_IF_ERROR(PlanIsolation(source, target, &plan));
+  return plan;
+}
+
+absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target) {
+  ASSIGN_OR_RETURN(const Rows there, source.Select(kAllowed));
+  ASSIGN_OR_RETURN(const Rows here, target.Select(kAllowed));
+  const std::set<std::vector<std::string>> allowed(there.begin(), there.end());
+  std::set<std::string> objects;
+  for (const auto& row : there) objects.insert(row[0]);
+  std::vector<Finding> findings;
+  for (const auto& row : here) {
+    if (!objects.contains(row[0]) || allowed.contains(row)) continue;
+    findings.push_back({row[0], "In Steno it " + row[1] + ", unlike at the source"});
+  }
+  return findings;
+}
+
+}  // namespace steno::migrate

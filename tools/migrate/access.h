@@ -1,0 +1,24 @@
+// The part of access control that pg_dump leaves out, and the check that no access was widened.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "migrate/schema_report.h"
+
+namespace steno::migrate {
+
+struct AccessPlan {
+  // Create the roles and memberships that the target lacks, and give the target database the
+  // source's owner, privileges and default isolation level.
+  std::vector<std::string> statements;
+  std::vector<Finding> omitted;
+};
+
+absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target);
+
+// Returns what the target allows and the source does not, on the objects that both have. This
+// catches a skipped statement that would have changed an owner or revoked a privilege.
+absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target);
+
+}  // namespace steno::migrate

@@ -1,0 +1,166 @@
+#include "migrate/cutover.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <future>
+#include <set>
+
+#include "base/status_macros.h"
+#include "migrate/schema_report.h"
+
+namespace steno::migrate {
+
+absl::Status Cutover::BlockWrites(const shell::ConnectionOptions& from) {
+  RETURN_IF_ERROR(locks_.Open(from));
+  ASSIGN_OR_RETURN(
+      const std::string tables,
+      locks_.Value("SELECT string_agg('ONLY ' || prrelid::regclass, ', ' ORDER BY prrelid) FROM "
+                   "pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = '" +
+                   publication_.name() + "'"));
+  const absl::Status locked =
+      locks_.Run("SET lock_timeout = '30s'; SET idle_in_transaction_session_timeout = 0; BEGIN; " +
+                 (tables.empty() ? "" : "LOCK " + tables + " IN SHARE MODE"));
+  if (locked.ok()) return absl::OkStatus();
+  return absl::FailedPreconditionError("cannot block writes to the source; have they stopped? " +
+                                       std::string(locked.message()));
+}
+
+// A write that waits for the locks would run after the cutover, and never reach Steno. VACUUM
+// waits for them too, but in another mode.
+absl::Status Cutover::CheckNoWriter() {
+  ASSIGN_OR_RETURN(
+      const Rows waiting,
+      locks_.Select(
+          "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
+          "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
+  if (waiting.empty()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      fmt::format("process {} at the source is trying to write to {}, so the subscription stays. "
+                  "Stop all writes, and run the cutover again",
+                  waiting[0][0], waiting[0][1]));
+}
+
+// Returns whether the table is the same at both ends.
+absl::StatusOr<bool> Cutover::Compare(const std::string& table) {
+  ASSIGN_OR_RETURN(const std::string columns,
+                   source_.Value("SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) "
+                                 "FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND "
+                                 "attrelid = " +
+                                 source_.Literal(table) + "::regclass"));
+  const std::string query = "SELECT " + columns + " FROM ONLY " + table;
+  auto reading = std::async(std::launch::async, [&] { return source_.Checksum(query); });
+  const absl::StatusOr<TableChecksum> here = target_.Checksum(query);
+  ASSIGN_OR_RETURN(const TableChecksum there, reading.get());
+  if (!here.ok()) {
+    fmt::print("  {}: DIFFERS: {}\n", table, std::string(here.status().message()));
+    return false;
+  }
+  fmt::print("  {}: {}\n", table,
+             *here == there ? fmt::format("{} rows, checksum {:016x}", there.rows, there.sum)
+                            : fmt::format("DIFFERS: {} rows at the source, {} in Steno", there.rows,
+                                          here->rows));
+  return *here == there;
+}
+
+absl::StatusOr<bool> Cutover::CompareTables() {
+  ASSIGN_OR_RETURN(const auto tables, source_.Column(kSourceTables));
+  fmt::print("Comparing the tables:\n");
+  bool equal = true;
+  for (const std::string& table : tables) {
+    if (publication_.state().IsLeftOut(table)) {
+      fmt::print("  {}: left out\n", table);
+      continue;
+    }
+    RETURN_IF_ERROR(CheckNoWriter());
+    ASSIGN_OR_RETURN(const bool same, Compare(table));
+    equal = equal && same;
+  }
+  return equal;
+}
+
+// Returns whether the source's schema is still the one that was copied.
+bool Cutover::CompareSchema(const std::vector<std::string>& statements) {
+  const std::set<std::string>& copied = publication_.state().schema;
+  if (copied.empty()) {
+    fmt::print("The schema is not compared, because an earlier release began this migration.\n");
+    return true;
+  }
+  std::set<std::string> gone = copied;
+  std::vector<Finding> changes;
+  for (const std::string& statement : statements) {
+    const std::string fingerprint = FingerprintOf(statement);
+    gone.erase(fingerprint);
+    if (!copied.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(statement)});
+  }
+  if (!gone.empty()) {
+    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
+  }
+  PrintFindings("The source's schema has changed since the copy:", changes);
+  return changes.empty();
+}
+
+absl::Status Cutover::AddDeferred(const std::vector<std::string>& statements) {
+  for (const std::string& statement : statements) {
+    if (!publication_.state().deferred.contains(FingerprintOf(statement))) continue;
+    absl::Status added = target_.Run(statement);
+    // An earlier attempt may have added it.
+    if (!added.ok() && !absl::IsAlreadyExists(added)) return added;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Cutover::CopySequences() {
+  constexpr char kSequences[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'S'";
+  ASSIGN_OR_RETURN(const Rows sequences, target_.Select(kSequences));
+  for (const auto& sequence : sequences) {
+    ASSIGN_OR_RETURN(const Rows state,
+                     source_.Select("SELECT last_value, is_called FROM " + sequence[0]));
+    RETURN_IF_ERROR(
+        target_.Run(fmt::format("SELECT setval({}, {}, {})", target_.Literal(sequence[0]),
+                                target_.Literal(state[0][0]), state[0][1] == "t")));
+  }
+  fmt::print("Sequences set: {}.\n", sequences.size());
+  return absl::OkStatus();
+}
+
+absl::Status Cutover::RefreshViews() {
+  // The target has created them in the order of their dependencies.
+  constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
+  ASSIGN_OR_RETURN(const Rows views,
+                   target_.Select(kViews + std::string(" ORDER BY pg_class.oid")));
+  ASSIGN_OR_RETURN(const Rows populated,
+                   source_.Select(kViews + std::string(" AND relispopulated")));
+  // Functions may name tables without their schemas, and policies apply to a view's owner.
+  ASSIGN_OR_RETURN(const std::string path,
+                   source_.Value("SELECT reset_val FROM pg_settings WHERE name = 'search_path'"));
+  RETURN_IF_ERROR(target_.Run("SET row_security = on; SELECT set_config('search_path', " +
+                              target_.Literal(path) + ", false)"));
+  for (const auto& view : views) {
+    if (std::ranges::count(populated, view) == 0) continue;
+    RETURN_IF_ERROR(target_.Run("REFRESH MATERIALIZED VIEW " + view[0]));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Cutover::Run() {
+  ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
+  ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+  const bool same_schema = CompareSchema(statements);
+  if (!same_rows) {
+    return absl::FailedPreconditionError(
+        "the databases differ, so the subscription stays. Check that writes to the source have "
+        "stopped, and that its schema has not changed");
+  }
+  if (!same_schema && !options_.accept_schema_changes) {
+    return absl::FailedPreconditionError(
+        "the schemas differ, so the subscription stays. Make the same changes in Steno, and run "
+        "the cutover again with --accept-schema-changes");
+  }
+  RETURN_IF_ERROR(AddDeferred(statements));
+  RETURN_IF_ERROR(CopySequences());
+  RETURN_IF_ERROR(RefreshViews());
+  return CheckNoWriter();
+}
+
+}  // namespace steno::migrate

@@ -1,0 +1,41 @@
+// Cutover: proves that the target equals the source, and completes what replication does not carry.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "migrate/migrate.h"
+#include "migrate/publication.h"
+
+namespace steno::migrate {
+
+class Cutover {
+ public:
+  // All outlive it.
+  Cutover(const MigrateOptions* options, Database* source, Database* target,
+          Publication* publication)
+      : options_(*options), source_(*source), target_(*target), publication_(*publication) {}
+
+  // Blocks writes to the published tables until it is destroyed. `from` is the source.
+  absl::Status BlockWrites(const shell::ConnectionOptions& from);
+  // Fails if the ends differ or a session tries to write. It can be repeated.
+  // REQUIRES: the target has caught up after BlockWrites.
+  absl::Status Run();
+
+ private:
+  absl::Status CheckNoWriter();
+  absl::StatusOr<bool> Compare(const std::string& table);
+  absl::StatusOr<bool> CompareTables();
+  bool CompareSchema(const std::vector<std::string>& statements);
+  absl::Status AddDeferred(const std::vector<std::string>& statements);
+  absl::Status CopySequences();
+  absl::Status RefreshViews();
+
+  const MigrateOptions& options_;
+  Database& source_;
+  Database& target_;
+  Publication& publication_;
+  Database locks_;  // a second session at the source
+};
+
+}  // namespace steno::migrate

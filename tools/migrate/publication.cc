@@ -1,0 +1,102 @@
+#include "migrate/publication.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cstdio>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+#include "base/checksum.h"
+#include "base/status_macros.h"
+
+namespace steno::migrate {
+namespace {
+
+// The comment of release 0.3 begins with it.
+constexpr std::string_view kLeftOutHeading = "Used by steno migrate. Tables left out:\n";
+
+}  // namespace
+
+bool MigrationState::IsLeftOut(const std::string& table) const {
+  return absl::StrContains("\n" + left_out, "\n" + table + "\n");
+}
+
+std::string MigrationState::Encode() const {
+  const char* const name = phase == Phase::kSubscribing ? "subscribing"
+                           : phase == Phase::kVerified  ? "verified"
+                                                        : "following";
+  return fmt::format("{}\nschema {}\ndeferred {}\n{}{}", name, fmt::join(schema, " "),
+                     fmt::join(deferred, " "), kLeftOutHeading, left_out);
+}
+
+MigrationState MigrationState::Decode(const std::string& comment) {
+  MigrationState state;
+  const size_t heading = comment.find(kLeftOutHeading);
+  if (heading == std::string::npos) return state;
+  state.left_out = comment.substr(heading + kLeftOutHeading.size());
+  const std::vector<std::string> lines = absl::StrSplit(comment.substr(0, heading), '\n');
+  for (const std::string& line : lines) {
+    if (line == "subscribing") state.phase = Phase::kSubscribing;
+    if (line == "verified") state.phase = Phase::kVerified;
+    const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
+    if (line.starts_with("schema ")) state.schema.insert(words.begin() + 1, words.end());
+    if (line.starts_with("deferred ")) state.deferred.insert(words.begin() + 1, words.end());
+  }
+  return state;
+}
+
+std::string FingerprintOf(const std::string& statement) {
+  return fmt::format("{:x}", Checksum(statement));
+}
+
+absl::Status Publication::Lock() {
+  const std::string key = "(hashtext('" + name_ + "'))";
+  ASSIGN_OR_RETURN(const std::string locked, source_.Value("SELECT pg_try_advisory_lock" + key));
+  if (locked == "t") return absl::OkStatus();
+  std::fputs("waiting for an earlier run to leave the source\n", stderr);
+  return source_.Run("SELECT pg_advisory_lock" + key);
+}
+
+absl::StatusOr<bool> Publication::Load() {
+  ASSIGN_OR_RETURN(const auto comments,
+                   source_.Column("SELECT obj_description(oid, 'pg_publication') "
+                                  "FROM pg_publication WHERE pubname = '" +
+                                  name_ + "'"));
+  state_ = MigrationState::Decode(comments.empty() ? "" : comments[0]);
+  return !comments.empty();
+}
+
+std::string Publication::CommentStatement() {
+  return "COMMENT ON PUBLICATION " + name_ + " IS " + source_.Literal(state_.Encode());
+}
+
+absl::Status Publication::Save() {
+  return source_.Run(CommentStatement());
+}
+
+absl::Status Publication::Create(const std::string& tables) {
+  RETURN_IF_ERROR(source_.Run("CREATE PUBLICATION " + name_ + " FOR TABLE " + tables + "; " +
+                              CommentStatement()));
+  // Creating a slot waits for open transactions. If the command is interrupted meanwhile, a
+  // temporary slot ends with its session instead of retaining the source's WAL.
+  const std::string temporary = "'" + name_ + "_' || pg_backend_pid()";
+  RETURN_IF_ERROR(source_.Run(
+      fmt::format("SELECT pg_create_logical_replication_slot({}, 'pgoutput', true)", temporary)));
+  const absl::Status copied = source_.Run(
+      fmt::format("SELECT pg_copy_logical_replication_slot({}, '{}', false)", temporary, name_));
+  RETURN_IF_ERROR(source_.Run(fmt::format("SELECT pg_drop_replication_slot({})", temporary)));
+  return copied;
+}
+
+absl::Status Publication::Drop() {
+  // Slots are named per cluster, so one in another database belongs to another migration.
+  RETURN_IF_ERROR(
+      source_.Run("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
+                  "WHERE database = current_database() AND slot_name = '" +
+                  name_ + "'"));
+  return source_.Run("DROP PUBLICATION IF EXISTS " + name_);
+}
+
+}  // namespace steno::migrate

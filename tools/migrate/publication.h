@@ -1,0 +1,57 @@
+// Publication: what a migration keeps on the source: a publication, a slot of the same name, and
+// the state that later runs need, in the publication's comment.
+#pragma once
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "migrate/database.h"
+
+namespace steno::migrate {
+
+struct MigrationState {
+  enum class Phase { kFollowing, kSubscribing, kVerified };
+  Phase phase = Phase::kFollowing;
+  // Fingerprints of the schema's statements. Empty if release 0.3 began the migration.
+  std::set<std::string> schema;
+  // Fingerprints of the statements that the cutover runs.
+  std::set<std::string> deferred;
+  // The tables that the user agreed to leave out, each followed by a newline.
+  std::string left_out;
+
+  bool IsLeftOut(const std::string& table) const;
+  std::string Encode() const;
+  static MigrationState Decode(const std::string& comment);
+};
+
+std::string FingerprintOf(const std::string& statement);
+
+class Publication {
+ public:
+  // `source` outlives it.
+  Publication(Database* source, std::string name) : source_(*source), name_(std::move(name)) {}
+
+  // Waits until no other run of this migration has a session at the source. The session of an
+  // interrupted run lasts as long as it waits to create its slot.
+  absl::Status Lock();
+  // Reads state(). Returns false if there is no publication.
+  absl::StatusOr<bool> Load();
+  absl::Status Save();
+  // `tables`: a list for FOR TABLE.
+  absl::Status Create(const std::string& tables);
+  // Drops whatever exists of the slot and the publication.
+  absl::Status Drop();
+
+  const std::string& name() const { return name_; }
+  MigrationState& state() { return state_; }
+
+ private:
+  std::string CommentStatement();
+
+  Database& source_;
+  const std::string name_;
+  MigrationState state_;
+};
+
+}  // namespace steno::migrate

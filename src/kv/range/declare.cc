@@ -100,6 +100,8 @@ struct Declarer {
     for (const kv::Write& write : stage.writes) {
       Write(SpanView::Point(write.key), batch.txn.read_ts);
     }
+    // A record that comes alone must still wait for an abort that is in flight.
+    if (stage.writes.empty()) Write(SpanView::Point(stage.owner.anchor), batch.txn.read_ts);
   }
   void Settle(const kv::RecordRequest& record, kv::Timestamp at) {
     if (record.action == kv::RecordAction::kAsk) {

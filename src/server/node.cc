@@ -43,7 +43,7 @@ Task<void> AnswerInquiry(Answerer* answerer, std::string question,
 }  // namespace
 
 Node::Node(NodeOptions options, NodeSeams seams)
-    : options_(options),
+    : options_(std::move(options)),
       seams_(std::move(seams)),
       clock_(seams_.clock, options_.max_offset_us),
       clock_monitor_(options_.max_offset_us),
@@ -157,7 +157,11 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
                         [this](kv::Key start, int64_t bytes) {
                           return placement_->PlaceForLoad(std::move(start), bytes);
                         },
-                    .first_key = kv::keys::TableSpan(sql::kFirstUserId).start}};
+                    .first_key = kv::keys::TableSpan(sql::kFirstUserId).start},
+          .factor_of =
+              [this](kv::KeyView key) {
+                return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
+              }};
 }
 
 // Dropped tables are history too, but a DROP must still free a disk that is filling up.
@@ -291,7 +295,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
-  txn::WatchSettings(db_.get(), &cluster_settings_, seams_.executor, &watches_,
+  txn::WatchSettings(db_.get(), &cluster_settings_, &factors_, seams_.executor, &watches_,
                      [this, noted = int64_t{0}]() mutable {
                        const int64_t format = cluster_settings_.Get(kv::kFormat);
                        if (format > noted && seams_.on_format && seams_.on_format(format).ok())

@@ -43,6 +43,7 @@
 #include "kv/store/store.h"
 #include "kv/txn/db.h"
 #include "kv/txn/range_cache.h"
+#include "kv/txn/replication_factors.h"
 #include "kv/txn/router.h"
 #include "runtime/clock.h"
 #include "runtime/executor.h"
@@ -123,6 +124,8 @@ struct NodeOptions {
   uint64_t system_id = 0;  // see sql::SessionFactoryOptions
   // What its statements and transactions may keep together.
   int64_t statement_memory_bytes = std::numeric_limits<int64_t>::max();
+  // If set, commits use these replication factors instead of the tables'. For the simulator.
+  std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
 };
 
 class Node : public txn::NodeSender, public kv::LocalReads {
@@ -199,6 +202,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   cluster::ClockMonitor clock_monitor_;
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
+  txn::ReplicationFactors factors_{cluster::kReplicationFactor};
   std::unique_ptr<store::Messenger> messenger_;
   std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;

@@ -1,9 +1,11 @@
 #include "server/placement_policy.h"
 
+#include <map>
 #include <memory>
 #include <utility>
 #include <variant>
 
+#include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
@@ -30,9 +32,16 @@ bool BeginsRange(const cluster::RangeTable& table, const kv::Key& key) {
   return range == nullptr || range->descriptor().span.start == key;
 }
 
-void AddTable(std::string_view encoded, PlacementPolicy* policy) {
+// The table that owns each sequence.
+using SequenceOwners = std::map<sql::DescriptorId, sql::DescriptorId>;
+
+void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOwners* owners) {
   const std::optional<sql::Descriptor> descriptor = sql::DecodeDescriptor(encoded);
-  const auto* const table = descriptor ? std::get_if<sql::TableDescriptor>(&*descriptor) : nullptr;
+  if (!descriptor.has_value()) return;
+  if (const auto* const sequence = std::get_if<sql::SequenceDescriptor>(&*descriptor)) {
+    (*owners)[sequence->id] = sequence->owner_table;
+  }
+  const auto* const table = std::get_if<sql::TableDescriptor>(&*descriptor);
   if (table == nullptr) return;
   for (const sql::IndexDescriptor& index : table->indexes) {
     policy->indexes.insert(kv::keys::IndexPrefix(table->id, index.id));
@@ -45,6 +54,22 @@ void AddTable(std::string_view encoded, PlacementPolicy* policy) {
   }
 }
 
+// A sequence never gets fewer replicas than the default, because other tables may use it too.
+void AddSequences(const SequenceOwners& owners, txn::FactorSpans* factors) {
+  for (const auto& [sequence, table] : owners) {
+    const auto owner = factors->find(kv::keys::TableSpan(table).start);
+    if (owner == factors->end() || owner->second.second < cluster::kReplicationFactor) continue;
+    const kv::Span span = kv::keys::TableSpan(sequence);
+    (*factors)[span.start] = {span.end, owner->second.second};
+  }
+}
+
+Task<kv::KvResult<kv::Timestamp>> PublishFactors(kv::Db* db, std::string encoded) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "placement policy"});
+  txn->Put(txn::ReplicationFactorsKey(), std::move(encoded));
+  co_return co_await txn->Commit();
+}
+
 }  // namespace
 
 Task<kv::KvResult<PlacementPolicy>> PlacementPolicy::Read(kv::Db* db, int64_t now_ns) {
@@ -52,11 +77,22 @@ Task<kv::KvResult<PlacementPolicy>> PlacementPolicy::Read(kv::Db* db, int64_t no
   policy.read_ns = now_ns;
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "placement policy", .read_only = true});
   CO_ASSIGN_OR_RETURN(policy.boundaries, co_await kv::ReadBoundaryRecords(txn.get()));
+  SequenceOwners owners;
   std::function<void(kv::KeyView, std::string_view)> add =
-      [&policy](kv::KeyView, std::string_view value) { AddTable(value, &policy); };
+      [&](kv::KeyView, std::string_view value) { AddDescriptor(value, &policy, &owners); };
   kv::Span descriptors = kv::keys::Descriptors();
   CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn.get(), std::move(descriptors), std::move(add)));
+  CO_ASSIGN_OR_RETURN(const kv::GetResult published,
+                      co_await txn->Get(txn::ReplicationFactorsKey(), {}));
   co_await txn->Rollback();
+  AddSequences(owners, &policy.factors);
+  std::string encoded = txn::EncodeFactors(policy.factors);
+  if (encoded == published.value.value_or("")) co_return policy;
+  // The planner must also work if nothing can be written. The next read tries again.
+  const auto written = co_await PublishFactors(db, std::move(encoded));
+  if (!written.has_value()) {
+    LOG_WARN("planner: replication factors were not published reason={}", written.error().message);
+  }
   co_return policy;
 }
 

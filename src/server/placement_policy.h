@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <vector>
 
 #include "kv/api/placement_records.h"
 #include "kv/cluster/range_table.h"
+#include "kv/txn/replication_factors.h"
 
 namespace steno::server {
 
@@ -27,15 +27,15 @@ struct PlacementPolicy {
     kv::BoundaryRecords obsolete;
   };
 
-  // `now_ns`: the monotonic time before the read.
+  // Also publishes `factors` if they have changed. `now_ns`: the monotonic time before the read.
   static Task<kv::KvResult<PlacementPolicy>> Read(kv::Db* db, int64_t now_ns);
   // Sets the factor of each range, and whether it is mergeable.
   Chores Apply(const Context& context, cluster::RangeTable* table) const;
 
   // The key prefixes of all indexes of user tables.
   std::set<kv::Key, std::less<>> indexes;
-  // The tables that have num_replicas, by first key: their end, and that number.
-  std::map<kv::Key, std::pair<kv::Key, uint32_t>, std::less<>> factors;
+  // The tables that have num_replicas, and their sequences.
+  txn::FactorSpans factors;
   kv::BoundaryRecords boundaries;
   int64_t read_ns = 0;
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/checksum.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
@@ -14,6 +15,10 @@
 
 namespace steno::sim {
 namespace {
+
+uint32_t FactorByChecksum(kv::KeyView key) {
+  return static_cast<uint32_t>(1 + Checksum(key) % 3 * 2);
+}
 
 constexpr kv::RangeId kRange(1);
 constexpr int64_t kEngineCacheBytes = 1 << 20;
@@ -199,7 +204,8 @@ void SimCluster::Restart(int n) {
       .dropped_rows = options_.dropped_rows,
       .replace_after_ns = options_.replace_after_ns,
       .locality = options_.zones == 0 ? "" : fmt::format("zone={}", zone(n)),
-      .statement_memory_bytes = options_.statement_memory_bytes};
+      .statement_memory_bytes = options_.statement_memory_bytes,
+      .factor_of = options_.mixes_factors ? FactorByChecksum : nullptr};
   life->node = std::make_unique<server::Node>(options, SeamsOf(n, life.get()));
   life->book.SetSelf({.node = id(n), .started_at_us = machine.clock.WallUs()});
   life->disk_watch = std::make_unique<server::DiskWatch>(

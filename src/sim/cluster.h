@@ -51,6 +51,8 @@ struct ClusterOptions {
                                  .reclaim_versions = 500}};
   txn::Thresholds thresholds = {};
   int64_t statement_memory_bytes = INT64_MAX;
+  // Commits treat neighboring keys as if their replication factors differed.
+  bool mixes_factors = false;
   // Nodes are spread over so many zones in turn; 0: they have no locality.
   int zones = 0;
   // Cluster settings, in their units.

@@ -146,6 +146,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
   ShrinkThresholds(&rng, &drawn.cluster);
   DrawPlacement(options, &rng, &drawn);
+  drawn.cluster.mixes_factors = options.seed % 5 == 4;
   if (rng.Chance(1, 6)) drawn.cluster.tuning.prefetch = range::PrefetchMode::kAlways;
   if (rng.Chance(2, 3)) {
     drawn.cluster.tuning.read_lease_quiet_ns = rng.Between(0, 20) * kNsPerMs;

@@ -108,6 +108,8 @@ struct TxnContext {
   // This node, and what it can read by itself; null: everything is asked for by requests.
   kv::NodeId node = {};
   kv::LocalReads* local = nullptr;
+  // See GatewayOptions.
+  std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
   Executor* executor = nullptr;  // for what goes on in the background
   TaskScope* background = nullptr;
 };

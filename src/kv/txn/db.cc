@@ -57,6 +57,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .thresholds = options.thresholds,
                .node = options.node,
                .local = options.local,
+               .factor_of = options.factor_of,
                .executor = executor,
                .background = &background_},
       earlier_context_(ForEarlierRelease(context_)),

@@ -41,6 +41,8 @@ struct GatewayOptions {
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
   LoadSplitOptions loads = {};
+  // Returns the replication factor of a key. If empty, all keys have the same.
+  std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {

@@ -120,18 +120,13 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
   writes_.spans = writes->Spans();
   writes_.keys = writes_.spans.size();
   const int64_t expiry_us = kExpiryUs + (writes->bytes() >> 20) * kExpiryUsPerMib;
-  owner_ = {.anchor = writes_.spans[0].start,
-            .began = kLargeBegan,
-            .expires_at = context_->clock->Now().Plus(expiry_us)};
+  owner_.began = kLargeBegan;
+  owner_.expires_at = context_->clock->Now().Plus(expiry_us);
+  for (const kv::Span& span : writes_.spans) OfferAnchor(span.start);
   MaybeError error = co_await StageSpans();
   if (!error.has_value()) error = co_await Fill(writes, given_up);
   if (error.has_value()) co_return co_await GiveUp(*std::move(error));
-  batch_.requests[0] =
-      kv::Request(kv::StageRequest{.owner = owner_, .writes = {}, .record = writes_});
-  batch_.txn.read_ts = batch_.txn.uncertainty_limit = ts_;
-  std::optional<Outcome> outcome = co_await TryStaged();
-  if (outcome.has_value()) co_return *std::move(outcome);
-  co_return co_await GiveUp(ReplyOfWrongKind());
+  co_return co_await StageRecordLast({});
 }
 
 }  // namespace steno::txn

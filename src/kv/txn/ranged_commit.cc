@@ -58,8 +58,16 @@ RangedCommit::RangedCommit(const TxnContext* context, kv::BatchRequest batch, Ti
   ts_ = batch_.txn.read_ts;
   if (known_.until() < ts_) HoldKnown();
   owner_ = {.anchor = {}, .began = began, .expires_at = commit.expires_at};
-  if (!commit.writes.empty()) owner_.anchor = commit.writes[0].key;
+  for (const kv::Write& write : commit.writes) OfferAnchor(write.key);
   writes_ = WriteSetOf(commit.writes, context->thresholds.record_spans);
+}
+
+void RangedCommit::OfferAnchor(const kv::Key& key) {
+  const uint32_t factor = context_->factor_of ? context_->factor_of(key) : 1;
+  mixes_factors_ = mixes_factors_ || (anchor_factor_ != 0 && factor != anchor_factor_);
+  if (factor <= anchor_factor_) return;
+  anchor_factor_ = factor;
+  owner_.anchor = key;
 }
 
 // They are proven with the rest from now on.
@@ -74,8 +82,9 @@ void RangedCommit::BeginStaging() {
     batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
   }
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
-  batch_.requests[0] = kv::Request(
-      kv::StageRequest{.owner = owner_, .writes = std::move(commit.writes), .record = writes_});
+  kv::StageRequest stage{.owner = owner_, .writes = std::move(commit.writes)};
+  if (!mixes_factors_) stage.record = writes_;
+  batch_.requests[0] = kv::Request(std::move(stage));
 }
 
 Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed) {
@@ -161,12 +170,31 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
 
 Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged() {
   RoutedResponse routed = co_await context_->router->Send(batch_);
-  if (!routed.ok()) {
-    if (const auto* no_place = std::get_if<kv::NoPlace>(&routed.refusal())) {
-      co_return co_await AskAndMove(LaterThan(no_place->floor));
-    }
-    co_return co_await GiveUp(ToError(routed.refusal()));
+  if (const auto* no_place = routed.ok() ? nullptr : std::get_if<kv::NoPlace>(&routed.refusal())) {
+    co_return co_await AskAndMove(LaterThan(no_place->floor));
   }
+  if (!routed.ok() || !mixes_factors_) co_return co_await OnRecordStaged(std::move(routed));
+  // Repeating this write changes nothing, but makes a leaseholder of release 0.3 latch the record.
+  const std::vector<kv::Write>& writes = std::get<kv::StageRequest>(batch_.requests[0]).writes;
+  std::vector<kv::Write> anchor_write(1,
+                                      *std::ranges::find(writes, owner_.anchor, &kv::Write::key));
+  co_return co_await StageRecordLast(std::move(anchor_write));
+}
+
+// REQUIRES: all intents stand at `ts_`. Only the abort of the record can remove one.
+Task<RangedCommit::Outcome> RangedCommit::StageRecordLast(std::vector<kv::Write> anchor_write) {
+  kv::StageRequest stage{.owner = owner_, .writes = std::move(anchor_write), .record = writes_};
+  if (mixes_factors_) stage.record->keys = 1;
+  kv::BatchRequest batch;
+  batch.txn = batch_.txn;
+  batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;
+  batch.requests.emplace_back(std::move(stage));
+  RoutedResponse routed = co_await context_->router->Send(batch);
+  co_return co_await OnRecordStaged(std::move(routed));
+}
+
+Task<RangedCommit::Outcome> RangedCommit::OnRecordStaged(RoutedResponse routed) {
+  if (!routed.ok()) co_return co_await GiveUp(ToError(routed.refusal()));
   const auto* record = std::get_if<RecordReply>(&routed.response.replies()[0]);
   if (record == nullptr) co_return co_await GiveUp(ReplyOfWrongKind());
   if (record->state == RecordState::kStaged && record->ts == ts_) {

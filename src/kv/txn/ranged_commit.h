@@ -30,6 +30,10 @@
 //   - Of two commits that meet the younger gives up. A refresh fails over an intent, as over a
 //     version, and waits for none. So commits never wait for each other in a circle.
 //
+// If the written keys differ in their replication factors, the record goes with the first key of
+// the highest one, and is staged in a second round, after all intents stand. It says so (see
+// IsDecided), and recovery then commits it without asking the other ranges, which may be lost.
+//
 // A commit that was told of a split of its one range goes on with intents, and never back. Its
 // record stands in both halves, so a repetition of what has committed is recognised.
 #pragma once
@@ -45,6 +49,12 @@
 #include "kv/txn/coordinator.h"
 
 namespace steno::txn {
+
+// Whether a staged record was written after all its intents. Such a record claims a single key in
+// several spans. Release 0.3 probes for that one, finds it, and so comes to the same decision.
+inline bool IsDecided(const kv::WriteSet& recorded) {
+  return recorded.keys == 1 && recorded.spans.size() > 1;
+}
 
 class RangedCommit {
  public:
@@ -77,6 +87,10 @@ class RangedCommit {
   // Nothing: all is to be written again, at `ts_`.
   Task<std::optional<Outcome>> TryExact();
   Task<std::optional<Outcome>> TryStaged();
+  Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
+  Task<Outcome> OnRecordStaged(RoutedResponse routed);
+  // Considers `key` as the anchor. Call it for the written keys in their order.
+  void OfferAnchor(const kv::Key& key);
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
   Task<std::optional<kv::Error>> Move(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
@@ -97,6 +111,8 @@ class RangedCommit {
   kv::Timestamp ts_;  // T
   kv::StagedTxn owner_;
   kv::WriteSet writes_;
+  uint32_t anchor_factor_ = 0;  // 0: there is no anchor yet
+  bool mixes_factors_ = false;
   bool staged_ = false;
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
   bool read_changed_ = false;

@@ -4,6 +4,7 @@
 //   STAGED(T) ─► do all of its intents stand at T? ─ yes ─► COMMITTED(T)
 //                (those that are missing cannot      no ──► ABORTED
 //                come to stand there any more)
+//   STAGED(T), written after its intents ─► COMMITTED(T)
 //   final     ─► its intents become versions, or go
 //
 // Each step holds whatever the transaction's own gateway does meanwhile: the record changes only if
@@ -14,6 +15,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "kv/txn/ranged_commit.h"
 #include "kv/txn/router.h"
 #include "kv/txn/txn_ids.h"
 
@@ -67,10 +69,13 @@ Task<std::optional<RecordReply>> Router::SettleRecord(const kv::IntentInWay& int
     co_return record == nullptr ? std::nullopt : std::optional(*record);
   }
   const RecordReply staged = *record;
-  reply = co_await Ask(intent.txn, staged.ts, kv::ProbeRequest{staged.writes.spans});
-  const auto* standing = reply.has_value() ? std::get_if<kv::CountReply>(&*reply) : nullptr;
-  if (standing == nullptr) co_return std::nullopt;
-  const bool all = standing->count >= staged.writes.keys;
+  bool all = IsDecided(staged.writes);
+  if (!all) {
+    reply = co_await Ask(intent.txn, staged.ts, kv::ProbeRequest{staged.writes.spans});
+    const auto* standing = reply.has_value() ? std::get_if<kv::CountReply>(&*reply) : nullptr;
+    if (standing == nullptr) co_return std::nullopt;
+    all = standing->count >= staged.writes.keys;
+  }
   reply = co_await Ask(
       intent.txn, staged.ts,
       kv::RecordRequest{intent.owner, all ? RecordAction::kCommit : RecordAction::kAbortAt,
@@ -103,21 +108,36 @@ Task<bool> Router::Settle(kv::IntentInWay intent) {
   } else {
     record = co_await SettleRecord(intent);
   }
-  if (record.has_value()) {
-    std::vector<kv::Span> spans = record->writes.spans;
-    // Who aborts it for want of a record knows this one alone.
-    if (spans.empty()) spans = SpansOf(intent, options_.ranges);
+  if (record.has_value() && IsDecided(record->writes)) {
+    // The caller must not wait for a range with fewer replicas, which may be lost.
     const bool committed = record->state == RecordState::kCommitted;
-    settled = co_await Resolve(intent.txn, committed ? record->ts : intent.ts, std::move(spans),
-                               committed);
-    if (settled && committed) {
-      (void)co_await Ask(intent.txn, intent.ts,
-                         kv::RecordRequest{intent.owner, RecordAction::kForget});
-    }
+    settled = co_await Resolve(intent.txn, record->ts, SpansOf(intent, options_.ranges), committed);
+    tasks_->Start(co_await CurrentExecutor{}, ResolveAllBehind(intent, *std::move(record)));
+  } else if (record.has_value()) {
+    settled = co_await ResolveAll(intent, *std::move(record));
   }
   absl::MutexLock lock(&mu_);
   settling_.erase(intent.txn);
   co_return settled;
+}
+
+Task<bool> Router::ResolveAll(kv::IntentInWay intent, RecordReply record) {
+  std::vector<kv::Span> spans = std::move(record.writes.spans);
+  // Who aborts it for want of a record knows this one alone.
+  if (spans.empty()) spans = SpansOf(intent, options_.ranges);
+  const bool committed = record.state == RecordState::kCommitted;
+  const bool resolved =
+      co_await Resolve(intent.txn, committed ? record.ts : intent.ts, std::move(spans), committed);
+  if (resolved && committed) {
+    (void)co_await Ask(intent.txn, intent.ts,
+                       kv::RecordRequest{intent.owner, RecordAction::kForget});
+  }
+  co_return resolved;
+}
+
+// If it fails, the record stays, and its range has it settled again later.
+Task<void> Router::ResolveAllBehind(kv::IntentInWay intent, RecordReply record) {
+  (void)co_await ResolveAll(std::move(intent), std::move(record));
 }
 
 Task<bool> Router::Resolve(const kv::TxnId& txn, kv::Timestamp at, std::vector<kv::Span> spans,

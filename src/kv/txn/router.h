@@ -172,6 +172,9 @@ class Router {
 
   // recovery.cc
   Task<std::optional<kv::RecordReply>> SettleRecord(const kv::IntentInWay& intent);
+  // Returns false if intents may be left. REQUIRES: the record is final.
+  Task<bool> ResolveAll(kv::IntentInWay intent, kv::RecordReply record);
+  Task<void> ResolveAllBehind(kv::IntentInWay intent, kv::RecordReply record);
 
   const RouterOptions options_;
   std::unique_ptr<TaskScope> tasks_ = std::make_unique<TaskScope>();

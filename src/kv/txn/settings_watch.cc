@@ -31,12 +31,13 @@ Task<kv::KvResult<uint64_t>> ReadProtectedTime(kv::Txn* txn) {
   }
 }
 
-Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
+Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors) {
   std::vector<kv::Key> keys;
-  keys.reserve(std::size(kv::kClusterSettings));
+  keys.reserve(std::size(kv::kClusterSettings) + 1);
   for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
     keys.push_back(kv::keys::Setting(setting->name));
   }
+  keys.push_back(ReplicationFactorsKey());
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "settings", .read_only = true});
   const auto read = co_await txn->MultiGet(std::move(keys), {});
   kv::KvResult<uint64_t> protected_time = 0;
@@ -53,12 +54,16 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings) {
     }
     settings->Set(*setting, value);
   }
+  if (!factors->Update(read->back().value.value_or(""))) {
+    LOG_ERROR("settings: the replication factors are corrupt");
+  }
   settings->SetKnown();
 }
 
-Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, std::function<void()> then) {
+Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
+                 std::function<void()> then) {
   for (;;) {
-    co_await ReadSettings(db, settings);
+    co_await ReadSettings(db, settings, factors);
     if (then) then();
     co_await Sleep(kSettingsWatchNs);
   }
@@ -66,9 +71,9 @@ Task<void> Watch(kv::Db* db, kv::ClusterSettings* settings, std::function<void()
 
 }  // namespace
 
-void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, Executor* executor, TaskScope* scope,
-                   std::function<void()> then) {
-  scope->Spawn(executor, Watch(db, settings, std::move(then)));
+void WatchSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFactors* factors,
+                   Executor* executor, TaskScope* scope, std::function<void()> then) {
+  scope->Spawn(executor, Watch(db, settings, factors, std::move(then)));
 }
 
 }  // namespace steno::txn

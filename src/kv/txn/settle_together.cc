@@ -104,13 +104,16 @@ Task<void> SettleTogether::SettleWaiting() {
     const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax && lists_keys &&
                              features_->Has(kv::Feature::kSortedRows);
     if (has_company) spans = router_->ranges().ByRange(commit.writes.spans);
-    if (spans.empty()) {
+    const auto anchored = std::ranges::find_if(spans, [&commit](const auto& range) {
+      return std::ranges::count(range.second, commit.owner.anchor, &kv::Span::start) > 0;
+    });
+    if (anchored == spans.end()) {
       scope_->Start(executor_, SettleAlone(std::move(commit)));
       continue;
     }
-    // The anchor is the first key, and what is in its range goes with the record.
-    auto [range, beside] = std::move(spans.front());
-    spans.erase(spans.begin());
+    // What is in the anchor's range goes with the record.
+    auto [range, beside] = std::move(*anchored);
+    spans.erase(anchored);
     const uint64_t beside_record = beside.size();
     kv::RecordRequest request{commit.owner, RecordAction::kCommit, std::move(beside)};
     records.push_back({range, {commit.txn, commit.ts, std::move(request)}, members.size()});

@@ -1,0 +1,113 @@
+// Tables with different num_replicas that are written together, and the loss of nodes.
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "kv/api/keys.h"
+#include "sim/three_nodes_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+// The parameter is the number of network delays between the start of the last commit and the loss.
+class MixedFactors : public ThreeNodesTest, public testing::WithParamInterface<int> {
+ protected:
+  static constexpr int64_t kDelayUs = 5'000;
+
+  void CreateTables(int weak, int strong) {
+    network_.SetWeather({.delay_min_us = kDelayUs, .delay_max_us = kDelayUs});
+    while (cluster_.size() < strong) cluster_.AddMachine();
+    Sql(0, fmt::format("CREATE TABLE weak (id int PRIMARY KEY) WITH (num_replicas = {})", weak));
+    Sql(0, fmt::format("CREATE TABLE strong (id serial PRIMARY KEY) WITH (num_replicas = {})",
+                       strong));
+    Wait(30 * kNsPerSecond);
+    ASSERT_EQ(std::ssize(NodesOf("weak")), weak);
+    ASSERT_EQ(std::ssize(NodesOf("strong")), strong);
+  }
+  std::vector<int> NodesOf(const std::string& table) {
+    const kv::Key key =
+        kv::keys::TableSpan(std::stoull(Sql(0, "SELECT '" + table + "'::regclass::int"))).start;
+    std::vector<int> nodes;
+    for (int n = 0; n < cluster_.size(); ++n) {
+      for (const store::RangeStatus& range : cluster_.Statuses(n)) {
+        if (range.descriptor.span.Contains(key)) nodes.push_back(n);
+      }
+    }
+    return nodes;
+  }
+
+  // Loses the nodes while the first of them commits to both tables.
+  void ExpectStrongTableSurvives(const std::vector<int>& lost) {
+    const std::string both = "INSERT INTO weak VALUES ({0}); INSERT INTO strong VALUES (-{0})";
+    for (int id = 1; id <= 3; ++id) {
+      ASSERT_EQ(Sql(lost[0], fmt::format(fmt::runtime(both), id)), "INSERT 0 1");
+    }
+    Sql(lost[0], "BEGIN; " + fmt::format(fmt::runtime(both), 4));
+    const auto last = Start(lost[0], "COMMIT");
+    Wait(GetParam() * kDelayUs * 1000);
+    const int acknowledged = *last == "COMMIT" ? 4 : 3;
+    for (const int n : lost) cluster_.Crash(n, CrashKind::kProcess);
+    int survivor = 0;
+    while (!cluster_.running(survivor)) ++survivor;
+    Wait(3 * kNsPerSecond);
+    const int64_t began_ns = scheduler_.now_ns();
+    const std::string rows = Sql(survivor, "SELECT count(*) FROM strong");
+    EXPECT_TRUE(rows == "4" || rows == std::to_string(acknowledged)) << rows;
+    EXPECT_EQ(Sql(survivor, "INSERT INTO strong DEFAULT VALUES"), "INSERT 0 1");
+    EXPECT_LT(scheduler_.now_ns() - began_ns, 5 * kNsPerSecond);
+
+    Wait(30 * kNsPerSecond);
+    uint64_t unavailable = 0;
+    for (int n = 0; n < cluster_.size(); ++n) {
+      if (cluster_.running(n)) unavailable += cluster_.node(n).UnavailableRanges();
+    }
+    EXPECT_GT(unavailable, 0);
+
+    for (const int n : lost) cluster_.Restart(n);
+    Wait(15 * kNsPerSecond);
+    EXPECT_EQ(Sql(survivor, "SELECT count(*) FROM weak"), rows);
+    for (int n = 0; n < cluster_.size(); ++n) EXPECT_EQ(cluster_.node(n).UnavailableRanges(), 0);
+  }
+
+  static Task<void> Ask(SqlConnection* sql, std::string text, std::shared_ptr<std::string> result) {
+    const SqlAnswer answer = co_await sql->Run(std::move(text));
+    if (!answer.has_value()) {
+      *result = answer.error().message;
+    } else {
+      *result = answer->rows.empty() ? answer->tag : answer->rows[0][0].value_or("NULL");
+    }
+  }
+  // The result is the first value, the tag or the error; empty while the statement runs.
+  std::shared_ptr<std::string> Start(int n, std::string text) {
+    auto result = std::make_shared<std::string>();
+    cluster_.SpawnClient(n, Ask(cluster_.gateway(n, 1).sql, std::move(text), result));
+    return result;
+  }
+  std::string Sql(int n, std::string text) {
+    const auto result = Start(n, std::move(text));
+    while (result->empty()) scheduler_.RunNext();
+    return *result;
+  }
+  void Wait(int64_t ns) { scheduler_.RunUntil(scheduler_.now_ns() + ns); }
+};
+
+TEST_P(MixedFactors, ThreeReplicasBesideOne) {
+  ASSERT_NO_FATAL_FAILURE(CreateTables(1, 3));
+  ExpectStrongTableSurvives(NodesOf("weak"));
+}
+
+TEST_P(MixedFactors, FiveReplicasBesideThree) {
+  ASSERT_NO_FATAL_FAILURE(CreateTables(3, 5));
+  const std::vector<int> nodes = NodesOf("weak");
+  ExpectStrongTableSurvives({nodes[0], nodes[1]});
+}
+
+INSTANTIATE_TEST_SUITE_P(Delays, MixedFactors, testing::Values(2, 4, 6, 8, 12));
+
+}  // namespace
+}  // namespace steno::sim

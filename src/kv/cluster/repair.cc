@@ -151,7 +151,8 @@ void RelieveDisk(Layout* layout, Layout::Node* full) {
   // The report of its disk lags behind, so only a few ranges leave at a time.
   int moves = 0;
   for (Layout::Range* range : full->ranges) {
-    if (!range->IsStable() || range->weights[kBytes] == 0) continue;
+    // A small range frees no space, but its replica cannot vote on a disk that takes no writes.
+    if (!range->IsStable() || (range->weights[kBytes] == 0 && full->facts.accepts)) continue;
     Layout::Node* const to = BestTarget(layout, *range, full);
     if (to == nullptr || !to->HasRoom() || layout->SpreadGain(*range, full, to) < 0) continue;
     layout->Move(range, full, to, "disk space");

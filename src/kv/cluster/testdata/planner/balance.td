@@ -59,6 +59,20 @@ plan
 ----
 r1: add n5 for n2 (disk space)
 
+# A small range leaves only a disk that takes no more writes.
+reset
+nodes 4
+ranges 1 on=(1 2 3)
+node 2 disk=90
+plan
+----
+no orders
+
+node 2 full disk=98
+plan
+----
+r1: add n4 for n2 (disk space)
+
 # A range gets a replica on its clients' node, and keeps it.
 reset
 nodes 4

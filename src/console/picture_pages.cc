@@ -16,10 +16,7 @@ constexpr int64_t kRecentS = 600;
 
 // A statement would wait until its timeout.
 bool IsSqlDown(const std::vector<NodeReport>& nodes) {
-  return std::ranges::any_of(
-             nodes,
-             [](const NodeReport& node) { return node.Get("steno_ranges_unavailable") > 0; }) ||
-         std::ranges::none_of(nodes,
+  return std::ranges::none_of(nodes,
                               [](const NodeReport& node) { return node.State() == "serving"; });
 }
 

@@ -371,6 +371,10 @@ absl::Status Node::CheckHealth() {
       "no leader is known: a quorum of the nodes with data is not reachable");
 }
 
+uint64_t Node::UnavailableRanges() const {
+  return std::max<uint64_t>(store_->range_counts().unavailable, placement_stats().unavailable);
+}
+
 absl::Status Node::CheckRecovered() {
   if (store_->range_counts().behind > 0) {
     return absl::UnavailableError("the data of this node has yet to catch up");

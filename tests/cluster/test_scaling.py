@@ -181,10 +181,32 @@ class ScalingTest(LoadedClusterTest):
         self.assertEqual(2, copy.wait())
         self.assertIn(f"is already running at {self.cluster.nodes[1].rpc}", copy.log_text())
 
+    def test_a_range_without_a_running_replica_is_reported(self):
+        first = self.start()
+        first.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (num_replicas = 1)")
+        c.wait_until(lambda: [len(r) for r in replicas(first, "t")] == [1], TIMEOUT_S, "one replica")
+        [[number]] = replicas(first, "t")
+        lost = self.cluster.node(number)
+        c.wait_until(lambda: [n.metric("steno_range_replicas") for n in self.cluster.nodes].count(2) == 2,
+                     TIMEOUT_S, "the other nodes have freed their replicas")
+        for node in self.cluster.nodes:
+            node.kill()
+        others = [node for node in self.cluster.nodes if node is not lost]
+        for node in others:
+            node.start()
+        for node in others:
+            self.cluster.wait_serving(node)
+        c.wait_until(lambda: max(n.metric("steno_ranges_unavailable") for n in others) == 1, TIMEOUT_S,
+                     "the metric counts it")
+        self.assertRegex(steno(others[0], "node", "status").stdout, "! keys .* no running node has a replica")
+        self.assertEqual(1, steno(others[0], "node", "decommission", lost.rpc).returncode)
+
     def test_recovers_from_a_lost_majority(self):
         first = self.start()
         create_split_table(first, 4)
         self.assertIn("nothing to recover", steno(first, "debug", "recover").stdout)
+        place = f"--to={self.cluster.directory / 'backups'}"
+        self.assertIn("full", steno(first, "backup", place).stdout)
         # With one node down, the survivor takes part in the commit.
         self.cluster.nodes[1].kill()
         first.sql("INSERT INTO t VALUES (-1, 1), (1000, 1)")
@@ -197,6 +219,11 @@ class ScalingTest(LoadedClusterTest):
         applied = steno(survivor, "debug", "recover", "--apply")
         self.assertEqual(0, applied.returncode, applied.stdout + applied.stderr)
         self.assertEqual(expected, survivor.sql("SELECT count(*), sum(v) FROM t"))
+        # The earlier backup may have rows that the recovery has discarded.
+        self.assertIn("debug recover", steno(survivor, "backup", place, "--incremental").stderr)
+        c.wait_until(lambda: "! range" in steno(survivor, "node", "status").stdout
+                     and survivor.metric("steno_range_replicas_missing") == 8, TIMEOUT_S,
+                     "single copies are a problem")
         survivor.kill()
         survivor.start()
         self.cluster.wait_serving(survivor)

@@ -1,10 +1,14 @@
 #include "steno/cluster_view.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <span>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "kv/api/keys.h"
+#include "kv/cluster/availability.h"
 #include "kv/cluster/placement.h"
 
 namespace steno::tool {
@@ -82,7 +86,28 @@ std::string NameRanges(const std::vector<uint64_t>& ids) {
   return text;
 }
 
+// Returns the keys of which no running node has a replica.
+std::vector<kv::Span> SpansWithoutReplica(const std::vector<NodeView>& nodes) {
+  std::vector<kv::Span> spans;
+  for (const NodeView& node : nodes) {
+    if (!node.report.ok()) continue;
+    for (const rpc::RangeReport& range : node.report->ranges) {
+      if (range.nodes.empty()) continue;                // it waits for a snapshot
+      if (range.encoded_descriptor.empty()) return {};  // release 0.2 reports no keys
+      spans.push_back(DescriptorOf(range).span);
+    }
+  }
+  return cluster::UncoveredSpans(std::move(spans));
+}
+
 }  // namespace
+
+std::string DescribeKeys(const kv::Span& span) {
+  return fmt::format(
+      "{} to {}",
+      span.start == kv::keys::kGlobalMin ? "the start" : kv::keys::PrettyKey(span.start),
+      span.end == kv::keys::kGlobalMax ? "the end" : kv::keys::PrettyKey(span.end));
+}
 
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
                                        const rpc::Certificates& certificates) {
@@ -145,6 +170,13 @@ std::vector<std::string> ClusterView::Problems() const {
   ranges.erase("");
   for (const auto& [problem, ids] : ranges)
     out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));
+  const bool is_initialized = std::ranges::any_of(nodes, [](const NodeView& node) {
+    return node.report.ok() && !node.report->cluster_id.empty();
+  });
+  if (!is_initialized) return out;
+  for (const kv::Span& span : SpansWithoutReplica(nodes)) {
+    out.push_back(absl::StrCat("keys ", DescribeKeys(span), ": no running node has a replica"));
+  }
   return out;
 }
 

@@ -37,6 +37,9 @@ struct ClusterView {
   std::string WhyNotDecommission(std::set<kv::NodeId> leaving) const;
 };
 
+// "/table/52 to the end"
+std::string DescribeKeys(const kv::Span& span);
+
 // Asks the node at `host` who there is, and then everybody.
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
                                        const rpc::Certificates& certificates);

@@ -74,13 +74,6 @@ std::vector<uint32_t> NumbersOf(const std::set<kv::NodeId>& nodes) {
   return numbers;
 }
 
-std::string DescribeKeys(const kv::Span& span) {
-  return fmt::format(
-      "{} to {}",
-      span.start == kv::keys::kGlobalMin ? "the start" : kv::keys::PrettyKey(span.start),
-      span.end == kv::keys::kGlobalMax ? "the end" : kv::keys::PrettyKey(span.end));
-}
-
 void PrintPlan(const Survivors& survivors, const std::vector<cluster::RecoveredRange>& plan) {
   fmt::print("Nodes that do not answer: {}\n", fmt::join(NumbersOf(survivors.lost), ", "));
   for (const auto& [descriptor, source] : plan) {

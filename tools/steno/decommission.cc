@@ -29,11 +29,19 @@ bool IsMember(const ClusterView& cluster, kv::NodeId node) {
 }
 
 // An address names every node that has had it.
-std::set<kv::NodeId> NodesNamed(const ClusterView& cluster, const std::string& name) {
+absl::StatusOr<std::set<kv::NodeId>> NodesNamed(const ClusterView& cluster,
+                                                const std::string& name) {
   std::set<kv::NodeId> found;
   for (const NodeView& node : cluster.nodes) {
     const std::string& address = node.report.ok() ? node.report->self.rpc : node.address;
     if (name == address || name == std::to_string(node.node.value())) found.insert(node.node);
+  }
+  const auto unknown = std::ranges::find(cluster.nodes, "", &NodeView::address);
+  if (found.empty() && name.find(':') != std::string::npos && unknown != cluster.nodes.end()) {
+    return absl::NotFoundError(
+        fmt::format("no node is known at {}, but the address of node {} is unknown. If that is the "
+                    "node, give its id",
+                    name, unknown->node.value()));
   }
   if (found.empty()) fmt::print("node {} is none of the cluster's nodes: nothing to do\n", name);
   return found;
@@ -105,7 +113,11 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
   if (!cluster.ok())
     return Refuse(fmt::format("{}: {}", flags.host, std::string(cluster.status().message())));
   std::set<kv::NodeId> nodes;
-  for (const std::string& name : options.nodes) nodes.merge(NodesNamed(*cluster, name));
+  for (const std::string& name : options.nodes) {
+    auto named = NodesNamed(*cluster, name);
+    if (!named.ok()) return Refuse(std::string(named.status().message()));
+    nodes.merge(*named);
+  }
   if (nodes.empty()) return 0;
   if (const std::string why = cluster->WhyNotDecommission(nodes); !why.empty() && !options.cancel) {
     return Refuse(why);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "kv/cluster/availability.h"
 
 namespace steno::cluster {
 namespace {
@@ -14,20 +15,6 @@ namespace {
 constexpr uint64_t kUnseenChanges = 1000;
 // The cluster's counter of range ids never gets here.
 constexpr uint64_t kRecoveredRangeIdMin = uint64_t{1} << 40;
-
-// Checks both halves of a joint configuration. Which of its voters is new is not known here, so
-// the old half is taken to lack a surviving one.
-bool HasQuorum(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& survivors) {
-  int voters = 0;
-  int live = 0;
-  int outgoing_lost = 0;
-  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    voters += replica.is_voter() ? 1 : 0;
-    live += replica.is_voter() && survivors.contains(replica.node) ? 1 : 0;
-    outgoing_lost += replica.outgoing && !survivors.contains(replica.node) ? 1 : 0;
-  }
-  return 2 * (live - outgoing_lost) > voters;
-}
 
 // Returns the parts of `span` that are not in `taken`, and adds them to it.
 std::vector<kv::Span> TakeRest(const kv::Span& span, std::map<kv::Key, kv::Key>* taken) {
@@ -45,6 +32,10 @@ std::vector<kv::Span> TakeRest(const kv::Span& span, std::map<kv::Key, kv::Key>*
 }
 
 }  // namespace
+
+bool WasRecovered(const range::RangeDescriptor& descriptor) {
+  return descriptor.next_replica_id > kUnseenChanges;
+}
 
 std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
                                          const std::set<kv::NodeId>& survivors) {

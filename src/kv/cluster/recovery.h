@@ -28,6 +28,10 @@ struct RecoveredRange {
   const SurvivingReplica* source = nullptr;
 };
 
+// Whether the range, or one that it was split from, has lost its majority before. Also true after a
+// thousand replica moves, which a cluster of one or two nodes does not make.
+bool WasRecovered(const range::RangeDescriptor& descriptor);
+
 // Returns the ranges to adopt, in the order in which to do so. `survivors` is not empty.
 std::vector<RecoveredRange> PlanRecovery(const std::vector<SurvivingReplica>& replicas,
                                          const std::set<kv::NodeId>& survivors);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "kv/cluster/availability.h"
+#include "kv/cluster/recovery.h"
 #include "kv/store/store_options.h"
 
 namespace steno::store {
@@ -22,15 +24,23 @@ bool HasUnreachableReplica(const range::RangeDescriptor& descriptor,
   });
 }
 
-// REQUIRES: view.leads.
-cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cluster) {
+// REQUIRES: view.leads. `nodes`: how many nodes could hold a replica.
+cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cluster,
+                             size_t nodes) {
   std::set<raft::ReplicaId> current = {view.id};
   for (const range::FollowerView& follower : view.followers) {
     if (follower.IsLive(cluster.now_ns) && follower.match + kCurrentLagMax >= view.commit) {
       current.insert(follower.id);
     }
   }
-  return cluster::CountCurrentVoters(*view.descriptor, current, cluster.peers.size() + 1);
+  return cluster::CountCurrentVoters(*view.descriptor, current, nodes);
+}
+
+// A cluster that began small needs no more replicas than it has nodes. One that has lost its
+// nodes does.
+cluster::VoterCount VotersOf(const range::RangeView& view, const ClusterView& cluster) {
+  const size_t needed = cluster::WasRecovered(*view.descriptor) ? cluster::kReplicationFactor : 1;
+  return VotersOf(view, cluster, std::max(cluster.peers.size() + 1, needed));
 }
 
 bool LagsBehind(const range::RangeView& view, const ClusterView& cluster, bool led_elsewhere) {
@@ -69,6 +79,10 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
   const bool led_elsewhere = std::ranges::any_of(cluster.peers, [](const auto& peer) {
     return peer.second.alive && peer.second.state.has_leader;
   });
+  std::set<kv::NodeId> running = {cluster.self};
+  for (const auto& [node, peer] : cluster.peers) {
+    if (peer.alive) running.insert(node);
+  }
   RangeCounts counts;
   bool all_led = true;
   std::optional<bool> first_led;
@@ -77,7 +91,12 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
     ++counts.replicas;
     if (view.leads) {
       ++counts.led;
-      counts.voters_missing += VotersOf(view, cluster).missing();
+      const uint32_t missing = VotersOf(view, cluster).missing();
+      counts.voters_missing += missing;
+      // Readiness must not wait for nodes that have yet to join.
+      if (missing > 0 && VotersOf(view, cluster, cluster.peers.size() + 1).missing() > 0) {
+        state->recovering = true;
+      }
     }
     // A follower says so too: a peer may hear from it before it hears from the leader.
     if (view.knows_leader && HasUnreachableReplica(*view.descriptor, cluster.peers)) {
@@ -87,11 +106,12 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
     all_led = all_led && led;
     if (view.range == kFirstRange) first_led = led;
     if (view.range == kFirstRange) counts.leads_first = view.leads && led;
-    counts.unavailable += led || led_elsewhere ? 0 : 1;
+    // With a quorum, the range is electing a leader or has replaced this replica.
+    const bool is_served = led || (led_elsewhere && cluster::HasQuorum(*view.descriptor, running));
+    counts.unavailable += is_served ? 0 : 1;
     counts.behind += LagsBehind(view, cluster, led_elsewhere) ? 1 : 0;
   }
   state->leads.ranges = counts.led;
-  state->recovering = state->recovering || counts.voters_missing > 0;
   state->has_replica = counts.replicas > 0;
   // Every statement needs the first range. Others may be starting at any time.
   state->has_leader = state->has_replica && first_led.value_or(all_led);

@@ -1,0 +1,48 @@
+#include "kv/cluster/availability.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "kv/api/keys.h"
+
+namespace steno::cluster {
+
+// Which voter of a joint configuration is new is not known here, so the old half is taken to lack a
+// running one.
+bool HasQuorum(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& running) {
+  int voters = 0;
+  int live = 0;
+  int outgoing_lost = 0;
+  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
+    voters += replica.is_voter() ? 1 : 0;
+    live += replica.is_voter() && running.contains(replica.node) ? 1 : 0;
+    outgoing_lost += replica.outgoing && !running.contains(replica.node) ? 1 : 0;
+  }
+  return 2 * (live - outgoing_lost) > voters;
+}
+
+std::vector<kv::Span> UncoveredSpans(std::vector<kv::Span> spans) {
+  std::ranges::sort(spans, {}, &kv::Span::start);
+  std::vector<kv::Span> gaps;
+  kv::Key next = kv::keys::kGlobalMin;
+  for (const kv::Span& span : spans) {
+    if (next < span.start) gaps.push_back({next, span.start});
+    next = std::max(next, span.end);
+  }
+  if (next < kv::keys::kGlobalMax) gaps.push_back({next, kv::keys::kGlobalMax});
+  return gaps;
+}
+
+uint32_t CountUnavailable(const std::vector<const range::RangeDescriptor*>& ranges,
+                          const std::set<kv::NodeId>& running) {
+  std::vector<kv::Span> spans;
+  spans.reserve(ranges.size());
+  size_t count = 0;
+  for (const range::RangeDescriptor* range : ranges) {
+    spans.push_back(range->span);
+    count += HasQuorum(*range, running) ? 0 : 1;
+  }
+  return static_cast<uint32_t>(count + UncoveredSpans(std::move(spans)).size());
+}
+
+}  // namespace steno::cluster

@@ -108,6 +108,7 @@ int List(const BackupFlags& flags) {
   int code = 0;
   const auto finished = ReadFinished("backup ls", place->get(), &code);
   if (!finished.ok()) return Fail("backup ls", finished.status());
+  if (finished->empty()) return code;
   const auto names = (*place)->List();
   if (!names.ok()) return Fail("backup ls", names.status());
   const std::vector<absl::Status> chains = backup::CheckChains(

@@ -12,4 +12,6 @@ if(TARGET steno)
                          ENVIRONMENT STENO_BINARY=$<TARGET_FILE:steno>)
     steno_test_needs(CORE ${name})
   endforeach()
+  # It loads TPC-C and runs benchmarks for fixed times.
+  set_property(TEST clients_workload APPEND PROPERTY LABELS long)
 endif()

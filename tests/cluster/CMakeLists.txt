@@ -31,4 +31,7 @@ if(TARGET steno)
   steno_test_needs(LITTLE ${waiting})
   steno_test_needs(CORE ${working})
   set_tests_properties(${waiting} ${working} PROPERTIES COST 60)
+
+  # Each needs the whole machine for long.
+  set_property(TEST cluster_heavy_statements cluster_loads APPEND PROPERTY LABELS long)
 endif()

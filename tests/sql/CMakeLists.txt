@@ -17,6 +17,6 @@ if(TARGET steno)
       set_tests_properties(${name} PROPERTIES COST 80) # long, so it starts early
     endif()
   endforeach()
-  # It uses every core, and must reach every plan node within its time.
+  # It uses every core, and an election would fail statements that PostgreSQL answers.
   steno_test_needs(MACHINE sql_generator)
 endif()

@@ -1,0 +1,21 @@
+"""The jobs of `tools/test --long`. To add one, add an entry; driver.Job describes the fields.
+
+To move a ctest here, give it the label `long`.
+"""
+
+from driver import Job
+
+# The modules that run their own threads, and clusters whose nodes have several shards.
+_THREADED = "^(runtime|storage|store|link|rpc|server|cluster_pgbench_kill|cluster_ranges)$"
+
+JOBS = [
+    Job("generator", "tests/sql/generator --seed {seed} --seconds {seconds}", share=6),
+    Job("simulator", "build/release/steno sim --seed={seed} --seeds=100", share=4),
+    Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
+    Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),
+    Job("tests", "ctest --test-dir build/release --output-on-failure --no-tests=error -R '^{test}$'",
+        list_tests="ctest --test-dir build/release -N -L '^long$'", share=3, repeats=False),
+    Job("tsan", "tools/test --preset=tsan -- -R '^{test}$'",
+        list_tests=f"tools/test --preset=tsan -- -N -R '{_THREADED}'", share=3),
+    Job("analyzer", "tools/lint/tidy --analyze --seconds {seconds}", share=2, repeats=False),
+]

@@ -22,10 +22,13 @@ constexpr int64_t kNapUsMin = 1'000;
 constexpr int64_t kNapUsMax = 16'000;
 constexpr int64_t kConnectUsMax = 15'000'000;
 
+// One statement, because the replication connections of some releases of PostgreSQL 12 and
+// earlier refuse several in one query.
 constexpr char kSessionSetup[] =
-    "SET DateStyle = ISO; SET IntervalStyle = postgres; SET extra_float_digits = 3; "
-    "SET TimeZone = 'UTC'; SET bytea_output = hex; SET search_path = ''; "
-    "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0";
+    "SELECT pg_catalog.set_config(name, setting, false) FROM (VALUES ('DateStyle', 'ISO'), "
+    "('IntervalStyle', 'postgres'), ('extra_float_digits', '3'), ('TimeZone', 'UTC'), "
+    "('bytea_output', 'hex'), ('search_path', ''), ('statement_timeout', '0'), "
+    "('idle_in_transaction_session_timeout', '0')) AS settings (name, setting)";
 
 std::string OneLine(const char* message) {
   return absl::StrReplaceAll(absl::StripAsciiWhitespace(message), {{"\n\t", " "}, {"\n", " "}});

@@ -155,6 +155,71 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
         r.wait_until_equal(self.pg, self.steno, "later")
 
+    def follow(self, schema: str, publication: str = "FOR ALL TABLES") -> None:
+        self.both(schema)
+        self.subscribe(self.pg, self.steno, publication)
+        r.wait_until_copied(self.steno)
+
+    def test_renamed_tables_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE t_new (id int PRIMARY KEY)")
+        self.both("ALTER TABLE t RENAME TO t_old; ALTER TABLE t_new RENAME TO t")
+        r.rows(self.pg, "CREATE TABLE unknown AS SELECT 0 AS id;"
+                        "INSERT INTO t VALUES (1); INSERT INTO t_old VALUES (2)")
+        r.wait_until_equal(self.pg, self.steno, "t", "t_old")
+        r.rows(self.pg, "ALTER TABLE t RENAME TO away; INSERT INTO away VALUES (3);"
+                        "ALTER TABLE away RENAME TO t")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        r.rows(self.steno, "ALTER TABLE t_old RENAME TO u")
+        r.rows(self.pg, "ALTER TABLE t_old RENAME TO u; INSERT INTO u VALUES (4)")
+        r.wait_until_equal(self.pg, self.steno, "u")
+        r.rows(self.pg, "ALTER TABLE t RENAME TO v; INSERT INTO v VALUES (5)")
+        self.wait_for_error('relation "public.v" does not exist')
+        r.rows(self.steno, "ALTER TABLE t RENAME TO v")
+        r.wait_until_equal(self.pg, self.steno, "v")
+
+    def test_replaced_table_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.steno, "ALTER TABLE t RENAME TO t_old; CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.pg, "INSERT INTO t VALUES (1)")
+        self.wait_for_error("REFRESH PUBLICATION")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        self.assertEqual([], r.contents(self.steno, "t_old"))
+
+    def test_identity_columns_in(self) -> None:
+        self.follow("CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABLE t (code text PRIMARY KEY,"
+                    "version int GENERATED ALWAYS AS IDENTITY, m mood, at date, big text)")
+        r.rows(self.steno, "ALTER TABLE t ADD note text")
+        r.rows(self.pg, "INSERT INTO t (code, big) SELECT 'a', string_agg(md5(g::text), '') "
+                        "FROM generate_series(1, 500) g")
+        published = "(SELECT code, version, m, at, big FROM t)"
+        r.wait_until_equal(self.pg, self.steno, published)
+        r.rows(self.steno, "UPDATE t SET note = 'local'")
+        r.rows(self.pg, "UPDATE t SET version = DEFAULT, m = 'sad', at = '2020-01-01';"
+                        "UPDATE t SET m = 'glad'")
+        r.wait_until_equal(self.pg, self.steno, published)
+        self.assertEqual([("local",)], r.rows(self.steno, "SELECT note FROM t"))
+
+    def test_deferrable_constraints_in(self) -> None:
+        self.follow("""CREATE TABLE t (id int PRIMARY KEY, pos int UNIQUE DEFERRABLE);
+                       CREATE TABLE parts (pos int UNIQUE DEFERRABLE) PARTITION BY RANGE (pos);
+                       CREATE TABLE part PARTITION OF parts DEFAULT;
+                       ALTER TABLE parts REPLICA IDENTITY FULL; ALTER TABLE part REPLICA IDENTITY FULL""",
+                    "FOR ALL TABLES WITH (publish_via_partition_root)")
+        swap = """INSERT INTO t VALUES (1, 1), (2, 2); UPDATE t SET pos = 3 - pos;
+                  INSERT INTO parts VALUES (1), (2); UPDATE parts SET pos = pos + 1;"""
+        r.rows(self.pg, f"{swap} TRUNCATE t, parts; {swap}")
+        r.wait_until_equal(self.pg, self.steno, "t", "parts")
+        r.rows(self.steno, "INSERT INTO t VALUES (3, 3)")
+        r.rows(self.pg, "UPDATE t SET pos = 3 WHERE id = 1")
+        self.assertIn("Key (pos)=(3)", self.wait_for_error("the transaction that commits at"))
+
+    def test_error_names_the_row_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY, v int)")
+        r.rows(self.steno, "ALTER TABLE t ALTER v TYPE smallint")
+        r.rows(self.pg, "INSERT INTO t VALUES (1, 1), (2, 100000), (3, 3)")
+        self.wait_for_error('INSERT into "public"."t" with key ("id")=(2)')
+
     def start_migrate(self, *flags: str) -> "subprocess.Popen[str]":
         path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
         run = self.enterContext(subprocess.Popen(

@@ -150,7 +150,10 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
   context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };
   context->changes = &txn_.changes();
   context->writers = &txn_.writers();
-  context->has_deferred_checks = [this](DescriptorId id) { return txn_.deferred().Concern(id); };
+  // A subscription defers all checks. Those from before a TRUNCATE read the table's old indexes.
+  context->has_deferred_checks = [this](DescriptorId id) {
+    return !options_.applies_subscription && txn_.deferred().Concern(id);
+  };
   context->notice = [this, run](std::string_view severity, const SqlError& notice) {
     Notice(run->out, severity, types_.WithNames(notice));
   };

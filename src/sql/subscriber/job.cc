@@ -131,6 +131,7 @@ Task<SqlResult<LocalTable>> SubscriptionJob::FindTable(Subscription::Table entry
     co_return errors::UndefinedTable(entry.schema + "." + entry.name)
         .WithHint("Create the table, then use ALTER SUBSCRIPTION ... REFRESH PUBLICATION.");
   }
+  local.schema = schema->name;
   local.name = QuotedName(schema->name) + "." + QuotedName(local.table->name);
   co_return local;
 }

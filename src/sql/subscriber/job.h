@@ -50,11 +50,6 @@ class LocalSession {
   TextSink sink_;
 };
 
-struct LocalTable {
-  TablePtr table;
-  std::string name;  // quoted and qualified
-};
-
 // Thread-safe once the worker has filled in the public members.
 class SubscriptionJob {
  public:

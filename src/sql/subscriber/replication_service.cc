@@ -91,6 +91,9 @@ Task<void> RunWorker(JobPtr job) {
   if (!job->stopped()) {
     const SqlError& error = status.error();
     std::string text = fmt::format("{}: {}", error.sqlstate, error.message);
+    for (const std::string& more : {error.detail, error.hint}) {
+      if (!more.empty()) text += (text.ends_with('.') ? " " : ". ") + more;
+    }
     if (!error.context.empty()) text += " (in " + error.context + ")";
     if (text != job->status().error) {
       LOG_WARN("subscriber: a subscription has failed subscription={} error={}",

@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "sql/changes/replication_protocol.h"
+#include "sql/subscriber/table_mapping.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -15,6 +16,7 @@ namespace {
 constexpr int64_t kBatchUsMax = 100'000;
 constexpr int64_t kStatusEveryUs = 1'000'000;
 constexpr int64_t kPublisherSilenceUsMax = 60'000'000;
+constexpr int64_t kMappingUsMax = 1'000'000;
 constexpr size_t kInsertRowsMax = 32;  // of one statement; there are at most 1600 columns
 constexpr size_t kInsertMessageBytesMax = 64 << 10;
 
@@ -22,14 +24,20 @@ SqlError StreamViolation(std::string message) {
   return errors::Make(sqlstate::kProtocolViolation, std::move(message));
 }
 
+// `error` is the text of the previous worker's. Classes 22 and 23 are about a row's values.
+bool IsRowError(std::string_view error) {
+  return error.starts_with("22") || error.starts_with("23");
+}
+
 class StreamApplier {
  public:
   StreamApplier(SubscriptionJob* job, std::vector<Subscription::Table> tables,
                 LocalSession* session)
       : job_(*job),
-        tables_(std::move(tables)),
+        mapping_(job, std::move(tables)),
         session_(*session),
         failed_at_(job->status().error.empty() ? 0 : job->status().received),
+        failed_on_row_(IsRowError(job->status().error)),
         applied_(job->origin.applied),
         confirmed_(applied_) {}
 
@@ -37,8 +45,10 @@ class StreamApplier {
     SqlStatus status = co_await Start();
     while (status.has_value()) status = co_await Step();
     SqlError error = std::move(status).error();
-    if (commit_lsn_ != 0)
-      error.context = "the transaction that commits at " + LsnToText(commit_lsn_);
+    if (commit_lsn_ != 0) {
+      error.context = fmt::format("{}{}the transaction that commits at {}", change_,
+                                  change_.empty() ? "" : ", in ", LsnToText(commit_lsn_));
+    }
     co_return error;
   }
 
@@ -48,6 +58,8 @@ class StreamApplier {
     const Subscription::Table* entry = nullptr;  // null: not part of the subscription
     bool reported = false;
     std::optional<TargetTable> table;  // set by the first change that is applied
+    int64_t mapped_us = 0;             // when `entry` was looked up
+    uint64_t used_by = 0;              // the last transaction that changed it
   };
 
   Task<SqlStatus> Start() {
@@ -71,7 +83,7 @@ class StreamApplier {
 
   // Handles one message, or the absence of one.
   Task<SqlStatus> Step() {
-    const bool batch_waits = open_ && commit_lsn_ == 0;
+    const bool batch_waits = !batch_.empty() && commit_lsn_ == 0;
     CO_ASSIGN_OR_RETURN(const auto data, co_await source_->Receive(batch_waits ? 0 : kBatchUsMax));
     const int64_t now_us = job_.env.now_us();
     if (data.message.has_value()) heard_us_ = now_us;
@@ -86,9 +98,10 @@ class StreamApplier {
     // all before it are applied.
     const bool due =
         !data.message.has_value() || now_us - opened_us_ > kBatchUsMax || confirmed_ < failed_at_;
-    if (status.has_value() && open_ && commit_lsn_ == 0 && due) status = co_await CommitBatch();
+    if (status.has_value() && !batch_.empty() && commit_lsn_ == 0 && due)
+      status = co_await CommitBatch();
     CO_RETURN_IF_ERROR(status);
-    if (!open_ && commit_lsn_ == 0 && complete_ > confirmed_) {
+    if (batch_.empty() && commit_lsn_ == 0 && complete_ > confirmed_) {
       confirmed_ = complete_;
       reply_due_ = reply_due_ || now_us - replied_us_ > kBatchUsMax;
     }
@@ -127,7 +140,7 @@ class StreamApplier {
       complete_ = std::max(complete_, message.lsn);
       commit_lsn_ = 0;
     } else if (message.type == 'R') {
-      Describe(message.relations[0], std::move(message.relation));
+      targets_[message.relations[0]] = {.remote = std::move(message.relation), .table = {}};
     } else if (!message.relations.empty()) {
       status = co_await Apply(std::move(message));
     }
@@ -144,13 +157,18 @@ class StreamApplier {
              job_.subscription.name, LsnToText(commit_lsn));
   }
 
-  void Describe(uint32_t id, RemoteRelation remote) {
-    Target& target = targets_[id] = {};
-    const auto entry = std::ranges::find_if(tables_, [&](const Subscription::Table& table) {
-      return table.schema == remote.schema && table.name == remote.name;
-    });
-    target.remote = std::move(remote);
-    target.entry = entry == tables_.end() ? nullptr : &*entry;
+  // Local DDL does not show in the stream, so a mapping expires, but only between transactions.
+  Task<SqlStatus> MapTarget(uint32_t id, Target* target) {
+    const bool first_change = std::exchange(target->used_by, commit_lsn_) != commit_lsn_;
+    if (!first_change || heard_us_ - target->mapped_us < kMappingUsMax) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(target->entry, co_await mapping_.Find(id, &target->remote));
+    target->mapped_us = heard_us_;
+    target->table.reset();
+    if (target->entry == nullptr && !std::exchange(target->reported, true)) {
+      LOG_WARN("subscriber: ignoring a table until REFRESH PUBLICATION subscription={} table={}",
+               job_.subscription.name, target->remote.name);
+    }
+    co_return SqlStatus();
   }
 
   // Returns null if the current transaction's changes to the relation are not to be applied.
@@ -160,25 +178,22 @@ class StreamApplier {
       co_return StreamViolation("a change has no relation or no transaction");
     }
     Target& target = found->second;
-    if (target.entry == nullptr && !std::exchange(target.reported, true)) {
-      LOG_WARN("subscriber: ignoring a table until REFRESH PUBLICATION subscription={} table={}",
-               job_.subscription.name, target.remote.name);
-    }
     const TargetTable* table = nullptr;
-    if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn ||
-        commit_lsn_ == job_.subscription.skip_lsn) {
-      co_return table;
-    }
+    if (commit_lsn_ == job_.subscription.skip_lsn) co_return table;
+    const SqlStatus mapped = co_await MapTarget(id, &target);
+    CO_RETURN_IF_ERROR(mapped);
+    if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn) co_return table;
     if (!target.table.has_value()) {
       CO_ASSIGN_OR_RETURN(const LocalTable local, co_await job_.FindTable(*target.entry));
-      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, *local.table, local.name));
+      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, local));
     }
-    if (!open_) {
-      const auto begun = co_await session_.Run(std::string("BEGIN"));
+    if (batch_.empty()) {
+      // Each row is a statement of its own here, so a constraint need not hold after each.
+      const auto begun = co_await session_.Run(std::string("BEGIN; SET CONSTRAINTS ALL DEFERRED"));
       CO_RETURN_IF_ERROR(begun);
-      open_ = true;
       opened_us_ = job_.env.now_us();
     }
+    if (batch_.empty() || batch_.back() != commit_lsn_) batch_.push_back(commit_lsn_);
     table = &*target.table;
     co_return table;
   }
@@ -193,18 +208,23 @@ class StreamApplier {
       co_return StreamViolation("a row does not match its relation");
     }
     if (message.type == 'I') co_return co_await Insert(table, std::move(message.new_row));
-    std::optional<BoundStatement> statement;
-    if (message.type == 'U') {
-      CO_ASSIGN_OR_RETURN(statement, table->Update(old_row, message.new_row));
+    const bool updates = message.type == 'U';
+    SqlResult<int64_t> rows = co_await RunChange(updates ? table->Update(old_row, message.new_row)
+                                                         : table->Delete(old_row));
+    if (updates && rows.has_value() && *rows == 0 && table->has_fixed_column()) {
+      rows = co_await RunChange(table->Replace(old_row, message.new_row));
     }
-    const bool reinserts = message.type == 'U' && !statement.has_value();
-    if (!statement.has_value()) {
-      CO_ASSIGN_OR_RETURN(statement, table->Delete(old_row));
+    if (!rows.has_value()) {
+      change_ = (updates ? "UPDATE of " : "DELETE from ") + table->DescribeRow(old_row);
+      co_return rows.error();
     }
-    CO_ASSIGN_OR_RETURN(const int64_t rows, co_await session_.Run(*std::move(statement)));
-    if (rows == 0) NoteMissingRow(*table);
-    if (rows == 0 || !reinserts) co_return SqlStatus();
-    co_return co_await Insert(table, std::move(message.new_row));
+    if (*rows == 0) NoteMissingRow(*table);
+    co_return SqlStatus();
+  }
+
+  Task<SqlResult<int64_t>> RunChange(SqlResult<BoundStatement> statement) {
+    CO_RETURN_IF_ERROR(statement);
+    co_return co_await session_.Run(*std::move(statement));
   }
 
   void NoteMissingRow(const TargetTable& table) {
@@ -224,6 +244,7 @@ class StreamApplier {
     if (names.empty()) co_return SqlStatus();
     if (message.restart_identity) names += " RESTART IDENTITY";
     const auto done = co_await session_.Run("TRUNCATE " + names);
+    if (!done.has_value()) change_ = "TRUNCATE " + names;
     CO_RETURN_IF_ERROR(done);
     co_return SqlStatus();
   }
@@ -234,7 +255,9 @@ class StreamApplier {
                                             " without the values that the publisher left out");
     }
     SqlStatus status;
-    if (table != inserts_into_ || inserts_.size() == kInsertRowsMax)
+    // After a row has failed, each is inserted alone, so that the error names its key.
+    const bool alone = failed_on_row_ && commit_lsn_ <= failed_at_;
+    if (table != inserts_into_ || inserts_.size() == kInsertRowsMax || alone)
       status = co_await FlushInserts();
     inserts_into_ = table;
     inserts_.push_back(std::move(row));
@@ -243,9 +266,12 @@ class StreamApplier {
 
   Task<SqlStatus> FlushInserts() {
     if (inserts_.empty()) co_return SqlStatus();
-    BoundStatement insert = inserts_into_->Insert(inserts_);
+    const auto inserted = co_await session_.Run(inserts_into_->Insert(inserts_));
+    if (!inserted.has_value()) {
+      change_ = "INSERT into " + (inserts_.size() == 1 ? inserts_into_->DescribeRow(inserts_[0])
+                                                       : inserts_into_->name());
+    }
     inserts_.clear();
-    const auto inserted = co_await session_.Run(std::move(insert));
     CO_RETURN_IF_ERROR(inserted);
     co_return SqlStatus();
   }
@@ -253,15 +279,17 @@ class StreamApplier {
   Task<SqlStatus> CommitBatch() {
     SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
+    // A deferred constraint fails only here, and SKIP needs to know the transaction.
+    if (!done.has_value() && batch_.size() == 1) commit_lsn_ = batch_[0];
     CO_RETURN_IF_ERROR(done);
-    open_ = false;
+    batch_.clear();
     applied_ = complete_;
     reply_due_ = true;
     co_return SqlStatus();
   }
 
   SubscriptionJob& job_;
-  const std::vector<Subscription::Table> tables_;
+  TableMapping mapping_;
   LocalSession& session_;
   std::unique_ptr<SourceConnection> source_;
   std::map<uint32_t, Target> targets_;
@@ -269,11 +297,13 @@ class StreamApplier {
   std::vector<RemoteRow> inserts_;  // consecutive ones, which become one statement
 
   const uint64_t failed_at_;  // how far the previous worker had read when it failed
-  uint64_t applied_;          // the stored origin
-  uint64_t confirmed_;        // nothing before it is needed again
-  uint64_t complete_ = 0;     // all transactions before it have been read
-  uint64_t commit_lsn_ = 0;   // of the source transaction that is being read; 0 between two
-  bool open_ = false;         // the local transaction
+  const bool failed_on_row_;
+  std::string change_;           // the one that has failed
+  std::vector<uint64_t> batch_;  // the source transactions in the local one; empty if none is open
+  uint64_t applied_;             // the stored origin
+  uint64_t confirmed_;           // nothing before it is needed again
+  uint64_t complete_ = 0;        // all transactions before it have been read
+  uint64_t commit_lsn_ = 0;      // of the source transaction that is being read; 0 between two
   bool reply_due_ = false;
   int64_t opened_us_ = 0;
   int64_t heard_us_ = 0;

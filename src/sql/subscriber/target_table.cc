@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_join.h"
 #include "sql/expr/function.h"
 #include "sql/replication/source.h"
 #include "sql/types/errors.h"
@@ -32,8 +33,8 @@ SqlStatus CheckTargetColumns(const TableDescriptor& local,
   return {};
 }
 
-SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const TableDescriptor& local,
-                                         std::string name) {
+SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const LocalTable& target) {
+  const TableDescriptor& local = *target.table;
   std::vector<std::string> names;
   names.reserve(remote.columns.size());
   for (const RemoteRelation::Column& column : remote.columns) names.push_back(column.name);
@@ -46,7 +47,7 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Tab
   const bool by_primary =
       remote.full_identity && std::ranges::count_if(names, in_primary) == std::ssize(primary);
   TargetTable table;
-  table.name_ = std::move(name);
+  table.name_ = target.name;
   table.key_is_unique_ = !remote.full_identity || by_primary;
   for (const RemoteRelation::Column& column : remote.columns) {
     const ColumnDescriptor& own = *local.FindColumn(column.name);
@@ -57,7 +58,18 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Tab
                               .fixed = own.identity == 'a',
                               .as_text = IsComposite(type) || EqualityOf(type) == nullptr});
   }
+  for (const ColumnDescriptor& column : local.columns) {
+    const bool writable =
+        !column.hidden && !column.computed && column.state == ElementState::kPublic;
+    if (writable && std::ranges::count(names, column.name) == 0) {
+      table.local_columns_.push_back(QuotedName(column.name));
+    }
+  }
   return table;
+}
+
+bool TargetTable::has_fixed_column() const {
+  return std::ranges::any_of(columns_, &Column::fixed);
 }
 
 BoundStatement TargetTable::Insert(std::span<const RemoteRow> rows) const {
@@ -108,17 +120,15 @@ SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {
   return statement;
 }
 
-SqlResult<std::optional<BoundStatement>> TargetTable::Update(const RemoteRow& old_row,
-                                                             const RemoteRow& new_row) const {
+SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
+                                              const RemoteRow& new_row) const {
   BoundStatement update;
   std::string assignments;
   std::string guards;
   for (size_t i = 0; i < columns_.size(); ++i) {
     const Column& column = columns_[i];
     if (new_row[i].unchanged || (column.in_old_row && old_row[i] == new_row[i])) continue;
-    if (column.fixed && column.in_old_row) return std::optional<BoundStatement>();
     const std::string equation = column.name + " = " + AddParameter(new_row[i], &update);
-    // If such a column has changed, the row counts as missing instead of differing unnoticed.
     if (column.fixed) {
       guards += " AND " + equation;
     } else {
@@ -129,7 +139,39 @@ SqlResult<std::optional<BoundStatement>> TargetTable::Update(const RemoteRow& ol
       assignments.empty() ? "SELECT FROM " + name_ : "UPDATE " + name_ + " SET " + assignments;
   RETURN_IF_ERROR(AddCondition(old_row, &update));
   update.sql += guards;
-  return std::optional(std::move(update));
+  return update;
+}
+
+SqlResult<BoundStatement> TargetTable::Replace(const RemoteRow& old_row,
+                                               const RemoteRow& new_row) const {
+  ASSIGN_OR_RETURN(BoundStatement replace, Delete(old_row));
+  std::vector<std::string> names = local_columns_;
+  std::vector<std::string> values = local_columns_;
+  for (size_t i = 0; i < columns_.size(); ++i) {
+    names.push_back(columns_[i].name);
+    values.push_back(new_row[i].unchanged ? columns_[i].name : AddParameter(new_row[i], &replace));
+  }
+  replace.sql = fmt::format(
+      "WITH deleted AS ({} RETURNING *) "
+      "INSERT INTO {} ({}) OVERRIDING SYSTEM VALUE SELECT {} FROM deleted",
+      replace.sql, name_, absl::StrJoin(names, ", "), absl::StrJoin(values, ", "));
+  return replace;
+}
+
+std::string TargetTable::DescribeRow(const RemoteRow& row) const {
+  constexpr size_t kValueBytesMax = 100;
+  std::vector<std::string> names;
+  std::vector<std::string> values;
+  for (size_t i = 0; i < columns_.size(); ++i) {
+    if (!columns_[i].is_key) continue;
+    const std::optional<std::string>& text = row[i].text;
+    const bool omitted = row[i].unchanged || (text.has_value() && text->size() > kValueBytesMax);
+    names.push_back(columns_[i].name);
+    values.push_back(omitted ? "..." : text.value_or("null"));
+  }
+  if (names.empty()) return name_;
+  return fmt::format("{} with key ({})=({})", name_, absl::StrJoin(names, ", "),
+                     absl::StrJoin(values, ", "));
 }
 
 }  // namespace steno::sql

@@ -17,25 +17,35 @@ struct BoundStatement {
   std::vector<std::optional<std::string>> parameters;
 };
 
+struct LocalTable {
+  TablePtr table;
+  std::string schema;
+  std::string name;  // quoted and qualified
+};
+
 // 55000 unless `local` can take the columns.
 SqlStatus CheckTargetColumns(const TableDescriptor& local, const std::vector<std::string>& columns);
 
 class TargetTable {
  public:
-  // `name`: of the local table, quoted and qualified. 55000 if it lacks a column.
-  static SqlResult<TargetTable> Make(const RemoteRelation& remote, const TableDescriptor& local,
-                                     std::string name);
+  // 55000 if the local table lacks a column.
+  static SqlResult<TargetTable> Make(const RemoteRelation& remote, const LocalTable& target);
 
   const std::string& name() const { return name_; }
   size_t width() const { return columns_.size(); }
+  // True if the publisher sends a GENERATED ALWAYS identity column, which UPDATE cannot assign.
+  bool has_fixed_column() const;
 
   // REQUIRES, here and below: the rows have width() values.
   BoundStatement Insert(std::span<const RemoteRow> rows) const;
   // 55000 if the publisher sends no key.
   SqlResult<BoundStatement> Delete(const RemoteRow& old_row) const;
-  // Returns nullopt if UPDATE cannot do it: a GENERATED ALWAYS identity column changes.
-  SqlResult<std::optional<BoundStatement>> Update(const RemoteRow& old_row,
-                                                  const RemoteRow& new_row) const;
+  // The statement finds no row if a fixed column changes.
+  SqlResult<BoundStatement> Update(const RemoteRow& old_row, const RemoteRow& new_row) const;
+  // Deletes the row and inserts it again. It keeps the values that the publisher does not send.
+  SqlResult<BoundStatement> Replace(const RemoteRow& old_row, const RemoteRow& new_row) const;
+  // Returns the table's name and the row's key, for error messages.
+  std::string DescribeRow(const RemoteRow& row) const;
 
  private:
   struct Column {
@@ -49,6 +59,7 @@ class TargetTable {
 
   std::string name_;
   std::vector<Column> columns_;
+  std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
   bool key_is_unique_ = true;
 };
 

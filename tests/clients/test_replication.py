@@ -105,6 +105,44 @@ class ReplicationTest(unittest.TestCase):
             actions += json.loads(self.next_message(cursor).payload)["action"]
         self.assertEqual("BDD" + "U" * (count - 2) + "IIC", actions)
 
+    def stream(self, start: int = 0) -> typing.Any:
+        cursor = self.cursor()
+        cursor.start_replication(self.slot, start_lsn=start,
+                                 options={"proto_version": "1", "publication_names": "p"})
+        return cursor
+
+    def next_transaction(self, cursor: typing.Any) -> list[typing.Any]:
+        """Returns its messages, without those that describe tables."""
+        messages: list[typing.Any] = []
+        while not messages or messages[-1].payload[:1] != b"C":
+            message = self.next_message(cursor)
+            messages += [message] * (message.payload[:1] != b"R")
+        return messages
+
+    def slot_has(self, condition: str) -> bool:
+        (has,), = self.sql(f"SELECT {condition} FROM pg_replication_slots WHERE slot_name = '{self.slot}'")
+        return has
+
+    def disconnect(self, cursor: typing.Any) -> None:
+        cursor.connection.close()
+        c.wait_until(lambda: self.slot_has("NOT active"), r.WAIT_S, "the end of the stream")
+
+    def test_resume_within_a_transaction(self) -> None:
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        self.sql("INSERT INTO t VALUES (0, 'first')")
+        self.sql("INSERT INTO t SELECT g, 'row' FROM generate_series(1, 100) g")
+        cursor = self.stream()
+        self.next_transaction(cursor)
+        messages = self.next_transaction(cursor)
+        lsns = [message.data_start for message in messages]
+        self.assertEqual(sorted(set(lsns)), lsns)
+        position = lsns[100] + len(messages[100].payload)
+        cursor.send_feedback(flush_lsn=position, force=True)
+        self.disconnect(cursor)
+        again = self.next_transaction(self.stream(position))
+        self.assertEqual([(m.data_start, m.payload) for m in messages],
+                         [(m.data_start, m.payload) for m in again])
+
     def test_refusals(self) -> None:
         def refused(state: str, action: typing.Callable[[], object]) -> None:
             with self.assertRaises(psycopg2.Error) as raised:

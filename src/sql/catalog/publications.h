@@ -21,6 +21,9 @@ struct CatalogSnapshot;
 // The kind of keys::Access that holds the record, by database.
 inline constexpr char kPublicationsKind = 'u';
 
+// How far the LSN of a change can be below that of its commit (changes/message_queue.h).
+inline constexpr uint64_t kChangeLsnSpan = uint64_t{1} << 32;
+
 struct Publication {
   // Bits of `actions`.
   enum Action : uint8_t { kInsert = 1, kUpdate = 2, kDelete = 4, kTruncate = 8, kAll = 15 };

@@ -1,6 +1,7 @@
 #include "sql/changes/change_window.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace steno::sql {
@@ -24,13 +25,23 @@ void ChangeWindow::Add(const StreamTable* table, std::vector<kv::Change> changes
 }
 
 void ChangeWindow::Sort() {
-  std::ranges::stable_sort(changes_, {}, [](const StreamChange& one) { return one.change.ts; });
+  std::ranges::sort(changes_, {}, [](const StreamChange& one) {
+    return std::tie(one.change.ts, one.change.key);
+  });
+}
+
+bool ChangeWindow::has_several_commits() const {
+  return std::ranges::any_of(
+      changes_, [&](const StreamChange& one) { return one.change.ts != changes_[0].change.ts; });
 }
 
 void ChangeWindow::Halve() {
   Sort();
   const int64_t half = bytes_ / 2;
+  const kv::Timestamp first = changes_.front().change.ts;
+  const bool keeps_first = changes_.back().change.ts > first;
   while (!changes_.empty() && (bytes_ > half || changes_.back().change.ts > upto_)) {
+    if (keeps_first && changes_.back().change.ts == first) break;
     upto_ = changes_.back().change.ts.Prev();
     bytes_ -= BufferedBytes(changes_.back().change);
     changes_.pop_back();

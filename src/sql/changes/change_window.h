@@ -27,12 +27,14 @@ class ChangeWindow {
   bool collapsed() const { return upto_ == after_; }
   // What the changes take now, and decoded.
   int64_t bytes() const { return bytes_; }
+  bool has_several_commits() const;
 
   // Drops those beyond upto().
   void Add(const StreamTable* table, std::vector<kv::Change> changes);
-  // Lowers upto() so that at most half of bytes() remain. REQUIRES: bytes() > 0.
+  // Lowers upto() so that at most half of bytes() remain, or only the first of several commits.
+  // REQUIRES: bytes() > 0.
   void Halve();
-  // Returns the changes ordered by timestamp, and within one in the order in which they were added.
+  // Returns the changes ordered by timestamp, and then by key.
   std::vector<StreamChange> Take();
 
  private:

@@ -5,6 +5,7 @@
 
 #include "base/rng.h"
 #include "sql/changes/catalog_commit.h"
+#include "sql/changes/confirmations.h"
 #include "sql/changes/pgoutput_reader.h"
 #include "sql/changes/replication_protocol.h"
 #include "sql/testing/test_catalog.h"
@@ -115,6 +116,7 @@ TEST_F(ChangesTest, PgoutputReadsBackAndRefusesEveryPrefix) {
   const std::vector<StreamChange> changes = {{table(), Update(1, 2, 3)}};
   MessageQueue queue;
   ASSERT_TRUE(plugin->Change(*catalog_, OrderTransaction(changes)->at(0), &queue).has_value());
+  queue.EndTransaction();
   const std::vector<StreamMessage> messages = queue.Take();
   EXPECT_EQ(ReadPgoutput(messages.at(0).data)->relation.columns.at(1).name, "u");
   EXPECT_EQ(ReadPgoutput(messages.at(1).data)->new_row.at(1).text, "3");
@@ -123,6 +125,65 @@ TEST_F(ChangesTest, PgoutputReadsBackAndRefusesEveryPrefix) {
       EXPECT_FALSE(ReadPgoutput(message.data.substr(0, size)).has_value());
     }
   }
+}
+
+TEST_F(ChangesTest, AWindowKeepsItsFirstCommitAndOrdersItByKey) {
+  ChangeWindow window(kv::Timestamp(9), kv::Timestamp(100));
+  window.Add(table(), {Update(3, 0, 0), Update(4, 0, 0, 20)});
+  window.Add(table(), {Update(1, 0, 0), Update(2, 0, 0)});
+  window.Halve();
+  EXPECT_FALSE(window.has_several_commits());
+  const std::vector<StreamChange> changes = window.Take();
+  ASSERT_EQ(changes.size(), 3);
+  EXPECT_EQ(changes[0].change.key, Update(1, 0, 0).key);
+}
+
+constexpr kv::Timestamp kSomeCommit = kv::Timestamp::FromWall(1'700'000'000'000'000);
+
+// Returns the LSNs of a transaction of so many messages, without those of descriptions.
+std::vector<uint64_t> LsnsOfTransaction(size_t count, size_t bytes, bool describes) {
+  MessageQueue queue;
+  for (size_t i = 0; i < count; ++i) {
+    if (describes) queue.AddDescription(kSomeCommit, "R");
+    queue.Add(kSomeCommit, std::string(bytes, 'x'));
+  }
+  queue.EndTransaction();
+  std::vector<uint64_t> lsns;
+  for (const StreamMessage& message : queue.Take()) {
+    if (!message.describes) lsns.push_back(message.lsn);
+  }
+  return lsns;
+}
+
+TEST(MessageQueue, LsnsAscendRepeatAndLeaveRoomForTheirMessages) {
+  constexpr std::pair<size_t, size_t> kShapes[] = {{3, 1}, {100, 251}, {20'000, 9}, {3, 5 << 20}};
+  for (const auto& [count, bytes] : kShapes) {
+    const std::vector<uint64_t> lsns = LsnsOfTransaction(count, bytes, false);
+    ASSERT_EQ(lsns.size(), count);
+    EXPECT_EQ(std::ranges::adjacent_find(lsns, std::greater_equal()), lsns.end());
+    EXPECT_GE(lsns.front(), kSomeCommit.raw() - kChangeLsnSpan);
+    EXPECT_LE(lsns[count - 2] + bytes, kSomeCommit.raw());
+    EXPECT_EQ(lsns.back(), kSomeCommit.raw() + 1);
+    EXPECT_EQ(lsns, LsnsOfTransaction(count, bytes, true));
+  }
+}
+
+TEST(Confirmations, AnLsnPlusALengthCoversNoLaterCommit) {
+  Confirmations confirmations;
+  const auto send = [&](uint64_t commit) {
+    confirmations.NoteSent({commit + 1, kv::Timestamp(commit), std::string(26, 'C')});
+  };
+  send(100);
+  confirmations.Confirm(101 + 26);
+  send(102);
+  send(200);
+  confirmations.Confirm(101 + 26);
+  EXPECT_EQ(confirmations.confirmed(), 101);
+  EXPECT_EQ(confirmations.FirstNeeded(0), 102);
+  confirmations.Confirm(103);
+  EXPECT_EQ(confirmations.FirstNeeded(0), 200);
+  confirmations.Confirm(999);
+  EXPECT_EQ(confirmations.confirmed(), 201);
 }
 
 TEST(ReplicationCommand, Parses) {

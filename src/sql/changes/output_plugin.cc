@@ -6,13 +6,8 @@
 
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
-#include "sql/types/lsn.h"
 
 namespace steno::sql {
-
-std::string LsnToText(uint64_t lsn) {
-  return LsnText(FromLsn(lsn));
-}
 
 uint32_t XidOf(kv::Timestamp commit) {
   constexpr uint32_t kFirstNormalXid = 3;

@@ -1,9 +1,4 @@
 // Output plugins: how a change stream looks to its consumer.
-//
-// An LSN is a raw timestamp. A commit at T has the commit LSN T and the end LSN T + 1, and a
-// position P stands for all commits before P, as in PostgreSQL. The last message of a transaction
-// is at its end. The others are at T - 1, because some clients confirm the position of a message
-// plus one, which must not confirm the transaction.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/changes/message_queue.h"
 #include "sql/changes/row_changes.h"
 #include "sql/changes/stream_catalog.h"
 
@@ -21,44 +17,8 @@ namespace steno::sql {
 // 2000-01-01, from which the replication protocol counts microseconds.
 inline constexpr int64_t kProtocolEpochUs = 946'684'800'000'000;
 
-std::string LsnToText(uint64_t lsn);
 // Steno has no transaction ids; this one is the same whenever a commit is streamed.
 uint32_t XidOf(kv::Timestamp commit);
-
-struct StreamMessage {
-  uint64_t lsn = 0;
-  kv::Timestamp commit;
-  std::string data;
-};
-
-// The messages of a stream that have not been sent yet.
-class MessageQueue {
- public:
-  void Add(kv::Timestamp commit, std::string data) {
-    Push(commit.raw() - 1, commit, std::move(data));
-  }
-  void AddLast(kv::Timestamp commit, std::string data) {
-    Push(commit.raw() + 1, commit, std::move(data));
-  }
-  size_t bytes() const { return bytes_; }
-  // Including those that were taken.
-  int64_t total() const { return total_; }
-  std::vector<StreamMessage> Take() {
-    bytes_ = 0;
-    return std::exchange(messages_, {});
-  }
-
- private:
-  void Push(uint64_t lsn, kv::Timestamp commit, std::string data) {
-    bytes_ += sizeof(StreamMessage) + data.size();
-    ++total_;
-    messages_.push_back({lsn, commit, std::move(data)});
-  }
-
-  std::vector<StreamMessage> messages_;
-  size_t bytes_ = 0;
-  int64_t total_ = 0;
-};
 
 // An option without a value has nullopt.
 using PluginOptions = std::vector<std::pair<std::string, std::optional<std::string>>>;

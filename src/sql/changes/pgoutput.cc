@@ -100,7 +100,8 @@ class Pgoutput final : public OutputPlugin {
     AppendBigEndian(commit_.raw(), &message);
     AppendBigEndian(commit_.raw() + 1, &message);
     AppendInt64(commit_.wall_us() - kProtocolEpochUs, &message);
-    out->AddLast(commit_, std::move(message));
+    out->Add(commit_, std::move(message));
+    out->EndTransaction();
   }
 
   void ForgetTables() override { described_.clear(); }
@@ -129,9 +130,9 @@ class Pgoutput final : public OutputPlugin {
       AppendBigEndian(static_cast<uint32_t>(column.type.id), &type);
       AppendCString(schema, &type);
       AppendCString(name, &type);
-      out->Add(commit_, std::move(type));
+      out->AddDescription(commit_, std::move(type));
     }
-    out->Add(commit_, std::move(message));
+    out->AddDescription(commit_, std::move(message));
   }
 
   SqlResult<std::string> Tuple(const StreamCatalog& catalog, const StreamTable& table,

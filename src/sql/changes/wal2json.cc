@@ -168,22 +168,26 @@ class Wal2json final : public OutputPlugin {
   }
 
   void Commit(MessageQueue* out) override {
-    if (!options_.per_row) return out->AddLast(commit_, std::exchange(pending_, {}) + "]}");
-    // Without a commit message, the last row carries the end of the transaction.
-    out->AddLast(commit_, On("include-transaction") ? Boundary("C") : std::exchange(pending_, {}));
+    if (!options_.per_row) {
+      out->Add(commit_, std::exchange(pending_, {}) + "]}");
+    } else if (On("include-transaction")) {
+      out->Add(commit_, Boundary("C"));
+    }
+    out->EndTransaction();
   }
 
  private:
   bool On(std::string_view name) const { return options_.switches.find(name)->second; }
 
   void Emit(const JsonList& object, MessageQueue* out) {
-    const bool first = std::exchange(first_, false);
-    if (options_.per_row && On("include-transaction")) return out->Add(commit_, object.Object());
     if (options_.per_row) {
-      if (!first) out->Add(commit_, std::move(pending_));
-      pending_ = object.Object();
-      return;
+      constexpr std::string_view kLsnField = R"("lsn":")";
+      std::string text = object.Object();
+      const size_t lsn_at =
+          On("include-lsn") ? text.find(kLsnField) + kLsnField.size() : MessageQueue::kNoLsnText;
+      return out->Add(commit_, std::move(text), lsn_at);
     }
+    const bool first = std::exchange(first_, false);
     pending_.append(first ? "" : ",").append(On("pretty-print") ? "\n\t" : "");
     pending_ += object.Object();
     if (On("write-in-chunks")) out->Add(commit_, std::exchange(pending_, {}));
@@ -194,17 +198,17 @@ class Wal2json final : public OutputPlugin {
                                    Datum::Int(commit_.wall_us() - kProtocolEpochUs)));
   }
 
-  JsonList Action(std::string_view action, uint64_t lsn) const {
+  JsonList Action(std::string_view action, std::string_view lsn) const {
     JsonList object;
     object.Add("action", JsonText(action));
     if (On("include-xids")) object.Add("xid", std::to_string(XidOf(commit_)));
     if (On("include-timestamp")) object.Add("timestamp", CommitTime());
-    if (On("include-lsn")) object.Add("lsn", JsonText(LsnToText(lsn)));
+    if (On("include-lsn")) object.Add("lsn", JsonText(lsn));
     return object;
   }
 
   std::string Boundary(std::string_view action) const {
-    JsonList object = Action(action, commit_.raw());
+    JsonList object = Action(action, LsnToText(commit_.raw()));
     if (On("include-lsn")) object.Add("nextlsn", JsonText(LsnToText(commit_.raw() + 1)));
     return object.Object();
   }
@@ -212,7 +216,8 @@ class Wal2json final : public OutputPlugin {
   JsonList Head(std::string_view kind, const StreamTable& table) const {
     JsonList object(On("pretty-print") ? ",\n\t " : ",");
     if (options_.per_row) {
-      object = Action(std::string(1, absl::ascii_toupper(kind[0])), commit_.raw() - 1);
+      // The queue fills in the LSN.
+      object = Action(std::string(1, absl::ascii_toupper(kind[0])), "");
     } else {
       object.Add("kind", JsonText(kind));
     }

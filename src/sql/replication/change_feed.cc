@@ -147,7 +147,12 @@ Task<SqlStatus> ChangeFeed::Gather(Tables tables, ChangeWindow* window) {
       const auto [table, span] = std::move(unread.front());
       unread.pop_front();
       window->Add(table, std::move(page.changes));
-      while (window->bytes() > budget || !memory_.Resize(window->bytes())) window->Halve();
+      // Only its size decides whether a commit is read in passes, which orders it differently: a
+      // consumer that resumes within the commit needs the same order again.
+      while (window->bytes() > budget ||
+             (!memory_.Resize(window->bytes()) && window->has_several_commits())) {
+        window->Halve();
+      }
       if (page.resume.has_value()) unread.emplace_back(table, kv::Span{*page.resume, span.end});
     }
   }

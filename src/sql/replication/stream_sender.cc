@@ -18,7 +18,8 @@ constexpr int64_t kKeepaliveEveryUs = 500'000;
 }  // namespace
 
 Task<SqlStatus> StreamSender::Run(FeedOptions options, std::unique_ptr<OutputPlugin> plugin) {
-  stream_ = {.running = true, .sent = options.after.Next().raw()};
+  stream_.running = true;
+  confirmations_.NoteResolved(options.after.Next().raw());
   ChangeFeed feed(env_, std::move(options), std::move(plugin), this);
   SqlStatus status = co_await feed.CheckPublications();
   CO_RETURN_IF_ERROR(status);
@@ -27,7 +28,7 @@ Task<SqlStatus> StreamSender::Run(FeedOptions options, std::unique_ptr<OutputPlu
   status = co_await Stream(&feed);
   // The last confirmation may have arrived together with the end of the connection.
   if (!done_) (void)co_await ReadFeedback();
-  slot_->Report(confirmed_, {});
+  slot_->Report(confirmations_.confirmed(), {});
   if (!done_) co_return status;
   client_->EndStream();
   co_return SqlStatus();
@@ -41,11 +42,11 @@ Task<SqlStatus> StreamSender::Stream(ChangeFeed* feed) {
     const kv::Timestamp target = now.Plus(-kStreamLagUs);
     while (status.has_value() && feed->resolved() < target) {
       status = co_await feed->Advance(target);
-      if (status.has_value()) stream_.sent = std::max(stream_.sent, feed->resolved().raw());
+      if (status.has_value()) confirmations_.NoteResolved(feed->resolved().raw());
     }
     CO_RETURN_IF_ERROR(status);
     // Polling many idle tables must not keep a core busy.
-    const bool idle = kv::Timestamp(last_end_) < now.Plus(-kKeepaliveEveryUs);
+    const bool idle = kv::Timestamp(confirmations_.last().end) < now.Plus(-kKeepaliveEveryUs);
     const int64_t took_us = env_.now_us() - now.wall_us();
     status = co_await pause_(idle ? std::clamp(4 * took_us, kPollEveryUs, kKeepaliveEveryUs)
                                   : std::max<int64_t>(kPollEveryUs - took_us, 0));
@@ -60,10 +61,11 @@ Task<SqlStatus> StreamSender::Send(std::vector<StreamMessage> messages) {
   std::string bytes;
   std::vector<size_t> ends;
   for (const StreamMessage& message : messages) {
-    AppendSenderMessage({.lsn = message.lsn, .data = message.data}, now_us, &bytes);
+    // As in PostgreSQL, a description has no position that a consumer could confirm.
+    const uint64_t lsn = message.describes ? 0 : message.lsn;
+    AppendSenderMessage({.lsn = lsn, .data = message.data}, now_us, &bytes);
     ends.push_back(bytes.size());
-    if (message.lsn > message.commit.raw()) stream_.sent = message.lsn;
-    last_end_ = message.commit.Next().raw();
+    confirmations_.NoteSent(message);
   }
   const SqlStatus sent = co_await client_->SendStream(std::move(bytes), std::move(ends));
   CO_RETURN_IF_ERROR(sent);
@@ -86,10 +88,17 @@ Task<SqlStatus> StreamSender::ReadFeedback() {
     }
     stream_.written = update->written;
     stream_.applied = update->applied;
-    // A client cannot confirm what it has not been sent.
-    confirmed_ = std::max(confirmed_, std::min(update->flushed, stream_.sent));
+    confirmations_.Confirm(update->flushed);
     reply_wanted_ = reply_wanted_ || update->wants_reply;
   }
+}
+
+void StreamSender::ReportProgress() {
+  stream_.sent = confirmations_.sent();
+  // Some clients confirm only data. Their slot must not be lost while their tables are idle.
+  const kv::Timestamp long_ago = kv::Timestamp(stream_.sent).Plus(-env_.slot_retention_us() / 4);
+  const uint64_t idle = std::min({confirmations_.FirstNeeded(0), long_ago.raw(), env_.db->Now().raw()});
+  slot_->Report(std::max(confirmations_.confirmed(), idle), stream_);
 }
 
 Task<SqlStatus> StreamSender::Idle() {
@@ -97,12 +106,7 @@ Task<SqlStatus> StreamSender::Idle() {
   if (status.has_value()) status = co_await pause_(0);
   CO_RETURN_IF_ERROR(status);
   CO_RETURN_IF_ERROR(slot_->Check());
-  // Some clients confirm only data. Their slot must not be lost while their tables are idle.
-  if (confirmed_ >= last_end_) {
-    const kv::Timestamp long_ago = kv::Timestamp(stream_.sent).Plus(-env_.slot_retention_us() / 4);
-    confirmed_ = std::max(confirmed_, std::min(long_ago, env_.db->Now()).raw());
-  }
-  slot_->Report(confirmed_, stream_);
+  ReportProgress();
   const int64_t now_us = env_.now_us();
   const int64_t silent_us = timeout_us_ > 0 ? now_us - heard_us_ : -1;
   if (silent_us > timeout_us_) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/changes/confirmations.h"
 #include "sql/replication/change_feed.h"
 #include "sql/replication/slots.h"
 
@@ -55,15 +56,15 @@ class StreamSender final : private FeedConsumer {
   Task<SqlStatus> Send(std::vector<StreamMessage> messages) override;
   Task<SqlStatus> Idle() override;
   Task<SqlStatus> ReadFeedback();
+  void ReportProgress();
 
   const ReplicationEnv env_;
   SlotUse* const slot_;
   ReplicationClient* const client_;
   const PauseFunction pause_;
   const int64_t timeout_us_;
-  Slot::Stream stream_;     // `sent`: the client has been sent all commits before it
-  uint64_t last_end_ = 0;   // of the last transaction that was sent
-  uint64_t confirmed_ = 0;  // by the client
+  Slot::Stream stream_;
+  Confirmations confirmations_;
   int64_t heard_us_ = 0;
   int64_t keepalive_us_ = 0;
   bool reply_wanted_ = false;

@@ -186,6 +186,13 @@ TEST(Confirmations, AnLsnPlusALengthCoversNoLaterCommit) {
   EXPECT_EQ(confirmations.confirmed(), 201);
 }
 
+TEST(Pgoutput, PublicationNamesNeedNotBeIdentifiers) {
+  const auto plugin =
+      MakePgoutput({{"proto_version", "1"}, {"publication_names", R"(Shop-cdc, "A, b",1st)"}});
+  ASSERT_TRUE(plugin.has_value());
+  EXPECT_THAT((*plugin)->required_publications(), testing::ElementsAre("shop-cdc", "A, b", "1st"));
+}
+
 TEST(ReplicationCommand, Parses) {
   const auto start = ParseReplicationCommand(
       "start_replication SLOT \"s\" LOGICAL 1A/0F (\"a-b\" 'it''s', flag) ;");

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
+#include "sql/catalog/name_list.h"
 #include "sql/changes/output_plugin.h"
-#include "sql/parser/tokens.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/text/collation.h"
@@ -20,17 +20,9 @@ void AppendCString(std::string_view text, std::string* out) {
 }
 
 SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& list) {
-  const SqlError invalid = errors::Make(sqlstate::kInvalidName, "invalid publication_names syntax");
-  SqlResult<std::vector<Token>> tokens = Tokenize(list);
-  if (!tokens.has_value()) return invalid;
-  TokenReader in(list, *std::move(tokens));
-  std::vector<std::string> names;
-  do {
-    if (!in.Peek().is_name()) return invalid;
-    names.push_back(in.Next().text);
-  } while (in.TakeSymbol(","));
-  if (!in.AtEnd()) return invalid;
-  return names;
+  std::optional<std::vector<std::string>> names = SplitNames(list);
+  if (names.has_value() && !names->empty()) return *std::move(names);
+  return errors::Make(sqlstate::kInvalidName, "invalid publication_names syntax");
 }
 
 class Pgoutput final : public OutputPlugin {

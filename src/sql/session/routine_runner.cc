@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/catalog/name_list.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/routine_body.h"

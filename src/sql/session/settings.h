@@ -183,7 +183,5 @@ class Settings {
 
 // Names of search_path and its kin as one text, quoted where needed.
 std::string JoinNames(const std::vector<std::string>& names);
-// The reverse; nullopt: that is no list.
-std::optional<std::vector<std::string>> SplitNames(std::string_view text);
 
 }  // namespace steno::sql

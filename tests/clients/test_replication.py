@@ -143,6 +143,33 @@ class ReplicationTest(unittest.TestCase):
         self.assertEqual([(m.data_start, m.payload) for m in messages],
                          [(m.data_start, m.payload) for m in again])
 
+    def consume(self) -> str:
+        """Returns the types of the slot's messages."""
+        messages = self.sql(f"SELECT data FROM pg_logical_slot_get_binary_changes('{self.slot}', NULL, NULL,"
+                            "'proto_version', '1', 'publication_names', 'p')")
+        return "".join(chr(bytes(data)[0]) for data, in messages).replace("R", "")
+
+    def test_open_transactions_commit_after_a_position(self) -> None:
+        self.sql("CREATE TABLE u (id int PRIMARY KEY)")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        writer = psycopg2.connect(self.url)
+        self.addCleanup(writer.close)
+        with writer:
+            writer.cursor().execute("INSERT INTO t VALUES (1); SELECT FROM u")
+            self.sql(f"SELECT pg_replication_slot_advance('{self.slot}', pg_current_wal_lsn())")
+        self.assertEqual("BIC", self.consume())
+        with writer:
+            writer.cursor().execute("SELECT FROM t")
+            self.sql("ALTER PUBLICATION p ADD TABLE u")
+            writer.cursor().execute("INSERT INTO u VALUES (1)")
+        self.assertEqual("BIC", self.consume())
+        with writer:
+            writer.cursor().execute("INSERT INTO t VALUES (2)")
+            (now,), = self.sql("SELECT pg_current_wal_lsn() - '0/0'")
+            cursor = self.stream(int(now))
+        self.sql("DELETE FROM t")
+        self.assertEqual(b"I", self.next_transaction(cursor)[1].payload[:1])
+
     def test_refusals(self) -> None:
         def refused(state: str, action: typing.Callable[[], object]) -> None:
             with self.assertRaises(psycopg2.Error) as raised:

@@ -7,6 +7,7 @@
 #include "absl/synchronization/mutex.h"
 #include "kv/api/keys.h"
 #include "sql/changes/catalog_commit.h"
+#include "sql/replication/closing.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -75,6 +76,13 @@ Task<SqlStatus> ChangeFeed::CheckPublications() {
     }
   }
   co_return SqlStatus();
+}
+
+Task<SqlStatus> ChangeFeed::CloseTables() {
+  CO_ASSIGN_OR_RETURN(const CatalogPtr catalog, co_await LoadCatalog(env_.db->Now()));
+  std::vector<kv::Span> spans(1, CatalogSpan());
+  for (const StreamTable& table : catalog->tables()) spans.push_back(table.span());
+  co_return co_await ClosePast(env_.db, std::move(spans));
 }
 
 Task<SqlResult<ChangeFeed::CatalogPtr>> ChangeFeed::LoadCatalog(kv::Timestamp at) {

@@ -44,6 +44,8 @@ class ChangeFeed {
 
   // 42704 if a publication that the plugin names does not exist now.
   Task<SqlStatus> CheckPublications();
+  // Closes the past of its tables (closing.h).
+  Task<SqlStatus> CloseTables();
   // Moves resolved() towards `target`. REQUIRES: resolved() < target <= Db::Now, and not full().
   Task<SqlStatus> Advance(kv::Timestamp target);
   // All commits up to this time have been sent.

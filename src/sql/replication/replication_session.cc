@@ -10,6 +10,7 @@
 #include "kv/api/cluster_formats.h"
 #include "sql/exec/memory_account.h"
 #include "sql/expr/snapshot_id.h"
+#include "sql/replication/closing.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/publications.h"
 #include "sql/types/errors.h"
@@ -253,7 +254,7 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   } else {
     CO_ASSIGN_OR_RETURN(const SlotPtr slot, co_await Acquire(call.slot, /*wait=*/false));
     if (call.kind == CallKind::kAdvanceSlot) {
-      status = AdvanceSlot(call, slot.get(), &rows);
+      status = co_await AdvanceSlot(&call, slot.get(), &rows);
     } else {
       status = co_await ReadChanges(&call, slot.get(), &rows);
     }
@@ -263,18 +264,21 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   co_return rows;
 }
 
-SqlStatus ReplicationSession::AdvanceSlot(const ReplicationCall& call, SlotUse* slot,
-                                          std::vector<Row>* rows) const {
-  RETURN_IF_ERROR(CheckReadable(*slot));
+Task<SqlStatus> ReplicationSession::AdvanceSlot(const ReplicationCall* call, SlotUse* slot,
+                                                std::vector<Row>* rows) {
+  CO_RETURN_IF_ERROR(CheckReadable(*slot));
   const uint64_t confirmed = slot->slot().confirmed;
-  if (call.lsn < confirmed) {
-    return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                        fmt::format("cannot advance replication slot to {}, minimum is {}",
-                                    LsnToText(call.lsn), LsnToText(confirmed)));
+  if (call->lsn < confirmed) {
+    co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                           fmt::format("cannot advance replication slot to {}, minimum is {}",
+                                       LsnToText(call->lsn), LsnToText(confirmed)));
   }
-  slot->Report(std::min(call.lsn, env_.db->Now().raw()), {});
-  rows->push_back({Datum::String(call.slot), FromLsn(slot->slot().confirmed)});
-  return {};
+  const uint64_t position = std::min(call->lsn, env_.db->Now().raw());
+  const SqlStatus closed = co_await ClosePastOfDatabase(env_, slot->slot().database);
+  CO_RETURN_IF_ERROR(closed);
+  slot->Report(position, {});
+  rows->push_back({Datum::String(call->slot), FromLsn(slot->slot().confirmed)});
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> ReplicationSession::ReadChanges(const ReplicationCall* call, SlotUse* slot,

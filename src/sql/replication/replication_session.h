@@ -54,7 +54,7 @@ class ReplicationSession {
   Task<SqlStatus> RunStart(const ReplicationCommand* command, SlotUse* slot,
                            ReplicationClient* client);
   Task<SqlStatus> ReadChanges(const ReplicationCall* call, SlotUse* slot, std::vector<Row>* rows);
-  SqlStatus AdvanceSlot(const ReplicationCall& call, SlotUse* slot, std::vector<Row>* rows) const;
+  Task<SqlStatus> AdvanceSlot(const ReplicationCall* call, SlotUse* slot, std::vector<Row>* rows);
 
   const ReplicationEnv env_;
   const Host host_;

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "kv/api/keys.h"
 #include "sql/changes/output_plugin.h"
+#include "sql/replication/closing.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -56,21 +57,6 @@ SqlStatus CheckSlotName(const std::string& name) {
   return errors::Make(sqlstate::kInvalidName,
                       fmt::format("replication slot name \"{}\" is invalid", name))
       .WithHint("It must have 1 to 63 lower case letters, numbers and underscores.");
-}
-
-// Makes every later commit get a timestamp above `at`, also that of a transaction which is open now
-// or comes from a node whose clock is behind. Otherwise a new slot would miss it.
-Task<SqlStatus> CloseAllUpTo(kv::Db* db, kv::Timestamp at) {
-  for (kv::Span span :
-       {CatalogSpan(), kv::Span{kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}}) {
-    for (bool more = true; more;) {
-      const auto page = co_await db->Changes(span, at.Prev(), at);
-      if (!page.has_value()) co_return FromKvError(page.error());
-      more = page->resume.has_value();
-      if (more) span.start = *page->resume;
-    }
-  }
-  co_return SqlStatus();
 }
 
 enum class LeaseStep { kRenew, kRelease, kDrop };
@@ -136,7 +122,9 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Sl
   CO_RETURN_IF_ERROR(CheckSlotName(slot.name));
   CO_RETURN_IF_ERROR(CheckPluginName(slot.plugin));
   const kv::Timestamp start = env.db->Now();
-  SqlStatus status = co_await CloseAllUpTo(env.db, start);
+  std::vector<kv::Span> all = {CatalogSpan(),
+                               {kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}};
+  SqlStatus status = co_await ClosePast(env.db, std::move(all));
   CO_RETURN_IF_ERROR(status);
   slot.database = user.database;
   slot.confirmed = start.Next().raw();

@@ -20,8 +20,10 @@ constexpr int64_t kKeepaliveEveryUs = 500'000;
 Task<SqlStatus> StreamSender::Run(FeedOptions options, std::unique_ptr<OutputPlugin> plugin) {
   stream_.running = true;
   confirmations_.NoteResolved(options.after.Next().raw());
+  const bool skips = options.after.Next().raw() > slot_->slot().confirmed;
   ChangeFeed feed(env_, std::move(options), std::move(plugin), this);
   SqlStatus status = co_await feed.CheckPublications();
+  if (status.has_value() && skips) status = co_await feed.CloseTables();
   CO_RETURN_IF_ERROR(status);
   client_->BeginStream();
   heard_us_ = env_.now_us();

@@ -4,6 +4,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/key_names.h"
+#include "sql/replication/closing.h"
 #include "sql/services/sequences.h"
 #include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
@@ -194,8 +195,10 @@ Task<void> Transaction::DropUnusedKv() {
 Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
   const bool waits = settings_->strict() && !reads_past();
   if (waits) services_->db->AnnounceClock();
+  const bool publishes = changes_.changed && ChangesPublications(*kv_);
   kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
   if (committed.has_value()) {
+    if (publishes) co_await CloseAfterPublishing(ReplicationEnvOf(*services_));
     if (waits) co_await services_->db->AwaitClocksPast(*committed);
   } else if (NeedsPresent(committed.error().kind)) {
     needs_present_ = true;

@@ -1,0 +1,69 @@
+#include "sql/replication/closing.h"
+
+#include <set>
+#include <utility>
+
+#include "base/log.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/publications.h"
+#include "sql/catalog/replication_records.h"
+
+namespace steno::sql {
+namespace {
+
+void WarnNotClosed(const SqlError& error) {
+  LOG_WARN("replication: open transactions may be streamed under the old publications error={}",
+           error.message);
+}
+
+}  // namespace
+
+Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans) {
+  for (kv::Span& span : spans) {
+    for (bool more = true; more;) {
+      const kv::Timestamp now = db->Now();
+      const auto page = co_await db->Changes(span, now.Prev(), now);
+      if (!page.has_value()) co_return FromKvError(page.error());
+      more = page->resume.has_value();
+      if (more) span.start = *page->resume;
+    }
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
+  std::vector<kv::Span> catalog(1, CatalogSpan());
+  const SqlStatus closed = co_await ClosePast(env.db, std::move(catalog));
+  CO_RETURN_IF_ERROR(closed);
+  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
+  const auto snapshot = co_await env.catalog->LoadSnapshot(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(snapshot);
+  std::set<DescriptorId> ids;
+  for (const TablePtr& table : (*snapshot)->tables) {
+    if (table->database_id == database && IsPublishable(*table)) ids.insert(table->id);
+  }
+  if (ids.empty()) co_return closed;
+  // One span takes a request for each range instead of one for each table.
+  std::vector<kv::Span> tables(
+      1, {kv::keys::TableSpan(*ids.begin()).start, kv::keys::TableSpan(*ids.rbegin()).end});
+  co_return co_await ClosePast(env.db, std::move(tables));
+}
+
+bool ChangesPublications(const kv::Txn& txn) {
+  return txn.HasBufferedWriteIn(
+      {kv::keys::Access(kPublicationsKind, 0), kv::keys::Access(kPublicationsKind, UINT32_MAX)});
+}
+
+Task<void> CloseAfterPublishing(ReplicationEnv env) {
+  const auto records = co_await ReadReplicationRecords(env.db);
+  if (!records.has_value()) co_return WarnNotClosed(records.error());
+  std::set<DescriptorId> databases;
+  for (const Slot& slot : records->slots) {
+    if (slot.lost || !databases.insert(slot.database).second) continue;
+    const SqlStatus closed = co_await ClosePastOfDatabase(env, slot.database);
+    if (!closed.has_value()) WarnNotClosed(closed.error());
+  }
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,24 @@
+// Closing the past. A commit's timestamp starts at its transaction's read timestamp, so it can be
+// below the present. Before a stream skips to a position, or begins to carry a table, the past is
+// therefore closed: every later commit gets a higher timestamp, also that of a transaction which is
+// open now or comes from a node whose clock is behind. Otherwise the stream would miss it.
+//
+// Each function closes all time up to its call.
+#pragma once
+
+#include <vector>
+
+#include "sql/replication/environment.h"
+
+namespace steno::sql {
+
+Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans);
+// Closes the catalog and the tables of `database`.
+Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database);
+
+bool ChangesPublications(const kv::Txn& txn);
+// Closes the databases that have slots, after such a transaction has committed. It is too late to
+// fail the transaction, so an error is logged.
+Task<void> CloseAfterPublishing(ReplicationEnv env);
+
+}  // namespace steno::sql

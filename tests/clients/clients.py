@@ -23,15 +23,17 @@ OTHER_URL = os.environ.get("STENO_CLIENTS_URL", "")
 steno_only = unittest.skipIf(OTHER_URL, "what Steno refuses, other servers may do")
 
 
-@functools.cache
 def server_url() -> str:
     """postgresql://... of the server under test."""
-    if OTHER_URL:
-        return OTHER_URL
+    return OTHER_URL or node().url
+
+
+@functools.cache
+def node() -> c.Node:
     cluster = c.Cluster(nodes=1)
     cluster.start()
     atexit.register(cluster.__exit__, None)
-    return cluster.nodes[0].url
+    return cluster.nodes[0]
 
 
 def without_trailing_blanks(text: str) -> str:

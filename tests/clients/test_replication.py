@@ -192,8 +192,31 @@ class ReplicationTest(unittest.TestCase):
             self.cursor(user="reader")
         self.cursor(user="replicator").execute("IDENTIFY_SYSTEM")
 
+    def test_zz_idle_tables(self) -> None:
+        """Among the last tests, because the setting concerns all slots."""
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        self.sql("INSERT INTO t VALUES (1)")
+        self.sql("INSERT INTO t VALUES (2)")
+        cursor = self.stream()
+        confirmed = self.next_transaction(cursor)[-1].data_start
+        _, change, _ = self.next_transaction(cursor)
+        cursor.send_feedback(flush_lsn=confirmed, force=True)
+        stays = f"confirmed_flush_lsn - '0/0' = {confirmed} AND restart_lsn < confirmed_flush_lsn"
+        c.wait_until(lambda: self.slot_has(stays), r.WAIT_S, "the confirmation")
+        self.sql("ALTER SYSTEM SET steno.slot_retention = '2s'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
+        c.wait_until(lambda: self.slot_has("wal_status <> 'reserved'"), r.WAIT_S, "the end of the retention")
+        self.sql("ALTER SYSTEM RESET steno.slot_retention")
+        node = clients.node()
+        c.wait_until(lambda: node.metric("steno_slot_retention_seconds") > 2, r.WAIT_S, "the setting")
+        self.assertTrue(self.slot_has(f"wal_status = 'unreserved' AND {stays}"))
+        self.disconnect(cursor)
+        with self.assertRaisesRegex(psycopg2.Error, "no longer retained"):
+            self.stream(confirmed)
+        self.sql("DELETE FROM t WHERE id = 1")
+        self.assertEqual(b"D", self.next_transaction(self.stream(change.data_start))[1].payload[:1])
+
     def test_zz_lost_slot(self) -> None:
-        """The last test, because the setting concerns all slots."""
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
         self.sql("ALTER SYSTEM SET steno.slot_retention = '1s'")
         self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")

@@ -19,6 +19,12 @@ kv::Key ReplicationKey(std::string_view kind, DescriptorId oid) {
 kv::Key SubscriptionNameKey(DescriptorId database, const std::string& name) {
   return ReplicationKey("name", std::to_string(database) + "/" + name);
 }
+kv::Span SlotConsumerSpan() {
+  return {kv::keys::Setting("replication.slot/"), kv::keys::Setting("replication.slot0")};
+}
+kv::Key SlotConsumerKey(const std::string& name) {
+  return kv::keys::Setting("replication.slot/" + name);
+}
 kv::Key SlotProtectionKey(const std::string& name) {
   return kv::keys::ProtectedTime("slot/" + name);
 }
@@ -50,11 +56,29 @@ UseLease ReadUseLease(RecordReader& r) {
 }
 
 Slot ReadSlotFields(RecordReader& r, DescriptorId database) {
-  return {
-      r.String(),      r.String(),
-      database,        r.Bool(),
-      r.Bool(),        ReadPosition(r),
-      ReadUseLease(r), {r.Bool(), ReadPosition(r), ReadPosition(r), ReadPosition(r), r.Signed()}};
+  Slot slot{r.String(),
+            r.String(),
+            database,
+            r.Bool(),
+            r.Bool(),
+            ReadPosition(r),
+            ReadUseLease(r),
+            {r.Bool(), ReadPosition(r), ReadPosition(r), ReadPosition(r), r.Signed()},
+            {}};
+  slot.consumer.confirmed = slot.confirmed;
+  return slot;
+}
+
+// The record is ignored if a node of release 0.3 has moved the slot since it was written.
+SqlStatus AddSlotConsumer(std::string_view bytes, Slot* slot) {
+  RecordReader r(bytes);
+  r.Require(r.U8() == kReplicationVersion && r.U8() == 'c');
+  r.Id();
+  const uint64_t written_at = ReadPosition(r);
+  const Slot::Consumer consumer{ReadPosition(r), ReadPosition(r), ReadPosition(r)};
+  if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
+  if (written_at == slot->confirmed) slot->consumer = consumer;
+  return {};
 }
 
 Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
@@ -113,20 +137,31 @@ Task<SqlResult<std::optional<T>>> GetReplicationRecord(kv::Txn* txn, kv::Key key
 }  // namespace
 
 kv::Span ReplicationSpan() {
-  return {kv::keys::Setting("replication/"), kv::keys::Setting("replication0")};
+  return {SlotConsumerSpan().start, kv::keys::Setting("replication0")};
 }
 
 Task<SqlResult<ReplicationRecords>> LoadReplicationRecords(kv::Txn* txn) {
   ReplicationRecords records;
+  const kv::Span of_consumers = SlotConsumerSpan();
+  std::map<kv::Key, std::string> consumers;
   for (kv::Span span = ReplicationSpan();;) {
     const auto page = co_await txn->Scan(span, kv::ScanOptions());
     if (!page.has_value()) co_return FromKvError(page.error());
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-      CO_RETURN_IF_ERROR(AddReplicationRecord(page->rows.value(i), &records));
+      if (of_consumers.Contains(page->rows.key(i))) {
+        consumers.emplace(page->rows.key(i), page->rows.value(i));
+      } else {
+        CO_RETURN_IF_ERROR(AddReplicationRecord(page->rows.value(i), &records));
+      }
     }
-    if (!page->resume.has_value()) co_return records;
+    if (!page->resume.has_value()) break;
     span.start = *page->resume;
   }
+  for (Slot& slot : records.slots) {
+    const auto found = consumers.find(SlotConsumerKey(slot.name));
+    if (found != consumers.end()) CO_RETURN_IF_ERROR(AddSlotConsumer(found->second, &slot));
+  }
+  co_return records;
 }
 
 Task<SqlResult<ReplicationRecords>> ReadReplicationRecords(kv::Db* db) {
@@ -138,8 +173,14 @@ Task<SqlResult<ReplicationRecords>> ReadReplicationRecords(kv::Db* db) {
 }
 
 Task<SqlResult<std::optional<Slot>>> LockSlot(kv::Txn* txn, std::string name) {
-  return GetReplicationRecord<Slot>(txn, ReplicationKey("slot", name), &ReplicationRecords::slots,
-                                    /*lock=*/true);
+  CO_ASSIGN_OR_RETURN(std::optional<Slot> slot,
+                      co_await GetReplicationRecord<Slot>(txn, ReplicationKey("slot", name),
+                                                          &ReplicationRecords::slots, true));
+  if (!slot.has_value()) co_return slot;
+  const auto consumer = co_await txn->Get(SlotConsumerKey(name), kv::GetOptions());
+  if (!consumer.has_value()) co_return FromKvError(consumer.error());
+  if (consumer->value.has_value()) CO_RETURN_IF_ERROR(AddSlotConsumer(*consumer->value, &*slot));
+  co_return slot;
 }
 
 void PutSlot(kv::Txn* txn, const Slot& slot) {
@@ -154,12 +195,17 @@ void PutSlot(kv::Txn* txn, const Slot& slot) {
   WritePositions(w, {slot.stream.sent, slot.stream.written, slot.stream.applied});
   w.SignedVarint(slot.stream.reply_us);
   txn->Put(ReplicationKey("slot", slot.name), w.Take());
+  RecordWriter consumer = BeginReplicationRecord('c', slot.database);
+  WritePositions(consumer, {slot.confirmed, slot.consumer.confirmed, slot.consumer.released_change,
+                            slot.consumer.released_end});
+  txn->Put(SlotConsumerKey(slot.name), consumer.Take());
   if (slot.lost) return txn->Delete(SlotProtectionKey(slot.name));
   txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.confirmed - 1));
 }
 
 void DeleteSlot(kv::Txn* txn, const std::string& name) {
   txn->Delete(ReplicationKey("slot", name));
+  txn->Delete(SlotConsumerKey(name));
   txn->Delete(SlotProtectionKey(name));
 }
 

@@ -6,6 +6,8 @@
 //   origin/OID         its Origin: written in the same transaction as the rows that it applies
 //   worker/OID         its SubscriptionWorker: the node that runs it, and statistics
 //
+// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer.
+//
 // A backup does not restore any of it: the other ends have moved on since.
 #pragma once
 
@@ -42,14 +44,30 @@ struct Slot {
     int64_t reply_us = 0;
   };
 
+  // A connected consumer whose tables are idle confirms nothing new, and some confirm a transaction
+  // only when the next one comes. `confirmed` then moves on without them.
+  struct Consumer {
+    uint64_t confirmed = 0;  // by the consumer itself
+    // The last transaction that was sent, not confirmed, and is no longer retained.
+    uint64_t released_change = 0;  // the LSN of its last change
+    uint64_t released_end = 0;
+  };
+
   std::string name;
   std::string plugin;
   DescriptorId database = 0;
   bool temporary = false;  // it exists only while its lease is held
   bool lost = false;
-  uint64_t confirmed = 0;  // the consumer has all commits with a smaller timestamp
+  uint64_t confirmed = 0;  // streams resume here, and history is retained from here
   UseLease lease;
   Stream stream;
+  Consumer consumer;
+
+  // False if a stream that is asked to begin at `start` would skip a released transaction.
+  bool CanResumeAt(uint64_t start) const {
+    return start >= consumer.released_end || consumer.confirmed >= consumer.released_end ||
+           start == consumer.released_change;
+  }
 };
 
 struct Subscription {

@@ -216,6 +216,7 @@ Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
 Task<SqlStatus> ReplicationSession::RunStart(const ReplicationCommand* command, SlotUse* slot,
                                              ReplicationClient* client) {
   CO_RETURN_IF_ERROR(CheckReadable(*slot));
+  CO_RETURN_IF_ERROR(slot->CheckResumesAt(command->start));
   CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, command->options));
   // Such a position comes from another system; the stream would skip everything up to it.
   constexpr int64_t kClockSlackUs = 60'000'000;
@@ -267,7 +268,7 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
 Task<SqlStatus> ReplicationSession::AdvanceSlot(const ReplicationCall* call, SlotUse* slot,
                                                 std::vector<Row>* rows) {
   CO_RETURN_IF_ERROR(CheckReadable(*slot));
-  const uint64_t confirmed = slot->slot().confirmed;
+  const uint64_t confirmed = slot->slot().consumer.confirmed;
   if (call->lsn < confirmed) {
     co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                            fmt::format("cannot advance replication slot to {}, minimum is {}",
@@ -277,13 +278,14 @@ Task<SqlStatus> ReplicationSession::AdvanceSlot(const ReplicationCall* call, Slo
   const SqlStatus closed = co_await ClosePastOfDatabase(env_, slot->slot().database);
   CO_RETURN_IF_ERROR(closed);
   slot->Report(position, {});
-  rows->push_back({Datum::String(call->slot), FromLsn(slot->slot().confirmed)});
+  rows->push_back({Datum::String(call->slot), FromLsn(slot->slot().consumer.confirmed)});
   co_return SqlStatus();
 }
 
 Task<SqlStatus> ReplicationSession::ReadChanges(const ReplicationCall* call, SlotUse* slot,
                                                 std::vector<Row>* rows) {
   CO_RETURN_IF_ERROR(CheckReadable(*slot));
+  CO_RETURN_IF_ERROR(slot->CheckResumesAt(0));
   CO_ASSIGN_OR_RETURN(const PluginOptions plugin_options, PairOptions(call->options));
   CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, plugin_options));
   if (plugin->is_binary() && !call->binary) {

@@ -47,6 +47,11 @@ SqlError SlotLeaseExpired(const std::string& name) {
                       fmt::format("the lease on replication slot \"{}\" has expired", name));
 }
 
+SqlError UnreadableSlot(const std::string& name) {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      fmt::format("cannot read from logical replication slot \"{}\"", name));
+}
+
 SqlStatus CheckSlotName(const std::string& name) {
   const auto is_allowed = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
@@ -57,6 +62,13 @@ SqlStatus CheckSlotName(const std::string& name) {
   return errors::Make(sqlstate::kInvalidName,
                       fmt::format("replication slot name \"{}\" is invalid", name))
       .WithHint("It must have 1 to 63 lower case letters, numbers and underscores.");
+}
+
+void MoveSlot(uint64_t position, const Slot::Consumer& consumer, Slot* slot) {
+  slot->confirmed = std::max(slot->confirmed, position);
+  const uint64_t confirmed = std::max(slot->consumer.confirmed, consumer.confirmed);
+  if (consumer.released_end > slot->consumer.released_end) slot->consumer = consumer;
+  slot->consumer.confirmed = confirmed;
 }
 
 enum class LeaseStep { kRenew, kRelease, kDrop };
@@ -73,7 +85,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
       return SlotLeaseExpired(own.name);
     }
     own.lost = (*stored)->lost;
-    own.confirmed = std::max(own.confirmed, (*stored)->confirmed);
+    MoveSlot((*stored)->confirmed, (*stored)->consumer, &own);
     own.lease.expires_us = state->env.now_us() + kUseLeaseUs;
     *stored = own;
     if (step == LeaseStep::kRelease) (*stored)->lease = {};
@@ -127,7 +139,7 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Sl
   SqlStatus status = co_await ClosePast(env.db, std::move(all));
   CO_RETURN_IF_ERROR(status);
   slot.database = user.database;
-  slot.confirmed = start.Next().raw();
+  slot.confirmed = slot.consumer.confirmed = start.Next().raw();
   SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (SlotExists(*stored, env.now_us())) {
       return errors::DuplicateObject("replication slot", slot.name);
@@ -171,16 +183,32 @@ SqlStatus SlotUse::Check() const {
   const Slot slot = this->slot();
   if (!slot.lease.IsHeld(state_->env.now_us())) return SlotLeaseExpired(slot.name);
   if (!slot.lost) return {};
-  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                      fmt::format("cannot read from logical replication slot \"{}\"", slot.name))
+  return UnreadableSlot(slot.name)
       .WithDetail("The slot is lost: it lagged by more than steno.slot_retention.")
       .WithHint("Drop the slot, create it again, and copy the tables again.");
 }
 
 void SlotUse::Report(uint64_t confirmed, const Slot::Stream& stream) {
   absl::MutexLock lock(&state_->mu);
-  state_->slot.confirmed = std::max(state_->slot.confirmed, confirmed);
+  MoveSlot(confirmed, {.confirmed = confirmed}, &state_->slot);
   state_->slot.stream = stream;
+}
+
+void SlotUse::MoveOn(uint64_t position, const Slot::Consumer& consumer) {
+  absl::MutexLock lock(&state_->mu);
+  MoveSlot(position, consumer, &state_->slot);
+}
+
+SqlStatus SlotUse::CheckResumesAt(uint64_t start) const {
+  const Slot slot = this->slot();
+  if (slot.CanResumeAt(start)) return {};
+  return UnreadableSlot(slot.name)
+      .WithDetail(fmt::format("The transaction that ends at {} was sent, but not confirmed within "
+                              "steno.slot_retention, and is no longer retained.",
+                              LsnToText(slot.consumer.released_end)))
+      .WithHint(
+          "If the consumer has it, advance the slot to that position. Otherwise drop the slot, "
+          "create it again, and copy the tables again.");
 }
 
 Task<SqlStatus> SlotUse::Save() {
@@ -197,8 +225,10 @@ Task<SqlStatus> SlotUse::Drop() {
 
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records) {
   const auto is_overdue = [&](const Slot& slot) {
-    return !slot.lost &&
-           records->now_us - kv::Timestamp(slot.confirmed).wall_us() > env.slot_retention_us();
+    // A running stream gets the time to release a transaction that is overdue, and to store that.
+    const bool streams = slot.stream.running && slot.lease.IsHeld(records->now_us);
+    const int64_t lag_max_us = env.slot_retention_us() + (streams ? 2 * kUseLeaseUs : 0);
+    return !slot.lost && records->now_us - kv::Timestamp(slot.confirmed).wall_us() > lag_max_us;
   };
   for (const Slot& seen : records->slots) {
     if (SlotExists(seen, records->now_us) && !is_overdue(seen)) continue;

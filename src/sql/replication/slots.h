@@ -40,6 +40,11 @@ class SlotUse {
   SqlStatus Check() const;
   // Stored with the next renewal. The confirmed position never moves back.
   void Report(uint64_t confirmed, const Slot::Stream& stream);
+  // Releases the history before `position`, which the consumer has not confirmed. No transaction in
+  // it is unconfirmed, except those up to the one that `consumer` names as released.
+  void MoveOn(uint64_t position, const Slot::Consumer& consumer);
+  // 55000 unless Slot::CanResumeAt.
+  SqlStatus CheckResumesAt(uint64_t start) const;
   // Stores it now.
   Task<SqlStatus> Save();
   Task<SqlStatus> Release();

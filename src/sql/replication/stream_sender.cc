@@ -97,10 +97,19 @@ Task<SqlStatus> StreamSender::ReadFeedback() {
 
 void StreamSender::ReportProgress() {
   stream_.sent = confirmations_.sent();
-  // Some clients confirm only data. Their slot must not be lost while their tables are idle.
-  const kv::Timestamp long_ago = kv::Timestamp(stream_.sent).Plus(-env_.slot_retention_us() / 4);
-  const uint64_t idle = std::min({confirmations_.FirstNeeded(0), long_ago.raw(), env_.db->Now().raw()});
-  slot_->Report(std::max(confirmations_.confirmed(), idle), stream_);
+  slot_->Report(confirmations_.confirmed(), stream_);
+  // The slot of a client that has been sent everything must not be lost while its tables are idle.
+  const kv::Timestamp now = env_.db->Now();
+  const int64_t retention_us = env_.slot_retention_us();
+  const Confirmations::Transaction& last = confirmations_.last();
+  Slot::Consumer consumer = slot_->slot().consumer;
+  if (last.end > consumer.confirmed && kv::Timestamp(last.end) < now.Plus(-retention_us)) {
+    consumer.released_change = last.last_change;
+    consumer.released_end = last.end;
+  }
+  const kv::Timestamp long_ago = kv::Timestamp(stream_.sent).Plus(-retention_us / 4);
+  const uint64_t needed = confirmations_.FirstNeeded(consumer.released_end);
+  slot_->MoveOn(std::min({needed, long_ago.raw(), now.raw()}), consumer);
 }
 
 Task<SqlStatus> StreamSender::Idle() {

@@ -96,6 +96,10 @@ void FillReplicationSlots(const VirtualContext& context, RowMaker& row) {
     const bool active = slot.lease.IsHeld(records.now_us);
     if (slot.temporary && !active) continue;
     if (active) row.Int("active_pid", slot.lease.process_id);
+    // Connectors check that the last change which they have stored is not below restart_lsn.
+    const uint64_t restart = slot.consumer.confirmed - kChangeLsnSpan - 1;
+    const char* const retained =
+        slot.CanResumeAt(slot.consumer.confirmed) ? "reserved" : "unreserved";
     row.Text("slot_name", slot.name)
         .Text("plugin", slot.plugin)
         .Text("slot_type", "logical")
@@ -103,9 +107,9 @@ void FillReplicationSlots(const VirtualContext& context, RowMaker& row) {
         .Text("database", DatabaseName(context.snapshot, slot.database))
         .Bool("temporary", slot.temporary)
         .Bool("active", active)
-        .Set("restart_lsn", LsnOrNull(slot.lost ? 0 : slot.confirmed))
-        .Set("confirmed_flush_lsn", FromLsn(slot.confirmed))
-        .Text("wal_status", slot.lost ? "lost" : "reserved")
+        .Set("restart_lsn", LsnOrNull(slot.lost ? 0 : restart))
+        .Set("confirmed_flush_lsn", FromLsn(slot.consumer.confirmed))
+        .Text("wal_status", slot.lost ? "lost" : retained)
         .Bool("two_phase", false)
         .Emit();
   }
@@ -141,10 +145,10 @@ void FillStatReplication(const VirtualContext& context, RowMaker& row) {
         .Text("state", "streaming")
         .Set("sent_lsn", LsnOrNull(slot.stream.sent))
         .Set("write_lsn", LsnOrNull(slot.stream.written))
-        .Set("flush_lsn", FromLsn(slot.confirmed))
+        .Set("flush_lsn", FromLsn(slot.consumer.confirmed))
         .Set("replay_lsn", LsnOrNull(slot.stream.applied))
         .Set("write_lag", LagOfPosition(slot.stream.written, records.now_us))
-        .Set("flush_lag", LagOfPosition(slot.confirmed, records.now_us))
+        .Set("flush_lag", LagOfPosition(slot.consumer.confirmed, records.now_us))
         .Set("replay_lag", LagOfPosition(slot.stream.applied, records.now_us))
         .Int("sync_priority", 0)
         .Text("sync_state", "async")

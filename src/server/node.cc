@@ -164,7 +164,8 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
               }};
 }
 
-// Dropped tables are history too, but a DROP must still free a disk that is filling up.
+// Dropped tables are history too, but a DROP must still free a disk that is filling up. What a
+// replication slot needs goes only when a disk is full, because that loses the slot.
 sql::DroppedRowsOptions Node::MakeDroppedRowsOptions() {
   sql::DroppedRowsOptions dropped = options_.dropped_rows;
   dropped.keeps = [this](kv::Timestamp dropped_at) {
@@ -174,10 +175,12 @@ sql::DroppedRowsOptions Node::MakeDroppedRowsOptions() {
         store_->state().disk_full || std::ranges::any_of(messenger_->Peers(), [](const auto& peer) {
           return peer.second.alive && peer.second.state.disk_full;
         });
-    if (is_short || is_full) return false;
+    if (is_full) return false;
+    if (!cluster_settings_.known()) return true;
+    const kv::Timestamp protected_time(cluster_settings_.protected_time());
+    if (is_short && (protected_time.empty() || protected_time > dropped_at)) return false;
     const int64_t now_us = clock_.Now().wall_us();
-    return !cluster_settings_.known() ||
-           now_us - dropped_at.wall_us() < kv::HistoryKeptUs(cluster_settings_, now_us);
+    return now_us - dropped_at.wall_us() < kv::HistoryKeptUs(cluster_settings_, now_us);
   };
   return dropped;
 }

@@ -19,6 +19,12 @@ constexpr int64_t kWindowBytesMax = 64 << 20;
 constexpr int64_t kIdleEveryNs = 200'000'000;
 constexpr int kReadAttemptsMax = 4;
 
+// To a feed, history that was cleared with its table is gone for good, like what was collected.
+SqlError FeedError(kv::Error error) {
+  if (error.kind == kv::ErrorKind::kSnapshotTooOld) error.kind = kv::ErrorKind::kHistoryGone;
+  return FromKvError(error);
+}
+
 // Reads in flight. They may outlive the feed: one can wait long behind a large commit.
 struct PageReads {
   absl::Mutex mu;
@@ -112,7 +118,7 @@ Task<SqlResult<std::vector<kv::ChangePage>>> ChangeFeed::ReadPages(std::vector<k
     const Promise<bool> wake;
     {
       absl::MutexLock lock(&reads->mu);
-      if (reads->error.has_value()) co_return FromKvError(*reads->error);
+      if (reads->error.has_value()) co_return FeedError(*reads->error);
       if (reads->running == 0) co_return std::move(reads->pages);
       reads->wake = wake;
     }
@@ -267,7 +273,7 @@ Task<SqlStatus> ChangeFeed::SendAllRows(const StreamTable* table) {
       env_.db->Begin({.label = "change stream", .read_only = true, .as_of = commit});
   for (kv::Span span = table->span();;) {
     const auto page = co_await txn->Scan(span, kv::ScanOptions());
-    if (!page.has_value()) co_return FromKvError(page.error());
+    if (!page.has_value()) co_return FeedError(page.error());
     std::vector<kv::Change> inserts(page->rows.rows.size());
     for (size_t i = 0; i < inserts.size(); ++i) {
       inserts[i].key = page->rows.key(i);

@@ -12,6 +12,7 @@
 
 #include <memory>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "sql/changes/change_window.h"
@@ -19,6 +20,8 @@
 #include "sql/replication/environment.h"
 
 namespace steno::sql {
+
+inline constexpr std::string_view kHistoryGoneState = "72000";
 
 // An error from either method ends the feed.
 class FeedConsumer {
@@ -47,6 +50,7 @@ class ChangeFeed {
   // Closes the past of its tables (closing.h).
   Task<SqlStatus> CloseTables();
   // Moves resolved() towards `target`. REQUIRES: resolved() < target <= Db::Now, and not full().
+  // Fails with kHistoryGoneState if the changes no longer exist.
   Task<SqlStatus> Advance(kv::Timestamp target);
   // All commits up to this time have been sent.
   kv::Timestamp resolved() const { return resolved_; }

@@ -124,6 +124,10 @@ Task<SqlResult<ReplicationSession::SlotPtr>> ReplicationSession::Acquire(std::st
 }
 
 Task<SqlStatus> ReplicationSession::Release(SlotPtr slot, SqlStatus outcome) {
+  if (!outcome.has_value() && outcome.error().sqlstate == kHistoryGoneState) {
+    slot->MarkLost();
+    outcome = slot->Check();
+  }
   Task<SqlStatus> store = slot->slot().temporary ? slot->Save() : slot->Release();
   const SqlStatus stored = co_await store;
   co_return outcome.has_value() ? stored : outcome;

@@ -45,7 +45,8 @@ class ReplicationSession {
   Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary);
   Task<SqlStatus> DropSlot(std::string name, bool wait);
   Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);
-  // Stores the slot's position and releases it. Returns `outcome` if that is an error.
+  // Stores the slot's position and releases it. Returns `outcome` if that is an error. If the
+  // error is that the slot's changes are gone, the slot is lost.
   Task<SqlStatus> Release(SlotPtr slot, SqlStatus outcome);
   // 55000 unless the slot can be read here.
   SqlStatus CheckReadable(const SlotUse& slot) const;

@@ -84,7 +84,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
     if (!stored->has_value() || (*stored)->lease.token != own.lease.token) {
       return SlotLeaseExpired(own.name);
     }
-    own.lost = (*stored)->lost;
+    own.lost = own.lost || (*stored)->lost;
     MoveSlot((*stored)->confirmed, (*stored)->consumer, &own);
     own.lease.expires_us = state->env.now_us() + kUseLeaseUs;
     *stored = own;
@@ -96,7 +96,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
   absl::MutexLock lock(&state->mu);
   if (stored.has_value()) {
     state->slot.lease = own.lease;
-    state->slot.lost = own.lost;
+    state->slot.lost = state->slot.lost || own.lost;
   } else if (stored.error().sqlstate == sqlstate::kObjectInUse) {
     state->slot.lease.expires_us = 0;
     state->ended = true;
@@ -184,7 +184,9 @@ SqlStatus SlotUse::Check() const {
   if (!slot.lease.IsHeld(state_->env.now_us())) return SlotLeaseExpired(slot.name);
   if (!slot.lost) return {};
   return UnreadableSlot(slot.name)
-      .WithDetail("The slot is lost: it lagged by more than steno.slot_retention.")
+      .WithDetail(
+          "The slot is lost: it lagged by more than steno.slot_retention, or a dropped or "
+          "truncated table was cleared to free a full disk.")
       .WithHint("Drop the slot, create it again, and copy the tables again.");
 }
 
@@ -209,6 +211,13 @@ SqlStatus SlotUse::CheckResumesAt(uint64_t start) const {
       .WithHint(
           "If the consumer has it, advance the slot to that position. Otherwise drop the slot, "
           "create it again, and copy the tables again.");
+}
+
+void SlotUse::MarkLost() {
+  absl::MutexLock lock(&state_->mu);
+  state_->slot.lost = true;
+  LOG_WARN("replication: changes that a slot needs are gone, and it is lost slot={}",
+           state_->slot.name);
 }
 
 Task<SqlStatus> SlotUse::Save() {

@@ -45,6 +45,8 @@ class SlotUse {
   void MoveOn(uint64_t position, const Slot::Consumer& consumer);
   // 55000 unless Slot::CanResumeAt.
   SqlStatus CheckResumesAt(uint64_t start) const;
+  // Stored like a report.
+  void MarkLost();
   // Stores it now.
   Task<SqlStatus> Save();
   Task<SqlStatus> Release();

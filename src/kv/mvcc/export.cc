@@ -11,6 +11,10 @@
 namespace steno::mvcc {
 namespace {
 
+// Limits for one key in a page. A single version is never too much.
+constexpr size_t kKeyHistoryBytesMax = 32 << 20;
+constexpr int64_t kKeyVersionsMax = 100'000;
+
 kv::KeyVersion VersionAt(const VersionCursor& cursor) {
   const std::string_view bytes = cursor.bytes();
   return {.key = cursor.key(),
@@ -18,13 +22,20 @@ kv::KeyVersion VersionAt(const VersionCursor& cursor) {
           .value = IsValue(bytes) ? std::optional(bytes.substr(1)) : std::nullopt};
 }
 
-// Appends the wanted versions of the cursor's key.
-absl::Status ExportKey(const ExportOptions& options, VersionCursor* cursor, std::string* out) {
+// Appends the wanted versions of the cursor's key. Appends none and returns false if they exceed
+// what a page may hold.
+absl::StatusOr<bool> ExportKey(const ExportOptions& options, VersionCursor* cursor,
+                               std::string* out) {
   cursor->DescendTo(options.upto);
   // From the beginning, only what is seen in the end counts.
   const bool whole = options.after.empty();
   const size_t size_before = out->size();
-  for (; cursor->OnVersion() && cursor->ts() > options.after; cursor->NextVersion()) {
+  for (int64_t count = 0; cursor->OnVersion() && cursor->ts() > options.after;
+       cursor->NextVersion(), ++count) {
+    if (count == kKeyVersionsMax || out->size() - size_before > kKeyHistoryBytesMax) {
+      out->resize(size_before);
+      return false;
+    }
     RETURN_IF_ERROR(CheckVersionBytes(cursor->bytes()));
     const kv::KeyVersion version = VersionAt(*cursor);
     if (!whole || version.value.has_value()) AppendVersion(version, out);
@@ -34,13 +45,14 @@ absl::Status ExportKey(const ExportOptions& options, VersionCursor* cursor, std:
     RETURN_IF_ERROR(CheckVersionBytes(cursor->bytes()));
     AppendVersion(VersionAt(*cursor), out);
   }
-  return absl::OkStatus();
+  return true;
 }
 
 }  // namespace
 
 // The files that were written since `after` name the keys that may have changed. Their versions
-// come from a second cursor, which sees all files.
+// come from a second cursor, which sees all files. A page ends before a key with too many versions,
+// even if that is the start of the span.
 absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::Span& span,
                                       const ExportOptions& options) {
   kv::ExportPage page;
@@ -54,14 +66,17 @@ absl::StatusOr<kv::ExportPage> Export(const storage::Reader& reader, const kv::S
       break;
     }
     if (options.after.empty()) {
-      RETURN_IF_ERROR(ExportKey(options, &recent, &page.versions));
+      RETURN_IF_ERROR(ExportKey(options, &recent, &page.versions).status());
       continue;
     }
     if (recent.ts() <= options.after) continue;
     if (!all.has_value()) all.emplace(reader, kv::Span{kv::Key(recent.key()), span.end});
     all->SkipTo(recent.key());
     if (!all->Valid() || all->key() != recent.key()) continue;
-    RETURN_IF_ERROR(ExportKey(options, &*all, &page.versions));
+    ASSIGN_OR_RETURN(const bool fits, ExportKey(options, &*all, &page.versions));
+    if (fits) continue;
+    page.resume = kv::Key(recent.key());
+    break;
   }
   RETURN_IF_ERROR(recent.status());
   if (all.has_value()) RETURN_IF_ERROR(all->status());

@@ -434,6 +434,22 @@ TEST(Mvcc, GarbageCollectionChangesNoReadAboveItsThreshold) {
   }
 }
 
+TEST(Mvcc, AnExportPageEndsBeforeAKeyWithTooManyVersions) {
+  storage::MemoryDisk disk;
+  const auto engine = OpenEngine(&disk);
+  WriteBatch batch;
+  Put(&batch, "a", Timestamp(5), "small");
+  for (int ts = 2; ts < 40; ++ts) Put(&batch, "b", Timestamp(ts), std::string(1 << 20, 'x'));
+  ASSERT_TRUE(engine->Write(std::move(batch)).ok());
+  const auto page = Export(*engine, {"a", "c"}, {.after = Timestamp(1), .upto = Timestamp(40)});
+  ASSERT_TRUE(page.ok());
+  EXPECT_EQ(page->resume, "b");
+  EXPECT_LT(page->versions.size(), 100u);
+  const auto shorter = Export(*engine, {"b", "c"}, {.after = Timestamp(1), .upto = Timestamp(9)});
+  ASSERT_TRUE(shorter.ok());
+  EXPECT_EQ(shorter->resume, std::nullopt);
+}
+
 TEST(Mvcc, DamagedVersionsAreErrors) {
   storage::MemoryDisk disk;
   const auto engine = OpenEngine(&disk);

@@ -28,6 +28,8 @@ absl::StatusOr<kv::ExportPage> ExportVersions(const kv::Span& span,
     const kv::Span one{kv::Key(key), kv::Key(key) + '\0'};
     ASSIGN_OR_RETURN(const kv::ExportPage part, mvcc::Export(*context.reader, one, options));
     page.versions += part.versions;
+    page.resume = part.resume;
+    if (page.resume.has_value()) break;
   }
   return page;
 }
@@ -49,6 +51,10 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
                                    .with_previous = request.with_previous,
                                    .deadline = context.deadline.Plus(PageGraceNsOf(txn))},
                                   context));
+  // Every release reads this refusal, and does not retry it.
+  if (page.resume == request.span.start) {
+    return kv::Refusal(kv::CannotSplit{"a row has more versions than one page can hold"});
+  }
   kv::Span seen = request.span;
   if (page.resume.has_value()) seen.end = *page.resume;
   context.timestamps->AddRead(concurrency::SpanView::Of(seen), txn.read_ts, txn.id);

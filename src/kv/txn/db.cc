@@ -193,14 +193,10 @@ Task<KvResult<kv::ChangePage>> GatewayDb::Changes(kv::Span span, kv::Timestamp a
 
 Task<KvResult<kv::ExportPage>> GatewayDb::Export(kv::Span span, kv::Timestamp after,
                                                  kv::Timestamp upto) {
-  kv::BatchRequest batch;
-  batch.txn = {.id = NewTxnId(), .read_ts = upto, .uncertainty_limit = upto, .label = "backup"};
-  batch.requests.emplace_back(kv::ExportRequest{std::move(span), after});
-  RoutedResponse routed = co_await context_.router->Send(batch);
-  if (!routed.ok()) co_return ToError(routed.refusal());
-  auto* page = std::get_if<kv::ExportPage>(&routed.response.replies()[0]);
-  if (page == nullptr) co_return ReplyOfWrongKind();
-  co_return std::move(*page);
+  return ReadVersions(
+      context_.router,
+      {.id = NewTxnId(), .read_ts = upto, .uncertainty_limit = upto, .label = "backup"},
+      std::move(span), after);
 }
 
 }  // namespace steno::txn

@@ -39,7 +39,10 @@ Task<void> ReadPage(kv::Db* db, kv::Span span, kv::Timestamp after, kv::Timestam
   kv::KvResult<kv::ChangePage> page = co_await db->Changes(span, after, upto);
   for (int attempt = 1; attempt < kReadAttemptsMax && !page.has_value(); ++attempt) {
     const kv::ErrorKind kind = page.error().kind;
-    if (kind == kv::ErrorKind::kSnapshotTooOld || kind == kv::ErrorKind::kHistoryGone) break;
+    if (kind == kv::ErrorKind::kSnapshotTooOld || kind == kv::ErrorKind::kHistoryGone ||
+        kind == kv::ErrorKind::kTooLarge) {
+      break;
+    }
     co_await Sleep(kIdleEveryNs);
     page = co_await db->Changes(span, after, upto);
   }
@@ -118,7 +121,10 @@ Task<SqlResult<std::vector<kv::ChangePage>>> ChangeFeed::ReadPages(std::vector<k
     const Promise<bool> wake;
     {
       absl::MutexLock lock(&reads->mu);
-      if (reads->error.has_value()) co_return FeedError(*reads->error);
+      if (reads->error.has_value()) {
+        window_too_long_ = reads->error->kind == kv::ErrorKind::kTooLarge;
+        co_return FeedError(*reads->error);
+      }
       if (reads->running == 0) co_return std::move(reads->pages);
       reads->wake = wake;
     }
@@ -174,6 +180,19 @@ Task<SqlStatus> ChangeFeed::Gather(Tables tables, ChangeWindow* window) {
 }
 
 Task<SqlStatus> ChangeFeed::Advance(kv::Timestamp target) {
+  for (;;) {
+    const uint64_t length = std::min(window_max_, target.raw() - resolved_.raw());
+    const SqlStatus status = co_await AdvanceBy(length);
+    if (!std::exchange(window_too_long_, false) || length == 1) {
+      if (length == window_max_) window_max_ += length / 4 + 1;
+      co_return status;
+    }
+    window_max_ = length / 2;
+  }
+}
+
+Task<SqlStatus> ChangeFeed::AdvanceBy(uint64_t length) {
+  const kv::Timestamp target(resolved_.raw() + length);
   if (catalog_ == nullptr) {
     CO_ASSIGN_OR_RETURN(catalog_, co_await LoadCatalog(resolved_));
   }

@@ -68,6 +68,7 @@ class ChangeFeed {
   Task<SqlStatus> FindCatalogCommits(kv::Timestamp upto);
   Task<SqlStatus> Gather(Tables tables, ChangeWindow* window);
 
+  Task<SqlStatus> AdvanceBy(uint64_t length);
   Task<SqlStatus> SendWindow(kv::Timestamp upto);
   Task<SqlStatus> SendCatalogCommit();
   // These three send parts of the commit at resolved_.Next().
@@ -89,6 +90,9 @@ class ChangeFeed {
   kv::Timestamp catalog_read_;               // catalog_commits_ is complete up to this time
   std::set<kv::Timestamp> catalog_commits_;  // above resolved_
   bool in_transaction_ = false;
+  // A range refuses a window in which one row has changed too often. Nothing of it was sent then.
+  bool window_too_long_ = false;
+  uint64_t window_max_ = UINT64_MAX;  // in raw timestamps
 };
 
 }  // namespace steno::sql

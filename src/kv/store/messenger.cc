@@ -335,15 +335,24 @@ bool Messenger::OnRequest(kv::NodeId from, std::string_view body) {
     return false;
   }
   auto respond = [this, from, life, id](kv::BatchResponse response) {
-    ByteWriter w(NewFrame(kResponse));
-    w.Varint(id);
-    w.U64(TimeToTell());
-    w.Bytes(kv::EncodeResponse(response));
+    const auto frame_of = [&](const kv::BatchResponse& answer) {
+      ByteWriter w(NewFrame(kResponse));
+      w.Varint(id);
+      w.U64(TimeToTell());
+      w.Bytes(kv::EncodeResponse(answer));
+      return w.Take();
+    };
+    std::string frame = frame_of(response);
+    const size_t bytes = frame.size();
     {
       absl::MutexLock lock(&mu_);
       served_.End(from, life, id);
     }
-    SendSmallFirst(from, w.Take());
+    if (SendSmallFirst(from, std::move(frame)) || bytes <= kSmallBytesMax) return;
+    // The link may be fine, and the caller would wait for ever.
+    response.result =
+        kv::Refusal(kv::Ambiguous{"cannot send a reply of " + std::to_string(bytes) + " bytes"});
+    SendSmallFirst(from, frame_of(response));
   };
   // First: what is said of the clock of a second copy would be taken for the fate of the first.
   {

@@ -25,7 +25,7 @@ class FrameKeeper : public kv::Transport {
   void SetHandler(Handler handler) override { handler_ = std::move(handler); }
   void SetLostHandler(LostHandler handler) override { lost_handler_ = std::move(handler); }
   bool Send(kv::NodeId, kv::Urgency, std::string frame) override {
-    if (unreachable) return false;
+    if (unreachable || frame.size() > frame_bytes_max) return false;
     sent.push_back(std::move(frame));
     return true;
   }
@@ -33,6 +33,7 @@ class FrameKeeper : public kv::Transport {
   void Lose(kv::NodeId to) { lost_handler_(to); }
 
   bool unreachable = false;
+  size_t frame_bytes_max = SIZE_MAX;
   std::vector<std::string> sent;
 
  private:
@@ -179,6 +180,18 @@ TEST_F(MessengerTest, EndsACallAtOnceThatCannotBeSent) {
   const auto* refusal = std::get_if<kv::Refusal>(&answer_->result);
   ASSERT_NE(refusal, nullptr);
   EXPECT_TRUE(std::holds_alternative<kv::Unavailable>(*refusal));
+}
+
+TEST_F(MessengerTest, ReportsAReplyThatIsTooLargeToSend) {
+  serves_.transport.frame_bytes_max = 100'000;
+  serves_.transport.Arrive(kAsks, Ask());
+  const kv::GetReply reply{.value = std::string(200'000, 'x')};
+  under_way_.at(0)({.result = std::vector<kv::Reply>{reply}});
+  asks_.transport.Arrive(kServes, serves_.transport.sent.at(0));
+  time_.Run(1);
+  ASSERT_TRUE(answer_.has_value());
+  ASSERT_FALSE(answer_->ok());
+  EXPECT_TRUE(std::holds_alternative<kv::Ambiguous>(answer_->refusal()));
 }
 
 // A node of the release before reads one Raft message a frame, and says nothing of bundles.

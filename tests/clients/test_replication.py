@@ -170,6 +170,27 @@ class ReplicationTest(unittest.TestCase):
         self.sql("DELETE FROM t")
         self.assertEqual(b"I", self.next_transaction(cursor)[1].payload[:1])
 
+    def test_rewrite_without_publishing_truncate(self) -> None:
+        self.sql("INSERT INTO t VALUES (1), (2), (3); ALTER PUBLICATION p SET (publish = 'insert, delete')")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        self.sql("ALTER TABLE t ADD w int; DELETE FROM t WHERE id = 2; ALTER TABLE t ALTER w TYPE text")
+        self.assertEqual("BDDDIIC", self.consume())
+        self.sql("TRUNCATE t; INSERT INTO t VALUES (4)")
+        self.assertEqual("BIC", self.consume())
+
+    def test_truncate_of_a_partition(self) -> None:
+        self.sql("""CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
+                    CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (3);
+                    CREATE TABLE high PARTITION OF parts DEFAULT;
+                    INSERT INTO parts SELECT generate_series(1, 9);
+                    ALTER PUBLICATION p ADD TABLE parts;
+                    ALTER PUBLICATION p SET (publish_via_partition_root)""")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        self.sql("TRUNCATE low; INSERT INTO parts VALUES (1)")
+        self.assertEqual("BDDIC", self.consume())
+        self.sql("TRUNCATE parts")
+        self.assertEqual("BTC", self.consume())
+
     def test_refusals(self) -> None:
         def refused(state: str, action: typing.Callable[[], object]) -> None:
             with self.assertRaises(psycopg2.Error) as raised:

@@ -24,6 +24,10 @@ inline constexpr char kPublicationsKind = 'u';
 // How far the LSN of a change can be below that of its commit (changes/message_queue.h).
 inline constexpr uint64_t kChangeLsnSpan = uint64_t{1} << 32;
 
+// TRUNCATE adds 1 to TableDescriptor::truncations. A rewrite after which streams cannot decode the
+// transaction's earlier changes adds this.
+inline constexpr uint32_t kTruncationsOfRewrite = 1 << 24;
+
 struct Publication {
   // Bits of `actions`.
   enum Action : uint8_t { kInsert = 1, kUpdate = 2, kDelete = 4, kTruncate = 8, kAll = 15 };

@@ -8,31 +8,39 @@ namespace steno::sql {
 CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog& after) {
   std::map<DescriptorId, const TableDescriptor*> earlier;
   for (const TablePtr& table : before.snapshot().tables) earlier[table->id] = table.get();
-  const auto is_truncated = [&](const StreamTable& table) {
-    const auto found = earlier.find(table.stored->id);
-    return found != earlier.end() && found->second->truncations != table.stored->truncations;
+  const auto is_new = [&](const StreamTable& table) { return !earlier.contains(table.stored->id); };
+  const auto truncations = [&](const StreamTable& table) -> uint32_t {
+    return is_new(table) ? 0 : table.stored->truncations - earlier[table.stored->id]->truncations;
   };
-  // A TRUNCATE message empties the whole published table, with all its partitions.
-  std::set<DescriptorId> emptied;
   CatalogCommit plan;
-  for (const StreamTable& table : after.tables()) {
-    if (is_truncated(table) && (table.actions & Publication::kTruncate) != 0 &&
-        emptied.insert(table.published->id).second) {
-      plan.truncated.push_back(&table);
-    }
-  }
   std::map<DescriptorId, uint32_t> primary_indexes;
+  std::set<DescriptorId> keeps_rows;  // published tables
   for (const StreamTable& table : after.tables()) {
     primary_indexes[table.stored->id] = table.stored->primary().id;
-    const bool filled = !earlier.contains(table.stored->id) || is_truncated(table) ||
-                        emptied.contains(table.published->id);
+    const bool filled = is_new(table) || truncations(table) != 0;
     (filled ? plan.filled : plan.kept).push_back(&table);
+    if (!filled) keeps_rows.insert(table.published->id);
+  }
+  // A TRUNCATE message empties the whole published table, with all its partitions.
+  std::set<DescriptorId> emptied;  // published tables
+  std::set<DescriptorId> deleted;  // stored tables
+  for (const StreamTable& table : after.tables()) {
+    if (truncations(table) == 0) continue;
+    const bool publishes_truncate = (table.actions & Publication::kTruncate) != 0;
+    const bool only_rewritten = truncations(table) % kTruncationsOfRewrite == 0;
+    if (publishes_truncate && !keeps_rows.contains(table.published->id)) {
+      if (emptied.insert(table.published->id).second) plan.truncated.push_back(&table);
+    } else if (publishes_truncate || (only_rewritten && table.Publishes(RowOp::kInsert))) {
+      deleted.insert(table.stored->id);
+    }
   }
   for (const StreamTable& table : before.tables()) {
     const auto found = primary_indexes.find(table.stored->id);
     const bool stays =
         found != primary_indexes.end() && found->second == table.stored->primary().id;
-    if (!stays && !emptied.contains(table.published->id)) plan.replaced.push_back(&table);
+    if (stays || emptied.contains(table.published->id)) continue;
+    const bool deletes = deleted.contains(table.stored->id) && table.Publishes(RowOp::kDelete);
+    (deletes ? plan.deleted : plan.replaced).push_back(&table);
   }
   return plan;
 }

@@ -12,6 +12,8 @@ struct CatalogCommit {
   // Tables of the earlier catalog whose storage is dropped or rewritten. The transaction may have
   // changed their rows before.
   std::vector<const StreamTable*> replaced;
+  // Likewise, in place of a TRUNCATE message that cannot be sent: all their rows are deletes.
+  std::vector<const StreamTable*> deleted;
   // The others are of the later catalog. One for each published table.
   std::vector<const StreamTable*> truncated;
   // Tables whose changes are read as usual. A rewrite itself changes no row.

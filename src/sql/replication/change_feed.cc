@@ -242,6 +242,10 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const CatalogCommit plan = PlanCatalogCommit(*catalog_, *next);
   SqlStatus status = co_await SendChangesOf(plan.replaced);
   CO_RETURN_IF_ERROR(status);
+  for (const StreamTable* table : plan.deleted) {
+    status = co_await SendAllRows(table, RowOp::kDelete);
+    CO_RETURN_IF_ERROR(status);
+  }
   catalog_ = std::move(next);
   plugin_->ForgetTables();
   if (!plan.truncated.empty()) {
@@ -251,7 +255,7 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   status = co_await SendChangesOf(plan.kept);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.filled) {
-    status = co_await SendAllRows(table);
+    status = co_await SendAllRows(table, RowOp::kInsert);
     CO_RETURN_IF_ERROR(status);
   }
   catalog_commits_.erase(commit);
@@ -285,20 +289,22 @@ Task<SqlStatus> ChangeFeed::SendInPasses(Tables tables) {
   co_return SqlStatus();
 }
 
-// Rows that were loaded in bulk have timestamps below their commit, so no window has them.
-Task<SqlStatus> ChangeFeed::SendAllRows(const StreamTable* table) {
+// Deletes the rows before the commit, or inserts those after it. Rows that were loaded in bulk have
+// timestamps below their commit, so no window has them.
+Task<SqlStatus> ChangeFeed::SendAllRows(const StreamTable* table, RowOp op) {
+  const bool inserts = op == RowOp::kInsert;
   const kv::Timestamp commit = resolved_.Next();
-  const std::unique_ptr<kv::Txn> txn =
-      env_.db->Begin({.label = "change stream", .read_only = true, .as_of = commit});
+  const std::unique_ptr<kv::Txn> txn = env_.db->Begin(
+      {.label = "change stream", .read_only = true, .as_of = inserts ? commit : resolved_});
   for (kv::Span span = table->span();;) {
     const auto page = co_await txn->Scan(span, kv::ScanOptions());
     if (!page.has_value()) co_return FeedError(page.error());
-    std::vector<kv::Change> inserts(page->rows.rows.size());
-    for (size_t i = 0; i < inserts.size(); ++i) {
-      inserts[i].key = page->rows.key(i);
-      inserts[i].value = page->rows.value(i);
+    std::vector<kv::Change> changes(page->rows.rows.size());
+    for (size_t i = 0; i < changes.size(); ++i) {
+      changes[i].key = page->rows.key(i);
+      (inserts ? changes[i].value : changes[i].old_value) = page->rows.value(i);
     }
-    auto rows = ChangesOfPass(*table, inserts, RowOp::kInsert);
+    auto rows = ChangesOfPass(*table, changes, op);
     SqlStatus sent = co_await SendRows(commit, std::move(rows));
     if (sent.has_value()) sent = co_await consumer_->Idle();
     CO_RETURN_IF_ERROR(sent);

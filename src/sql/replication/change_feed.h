@@ -74,7 +74,7 @@ class ChangeFeed {
   // These three send parts of the commit at resolved_.Next().
   Task<SqlStatus> SendChangesOf(Tables tables);
   Task<SqlStatus> SendInPasses(Tables tables);
-  Task<SqlStatus> SendAllRows(const StreamTable* table);
+  Task<SqlStatus> SendAllRows(const StreamTable* table, RowOp op);
   Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
   void BeginOnce(kv::Timestamp commit);
   void EndCommit(kv::Timestamp commit);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/publications.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
@@ -152,7 +153,7 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
   if (context->has_format_6 &&
       context->txn->HasBufferedWriteIn(kv::keys::IndexSpan(before->id, before->primary().id)) &&
       context->txn->HasBufferedWriteIn(descriptor)) {
-    ++table->truncations;
+    table->truncations += kTruncationsOfRewrite;
   }
   for (const IndexDescriptor& index : before->indexes) {
     context->changes->DropIndex(before->id, index.id);

@@ -1,6 +1,8 @@
 """Logical replication between one Steno node and PostgreSQL, in both directions."""
 
+import json
 import os
+import re
 import subprocess
 import threading
 import unittest
@@ -43,6 +45,33 @@ CHANGES = [
     f"DELETE FROM {KEYLESS} WHERE ctid = (SELECT ctid FROM {KEYLESS} WHERE x = 2 LIMIT 1)",
     "UPDATE parts SET id = 300 WHERE id = 1",
     "TRUNCATE high; INSERT INTO parts SELECT g, 'bulk' FROM generate_series(90, 190) g",
+]
+
+
+JSON_SCHEMA = """
+CREATE SCHEMA w; CREATE TYPE w.mood AS ENUM ('sad'); CREATE TYPE "Mood" AS ENUM ('so so');
+CREATE DOMAIN w.qty AS int; CREATE DOMAIN flag AS bool; CREATE DOMAIN mail AS varchar(20);
+CREATE TYPE pair AS (a int, b text);
+CREATE TABLE t (id int, gone int, vc varchar(9), n numeric(6, 2), f float8, b bytea, ts timestamptz(3),
+                j jsonb, a int[], m w.mood, ms w.mood[], q "Mood", qs "Mood"[], d w.qty, ds w.qty[], fl flag,
+                ma mail, p pair, "Odd name" char(2), o bool NOT NULL DEFAULT true,
+                twice int GENERATED ALWAYS AS (id * 2) STORED, PRIMARY KEY (vc, id));
+ALTER TABLE t DROP gone;
+CREATE TABLE wide (a int, b text); ALTER TABLE wide REPLICA IDENTITY FULL
+"""
+JSON_CHANGES = [
+    """INSERT INTO t VALUES (1, E'é"\\n', 1.5, 'NaN', '\\x01', '2020-01-01 00:00Z', '{"a": 1}', '{1,NULL}',
+                             'sad', '{sad}', 'so so', '{"so so"}', 3, '{4}', true, 'a@b', (1, 'x y'), 'x')""",
+    "UPDATE t SET f = 1e100", "DELETE FROM t",
+    "INSERT INTO wide VALUES (1, NULL)", "UPDATE wide SET a = 2", "DELETE FROM wide",
+]
+JSON_OPTIONS = [
+    "include-pk=1 include-type-oids=1 include-not-null=1 include-column-positions=1",
+    "include-pk=1 include-types=0 include-schemas=0 include-transaction=0",
+    "include-typmod=0",
+    "include-domain-data-type=1 include-type-oids=1",
+    "include-domain-data-type=1 include-typmod=0",
+    "actions=insert",
 ]
 
 
@@ -121,6 +150,25 @@ class ReplicationTest(unittest.TestCase):
         r.wait_until_equal(self.steno, self.pg, "(SELECT id, v, w FROM t)")
         r.rows(self.steno, "ALTER TABLE t ADD x int; UPDATE t SET x = id; ALTER TABLE t ALTER v TYPE bigint")
         r.wait_until_equal(self.steno, self.pg, "t")
+
+    def test_wal2json_equals_the_extension(self) -> None:
+        def messages(url: str, options: str) -> list[object]:
+            words = ", ".join(f"'{word}'" for word in re.split("[ =]", options))
+            texts = r.rows(url, "SELECT data FROM "
+                                f"pg_logical_slot_peek_changes('{self.name}', NULL, NULL, {words})")
+            # The OIDs of user-defined types differ, and only the extension sends empty transactions.
+            parsed = [json.loads(re.sub(r"(?<=[:,[])\d{5,}\b", "0", text)) for text, in texts]
+            return [one for one in parsed if one.get("change") != [] and one.get("action") not in ("B", "C")]
+
+        self.both(JSON_SCHEMA)
+        self.both(f"SELECT pg_create_logical_replication_slot('{self.name}', 'wal2json')")
+        self.addCleanup(self.both, f"SELECT pg_drop_replication_slot('{self.name}')")
+        for change in JSON_CHANGES:
+            self.both(change)
+        self.maxDiff = None
+        for options in (f"format-version={version} {more}" for version in (1, 2) for more in JSON_OPTIONS):
+            with self.subTest(options):
+                self.assertEqual(messages(self.pg, options), messages(self.steno, options))
 
     def wait_for_error(self, text: str) -> str:
         def error() -> str:

@@ -22,9 +22,10 @@ SqlStatus CheckPluginName(const std::string& name) {
 }
 
 SqlResult<std::unique_ptr<OutputPlugin>> MakeOutputPlugin(const std::string& name,
-                                                          const PluginOptions& options) {
+                                                          const PluginOptions& options,
+                                                          std::vector<std::string> search_path) {
   RETURN_IF_ERROR(CheckPluginName(name));
-  return name == "pgoutput" ? MakePgoutput(options) : MakeWal2json(options);
+  return name == "pgoutput" ? MakePgoutput(options) : MakeWal2json(options, std::move(search_path));
 }
 
 SqlResult<bool> PluginSwitch(const std::string& name, const std::optional<std::string>& value) {

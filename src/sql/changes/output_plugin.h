@@ -28,6 +28,7 @@ class OutputPlugin {
  public:
   virtual ~OutputPlugin() = default;
   virtual bool is_binary() const = 0;
+  virtual bool sends_generated_columns() const { return false; }
   // The publications that have to exist.
   virtual std::vector<std::string> required_publications() const { return {}; }
   // Returns what the stream carries while the catalog is `snapshot`.
@@ -45,13 +46,16 @@ class OutputPlugin {
 
 // 58P01 for an unknown plugin.
 SqlStatus CheckPluginName(const std::string& name);
-// The same, and 22023 or 0A000 for its options.
-SqlResult<std::unique_ptr<OutputPlugin>> MakeOutputPlugin(const std::string& name,
-                                                          const PluginOptions& options);
+// The same, and 22023 or 0A000 for its options. Names of types are qualified unless their schema is
+// in `search_path`.
+SqlResult<std::unique_ptr<OutputPlugin>> MakeOutputPlugin(
+    const std::string& name, const PluginOptions& options,
+    std::vector<std::string> search_path = {});
 
 // --- For plugins ---
 SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& options);
-SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& options);
+SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& options,
+                                                      std::vector<std::string> search_path);
 // No value means true. 22023.
 SqlResult<bool> PluginSwitch(const std::string& name, const std::optional<std::string>& value);
 

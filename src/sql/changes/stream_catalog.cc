@@ -46,12 +46,13 @@ SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& 
   }
 }
 
-std::vector<StreamTable::Column> ListedColumns(const Coverage& coverage) {
+std::vector<StreamTable::Column> ListedColumns(const Coverage& coverage, bool with_generated) {
   const bool all = coverage.entry == nullptr || coverage.entry->columns.empty();
   std::vector<StreamTable::Column> columns;
   for (size_t i = 0; i < coverage.published->columns.size(); ++i) {
     const ColumnDescriptor& column = coverage.published->columns[i];
-    if (column.hidden || column.computed || column.state != ElementState::kPublic) continue;
+    if (column.hidden || column.state != ElementState::kPublic) continue;
+    if (column.computed && !with_generated) continue;
     if (all || std::ranges::count(coverage.entry->columns, column.id) > 0) {
       columns.push_back({column.name, column.type, i});
     }
@@ -136,7 +137,7 @@ SqlStatus BindFilters(const std::shared_ptr<const CatalogSnapshot>& snapshot,
 }
 
 SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapshot>& snapshot,
-                                       const Covering& covering) {
+                                       const Covering& covering, bool with_generated) {
   const Coverage& top = std::ranges::max_element(covering, {}, [](const auto& one) {
                           return one.second.level;
                         })->second;
@@ -144,12 +145,13 @@ SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapsh
   table.stored = top.stored;
   table.published = top.published;
   table.schema = SchemaNameIn(*snapshot, top.published->schema_id);
-  table.columns = ListedColumns(top);
+  table.columns = ListedColumns(top, with_generated);
   for (const auto& [publication, coverage] : covering) {
     table.actions |= publication->actions;
     constexpr auto kOrdinal = &StreamTable::Column::ordinal;
     if (coverage.published == top.published &&
-        !std::ranges::equal(ListedColumns(coverage), table.columns, {}, kOrdinal, kOrdinal)) {
+        !std::ranges::equal(ListedColumns(coverage, with_generated), table.columns, {}, kOrdinal,
+                            kOrdinal)) {
       return errors::FeatureNotSupported(fmt::format(
           "cannot use different column lists for table \"{}.{}\" in different publications",
           table.schema, top.published->name));
@@ -170,7 +172,7 @@ kv::Span StreamTable::span() const {
 
 SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
     std::shared_ptr<const CatalogSnapshot> snapshot, DescriptorId database,
-    const Publications& publications, const FormatSettings& settings) {
+    const Publications& publications, const FormatSettings& settings, bool with_generated_columns) {
   std::map<DescriptorId, Covering> by_table;
   for (const Publication& publication : publications) {
     for (const Coverage& coverage : CoverageOf(*snapshot, database, publication)) {
@@ -179,7 +181,8 @@ SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
   }
   auto catalog = std::make_shared<StreamCatalog>();
   for (const auto& [id, covering] : by_table) {
-    ASSIGN_OR_RETURN(catalog->tables_.emplace_back(), MakeStreamTable(snapshot, covering));
+    ASSIGN_OR_RETURN(catalog->tables_.emplace_back(),
+                     MakeStreamTable(snapshot, covering, with_generated_columns));
   }
   catalog->snapshot_ = std::move(snapshot);
   catalog->settings_ = settings;

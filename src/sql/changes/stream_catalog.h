@@ -53,7 +53,8 @@ class StreamCatalog final : public OwnTypes {
   // Combines `publications` as PostgreSQL does. 0A000 if their column lists differ.
   static SqlResult<std::shared_ptr<const StreamCatalog>> Make(
       std::shared_ptr<const CatalogSnapshot> snapshot, DescriptorId database,
-      const Publications& publications, const FormatSettings& settings);
+      const Publications& publications, const FormatSettings& settings,
+      bool with_generated_columns = false);
 
   const CatalogSnapshot& snapshot() const { return *snapshot_; }
   const std::vector<StreamTable>& tables() const { return tables_; }

@@ -7,7 +7,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/changes/output_plugin.h"
+#include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
@@ -26,6 +28,7 @@ struct JsonOptions {
   std::optional<uint8_t> actions;
   std::optional<TablePatterns> added;
   TablePatterns filtered;
+  std::vector<std::string> search_path;
   std::map<std::string, bool, std::less<>> switches = {{"include-xids", false},
                                                        {"include-timestamp", false},
                                                        {"include-schemas", true},
@@ -33,6 +36,8 @@ struct JsonOptions {
                                                        {"include-typmod", true},
                                                        {"include-type-oids", false},
                                                        {"include-not-null", false},
+                                                       {"include-column-positions", false},
+                                                       {"include-domain-data-type", false},
                                                        {"include-lsn", false},
                                                        {"include-pk", false},
                                                        {"include-transaction", true},
@@ -109,6 +114,7 @@ class Wal2json final : public OutputPlugin {
   explicit Wal2json(JsonOptions options) : options_(std::move(options)) {}
 
   bool is_binary() const override { return false; }
+  bool sends_generated_columns() const override { return true; }
 
   Publications Select(const CatalogSnapshot& snapshot, DescriptorId database) const override {
     Publications selected(1);
@@ -225,18 +231,52 @@ class Wal2json final : public OutputPlugin {
     return object.Add("table", JsonText(table.published->name));
   }
 
-  std::string TypeName(const StreamCatalog& catalog, Type type) const {
-    const bool array = IsTrueArray(type.id);
-    const std::string own = catalog.UserTypeName(array ? ElementOf(type.id) : type.id).second;
-    if (!own.empty()) return JsonText(own + (array ? "[]" : ""));
-    return JsonText(FormatType(Type{Uncollated(type.id), On("include-typmod") ? type.typmod : -1}));
+  // A column's type as the consumer is told.
+  struct ShownType {
+    std::string name;  // JSON
+    uint32_t oid = 0;
+    bool as_string = false;  // the plugin does not look through a domain for numbers and booleans
+  };
+
+  ShownType TypeOf(const StreamCatalog& catalog, const ColumnDescriptor& column) const {
+    const auto stored = static_cast<uint32_t>(Uncollated(column.type.id));
+    const bool array =
+        column.domain != 0 ? IsDomainArray(column.domain) : IsTrueArray(column.type.id);
+    const bool resolved = column.domain == 0 || (!array && On("include-domain-data-type"));
+    // Format 2 resolves only the name.
+    const bool is_base = column.domain == 0 || (resolved && !options_.per_row);
+    ShownType shown{.name = "", .oid = is_base ? stored : column.domain, .as_string = !is_base};
+    const bool shown_array = resolved ? IsTrueArray(column.type.id) : array;
+    const TypeId element = !resolved     ? TypeId{StoredDomainOf(column.domain)}
+                           : shown_array ? ElementOf(column.type.id)
+                                         : column.type.id;
+    shown.name = JsonText(TypeName(catalog, element, shown_array, column.type));
+    return shown;
   }
 
-  SqlResult<std::string> Value(const StreamCatalog& catalog, Type type, const Datum& value) const {
+  // `element` names a user-defined type; otherwise the name is that of `stored`.
+  std::string TypeName(const StreamCatalog& catalog, TypeId element, bool array,
+                       Type stored) const {
+    const bool internal = !options_.per_row && !On("include-typmod");
+    const auto [schema, name] = catalog.UserTypeName(element);
+    if (name.empty()) {
+      stored.id = Uncollated(stored.id);
+      return internal ? std::string(GetType(stored.id).name) : FormatType(stored);
+    }
+    if (internal) return (array ? "_" : "") + name;
+    const bool visible = std::ranges::count(options_.search_path, schema) > 0;
+    if (visible && !array) return name;
+    return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name) +
+           (array ? "[]" : "");
+  }
+
+  SqlResult<std::string> Value(const StreamCatalog& catalog, Type type, const Datum& value,
+                               bool as_string) const {
     using enum TypeId;
     if (value.is_null()) return std::string("null");
-    if (type.id == kBool) return std::string(value.as_bool() ? "true" : "false");
     ASSIGN_OR_RETURN(std::string text, TextOut(type, value, catalog.settings()));
+    if (as_string) return JsonText(text);
+    if (type.id == kBool) return std::string(value.as_bool() ? "true" : "false");
     if (type.id == kBytea && text.starts_with("\\x")) text.erase(0, 2);
     constexpr TypeId kNumbers[] = {kInt2, kInt4, kInt8, kOid, kFloat4, kFloat8, kNumeric};
     if (std::ranges::count(kNumbers, type.id) == 0 || On("numeric-data-types-as-string")) {
@@ -247,25 +287,30 @@ class Wal2json final : public OutputPlugin {
 
   SqlStatus AddRow(const StreamCatalog& catalog, const StreamTable& table, const Row& row, bool key,
                    JsonList* object) const {
-    JsonList columns, names, types, oids, optionals, values;
+    JsonList columns, names, types, oids, positions, optionals, values;
     for (const StreamTable::Column& column : table.columns) {
-      if (key && !column.is_key) continue;
-      ASSIGN_OR_RETURN(const std::string value, Value(catalog, column.type, row[column.ordinal]));
+      const Datum& datum = row[column.ordinal];
+      if (key && (!column.is_key || (datum.is_null() && !options_.per_row))) continue;
+      const ColumnDescriptor& declared = table.published->columns[column.ordinal];
+      const ShownType shown = TypeOf(catalog, declared);
+      ASSIGN_OR_RETURN(const std::string value,
+                       Value(catalog, column.type, datum, shown.as_string));
       const std::string name = JsonText(column.name);
-      const std::string type = TypeName(catalog, column.type);
-      const std::string oid = std::to_string(static_cast<uint32_t>(Uncollated(column.type.id)));
-      const char* const optional =
-          table.published->columns[column.ordinal].not_null ? "false" : "true";
+      const std::string oid = std::to_string(shown.oid);
+      const std::string position = std::to_string(declared.id);
+      const char* const optional = declared.not_null ? "false" : "true";
       if (!options_.per_row) {
-        names.Add(name), types.Add(type), oids.Add(oid), optionals.Add(optional), values.Add(value);
+        names.Add(name), types.Add(shown.name), oids.Add(oid), positions.Add(position);
+        optionals.Add(optional), values.Add(value);
         continue;
       }
       JsonList one;
       one.Add("name", name);
-      if (On("include-types")) one.Add("type", type);
+      if (On("include-types")) one.Add("type", shown.name);
       if (On("include-type-oids")) one.Add("typeoid", oid);
       one.Add("value", value);
       if (On("include-not-null") && !key) one.Add("optional", optional);
+      if (On("include-column-positions") && !key) one.Add("position", position);
       columns.Add(one.Object());
     }
     if (options_.per_row) {
@@ -278,6 +323,7 @@ class Wal2json final : public OutputPlugin {
     into.Add(prefix + "names", names.Array());
     if (On("include-types")) into.Add(prefix + "types", types.Array());
     if (On("include-type-oids")) into.Add(prefix + "typeoids", oids.Array());
+    if (On("include-column-positions") && !key) into.Add("columnpositions", positions.Array());
     if (On("include-not-null") && !key) into.Add("columnoptionals", optionals.Array());
     into.Add(prefix + "values", values.Array());
     if (key) object->Add("oldkeys", old_keys.Object());
@@ -287,14 +333,20 @@ class Wal2json final : public OutputPlugin {
   void AddPrimaryKey(const StreamCatalog& catalog, const TableDescriptor& table,
                      JsonList* object) const {
     JsonList columns, names, types;
-    for (const IndexColumn& part : table.primary().columns) {
-      const ColumnDescriptor& column =
-          table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
-      if (column.hidden) continue;
-      const std::string type = TypeName(catalog, column.type);
-      names.Add(JsonText(column.name)), types.Add(type);
-      columns.Add(JsonList().Add("name", JsonText(column.name)).Add("type", type).Object());
+    for (const ColumnDescriptor& column : table.columns) {
+      if (column.hidden ||
+          std::ranges::count(table.primary().columns, column.id, &IndexColumn::column_id) == 0) {
+        continue;
+      }
+      const ShownType shown = TypeOf(catalog, column);
+      JsonList one;
+      one.Add("name", JsonText(column.name));
+      names.Add(JsonText(column.name));
+      if (On("include-types")) types.Add(shown.name), one.Add("type", shown.name);
+      if (On("include-type-oids")) one.Add("typeoid", std::to_string(shown.oid));
+      columns.Add(one.Object());
     }
+    if (!options_.per_row && names.text().empty()) return;
     object->Add(
         "pk",
         options_.per_row
@@ -310,8 +362,10 @@ class Wal2json final : public OutputPlugin {
 
 }  // namespace
 
-SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& options) {
+SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& options,
+                                                      std::vector<std::string> search_path) {
   JsonOptions parsed;
+  parsed.search_path = std::move(search_path);
   for (const auto& [name, value] : options) {
     const std::string text = value.value_or("");
     if (name == "format-version" && (text == "1" || text == "2")) {

@@ -102,7 +102,8 @@ Task<SqlResult<ChangeFeed::CatalogPtr>> ChangeFeed::LoadCatalog(kv::Timestamp at
     const SqlStatus exist = co_await CheckPublications();
     CO_RETURN_IF_ERROR(exist);
   }
-  co_return StreamCatalog::Make(snapshot, options_.database, selected, options_.settings);
+  co_return StreamCatalog::Make(snapshot, options_.database, selected, options_.settings,
+                                plugin_->sends_generated_columns());
 }
 
 Task<SqlResult<std::vector<kv::ChangePage>>> ChangeFeed::ReadPages(std::vector<kv::Span> spans,

@@ -221,7 +221,8 @@ Task<SqlStatus> ReplicationSession::RunStart(const ReplicationCommand* command, 
                                              ReplicationClient* client) {
   CO_RETURN_IF_ERROR(CheckReadable(*slot));
   CO_RETURN_IF_ERROR(slot->CheckResumesAt(command->start));
-  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, command->options));
+  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, command->options,
+                                                    host_.session->search_path()));
   // Such a position comes from another system; the stream would skip everything up to it.
   constexpr int64_t kClockSlackUs = 60'000'000;
   if (kv::Timestamp(command->start) > env_.db->Now().Plus(kClockSlackUs)) {
@@ -291,7 +292,8 @@ Task<SqlStatus> ReplicationSession::ReadChanges(const ReplicationCall* call, Slo
   CO_RETURN_IF_ERROR(CheckReadable(*slot));
   CO_RETURN_IF_ERROR(slot->CheckResumesAt(0));
   CO_ASSIGN_OR_RETURN(const PluginOptions plugin_options, PairOptions(call->options));
-  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, plugin_options));
+  CO_ASSIGN_OR_RETURN(auto plugin, MakeOutputPlugin(slot->slot().plugin, plugin_options,
+                                                    host_.session->search_path()));
   if (plugin->is_binary() && !call->binary) {
     co_return errors::FeatureNotSupported(fmt::format(
         "logical decoding output plugin \"{}\" produces binary output, but the function "

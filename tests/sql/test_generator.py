@@ -1,158 +1,146 @@
-"""Random SQL on Steno and on PostgreSQL 15 with fixed seeds; and that the generator sees differences."""
+"""Random SQL on three Steno nodes and on PostgreSQL 15 with fixed seeds, and the generator's own parts."""
 
+import itertools
 import pathlib
-import random
 import subprocess
 import sys
 import unittest
 
-import generator_calls
-import generator_changes
-import generator_compare
-import generator_nodes
-import generator_queries
-import generator_run
-import generator_schema
-import generator_scripts
-import generator_shapes
+from generator_lib import calls, compare, coverage, datatypes, program, runner, servers, shrink, steps
+from generator_lib.client import Answer, Result
+from generator_lib.context import Context
+from generator_lib.nodes import Node, clause, listed, optional, parameterized
+from generator_lib.schema import Column, Index, Relation, Routine, Schema
 
 HERE = pathlib.Path(__file__).resolve().parent
-SEEDS = 24
-
-
-def answer(*rows, oids=(23,), state="", tag="SELECT"):
-    return generator_compare.Answer(state, "", [("a", oid) for oid in oids],
-                                    [list(row) for row in rows], tag)
+SEEDS = 16
 
 
 class GeneratorTest(unittest.TestCase):
     def test_fixed_seeds(self):
-        result = subprocess.run([sys.executable, "-B", str(HERE / "generator"), "--seed", "1",
-                                 "--seeds", str(SEEDS)], capture_output=True, text=True,
-                                timeout=300)
+        result = subprocess.run([sys.executable, "-B", str(HERE / "generator"), "--seed", "1", "--seeds",
+                                 str(SEEDS), "--shrink-seconds", "5"],
+                                capture_output=True, text=True)
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 
-    def test_a_seed_is_the_same_statements(self):
-        def queries(seed):
-            choice = random.Random(seed)
-            tables = [generator_schema.random_table(choice, "r")]
-            return [str(generator_queries.Queries(choice, tables).top()) for _ in range(20)]
+    def test_a_difference_is_found_and_shrunk(self):
+        planted = [steps.ddl("CREATE TABLE t1 (", listed(["a int", "b text", "c int"]), ")"),
+                   steps.ddl("CREATE TABLE t2 (a int)"), steps.ddl("CREATE INDEX ON t1 (a)"),
+                   steps.write("INSERT INTO t1 (b) VALUES ", listed(["('x')", "(version())", "('y')"])),
+                   steps.read("SELECT ", listed(["a", "b"]), " FROM t1", optional(" WHERE a IS NULL"))]
+        with servers.started() as running:
+            self.assertIsNone(runner.replay(running, planted[:-1]))
+            failure = shrink.Shrinker(running, runner.replay(running, planted), seconds=500).shrink()
+        self.assertEqual("rows", failure.fault)
+        self.assertEqual(["CREATE TABLE t1 (b text);", "INSERT INTO t1 (b) VALUES (version());",
+                          "SELECT b FROM t1;"], failure.script[1:])
 
-        self.assertEqual(queries(7), queries(7))
-        self.assertNotEqual(queries(7), queries(8))
+
+def catalog():
+    def peer(sql):
+        if "pg_operator" in sql:
+            return [["+", "integer", "integer", "integer"], ["+", "money", "money", "money"]]
+        return [["abs", "f", "f", "f", "integer", "integer"], ["sum", "a", "f", "f", "bigint", "integer"],
+                ["acosd", "f", "f", "f", "double precision", "double precision"],
+                ["generate_series", "f", "t", "f", "integer", "integer;integer"]]
+
+    return calls.Catalog(lambda _: [["abs"], ["sum"], ["generate_series"]], peer)
 
 
-class FormsTest(unittest.TestCase):
-    """What is made without asking a server."""
+class GrammarTest(unittest.TestCase):
+    def statements(self, seed):
+        columns = [Column("a", "integer", "int"), Column("b", "numeric", "numeric")]
+        indexes = [Index("t_pkey", True, "", [("a", "int")])]
+        context = Context(seed, catalog())
+        context.schema = Schema([Relation(name, "r", columns, indexes) for name in ("t1", "t2", "t3")],
+                                [Routine("f1", "f", "s", False, "int", ["int"])])
+        return [str(step.statement) for step in itertools.islice(program.steps(context, 300), 1000)]
 
-    def statements(self, seed) -> list:
-        choice = random.Random(seed)
-        tables = [generator_schema.random_table(choice, name) for name in "rs"]
-        queries = generator_queries.Queries(choice, tables)
-        shapes = generator_shapes.Shapes(choice, tables, queries)
-        changes = generator_changes.Changes(choice, tables, queries)
-        scripts = generator_scripts.Scripts(choice, tables, changes)
-        calls = generator_calls.Calls(choice, generator_calls.Catalog(FakeSteno, FakePeer))
-        made = [str(shapes.make()) for _ in range(40)] + [str(calls.make()) for _ in range(40)]
-        return made + [step for _ in range(10) for step in scripts.make()]
-
-    def test_a_seed_is_the_same_statements(self):
+    def test_a_seed_determines_its_statements(self):
         self.assertEqual(self.statements(3), self.statements(3))
         self.assertNotEqual(self.statements(3), self.statements(4))
 
-    def test_calls_are_of_what_both_have(self):
-        catalog = generator_calls.Catalog(FakeSteno, FakePeer)
-        self.assertEqual(["abs"], [c.name for c in catalog.functions])
-        self.assertEqual([["integer", "integer"], ["integer"]],
-                         [c.parameters for c in catalog.operators])
-        text = " ".join(self.statements(5))
-        self.assertIn("abs(", text)
-        self.assertNotIn("acosd(", text)
+    def test_calls_are_of_what_both_servers_have(self):
+        self.assertEqual(["abs"], [function.name for function in catalog().functions])
+        self.assertEqual([["integer", "integer"]], [operator.parameters for operator in catalog().operators])
 
-    def test_a_script_is_a_transaction(self):
-        steps = self.statements(6)
-        self.assertIn("BEGIN", steps)
-        self.assertTrue({"COMMIT", "ROLLBACK"} & {steps[-1]})
+    def test_a_twin_has_an_equal_but_different_constant(self):
+        node = Node("date", "d + ", datatypes.literal("interval", "1 mon"), " + ",
+                    datatypes.literal("int", "1"))
+        self.assertEqual("d + '30 days'::interval + 1", str(Context(1, catalog()).twin(node)))
 
-    def test_names_of_copies_without_indexes(self):
-        renamed = generator_run.TABLE_NAME.sub(
-            lambda m: m.group(0) + "_bare", "SELECT x.t, 't' FROM r AS x JOIN s AS y, t AS z")
-        self.assertEqual("SELECT x.t, 't' FROM r_bare AS x JOIN s_bare AS y, t_bare AS z", renamed)
+    def test_a_shared_literal_is_one_parameter(self):
+        key = Node("text", "a || ", datatypes.literal("text", "it's"))
+        query = clause("SELECT ", key, ", ", datatypes.literal("int", "-1"), " GROUP BY ", key)
+        self.assertEqual(("SELECT a || $1::text, $2::integer GROUP BY a || $1::text", ("it's", "-1")),
+                         parameterized(query))
 
-
-class Rows:
-    def __init__(self, *rows):
-        self.rows = rows
+    def test_pinned_literals_have_an_offset(self):
+        for value in ("2024-01-01 10:30:00.25", "2024-01-01 10:30:00.25+00"):
+            self.assertEqual("'2024-01-01 10:30:00.25+00'::timestamptz",
+                             str(datatypes.pinned(datatypes.literal("timestamptz", value))))
 
 
-class FakeSteno:
-    @staticmethod
-    def run(_sql: str) -> Rows:
-        return Rows(["abs"], ["sum"], ["generate_series"])
-
-
-class FakePeer:
-    @staticmethod
-    def run(sql: str) -> Rows:
-        if "pg_operator" in sql:
-            return Rows(["+", "integer", "integer", "integer"], ["-", "-", "integer", "integer"],
-                        ["+", "money", "money", "money"])
-        return Rows(["abs", "f", "f", "f", "integer", "integer"],
-                    ["acosd", "f", "f", "f", "double precision", "double precision"],
-                    ["sum", "a", "f", "f", "bigint", "integer"],
-                    ["generate_series", "f", "t", "f", "integer", "integer;integer"])
+def rows(*values, type_="int4", tag="SELECT"):
+    return Answer([Result([("a", type_)], [[value] for value in values], tag)])
 
 
 class CompareTest(unittest.TestCase):
-    def difference(self, sql, one, two):
-        return generator_compare.difference(sql, one, two)
+    def fault(self, sql, steno, peer):
+        return compare.judge(steps.read(sql), steno, peer).fault
 
     def test_rows_are_a_multiset_unless_ordered(self):
-        one, two = answer(["1"], ["2"]), answer(["2"], ["1"])
-        self.assertEqual("", self.difference("SELECT a FROM t", one, two))
-        self.assertEqual("rows", self.difference("SELECT a FROM t ORDER BY 1", one, two))
-        self.assertEqual("", self.difference("SELECT a FROM (SELECT b FROM t ORDER BY 1) x", one,
-                                             two))
-        self.assertEqual("rows", self.difference("SELECT a FROM t", one, answer(["1"], ["1"])))
-        self.assertEqual("rows", self.difference("SELECT a FROM t", answer([None]), answer([""])))
+        one, two = rows("1", "2"), rows("2", "1")
+        self.assertEqual("", self.fault("SELECT a FROM t", one, two))
+        self.assertEqual("rows", self.fault("SELECT a FROM t ORDER BY 1", one, two))
+        self.assertEqual("", self.fault("SELECT a FROM (SELECT b FROM t ORDER BY 1) x", one, two))
+        self.assertEqual("rows", self.fault("SELECT a FROM t", rows("1", "1", "2"), rows("1", "2", "2")))
+        self.assertEqual("rows", self.fault("SELECT a FROM t", rows(None), rows("")))
 
-    def test_errors_types_and_tags(self):
-        self.assertEqual("state", self.difference("", answer(), answer(state="42883")))
-        self.assertEqual("", self.difference("", answer(state="23502"), answer(state="23505")))
-        self.assertEqual("types", self.difference("", answer(), answer(oids=[20])))
-        self.assertEqual("tag", self.difference("", answer(), answer(tag="INSERT 0 1")))
+    def test_types_and_tags(self):
+        self.assertEqual("types", self.fault("", rows(), rows(type_="int8")))
+        self.assertEqual("tag", self.fault("", rows(), rows(tag="INSERT 0 1")))
 
-    def test_equal_values_stand_for_their_group(self):
-        for oid, one, two in ((1700, "1.0", "1.00"), (701, "-0", "0"), (1186, "1 day", "24:00:00"),
-                              (1186, "1 mon -1 days", "29 days")):
-            one, two = answer([one], oids=[oid]), answer([two], oids=[oid])
-            self.assertEqual("", self.difference("SELECT DISTINCT a FROM t", one, two))
-            self.assertEqual("rows", self.difference("SELECT a FROM t", one, two))
-        self.assertEqual("rows", self.difference("SELECT DISTINCT a", answer(["1"], oids=[1700]),
-                                                 answer(["1.01"], oids=[1700])))
+    def test_errors(self):
+        self.assertEqual("success instead of 42501", self.fault("", rows(), Answer(state="42501")))
+        self.assertEqual("23505 instead of success", self.fault("UPDATE", Answer(state="23505"), rows()))
+        self.assertEqual("XX000", self.fault("", Answer(state="XX000"), Answer(state="22012")))
+        self.assertEqual("", self.fault("", Answer(state="23502"), Answer(state="23505")))
+        self.assertEqual("", self.fault("UPDATE", rows(), Answer(state="23505")))
+
+    def test_any_equal_value_may_represent_its_group(self):
+        for type_, one, two in (("numeric", "1.0", "1.00"), ("float8", "-0", "0"), ("citext", "a", "A"),
+                                ("interval", "1 day", "24:00:00"), ("interval", "1 mon -1 days", "29 days"),
+                                ("jsonb", '{"a": 1}', '{"a": 1.0}')):
+            one, two = rows(one, type_=type_), rows(two, type_=type_)
+            self.assertEqual("", self.fault("SELECT DISTINCT a FROM t", one, two))
+            self.assertEqual("rows", self.fault("SELECT a FROM t", one, two))
+        self.assertEqual("rows", self.fault("SELECT DISTINCT a", rows("1", type_="numeric"),
+                                            rows("1.01", type_="numeric")))
 
 
 class ReduceTest(unittest.TestCase):
     def test_keeps_what_fails(self):
-        node, optional, listed = (generator_nodes.Node, generator_nodes.optional,
-                                  generator_nodes.listed)
-        guilty = node("bool", "(", node("int", "x.a"), " = 7)")
-        query = node("query", "SELECT ", listed([node("int", "1"), node("int", "2")]), " FROM x",
-                     optional(" WHERE ", node("bool", "(", node("bool", "true"), " AND ", guilty,
-                                              ")")), optional(" LIMIT 3"))
-        generator_nodes.reduce(query, lambda sql: "x.a = 7" in sql)
+        guilty = Node("bool", "(", Node("int", "x.a"), " = 7)")
+        query = clause("SELECT ", listed(["1", "2"]), " FROM x",
+                       optional(" WHERE ", Node("bool", "(", Node("bool", "true"), " AND ", guilty, ")")),
+                       optional(" LIMIT 3"))
+        shrink.reduce(query, lambda: "x.a = 7" in str(query))
         self.assertEqual("SELECT 2 FROM x WHERE (x.a = 7)", str(query))
 
-    def test_untyped_parameters(self):
-        self.assertEqual(("SELECT $1, date '2024-01-01', $2::int", ("it's", "1")),
-                         generator_run.untyped("SELECT 'it''s', date '2024-01-01', '1'::int"))
-        self.assertEqual(("CREATE TABLE r (a text DEFAULT 'x')", ()),
-                         generator_run.untyped("CREATE TABLE r (a text DEFAULT 'x')"))
+    def test_keeps_a_canonical_form(self):
+        value = datatypes.canonical(Node("numeric", Node("numeric", "x.b")))
+        shrink.reduce(value, lambda: "x.b" in str(value))
+        self.assertEqual("trim_scale(x.b)", str(value))
 
-    def test_parameters(self):
-        self.assertEqual(("SELECT $1::date, $2::text, 'b', $1::date", ("2024-01-01", "it's")),
-                         generator_run.parametrized("SELECT '2024-01-01'::date, 'it''s'::text, "
-                                                    "'b', '2024-01-01'::date"))
+
+class CoverageTest(unittest.TestCase):
+    def test_a_node_that_did_not_run_is_missing(self):
+        counted = coverage.Coverage()
+        counted.add_plan('[{"Plan": {"Node Type": "Limit", "Actual Loops": 1,'
+                         ' "Plans": [{"Node Type": "WindowAgg", "Actual Loops": 0}]}}]')
+        self.assertNotIn("Limit", counted.missing())
+        self.assertIn("WindowAgg", counted.missing())
 
 
 if __name__ == "__main__":

@@ -1,18 +1,15 @@
-"""Random SELECTs of particular shapes: each shape is one clause, in all of its forms.
+"""Random SELECTs of particular shapes: each shape is one clause in all of its forms.
 
-generator_queries makes queries of any depth from the common clauses; what is rarer, or is only of
-interest in many variants, is here. A shape is a method that gives a query.
+The module queries nests the common clauses to any depth. Clauses that are rarer, or that matter only in
+many variants, are here. Their constants are plain text, so they run without parameters.
 """
 
-import random
+from .context import Context
+from .datatypes import TYPES
+from .expressions import COMPARISONS, Expressions, Scope
+from .nodes import QUERY, Node, Part, listed, optional, quoted
+from .queries import DIRECTIONS
 
-import generator_expressions as expressions
-import generator_schema as schema
-from generator_nodes import QUERY, Node, listed, optional
-from generator_queries import ORDERED, OUTPUT_TYPES
-
-JOINS = ["JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"]
-WAYS = ["", "", " DESC", " NULLS FIRST", " DESC NULLS LAST"]
 NUMBERS = ["1", "2.5", "1::smallint", "3::bigint", "1.0", "0.25::float8", "2::float4", "NULL",
            "'3'"]
 FAMILIES = [NUMBERS,
@@ -37,83 +34,65 @@ FOREIGN = {
     "timestamptz": ["'2024-01-01'", "date '2024-01-01'", "timestamp '2024-02-29 12:00'", "NULL"],
     "interval": ["'1 day'", "'24:00'", "time '00:00:01.5'", "'31 days'", "NULL"],
     "bool": ["'t'", "true", "NULL", "'no'"],
-    "uuid": [f"'{u}'" for u in schema.UUIDS] + ["NULL"],
+    "uuid": [f"'{u}'" for u in TYPES["uuid"].values] + ["NULL"],
     "bytea": ["'\\x61'", "'a'", "''", "NULL"],
     "ints": ["'{1}'", "'{1,2}'", "ARRAY[1, 2]", "NULL", "'{}'"],
-    "jsonb": ["'1'", "'[]'", "'{\"a\": 1}'", "NULL", "'null'"],
+    "jsonb": ["'1'", "'[1]'", "'{\"a\": 1}'", "NULL", "'null'"],
 }
-COMPARISONS = ["=", "=", "<>", "<", "<=", ">", ">="]
+
+
+def foreign(family: str) -> list[str]:
+    """Returns constants of other types, or of none, that a column of the family may meet."""
+    return FOREIGN.get(family) or [f"{quoted(v)}::{TYPES[family].sql}" for v in TYPES[family].pool] + ["NULL"]
 
 
 class Shapes:
-    def __init__(self, choice: random.Random, tables: list, queries):
-        self.choice = choice
-        self.tables = [t for t in tables if not t.long]
-        self.queries = queries
-        self.expressions = expressions.Expressions(choice)
-        self._shapes = [self._foreign] * 4 + [
-            self._distinct_on, self._using, self._mixed_values, self._mixed_columns, self._sets,
-            self._grouped_names, self._statistics, self._members, self._outer_aggregate,
-            self._row_members, self._lateral, self._bounds, self._chain, self._stars, self._nothing]
+    def __init__(self, context: Context):
+        self._c = context
 
     def make(self) -> Node:
-        return self.choice.choice(self._shapes)()
+        return self._c.pick([self._foreign] * 4 + [
+            self._mixed_values, self._mixed_columns, self._sets, self._grouped_names, self._statistics,
+            self._outer_aggregate, self._row_members, self._lateral, self._bounds, self._chain, self._stars,
+            self._nothing])()
 
-    # What they are made of.
+    def _table(self, alias: str) -> tuple[str, list[Node]]:
+        """Returns a table under an alias, and its columns, of which the first is an integer."""
+        table = self._c.pick(self._c.schema.short_tables)
+        columns = sorted(table.columns, key=lambda column: column.family != "int")
+        return f"{table.name} AS {alias}", [column.reference(alias) for column in columns]
 
-    def _scope(self):
-        return expressions.Scope(self.queries.subquery)
+    def _expression(self, leaves: list[Node], type_: str = "", depth: int = 2) -> Node:
+        return Expressions(self._c).make(type_ or self._c.pick(leaves).type, Scope(leaves), depth)
 
-    def _table(self, alias: str):
-        """A table under an alias, and its columns as leaves."""
-        table = self.choice.choice(self.tables)
-        leaves = [Node(c.type, f"{alias}.{c.name}", bound=c.bound, width=c.width, leaf=True)
-                  for c in table.columns]
-        return f"{table.name} AS {alias}", leaves
+    def _where(self, leaves: list[Node]) -> Node:
+        return self._c.maybe(0.6, " WHERE ", self._expression(leaves, "bool", 2))
 
-    def _expression(self, leaves: list, type_: str = "", depth: int = 2) -> Node:
-        scope = expressions.Scope(None)
-        for leaf in leaves:
-            scope.add(leaf)
-        return self.expressions.make(type_ or self.choice.choice(leaves).type, scope, depth)
-
-    def _where(self, leaves: list) -> Node:
-        if self.choice.random() < 0.4:
-            return optional("")
-        return optional(" WHERE ", self._expression(leaves, "bool", 2))
-
-    def _copies(self, leaves: list) -> list:
-        return [Node(n.type, *n.parts, leaf=True) for n in leaves]
-
-    def _order(self, count: int) -> Node:
-        keys = [f"{i + 1}{self.choice.choice(WAYS)}" for i in range(count)]
-        self.choice.shuffle(keys)
-        return Node("clause", " ORDER BY ", ", ".join(keys))
+    def _order(self, count: int) -> str:
+        keys = [f"{i + 1}{self._c.pick(DIRECTIONS)}" for i in self._c.random.sample(range(count), count)]
+        return " ORDER BY " + ", ".join(keys)
 
     def _limit(self) -> Node:
-        return optional(self.choice.choice(["", " LIMIT 1", " LIMIT 3", " OFFSET 2",
-                                            " LIMIT 2 OFFSET 1"]))
-
-    # Shapes.
+        return optional(self._c.pick(["", " LIMIT 1", " LIMIT 3", " OFFSET 2", " LIMIT 2 OFFSET 1"]))
 
     def _foreign(self) -> Node:
         """Columns against constants of other types: what becomes of them in the spans of a scan."""
         source, leaves = self._table("x")
-        parts = [self._foreign_test(self.choice.choice(leaves))
-                 for _ in range(self.choice.choice([1, 1, 2, 3]))]
+        parts = [self._foreign_test(self._c.pick(leaves))
+                 for _ in range(self._c.pick([1, 1, 2, 3]))]
         condition = parts[0]
         for part in parts[1:]:
-            condition = Node("bool", "(", condition, self.choice.choice([" AND ", " AND ", " OR "]),
+            condition = Node("bool", "(", condition, self._c.pick([" AND ", " AND ", " OR "]),
                              part, ")")
-        if self.choice.random() < 0.2:
+        if self._c.chance(0.2):
             condition = Node("bool", "(NOT ", condition, ")")
         return Node(QUERY, f"SELECT * FROM {source} WHERE ", condition)
 
     def _foreign_test(self, leaf: Node) -> Node:
-        constants = FOREIGN[leaf.type]
-        one, two, three = (self.choice.choice(constants) for _ in range(3))
-        operator = self.choice.choice(COMPARISONS)
-        element = schema.TYPE_OF_NAME[leaf.type].replace("character(3)", "bpchar")
+        constants = foreign(leaf.type)
+        one, two, three = (self._c.pick(constants) for _ in range(3))
+        operator = self._c.pick(COMPARISONS)
+        element = TYPES[leaf.type].sql.replace("character(3)", "bpchar")
         forms = [f"{leaf} {operator} {one}", f"{leaf} {operator} {two}", f"{one} {operator} {leaf}",
                  f"{leaf} IN ({one}, {two}, {three})", f"{leaf} NOT IN ({one}, {two})",
                  f"{leaf} BETWEEN {one} AND {two}", f"{leaf} NOT BETWEEN {one} AND {two}",
@@ -124,7 +103,7 @@ class Shapes:
                  f"({leaf}, 1) {operator} ({one}, 1)", f"{leaf} = {one} OR {leaf} = {two}",
                  f"({leaf} {operator} {one}) IS NOT TRUE", f"coalesce({leaf}, {one}) = {two}"]
         if leaf.type in ("text", "bpchar"):
-            pattern = self.choice.choice(["a%", "a", "%", "", "ab_", "A%b", "z\\_%", "é%", "\\%"])
+            pattern = self._c.pick(["a%", "a", "%", "", "ab_", "A%b", "z\\_%", "é%", "\\%"])
             forms += [f"{leaf} LIKE '{pattern}'", f"{leaf} NOT LIKE '{pattern}'",
                       f"{leaf} ~ '^a'", f"starts_with({leaf}, 'a')"]
         if leaf.type == "ints":
@@ -142,51 +121,23 @@ class Shapes:
                       f"date_trunc('month', {leaf}) = {one}", f"extract(year FROM {leaf}) = 2024"]
         if leaf.type == "bool":
             forms += [str(leaf), f"NOT {leaf}", f"{leaf} IS NOT FALSE"]
-        return Node("bool", "(" + self.choice.choice(forms) + ")")
+        return Node("bool", "(" + self._c.pick(forms) + ")")
 
-    def _distinct_on(self) -> Node:
-        source, scope = self.queries.source(self._scope(), self.choice.choice([1, 1, 2]))
-        leaves = [n for n in scope.inner.all() if n.type in ORDERED] or [Node("int", "1")]
-        count = min(len(leaves), self.choice.choice([1, 1, 2]))
-        keys = self._copies(self.choice.sample(leaves, count))
-        outputs = [self._expression(scope.inner.all()) for _ in range(2)]
-        order = listed([Node("key", *key.parts, self.choice.choice(WAYS)) for key in keys]
-                       + [f"{i + 1}{self.choice.choice(WAYS)}" for i in range(2)])
-        return Node(QUERY, "SELECT DISTINCT ON (", ", ".join(map(str, keys)), ") ",
-                    ", ".join(map(str, outputs)), " FROM ", source,
-                    self._where(scope.inner.all()), " ORDER BY ", str(order), self._limit())
-
-    def _using(self) -> Node:
-        one, two = self.choice.choice(self.tables), self.choice.choice(self.tables)
-        both = [c.name for c in one.columns if c.name in {d.name for d in two.columns}]
-        kind = self.choice.choice(JOINS)
-        if self.choice.random() < 0.2:
-            text = f"{one.name} AS x NATURAL {kind} {two.name} AS y"
-        else:
-            names = self.choice.sample(both, min(len(both), self.choice.choice([1, 1, 2])))
-            text = f"{one.name} AS x {kind} {two.name} AS y USING ({', '.join(names)})"
-            if self.choice.random() < 0.3:
-                text += f" {self.choice.choice(JOINS)} {two.name} AS z USING ({names[0]})"
-            if self.choice.random() < 0.2:
-                return Node(QUERY, f"SELECT {names[0]}, x.{names[0]}, y.* FROM {text}")
-        condition = optional(f" WHERE {both[0]} IS NOT NULL") if self.choice.random() < 0.3 else ""
-        return Node(QUERY, f"SELECT * FROM {text}", condition)
-
-    def _mixed(self) -> list:
-        family = self.choice.choice(FAMILIES)
-        if self.choice.random() < 0.1:
-            family = family + self.choice.choice(FAMILIES)
-        return [self.choice.choice(family) for _ in range(self.choice.randint(1, 4))]
+    def _mixed(self) -> list[str]:
+        family = self._c.pick(FAMILIES)
+        if self._c.chance(0.1):
+            family = family + self._c.pick(FAMILIES)
+        return [self._c.pick(family) for _ in range(self._c.random.randint(1, 4))]
 
     def _mixed_values(self) -> Node:
         """Which type constants of several types have together."""
         items = self._mixed()
-        roll = self.choice.randint(0, 7)
-        joined = ", ".join(items)
+        roll = self._c.random.randint(0, 7)
+        together = ", ".join(items)
         if roll == 0:
             return Node(QUERY, "VALUES ", listed([f"({i})" for i in items]))
         if roll == 1:
-            kind = self.choice.choice([" UNION ", " UNION ALL ", " EXCEPT ", " INTERSECT "])
+            kind = self._c.pick([" UNION ", " UNION ALL ", " EXCEPT ", " INTERSECT "])
             return Node(QUERY, listed([f"SELECT {i}" for i in items], kind))
         if roll == 2:
             rest = "".join(f" WHEN {n} THEN {i}" for n, i in enumerate(items))
@@ -194,14 +145,14 @@ class Shapes:
         name = ["coalesce", "greatest", "least", "nullif", "array"][roll - 3]
         if name == "nullif":
             return Node(QUERY, f"SELECT nullif({items[0]}, {items[-1]})")
-        return Node(QUERY, "SELECT " + (f"ARRAY[{joined}]" if name == "array"
-                                        else f"{name}({joined})"))
+        return Node(QUERY, "SELECT " + (f"ARRAY[{together}]" if name == "array"
+                                        else f"{name}({together})"))
 
     def _mixed_columns(self) -> Node:
         source, leaves = self._table("x")
-        leaf = self.choice.choice(leaves)
-        other = self.choice.choice(FOREIGN[leaf.type])
-        form = self.choice.choice([
+        leaf = self._c.pick(leaves)
+        other = self._c.pick(foreign(leaf.type))
+        form = self._c.pick([
             f"coalesce({leaf}, {other})", f"CASE WHEN {leaf} IS NULL THEN {other} ELSE {leaf} END",
             f"greatest({leaf}, {other})", f"least({other}, {leaf})", f"nullif({leaf}, {other})",
             f"ARRAY[{leaf}, {other}]", f"{leaf} || 'x'", f"concat({leaf}, {other})",
@@ -211,12 +162,12 @@ class Shapes:
     def _sets(self) -> Node:
         """Functions that give sets, in the select list and in FROM."""
         source, leaves = self._table("x")
-        numbers = [n for n in leaves if n.type == "int" and n.width == 4] or [Node("int", "2")]
-        bound = f"least({self.choice.choice(numbers)}, 3)"
-        one = self.choice.choice([f"generate_series(1, {bound})", "unnest(ARRAY['p', NULL, 'q'])",
-                                  f"generate_series({bound}, 0, -1)",
-                                  "unnest('{1,2}'::int[])", "regexp_split_to_table('a,b', ',')"])
-        leaf = self.choice.choice(leaves)
+        numbers = [n for n in leaves if n.type == "int"] or [Node("int", "2")]
+        bound = f"greatest(least({self._c.pick(numbers)}, 3), -3)::int"
+        one = self._c.pick([f"generate_series(1, {bound})", "unnest(ARRAY['p', NULL, 'q'])",
+                            f"generate_series({bound}, 0, -1)",
+                            "unnest('{1,2}'::int[])", "regexp_split_to_table('a,b', ',')"])
+        leaf = self._c.pick(leaves)
         forms = [f"SELECT {leaf}, {one} FROM {source}",
                  f"SELECT {one}, generate_series(1, 2) FROM {source}",
                  f"SELECT {leaf}, g FROM {source}, LATERAL {one} AS g",
@@ -228,23 +179,23 @@ class Shapes:
                  f"SELECT {one} FROM {source} ORDER BY 1 LIMIT 3",
                  f"SELECT count(*) FROM (SELECT {one} FROM {source}) AS s",
                  f"SELECT {leaf} IN (SELECT {leaf} FROM generate_series(1, {bound})) FROM {source}"]
-        return Node(QUERY, self.choice.choice(forms))
+        return Node(QUERY, self._c.pick(forms))
 
     def _grouped_names(self) -> Node:
         """GROUP BY and ORDER BY by position, alias and expression."""
         source, leaves = self._table("x")
         key = self._expression(leaves, depth=1)
         if not key.has_column:
-            key = self.choice.choice(leaves)
-        how = self.choice.choice(["1", "k", str(key), f"({key})"])
-        aggregate = self.choice.choice([
-            "count(*)", f"count(DISTINCT {self.choice.choice(leaves)})", f"min({leaves[0]})",
-            f"count({self.choice.choice(leaves)}) FILTER (WHERE {leaves[0]} > 0)",
+            key = self._c.pick(leaves)
+        how = self._c.pick(["1", "k", str(key), f"({key})"])
+        aggregate = self._c.pick([
+            "count(*)", f"count(DISTINCT {self._c.pick(leaves)})", f"min({leaves[0]})",
+            f"count({self._c.pick(leaves)}) FILTER (WHERE {leaves[0]} > 0)",
             f"array_agg({leaves[0]} ORDER BY {leaves[0]})"])
-        having = optional(self.choice.choice(["", " HAVING count(*) > 1", " HAVING min(x.a) > 0",
-                                              f" HAVING {key} IS NOT NULL"]))
-        order = self.choice.choice([" ORDER BY k, n", " ORDER BY 2 DESC, 1", "",
-                                    f" ORDER BY {aggregate}, 1", f" ORDER BY {key} DESC, 2"])
+        having = optional(self._c.pick(["", " HAVING count(*) > 1", " HAVING count(*) < 3",
+                                        f" HAVING {key} IS NOT NULL"]))
+        order = self._c.pick([" ORDER BY k, n", " ORDER BY 2 DESC, 1", "",
+                              f" ORDER BY {aggregate}, 1", f" ORDER BY {key} DESC, 2"])
         return Node(QUERY, f"SELECT {key} AS k, {aggregate} AS n FROM {source}",
                     self._where(leaves), f" GROUP BY {how}", having, optional(order))
 
@@ -254,46 +205,30 @@ class Shapes:
         names = ["variance", "stddev", "var_pop", "var_samp", "stddev_pop", "stddev_samp", "avg",
                  "sum", "count", "min", "max"]
         calls = []
-        for _ in range(self.choice.randint(1, 4)):
-            distinct = self.choice.choice(["", "", "DISTINCT "])
-            calls.append(f"{self.choice.choice(names)}({distinct}{self.choice.choice(numbers)})")
-        group = self.choice.choice(["", f" GROUP BY {self.choice.choice(leaves)}", " HAVING true",
-                                    " HAVING count(*) > 100", " GROUP BY ()"])
+        for _ in range(self._c.random.randint(1, 4)):
+            number = self._c.pick(numbers)
+            distinct = self._c.pick(["", "", "DISTINCT "]) * (number.type == "int")
+            calls.append(f"{self._c.pick(names)}({distinct}{number})")
+        group = self._c.pick(["", f" GROUP BY {self._c.pick(leaves)}", " HAVING true",
+                              " HAVING count(*) > 100", " GROUP BY ()"])
         return Node(QUERY, "SELECT ", listed(calls), f" FROM {source}", self._where(leaves),
                     optional(group))
-
-    def _members(self) -> Node:
-        """Members of WITH that are used more than once, and each other."""
-        types = [self.choice.choice(OUTPUT_TYPES) for _ in range(2)]
-        how = self.choice.choice(["", "MATERIALIZED ", "NOT MATERIALIZED "])
-        first = self.queries.select(types, self._scope(), 2, limit=self.choice.random() < 0.3)
-        second = self.choice.choice([
-            "SELECT p, count(*) AS q FROM m GROUP BY p", "SELECT p, q FROM m WHERE p IS NOT NULL",
-            "SELECT DISTINCT p, q FROM m", "SELECT p, q FROM m UNION ALL SELECT p, q FROM m",
-            "SELECT * FROM m EXCEPT SELECT * FROM m WHERE q IS NULL"])
-        main = self.choice.choice([
-            "SELECT * FROM m, n", "SELECT * FROM m LEFT JOIN n ON m.p = n.p",
-            "SELECT count(*) FROM n", "SELECT m.p FROM m WHERE m.p IN (SELECT p FROM n)",
-            "SELECT * FROM n AS a JOIN n AS b USING (p)",
-            "SELECT (SELECT count(*) FROM m), n.* FROM n", "SELECT p FROM m UNION SELECT p FROM n",
-            "SELECT * FROM m AS a WHERE NOT EXISTS (SELECT 1 FROM n WHERE n.p = a.p)"])
-        return Node(QUERY, f"WITH m(p, q) AS {how}(", first, f"), n AS {how}({second}) {main}")
 
     def _outer_aggregate(self) -> Node:
         """An aggregate in a subquery that is one of the query around it."""
         source, leaves = self._table("x")
         inner, others = self._table("y")
-        key = self.choice.choice(leaves)
-        leaf = self.choice.choice(leaves)
-        call = self.choice.choice([f"count({leaf})", f"max({leaf})", f"min({leaf})"])
-        if leaf.type in ("bool", "uuid", "bytea", "jsonb"):
+        key = self._c.pick(leaves)
+        leaf = self._c.pick(leaves)
+        call = self._c.pick([f"count({leaf})", f"max({leaf})", f"min({leaf})"])
+        if not TYPES[leaf.type].has_min or TYPES[leaf.type].canonical:
             call = f"count({leaf})"
-        body = self.choice.choice([
+        body = self._c.pick([
             f"SELECT {call}", f"SELECT {call} FROM {inner} ORDER BY 1 LIMIT 1",
             f"SELECT count(*) FROM {inner} WHERE {call} IS NOT NULL",
             f"SELECT count({others[0]}) + count({key}) FROM {inner}",
             f"SELECT max({others[0]}) FROM {inner} WHERE {others[0]} >= count({leaf})"])
-        group = self.choice.choice([f" GROUP BY {key}", ""])
+        group = self._c.pick([f" GROUP BY {key}", ""])
         output = f"{key}, " if group else ""
         return Node(QUERY, f"SELECT {output}({body}) FROM {source}{group}")
 
@@ -303,11 +238,11 @@ class Shapes:
         pairs = [(a, b) for a in leaves for b in others if a.type == b.type]
         if len(pairs) < 2:
             return self._foreign()
-        (a, b), (c, d) = self.choice.sample(pairs, 2)
-        where = self.choice.choice(["", f" WHERE {b} IS NOT NULL", f" WHERE {d} IS NULL",
-                                    f" WHERE {b} = {a}", f" WHERE {b} IS DISTINCT FROM {c}"
-                                    if b.type == c.type else ""])
-        form = self.choice.choice([
+        (a, b), (c, d) = self._c.random.sample(pairs, 2)
+        where = self._c.pick(["", f" WHERE {b} IS NOT NULL", f" WHERE {d} IS NULL",
+                              f" WHERE {b} = {a}", f" WHERE {b} IS DISTINCT FROM {c}"
+                              if b.type == c.type else ""])
+        form = self._c.pick([
             f"({a}, {c}) IN (SELECT {b}, {d} FROM {inner}{where})",
             f"({a}, {c}) NOT IN (SELECT {b}, {d} FROM {inner}{where})",
             f"{a} IN (SELECT {b} FROM {inner}{where})",
@@ -319,7 +254,7 @@ class Shapes:
             f"({a}, {c}) < (SELECT {b}, {d} FROM {inner}{where} ORDER BY 1, 2 LIMIT 1)",
             f"({a}, {c}) IS NULL", f"({a}, {c}) IS NOT NULL", f"NOT (({a}, {c}) IS NOT NULL)",
             f"({a}, {c}) IS DISTINCT FROM ({c}, {a})" if a.type == c.type else f"{a} IS NULL"])
-        if self.choice.random() < 0.3:
+        if self._c.chance(0.3):
             return Node(QUERY, f"SELECT {a}, {form} FROM {source}")
         return Node(QUERY, f"SELECT * FROM {source} WHERE {form}")
 
@@ -327,66 +262,67 @@ class Shapes:
         source, leaves = self._table("x")
         inner, others = self._table("y")
         condition = self._expression(leaves + others, "bool", 2)
-        output = listed([str(n) for n in self.choice.sample(others, min(2, len(others)))])
-        body = self.choice.choice([
-            ("SELECT ", output, f" FROM {inner} WHERE ", condition, self._order(
-                len(output.parts) // 2 + 1), self._limit()),
+        outputs = self._c.some(others, 2, 2)
+        output = ", ".join(map(str, outputs))
+        body: tuple[Part, ...] = self._c.pick([
+            ("SELECT ", output, f" FROM {inner} WHERE ", condition, self._order(len(outputs)),
+             self._limit()),
             (f"SELECT count(*), min({others[0]}) FROM {inner} WHERE ", condition),
             ("SELECT DISTINCT ", output, f" FROM {inner} WHERE ", condition),
             (f"SELECT {leaves[0]}, {leaves[-1]}",),
             (f"SELECT {leaves[0]} UNION ALL SELECT {others[0]} FROM {inner} WHERE ", condition)])
-        join, on = self.choice.choice([(" LEFT JOIN LATERAL ", " ON true"), (", LATERAL ", ""),
-                                       (" CROSS JOIN LATERAL ", ""), (" JOIN LATERAL ", " ON true"),
-                                       (" LEFT JOIN LATERAL ", f" ON {leaves[0]} > 0")])
+        join, on = self._c.pick([(" LEFT JOIN LATERAL ", " ON true"), (", LATERAL ", ""),
+                                 (" CROSS JOIN LATERAL ", ""), (" JOIN LATERAL ", " ON true"),
+                                 (" LEFT JOIN LATERAL ", f" ON {leaves[0]} > 0")])
         return Node(QUERY, f"SELECT {leaves[0]}, l.* FROM {source}{join}(", *body, f") AS l{on}")
 
     def _bounds(self) -> Node:
         """LIMIT and OFFSET in all spellings."""
         source, leaves = self._table("x")
         names = ", ".join(map(str, leaves))
-        order = ", ".join(f"{n}{self.choice.choice(WAYS)}" for n in
-                          self.choice.sample(leaves, len(leaves)))
-        end = self.choice.choice([
+        order = ", ".join(f"{n}{self._c.pick(DIRECTIONS)}" for n in
+                          self._c.random.sample(leaves, len(leaves)))
+        end = self._c.pick([
             " LIMIT NULL", " LIMIT ALL", " LIMIT 1 + 1", " FETCH FIRST ROW ONLY", " LIMIT -1",
             " FETCH FIRST 2 ROWS ONLY", " OFFSET 1 ROWS FETCH NEXT 2 ROWS ONLY", " OFFSET NULL",
             " LIMIT (SELECT count(*) FROM (VALUES (1), (2)) AS v)", " LIMIT 2.5", " LIMIT '2'",
             " OFFSET -1", " LIMIT 0", " OFFSET 100", " LIMIT 9223372036854775807 OFFSET 1",
             " FETCH FIRST 2 ROWS WITH TIES"])
         text = f"SELECT {names} FROM {source} ORDER BY {order}{end}"
-        if self.choice.random() < 0.3:
+        if self._c.chance(0.3):
             return Node(QUERY, f"SELECT count(*) FROM ({text}) AS s")
         return Node(QUERY, text)
 
     def _chain(self) -> Node:
         """Set operations without parentheses: INTERSECT binds tighter."""
-        parts = []
-        for _ in range(self.choice.randint(2, 4)):
+        parts: list[Part] = []
+        for _ in range(self._c.random.randint(2, 4)):
             source, leaves = self._table("x")
             numbers = [n for n in leaves if n.type in ("int", "numeric", "float")]
-            output = self.choice.choice(numbers or [Node("int", "1")])
-            if self.choice.random() < 0.2:
-                output = Node("int", self.choice.choice(["NULL", "'1'", "1.0", "2"]))
-            kind = self.choice.choice(["UNION", "UNION ALL", "INTERSECT", "EXCEPT", "EXCEPT ALL",
-                                       "INTERSECT ALL"])
+            output = self._c.pick(numbers or [Node("int", "1")])
+            if self._c.chance(0.2):
+                output = Node("int", self._c.pick(["NULL", "'1'", "1.0", "2"]))
+            kind = self._c.pick(["UNION", "UNION ALL", "INTERSECT", "EXCEPT", "EXCEPT ALL",
+                                 "INTERSECT ALL"])
             operand = Node(QUERY, f"SELECT {output} AS v FROM {source}", self._where(leaves))
             parts += [f" {kind} " if parts else "", operand]
-        order = self.choice.choice(["", " ORDER BY v", " ORDER BY 1 DESC LIMIT 3",
-                                    " ORDER BY v + 1"])
+        order = self._c.pick(["", " ORDER BY v", " ORDER BY 1 DESC LIMIT 3",
+                              " ORDER BY v + 1"])
         return Node(QUERY, *parts, optional(order))
 
     def _stars(self) -> Node:
         """Names and types of what is selected."""
         source, leaves = self._table("x")
-        one = self.choice.choice(leaves)
-        outputs = [self.choice.choice([
+        one = self._c.pick(leaves)
+        outputs = [self._c.pick([
             "*", "x.*", str(one), f"{one} AS n", f"{one} AS value", f"{one} AS Q",
             f'{one} AS "A b"',
             f"{one}::text", f"CASE WHEN true THEN {one} END", f"coalesce({one})", f"({one})",
             f"(SELECT {one})", f"(SELECT {one} AS z)", "now() IS NULL", f"ARRAY[{one}]",
             f"({one} IS NULL)", "count(*) OVER ()", f"EXISTS (SELECT {one})", "NULL", "'a'", "1",
             f"cast({one} AS text)", "current_date IS NULL", "extract(year FROM date '2024-01-01')"])
-                   for _ in range(self.choice.randint(1, 3))]
-        if self.choice.random() < 0.3:
+                   for _ in range(self._c.random.randint(1, 3))]
+        if self._c.chance(0.3):
             return Node(QUERY, f"SELECT * FROM (SELECT {', '.join(outputs)} FROM {source}) AS s")
         return Node(QUERY, f"SELECT {', '.join(outputs)} FROM {source}")
 
@@ -394,9 +330,9 @@ class Shapes:
         """Conditions that are known before a row is read."""
         source, leaves = self._table("x")
         other, others = self._table("y")
-        never = self.choice.choice(["false", "NULL", "1 = 0", f"{leaves[0]} = NULL", "NOT true",
-                                    f"{leaves[0]} > 1 AND {leaves[0]} < 0"])
-        return Node(QUERY, self.choice.choice([
+        never = self._c.pick(["false", "NULL", "1 = 0", f"{leaves[0]} = NULL", "NOT true",
+                              f"{leaves[0]} > 1 AND {leaves[0]} < 0"])
+        return Node(QUERY, self._c.pick([
             f"SELECT count(*), max({leaves[0]}) FROM {source} WHERE {never}",
             f"SELECT count(*) FROM {source} WHERE {never} GROUP BY {leaves[0]}",
             f"SELECT * FROM {source} LEFT JOIN {other} ON {never}",

@@ -1,16 +1,18 @@
 """Random calls of every function, operator, cast and aggregate that both servers have.
 
 PostgreSQL's catalog says what there is and of which types; Steno's, which names it knows. Arguments
-come from generator_values, or are calls themselves. No rows are read but those of VALUES, so that an
+come from edge_values, or are calls themselves. No rows are read but those of VALUES, so that an
 error is no matter of the plan: both servers must fail alike.
 """
 
 import dataclasses
 import random
 import re
+from collections.abc import Callable
+from typing import Any
 
-import generator_values as values
-from generator_nodes import QUERY, Node, listed, optional
+from . import edge_values as values
+from .nodes import QUERY, Node, Part, joined, listed, optional, quoted
 
 # What depends on the moment, the session or the server.
 _NOT_COMPARED = re.compile(
@@ -19,7 +21,7 @@ _NOT_COMPARED = re.compile(
     r"|array_(in|out|recv|send)|similar_escape|like_escape|string_agg_transfn|set_config"
     r"|hash|cash)")
 # Which PostgreSQL takes for a type and its length. Steno calls them, too.
-_TYPES = {"numeric", "bit", "varchar", "time", "timestamp", "interval"}
+_TYPES = {"char", "numeric", "bit", "varchar", "time", "timestamp", "interval"}
 # Whose numbers say how long the result becomes.
 _SIZES = {"repeat", "lpad", "rpad", "generate_series", "chr", "factorial", "||"}
 _KEYWORDS = ("position", "overlay", "substring")
@@ -29,16 +31,16 @@ SELECT p.proname, p.prokind, p.proretset, p.provariadic <> 0, p.prorettype::regt
    FROM unnest(p.proargtypes) WITH ORDINALITY AS u(t, i))
 FROM pg_proc AS p
 WHERE p.pronamespace = 'pg_catalog'::regnamespace AND p.provolatile <> 'v'
-  AND p.prokind IN ('f', 'a') ORDER BY p.oid"""
+  AND p.oid < 16384 AND p.prokind IN ('f', 'a') ORDER BY p.oid"""
 _OPERATORS = """
 SELECT oprname, oprleft::regtype::text, oprright::regtype::text, oprresult::regtype::text
-FROM pg_operator WHERE oprnamespace = 'pg_catalog'::regnamespace ORDER BY oid"""
+FROM pg_operator WHERE oprnamespace = 'pg_catalog'::regnamespace AND oid < 16384 ORDER BY oid"""
 
 
 @dataclasses.dataclass
 class Signature:
     name: str
-    parameters: list
+    parameters: list[str]
     result: str
     is_operator: bool = False
     is_set: bool = False
@@ -46,18 +48,21 @@ class Signature:
 
 
 class Catalog:
-    """What may be called. `steno` and `peer` run statements and give answers."""
+    """The functions and operators of both servers. `steno` and `peer` return the rows of a query."""
 
-    def __init__(self, steno, peer):
-        known = {row[0] for row in steno.run("SELECT DISTINCT proname FROM pg_proc").rows} - _TYPES
-        self.functions, self.sets, self.aggregates, self.operators = [], [], [], []
-        for name, kind, is_set, variadic, result, parameters in peer.run(_FUNCTIONS).rows:
+    def __init__(self, steno: Callable[[str], list[Any]], peer: Callable[[str], list[Any]]):
+        known = {row[0] for row in steno("SELECT DISTINCT proname FROM pg_proc")} - _TYPES
+        self.functions: list[Signature] = []
+        self.sets: list[Signature] = []
+        self.aggregates: list[Signature] = []
+        self.operators: list[Signature] = []
+        for name, kind, is_set, variadic, result, parameters in peer(_FUNCTIONS):
             call = Signature(name, parameters.split(";") if parameters else [], result,
                              is_set=is_set == "t", is_variadic=variadic == "t")
             if name in known and not _NOT_COMPARED.match(name) and self._is_typed(call):
                 (self.aggregates if kind == "a" else self.sets if call.is_set
                  else self.functions).append(call)
-        for name, left, right, result in peer.run(_OPERATORS).rows:
+        for name, left, right, result in peer(_OPERATORS):
             call = Signature(name, [right] if left == "-" else [left, right], result, True)
             if self._is_typed(call):
                 self.operators.append(call)
@@ -70,11 +75,11 @@ class Catalog:
 class Calls:
     def __init__(self, choice: random.Random, catalog: Catalog):
         self.choice = choice
-        self._by_result = {}
+        self._by_result: dict[str, list[Signature]] = {}
         self._catalog = catalog
         for call in catalog.functions + catalog.operators:
             self._by_result.setdefault(call.result, []).append(call)
-        self._columns = {}  # type -> names of columns that an expression may use
+        self._columns: dict[str, list[str]] = {}  # type -> names of columns that an expression may use
 
     def make(self) -> Node:
         kinds = [self._one, self._rows, self._aggregate, self._set, self._cast, self._written]
@@ -106,8 +111,7 @@ class Calls:
         uses = [c for c in self._catalog.functions + self._catalog.operators
                 if c.parameters and c.parameters[0] in self._columns] or self._catalog.operators
         calls = [self._call(self.choice.choice(uses), 2) for _ in range(2)]
-        where = optional(" WHERE ", self._value("boolean", 1)) if (
-            self.choice.random() < 0.3) else ""
+        where = optional(" WHERE ", self._value("boolean", 1)) if self.choice.random() < 0.3 else optional()
         return Node(QUERY, "SELECT ", listed(calls), source, where)
 
     def _aggregate(self) -> Node:
@@ -143,7 +147,7 @@ class Calls:
     def _written(self) -> Node:
         type_ = self.choice.choice(list(values.VALUES))
         text = values.written(self.choice, type_)
-        return Node(QUERY, f"SELECT {values.quoted(text)}::{type_}")
+        return Node(QUERY, f"SELECT {quoted(text)}::{type_}")
 
     def _base(self) -> str:
         """What the polymorphic types of a call stand for."""
@@ -176,23 +180,15 @@ class Calls:
         result = self._concrete(call.result, base)
         if not call.is_operator:
             name = f'"{call.name}"' if call.name in _KEYWORDS else call.name
-            return Node(result, f"{name}(", *self._separated(arguments), ")")
+            return Node(result, f"{name}(", joined(arguments), ")")
         if len(arguments) == 1:
             return Node(result, f"({call.name} (", arguments[0], "))")
         return Node(result, "(", arguments[0], f" {call.name} ", arguments[1], ")")
 
-    @staticmethod
-    def _separated(arguments: list) -> list:
-        """Not a list that may be shortened: a call has as many arguments as it has."""
-        parts = []
-        for argument in arguments:
-            parts += [", ", argument] if parts else [argument]
-        return parts
-
     def _value(self, type_: str, depth: int) -> Node:
         columns = self._columns.get(type_)
         if columns and self.choice.random() < 0.6:
-            return Node(type_, self.choice.choice(columns), leaf=True)
+            return Node(type_, self.choice.choice(columns), column=True)
         if depth <= 0 or self.choice.random() < 0.5:
             return values.constant(self.choice, type_)
         roll = self.choice.random()
@@ -201,11 +197,12 @@ class Calls:
             return Node(type_, "(", self._value(other, depth - 1), f")::{values.cast_name(type_)}")
         if roll < 0.25:
             one, two = self._value(type_, depth - 1), self._value(type_, depth - 1)
-            return Node(type_, *self.choice.choice([
+            forms: list[tuple[Part, ...]] = [
                 ("coalesce(", one, ", ", two, ")"), ("nullif(", one, ", ", two, ")"),
                 ("greatest(", one, ", ", two, ")"), ("least(", one, ", ", two, ")"),
                 ("CASE WHEN ", self._value("boolean", depth - 1), " THEN ", one, " ELSE ", two,
-                 " END")]))
+                 " END")]
+            return Node(type_, *self.choice.choice(forms))
         calls = self._by_result.get(type_)
         return self._call(self.choice.choice(calls), depth) if calls else (
             values.constant(self.choice, type_))

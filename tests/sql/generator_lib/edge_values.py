@@ -6,7 +6,7 @@ on both servers, with the same SQLSTATE. Types have the names that format_type()
 
 import random
 
-from generator_nodes import Node
+from .nodes import Node, quoted
 
 _TEXTS = ["", "a", "abc", "ABC def", "  x  ", "é", "ßtraße", "日本", "%", "a_b", "\\", "it's", "0",
           "12", "-1.5", "true", "2024-01-01", "{1,2}", "a,b,,c", "aaa", "xyzzy", "\t", "A1 b2"]
@@ -85,10 +85,6 @@ _PIECES["timestamp with time zone"] = _PIECES["timestamp without time zone"]
 _PIECES["time without time zone"] = ["12:30", "1", ":", "05", "PM", ".5", "+02", " ", "24:00", "60"]
 for _type in ("smallint", "integer", "bigint", "real", "double precision"):
     _PIECES[_type] = _PIECES["numeric"]
-
-
-def quoted(text: str) -> str:
-    return "'" + text.replace("'", "''") + "'"
 
 
 def cast_name(type_: str) -> str:

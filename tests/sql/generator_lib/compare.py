@@ -1,0 +1,144 @@
+"""Decides whether two answers to a statement agree.
+
+Rows compare as multisets unless the statement orders them. If the statement may return any one of several
+equal values (1.0 or 1.00, '1 day' or '24 hours'), values compare by equality instead of by their text.
+"""
+
+import collections
+import dataclasses
+import decimal
+import json
+import re
+from collections.abc import Callable
+
+from .client import LOST, Answer, Result, Row
+from .steps import Effect, Step
+
+REFUSED, INTERNAL, RETRY = "0A000", "XX000", "40001"
+_LIMITS = ("57014", "53200")  # a timeout; out of memory
+_NO_COLLATION = "42P22"  # PostgreSQL folds a generation expression before it assigns collations
+_MISSING = ("42883", "42704")  # a function, operator or type
+# Errors of a particular row. If several rows fail, the plan decides which one is first.
+_OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
+_PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable")
+_LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
+_INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
+                       r"(?:([-+])?(\d+):(\d+):([\d.]+))?")
+
+
+@dataclasses.dataclass(frozen=True)
+class Verdict:
+    fault: str = ""  # what differs
+    excuse: str = ""  # why the answers may differ, or cannot be compared
+
+
+def _number(text: str) -> str:
+    number = decimal.Decimal(text)
+    return str(number.normalize(decimal.Context(prec=1000)) if number else 0)
+
+
+def _interval(text: str) -> str:
+    match = _INTERVAL.fullmatch(text)
+    assert match, text
+    years, months, days = (int(match[i] or 0) for i in (1, 2, 3))
+    hours, minutes, seconds = (decimal.Decimal(match[i] or 0) for i in (5, 6, 7))
+    clock = (hours * 3600 + minutes * 60 + seconds) * (-1 if match[4] == "-" else 1)
+    return _number(str(((years * 12 + months) * 30 + days) * 86400 + clock))
+
+
+_CANONICAL: dict[str, Callable[[str], str]] = {
+    "numeric": _number, "float4": _number, "float8": _number, "interval": _interval, "citext": str.lower,
+    "jsonb": lambda text: json.dumps(json.loads(text, parse_float=_number, parse_int=_number)),
+}
+
+
+def _canonical_rows(result: Result) -> list[Row]:
+    forms = [_CANONICAL.get(type_, str) for _, type_ in result.columns]
+    return [[None if text is None else form(text) for form, text in zip(forms, row)] for row in result.rows]
+
+
+def is_ordered(sql: str) -> bool:
+    """Returns whether the text has an ORDER BY outside of all parentheses."""
+    depth = 0
+    for part in re.split(r"([()])", re.sub(r"'[^']*'", "''", sql)):
+        depth += {"(": 1, ")": -1}.get(part, 0)
+        if depth == 0 and " ORDER BY " in part:
+            return True
+    return False
+
+
+def _multiset(rows: list[Row]) -> collections.Counter[tuple[str | None, ...]]:
+    return collections.Counter(tuple(row) for row in rows)
+
+
+def _same_rows(one: list[Row], two: list[Row], ordered: bool) -> bool:
+    if ordered or one == two:
+        return one == two
+    return _multiset(one) == _multiset(two)
+
+
+def _difference(step: Step, steno: Result, peer: Result) -> str:
+    if [name for name, _ in steno.columns] != [name for name, _ in peer.columns]:
+        return "names"
+    if steno.columns != peer.columns:
+        return "types"
+    sql = str(step.statement)
+    ordered = step.effect == Effect.READ and is_ordered(sql)
+    same = _same_rows(steno.rows, peer.rows, ordered) or bool(
+        (" ORDER BY " in sql or _LOOSE.search(sql))
+        and _same_rows(_canonical_rows(steno), _canonical_rows(peer), ordered))
+    return "rows" if not same else "tag" if steno.tag != peer.tag else ""
+
+
+def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
+    """Returns why the two may fail differently, if they may."""
+    states = (steno.state, peer.state)
+    if steno.state == REFUSED or step.optional_functions and steno.state in _MISSING:
+        return f"refused: {steno.message}"
+    if any(state in _LIMITS for state in states):
+        return "time or memory limit"
+    if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
+        return "PostgreSQL cannot run it"
+    if peer.state == "42P18":
+        return "a parameter without a type is text"
+    if all(state.startswith(_OF_ROWS) for state in states) and not (
+            step.exact_errors and str(step.statement).startswith("SELECT '")):
+        return "another error comes first"
+    if step.exact_errors:
+        return ""
+    for answer in (steno, peer):
+        # Only a row that is computed can fail, and only a function that is called.
+        if answer.state.startswith("22") or _PER_ROW.search(answer.message) or (
+                answer.in_routine and answer.state.startswith("42")):
+            return "the plan decides whether it fails"
+    if states == ("", "23505") and re.search(r"\b(UPDATE|CALL)\b", str(step.statement)):
+        return "UPDATE checks unique keys at its end"
+    return ""
+
+
+def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
+    if steno.state in (LOST, INTERNAL) and steno.state != peer.state:
+        return Verdict(fault=steno.state)
+    for one, two in zip(steno.results, peer.results):
+        if fault := _difference(step, one, two):
+            return Verdict(fault=fault)
+    if steno.state == peer.state and (steno.state or len(steno.results) == len(peer.results)):
+        return Verdict()
+    excuse = _excuse(step, steno, peer)
+    return Verdict(excuse=excuse) if excuse else Verdict(
+        fault=f"{steno.state or 'success'} instead of {peer.state or 'success'}")
+
+
+def describe(answer: Answer, other: Answer) -> list[str]:
+    """Returns the lines that show an answer, without the results and rows that `other` shares."""
+    lines = []
+    for at, result in enumerate(answer.results):
+        theirs = other.results[at] if at < len(other.results) else Result([], [], "")
+        surplus = _multiset(result.rows) - _multiset(theirs.rows)
+        if len(answer.results) > 1 and not surplus and result.tag == theirs.tag:
+            continue
+        lines.append(f"{result.tag}: " + ", ".join(f"{name} {type_}" for name, type_ in result.columns))
+        rows = [list(row) for row in surplus.elements()] if len(result.rows) > 12 and surplus else result.rows
+        lines += ["  " + "|".join("NULL" if v is None else v[:200] for v in row) for row in rows[:12]]
+        lines += ["  ..."] * (len(result.rows) > 12)
+    return lines + [f"{answer.state} {answer.message}"] * bool(answer.state)

@@ -4,6 +4,7 @@ import contextlib
 import io
 import pathlib
 import random
+import shlex
 import subprocess
 import tempfile
 import types
@@ -12,6 +13,7 @@ import unittest.mock
 
 import driver
 from driver import Job
+from jobs import JOBS
 
 HERE = pathlib.Path(__file__).resolve().parent
 LISTING = "printf 'Test project x\\n  Test  #7: one\\n  Test #12: two\\n  Test #13: three\\n'"
@@ -94,6 +96,17 @@ class DriverTest(unittest.TestCase):
 
 
 class CommandTest(unittest.TestCase):
+    def test_the_scripts_of_the_jobs_accept_their_flags(self):
+        for one in JOBS:
+            words = shlex.split(one.command.format(seed=1, seconds=1, test="t"))
+            scripts = [word for word in words if word.startswith(("tests/", "tools/"))]
+            for script in scripts:
+                with self.subTest(one.name):
+                    usage = subprocess.check_output([*words[:words.index(script) + 1], "--help"],
+                                                    cwd=HERE.parents[1], text=True)
+                    for flag in filter(lambda word: word.startswith("--"), words):
+                        self.assertIn(flag.partition("=")[0], usage)
+
     def test_bad_arguments_are_refused(self):
         for argument in ("--minutes=0", "--minutes=soon", "--minutes=nan", "--only=nothing"):
             ran = subprocess.run([HERE / "run", argument], capture_output=True, timeout=60)

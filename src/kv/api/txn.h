@@ -45,6 +45,9 @@ namespace steno::kv {
 
 enum class Isolation : uint8_t { kSerializable, kRepeatableRead, kReadCommitted };
 
+// Opaque; valid until rolled back past or released.
+using SavepointToken = uint64_t;
+
 struct GetOptions {
   LockStrength lock = LockStrength::kNone;
   WaitPolicy wait = WaitPolicy::kBlock;
@@ -59,6 +62,9 @@ struct GetOptions {
   // MultiGet may report the keys as absent without asking or locking. If one is present or locked,
   // the commit then fails with kRetry. REQUIRES: the caller writes the keys, and commits next.
   bool assume_absent = false;
+  // If set, the read ignores the transaction's own writes since this savepoint, except for bulk
+  // writes. REQUIRES: the keys belong to tables.
+  SavepointToken snapshot = 0;
 };
 
 struct GetResult {
@@ -80,6 +86,7 @@ struct ScanOptions {
   // The caller will lock every row of the page with this strength, waiting if it has to. The scan
   // may take the locks that are free, which saves that call its round trip.
   LockStrength will_lock = LockStrength::kNone;
+  SavepointToken snapshot = 0;  // as in GetOptions
 };
 
 // A page: rows in scan order, own writes merged in. Continue with the span cut at `resume`
@@ -136,9 +143,6 @@ struct TxnCosts {
   int64_t waited_ns = 0;   // for their answers
   int64_t locking_ns = 0;  // of these, for the answers to those that ask for locks
 };
-
-// Opaque; valid until rolled back past or released.
-using SavepointToken = uint64_t;
 
 class Txn {
  public:

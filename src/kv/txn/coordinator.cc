@@ -370,7 +370,8 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   }
   has_read_ = true;
   // A locking read of a key that the transaction has written itself was for the lock.
-  if (const std::optional<std::string>* write = writes_.Find(key)) return FromBuffer(*write);
+  if (const std::optional<std::string>* write = writes_.Find(key, options.snapshot))
+    return FromBuffer(*write);
   if (!get->value) return GetResult{};
   return GetResult{.value = std::move(get->value), .version = get->version};
 }
@@ -380,7 +381,8 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   options = WithRoomForPresence(Limited(options, 1), 1);
   LogLock(key, options);
   if (options.lock == LockStrength::kNone) {
-    if (const std::optional<std::string>* write = writes_.Find(key)) co_return FromBuffer(*write);
+    if (const std::optional<std::string>* write = writes_.Find(key, options.snapshot))
+      co_return FromBuffer(*write);
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
     if (!options.only_presence && !options.newest && TryRead(key, {}, &read)) {
@@ -416,7 +418,8 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   for (size_t i = 0; i < keys.size(); ++i) {
     const bool needs_lock = options.lock != LockStrength::kNone &&
                             !(options.only_presence && options.lock == LockStrength::kKeyShare);
-    const std::optional<std::string>* write = needs_lock ? nullptr : writes_.Find(keys[i]);
+    const std::optional<std::string>* write =
+        needs_lock ? nullptr : writes_.Find(keys[i], options.snapshot);
     if (write != nullptr) {
       results[i] = FromBuffer(*write);
     } else {
@@ -520,7 +523,8 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
     if (page->resume) (options.reverse ? covered.start : covered.end) = *page->resume;
     view->is_long = view->is_long || (is_whole && IsLongPage(*page));
     view->recent.AddScan(std::move(covered), options.reverse);
-    pages.push_back(writes_.Overlay(spans[i], options.reverse, options.max_rows, std::move(*page)));
+    pages.push_back(writes_.Overlay(spans[i], options.reverse, options.max_rows, std::move(*page),
+                                    options.snapshot));
   }
   has_read_ = true;
   if (writes_.failure()) co_return Fail(*writes_.failure());

@@ -160,9 +160,15 @@ size_t Overflow::BlockOf(const Run& run, KeyView key) {
   return behind == run.blocks.begin() ? 0 : static_cast<size_t>(behind - run.blocks.begin()) - 1;
 }
 
-KvResult<bool> Overflow::Find(KeyView key, std::optional<std::string>* value) const {
+size_t Overflow::RunsBefore(kv::SavepointToken snapshot) const {
+  if (snapshot == 0) return runs_.size();
+  return static_cast<size_t>(std::ranges::lower_bound(savepoints_, snapshot) - savepoints_.begin());
+}
+
+KvResult<bool> Overflow::Find(KeyView key, std::optional<std::string>* value,
+                              kv::SavepointToken snapshot) const {
   const uint64_t hash = Checksum(key);
-  for (size_t i = runs_.size(); i-- > 0;) {
+  for (size_t i = RunsBefore(snapshot); i-- > 0;) {
     const Run& run = *runs_[i];
     const bool may_hold = key >= run.blocks[0].first && key <= run.last && run.filter.MayHold(hash);
     if (!may_hold) continue;
@@ -190,8 +196,12 @@ struct Overflow::Reader::Cursor {
   const Key& key() const { return writes[at].key; }
 };
 
-Overflow::Reader::Reader(const Overflow* overflow, kv::Span span, bool reverse)
-    : overflow_(*overflow), span_(std::move(span)), reverse_(reverse) {}
+Overflow::Reader::Reader(const Overflow* overflow, kv::Span span, bool reverse,
+                         kv::SavepointToken snapshot)
+    : overflow_(*overflow),
+      span_(std::move(span)),
+      reverse_(reverse),
+      runs_(overflow->RunsBefore(snapshot)) {}
 Overflow::Reader::~Reader() = default;
 
 bool Overflow::Reader::Before(const Cursor& a, const Cursor& b) const {
@@ -234,7 +244,7 @@ KvResult<bool> Overflow::Reader::Advance(Cursor* cursor) const {
 }
 
 KvResult<bool> Overflow::Reader::Start() {
-  for (size_t i = 0; i < overflow_.runs_.size(); ++i) {
+  for (size_t i = 0; i < runs_; ++i) {
     auto cursor = std::make_unique<Cursor>(Cursor{.run = overflow_.runs_[i].get(), .age = i});
     ASSIGN_OR_RETURN(const bool has_one, Seek(cursor.get()));
     if (has_one) cursors_.push_back(std::move(cursor));

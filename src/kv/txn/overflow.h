@@ -60,8 +60,9 @@ class Overflow {
   int64_t bytes() const { return static_cast<int64_t>(size_); }
   int64_t memory_bytes() const;
 
-  // The newest write of the key. False: there is none.
-  kv::KvResult<bool> Find(kv::KeyView key, std::optional<std::string>* value) const;
+  // The newest write of the key, before the savepoint `snapshot` if set. False: there is none.
+  kv::KvResult<bool> Find(kv::KeyView key, std::optional<std::string>* value,
+                          kv::SavepointToken snapshot = 0) const;
   // Where it has writes: from the first to the last key of each index; other keys by themselves. By
   // key.
   std::vector<kv::Span> Spans() const;
@@ -77,6 +78,8 @@ class Overflow {
   };
   struct Run;
 
+  // Returns how many runs were written before the savepoint; all if it is 0.
+  size_t RunsBefore(kv::SavepointToken snapshot) const;
   kv::KvResult<std::vector<kv::Write>> ReadBlock(const Run& run, size_t block) const;
   // The last block that may hold the key, or what is behind it.
   static size_t BlockOf(const Run& run, kv::KeyView key);
@@ -94,8 +97,9 @@ class Overflow {
 // The newest write of each key of a span, by key, or from the last to the first.
 class Overflow::Reader {
  public:
-  // `overflow` outlives it, and does not change.
-  Reader(const Overflow* overflow, kv::Span span, bool reverse = false);
+  // `overflow` outlives it, and does not change. `snapshot`: as in Find.
+  Reader(const Overflow* overflow, kv::Span span, bool reverse = false,
+         kv::SavepointToken snapshot = 0);
   ~Reader();
   // False: there are no more.
   kv::KvResult<bool> Next(kv::Write* write);
@@ -111,6 +115,7 @@ class Overflow::Reader {
   const Overflow& overflow_;
   const kv::Span span_;
   const bool reverse_;
+  const size_t runs_;  // it reads the first so many
   bool started_ = false;
   std::vector<std::unique_ptr<Cursor>> cursors_;  // a heap: the next write is that of the first
 };

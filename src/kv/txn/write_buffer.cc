@@ -41,6 +41,7 @@ void WriteBuffer::Write(Key key, std::optional<std::string> value) {
       undo.before = std::move(entry);
       entry = Entry();
     }
+    entry.undo = undo_.size();
     undo_.push_back(std::move(undo));
   }
   if (added) bytes_ += static_cast<int64_t>(it->first.size());
@@ -116,18 +117,33 @@ void WriteBuffer::Spill(const Key& from) {
   }
 }
 
-const std::optional<std::string>* WriteBuffer::FindInOverflow(KeyView key) const {
-  const kv::KvResult<bool> found = overflow_->Find(key, &found_);
+const WriteBuffer::Entry* WriteBuffer::VersionAt(const Entries::value_type& newest,
+                                                 kv::SavepointToken snapshot) const {
+  const Entry* entry = &newest.second;
+  while (snapshot != 0 && entry != nullptr && entry->savepoint >= snapshot) {
+    // Spill moves the undo records of keys outside tables.
+    CHECK(entry->undo < undo_.size() && undo_[entry->undo].key == newest.first);
+    const std::optional<Entry>& before = undo_[entry->undo].before;
+    entry = before.has_value() ? &*before : nullptr;
+  }
+  return entry;
+}
+
+const std::optional<std::string>* WriteBuffer::FindInOverflow(KeyView key,
+                                                              kv::SavepointToken snapshot) const {
+  const kv::KvResult<bool> found = overflow_->Find(key, &found_, snapshot);
   if (!found.has_value()) failure_ = found.error();
   return found.has_value() && *found ? &found_ : nullptr;
 }
 
-const std::optional<std::string>* WriteBuffer::Find(KeyView key) const {
+const std::optional<std::string>* WriteBuffer::Find(KeyView key,
+                                                    kv::SavepointToken snapshot) const {
   if (!entries_.empty()) {
     const auto it = entries_.find(Key(key));
-    if (it != entries_.end()) return &it->second.value;
+    const Entry* const entry = it == entries_.end() ? nullptr : VersionAt(*it, snapshot);
+    if (entry != nullptr) return &entry->value;
   }
-  return has_overflow() ? FindInOverflow(key) : nullptr;
+  return has_overflow() ? FindInOverflow(key, snapshot) : nullptr;
 }
 
 bool WriteBuffer::HasIn(const Span& span) const {
@@ -144,7 +160,7 @@ std::vector<kv::Write> WriteBuffer::In(const Span& span) const {
   std::vector<kv::Write> writes;
   if (has_overflow()) {
     kv::ScanReply all;
-    for (auto& [key, entry] : EntriesFor(span, /*reverse=*/false, &all)) {
+    for (auto& [key, entry] : EntriesFor(span, /*reverse=*/false, &all, /*snapshot=*/0)) {
       writes.push_back({key, std::move(entry.value)});
     }
     if (!all.resume.has_value()) return writes;
@@ -158,10 +174,10 @@ std::vector<kv::Write> WriteBuffer::In(const Span& span) const {
   return writes;
 }
 
-WriteBuffer::Entries WriteBuffer::EntriesFor(const Span& span, bool reverse,
-                                             ScanReply* page) const {
+WriteBuffer::Entries WriteBuffer::EntriesFor(const Span& span, bool reverse, ScanReply* page,
+                                             kv::SavepointToken snapshot) const {
   Entries entries;
-  Overflow::Reader reader(overflow_.get(), Covered(span, reverse, page->resume), reverse);
+  Overflow::Reader reader(overflow_.get(), Covered(span, reverse, page->resume), reverse, snapshot);
   int64_t bytes = 0;
   for (kv::Write write;;) {
     const kv::KvResult<bool> more = reader.Next(&write);
@@ -183,20 +199,20 @@ WriteBuffer::Entries WriteBuffer::EntriesFor(const Span& span, bool reverse,
   const Span covered = Covered(span, reverse, page->resume);
   for (auto it = entries_.lower_bound(covered.start);
        it != entries_.end() && it->first < covered.end; ++it) {
-    entries[it->first] = it->second;
+    if (const Entry* const entry = VersionAt(*it, snapshot)) entries[it->first] = *entry;
   }
   return entries;
 }
 
-ScanPage WriteBuffer::Overlay(const Span& span, bool reverse, int64_t max_rows,
-                              ScanReply page) const {
-  if (!has_overflow()) return Merge(entries_, span, reverse, max_rows, std::move(page));
-  const Entries entries = EntriesFor(span, reverse, &page);
-  return Merge(entries, span, reverse, max_rows, std::move(page));
+ScanPage WriteBuffer::Overlay(const Span& span, bool reverse, int64_t max_rows, ScanReply page,
+                              kv::SavepointToken snapshot) const {
+  if (!has_overflow()) return Merge(entries_, span, reverse, max_rows, std::move(page), snapshot);
+  const Entries entries = EntriesFor(span, reverse, &page, snapshot);
+  return Merge(entries, span, reverse, max_rows, std::move(page), /*snapshot=*/0);
 }
 
 ScanPage WriteBuffer::Merge(const Entries& entries, const Span& span, bool reverse,
-                            int64_t max_rows, ScanReply page) {
+                            int64_t max_rows, ScanReply page, kv::SavepointToken snapshot) const {
   const Span covered = Covered(span, reverse, page.resume);
   auto begin = entries.lower_bound(covered.start);
   auto end = entries.lower_bound(covered.end);
@@ -209,12 +225,18 @@ ScanPage WriteBuffer::Merge(const Entries& entries, const Span& span, bool rever
   size_t row = 0;
   // True if a comes before b in the direction of the scan.
   const auto before = [reverse](KeyView a, KeyView b) { return reverse ? a > b : a < b; };
+  const auto advance = [&] { reverse ? --end : ++begin; };
   while (row < page.rows.size() || begin != end) {
     const auto next = begin == end ? end : reverse ? std::prev(end) : begin;
     const bool has_row = row < page.rows.size();
     const bool from_buffer = begin != end && (!has_row || !before(page.key(row), next->first));
+    const Entry* const entry = from_buffer ? VersionAt(*next, snapshot) : nullptr;
+    if (from_buffer && entry == nullptr) {
+      advance();
+      continue;
+    }
     const KeyView key = from_buffer ? KeyView(next->first) : page.key(row);
-    const bool deleted = from_buffer && !next->second.value.has_value();
+    const bool deleted = from_buffer && !entry->value.has_value();
     if (!deleted && max_rows != 0 && merged.rows.rows.size() == limit) {
       // The next page begins at this row; a reverse page ends, exclusively, at the last one given.
       merged.resume = Key(reverse ? merged.rows.key(limit - 1) : key);
@@ -227,12 +249,8 @@ ScanPage WriteBuffer::Merge(const Entries& entries, const Span& span, bool rever
       ++row;
       continue;
     }
-    if (!deleted) merged.rows.Append(key, *next->second.value, kv::Timestamp());
-    if (reverse) {
-      end = next;
-    } else {
-      ++begin;
-    }
+    if (!deleted) merged.rows.Append(key, *entry->value, kv::Timestamp());
+    advance();
   }
   merged.resume = page.resume;
   merged.rows.resume = page.resume;

@@ -8,7 +8,8 @@
 // savepoint there is none.
 //
 // The buffer lies over what the transaction reads from ranges: Overlay puts it over a page of a
-// scan, in either direction.
+// scan, in either direction. A read may name a savepoint as its `snapshot`; it then follows the
+// undo log back to the writes from before that savepoint.
 //
 // What takes more memory than a transaction may have goes to a file (overflow.h), the parts of each
 // savepoint by themselves; keys that are not in tables stay. Where that fails failure() says so,
@@ -58,14 +59,14 @@ class WriteBuffer {
   const std::optional<kv::Error>& failure() const { return failure_; }
 
   // The buffered write of `key`, or null. Valid until the next call.
-  const std::optional<std::string>* Find(kv::KeyView key) const;
+  const std::optional<std::string>* Find(kv::KeyView key, kv::SavepointToken snapshot = 0) const;
   bool HasIn(const kv::Span& span) const;
   std::vector<kv::Write> In(const kv::Span& span) const;
 
   // Merges the buffered writes of `span` into `page`, what a scan of `span` found in the range, and
   // cuts it after `max_rows` (0: does not). REQUIRES: `span` is not a point.
-  kv::ScanPage Overlay(const kv::Span& span, bool reverse, int64_t max_rows,
-                       kv::ScanReply page) const;
+  kv::ScanPage Overlay(const kv::Span& span, bool reverse, int64_t max_rows, kv::ScanReply page,
+                       kv::SavepointToken snapshot = 0) const;
 
   kv::SavepointToken CreateSavepoint();
   // REQUIRES: the savepoint exists. It stays; those made after it go.
@@ -84,6 +85,7 @@ class WriteBuffer {
     // The newest savepoint when it was written (0: none): what was there before that savepoint is
     // in the undo log.
     kv::SavepointToken savepoint = 0;
+    size_t undo = 0;  // its position in the undo log, as long as that or an older savepoint exists
   };
   using Entries = absl::btree_map<kv::Key, Entry>;
   struct Undo {
@@ -96,16 +98,20 @@ class WriteBuffer {
   };
 
   static int64_t BytesOf(const kv::Key& key, const Entry& entry);
-  static kv::ScanPage Merge(const Entries& entries, const kv::Span& span, bool reverse,
-                            int64_t max_rows, kv::ScanReply page);
+  // Returns the version of the entry that `snapshot` sees; null if none is in memory.
+  const Entry* VersionAt(const Entries::value_type& newest, kv::SavepointToken snapshot) const;
+  kv::ScanPage Merge(const Entries& entries, const kv::Span& span, bool reverse, int64_t max_rows,
+                     kv::ScanReply page, kv::SavepointToken snapshot) const;
   // Writes everything from `from` on to the file.
   void Spill(const kv::Key& from);
   kv::SavepointToken NewestSavepoint(kv::SavepointToken at_most) const;
   // What Find looks for in the file.
-  const std::optional<std::string>* FindInOverflow(kv::KeyView key) const;
+  const std::optional<std::string>* FindInOverflow(kv::KeyView key,
+                                                   kv::SavepointToken snapshot) const;
   // Cuts `page` where it would take more from the file than it may, and gives all writes up to
   // there.
-  Entries EntriesFor(const kv::Span& span, bool reverse, kv::ScanReply* page) const;
+  Entries EntriesFor(const kv::Span& span, bool reverse, kv::ScanReply* page,
+                     kv::SavepointToken snapshot) const;
   size_t IndexOf(kv::SavepointToken savepoint) const;
 
   const WriteBufferOptions options_;

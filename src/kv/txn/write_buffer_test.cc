@@ -43,12 +43,13 @@ kv::ScanReply Page(const std::map<kv::Key, std::string>& rows, const kv::Span& s
 
 // All pages of a scan, put together; each is as the contract says.
 Map ScanAll(const WriteBuffer& buffer, const std::map<kv::Key, std::string>& rows, kv::Span span,
-            bool reverse, int64_t max_rows, size_t range_max, bool* ordered) {
+            bool reverse, int64_t max_rows, size_t range_max, kv::SavepointToken snapshot,
+            bool* ordered) {
   Map found;
   std::optional<kv::Key> last;
   for (int pages = 0; pages < 100; ++pages) {
     kv::ScanPage page =
-        buffer.Overlay(span, reverse, max_rows, Page(rows, span, reverse, range_max));
+        buffer.Overlay(span, reverse, max_rows, Page(rows, span, reverse, range_max), snapshot);
     EXPECT_TRUE(max_rows == 0 || static_cast<int64_t>(page.rows.rows.size()) <= max_rows);
     for (size_t i = 0; i < page.rows.rows.size(); ++i) {
       const kv::Key key(page.rows.key(i));
@@ -70,6 +71,32 @@ std::vector<kv::Write> TakeAll(WriteBuffer* buffer) {
   std::vector<kv::Write> writes;
   for (kv::Write write; *reader.Next(&write);) writes.push_back(write);
   return writes;
+}
+
+// `model`: the writes that the snapshot sees.
+void CheckReads(const WriteBuffer& buffer, const std::map<kv::Key, std::string>& rows,
+                kv::SavepointToken snapshot, const Map& model, Rng* rng) {
+  const kv::Key point = RandomKey(rng);
+  const std::optional<std::string>* const found = buffer.Find(point, snapshot);
+  ASSERT_EQ(found != nullptr, model.contains(point));
+  if (found != nullptr) ASSERT_EQ(*found, model.at(point));
+
+  kv::Span span{RandomKey(rng), RandomKey(rng)};
+  if (span.end <= span.start) span = {"a", "z"};
+  Map expected;
+  for (const auto& [key, value] : rows) {
+    if (span.Contains(key)) expected[key] = value;
+  }
+  for (const auto& [key, value] : model) {
+    if (!span.Contains(key)) continue;
+    expected.erase(key);
+    if (value) expected[key] = value;
+  }
+  bool ordered = true;
+  ASSERT_EQ(ScanAll(buffer, rows, span, rng->Chance(1, 2), rng->Between(0, 4), rng->Below(4) + 1,
+                    snapshot, &ordered),
+            expected);
+  ASSERT_TRUE(ordered);
 }
 
 void RunHistory(uint64_t seed, WriteBufferOptions options = {}) {
@@ -118,22 +145,10 @@ void RunHistory(uint64_t seed, WriteBufferOptions options = {}) {
     if (in_memory && savepoints.empty()) ASSERT_EQ(buffer.bytes(), bytes);
     ASSERT_EQ(buffer.In({"a", "z"}).size(), model.size());
 
-    kv::Span span{RandomKey(&rng), RandomKey(&rng)};
-    if (span.end <= span.start) span = {"a", "z"};
-    Map expected;
-    for (const auto& [key, value] : rows) {
-      if (span.Contains(key)) expected[key] = value;
+    ASSERT_NO_FATAL_FAILURE(CheckReads(buffer, rows, 0, model, &rng));
+    for (const auto& [snapshot, then] : savepoints) {
+      ASSERT_NO_FATAL_FAILURE(CheckReads(buffer, rows, snapshot, then, &rng));
     }
-    for (const auto& [key, value] : model) {
-      if (!span.Contains(key)) continue;
-      expected.erase(key);
-      if (value) expected[key] = value;
-    }
-    bool ordered = true;
-    ASSERT_EQ(ScanAll(buffer, rows, span, rng.Chance(1, 2), rng.Between(0, 4), rng.Below(4) + 1,
-                      &ordered),
-              expected);
-    ASSERT_TRUE(ordered);
   }
   size_t writes = 0;
   for (const kv::Write& write : TakeAll(&buffer)) {

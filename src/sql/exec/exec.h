@@ -63,8 +63,14 @@ struct ExecContext {
   kv::Txn* TxnFor(const TableDescriptor& table) const {
     return table.as_of.empty() ? txn : txn_at(table.as_of);
   }
+  // The kv::GetOptions::snapshot of the plan's reads. Constraints read the latest rows instead.
+  kv::SavepointToken ReadSnapshot() const {
+    return statement_snapshot == nullptr ? 0 : *statement_snapshot;
+  }
 
   kv::Txn* txn = nullptr;
+  // The session's current one (session/statement_snapshot.h); null or 0: reads see all own writes.
+  const kv::SavepointToken* statement_snapshot = nullptr;
   std::function<kv::Txn*(kv::Timestamp)> txn_at;  // for AS OF SYSTEM TIME
   EvalContext* eval = nullptr;
   FunctionHost* session = nullptr;

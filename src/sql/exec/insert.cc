@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/partition_tree.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
@@ -15,29 +14,6 @@
 
 namespace steno::sql {
 namespace {
-
-// Whether rows of the table may be among what the node reads.
-bool MayRead(const PhysicalNode& node, const TableDescriptor& table) {
-  switch (node.kind) {
-    case PhysicalKind::kScan:
-      return StoresRowsOf(As<ScanNode>(node).table->id, table);
-    case PhysicalKind::kLookupJoin:
-      if (StoresRowsOf(As<LookupJoinNode>(node).table->id, table)) return true;
-      break;
-    case PhysicalKind::kCteScan:  // what it reads stands elsewhere
-      return true;
-    case PhysicalKind::kProject: {
-      // It reads all of its input before its first row: see OpenBefore.
-      const auto gathers = [](const ExprPtr& e) { return CallsVolatileRoutine(*e); };
-      if (std::ranges::any_of(As<ProjectNode>(node).exprs, gathers)) return false;
-      break;
-    }
-    default:
-      break;
-  }
-  return std::any_of(node.inputs.begin(), node.inputs.end(),
-                     [&](const PhysicalPtr& input) { return MayRead(*input, table); });
-}
 
 class InsertCursor : public Cursor {
  public:
@@ -50,8 +26,7 @@ class InsertCursor : public Cursor {
         triggers_(node.table, 'i', {}, context),
         update_triggers_(node.table, 'u',
                          WithGenerated(OrdinalsOf(node.on_conflict.assignments), node.rules),
-                         context),
-        reads_target_(MayRead(*node.inputs[0], *node.table)) {
+                         context) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
@@ -85,22 +60,10 @@ class InsertCursor : public Cursor {
   int64_t affected_rows() const override { return writer_.inserted() + updated_ + through_view_; }
 
  private:
-  // The next rows to insert; none: the end. What is read out of the table itself has to be what was
-  // in it before the first row is written.
+  // The next rows to insert; none: the end.
   Task<SqlResult<std::vector<Row>>> NextRows() {
-    if (reads_target_ && !gathered_.has_value()) {
-      SqlResult<std::vector<Row>> all = co_await ReadAll(input_.get(), context_);
-      CO_RETURN_IF_ERROR(all);
-      gathered_.emplace(&node_.inputs[0]->types);
-      for (Row& row : *all) gathered_->Push(std::move(row));
-    }
     Batch batch;
-    SqlResult<bool> more = false;
-    if (gathered_.has_value()) {
-      more = gathered_->Pop(&batch);
-    } else {
-      more = co_await input_->Next(&batch);
-    }
+    SqlResult<bool> more = co_await input_->Next(&batch);
     CO_RETURN_IF_ERROR(more);
     std::vector<Row> rows;
     for (size_t i = 0; *more && i < batch.rows(); ++i) rows.push_back(batch.GetRow(i));
@@ -380,9 +343,7 @@ class InsertCursor : public Cursor {
   RowTriggers triggers_;
   RowTriggers update_triggers_;  // of ON CONFLICT DO UPDATE
   int64_t through_view_ = 0;     // rows that INSTEAD OF triggers have taken
-  const bool reads_target_;
-  Awaited awaited_;  // by the assignments of ON CONFLICT
-  std::optional<RowQueue> gathered_;
+  Awaited awaited_;              // by the assignments of ON CONFLICT
   std::vector<Row> kept_;
   bool settled_ = false;  // kept_ meets nobody; met_ is to become changed_
   std::vector<Row> met_;

@@ -153,8 +153,8 @@ class CandidateSearch {
       for (size_t i = first; i < std::min(first + kSpansPerRead, lists.size()); ++i) {
         spans.push_back(*lists[i]->rest);
       }
-      const auto pages =
-          co_await context_.TxnFor(table_)->MultiScan(std::move(spans), {.max_rows = page_rows});
+      const auto pages = co_await context_.TxnFor(table_)->MultiScan(
+          std::move(spans), {.max_rows = page_rows, .snapshot = context_.ReadSnapshot()});
       if (!pages.has_value()) co_return FromKvError(pages.error());
       for (size_t i = 0; i < pages->size(); ++i)
         CO_RETURN_IF_ERROR(Append((*pages)[i], lists[first + i]));

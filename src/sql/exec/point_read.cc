@@ -35,7 +35,7 @@ class PointReadCursor : public Cursor {
     kv::Txn* const txn = context_->TxnFor(*scan_.table);
     std::optional<bool> found = txn->TryGet(key, {}, &value);
     if (!found.has_value()) {
-      auto got = co_await txn->Get(key, kv::GetOptions());
+      auto got = co_await txn->Get(key, {.snapshot = context_->ReadSnapshot()});
       if (!got.has_value()) co_return FromKvError(got.error());
       found = got->value.has_value();
       if (*found) value = *std::move(got->value);

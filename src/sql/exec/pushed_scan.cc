@@ -55,6 +55,7 @@ PushedScan::PushedScan(const ScanProgram& program, std::vector<kv::Span> spans, 
       options_{.reverse = reverse,
                .program = std::make_shared<const std::string>(EncodeScanProgram(program)),
                .runs_program_locally = context->pushdown == Pushdown::kOn},
+      context_(*context),
       reads_all_(reads_all),
       width_(reads_all ? kRangesAtOnce : 1) {
   for (kv::Span& span : spans) pieces_.push_back({.rest = std::move(span)});
@@ -93,6 +94,7 @@ std::vector<kv::Span> PushedScan::RestsOf(const std::vector<Piece*>& pieces) {
 Task<SqlStatus> PushedScan::ReadRound() {
   const std::vector<Piece*> asked = PiecesToRead();
   std::vector<kv::Span> spans = RestsOf(asked);
+  options_.snapshot = context_.ReadSnapshot();
   auto pages = co_await txn_->MultiScan(spans, options_);
   if (!pages.has_value()) co_return FromKvError(pages.error());
   const kv::ReadId last = txn_->last_read();

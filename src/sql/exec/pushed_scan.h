@@ -51,7 +51,8 @@ class PushedScan {
   Task<SqlStatus> ReadRound();
 
   kv::Txn* const txn_;
-  const kv::ScanOptions options_;
+  kv::ScanOptions options_;
+  const ExecContext& context_;
   const bool reads_all_;
   const size_t width_;  // pieces that are read together
   std::deque<Piece> pieces_;

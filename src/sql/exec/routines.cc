@@ -36,10 +36,6 @@ bool ReadsTables(const PhysicalNode& node) {
                                       [](const PhysicalPtr& input) { return ReadsTables(*input); });
 }
 
-bool MayChange(const Expr& call) {
-  return IsRoutineCall(call) && call.negated;
-}
-
 class GatheredCursor final : public Cursor {
  public:
   GatheredCursor(const PhysicalNode& node, ExecContext* context)
@@ -63,7 +59,7 @@ class GatheredCursor final : public Cursor {
 }  // namespace
 
 bool CallsVolatileRoutine(const Expr& expr) {
-  return AnyNode(expr, MayChange);
+  return AnyNode(expr, IsVolatileRoutineCall);
 }
 
 CursorPtr OpenBefore(const ExprList& exprs, const PhysicalNode& input, ExecContext* context) {

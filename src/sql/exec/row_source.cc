@@ -28,7 +28,7 @@ SqlError RowSource::Damaged() const {
 }
 
 Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
-  kv::GetOptions options;
+  kv::GetOptions options{.snapshot = snapshot()};
   if (is_primary()) {
     options.lock = lock.strength;
     options.wait = lock.wait;
@@ -70,7 +70,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockM
 Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<kv::Key> keys) {
   std::vector<std::optional<Row>> out(keys.size());
   if (keys.empty()) co_return out;
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, kv::GetOptions());
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, {.snapshot = snapshot()});
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<kv::Key> primary_keys;
   std::vector<size_t> places;  // of the rows that the entries lead to
@@ -94,7 +94,7 @@ Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<
 Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
-  const kv::GetOptions options{.lock = will_lock_, .newest = newest_};
+  const kv::GetOptions options{.lock = will_lock_, .newest = newest_, .snapshot = snapshot()};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < primary_keys.size(); ++i) {
@@ -125,6 +125,7 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   options.reverse = reverse;
   options.max_rows = max_rows;
   options.newest = newest_;
+  options.snapshot = snapshot();
   if (is_primary()) options.will_lock = will_lock_;
   auto read = co_await context_->TxnFor(*table_)->MultiScan(spans, options);
   if (!read.has_value()) co_return FromKvError(read.error());

@@ -75,6 +75,7 @@ class RowSource {
   SqlStatus DecodeSome(const kv::ScanReply& entries, size_t begin, size_t rows, Batch* out) const;
 
  private:
+  kv::SavepointToken snapshot() const { return newest_ ? 0 : context_->ReadSnapshot(); }
   Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
   // The rows that the keys of all pages lead to.
   Task<SqlStatus> Fetch(std::vector<Page>* pages);

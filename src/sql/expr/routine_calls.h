@@ -32,6 +32,10 @@ bool IsRoutineAwaited(const SqlError& error);
 // where somebody waits for them.
 const FunctionDef* RoutineFunction(bool strict, bool returns_set);
 bool IsRoutineCall(const Expr& expr);
+// Whether the function is declared VOLATILE.
+inline bool IsVolatileRoutineCall(const Expr& expr) {
+  return IsRoutineCall(expr) && expr.negated;
+}
 inline uint32_t RoutineOf(const Expr& call) {
   return static_cast<uint32_t>(call.value.as_int());
 }

@@ -18,6 +18,7 @@
 #include "sql/optimizer/physical_builder.h"
 #include "sql/optimizer/read_columns.h"
 #include "sql/optimizer/rules.h"
+#include "sql/optimizer/side_effects.h"
 #include "sql/plan/read_ordinals.h"
 
 namespace steno::sql {
@@ -63,6 +64,8 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   const std::set<std::string> disabled(options.disabled_rules.begin(),
                                        options.disabled_rules.end());
   RETURN_IF_ERROR(CheckComparable(logical));
+  // Before the rules, which may prove that a scan is empty and remove it.
+  const SideEffects effects = SideEffectsOf(logical);
   RETURN_IF_ERROR(Optimize(&logical, disabled));
   IndexedColumns indexed;
   SqlStatus known;
@@ -79,6 +82,8 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
                             std::to_string(builder.lost_column()));
   }
   planned->dependencies = view->dependencies();
+  planned->has_side_effects = effects.any;
+  planned->needs_snapshot = effects.needs_snapshot;
   MarkReadColumns(planned->root.get());
   PrepareScans(planned->root.get());
   return planned;

@@ -537,6 +537,10 @@ struct PlannedStatement {
   StatementTag tag = StatementTag::kSelect;
   bool returns_rows = false;
   bool read_only = true;  // changes and locks nothing
+  // It changes or locks rows, or calls a function that may have a side effect.
+  bool has_side_effects = false;
+  // It, or a function that it calls, may read a table after it has been written by either.
+  bool needs_snapshot = false;
   // The plan reads pg_catalog or calls functions that do: load a snapshot for the EvalContext.
   bool needs_system_catalog = false;
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)

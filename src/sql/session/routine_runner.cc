@@ -9,6 +9,7 @@
 #include "sql/schema/routine_body.h"
 #include "sql/session/acting_role.h"
 #include "sql/session/routine_call.h"
+#include "sql/session/statement_snapshot.h"
 #include "sql/session/table_use.h"
 #include "sql/types/errors.h"
 
@@ -177,6 +178,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   }
   std::optional<OpenWriters::Seal> seal;
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
+  std::optional<WithoutSnapshot> sees_all_writes;
+  if (is_volatile) sees_all_writes.emplace(&session_.txn_);
   std::optional<ActingRole> definer;
   if (routine.security_definer) {
     CO_ASSIGN_OR_RETURN(Settings::Actor owner, co_await FindActor(routine.owner));

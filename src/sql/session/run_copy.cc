@@ -7,9 +7,11 @@
 #include "sql/binder/standalone.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
+#include "sql/optimizer/side_effects.h"
 #include "sql/session/copy_rows.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/session_tables.h"
+#include "sql/session/statement_snapshot.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -105,6 +107,12 @@ Task<SqlStatus> InsertCopied(std::vector<Row> rows, CopyRowReader* reader, RowWr
     std::ranges::move(some, std::back_inserter(accepted));
   }
   co_return co_await write();
+}
+
+bool NeedsSnapshot(const PlannedCopy& plan) {
+  ExprList defaults;
+  for (const Assignment& one : plan.defaults) defaults.push_back(one.value);
+  return SideEffectsOf(*plan.insert, defaults).needs_snapshot;
 }
 
 }  // namespace
@@ -227,8 +235,7 @@ Task<SqlResult<int64_t>> SessionImpl::CopyFrom(const StatementCall* run,
     types.push_back(column.type);
   }
   CO_RETURN_IF_ERROR(PlaceForced(*copy, names, &format));
-  SqlStatus finished = co_await FinishOpenPortals(run->portal);
-  CO_RETURN_IF_ERROR(finished);
+  CO_RETURN_IF_ERROR(co_await FinishOpenPortals(run->portal));
   SqlStatus named = co_await LoadNamesFor(std::move(types));
   CO_RETURN_IF_ERROR(named);
   const std::shared_ptr<const LoadedCatalog> catalog = catalog_;  // triggers may load another
@@ -240,6 +247,7 @@ Task<SqlResult<int64_t>> SessionImpl::CopyFrom(const StatementCall* run,
   ExecContext context;
   context.eval = &eval;
   PrepareWriting(&context);
+  const StatementSnapshot snapshot(&txn_, NeedsSnapshot(plan));
   RowWriter writer(*plan.insert, &context);
   RowTriggers triggers(plan.insert->table, 'i', {}, &context);
   SqlStatus fired = co_await triggers.Begin();

@@ -6,6 +6,7 @@
 
 #include "sql/plan/explain.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/statement_snapshot.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -81,6 +82,7 @@ Task<SqlStatus> SessionImpl::RunToMeasure(PlanPtr plan, const StatementCall* run
     SqlStatus finished = co_await FinishOpenPortals(nullptr);
     CO_RETURN_IF_ERROR(finished);
   }
+  const StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
   auto execution = co_await Begin(plan, run->parameters, actuals);
   CO_RETURN_IF_ERROR(execution);
   Batch batch;

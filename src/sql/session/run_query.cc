@@ -8,6 +8,7 @@
 #include "sql/session/session_impl.h"
 #include "sql/session/session_tables.h"
 #include "sql/session/statement_samples.h"
+#include "sql/session/statement_snapshot.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -139,6 +140,7 @@ SqlStatus SessionImpl::CheckReadOnly(const PlannedStatement& plan) const {
 
 void SessionImpl::PrepareWriting(ExecContext* context) {
   context->txn = txn_.BeginKvIfNeeded();
+  context->statement_snapshot = &txn_.snapshots().current;
   context->txn_at = [this](kv::Timestamp at) { return txn_.KvAt(at); };
   context->session = this;
   context->memory.DrawOn(services_->memory);
@@ -345,9 +347,11 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     StatementCounts* const counts = counted ? CountsOf(statement) : nullptr;
     if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
     PlanSampler sampler(services_->cluster_view->monitor(), counts, *kv, began_micros);
+    StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
     auto execution = co_await Begin(plan, std::move(parameters), sampler.actuals());
     Outcome outcome = execution.has_value() ? Outcome() : execution.error();
     if (outcome.has_value()) outcome = AfterCommit(co_await Drain(&**execution, run), **execution);
+    snapshot.End();
     sampler.Finish(*plan, types_, outcome.has_value(), kv->error(), services_->db);
     if (settings_.log_min_duration_ms() >= 0) {
       logged_plan_ = plan;

@@ -44,6 +44,26 @@ int64_t BytesOf(const kv::Key& key, std::string_view value) {
   return static_cast<int64_t>(key.size() + value.size() + kNodeBytes);
 }
 
+// Walks the keys of a map that lie in a span, in either direction.
+template <typename Map>
+class KeyCursor {
+ public:
+  KeyCursor(const Map& map, const kv::Span& span, bool reverse)
+      : from_(map.lower_bound(span.start)), to_(map.lower_bound(EndOf(span))), reverse_(reverse) {}
+
+  bool done() const { return from_ == to_; }
+  const typename Map::value_type& entry() const { return reverse_ ? *std::prev(to_) : *from_; }
+  bool Precedes(const kv::Key& key) const {
+    return !done() && (reverse_ ? entry().first > key : entry().first < key);
+  }
+  void Advance() { reverse_ ? --to_ : ++from_; }
+
+ private:
+  typename Map::const_iterator from_;
+  typename Map::const_iterator to_;
+  const bool reverse_;
+};
+
 }  // namespace
 
 void TemporaryStore::Open(DescriptorId database_id) {
@@ -86,7 +106,22 @@ void TemporaryStore::NoteChange(const kv::Key& key) {
   if (!key.empty() && key[0] == keys::kCatalogPrefix) ++version_;
 }
 
-std::optional<std::string> TemporaryStore::Get(const kv::Key& key) const {
+const TemporaryStore::FirstChanges& TemporaryStore::ChangesSince(
+    kv::SavepointToken snapshot) const {
+  static const auto* const none = new FirstChanges();
+  if (snapshot == 0) return *none;
+  const auto savepoint = std::ranges::find(savepoints_, snapshot, &Savepoint::token);
+  CHECK(savepoint != savepoints_.end());
+  for (size_t& next = savepoint->indexed; next < undo_.size(); ++next) {
+    savepoint->first_changes.try_emplace(undo_[next].key, next);
+  }
+  return savepoint->first_changes;
+}
+
+std::optional<std::string> TemporaryStore::Get(const kv::Key& key,
+                                               kv::SavepointToken snapshot) const {
+  const FirstChanges& changes = ChangesSince(snapshot);
+  if (const auto it = changes.find(key); it != changes.end()) return undo_[it->second].before;
   const auto it = entries_.find(key);
   if (it == entries_.end()) return std::nullopt;
   return it->second;
@@ -130,17 +165,23 @@ void TemporaryStore::DropAll() {
 kv::ScanPage TemporaryStore::Scan(const kv::Span& span, kv::ScanOptions options) const {
   kv::ScanPage page;
   const auto most = static_cast<size_t>(options.max_rows > 0 ? options.max_rows : kPageRows);
-  auto from = entries_.lower_bound(span.start);
-  auto to = entries_.lower_bound(EndOf(span));
-  const auto append = [&](const Entries::value_type& entry) {
-    page.rows.Append(entry.first, entry.second, kv::Timestamp());
-  };
-  if (options.reverse) {
-    while (to != from && page.rows.rows.size() < most) append(*--to);
-    if (to != from) page.resume = to->first;
-  } else {
-    while (from != to && page.rows.rows.size() < most) append(*from++);
-    if (from != to) page.resume = from->first;
+  KeyCursor current(entries_, span, options.reverse);
+  KeyCursor changed(ChangesSince(options.snapshot), span, options.reverse);
+  while (!current.done() || !changed.done()) {
+    const bool is_changed = !changed.done() && !current.Precedes(changed.entry().first);
+    const kv::Key& key = is_changed ? changed.entry().first : current.entry().first;
+    if (page.rows.rows.size() == most) {
+      page.resume = options.reverse ? kv::Key(page.rows.key(most - 1)) : key;
+      break;
+    }
+    if (is_changed) {
+      const std::optional<std::string>& before = undo_[changed.entry().second].before;
+      if (before.has_value()) page.rows.Append(key, *before, kv::Timestamp());
+      changed.Advance();
+    } else {
+      page.rows.Append(key, current.entry().second, kv::Timestamp());
+    }
+    if (!current.done() && current.entry().first == key) current.Advance();
   }
   return page;
 }
@@ -152,6 +193,11 @@ TemporaryStore::Entries TemporaryStore::CatalogEntries(const kv::Span& span) con
 }
 
 void TemporaryStore::Undo(size_t size) {
+  for (const Savepoint& savepoint : savepoints_) {
+    if (savepoint.indexed <= size) continue;
+    savepoint.first_changes.clear();
+    savepoint.indexed = savepoint.undo_size;
+  }
   while (undo_.size() > size) {
     Change change = std::move(undo_.back());
     undo_.pop_back();
@@ -168,17 +214,15 @@ void TemporaryStore::Undo(size_t size) {
 }
 
 void TemporaryStore::RollbackTo(kv::SavepointToken token) {
-  const auto mark =
-      std::ranges::find(savepoints_, token, &decltype(savepoints_)::value_type::first);
+  const auto mark = std::ranges::find(savepoints_, token, &Savepoint::token);
   if (mark == savepoints_.end()) return;
-  const size_t size = mark->second;
+  const size_t size = mark->undo_size;
   savepoints_.erase(mark + 1, savepoints_.end());
   Undo(size);
 }
 
 void TemporaryStore::Release(kv::SavepointToken token) {
-  const auto mark =
-      std::ranges::find(savepoints_, token, &decltype(savepoints_)::value_type::first);
+  const auto mark = std::ranges::find(savepoints_, token, &Savepoint::token);
   savepoints_.erase(mark, savepoints_.end());
 }
 
@@ -326,7 +370,7 @@ class TemporaryTxn final : public kv::Txn {
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
     reads_here_ = store_.Owns(key);
     if (!reads_here_) return txn_->Get(std::move(key), options);
-    return Give<kv::GetResult>(kv::GetResult{.value = store_.Get(key)});
+    return Give<kv::GetResult>(kv::GetResult{.value = store_.Get(key, options.snapshot)});
   }
   std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
                              std::string* value) override {
@@ -345,7 +389,7 @@ class TemporaryTxn final : public kv::Txn {
     std::vector<size_t> places;
     for (size_t i = 0; i < keys.size(); ++i) {
       if (owned(keys[i])) {
-        results[i].value = store_.Get(keys[i]);
+        results[i].value = store_.Get(keys[i], options.snapshot);
       } else {
         places.push_back(i);
         others.push_back(std::move(keys[i]));

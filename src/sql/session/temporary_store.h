@@ -48,7 +48,8 @@ class TemporaryStore {
 
   // Whether the key belongs to a temporary relation.
   bool Owns(kv::KeyView key) const;
-  std::optional<std::string> Get(const kv::Key& key) const;
+  // `snapshot`: as in kv::GetOptions.
+  std::optional<std::string> Get(const kv::Key& key, kv::SavepointToken snapshot = 0) const;
   // No value: delete.
   void Write(const kv::Key& key, std::optional<std::string> value);
   void Clear(const kv::Span& span);
@@ -58,7 +59,7 @@ class TemporaryStore {
   // What is here of a part of the catalog; of all other spans: nothing.
   Entries CatalogEntries(const kv::Span& span) const;
 
-  void MarkSavepoint(kv::SavepointToken token) { savepoints_.emplace_back(token, undo_.size()); }
+  void MarkSavepoint(kv::SavepointToken token) { savepoints_.push_back({token, undo_.size()}); }
   void RollbackTo(kv::SavepointToken token);
   void Release(kv::SavepointToken token);
   void Commit();
@@ -75,7 +76,17 @@ class TemporaryStore {
     kv::Key key;
     std::optional<std::string> before;
   };
+  // By key, the position in undo_ of its first change since a savepoint.
+  using FirstChanges = std::map<kv::Key, size_t, std::less<>>;
+  struct Savepoint {
+    kv::SavepointToken token = 0;
+    size_t undo_size = 0;
+    // Filled on demand by the reads that use the savepoint as their snapshot.
+    mutable FirstChanges first_changes = {};
+    mutable size_t indexed = undo_size;
+  };
 
+  const FirstChanges& ChangesSince(kv::SavepointToken snapshot) const;
   void NoteChange(const kv::Key& key);
   void Undo(size_t size);
   void Erase(const kv::Span& span);
@@ -86,7 +97,7 @@ class TemporaryStore {
 
   Entries entries_;
   std::vector<Change> undo_;
-  std::vector<std::pair<kv::SavepointToken, size_t>> savepoints_;  // and the size of undo_ then
+  std::vector<Savepoint> savepoints_;
   std::map<DescriptorId, OnCommit> on_commit_;
   kv::Key schema_entry_;
   DescriptorId next_id_ = kFirstTemporaryId;

@@ -169,6 +169,12 @@ class Transaction {
     view_ = std::move(outer);
     UseView();
   }
+  // See statement_snapshot.h.
+  struct Snapshots {
+    kv::SavepointToken current = 0;  // of the running statement; 0: none
+    int open = 0;                    // also counts those of its callers
+  };
+  Snapshots& snapshots() { return snapshots_; }
   // Makes this a historical transaction. 25001 if it has run a query or has savepoints.
   Task<SqlStatus> ReadAsOf(kv::Timestamp at);
   // Whether ReadAsOf was called. Such a transaction shares no descriptors or plans with others.
@@ -246,7 +252,9 @@ class Transaction {
 
   // ExecContext::is_private.
   bool IsPrivate(DescriptorId table, uint32_t index) const {
-    return savepoints_.empty() && changes_.private_indexes.contains({table, index});
+    // Neither a rollback nor a snapshot can hide a bulk write.
+    return savepoints_.empty() && snapshots_.open == 0 &&
+           changes_.private_indexes.contains({table, index});
   }
   // Whether an attempt has failed since the session's last successful commit.
   bool has_failed_since_commit() const { return has_failed_since_commit_; }
@@ -297,6 +305,7 @@ class Transaction {
   std::unique_ptr<SessionTxn> kv_;
   kv::Isolation isolation_ = kv::Isolation::kSerializable;  // of kv_
   kv::ViewPtr view_;                                        // of the statement that runs
+  Snapshots snapshots_;
   kv::Timestamp as_of_;
   std::unique_ptr<Catalog> past_catalog_;
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;

@@ -1,0 +1,121 @@
+#include "sql/optimizer/side_effects.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "sql/catalog/partition_tree.h"
+#include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
+
+namespace steno::sql {
+namespace {
+
+// A partition shares rows with the tables above it.
+bool MayShareRows(const TableDescriptor& a, const TableDescriptor& b) {
+  const bool both_partitioned = a.tree != nullptr && b.tree != nullptr;
+  return both_partitioned || StoresRowsOf(a.id, b) || StoresRowsOf(b.id, a);
+}
+
+class EffectFinder {
+ public:
+  void Add(const LogicalNode& node) {
+    ForEachExpr(node, [this](const ExprPtr& e) { Add(*e); });
+    switch (node.kind) {
+      case LogicalKind::kScan:
+        scanned_.push_back(As<LogicalScan>(node).table.get());
+        break;
+      case LogicalKind::kInsert:
+        AddChange(As<LogicalInsert>(node));
+        break;
+      case LogicalKind::kUpdate:
+        AddScanningChange(As<LogicalUpdate>(node));
+        break;
+      case LogicalKind::kDelete:
+        AddScanningChange(As<LogicalDelete>(node));
+        break;
+      case LogicalKind::kMerge:
+        AddScanningChange(As<LogicalMerge>(node));
+        break;
+      default:
+        break;
+    }
+    for (const LogicalPtr& input : node.inputs) Add(*input);
+  }
+
+  void Add(const Expr& e) {
+    if (IsRoutineCall(e)) {
+      (IsVolatileRoutineCall(e) ? routines_write_ : routines_read_) = true;
+    } else if (e.function != nullptr && e.function->asks_sequences) {
+      calls_services_ = true;
+    }
+    for (const ExprPtr& arg : e.args) Add(*arg);
+  }
+
+  template <typename Change>
+  void AddChange(const Change& change) {
+    changed_.push_back(change.table.get());
+    AddTriggers(*change.table);
+    Add(change.rules);
+  }
+
+  SideEffects Finish(bool read_only) const {
+    const auto is_changed = [this](const TableDescriptor* scanned) {
+      return std::ranges::any_of(changed_, [scanned](const TableDescriptor* changed) {
+        return MayShareRows(*scanned, *changed);
+      });
+    };
+    const bool rereads = std::ranges::count_if(scanned_, is_changed) > target_scans_;
+    const bool writes = routines_write_ || !changed_.empty();
+    const bool reads = routines_read_ || rereads || (routines_write_ && !scanned_.empty());
+    return {.any = !read_only || routines_write_ || calls_services_,
+            .needs_snapshot = writes && reads};
+  }
+
+ private:
+  // Such a change reads all of its target rows before it writes one.
+  template <typename Change>
+  void AddScanningChange(const Change& change) {
+    AddChange(change);
+    ++target_scans_;
+  }
+
+  // The volatility of a trigger's function is not known yet.
+  void AddTriggers(const TableDescriptor& table) {
+    if (!table.triggers.empty()) routines_write_ = routines_read_ = true;
+    if (table.tree == nullptr) return;
+    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) AddTriggers(*leaf.table);
+  }
+
+  void Add(const RowRules& rules) {
+    for (const CheckConstraint& check : rules.checks) Add(*check.predicate);
+    for (const RowRules& leaf : rules.leaves) Add(leaf);
+  }
+
+  std::vector<const TableDescriptor*> scanned_;
+  std::vector<const TableDescriptor*> changed_;
+  int target_scans_ = 0;
+  bool routines_write_ = false;  // volatile ones, whose statements have their own snapshots
+  bool routines_read_ = false;   // the others, which read in this statement's snapshot
+  bool calls_services_ = false;  // sequences, advisory locks, coordination, replication slots
+};
+
+}  // namespace
+
+SideEffects SideEffectsOf(const LogicalStatement& statement) {
+  EffectFinder finder;
+  for (const LogicalCte& cte : statement.ctes) {
+    if (cte.plan != nullptr) finder.Add(*cte.plan);
+  }
+  for (const LogicalInitPlan& init : statement.init_plans) finder.Add(*init.plan);
+  finder.Add(*statement.root);
+  return finder.Finish(statement.read_only);
+}
+
+SideEffects SideEffectsOf(const InsertNode& insert, const ExprList& values) {
+  EffectFinder finder;
+  finder.AddChange(insert);
+  for (const ExprPtr& value : values) finder.Add(*value);
+  return finder.Finish(/*read_only=*/false);
+}
+
+}  // namespace steno::sql

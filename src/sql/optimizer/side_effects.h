@@ -1,0 +1,17 @@
+// What a statement may write and read while it runs, also through functions and triggers. Pure.
+#pragma once
+
+#include "sql/plan/logical.h"
+
+namespace steno::sql {
+
+struct SideEffects {
+  bool any = false;             // PlannedStatement::has_side_effects
+  bool needs_snapshot = false;  // PlannedStatement::needs_snapshot
+};
+
+SideEffects SideEffectsOf(const LogicalStatement& statement);
+// The same for COPY FROM, which computes `values` for each row that it inserts.
+SideEffects SideEffectsOf(const InsertNode& insert, const ExprList& values);
+
+}  // namespace steno::sql

@@ -17,6 +17,39 @@ class HistoryTest(unittest.TestCase):
     def client(self, index):
         return self.enterContext(c.Client(self.cluster.nodes[index]))
 
+    def wait_for_stale_table(self, client, table):
+        def is_there():
+            # Outside a block, a query of an unknown table is retried as a fresh one.
+            rows = client.run(f"BEGIN READ ONLY; SELECT count(*) FROM {table}")
+            client.run("ROLLBACK")
+            return rows.isdigit()
+        c.wait_until(is_there, 30, "the closed timestamp")
+
+    def test_a_session_with_stale_reads_writes_the_present(self):
+        self.cluster.sql("""
+            CREATE SEQUENCE s;
+            CREATE FUNCTION zero(i int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+                IF EXISTS (SELECT FROM t WHERE id = i) THEN UPDATE t SET v = 0 WHERE id = i; RETURN 1; END IF;
+                RETURN 0;
+            END $$;
+            CREATE TABLE later ()""")
+        stale = self.client(1)
+        stale.run("SET steno.max_staleness = '5min'")
+        self.wait_for_stale_table(stale, "later")
+        statements = [
+            "WITH u AS (UPDATE t SET v = 0 WHERE id + 0 = {} RETURNING 1) SELECT count(*) FROM u",
+            "WITH d AS (DELETE FROM t WHERE id + 0 = {} RETURNING 1) SELECT count(*) FROM d",
+            "SELECT FROM t LIMIT 0; UPDATE t SET v = 0 WHERE id + 0 = {} RETURNING 1",
+            "SELECT 1 FROM t WHERE id + 0 = {} FOR UPDATE",
+            "SELECT zero({})",
+            "SELECT FROM pg_advisory_xact_lock(1) WHERE false; SELECT count(*) FROM t WHERE id = {}",
+            "SELECT (setval('s', max(id)) = {})::int FROM t",
+        ]
+        # Three runs of each reach the plan cache.
+        for row, statement in enumerate(statements * 3, start=1000):
+            stale.run(f"INSERT INTO t VALUES ({row}, 1)")
+            self.assertEqual("1", stale.run(statement.format(row)), statement)
+
     def test_the_past_outlives_a_drop_and_a_failover(self):
         before = self.cluster.sql("SELECT hlc_timestamp()")
         self.cluster.sql("DELETE FROM t WHERE id > 10")
@@ -30,7 +63,7 @@ class HistoryTest(unittest.TestCase):
         stale.run("SET steno.max_staleness = '5min'")
         bounded.run("SET steno.max_staleness = '100ms'")
         self.cluster.sql("CREATE TABLE later AS SELECT 1")
-        c.wait_until(lambda: stale.run("TABLE later") == "1", 30, "the closed timestamp")
+        self.wait_for_stale_table(stale, "later")
         for node in self.cluster.nodes[1:]:
             node.kill()
 

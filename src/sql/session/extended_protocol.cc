@@ -297,6 +297,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
   const auto running = portal.empty() ? nullptr : it->second.Activate();
   run.max_rows = max_rows;
   run.simple = false;
+  run.only_queries_follow = sink->IsBeforeSync();
   const bool first = txn_.statements() == 0;
   const PreparedPtr statement = run.statement;
   const int64_t began = clock_time();

@@ -54,6 +54,12 @@ const ast::Statement* PlannedPart(const ast::Statement* tree) {
   return ast::As<ast::CreateTableAsStatement>(*tree).source.get();
 }
 
+SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& options,
+                            CatalogView* view) {
+  if (tree.kind != ast::StatementKind::kDeclareCursor) return PlanStatement(tree, options, view);
+  return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, options, view);
+}
+
 }  // namespace
 
 std::vector<ResultColumn> SessionImpl::ColumnsOf(const PlannedStatement& plan) {
@@ -191,16 +197,17 @@ Task<SqlResult<PlanPtr>> SessionImpl::MakePlan(const PreparedStatement* statemen
     tree = at_cursor[0].statement.get();
   }
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    if (tree->kind == ast::StatementKind::kDeclareCursor) {
-      const auto& declare = ast::As<ast::DeclareCursorStatement>(*tree);
-      ASSIGN_OR_RETURN(plan, PlanQuery(*declare.query, options, view));
-    } else {
-      ASSIGN_OR_RETURN(plan, PlanStatement(*tree, options, view));
-    }
+    ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));
     return {};
   };
   std::function<bool()> is_told = [&] { return tells && plan->returns_rows; };
   SqlStatus bound = co_await BindLoop(bind, is_told);
+  // A stale catalog may lack what the statement needs, and nobody retries a Parse or PREPARE.
+  if (!bound.has_value() && tells && txn_.reads_past()) {
+    txn_.ExpectQuery(false);
+    co_await txn_.AlignIsolation();
+    bound = co_await BindLoop(bind, is_told);
+  }
   CO_RETURN_IF_ERROR(bound);
   if (unseen.empty()) co_return plan;
   // A node that has just started knows no statistics yet, and a plan without may take a hundred

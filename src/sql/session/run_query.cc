@@ -310,7 +310,12 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::GoOn(const StatementCall* run) {
 
 Task<SqlResult<PlanPtr>> SessionImpl::PlanToRun(const StatementCall* run) {
   PreparedStatement* const statement = run->statement.get();
-  CO_RETURN_IF_ERROR(co_await EnsurePlan(statement));
+  const SqlStatus planned = co_await EnsurePlan(statement);
+  // A stale catalog may lack what the statement needs, and then nobody knows whether it writes.
+  if (!planned.has_value() || statement->plan->has_side_effects) {
+    CO_RETURN_IF_ERROR(txn_.RequireFresh());
+  }
+  CO_RETURN_IF_ERROR(planned);
   if (!statement->for_values.wanted() || run->parameters.empty()) co_return statement->plan;
   SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, &run->parameters);
   CO_RETURN_IF_ERROR(plan);

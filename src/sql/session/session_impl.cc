@@ -31,10 +31,23 @@ std::string LabelOf(const SessionOptions& options) {
       options.process_id);
 }
 
-// If it writes after all, a stale transaction is repeated as a fresh one.
+// If its plan has side effects, a stale transaction is retried as a fresh one.
 bool MayBeQuery(const ast::Statement& statement) {
   return statement.kind == ast::StatementKind::kSelect ||
          statement.kind == ast::StatementKind::kExecute;
+}
+
+// Returns the position from which on the statements only query, or use settings.
+size_t StartOfFinalQueries(const std::vector<PreparedPtr>& statements) {
+  using Kind = ast::StatementKind;
+  size_t start = statements.size();
+  for (; start > 0; --start) {
+    const ast::Statement& statement = *statements[start - 1]->statement();
+    const bool is_setting = statement.kind == Kind::kSet || statement.kind == Kind::kReset ||
+                            statement.kind == Kind::kShow;
+    if (!MayBeQuery(statement) && !is_setting) break;
+  }
+  return start;
 }
 
 bool EndsFailedBlock(const ast::Statement& statement) {
@@ -277,7 +290,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunStatement(StatementCall run) {
   TakeFormat();
   notices_ = run.out;
   routines_->BeginStatement();
-  txn_.ExpectQuery(is_cursor || MayBeQuery(*statement));
+  txn_.ExpectQuery(is_cursor || (MayBeQuery(*statement) && run.only_queries_follow));
   if (txn_.has_kv()) {
     txn_.BeginKvIfNeeded()->ForgetError();
     co_await txn_.AlignIsolation();
@@ -450,6 +463,7 @@ namespace {
 // The statements of one message, in turn.
 struct StatementString {
   std::vector<PreparedPtr> statements;
+  size_t final_queries = StartOfFinalQueries(statements);
   size_t next = 0;
   size_t first = 0;    // of the statements that a restart runs again
   size_t dropped = 0;  // statements before it are gone
@@ -496,9 +510,9 @@ Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, Resu
       run.next = run.first;
       continue;
     }
-    StatementCall call{run.statements[run.next]};
-    call.out = out;
+    StatementCall call{.statement = run.statements[run.next], .out = out};
     call.alone = run.statements.size() == 1;
+    call.only_queries_follow = run.next >= run.final_queries;
     const bool was_explicit = txn_.is_explicit();
     if (was_explicit && txn_.data_statements() == 0) {
       co_await out->Flush();

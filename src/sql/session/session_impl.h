@@ -235,6 +235,7 @@ class SessionImpl final : public Session, public FunctionHost {
     int64_t max_rows = 0;
     bool alone = true;  // the only statement of its Query
     bool simple = true;
+    bool only_queries_follow = false;  // in its implicit transaction
     bool may_commit = false;  // DO or CALL: no transaction block or other statement is around it
   };
   using Outcome = SqlResult<ExecuteOutcome>;
@@ -437,7 +438,7 @@ class SessionImpl final : public Session, public FunctionHost {
   // run_alter_setting.cc: `change` is a SET or RESET.
   SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std::string>* values);
   Task<Outcome> RunAlterSetting(const StatementCall* run);
-  Task<SqlStatus> SetModes(const ast::SetStatement& set, ResultBuffer* out);
+  Task<SqlStatus> SetModes(const ast::SetStatement& set, const StatementCall* run);
 
   // --- run_prepare.cc ---
   Task<Outcome> RunPrepare(const StatementCall* run);

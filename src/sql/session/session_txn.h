@@ -152,12 +152,12 @@ class SessionTxn final : public kv::Txn {
 
   // How the last failed operation failed; taken by the session when a statement begins.
   const std::optional<kv::Error>& error() const { return error_; }
+  void Note(const kv::Error& error);
   void ForgetError() { error_.reset(); }
   // Whether it can only be rolled back.
   bool dead() const { return abandoned_ || dead_; }
 
  private:
-  void Note(const kv::Error& error);
   // Returns false if there are too many.
   bool CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options);
   Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks();

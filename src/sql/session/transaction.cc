@@ -71,7 +71,17 @@ std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) con
 
 bool Transaction::MayReadStale() const {
   if (settings_->max_staleness_ms() == 0 || is_historical()) return false;
-  return is_explicit() ? read_only() : expects_query_;
+  return is_explicit() ? read_only() : expects_query_ && !requires_fresh_;
+}
+
+SqlStatus Transaction::RequireFresh() {
+  if (is_explicit()) return {};
+  requires_fresh_ = true;
+  if (!is_stale_) return {};
+  const kv::Error error{.kind = kv::ErrorKind::kReadOnly,
+                        .message = "a transaction that has read stale data cannot write"};
+  kv_->Note(error);
+  return FromKvError(error);
 }
 
 bool Transaction::NeedsPresent(kv::ErrorKind kind) const {
@@ -221,6 +231,7 @@ void Transaction::End() {
   restart_ = {};
   data_statements_ = 0;
   statements_ = 0;
+  requires_fresh_ = false;
   state_ = State::kIdle;
 }
 

@@ -181,8 +181,12 @@ class Transaction {
   bool is_historical() const { return !as_of_.empty(); }
   // Whether it is historical, or reads stale data. It then takes no table locks.
   bool reads_past() const { return is_historical() || is_stale_; }
-  // Tells whether the next statement is a SELECT, which steno.max_staleness applies to.
+  // Tells whether the rest of an implicit transaction consists of SELECTs, which
+  // steno.max_staleness applies to.
   void ExpectQuery(bool is_query) { expects_query_ = is_query; }
+  // Keeps an implicit transaction from reading stale data. Fails if it already has; CanRestart then
+  // returns true.
+  SqlStatus RequireFresh();
   Catalog* catalog() const { return is_historical() ? past_catalog_.get() : services_->catalog; }
   // The KV transaction for tables with AS OF SYSTEM TIME. It ends with the main one.
   kv::Txn* KvAt(kv::Timestamp at);
@@ -311,6 +315,7 @@ class Transaction {
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
   bool has_failed_since_commit_ = false;
   bool expects_query_ = false;
+  bool requires_fresh_ = false;
   bool is_stale_ = false;       // kv_ is
   bool needs_present_ = false;  // the next kv_ repeats a stale one that has failed
   SchemaChanges changes_;

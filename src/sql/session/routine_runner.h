@@ -80,6 +80,7 @@ class RoutineRunner final : public RoutineHost {
   Task<SqlResult<bool>> MayCommit(const Expr* call);
   // Runs such a procedure outside of any plan; returns its output parameters, if it has any.
   Task<SqlResult<std::vector<Row>>> RunProcedure(const Expr* call, std::vector<Datum> args);
+  bool is_running() const { return depth_ > 0; }
   // How many triggers run, one in the other.
   int trigger_depth() const { return trigger_depth_; }
   // Where the function that runs was called from, as lines of CONTEXT.

@@ -3,6 +3,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sql/session/ignored_settings.h"
+#include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/settings_table.h"
 #include "sql/session/system_time.h"
@@ -78,7 +79,8 @@ SqlStatus SessionImpl::CheckTransactionSetting(std::string_view name,
                                                std::string_view value) const {
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting == nullptr) return {};
-  const bool queried = txn_.data_statements() > 0;
+  // The statement that has called a routine is not counted before it ends.
+  const bool queried = txn_.data_statements() > 0 || (routines_->is_running() && txn_.has_kv());
   if (setting->name == "transaction_isolation") {
     ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
     if (wanted == settings_.Show(setting->name)) return {};
@@ -123,7 +125,7 @@ SqlStatus SessionImpl::SetVariable(const ast::SetStatement& set) {
   return SetSetting(set.name, text, local);
 }
 
-Task<SqlStatus> SessionImpl::SetModes(const ast::SetStatement& set, ResultBuffer* out) {
+Task<SqlStatus> SessionImpl::SetModes(const ast::SetStatement& set, const StatementCall* run) {
   if (set.snapshot.has_value()) {
     if (settings_.isolation() == kv::Isolation::kReadCommitted) {
       co_return errors::FeatureNotSupported(
@@ -135,11 +137,12 @@ Task<SqlStatus> SessionImpl::SetModes(const ast::SetStatement& set, ResultBuffer
     co_return co_await txn_.ReadAsOf(at);
   }
   if (set.target == ast::SetStatement::Target::kTransaction) {
-    if (!txn_.is_explicit()) {
-      Notice(out, "WARNING",
+    if (!txn_.is_explicit() && run->alone) {
+      Notice(run->out, "WARNING",
              errors::Make(sqlstate::kNoActiveSqlTransaction,
                           "SET TRANSACTION can only be used in transaction blocks"));
-      co_return SqlStatus();
+      // In the extended protocol, more statements may follow before the Sync.
+      if (run->simple || run->out->IsBeforeSync()) co_return SqlStatus();
     }
     co_return co_await ApplyModes(set.modes);
   }
@@ -184,7 +187,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSet(const StatementCall* run) {
     co_return co_await RunSetConstraints(run);
   const auto& set = ast::As<ast::SetStatement>(statement);
   if (set.target != ast::SetStatement::Target::kVariable) {
-    CO_RETURN_IF_ERROR(co_await SetModes(set, run->out));
+    CO_RETURN_IF_ERROR(co_await SetModes(set, run));
   } else {
     if (set.scope == ast::SetStatement::Scope::kLocal && !txn_.is_explicit() && run->alone) {
       Notice(run->out, "WARNING",

@@ -200,8 +200,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   }
   if (!before.empty()) session_.TakeFormat();
   ++depth_;
+  committing_ += out->may_commit ? 1 : 0;
   SqlStatus run = set;
   if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
+  committing_ -= out->may_commit ? 1 : 0;
   --depth_;
   for (const auto& [name, value] : before) {
     // A plain SET in the function outlasts it.

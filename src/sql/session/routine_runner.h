@@ -72,6 +72,7 @@ class RoutineRunner final : public RoutineHost {
   // To be called before each of the client's statements.
   void BeginStatement() {
     guarded_.clear();
+    validated_plans_.clear();
     helpers_.BeginStatement();
   }
   // `may_commit`: no transaction block and no other statement is around it.
@@ -80,6 +81,11 @@ class RoutineRunner final : public RoutineHost {
   Task<SqlResult<bool>> MayCommit(const Expr* call);
   // Runs such a procedure outside of any plan; returns its output parameters, if it has any.
   Task<SqlResult<std::vector<Row>>> RunProcedure(const Expr* call, std::vector<Datum> args);
+  // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
+  // Returns true if such a procedure is running, and its transaction has not used the plan before.
+  bool NeedsValidation(const PlanPtr& plan) {
+    return committing_ > 0 && validated_plans_.insert(plan).second;
+  }
   bool is_running() const { return depth_ > 0; }
   // How many triggers run, one in the other.
   int trigger_depth() const { return trigger_depth_; }
@@ -131,8 +137,10 @@ class RoutineRunner final : public RoutineHost {
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
   std::vector<const plpgsql::Interpreter*> running_;
+  std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
   HelperCalls helpers_;
   int depth_ = 0;
+  int committing_ = 0;  // running procedures and blocks that may commit
   int trigger_depth_ = 0;
 };
 

@@ -363,7 +363,8 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
       logged_costs_ = WaitsSince(costs_before, kv->costs());
     }
     // Who has only called a function may not be allowed to any more. Commits prove changes.
-    const bool commit_proves = changes && !(txn_.looks_again() && txn_.is_explicit());
+    const bool commit_proves =
+        changes && !(txn_.looks_again() && txn_.is_explicit()) && !routines_->NeedsValidation(plan);
     const bool unread = !commit_proves && kv->costs().requests == costs_before.requests;
     if ((unread || !outcome.has_value()) && co_await IsOutdated(plan.get())) {
       outcome = FromKvError(*kv->error());

@@ -6,8 +6,7 @@
 
 #include "base/check.h"
 #include "sql/expr/function.h"
-#include "sql/types/compare.h"
-#include "sql/types/text/citext.h"
+#include "sql/types/identical.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -35,16 +34,6 @@ ExprPtr MakeJunction(ExprKind kind, ExprList args) {
   if (flat.empty()) return MakeBool(kind == ExprKind::kAnd);
   if (flat.size() == 1) return flat[0];
   return NewExpr(kind, kBoolType, std::move(flat));
-}
-
-bool EqualValues(const Expr& a, const Expr& b) {
-  if (a.value.is_null() || b.value.is_null()) return a.value.is_null() && b.value.is_null();
-  if (a.value.kind() != b.value.kind()) return false;
-  // Equal ones may yet be two.
-  if (IsCollated(a.type.id) || a.type.id == kCitextType) {
-    return a.value.kind() == Datum::Kind::kString && a.value.as_string() == b.value.as_string();
-  }
-  return IsComparable(a.type.id) && Compare(a.type.id, a.value, b.value) == 0;
 }
 
 }  // namespace
@@ -172,7 +161,7 @@ bool Equal(const Expr& a, const Expr& b) {
   }
   const bool only_syntax = a.kind == ExprKind::kFunction || a.kind == ExprKind::kCast;
   if (a.flag != b.flag && !only_syntax) return false;
-  if (a.kind == ExprKind::kConstant && !EqualValues(a, b)) return false;
+  if (!AreIdentical(a.value, b.value)) return false;
   for (size_t i = 0; i < a.args.size(); ++i) {
     if (!Equal(*a.args[i], *b.args[i])) return false;
   }

@@ -118,7 +118,7 @@ enum class Volatility : uint8_t { kImmutable, kStable, kVolatile };
 Volatility VolatilityOf(const Expr& e);
 // Whether it refers to no column: its value is the same for all rows of one execution.
 bool IsRowIndependent(const Expr& e);
-// Structural equality (positions and names aside).
+// Structural equality (positions and names aside). Constants must be identical, not just equal.
 bool Equal(const Expr& a, const Expr& b);
 
 // Appends the conjuncts of `e` (itself where it is no AND).

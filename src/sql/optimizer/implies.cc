@@ -5,6 +5,8 @@
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
+#include "sql/types/identical.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -31,14 +33,33 @@ bool HoldsForAll(const Expr& condition, const Expr& needed) {
   const bool lists = condition.kind == ExprKind::kInList && !condition.negated;
   if (needed.type.id != TypeId::kBool || (!equal && !lists)) return false;
   const Expr& column = *StripRelabels(condition.args[0]);
-  if (column.kind != ExprKind::kColumn) return false;
+  if (column.kind != ExprKind::kColumn || !TreatsEqualValuesAlike(needed)) return false;
+  // A COLLATE clause can make the comparison accept more than the column's own equality does.
+  const TypeId compared = condition.args[0]->type.id;
+  if (compared != column.type.id && IsCollated(compared)) return false;
   return std::all_of(condition.args.begin() + 1, condition.args.end(), [&](const ExprPtr& value) {
     return IsConstant(*value) && value->type.id == column.type.id &&
            HoldsAt(needed, column.index, *value);
   });
 }
 
+bool OnlyCompares(const Expr& e) {
+  constexpr std::string_view kComparisons[] = {"=", "<>", "<", "<=", ">", ">="};
+  if (e.kind == ExprKind::kIsNull) return true;
+  return e.function != nullptr && e.function->is_operator &&
+         std::ranges::count(kComparisons, e.function->name) > 0;
+}
+
 }  // namespace
+
+bool TreatsEqualValuesAlike(const Expr& e) {
+  if (e.kind == ExprKind::kColumn) return EqualityIsIdentity(e.type);
+  // NULLIF returns its argument.
+  const bool compares = OnlyCompares(e) && e.kind != ExprKind::kNullIf;
+  return std::ranges::all_of(e.args, [&](const ExprPtr& arg) {
+    return (compares && arg->kind == ExprKind::kColumn) || TreatsEqualValuesAlike(*arg);
+  });
+}
 
 bool Implies(const Expr& condition, const Expr& needed) {
   if (Equal(condition, needed) || HoldsForAll(condition, needed)) return true;

@@ -8,4 +8,8 @@ namespace steno::sql {
 // Whether `needed` holds for each row for which `condition` does, as far as can be seen.
 bool Implies(const Expr& condition, const Expr& needed);
 
+// Whether the expression has the same result for all equal values of its columns, even if they are
+// not identical (types/identical.h).
+bool TreatsEqualValuesAlike(const Expr& e);
+
 }  // namespace steno::sql

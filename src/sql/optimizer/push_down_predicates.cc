@@ -4,6 +4,7 @@
 
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/optimizer/implies.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
 
@@ -192,6 +193,10 @@ void PushIntoJoin(LogicalPtr& node, ExprList above) {
 }
 
 void PushIntoSetOp(LogicalPtr& node, ExprList conjuncts) {
+  // On the right of EXCEPT, a condition must not drop a row that cancels an equal one on the left.
+  const bool subtracts = As<LogicalSetOp>(*node).op == SetOpNode::Op::kExcept;
+  ExprList above =
+      TakeIf(&conjuncts, [&](const Expr& e) { return subtracts && !TreatsEqualValuesAlike(e); });
   for (LogicalPtr& input : node->inputs) {
     ExprList mine;
     for (const ExprPtr& e : conjuncts) {
@@ -204,6 +209,7 @@ void PushIntoSetOp(LogicalPtr& node, ExprList conjuncts) {
     }
     Push(input, std::move(mine));
   }
+  FilterHere(node, std::move(above));
 }
 
 // Below the first input goes what does not refer to `made`.

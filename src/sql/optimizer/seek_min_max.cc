@@ -12,30 +12,10 @@
 
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
+#include "sql/types/identical.h"
 
 namespace steno::sql {
 namespace {
-
-// Whether equal values of the type are the same value, so that it is no matter which row gives it.
-bool EqualIsSame(const Type& type) {
-  switch (type.id) {
-    case TypeId::kInt2:
-    case TypeId::kInt4:
-    case TypeId::kInt8:
-    case TypeId::kOid:
-    case TypeId::kText:
-    case TypeId::kVarchar:
-    case TypeId::kDate:
-    case TypeId::kTime:
-    case TypeId::kTimestamp:
-    case TypeId::kTimestampTz:
-      return true;
-    case TypeId::kNumeric:
-      return type.typmod >= 0;  // else 1.0 and 1.00
-    default:
-      return false;
-  }
-}
 
 struct End {
   size_t slot = 0;  // of the scan's columns
@@ -49,7 +29,7 @@ std::optional<End> EndOf(const AggregateCall& call, const LogicalScan& scan) {
       (last || call.aggregate->name == "min") && call.args.size() == 1 && call.filter == nullptr;
   if (!plain) return std::nullopt;
   const ExprPtr& column = StripRelabels(call.args[0]);
-  if (column->kind != ExprKind::kColumn || !EqualIsSame(column->type)) return std::nullopt;
+  if (column->kind != ExprKind::kColumn || !EqualityIsIdentity(column->type)) return std::nullopt;
   const auto at = std::ranges::find(scan.columns, column->index);
   if (at == scan.columns.end()) return std::nullopt;
   return End{static_cast<size_t>(at - scan.columns.begin()), last};

@@ -72,7 +72,10 @@ uint64_t RowOrder::PrefixOfTwo(const Datum& first, const Datum& second) const {
     const bool from_end = value.is_null() ? !keys_[key].nulls_first : keys_[key].descending;
     return from_end ? UINT32_MAX - ascending : ascending;
   };
-  return half(0, first) << 32 | half(1, second);
+  const uint64_t high = half(0, first);
+  // NULL shares its half with an extreme integer, so the second key must not decide between them.
+  if (high == 0 || high == UINT32_MAX) return high << 32 | high;
+  return high << 32 | half(1, second);
 }
 
 Sorter::Sorter(std::vector<SortKey> keys, const std::vector<Type>& types, const PhysicalNode& node,

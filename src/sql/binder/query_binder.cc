@@ -224,6 +224,9 @@ SqlStatus QueryBinder::Attach(Pending* pending, LogicalPtr* plan, const ExprList
     auto apply = std::make_unique<LogicalApply>();
     apply->mode = node.mapped().mode;
     apply->condition = GuardOf(id, exprs, (*plan)->columns);
+    const std::set<ColumnId> outer = FreeColumns(*node.mapped().plan);
+    apply->correlated = std::ranges::any_of(
+        (*plan)->columns, [&](ColumnId column) { return outer.contains(column); });
     apply->columns = (*plan)->columns;
     apply->columns.push_back(id);
     apply->inputs.push_back(std::move(*plan));

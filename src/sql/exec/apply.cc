@@ -64,10 +64,9 @@ class ApplyCursor : public Cursor {
     return values.Take();
   }
 
-  // Makes the right side's rows for the left row the answer at hand. Without bindings they are the
-  // same for all.
+  // Makes the right side's rows for the left row the answer at hand.
   Task<SqlStatus> RunRight(const Row& left) {
-    if (answer_ != nullptr && node_.bindings.empty()) co_return SqlStatus();
+    if (answer_ != nullptr && node_.runs_once) co_return SqlStatus();
     std::string values = node_.remember ? ValuesOf(left) : std::string();
     if (!node_.remember || answers_bytes_ > kAnswersBytesMax) Forget();
     const auto [it, is_new] = answers_.try_emplace(std::move(values));

@@ -202,7 +202,9 @@ BuiltNode PhysicalBuilder::BuildApply(const LogicalApply& node, const Demand& de
       std::ranges::all_of(out->bindings, [&](const ApplyNode::Binding& binding) {
         return IsKeyType(left.node->types[static_cast<size_t>(binding.slot)].id);
       });
-  out->remember = !out->bindings.empty() && comparable && IsRepeatable(*node.inputs[1]);
+  const bool repeatable = IsRepeatable(*node.inputs[1]);
+  out->remember = !out->bindings.empty() && comparable && repeatable;
+  out->runs_once = out->bindings.empty() && (repeatable || !node.correlated);
   EstimateCost(left.node.get());
   EstimateCost(right.node.get());
   AddWhole(node, left, right, out.get());

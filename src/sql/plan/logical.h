@@ -156,6 +156,9 @@ struct LogicalJoin final : LogicalNodeOf<LogicalKind::kJoin> {
 struct LogicalApply final : LogicalNodeOf<LogicalKind::kApply> {
   ApplyNode::Mode mode = ApplyNode::Mode::kScalar;
   ExprPtr condition;
+  // As written, the right input uses columns of the left one. Its volatile functions then run for
+  // each left row, even if a rule removes those uses.
+  bool correlated = true;
 };
 
 struct LogicalSortKey {

@@ -355,7 +355,7 @@ struct LookupJoinNode final : PhysicalNodeOf<PhysicalKind::kLookupJoin> {
 //   kArray     adds one column: an array of the values of its one column
 //   kInner     joins (LATERAL): left ++ right
 //   kLeft      the same, keeping left rows without match
-// Without bindings the right side runs once, when the first left row comes; with `remember`, once
+// With `runs_once` the right side runs once, when the first left row comes; with `remember`, once
 // for each combination of bound values, as far as memory allows.
 //
 // `whole` gives the right side's answers for all values at once: the columns of `right_keys`, and
@@ -372,6 +372,7 @@ struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   // kInner, kLeft: over left ++ right. Others: over left; the right side runs only for the rows
   // that pass, and the others get NULL. Null: true.
   ExprPtr condition;
+  bool runs_once = false;
   bool remember = false;
   PhysicalPtr whole;    // kScalar, kExists; null: none
   ExprList left_keys;   // over the left input's slots

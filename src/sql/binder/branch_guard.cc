@@ -38,38 +38,70 @@ ExprPtr GuardInCoalesce(const Expr& e, size_t position, ExprPtr inner) {
   return guard;
 }
 
-// Returns nullopt if `e` does not have the column, and null if it may read it for every row.
-std::optional<ExprPtr> FindGuard(ColumnId column, const Expr& e) {
-  if (e.kind == ExprKind::kColumn && e.index == column) return ExprPtr();
-  std::optional<ExprPtr> found;
-  for (size_t i = 0; i < e.args.size(); ++i) {
-    std::optional<ExprPtr> inner = FindGuard(column, *e.args[i]);
-    if (!inner.has_value()) continue;
-    if (found.has_value()) return ExprPtr();
-    found = e.kind == ExprKind::kCase       ? GuardInCase(e, i, *std::move(inner))
-            : e.kind == ExprKind::kCoalesce ? GuardInCoalesce(e, i, *std::move(inner))
-                                            : *std::move(inner);
-  }
-  return found;
+// OR ends at the first argument that is true, and AND at the first that is false.
+ExprPtr GuardInJunction(const Expr& e, size_t position, const ExprPtr& inner) {
+  ExprList before(e.args.begin(), e.args.begin() + static_cast<std::ptrdiff_t>(position));
+  auto guard = std::make_shared<Expr>();
+  guard->kind = ExprKind::kCase;
+  guard->type = Type{TypeId::kBool};
+  guard->args = {
+      e.kind == ExprKind::kOr ? MakeOr(std::move(before)) : MakeNot(MakeAnd(std::move(before))),
+      MakeBool(false), inner == nullptr ? MakeBool(true) : inner};
+  return guard;
 }
+
+class GuardFinder {
+ public:
+  GuardFinder(ColumnId column, const std::vector<ColumnId>& available)
+      : column_(column), available_(available) {}
+
+  // Returns nullopt if `e` does not have the column, and null if it may read it for every row.
+  // `is_top`: only ANDs are above `e`. These conjuncts become filters and joins instead.
+  std::optional<ExprPtr> Find(const Expr& e, bool is_top) const {
+    if (e.kind == ExprKind::kColumn && e.index == column_) return ExprPtr();
+    const bool is_conjunction = is_top && e.kind == ExprKind::kAnd;
+    std::optional<ExprPtr> found;
+    for (size_t i = 0; i < e.args.size(); ++i) {
+      std::optional<ExprPtr> inner = Find(*e.args[i], is_conjunction);
+      if (!inner.has_value()) continue;
+      if (found.has_value()) return ExprPtr();
+      found = is_conjunction ? *std::move(inner) : GuardIn(e, i, *std::move(inner));
+    }
+    return found;
+  }
+
+  bool IsUsable(const Expr& guard) const {
+    // Each branch repeats the conditions before it.
+    constexpr size_t kGuardNodesMax = 500;
+    if (CountNodes(guard, kGuardNodesMax) > kGuardNodesMax) return false;
+    std::set<int> used;
+    CollectColumns(guard, &used);
+    const auto is_available = [this](int id) { return std::ranges::count(available_, id) > 0; };
+    return VolatilityOf(guard) != Volatility::kVolatile && std::ranges::all_of(used, is_available);
+  }
+
+ private:
+  ExprPtr GuardIn(const Expr& e, size_t position, ExprPtr inner) const {
+    if (e.kind == ExprKind::kCase) return GuardInCase(e, position, std::move(inner));
+    if (e.kind == ExprKind::kCoalesce) return GuardInCoalesce(e, position, std::move(inner));
+    if ((e.kind != ExprKind::kAnd && e.kind != ExprKind::kOr) || position == 0) return inner;
+    ExprPtr guard = GuardInJunction(e, position, inner);
+    return IsUsable(*guard) ? guard : inner;
+  }
+
+  const ColumnId column_;
+  const std::vector<ColumnId>& available_;
+};
 
 }  // namespace
 
 ExprPtr GuardOf(ColumnId column, const ExprList& exprs, const std::vector<ColumnId>& available) {
   Expr all;
-  all.kind = ExprKind::kRow;
+  all.kind = ExprKind::kAnd;
   all.args = exprs;
-  ExprPtr guard = FindGuard(column, all).value_or(nullptr);
-  // Each branch repeats the conditions before it.
-  constexpr size_t kGuardNodesMax = 500;
-  if (guard == nullptr || CountNodes(*guard, kGuardNodesMax) > kGuardNodesMax ||
-      VolatilityOf(*guard) == Volatility::kVolatile) {
-    return nullptr;
-  }
-  std::set<int> used;
-  CollectColumns(*guard, &used);
-  const auto is_available = [&](int id) { return std::ranges::count(available, id) > 0; };
-  return std::ranges::all_of(used, is_available) ? guard : nullptr;
+  const GuardFinder finder(column, available);
+  ExprPtr guard = finder.Find(all, /*is_top=*/true).value_or(nullptr);
+  return guard != nullptr && finder.IsUsable(*guard) ? guard : nullptr;
 }
 
 }  // namespace steno::sql

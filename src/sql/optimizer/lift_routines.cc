@@ -28,6 +28,8 @@ class Lifter {
   }
 
  private:
+  using ExprSlots = std::vector<ExprPtr*>;
+
   void Visit(LogicalNode& node) {
     for (LogicalPtr& input : node.inputs) Visit(*input);
     if (node.kind == LogicalKind::kFilter) CallOnce(&As<LogicalFilter>(node).predicate);
@@ -35,7 +37,42 @@ class Lifter {
       for (ExprPtr& filter : As<LogicalScan>(node).filters) CallOnce(&filter);
     }
     if (node.kind == LogicalKind::kAggregate || node.kind == LogicalKind::kWindow) {
-      ComputeBelow(node);
+      GuardArguments(node);
+      ExprSlots all;
+      ForEachExpr(node, [&](ExprPtr& e) { all.push_back(&e); });
+      std::erase_if(all, [](const ExprPtr* e) { return !CallsRoutines(**e); });
+      ComputeBelow(node, all);
+    }
+  }
+
+  // A function in the arguments of an aggregate must not run for rows that its FILTER rejects.
+  void GuardArguments(LogicalNode& node) {
+    std::vector<AggregateCall*> calls;
+    if (node.kind == LogicalKind::kAggregate) {
+      for (AggregateCall& call : As<LogicalAggregate>(node).calls) calls.push_back(&call);
+    } else {
+      for (WindowCall& call : As<LogicalWindow>(node).calls) calls.push_back(&call.call);
+    }
+    ExprSlots filters;
+    std::vector<std::pair<ExprPtr*, const AggregateCall*>> arguments;
+    for (AggregateCall* const call : calls) {
+      if (call->filter == nullptr) continue;
+      const size_t before = arguments.size();
+      const auto note = [&](ExprPtr& e) {
+        if (CallsRoutines(*e)) arguments.emplace_back(&e, call);
+      };
+      std::ranges::for_each(call->args, note);
+      for (AggregateOrder& key : call->order_by) note(key.expr);
+      if (arguments.size() > before) filters.push_back(&call->filter);
+    }
+    // Each filter is still evaluated once.
+    ComputeBelow(node, filters);
+    for (const auto& [argument, call] : arguments) {
+      auto guarded = std::make_shared<Expr>();
+      guarded->kind = ExprKind::kCase;
+      guarded->type = (*argument)->type;
+      guarded->args = {call->filter, *argument, MakeNull(guarded->type)};
+      *argument = std::move(guarded);
     }
   }
 
@@ -70,15 +107,15 @@ class Lifter {
     *predicate = MakeAnd(std::move(conjuncts));
   }
 
-  void ComputeBelow(LogicalNode& node) {
+  // Moves these expressions of the node into a projection below it.
+  void ComputeBelow(LogicalNode& node, const ExprSlots& moved) {
     const std::vector<ColumnId> below = node.inputs[0]->columns;
     std::vector<ColumnId> added;
     ExprList exprs;
-    ForEachExpr(node, [&](ExprPtr& e) {
-      if (!CallsRoutines(*e)) return;
-      added.push_back(statement_.columns.Add({.name = "call", .type = e->type}));
-      exprs.push_back(std::exchange(e, statement_.columns.Ref(added.back())));
-    });
+    for (ExprPtr* const e : moved) {
+      added.push_back(statement_.columns.Add({.name = "call", .type = (*e)->type}));
+      exprs.push_back(std::exchange(*e, statement_.columns.Ref(added.back())));
+    }
     if (added.empty()) return;
     auto project = std::make_unique<LogicalProject>();
     project->columns = below;

@@ -75,6 +75,7 @@ struct BindContext {
   std::vector<ExprPtr> open_parameters;
   bool open_parameters_are_text = false;
   bool parameters_allowed = true;
+  bool parameters_are_literals = false;  // see BindOptions
   // The fields of columns that hold rows, as far as they are known.
   std::map<ColumnId, std::vector<RowField>> row_shapes;
   // What functions that users made give, by their OIDs, as far as they are called.

@@ -22,6 +22,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   BindContext context(view);
   context.settings = options.settings;
   context.parameters_allowed = options.parameters_allowed;
+  context.parameters_are_literals = options.parameters_are_literals;
   context.open_parameters_are_text = options.open_parameters_are_text;
   context.names = options.names;
   context.variables = options.variables;

@@ -21,6 +21,9 @@ struct BindOptions {
   const FormatSettings* settings = &FormatSettings::Default();
   // False: nothing gives $1 a value, so naming it is 42P02.
   bool parameters_allowed = true;
+  // The plan cache has put the parameters in the place of literals. Their types then tell how to
+  // read those.
+  bool parameters_are_literals = false;
   // Gets what the names in the tree stand for, unless null.
   NameLog* names = nullptr;
   // What names may stand for beside columns; null: nothing.

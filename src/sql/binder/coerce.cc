@@ -7,6 +7,8 @@
 #include "sql/expr/function.h"
 #include "sql/types/coercion.h"
 #include "sql/types/io.h"
+#include "sql/types/multirange.h"
+#include "sql/types/range.h"
 
 namespace steno::sql {
 namespace {
@@ -33,6 +35,19 @@ ExprPtr MakeCast(BindContext& context, ExprPtr e, const Cast& cast, Type target,
   return out;
 }
 
+// The type whose input function reads a literal. Only an interval's modifier decides what the text
+// means; other modifiers apply to the value afterwards.
+Type InputTypeOf(Type target) {
+  return target.id == TypeId::kInterval ? target : Type{target.id};
+}
+
+// Whether DateStyle, IntervalStyle or TimeZone may decide what a literal of the type means.
+bool ContainsDatetime(TypeId type) {
+  if (IsTrueArray(type)) return ContainsDatetime(ElementOf(type));
+  if (IsMultirange(type)) return ContainsDatetime(RangeIn(type));
+  return IsDatetime(IsRange(type) ? BoundTypeOf(type) : type);
+}
+
 // Reads a literal of unknown type.
 SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type target,
                                CastContext cast_context, bool implicit) {
@@ -48,27 +63,24 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
     if (!cast.has_value()) return errors::CannotCast(constant->type, target).At(e->position);
     return MakeCast(context, std::move(constant), *cast, target, cast_context, implicit);
   }
-  // The session's zone, or the moment ("now", "today"), is in the value.
-  const bool of_session = target.id == TypeId::kTimestampTz || target.id == TypeId::kTimeTz ||
-                          (IsDatetime(target.id) && e->value.as_string().find_first_of(
-                                                        "0123456789") == std::string_view::npos);
-  if (of_session) context.cacheable = false;
-  Type bare{target.id};
-  if (target.id == TypeId::kInterval) bare.typmod = target.typmod;
+  const Type bare = InputTypeOf(target);
   if (context.stored && target.typmod >= 0 && bare.typmod < 0) {
     // The catalog keeps what was written, and cuts it when it reads it.
     ASSIGN_OR_RETURN(ExprPtr whole, ReadLiteral(context, e, bare, cast_context, implicit));
     const Cast length{target.id, target.id, CastContext::kImplicit, nullptr};
     return MakeCast(context, std::move(whole), length, target, cast_context, implicit);
   }
-  SqlResult<Datum> value = TextIn(bare, e->value.as_string(), *context.settings);
+  bool used_now = false;
+  FormatSettings settings = *context.settings;
+  settings.used_now = &used_now;
+  SqlResult<Datum> value = TextIn(bare, e->value.as_string(), settings);
+  if (used_now) context.cacheable = false;
   if (!value.has_value()) return Positioned(std::move(value).error(), e->position);
   SqlResult<Datum> cut = ApplyTypmod(target, *std::move(value), cast_context);
   if (!cut.has_value()) return std::move(cut).error();  // as from a cast that runs: no position
   constant->value = *std::move(cut);
-  // Readers of a view may have another DateStyle.
-  const bool is_date = target.id == TypeId::kDate || target.id == TypeId::kTimestamp;
-  if (context.names != nullptr && (IsOwnType(target.id) || of_session || is_date)) {
+  // Readers of a stored query may have other settings.
+  if (context.names != nullptr && (IsOwnType(target.id) || ContainsDatetime(target.id))) {
     const auto literal = context.names->literals.find(e->position);
     if (literal != context.names->literals.end()) {
       context.names->values.push_back({literal->second, TextForMessage(target, constant->value)});
@@ -81,7 +93,9 @@ ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
   // Clients know of no collation.
   const TypeId plain = Uncollated(target.id);
   Type& decided = context.parameters[static_cast<size_t>(e->index)];
-  if (decided.id == TypeId::kInvalid) decided = Type{plain};
+  if (decided.id == TypeId::kInvalid) {
+    decided = context.parameters_are_literals ? InputTypeOf({plain, target.typmod}) : Type{plain};
+  }
   auto parameter = std::make_shared<Expr>(*e);
   parameter->type = decided.id == plain ? Type{target.id, decided.typmod} : decided;
   return parameter;

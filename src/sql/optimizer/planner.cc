@@ -28,6 +28,7 @@ BindOptions BindOptionsOf(const PlanOptions& options) {
   return {.parameter_types = options.parameter_types,
           .settings = options.settings,
           .parameters_allowed = options.parameters_allowed,
+          .parameters_are_literals = options.parameters_are_literals,
           .variables = options.variables};
 }
 

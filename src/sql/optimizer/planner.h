@@ -26,6 +26,7 @@ struct PlanOptions {
   const FormatSettings* settings = &FormatSettings::Default();
   // False: nothing gives $1 a value, so naming it is 42P02.
   bool parameters_allowed = true;
+  bool parameters_are_literals = false;  // see BindOptions
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;
   // What is known of the tables' rows; may be empty.

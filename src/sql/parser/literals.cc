@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
-#include <limits>
 #include <utility>
 
 #include "sql/parser/scanner.h"
@@ -38,6 +37,7 @@ class LiteralTaker {
       if (!Step() || out_.literals.size() > kLiteralsMax) return std::nullopt;
     }
     if (verb_.empty()) return std::nullopt;
+    if (keeps_literals_) return WithoutLiterals{.text = std::string(sql_)};
     return std::move(out_);
   }
 
@@ -99,6 +99,8 @@ class LiteralTaker {
     }
     // Which of several queries a word belongs to, the parser knows.
     if (word == "with" || word == "union" || word == "intersect" || word == "except") return false;
+    // Grouping sets find their expressions by equality, which two parameters would break.
+    if (word == "rollup" || word == "cube" || word == "grouping") keeps_literals_ = true;
     values_next_ = word == "values";
     after_values_ = false;
     sets_ = (sets_ || (verb_ == "update" && word == "set")) && word != "where";
@@ -196,8 +198,8 @@ class LiteralTaker {
       Leave(end);
       return true;
     }
-    const bool small = value <= std::numeric_limits<int32_t>::max();
-    Take(Datum::Int(begin == digits ? value : -value), small ? TypeId::kInt4 : TypeId::kInt8, end);
+    if (begin != digits) value = -value;
+    Take(Datum::Int(value), std::in_range<int32_t>(value) ? TypeId::kInt4 : TypeId::kInt8, end);
     return true;
   }
 
@@ -234,6 +236,7 @@ class LiteralTaker {
   WithoutLiterals out_;
   std::string verb_;
   Before before_ = Before::kOther;
+  bool keeps_literals_ = false;
   bool operand_ = false;       // before the next token stands what an operator can follow
   bool literal_ = false;       // and it is a literal
   bool sets_ = false;          // within SET of an UPDATE

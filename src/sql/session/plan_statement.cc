@@ -163,7 +163,8 @@ Task<SqlResult<PlanPtr>> SessionImpl::MakePlan(const PreparedStatement* statemen
   settings.now_micros = txn_.start_micros();
   PlanOptions options;
   options.parameter_types = statement->declared;
-  if (statement->described) {
+  options.parameters_are_literals = statement->shared != nullptr;
+  if (statement->described && !options.parameters_are_literals) {
     // The client has been told, and has bound values of these types.
     options.parameter_types.clear();
     for (const Type& type : statement->parameters) options.parameter_types.push_back(type.id);

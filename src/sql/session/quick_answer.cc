@@ -115,14 +115,9 @@ bool SessionImpl::TryQuery(std::string_view sql, QuickAnswer* answer) try {
   if (statement == nullptr || statement->quick == nullptr || !HasPlan(*statement)) return false;
   // A SET in the block has left it without.
   format_.now_micros = txn_.is_explicit() ? txn_.start_micros() : clock_time();
-  quick_.parameters = statement->literals;
-  for (size_t i = 0; i < quick_.parameters.size(); ++i) {
-    if (statement->declared[i] != TypeId::kInvalid) continue;
-    SqlResult<Datum> value = DecodeParameter(statement->parameters[i], WireFormat::kText,
-                                             quick_.parameters[i].as_string(), format_);
-    if (!value.has_value()) return false;
-    quick_.parameters[i] = *std::move(value);
-  }
+  SqlResult<std::vector<Datum>> literals = statement->ReadLiterals(format_);
+  if (!literals.has_value()) return false;
+  quick_.parameters = *std::move(literals);
   if (!AnswerQuick(statement, answer)) return false;
   found_known_.reset();
   statements_.erase("");

@@ -65,19 +65,22 @@ PreparedPtr SessionImpl::FindKnown(std::shared_ptr<const std::string> source) {
   return statement;
 }
 
+SqlResult<std::vector<Datum>> PreparedStatement::ReadLiterals(
+    const FormatSettings& settings) const {
+  std::vector<Datum> values = literals;
+  for (size_t i = 0; i < values.size(); ++i) {
+    if (declared[i] != TypeId::kInvalid) continue;
+    RETURN_IF_ERROR(ValidateUtf8(literals[i].as_string()));
+    ASSIGN_OR_RETURN(values[i], TextIn(parameters[i], literals[i].as_string(), settings));
+  }
+  return values;
+}
+
 Task<SqlStatus> SessionImpl::BindLiterals(StatementCall* call) {
-  PreparedStatement& statement = *call->statement;
-  SqlStatus planned = co_await EnsurePlan(&statement);
-  CO_RETURN_IF_ERROR(planned);
+  CO_RETURN_IF_ERROR(co_await EnsurePlan(call->statement.get()));
   FormatSettings settings = settings_.format();
   settings.now_micros = txn_.start_micros();
-  call->parameters = statement.literals;
-  for (size_t i = 0; i < call->parameters.size(); ++i) {
-    if (statement.declared[i] != TypeId::kInvalid) continue;
-    const std::string text(call->parameters[i].as_string());
-    CO_RETURN_IF_ERROR(ValidateUtf8(text));
-    CO_ASSIGN_OR_RETURN(call->parameters[i], TextIn(statement.parameters[i], text, settings));
-  }
+  CO_ASSIGN_OR_RETURN(call->parameters, call->statement->ReadLiterals(settings));
   co_return SqlStatus();
 }
 

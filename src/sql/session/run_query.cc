@@ -96,6 +96,22 @@ void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
   statement->plan = nullptr;
 }
 
+SqlResult<std::vector<Datum>> ParametersFor(const PreparedStatement& statement,
+                                            const std::vector<Datum>& bound, int attempt,
+                                            const FormatSettings& settings) {
+  if (statement.variables != nullptr) return statement.variables->Values();
+  // After a schema change the literals may have other types.
+  if (attempt > 0 && statement.shared != nullptr) return statement.ReadLiterals(settings);
+  return bound;
+}
+
+void KeepInPortal(const PlanPtr& plan, ExecuteOutcome outcome, std::unique_ptr<Execution> execution,
+                  Portal* portal) {
+  portal->plan = plan;
+  portal->ended = outcome == ExecuteOutcome::kComplete;
+  if (!portal->ended) portal->execution = std::move(execution);
+}
+
 // Whether the plan inserts one batch of VALUES, and does nothing else.
 bool InsertsValuesOnly(const PlannedStatement& plan) {
   if (plan.root->kind != PhysicalKind::kInsert || !plan.ctes.empty() || !plan.init_plans.empty())
@@ -316,7 +332,10 @@ Task<SqlResult<PlanPtr>> SessionImpl::PlanToRun(const StatementCall* run) {
     CO_RETURN_IF_ERROR(txn_.RequireFresh());
   }
   CO_RETURN_IF_ERROR(planned);
-  if (!statement->for_values.wanted() || run->parameters.empty()) co_return statement->plan;
+  // A statement of the plan cache gets its custom plan by running as it was written.
+  const bool is_custom =
+      statement->for_values.wanted() && !run->parameters.empty() && statement->shared == nullptr;
+  if (!is_custom) co_return statement->plan;
   SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, &run->parameters);
   CO_RETURN_IF_ERROR(plan);
   statement->for_values.Compare(**plan, *statement->plan);
@@ -332,6 +351,8 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
   SessionTables::LargeChange large(tables_.get(), statement);
   for (int attempt = 0;;) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan, co_await PlanToRun(run));
+    CO_ASSIGN_OR_RETURN(auto parameters,
+                        ParametersFor(*statement, run->parameters, attempt, format_));
     const int64_t began_micros = clock_time();
     answer_.Reset();
     const bool changes = ChangesRows(*plan);
@@ -345,8 +366,6 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     const Transaction::Checkpoint checkpoint = txn_.Save();
     const int64_t inner_before = txn_.inner_statements();
     const kv::TxnCosts costs_before = kv->costs();
-    std::vector<Datum> parameters =
-        statement->variables == nullptr ? run->parameters : statement->variables->Values();
     // The execution of a portal that can be suspended would outlive the sampler.
     const bool counted = statement->variables == nullptr && run->max_rows == 0;
     StatementCounts* const counts = counted ? CountsOf(statement) : nullptr;
@@ -377,11 +396,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunQuery(const StatementCall* run) 
     large.End(changed);
     if (outcome.has_value()) {
       if (plan == statement->plan) statement->for_values.Learn(clock_time() - began_micros);
-      if (portal != nullptr) {
-        portal->plan = plan;
-        portal->ended = *outcome == ExecuteOutcome::kComplete;
-        if (!portal->ended) portal->execution = *std::move(execution);
-      }
+      if (portal != nullptr) KeepInPortal(plan, *outcome, *std::move(execution), portal);
       co_return outcome;
     }
     if (!outdated && !changed) co_return outcome;

@@ -87,6 +87,8 @@ struct PreparedStatement {
   // Charge for `parsed`, where nobody else keeps it.
   MemoryShare memory;
 
+  // Returns `literals` as values of the plan's parameters.
+  SqlResult<std::vector<Datum>> ReadLiterals(const FormatSettings& settings) const;
   const ast::Statement* statement() const {
     return shared != nullptr ? shared->statement.get() : parsed.statement.get();
   }

@@ -91,7 +91,7 @@ SqlResult<Datum> TimeToInterval(const Datum& value, const CastArgs& args) {
 
 SqlResult<Datum> TimeToTimeTz(const Datum& value, const CastArgs& args) {
   const absl::TimeZone& zone = args.settings.time_zone;
-  const int64_t today = DayOf(UtcToLocal(args.settings.now_micros, zone)) * kMicrosPerDay;
+  const int64_t today = DayOf(UtcToLocal(args.settings.Now(), zone)) * kMicrosPerDay;
   return Datum::TimeTz(value.as_int(), -ZoneOffsetOfLocal(today + value.as_int(), zone));
 }
 

@@ -37,6 +37,8 @@ struct FormatSettings {
   absl::TimeZone time_zone = absl::UTCTimeZone();
   // The transaction's start for 'now', 'today' and age(): microseconds since 2000-01-01 UTC.
   int64_t now_micros = 0;
+  // If not null, set to true when a conversion depends on now_micros.
+  bool* used_now = nullptr;
   // 1 to 3: shortest text that reads back the same; 0 and below: 15 (float4: 6) digits plus it.
   int extra_float_digits = 1;
   ByteaOutput bytea_output = ByteaOutput::kHex;
@@ -48,6 +50,10 @@ struct FormatSettings {
   // nullptr: values of enums read and print as markers.
   const OwnTypes* own_types = nullptr;
 
+  int64_t Now() const {
+    if (used_now != nullptr) *used_now = true;
+    return now_micros;
+  }
   static const FormatSettings& Default();
 };
 

@@ -53,7 +53,7 @@ int64_t FloorDays(int64_t micros) {
 
 // The local date that a relative word names.
 int64_t DateOfWord(DatetimeWord word, const FormatSettings& settings) {
-  const int64_t today = FloorDays(UtcToLocal(settings.now_micros, settings.time_zone));
+  const int64_t today = FloorDays(UtcToLocal(settings.Now(), settings.time_zone));
   if (word == DatetimeWord::kTomorrow) return today + 1;
   if (word == DatetimeWord::kYesterday) return today - 1;
   return today;
@@ -118,7 +118,7 @@ SqlResult<int64_t> ParseTimestamp(std::string_view text, const FormatSettings& s
   if (parsed.word == DatetimeWord::kNegInfinity) return kTimestampNegInfinity;
   if (parsed.word == DatetimeWord::kEpoch) return kUnixEpochDays * kMicrosPerDay;
   if (parsed.word == DatetimeWord::kNow) {
-    return UtcToLocal(settings.now_micros, settings.time_zone);
+    return UtcToLocal(settings.Now(), settings.time_zone);
   }
   return LocalTimestamp(parsed, TypeId::kTimestamp, text, settings);
 }
@@ -129,7 +129,7 @@ SqlResult<int64_t> ParseTimestampTz(std::string_view text, const FormatSettings&
   if (parsed.word == DatetimeWord::kInfinity) return kTimestampInfinity;
   if (parsed.word == DatetimeWord::kNegInfinity) return kTimestampNegInfinity;
   if (parsed.word == DatetimeWord::kEpoch) return kUnixEpochDays * kMicrosPerDay;
-  if (parsed.word == DatetimeWord::kNow) return settings.now_micros;
+  if (parsed.word == DatetimeWord::kNow) return settings.Now();
   ASSIGN_OR_RETURN(const int64_t local, LocalTimestamp(parsed, kType, text, settings));
   const int64_t utc = local - ZoneOf(parsed, local, settings.time_zone) * kMicrosPerSecond;
   if (!IsValidTimestamp(utc)) return errors::DatetimeOutOfRange(kType, text);
@@ -158,7 +158,7 @@ SqlResult<ParsedDatetime> ParseTimeOfDay(std::string_view text, TypeId type, Dat
 }
 
 int64_t LocalNow(const FormatSettings& settings) {
-  return UtcToLocal(settings.now_micros, settings.time_zone);
+  return UtcToLocal(settings.Now(), settings.time_zone);
 }
 
 }  // namespace
@@ -181,7 +181,7 @@ SqlResult<TimeTzValue> ParseTimeTz(std::string_view text, const FormatSettings& 
   const int64_t now = LocalNow(settings);
   if (parsed.word == DatetimeWord::kNow) {
     return TimeTzValue{now - FloorDays(now) * kMicrosPerDay,
-                       -ZoneOffsetAt(settings.now_micros, settings.time_zone)};
+                       -ZoneOffsetAt(settings.Now(), settings.time_zone)};
   }
   if (parsed.zone_is_name && !parsed.has_date) return errors::InvalidDatetime(kType, text);
   const int64_t days =

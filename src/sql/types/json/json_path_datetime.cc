@@ -24,7 +24,7 @@ std::pair<__int128, int32_t> MomentOf(const TemplateValue& value, const FormatSe
   int32_t east_s = value.east_s;
   if (settings != nullptr && !HasOwnZone(value) && local < kTimestampEnd) {
     east_s = IsTimeOfDay(value)
-                 ? ZoneOffsetAt(settings->now_micros, settings->time_zone)
+                 ? ZoneOffsetAt(settings->Now(), settings->time_zone)
                  : ZoneOffsetOfLocal(static_cast<int64_t>(local), settings->time_zone);
   }
   return {local - east_s * kMicrosPerSecond, IsTimeOfDay(value) ? -east_s : 0};

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -41,6 +42,9 @@ struct RelationUse {
   std::set<uint32_t> read = {};
   // What names stand for: the number of the column.
   std::map<ColumnId, uint32_t> columns = {};
+  // If the relation is written through the view of the use before this one: the columns that this
+  // view reads. They count as read if the statement reads any column of that view.
+  std::optional<std::set<uint32_t>> read_by_view = {};
 };
 
 class ExprBinder;  // expr_binder.h

@@ -410,6 +410,10 @@ class InsertBinder {
                                 "ON CONFLICT DO UPDATE not supported with exclusion constraints");
           }
           node_->conflict_indexes.push_back(c.index_id);
+          std::set<int> read;
+          for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
+          read.erase(-1);
+          target_.NoteReads(&context_, read);
           return {};
         }
       }
@@ -425,6 +429,7 @@ class InsertBinder {
     }
     const TableDescriptor named = ArbiterTable();
     std::set<uint32_t> wanted;
+    std::set<int> read;
     ExprList expressions;
     for (const ast::OnConflict::ArbiterItem& item : conflict.arbiter) {
       if (item.expr->kind != ast::ExprKind::kColumnRef) {
@@ -436,10 +441,7 @@ class InsertBinder {
       const ColumnDescriptor* found = named.FindColumn(name);
       if (found == nullptr) return errors::UndefinedColumn(name).At(item.expr->position);
       wanted.insert(found->id);
-      if (target_.first_use != target_.end_use &&
-          AsTable(context_.uses[target_.end_use - 1].relation) != nullptr) {
-        context_.uses[target_.end_use - 1].read.insert(found->id);
-      }
+      read.insert(table_->OrdinalOf(found->id));
     }
     ExprList conditions;
     if (conflict.arbiter_where != nullptr) {
@@ -447,6 +449,9 @@ class InsertBinder {
                        BindOnRow(named, *conflict.arbiter_where, Computation::kIndexPredicate));
       SplitConjuncts(where, &conditions);
     }
+    for (const ExprPtr& e : expressions) CollectColumns(*e, &read);
+    for (const ExprPtr& e : conditions) CollectColumns(*e, &read);
+    target_.NoteReads(&context_, read);
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
       ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));

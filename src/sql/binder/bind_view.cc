@@ -1,5 +1,7 @@
 // Views in FROM: their queries take their place. A view sees neither the members of WITH nor the
 // columns of the query that names it.
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "sql/binder/define_view.h"
@@ -22,6 +24,20 @@ LogicalPtr WithBarrier(LogicalPtr rows) {
   return barrier;
 }
 
+// A view's columns keep the ids that its query has named. Those names count as reads of the
+// relations below the view, but not of the view itself.
+void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* context) {
+  const auto charge = [&](RelationUse& use) {
+    for (const ColumnId id : std::span(context->named).subspan(first_named)) {
+      const auto column = use.columns.find(id);
+      if (column != use.columns.end()) use.read.insert(column->second);
+    }
+  };
+  std::ranges::for_each(std::span(context->uses).subspan(first_use), charge);
+  std::ranges::for_each(context->policy_uses, charge);
+  context->named.resize(first_named);
+}
+
 }  // namespace
 
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
@@ -41,12 +57,15 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
   // What it shows is its owner's to show; or that of whoever asks, also through other views.
   const DescriptorId user =
       std::exchange(context_.user, as_invoker ? context_.invoker : view.owner);
+  const size_t first_use = context_.uses.size();
+  const size_t first_named = context_.named.size();
   ++context_.views;
   SqlResult<BoundQuery> bound = [&] {
     const Unnoted unnoted(&context_);
     return BindQuery(query, nullptr, std::move(options));
   }();
   --context_.views;
+  ChargeNamedColumns(first_use, first_named, &context_);
   context_.user = user;
   context_.variables = variables;
   from_locking_ = std::move(locking);

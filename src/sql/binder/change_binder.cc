@@ -144,7 +144,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
     ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view, context));
     // Each is written by the owner of the one that it is seen through.
     for (const ViewPtr& one : target.view->views) {
-      if (context->user != kRootRoleId) context->uses.push_back({one, context->user});
+      context->uses.push_back({one, context->user});
       const bool as_invoker = context->view->AccessOf(one->id).as_invoker;
       context->user = as_invoker ? context->invoker : one->owner;
     }
@@ -164,13 +164,16 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   if (triggered)
     target.from.tables = {InstanceOfView(target.view->table, shown, target.from.scope)};
   target.instance = target.from.tables[0];
-  target.end_use = triggered ? own_uses : context->uses.size();
+  target.end_use = own_uses;
   for (size_t i = target.first_use; i < target.end_use; ++i) {
     RelationUse& use = context->uses[i];
     use.queried = false;
     use.inserts = what == "insert into";
     use.updates = what == "update";
     use.deletes = what == "delete from";
+    if (i > target.first_use && target.view.has_value()) {
+      use.read_by_view = target.view->sources[i - target.first_use - 1].read;
+    }
   }
   if (target.view.has_value()) {
     ShowThroughView(context, *target.view, shown, &target.from);
@@ -194,25 +197,38 @@ void ChangeTarget::NoteColumns(BindContext* context, const Scope& scope) const {
   for (const ScopeColumn& column : scope.columns()) use.columns.emplace(column.id, ++number);
 }
 
+std::set<uint32_t> ChangeTarget::NumbersOf(const std::set<int>& ordinals) const {
+  std::set<uint32_t> numbers;
+  if (view.has_value()) {
+    for (const ViewTarget::Column& column : view->columns) {
+      if (ordinals.contains(column.ordinal)) numbers.insert(column.number);
+    }
+    return numbers;
+  }
+  for (const int ordinal : ordinals) {
+    numbers.insert(instance.table->columns[static_cast<size_t>(ordinal)].id);
+  }
+  return numbers;
+}
+
 void ChangeTarget::NoteWrites(BindContext* context, std::string_view what,
                               const std::set<int>& ordinals) const {
+  const bool inserts = what == "insert into";
+  std::set<uint32_t> numbers = NumbersOf(ordinals);
   for (size_t i = first_use; i < end_use; ++i) {
-    RelationUse& use = context->uses[i];
-    const bool inserts = what == "insert into";
-    (inserts ? use.inserts : use.updates) = true;
-    std::set<uint32_t>& numbers = inserts ? use.inserted : use.updated;
-    if (const TablePtr table = AsTable(use.relation)) {
-      for (const int ordinal : ordinals) {
-        numbers.insert(table->columns[static_cast<size_t>(ordinal)].id);
-      }
-    } else if (i == first_use && view.has_value()) {
-      for (size_t k = 0; k < view->columns.size(); ++k) {
-        if (ordinals.contains(view->columns[k].ordinal)) {
-          numbers.insert(static_cast<uint32_t>(k + 1));
-        }
-      }
+    if (i > first_use) {
+      const std::vector<uint32_t>& shown = view->sources[i - first_use - 1].shown;
+      for (const uint32_t above : std::exchange(numbers, {})) numbers.insert(shown[above - 1]);
     }
+    RelationUse& use = context->uses[i];
+    (inserts ? use.inserts : use.updates) = true;
+    (inserts ? use.inserted : use.updated).insert(numbers.begin(), numbers.end());
   }
+}
+
+void ChangeTarget::NoteReads(BindContext* context, const std::set<int>& ordinals) const {
+  if (first_use == end_use) return;
+  context->uses[first_use].read.merge(NumbersOf(ordinals));
 }
 
 SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
@@ -231,7 +247,7 @@ SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
 
 void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const {
   // The last use is the table's, unless its user may do everything.
-  if (first_use != end_use && AsTable(context->uses[end_use - 1].relation) != nullptr) {
+  if (first_use != end_use && IdOf(context->uses[end_use - 1].relation) == instance.table->id) {
     RelationUse& use = context->uses[end_use - 1];
     for (size_t i = 0; i < ids.size(); ++i) {
       use.columns.emplace(ids[i], instance.table->columns[i].id);

@@ -66,6 +66,8 @@ struct ChangeTarget {
   void ResolveComputed(ExprList* exprs) const;
   // Notes which columns are written, by their ordinals: `what` as in BindTarget.
   void NoteWrites(BindContext* context, std::string_view what, const std::set<int>& ordinals) const;
+  // Notes that these columns need SELECT although no expression names them.
+  void NoteReads(BindContext* context, const std::set<int>& ordinals) const;
 
   // Whose privileges count for the table: those of the last view's owner, or the user's.
   DescriptorId user = kNoRole;
@@ -77,6 +79,9 @@ struct ChangeTarget {
   void NoteColumns(BindContext* context, const Scope& scope) const;
 
  private:
+  // The numbers that these columns of the table have in the relation that the statement names.
+  std::set<uint32_t> NumbersOf(const std::set<int>& ordinals) const;
+
   // Columns of the view that are expressions, as AddToScope has called them.
   std::map<ColumnId, ExprPtr> computed_;
 };

@@ -65,6 +65,7 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
 
 SqlStatus CheckAccess(const BindContext& context) {
   for (const std::vector<RelationUse>* const uses : {&context.uses, &context.policy_uses}) {
+    bool previous_is_read = false;
     for (const RelationUse& noted : *uses) {
       RelationUse use = noted;
       for (const ColumnId id : context.named) {
@@ -72,6 +73,11 @@ SqlStatus CheckAccess(const BindContext& context) {
           use.read.insert(column->second);
         }
       }
+      if (use.read_by_view.has_value() && previous_is_read) {
+        use.queried = true;
+        use.read.insert(use.read_by_view->begin(), use.read_by_view->end());
+      }
+      previous_is_read = use.queried || !use.read.empty();
       RETURN_IF_ERROR(CheckUse(context.view, use));
     }
   }

@@ -79,6 +79,8 @@ class LevelBinder {
               DescriptorId user, BindContext* context)
       : view_(view), alias_(alias), below_(below), user_(user), context_(*context) {}
 
+  const ViewTarget::Source& source() const { return source_; }
+
   // The result is over full rows of the table.
   SqlResult<ExprPtr> Bind(const ast::Expr& written, bool is_condition) {
     BindContext alone = ContextOfStored(context_.view);
@@ -102,6 +104,14 @@ class LevelBinder {
         is_condition ? binder.BindBool(written, "WHERE") : binder.BindTyped(written);
     --context.views;
     RETURN_IF_ERROR(bound);
+    for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
+      if (columns.contains(id)) source_.read.insert(columns[id]->number);
+    }
+    if (!is_condition) {
+      const auto plain =
+          (*bound)->kind == ExprKind::kColumn ? columns.find((*bound)->index) : columns.end();
+      source_.shown.push_back(plain == columns.end() ? 0 : plain->second->number);
+    }
     if (pending.subqueries.empty()) {
       ExprPtr over_table = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
         return node->kind == ExprKind::kColumn ? columns.at(node->index)->value : nullptr;
@@ -127,6 +137,7 @@ class LevelBinder {
   const ViewTarget& below_;
   const DescriptorId user_;
   BindContext& context_;
+  ViewTarget::Source source_;
 };
 
 class Reader {
@@ -169,7 +180,7 @@ class Reader {
       if (column.hidden || column.state != ElementState::kPublic) continue;
       const int ordinal = static_cast<int>(i);
       target.columns.push_back(
-          {column.name, MakeColumn(ordinal, column.type, column.name), ordinal});
+          {column.name, MakeColumn(ordinal, column.type, column.name), ordinal, column.id});
     }
     return target;
   }
@@ -186,7 +197,7 @@ class Reader {
       if (!value.has_value()) return Explain(view, std::move(value).error());
       const int ordinal = (*value)->kind == ExprKind::kColumn ? (*value)->index : -1;
       const ViewDescriptor::Column& column = view.columns[i];
-      columns.push_back({column.name, *std::move(value), ordinal});
+      columns.push_back({column.name, *std::move(value), ordinal, static_cast<uint32_t>(i + 1)});
       if (column.default_expr.empty()) continue;
       if (ordinal >= 0) {
         below.defaults[ordinal] = column.default_expr;
@@ -207,6 +218,7 @@ class Reader {
     }
     below.name = view.name;
     below.views.insert(below.views.begin(), std::make_shared<const ViewDescriptor>(view));
+    below.sources.insert(below.sources.begin(), binder.source());
     below.columns = std::move(columns);
     if (level.condition != nullptr) below.levels.push_back(std::move(level));
     const bool has_barrier = std::ranges::any_of(below.levels, &ViewTarget::Level::guarded);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,12 @@ struct ViewTarget {
     std::string name;
     ExprPtr value;     // over full rows of the table: slots are ordinals
     int ordinal = -1;  // the table's column that it is; -1: it is computed, and cannot be written
+    uint32_t number = 0;  // by which privileges name it
+  };
+  // What a view uses of the relation that it selects from, by column numbers.
+  struct Source {
+    std::vector<uint32_t> shown;  // by each column of the view; 0 if that is computed
+    std::set<uint32_t> read;      // in the select list or the condition
   };
   // The condition of a view, of this one or of one below it.
   struct Level {
@@ -38,6 +45,7 @@ struct ViewTarget {
   std::vector<Column> columns;
   std::vector<Level> levels;            // innermost first
   std::vector<ViewPtr> views;           // that it is seen through, outermost first
+  std::vector<Source> sources;          // one for each of `views`
   std::map<int, std::string> defaults;  // by ordinal: of the outermost view that has one
 
   // What rows are checked for that are written through the view.

@@ -11,6 +11,8 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
@@ -18,14 +20,34 @@
 namespace steno::sql {
 namespace {
 
-SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
-                                   const std::string& stored, const TableDescriptor& table) {
+// Returns the policy with the names that the table and its columns have in this descriptor.
+std::string WithOwnNames(const std::string& stored, const TableDescriptor& table) {
+  return WithNames(stored, [&](const StoredName& name) -> std::string {
+    const bool is_constant = name.kind == StoredName::Kind::kRelation && !IsPolicyQuery(stored);
+    if (name.id != table.id || is_constant) return ToMarker(name);
+    if (name.kind != StoredName::Kind::kColumn) return QuoteIdentifier(table.name);
+    const int ordinal = table.OrdinalOf(name.column);
+    return ordinal < 0 ? "\"?\""
+                       : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
+  });
+}
+
+// A condition that is bound over a row of its table.
+struct RowCondition {
+  std::string text;
+  ExprPtr bound;           // over ordinals, unless it is correlated
+  std::set<int> ordinals;  // that it uses
+  bool is_correlated = false;
+};
+
+// `text` is a query whose first item is the condition.
+SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
+                                    const std::string& text, const TableDescriptor& table) {
   if (std::ranges::count(context->secured_tables, table.id) > 0) {
     return errors::Make(
         sqlstate::kInvalidObjectDefinition,
         "infinite recursion detected in policy for relation \"" + table.name + "\"");
   }
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(stored), context->view));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   const ast::Expr& condition = *ast::As<ast::Select>(*query.body).items[0].expr;
@@ -39,24 +61,47 @@ SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
   SqlResult<ExprPtr> bound = binder.BindBool(condition, "POLICY");
   // A position in the policy's text tells nobody anything.
   if (!bound.has_value()) return std::move(bound).error().At(0);
-  if (!pending.subqueries.empty()) {
-    // The query runs with the privileges of the session's role.
-    if (user != context->invoker && user != kRootRoleId) {
-      return errors::FeatureNotSupported(
-                 "a policy with a correlated subquery cannot be applied for the owner of a view")
-          .WithHint("Compare a column with what the subquery gives, as in \"a IN (SELECT ..)\".");
-    }
-    const std::set<ColumnId> used = ColumnsUsedBy(**bound, pending);
-    std::vector<ExprBinder::NamedField> row;
-    for (size_t i = 0; i < columns.size(); ++i) {
-      const ColumnDescriptor& column = table.columns[i];
-      if (column.hidden || !used.contains(columns[i])) continue;
-      row.push_back({column.name, MakeColumn(static_cast<int>(i), column.type, column.name)});
-    }
-    return QueryForEachRow("(" + ToSql(condition) + ")::boolean", Type{TypeId::kBool}, table.name,
-                           row);
+  RowCondition out{.text = ToSql(condition),
+                   .bound = RemapColumns(*bound, [&](int id) { return id - columns[0]; }),
+                   .is_correlated = !pending.subqueries.empty()};
+  const std::set<ColumnId> used = ColumnsUsedBy(**bound, pending);
+  for (size_t i = 0; i < columns.size(); ++i) {
+    if (!table.columns[i].hidden && used.contains(columns[i]))
+      out.ordinals.insert(static_cast<int>(i));
   }
-  return RemapColumns(*bound, [&](int id) { return id - columns[0]; });
+  return out;
+}
+
+// `call`: kPolicyCall or kPresentPolicyCall.
+SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId user,
+                                     const RowCondition& condition, const TableDescriptor& table,
+                                     uint32_t call) {
+  // The query runs with the privileges of the session's role.
+  if (user != context.invoker && user != kRootRoleId) {
+    if (call == kPresentPolicyCall) {
+      return errors::FeatureNotSupported(
+          "a historical read cannot apply a policy with a subquery or a function for the owner of "
+          "a view");
+    }
+    return errors::FeatureNotSupported(
+               "a policy with a correlated subquery cannot be applied for the owner of a view")
+        .WithHint("Compare a column with what the subquery gives, as in \"a IN (SELECT ..)\".");
+  }
+  std::vector<ExprBinder::NamedField> row;
+  for (const int ordinal : condition.ordinals) {
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
+    row.push_back({column.name, MakeColumn(ordinal, column.type, column.name)});
+  }
+  return QueryForEachRow("(" + condition.text + ")::boolean", Type{TypeId::kBool}, table.name, row,
+                         call);
+}
+
+SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
+                                   const std::string& stored, const TableDescriptor& table) {
+  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(stored), context->view));
+  ASSIGN_OR_RETURN(const RowCondition condition, BindOverRow(context, user, text, table));
+  if (!condition.is_correlated) return condition.bound;
+  return AsQueryForEachRow(*context, user, condition, table, kPolicyCall);
 }
 
 // `name`: of the table, as the statement has it.
@@ -97,13 +142,24 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const st
     return bound;
   }
   ConstraintDescriptor check;
-  check.check_expr = WithNames(stored, [&](const StoredName& name) -> std::string {
-    if (name.kind != StoredName::Kind::kColumn) return NameById(name);
-    const int ordinal = table.OrdinalOf(name.column);
-    return ordinal < 0 ? "\"?\""
-                       : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
-  });
+  check.check_expr = ToParsable(WithOwnNames(stored, table));
   return CheckOf(check, table, context->view);
+}
+
+SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
+                                      const std::string& stored, const TableDescriptor& table) {
+  const bool is_query = IsPolicyQuery(stored);
+  if (!is_query && RoutinesIn(stored).empty()) return ConditionOf(context, user, stored, table);
+  ASSIGN_OR_RETURN(CatalogView* const present, context->view->Present());
+  const std::string query = (is_query ? "" : "SELECT ") + WithOwnNames(stored, table);
+  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(query), present));
+  // This only finds the columns. Privileges are checked when the query runs.
+  BindContext inspection = ContextOfStored(present);
+  inspection.user = inspection.invoker = kRootRoleId;
+  inspection.may_inline = false;
+  ASSIGN_OR_RETURN(const RowCondition condition,
+                   BindOverRow(&inspection, kRootRoleId, text, table));
+  return AsQueryForEachRow(*context, user, condition, table, kPresentPolicyCall);
 }
 
 SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,

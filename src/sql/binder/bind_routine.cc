@@ -96,13 +96,21 @@ SqlStatus CheckMayExecute(const BindContext& context, const Candidate& found) {
   const DescriptorId user = context.invoker;
   if (user == kRootRoleId) return {};
   const RelationAccess& access = context.view->AccessOf(found.all->id);
-  const auto acl = access.columns.find(found.routine->oid);
-  if (acl == access.columns.end()) return {};
+  const PastAccess* const past = access.past.get();
+  if (past == nullptr && !access.columns.contains(found.routine->oid)) return {};
   const Roles* const roles = context.view->FindRoles();
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(user)) return {};
-  const Roles::Held held = roles->HeldBy(user, found.routine->owner, acl->second);
-  return (held.granted & privilege::kExecute) != 0 ? SqlStatus() : Denied(*found.all);
+  const auto may = [user](const Roles& of, const Routine& routine, const RelationAccess& by) {
+    const auto acl = by.columns.find(routine.oid);
+    return acl == by.columns.end() || of.IsSuperuser(user) ||
+           (of.HeldBy(user, routine.owner, acl->second).granted & privilege::kExecute) != 0;
+  };
+  const bool allowed =
+      may(*roles, *found.routine, access) &&
+      (past == nullptr ||
+       may(*past->roles, *AsRoutine(past->relation)->Find(found.routine->oid), past->access));
+  return allowed ? SqlStatus() : Denied(*found.all);
 }
 
 // The functions that a call may mean. `*id`: the one that it does mean, where it says so.

@@ -47,6 +47,20 @@ class Holder {
   const Privileges whole_;
 };
 
+bool IsAllowed(const Roles& roles, const RelationUse& use, const RelationAccess& access) {
+  const Holder holder(roles, use, access);
+  const bool reads = use.queried || !use.read.empty();
+  return (!reads || holder.Has(privilege::kSelect, use.read)) &&
+         (!use.deletes || holder.Has(privilege::kDelete)) &&
+         (!use.inserts || holder.Has(privilege::kInsert, use.inserted)) &&
+         (!use.updates || holder.Has(privilege::kUpdate, use.updated));
+}
+
+bool WasAllowed(const PastAccess& past, RelationUse use) {
+  use.relation = past.relation;
+  return past.roles->IsSuperuser(use.user) || IsAllowed(*past.roles, use, past.access);
+}
+
 }  // namespace
 
 SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
@@ -54,12 +68,9 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
   const Roles* const roles = view->FindRoles();
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(use.user)) return {};
-  const Holder holder(*roles, use, view->AccessOf(IdOf(use.relation)));
-  const bool reads = use.queried || !use.read.empty();
-  const bool allowed = (!reads || holder.Has(privilege::kSelect, use.read)) &&
-                       (!use.deletes || holder.Has(privilege::kDelete)) &&
-                       (!use.inserts || holder.Has(privilege::kInsert, use.inserted)) &&
-                       (!use.updates || holder.Has(privilege::kUpdate, use.updated));
+  const RelationAccess& access = view->AccessOf(IdOf(use.relation));
+  const bool allowed =
+      IsAllowed(*roles, use, access) && (access.past == nullptr || WasAllowed(*access.past, use));
   return allowed ? SqlStatus() : Denied(use.relation);
 }
 
@@ -86,16 +97,29 @@ SqlStatus CheckAccess(const BindContext& context) {
 
 namespace {
 
-// The policies of the table that hold for the user; null: he sees everything.
-SqlResult<const RelationAccess*> PoliciesFor(const BindContext& context, DescriptorId user,
-                                             const TableDescriptor& table) {
-  if (user == kRootRoleId || table.is_virtual || context.view == nullptr) return nullptr;
+// The policies of one time, with the roles of that time.
+struct PolicySet {
+  const RelationAccess* access = nullptr;
+  const Roles* roles = nullptr;
+};
+
+// The policies of the table that apply to the user: none, today's, or for a historical read also
+// those of its time.
+SqlResult<std::vector<PolicySet>> PoliciesFor(const BindContext& context, DescriptorId user,
+                                              const TableDescriptor& table) {
+  std::vector<PolicySet> sets;
+  if (user == kRootRoleId || table.is_virtual || context.view == nullptr) return sets;
   const RelationAccess& access = context.view->AccessOf(table.id);
-  if (!access.row_security) return nullptr;
+  const PastAccess* const past = access.past.get();
+  if (!access.row_security && (past == nullptr || !past->access.row_security)) return sets;
   const Roles* const roles = context.view->FindRoles();
   if (roles == nullptr) return NeedsLoading();
-  if (!PoliciesHold(*roles, user, table, access)) return nullptr;
-  if (context.view->scope().row_security) return &access;
+  if (PoliciesHold(*roles, user, table, access)) sets.push_back({&access, roles});
+  if (past != nullptr && !roles->IsSuperuser(user) &&
+      PoliciesHold(*past->roles, user, *AsTable(past->relation), past->access)) {
+    sets.push_back({&past->access, past->roles.get()});
+  }
+  if (sets.empty() || context.view->scope().row_security) return sets;
   return errors::InsufficientPrivilege(
       "query would be affected by row-level security policy for table \"" + table.name + "\"");
 }
@@ -114,17 +138,19 @@ ExprPtr Never() {
 // What rows have to be like for the command, each with the name of a restrictive policy. `written`:
 // new rows, which WITH CHECK is for.
 SqlResult<std::vector<std::pair<std::string, ExprPtr>>> ConditionsFor(
-    BindContext* context, const RelationAccess& access, DescriptorId user, char command,
-    bool written, const TableDescriptor& table) {
+    BindContext* context, const PolicySet& set, DescriptorId user, char command, bool written,
+    const TableDescriptor& table) {
   ExprList any;
   std::vector<std::pair<std::string, ExprPtr>> all;
-  for (const Policy& policy : access.policies) {
-    if (!HoldsFor(policy, *context->view->FindRoles(), user, command)) continue;
+  for (const Policy& policy : set.access->policies) {
+    if (!HoldsFor(policy, *set.roles, user, command)) continue;
     const bool check = written && !policy.allowed.empty();
     const std::string& stored = check ? policy.allowed : policy.visible;
     // Without a condition for these rows, a policy neither admits nor restricts any.
     if (stored.empty()) continue;
-    ASSIGN_OR_RETURN(ExprPtr condition, ConditionOf(context, user, stored, table));
+    ASSIGN_OR_RETURN(ExprPtr condition, set.access->past == nullptr
+                                            ? ConditionOf(context, user, stored, table)
+                                            : PresentConditionOf(context, user, stored, table));
     if (policy.permissive) {
       any.push_back(std::move(condition));
     } else {
@@ -139,30 +165,32 @@ SqlResult<std::vector<std::pair<std::string, ExprPtr>>> ConditionsFor(
 }  // namespace
 
 SqlStatus SecureRows(BindContext* context, DescriptorId user, char command, LogicalScan* scan) {
-  ASSIGN_OR_RETURN(const RelationAccess* const access, PoliciesFor(*context, user, *scan->table));
-  if (access == nullptr) return {};
-  ASSIGN_OR_RETURN(const auto conditions,
-                   ConditionsFor(context, *access, user, command, /*written=*/false, *scan->table));
-  for (const auto& [name, condition] : conditions) {
-    // The scan has all columns of the table, in their order.
-    ExprPtr filter = RemapColumns(
-        condition, [&](int ordinal) { return scan->columns[static_cast<size_t>(ordinal)]; });
-    // Most policies are for reading and for changing, and are asked once.
-    const bool known = std::ranges::any_of(
-        scan->filters, [&](const ExprPtr& other) { return Equal(*other, *filter); });
-    if (!known) scan->filters.push_back(std::move(filter));
+  ASSIGN_OR_RETURN(const std::vector<PolicySet> sets, PoliciesFor(*context, user, *scan->table));
+  for (const PolicySet& set : sets) {
+    ASSIGN_OR_RETURN(const auto conditions,
+                     ConditionsFor(context, set, user, command, /*written=*/false, *scan->table));
+    for (const auto& [name, condition] : conditions) {
+      // The scan has all columns of the table, in their order.
+      ExprPtr filter = RemapColumns(
+          condition, [&](int ordinal) { return scan->columns[static_cast<size_t>(ordinal)]; });
+      // Most policies are for reading and for changing, and are asked once.
+      const bool known = std::ranges::any_of(
+          scan->filters, [&](const ExprPtr& other) { return Equal(*other, *filter); });
+      if (!known) scan->filters.push_back(std::move(filter));
+    }
+    scan->secured = true;
   }
-  scan->secured = true;
   return {};
 }
 
 SqlStatus AddPolicyChecks(BindContext* context, DescriptorId user, char rows, bool reads,
                           const TableDescriptor& table, std::vector<CheckConstraint>* checks) {
-  ASSIGN_OR_RETURN(const RelationAccess* const access, PoliciesFor(*context, user, table));
-  if (access == nullptr) return {};
+  ASSIGN_OR_RETURN(const std::vector<PolicySet> sets, PoliciesFor(*context, user, table));
+  if (sets.empty()) return {};
+  // Rows are written only in the present, which has one set.
   const auto add = [&](char command, bool written) -> SqlStatus {
     ASSIGN_OR_RETURN(const auto conditions,
-                     ConditionsFor(context, *access, user, command, written, table));
+                     ConditionsFor(context, sets[0], user, command, written, table));
     for (const auto& [name, condition] : conditions) {
       checks->push_back({.name = name, .predicate = condition, .policy = rows});
     }
@@ -174,8 +202,8 @@ SqlStatus AddPolicyChecks(BindContext* context, DescriptorId user, char rows, bo
 
 SqlStatus RefusePolicies(const BindContext& context, DescriptorId user,
                          const TableDescriptor& table, std::string_view what) {
-  ASSIGN_OR_RETURN(const RelationAccess* const access, PoliciesFor(context, user, table));
-  if (access == nullptr) return {};
+  ASSIGN_OR_RETURN(const std::vector<PolicySet> sets, PoliciesFor(context, user, table));
+  if (sets.empty()) return {};
   return errors::FeatureNotSupported(std::string(what) + " not supported with row-level security")
       .WithHint("Use INSERT statements instead.");
 }

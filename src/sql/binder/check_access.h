@@ -40,5 +40,9 @@ SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedNam
 // A stored condition, over ordinals of the table; its subqueries read what `user` may.
 SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const std::string& stored,
                                const TableDescriptor& table);
+// The same for a table of the past and one of today's policies: its subqueries and functions read
+// the present.
+SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
+                                      const std::string& stored, const TableDescriptor& table);
 
 }  // namespace steno::sql

@@ -32,7 +32,7 @@ std::set<ColumnId> ColumnsUsedBy(const Expr& bound, const Pending& pending) {
 }
 
 ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& alias,
-                        const std::vector<ExprBinder::NamedField>& row) {
+                        const std::vector<ExprBinder::NamedField>& row, uint32_t call) {
   ExprList args(1);
   std::string columns;
   for (const ExprBinder::NamedField& column : row) {
@@ -43,7 +43,7 @@ ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& a
   const std::string query =
       "SELECT " + text + " FROM (SELECT " + columns + ") AS " + QuoteIdentifier(alias);
   args[0] = MakeConstant(Type{TypeId::kText}, Datum::String(query));
-  return MakeRoutineCall(kPolicyCall, "policy", RoutineFunction(/*strict=*/false, false), type,
+  return MakeRoutineCall(call, "policy", RoutineFunction(/*strict=*/false, false), type,
                          std::move(args), 0);
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sql/binder/expr_binder.h"
+#include "sql/expr/routine_calls.h"
 
 namespace steno::sql {
 
@@ -34,6 +35,7 @@ std::set<ColumnId> ColumnsUsedBy(const Expr& bound, const Pending& pending);
 // Returns a call that runs `SELECT text` over a row named `alias`, with the privileges of the
 // session's role.
 ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& alias,
-                        const std::vector<ExprBinder::NamedField>& row);
+                        const std::vector<ExprBinder::NamedField>& row,
+                        uint32_t call = kPolicyCall);
 
 }  // namespace steno::sql

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,8 @@ struct Policy {
   friend bool operator==(const Policy&, const Policy&) = default;
 };
 
+struct PastAccess;
+
 struct RelationAccess {
   std::optional<Acl> acl;           // none: DefaultAcl
   std::map<uint32_t, Acl> columns;  // by id, beside `acl`
@@ -37,6 +40,8 @@ struct RelationAccess {
   bool row_security = false;
   bool forced_row_security = false;  // for the owner, too
   std::vector<Policy> policies;      // by name
+  // Not stored. Set if the relation is read at a past time; all other members are today's.
+  std::shared_ptr<const PastAccess> past;
 
   // A view WITH (security_barrier). It shares the flag that only tables use, so that nodes of
   // release 0.2 can read and rewrite the record.
@@ -44,6 +49,15 @@ struct RelationAccess {
   void set_barrier(bool barrier) { forced_row_security = barrier; }
 
   friend bool operator==(const RelationAccess&, const RelationAccess&) = default;
+};
+
+// A historical read needs access both at its time and today.
+struct PastAccess {
+  Relation relation;  // with its owner and schema of that time
+  RelationAccess access;
+  RolesPtr roles;
+  DescriptorId last_schema = 0;
+  RolesPtr last_roles;  // of the moment before the relation was dropped; null if it still exists
 };
 
 // What a role may do with the relation as a whole, and with a column of it.

@@ -7,6 +7,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
+#include "sql/catalog/past_access.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/snapshot_of.h"
 #include "sql/catalog/type_names.h"
@@ -47,19 +48,6 @@ SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRo
     stored->defaults.insert(stored->defaults.end(), defaults->begin(), defaults->end());
   }
   return {};
-}
-
-Relation WithOwnerOf(const Relation& relation, const Relation& other) {
-  return std::visit(
-      [&other]<typename T>(const std::shared_ptr<const T>& descriptor) -> Relation {
-        if constexpr (requires { descriptor->owner; }) {
-          auto copy = std::make_shared<T>(*descriptor);
-          copy->owner = std::get<std::shared_ptr<const T>>(other)->owner;
-          return std::shared_ptr<const T>(std::move(copy));
-        }
-        return descriptor;
-      },
-      relation);
 }
 
 }  // namespace
@@ -167,12 +155,33 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadById(kv::Txn* txn, DescriptorI
   }
   CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadStored(txn, id));
   if (present_ == nullptr || !loaded.relation.has_value()) co_return loaded;
+  RolesPtr last_roles;
+  CO_ASSIGN_OR_RETURN(const CatalogView::Loaded last,
+                      co_await ReadLastVersion(id, txn->read_timestamp(), &last_roles));
+  CO_ASSIGN_OR_RETURN(RolesPtr roles, co_await past_roles_->LoadRoles(txn));
+  co_return WithPresentAccess(std::move(loaded), std::move(roles), last, std::move(last_roles));
+}
+
+Task<SqlResult<CatalogView::Loaded>> Catalog::ReadLastVersion(DescriptorId id, kv::Timestamp since,
+                                                              RolesPtr* last_roles) {
   const std::unique_ptr<kv::Txn> present = BeginPresent();
-  CO_ASSIGN_OR_RETURN(CatalogView::Loaded now, co_await ReadStored(present.get(), id));
-  if (!now.relation.has_value()) co_return loaded;
-  loaded.access = std::move(now.access);
-  loaded.relation = WithOwnerOf(*loaded.relation, *now.relation);
-  co_return loaded;
+  CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadStored(present.get(), id));
+  if (loaded.relation.has_value()) co_return loaded;
+  // Ids are never reused, so a binary search finds the last time at which the relation existed.
+  uint64_t existed = since.raw();
+  uint64_t dropped = std::max(present->read_timestamp(), present_->Now()).raw();
+  for (;;) {
+    const kv::Timestamp at(existed + (dropped - existed) / 2);
+    const std::unique_ptr<kv::Txn> txn = present_->Begin({.label = "privileges", .as_of = at});
+    CO_ASSIGN_OR_RETURN(loaded, co_await ReadStored(txn.get(), id));
+    if (at.raw() != existed) {
+      (loaded.relation.has_value() ? existed : dropped) = at.raw();
+      continue;
+    }
+    if (!loaded.relation.has_value()) co_return Damaged("history of relation", id);
+    CO_ASSIGN_OR_RETURN(*last_roles, co_await past_roles_->LoadRoles(txn.get()));
+    co_return loaded;
+  }
 }
 
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadStored(kv::Txn* txn, DescriptorId id) {

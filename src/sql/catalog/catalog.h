@@ -54,10 +54,10 @@ SqlError FromKvError(const kv::Error& error);
 class Catalog {
  public:
   Catalog() = default;
-  // A cache for the transactions of one time in the past. Roles, owners, privileges and policies
-  // are read from `present` instead, so that the past gives nobody back what was revoked. A
-  // relation that was dropped keeps those of its time.
-  explicit Catalog(kv::Db* present) : present_(present) {}
+  // A cache for the transactions of one time in the past. Roles, owners, privileges, policies and
+  // SECURITY DEFINER functions are read from `present`, or for a dropped relation from its last
+  // version. Those of the past are in RelationAccess::past.
+  explicit Catalog(kv::Db* present) : present_(present), past_roles_(std::make_unique<Catalog>()) {}
 
   // Loads what the past views of `view` need.
   static Task<SqlStatus> LoadPast(kv::Db* db, CatalogView* view);
@@ -118,11 +118,16 @@ class Catalog {
                                                   CatalogView::RelationName name);
   Task<SqlResult<CatalogView::Loaded>> ReadById(kv::Txn* txn, DescriptorId id);
   static Task<SqlResult<CatalogView::Loaded>> ReadStored(kv::Txn* txn, DescriptorId id);
+  // Reads the present version of a relation that existed at `since`. If it has been dropped, reads
+  // its last one, and sets *last_roles to the roles of that time.
+  Task<SqlResult<CatalogView::Loaded>> ReadLastVersion(DescriptorId id, kv::Timestamp since,
+                                                       RolesPtr* last_roles);
   std::unique_ptr<kv::Txn> BeginPresent() const;
 
   kv::Db* const present_ = nullptr;
   // (database id, schema, name)
   using NameKey = std::tuple<DescriptorId, std::string, std::string>;
+  std::unique_ptr<Catalog> past_roles_;  // with present_: caches the roles of the past
   absl::Mutex mu_;
   std::map<NameKey, DescriptorId> ids_ ABSL_GUARDED_BY(mu_);
   // The names of schemas, as they were read last.

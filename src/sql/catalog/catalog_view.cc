@@ -44,6 +44,15 @@ SqlResult<CatalogView*> CatalogView::At(const ast::Expr& time) {
   if (at.empty()) {
     ASSIGN_OR_RETURN(at, scope_.resolve_time(time));
   }
+  return ViewAt(at);
+}
+
+SqlResult<CatalogView*> CatalogView::Present() {
+  if (scope_.now.empty()) return errors::Internal("a historical read without a clock");
+  return as_of_ == scope_.now ? this : ViewAt(scope_.now);
+}
+
+CatalogView* CatalogView::ViewAt(kv::Timestamp at) {
   std::shared_ptr<CatalogView>& past = past_[at];
   if (past == nullptr) {
     past = std::make_shared<CatalogView>(scope_);
@@ -125,7 +134,16 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
   if (scope_.user == kRootRoleId || IsTemporary(SchemaOf(relation))) return true;
   const Roles* const roles = FindRoles();
   if (roles == nullptr) return NeedsLoading();
-  return roles->MayUse(scope_.user, SchemaOf(relation), privilege::kUsage);
+  const auto may_use = [this](const Roles& of, DescriptorId schema) {
+    return of.MayUse(scope_.user, schema, privilege::kUsage);
+  };
+  const PastAccess* const past = AccessOf(IdOf(relation)).past.get();
+  if (past == nullptr || roles->IsSuperuser(scope_.user))
+    return may_use(*roles, SchemaOf(relation));
+  const bool schema_is_gone =
+      past->last_roles != nullptr && !roles->stored().places.contains(past->last_schema);
+  return may_use(*past->roles, SchemaOf(relation)) &&
+         may_use(schema_is_gone ? *past->last_roles : *roles, past->last_schema);
 }
 
 SqlResult<Relation> CatalogView::Use(const Loaded& loaded) {

@@ -38,6 +38,7 @@ struct CatalogScope {
   bool row_security = true;  // the setting: off refuses what policies would change
   // Evaluates the argument of AS OF SYSTEM TIME. If empty, the clause is not allowed.
   std::function<SqlResult<kv::Timestamp>(const ast::Expr&)> resolve_time = nullptr;
+  kv::Timestamp now = {};  // for CatalogView::Present
 };
 
 // In place of a descriptor's id: what the roles may do (roles.h), and who they are.
@@ -143,6 +144,8 @@ class CatalogView {
   // The catalog at the time that `time` names, for AS OF SYSTEM TIME. Its needs count as needs of
   // this view. It adds no dependencies, since the past does not change.
   SqlResult<CatalogView*> At(const ast::Expr& time);
+  // Today's catalog, for the policies of a relation that is read at a past time.
+  SqlResult<CatalogView*> Present();
   // The view that `table` was found in: this one, or one of the past.
   CatalogView* ViewOf(const TableDescriptor& table);
   // Empty for the present.
@@ -193,6 +196,7 @@ class CatalogView {
   // What the name stands for in one schema; null and a need while not loaded.
   const Loaded* Look(std::string_view schema, std::string_view name);
 
+  CatalogView* ViewAt(kv::Timestamp at);
   // Marks a table as one of the past, if this view is.
   Loaded WithTime(Loaded loaded) const;
 

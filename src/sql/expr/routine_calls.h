@@ -49,6 +49,8 @@ ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* funct
 inline constexpr uint32_t kPolicyCall = 1;
 // (step, finish, whether each is strict, first state, array of argument rows): an aggregate.
 inline constexpr uint32_t kFoldCall = 2;
+// As kPolicyCall, but it reads the present even in a historical transaction.
+inline constexpr uint32_t kPresentPolicyCall = 3;
 
 // Gives the records of an array as rows; with as many columns as a second argument says, if any.
 const FunctionDef* RecordRowsFunction();

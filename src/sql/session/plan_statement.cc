@@ -120,9 +120,9 @@ Task<SqlResult<bool>> SessionImpl::AreCurrent(std::vector<Dependency> dependenci
 Task<SqlStatus> SessionImpl::BindLoop(std::function<SqlStatus(CatalogView*)> bind,
                                       std::function<bool()> is_told) {
   CatalogScope scope = Scope();
-  scope.resolve_time = [this, now = kv::Timestamp()](const ast::Expr& time) mutable {
-    // Equal intervals in one statement mean the same time.
-    if (now.empty()) now = services_->db->Now();
+  // Equal intervals in one statement mean the same time.
+  scope.now = services_->db->Now();
+  scope.resolve_time = [this, now = scope.now](const ast::Expr& time) {
     FormatSettings format = settings_.format();
     format.now_micros = txn_.start_micros();
     return ResolveSystemTime(time, now, format, this, services_->cluster_settings);
@@ -229,7 +229,7 @@ bool SessionImpl::HasPlan(const PreparedStatement& statement) {
   const bool fresh = txn_.has_kv() && txn_.changes().changed;
   return statement.plan != nullptr && statement.plan->cacheable && !fresh &&
          statement.plan_epoch == settings_.plan_epoch() &&
-         statement.planned_for == settings_.user().id &&
+         statement.planned_for == settings_.user().id && statement.planned_as_of == txn_.as_of() &&
          statement.stats_epoch == services_->statistics->epoch() &&
          statement.temporary_version == temporary_.version();
 }
@@ -265,6 +265,7 @@ Task<SqlStatus> SessionImpl::EnsurePlan(PreparedStatement* statement, bool tells
   const bool once = fresh || CursorOf(*statement->statement()) != nullptr;
   statement->plan_epoch = once ? 0 : settings_.plan_epoch();
   statement->planned_for = settings_.user().id;
+  statement->planned_as_of = txn_.as_of();
   statement->stats_epoch = stats_epoch;
   statement->temporary_version = temporary_.version();
   co_return SqlStatus();

@@ -261,8 +261,11 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
 }
 
 Task<SqlResult<Datum>> RoutineRunner::Call(const Expr* call, std::vector<Datum> args) {
-  if (RoutineOf(*call) == kPolicyCall || RoutineOf(*call) == kFoldCall) {
+  const uint32_t oid = RoutineOf(*call);
+  if (oid == kPolicyCall || oid == kPresentPolicyCall || oid == kFoldCall) {
     if (depth_ >= kDepthMax) co_return TooDeep();
+    std::optional<Transaction::InPresent> present;
+    if (oid == kPresentPolicyCall) present.emplace(&session_.txn_);
     CompiledRoutine stable;
     stable.routine.volatility = 's';
     RoutineCall host(this, &stable, nullptr);

@@ -75,6 +75,7 @@ struct PreparedStatement {
   std::shared_ptr<const QuickPoint> quick;  // what the plan comes to; null: no such thing
   uint64_t plan_epoch = 0;
   DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
+  kv::Timestamp planned_as_of;         // Transaction::as_of
   uint64_t stats_epoch = 0;            // of the statistics that the plan rests on
   ForValues for_values;
   uint64_t temporary_version = 0;  // of the session's temporary relations

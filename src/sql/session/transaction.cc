@@ -104,6 +104,27 @@ Task<SqlStatus> Transaction::ReadAsOf(kv::Timestamp at) {
   co_return settings_->Set("transaction_read_only", "on", /*local=*/true);
 }
 
+Transaction::InPresent::InPresent(Transaction* txn)
+    : txn_(txn->is_historical() && !txn->other_time_.is_swapped ? txn : nullptr) {
+  if (txn_ != nullptr) txn_->SwapTimes();
+}
+
+Transaction::InPresent::~InPresent() {
+  if (txn_ != nullptr) txn_->SwapTimes();
+}
+
+void Transaction::SwapTimes() {
+  if (other_time_.as_of.empty()) {
+    other_time_.as_of = services_->db->Now();
+    other_time_.past_catalog = std::make_unique<Catalog>(services_->db);
+  }
+  std::swap(as_of_, other_time_.as_of);
+  std::swap(kv_, other_time_.kv);
+  std::swap(view_, other_time_.view);
+  std::swap(past_catalog_, other_time_.past_catalog);
+  other_time_.is_swapped = !other_time_.is_swapped;
+}
+
 kv::Txn* Transaction::KvAt(kv::Timestamp at) {
   std::unique_ptr<SessionTxn>& past = past_kvs_[at];
   if (past == nullptr) past = NewKv(services_->db->Begin({.label = label_, .as_of = at}));
@@ -112,6 +133,7 @@ kv::Txn* Transaction::KvAt(kv::Timestamp at) {
 
 void Transaction::DropKv() {
   past_kvs_.clear();
+  other_time_ = {};
   is_stale_ = false;
   if (table_uses_ != nullptr) table_uses_->End();
   view_ = nullptr;

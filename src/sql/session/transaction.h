@@ -179,6 +179,18 @@ class Transaction {
   Task<SqlStatus> ReadAsOf(kv::Timestamp at);
   // Whether ReadAsOf was called. Such a transaction shares no descriptors or plans with others.
   bool is_historical() const { return !as_of_.empty(); }
+  kv::Timestamp as_of() const { return as_of_; }
+  // For its lifetime, a historical transaction reads the present instead, as of the first such use.
+  // It has no effect on other transactions, or within another one.
+  class InPresent {
+   public:
+    explicit InPresent(Transaction* txn);
+    ~InPresent();
+    InPresent(const InPresent&) = delete;
+
+   private:
+    Transaction* const txn_;  // null: no effect
+  };
   // Whether it is historical, or reads stale data. It then takes no table locks.
   bool reads_past() const { return is_historical() || is_stale_; }
   // Tells whether the rest of an implicit transaction consists of SELECTs, which
@@ -275,6 +287,16 @@ class Transaction {
     SessionLocks::TransactionCounts advisory_locks;
   };
 
+  // What InPresent exchanges with the members of the same names.
+  struct OtherTime {
+    kv::Timestamp as_of;
+    std::unique_ptr<SessionTxn> kv;
+    kv::ViewPtr view;
+    std::unique_ptr<Catalog> past_catalog;
+    bool is_swapped = false;
+  };
+
+  void SwapTimes();
   std::unique_ptr<SessionTxn> NewKv(std::unique_ptr<kv::Txn> txn) const;
   bool MayReadStale() const;
   // Whether a stale transaction has failed in a way that a fresh one would not.
@@ -312,6 +334,7 @@ class Transaction {
   Snapshots snapshots_;
   kv::Timestamp as_of_;
   std::unique_ptr<Catalog> past_catalog_;
+  OtherTime other_time_;
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
   bool has_failed_since_commit_ = false;
   bool expects_query_ = false;

@@ -11,12 +11,27 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/table_sample.h"
 #include "sql/catalog/key_versions.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
 
 namespace steno::sql {
 namespace {
+
+// See NameLog::Relation::columns.
+std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
+  std::vector<uint32_t> numbers;
+  if (IdOf(relation) < kFirstUserId) return numbers;
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      if (!column.hidden && column.state == ElementState::kPublic) numbers.push_back(column.id);
+    }
+  } else if (const ViewPtr view = AsView(relation)) {
+    for (uint32_t number = 1; number <= view->columns.size(); ++number) numbers.push_back(number);
+  }
+  return numbers;
+}
 
 SqlError TooManyAliases(const LogicalScan& scan, const ast::Alias& alias, size_t named) {
   return errors::Make(sqlstate::kInvalidColumnReference,
@@ -98,7 +113,12 @@ SqlResult<BoundFrom> QueryBinder::BindNamed(const ast::TableName& ref, const Sco
   if (table.has_value() && context_.names != nullptr) {
     const SqlResult<Relation> relation =
         context_.view->FindRelation(ref.name.catalog, ref.name.schema, ref.name.name);
-    if (relation.has_value()) context_.names->relations.push_back({&ref, IdOf(*relation)});
+    if (relation.has_value()) {
+      context_.names->relations.push_back({&ref, IdOf(*relation), ColumnNumbersOf(*relation)});
+    }
+  }
+  if (table.has_value() && ref.name.schema == kByIdSchema) {
+    if (const uint32_t last = LastColumnIn(ref.name.name)) table->scope.HideColumnsAfter(last);
   }
   if (table.has_value() && ref.sample.has_value()) {
     RETURN_IF_ERROR(AddSample(&context_, *ref.sample, ref.position, &*table));

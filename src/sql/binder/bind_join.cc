@@ -128,6 +128,9 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   const JoinType type = TypeOf(join.type);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
+  if (context_.names != nullptr && join.natural && !names.empty()) {
+    context_.names->natural_joins.push_back({&join, names});
+  }
   if (context_.log != nullptr) context_.log->merged[&join] = names;
   ExprPtr condition;
   std::vector<MergedColumn> merged;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "sql/binder/binder.h"
@@ -41,7 +42,13 @@ class Marker {
       auto* ref = const_cast<ast::TableName*>(one.ref);
       if (ref->alias.name.empty()) ref->alias.name = ToMarker({Kind::kOwnName, one.id});
       ref->name = {};
-      ref->name.name = ToMarker({Kind::kRelation, one.id});
+      const uint32_t last = one.columns.empty() ? 0 : std::ranges::max(one.columns);
+      ref->name.name = ToMarker({Kind::kRelation, one.id, last});
+    }
+    for (const NameLog::NaturalJoin& one : log_.natural_joins) {
+      auto* const join = const_cast<ast::Join*>(one.join);
+      join->natural = false;
+      join->using_columns = one.columns;
     }
     MarkRoutines();
     for (const NameLog::Value& one : log_.values) {
@@ -143,7 +150,12 @@ void CollectUses(const LogicalNode& node, const ColumnTable& columns,
 
 std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement& plan) {
   std::map<DescriptorId, std::set<uint32_t>> uses;
-  for (const NameLog::Relation& relation : log.relations) uses[relation.id];
+  for (const NameLog::Relation& relation : log.relations) {
+    // Column aliases go by position, so dropping one of these columns would shift them.
+    const size_t aliased = std::min(relation.ref->alias.columns.size(), relation.columns.size());
+    const std::span<const uint32_t> columns = std::span(relation.columns).first(aliased);
+    uses[relation.id].insert(columns.begin(), columns.end());
+  }
   for (const NameLog::Type& type : log.types) uses[type.id];
   for (const NameLog::Collation& collation : log.collations) uses[collation.id];
   for (const DescriptorId constant : log.constants) uses[constant];

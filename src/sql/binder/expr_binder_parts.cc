@@ -224,6 +224,7 @@ SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
     } else {
       ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(ref));
       for (const ScopeColumn& column : columns) {
+        if (column.is_new) continue;
         ExprPtr value = context_.columns.Ref(column.id);
         if (context_.log != nullptr) value = context_.log->NoteColumn(ref, column, *scope_, value);
         values.push_back(std::move(value));

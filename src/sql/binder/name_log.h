@@ -15,6 +15,11 @@ struct NameLog {
   struct Relation {
     const ast::TableName* ref;
     DescriptorId id;
+    std::vector<uint32_t> columns;  // their numbers; empty for sequences and system relations
+  };
+  struct NaturalJoin {
+    const ast::Join* join;
+    std::vector<std::string> columns;
   };
   struct Column {
     const ast::ColumnRef* ref;
@@ -63,6 +68,7 @@ struct NameLog {
     std::vector<std::string> columns;
   };
   std::vector<Relation> relations;
+  std::vector<NaturalJoin> natural_joins;
   std::vector<Routine> routines;
   std::vector<Function> functions;
   std::vector<Column> columns;

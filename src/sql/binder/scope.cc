@@ -9,7 +9,7 @@ namespace steno::sql {
 namespace {
 
 bool Matches(const ScopeColumn& c, const std::string& table, const std::string& name) {
-  return c.name == name && (table.empty() ? c.bare : c.table == table);
+  return c.name == name && !c.is_new && (table.empty() ? c.bare : c.table == table);
 }
 
 SqlError OutOfReach(const std::string& table, const std::string& alias, int position) {
@@ -48,6 +48,14 @@ SqlResult<const ScopeTable*> Scope::TableOf(const ast::ColumnRef& ref) const {
     if (found != nullptr) return found->oid != 0 ? found : nullptr;
   }
   return nullptr;
+}
+
+void Scope::HideColumnsAfter(uint32_t number) {
+  for (ScopeColumn& column : columns_) {
+    if (column.source.number <= number) continue;
+    column.is_new = true;
+    column.in_star = column.bare = false;
+  }
 }
 
 void Scope::SetJoined(bool nullable) {

@@ -27,6 +27,8 @@ struct ScopeColumn {
   // Shown by `*`, found by its bare name: not one of the two sides of a merged column.
   bool in_star = true;
   bool bare = true;
+  // It was added after the stored query was defined. Only the table's whole row includes it.
+  bool is_new = false;
 };
 
 // A member of FROM under its alias.
@@ -75,6 +77,8 @@ class Scope {
   void HideLast(size_t count) {
     for (size_t i = columns_.size() - count; i < columns_.size(); ++i) columns_[i].in_star = false;
   }
+  // Sets ScopeColumn::is_new of the columns of its only table with a higher number.
+  void HideColumnsAfter(uint32_t number);
   // Notes that its only table is a function that gives plain values.
   void SetPlainValue() { tables_.back().plain_value = true; }
   const Scope* parent() const { return parent_; }

@@ -21,6 +21,7 @@ StoredName ReadMarker(std::string_view marker) {
 
 // Whether its id alone does not say all of it.
 bool IsPair(const StoredName& name) {
+  if (name.kind == StoredName::Kind::kRelation) return name.column != 0;
   return name.kind == StoredName::Kind::kRoutine || name.kind == StoredName::Kind::kCollation;
 }
 
@@ -42,6 +43,22 @@ std::string WithoutMarkerQuotes(std::string_view text) {
     if (!quote) out += text[i];
   }
   return out;
+}
+
+std::string WithoutOwnAliases(std::string_view text) {
+  std::string out;
+  for (size_t end = text.find(kEnd); end != std::string_view::npos; end = text.find(kEnd)) {
+    const size_t begin = text.rfind(kBegin, end);
+    const std::string_view marker =
+        begin == std::string_view::npos ? "" : text.substr(begin + 1, end - begin - 1);
+    out.append(text.substr(0, end + 1));
+    text.remove_prefix(end + 1);
+    if (!marker.starts_with(static_cast<char>(StoredName::Kind::kRelation))) continue;
+    const std::string alias =
+        " AS " + ToMarker({StoredName::Kind::kOwnName, ReadMarker(marker).id});
+    if (text.starts_with(alias)) text.remove_prefix(alias.size());
+  }
+  return out.append(text);
 }
 
 std::string WithNames(std::string_view text,
@@ -68,6 +85,11 @@ std::string NameById(const StoredName& name) {
   std::string out = "\"";
   out.append(kByIdSchema).append("\".\"").append(id);
   return out + '"';
+}
+
+uint32_t LastColumnIn(std::string_view name_by_id) {
+  return ReadMarker(static_cast<char>(StoredName::Kind::kRelation) + std::string(name_by_id))
+      .column;
 }
 
 std::string ToParsable(std::string_view stored_expr) {

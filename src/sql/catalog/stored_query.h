@@ -1,7 +1,9 @@
 // The text of a StoredQuery: SQL in which ids stand in place of names, so that renaming a relation
 // or a column changes nothing. A name is written as \x02, its kind, its ids, \x03:
 //
-//   r 16390      a relation in FROM             n 16390     its own name: an alias, or before a dot
+//   r 16390.5    a relation in FROM, and its last column when the query was defined. Names in the
+//                query cannot mean later columns. Release 0.3 omits and ignores that number.
+//   n 16390      its own name: an alias, or before a dot
 //   c 16390.3    a column, by its number        t 16404     a type
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
@@ -32,7 +34,8 @@ struct StoredName {
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;
-  uint32_t column = 0;  // of kColumn; of kRoutine the function's OID; of kCollation its rules
+  // A column number for kColumn and kRelation, the OID for kRoutine, the rules for kCollation.
+  uint32_t column = 0;
 };
 
 std::string ToMarker(const StoredName& name);
@@ -40,6 +43,9 @@ std::string ToMarker(const StoredName& name);
 // `text`, where the markers may stand in double quotes, as whoever writes identifiers puts them,
 // without these quotes.
 std::string WithoutMarkerQuotes(std::string_view text);
+
+// Removes the aliases that only repeat a relation's name.
+std::string WithoutOwnAliases(std::string_view text);
 
 // The text with what `name_of` gives in place of each marker, but for those of labels.
 std::string WithNames(std::string_view text,
@@ -52,6 +58,8 @@ inline constexpr std::string_view kByIdSchema("\0oid", 4);
 // What stands for the name there: "\0oid"."16390", of a function or a collation
 // "\0oid"."16400.16401".
 std::string NameById(const StoredName& name);
+// Returns the last column that a relation's name in kByIdSchema lets a query see; 0: all.
+uint32_t LastColumnIn(std::string_view name_by_id);
 // A stored expression as the parser and the binder take it: with types and functions by their ids.
 std::string ToParsable(std::string_view stored_expr);
 

@@ -1,6 +1,5 @@
 #include "sql/deparse/view_texts.h"
 
-#include <charconv>
 #include <map>
 #include <utility>
 
@@ -13,24 +12,6 @@
 
 namespace steno::sql {
 namespace {
-
-using Kind = StoredName::Kind;
-
-// An alias that only repeats the relation's name was not written.
-StoredQuery WithoutOwnAliases(const StoredQuery& query) {
-  const std::string sample = ToMarker({Kind::kOwnName, 0});
-  const std::string begin = " AS " + sample.substr(0, 2);
-  StoredQuery out = query;
-  std::string& text = out.text;
-  for (size_t at = text.find(begin); at != std::string::npos; at = text.find(begin, at + 1)) {
-    const size_t end = text.find(sample.back(), at);
-    DescriptorId id = 0;
-    std::from_chars(text.data() + at + begin.size(), text.data() + end, id);
-    const bool own = text.substr(0, at).ends_with(ToMarker({Kind::kRelation, id}));
-    if (own) text.erase(at, end + 1 - at);
-  }
-  return out;
-}
 
 class SnapshotTexts final : public QueryTexts {
  public:
@@ -83,7 +64,8 @@ class SnapshotTexts final : public QueryTexts {
 
 SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& columns, bool pretty,
                                   const RegNames& names, CatalogView* view) {
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(WithoutOwnAliases(query), view));
+  ASSIGN_OR_RETURN(const std::string text,
+                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   QueryLog log;

@@ -126,15 +126,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (const VirtualTable* table = FindVirtualTable(id)) return DescriptorOf(*table);
     return std::nullopt;
   };
-  // An alias that only repeats the relation's name is left out.
-  std::string text = query.text;
-  for (const StoredQuery::Use& use : query.uses) {
-    const std::string relation = ToMarker({Kind::kRelation, use.relation});
-    const std::string twice = relation + " AS " + ToMarker({Kind::kOwnName, use.relation});
-    for (size_t at = text.find(twice); at != std::string::npos; at = text.find(twice, at)) {
-      text.replace(at, twice.size(), relation);
-    }
-  }
+  const std::string text = WithoutOwnAliases(query.text);
   const std::string named = WithNames(text, [&](const StoredName& name) -> std::string {
     const std::string unknown = std::to_string(name.id);
     if (name.kind == Kind::kRelation) {

@@ -7,6 +7,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
 
@@ -41,11 +42,20 @@ SqlResult<ExprPtr> BindOn(BindContext* context, const ast::Expr& expr, std::stri
   return binder.BindTyped(expr);
 }
 
+ExprPtr RowOfArguments(const Expr& call) {
+  auto arguments = std::make_shared<Expr>();
+  arguments->kind = ExprKind::kRow;
+  arguments->type = Type{TypeId::kRecord};
+  arguments->args = call.args;
+  return arguments;
+}
+
 // Whether it gives the same for the same row. Functions that users made say so themselves.
 SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
   SqlStatus known;
   bool immutable = true;
   const ExprPtr rest = Rewrite(value, [&](const ExprPtr& node) -> ExprPtr {
+    if (node->function != nullptr && node->function->reads_settings) return RowOfArguments(*node);
     if (!IsRoutineCall(*node)) return nullptr;
     const SqlResult<RoutinePtr> all = view->FindRoutines(static_cast<DescriptorId>(node->index));
     if (!all.has_value()) {
@@ -54,11 +64,7 @@ SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
       const Routine* const routine = *all == nullptr ? nullptr : (*all)->Find(RoutineOf(*node));
       immutable = immutable && routine != nullptr && routine->volatility == 'i';
     }
-    auto arguments = std::make_shared<Expr>();
-    arguments->kind = ExprKind::kRow;
-    arguments->type = Type{TypeId::kRecord};
-    arguments->args = node->args;
-    return arguments;
+    return RowOfArguments(*node);
   });
   RETURN_IF_ERROR(known);
   return immutable && VolatilityOf(*rest) == Volatility::kImmutable;

@@ -32,8 +32,9 @@ const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
 }
 
 bool IsPortableFunction(const FunctionDef& f) {
-  return f.volatility == Volatility::kImmutable && f.kernel != nullptr && !f.needs_catalog &&
-         !f.asks_sequences && f.server_topics == 0 && std::ranges::all_of(f.params, IsPortable) &&
+  return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
+         !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
+         std::ranges::all_of(f.params, IsPortable) &&
          FindBySignature(f.name, f.is_operator, f.params) == &f;
 }
 

@@ -143,6 +143,7 @@ Volatility VolatilityOf(const Expr& e) {
   Volatility v = Volatility::kImmutable;
   if (e.function != nullptr) v = e.function->volatility;
   if (v == Volatility::kStable && JoinsPlainTexts(e)) v = Volatility::kImmutable;
+  if (e.function != nullptr && e.function->reads_settings) v = std::max(v, Volatility::kStable);
   if (e.kind == ExprKind::kCast && e.cast.stable) v = Volatility::kStable;
   if (e.kind == ExprKind::kParameter || e.kind == ExprKind::kExecParam) v = Volatility::kStable;
   for (const ExprPtr& arg : e.args) v = std::max(v, VolatilityOf(*arg));

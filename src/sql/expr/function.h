@@ -64,6 +64,9 @@ struct FunctionDef {
   // functions such as concat).
   bool variadic = false;
   Volatility volatility = Volatility::kImmutable;
+  // PostgreSQL declares it IMMUTABLE, so indexes may use it, but its result depends on settings.
+  // The planner treats it as stable.
+  bool reads_settings = false;
   bool needs_catalog = false;   // uses EvalContext::catalog
   bool asks_sequences = false;  // uses EvalContext::sequences
   bool of_extension = false;    // PostgreSQL has it in one: users may make another in its place

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/types/identical.h"
 #include "sql/types/io.h"
 #include "testing/datadriven.h"
 
@@ -107,9 +108,9 @@ std::vector<Datum> Samples(TypeId type) {
   std::vector<std::string> texts;
   if (type == TypeId::kBool) texts = {"t", "f"};
   if (IsNumber(type) || type == TypeId::kOid) texts = {"0", "1", "2", "7"};
-  if (IsStringType(type) || type == TypeId::kBytea) texts = {"", "a", "Ab1", "10"};
+  if (IsStringType(type) || type == TypeId::kBytea) texts = {"", "a", "Ab1", "10", "day"};
   if (type == TypeId::kDate || type == TypeId::kTimestamp || type == TypeId::kTimestampTz) {
-    texts = {"2000-01-01", "2024-02-29", "infinity"};
+    texts = {"2000-01-01", "2024-02-29", "2024-03-01", "infinity"};
   }
   if (type == TypeId::kInterval) texts = {"0", "1 day", "-1 mon 2:00"};
   if (type == TypeId::kTime) texts = {"00:00", "23:59:59.5"};
@@ -197,6 +198,33 @@ TEST(Functions, AnswerAlikeForAColumnAndForEachRow) {
     }
   }
   EXPECT_GT(compared, 1'000);
+}
+
+// Constant folding and pushdown evaluate them with default settings.
+TEST(Functions, ImmutableOnesIgnoreSettings) {
+  FormatSettings other;
+  other.time_zone = absl::FixedTimeZone(-11 * 3600);
+  other.now_micros = 789'000'000'000'000;
+  other.extra_float_digits = -14;
+  other.bytea_output = FormatSettings::ByteaOutput::kEscape;
+  other.interval_style = IntervalStyle::kIso8601;
+  other.date_style = DateStyle::kGerman;
+  other.date_order = DateOrder::kDayFirst;
+  for (const FunctionDef* function : PlainFunctions()) {
+    const Batch input = RowsOfSamples(function->params);
+    const ExprPtr call = CallOverColumns(function);
+    bool differs = false;
+    for (size_t row = 0; row < input.rows(); ++row) {
+      EvalContext plain;
+      EvalContext changed;
+      changed.settings = &other;
+      const SqlResult<Datum> a = EvaluateOn(*call, input.GetRow(row), plain);
+      const SqlResult<Datum> b = EvaluateOn(*call, input.GetRow(row), changed);
+      differs =
+          differs || a.has_value() != b.has_value() || (a.has_value() && !AreIdentical(*a, *b));
+    }
+    EXPECT_EQ(differs, function->reads_settings) << function->name << " " << function->oid;
+  }
 }
 
 TEST(Functions, StrictOnesGiveNullForNull) {

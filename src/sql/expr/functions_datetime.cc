@@ -279,6 +279,7 @@ void AddMakers(FunctionList* out) {
 void AddAges(FunctionList* out) {
   out->push_back(Fn("age", {kTimestamp, kTimestamp}, kInterval, Call<kernels::Age>));
   out->push_back(Fn("age", {kTimestampTz, kTimestampTz}, kInterval, Call<kernels::AgeTz>));
+  out->back().reads_settings = true;
   out->push_back(Fn("age", {kTimestamp}, kInterval, AgeToday, kStable));
   out->push_back(Fn("age", {kTimestampTz}, kInterval, AgeTodayTz, kStable));
   out->push_back(Fn("justify_hours", {kInterval}, kInterval, Call<kernels::JustifyHours>));

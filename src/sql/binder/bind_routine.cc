@@ -14,6 +14,7 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -22,6 +23,7 @@
 #include "sql/expr/window_function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -228,7 +230,54 @@ void DropHidden(std::vector<Candidate>* candidates) {
   *candidates = std::move(kept);
 }
 
+// The schemas that the search path names before pg_catalog.
+std::span<const std::string> SchemasBeforeCatalog(const CatalogScope& scope) {
+  const auto catalog = std::ranges::find(scope.search_path, "pg_catalog");
+  if (catalog == scope.search_path.end()) return {};
+  return {scope.search_path.begin(), catalog};
+}
+
 }  // namespace
+
+SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args,
+                               CatalogView* view) {
+  const bool is_positional = std::ranges::all_of(call.argument_names, &std::string::empty);
+  if (view == nullptr || call.name.size() != 1 || !is_positional) return false;
+  std::vector<TypeId> types;
+  for (const ExprPtr& arg : args) types.push_back(Uncollated(arg->type.id));
+  const SqlResult<ResolvedCall> builtin = ResolveFunction(call.name[0], types);
+  if (!builtin.has_value() || (!types.empty() && builtin->function->params.empty())) return false;
+  std::vector<TypeId> declared = builtin->function->params;
+  if (!types.empty()) declared.resize(types.size(), TypeId{declared.back()});
+
+  std::vector<RoutinePtr> earlier;
+  for (const std::string& schema : SchemasBeforeCatalog(view->scope())) {
+    if (schema == kTemporarySchema) continue;
+    SqlResult<std::vector<RoutinePtr>> found = view->FindRoutines(schema, call.name[0]);
+    if (!found.has_value() && IsNeedsLoading(found.error())) return std::move(found).error();
+    if (found.has_value()) earlier.insert(earlier.end(), found->begin(), found->end());
+  }
+  const std::vector<Candidate> hiding = CandidatesFor(call, args.size(), earlier, 0);
+  if (std::ranges::count(hiding, declared, &Candidate::types) > 0) return true;
+  // Nothing beats an exact match, so most calls need no look into the catalog.
+  const auto matches = [](TypeId given, TypeId wanted) {
+    return given == wanted || given == TypeId::kUnknown;
+  };
+  if (std::ranges::equal(types, declared, matches)) return false;
+
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, view->FindRoutines("", call.name[0]));
+  std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, 0);
+  DropHidden(&candidates);
+  std::vector<std::span<const TypeId>> lists = {declared};
+  for (const Candidate& candidate : candidates) {
+    const bool is_function =
+        !candidate.routine->procedure && !candidate.routine->aggregate.has_value();
+    if (is_function && candidate.types != declared) lists.emplace_back(candidate.types);
+  }
+  const OverloadResult chosen = ResolveOverload(types, lists);
+  return chosen.outcome != OverloadOutcome::kNone &&
+         chosen.outcome != OverloadOutcome::kAmbiguous && chosen.index > 0;
+}
 
 SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const ExprList& args) {
   // Where no relation can be named, functions cannot either.

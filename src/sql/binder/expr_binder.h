@@ -83,6 +83,9 @@ struct RoutineCallText {
   const ast::FunctionCall* written = nullptr;  // null: in another way than f(..)
 };
 RoutineCallText TextOfCall(const ast::FunctionCall& e);
+// Whether a user-defined function matches an unqualified call better than the built-in one does.
+SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args,
+                               CatalogView* view);
 
 class ExprBinder {
  public:

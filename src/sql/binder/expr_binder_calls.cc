@@ -498,7 +498,12 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   const auto builtins = FindFunctions(name);
   const bool builtin = !builtins.empty();
   const bool stored = context_.from_catalog || context_.views > 0;
-  if (!builtin || (builtins[0]->of_extension && !stored)) {
+  // Stored definitions name user-defined functions by their ids.
+  bool prefers_routine = !builtin || (builtins[0]->of_extension && !stored);
+  if (!prefers_routine && !stored) {
+    ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
+  }
+  if (prefers_routine) {
     SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
     const bool others =
         builtin && !routine.has_value() && routine.error().sqlstate == sqlstate::kUndefinedFunction;

@@ -36,6 +36,9 @@ class Holder {
               privilege) != 0;
     };
     if (!columns.empty()) return std::ranges::all_of(columns, on_column);
+    if (const TablePtr table = AsTable(use_.relation); table != nullptr && table->is_virtual) {
+      return std::ranges::any_of(table->columns, on_column, &ColumnDescriptor::id);
+    }
     return std::ranges::any_of(access_.columns,
                                [&](const auto& one) { return on_column(one.first); });
   }

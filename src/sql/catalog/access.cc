@@ -91,19 +91,13 @@ namespace {
 
 // Relations of the system that hold secrets, or files of the machine.
 bool IsConfidential(std::string_view name) {
-  constexpr std::string_view kNames[] = {"pg_authid",
-                                         "pg_backend_memory_contexts",
-                                         "pg_config",
-                                         "pg_file_settings",
-                                         "pg_hba_file_rules",
-                                         "pg_ident_file_mappings",
-                                         "pg_largeobject",
-                                         "pg_shadow",
-                                         "pg_shmem_allocations",
-                                         "pg_statistic",
-                                         "pg_statistic_ext_data",
-                                         "pg_subscription",
-                                         "pg_user_mapping"};
+  constexpr std::string_view kNames[] = {"pg_authid",         "pg_backend_memory_contexts",
+                                         "pg_config",         "pg_file_settings",
+                                         "pg_hba_file_rules", "pg_ident_file_mappings",
+                                         "pg_largeobject",    "pg_replication_origin_status",
+                                         "pg_shadow",         "pg_shmem_allocations",
+                                         "pg_statistic",      "pg_statistic_ext_data",
+                                         "pg_subscription",   "pg_user_mapping"};
   return std::ranges::count(kNames, name) > 0;
 }
 
@@ -136,6 +130,12 @@ Roles::Held HeldOnRelation(const Roles& roles, DescriptorId role, const Relation
 Roles::Held HeldOnColumn(const Roles& roles, DescriptorId role, const Relation& relation,
                          const RelationAccess& access, uint32_t column) {
   Roles::Held held = HeldOnRelation(roles, role, relation, access);
+  const TablePtr table = AsTable(relation);
+  // Only the connection string, which may hold a password, is confidential.
+  if (table != nullptr && table->is_virtual && table->name == "pg_subscription" &&
+      column != ColumnNumberOf(relation, "subconninfo")) {
+    held.granted |= privilege::kSelect;
+  }
   const auto own = access.columns.find(column);
   if (own == access.columns.end()) return held;
   const Roles::Held more = roles.HeldBy(role, OwnerOf(relation), own->second);

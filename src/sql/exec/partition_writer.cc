@@ -54,14 +54,15 @@ SqlStatus PartitionWriter::Compute(Row* row) const {
 
 SqlStatus PartitionWriter::CheckHasPartition(const Row& row) const {
   if (tree_.LeafNamedBy(row) != nullptr) return {};
-  SqlResult<const PartitionTree::Leaf*> leaf = tree_.Route(row, *context_.eval);
+  const SqlResult<const PartitionTree::Leaf*> leaf = tree_.Route(row, *context_.eval);
   CHECK(!leaf.has_value()) << "the row was not computed";
   std::set<int> shown;
   for (const PartitionTree::Node& node : tree_.nodes()) {
     for (const ExprPtr& part : node.key) CollectColumns(*part, &shown);
   }
-  if (!MayTellKey(rules_, {shown.begin(), shown.end()})) leaf.error().detail.clear();
-  return std::move(leaf).error();
+  SqlError error = leaf.error();
+  if (!MayTellKey(rules_, {shown.begin(), shown.end()})) error.detail.clear();
+  return error;
 }
 
 Task<SqlStatus> PartitionWriter::Complete(size_t leaf, std::vector<Row>* rows) {

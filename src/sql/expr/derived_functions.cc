@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
+#include "sql/expr/given_rows.h"
 #include "sql/types/compare.h"
 #include "sql/types/range.h"
 #include "sql/types/values.h"
@@ -13,24 +15,44 @@ namespace {
 
 using OperatorWords = std::map<std::string_view, std::string_view>;
 
-// Calls the variadic function with the elements of the last argument.
-Datum SpreadArray(CallFrame& f) {
+// A call of a variadic function with the elements of the last argument in its place.
+struct SpreadCall {
+  Expr call;
+  std::vector<Datum> args;
+};
+
+// Returns nullopt if the function is not called because of a NULL.
+std::optional<SpreadCall> Spread(const CallFrame& f) {
   const std::string_view name = f.call->function->name;
   const size_t last = f.size - 1;
   // format() alone takes NULL for an empty list.
-  if (f.arg(last).is_null() && name != "format") return Datum::Null();
-  Expr call = *f.call;
+  if (f.arg(last).is_null() && name != "format") return std::nullopt;
+  SpreadCall spread{*f.call, {f.args, f.args + last}};
+  Expr& call = spread.call;
   call.function = *std::ranges::find_if(FindFunctions(name), &FunctionDef::variadic);
   call.args.pop_back();
-  std::vector<Datum> args(f.args, f.args + last);
   if (!f.arg(last).is_null()) {
     const std::vector<Datum>& elements = f.arg(last).as_array().elements;
-    args.insert(args.end(), elements.begin(), elements.end());
-    call.args.resize(args.size(), MakeConstant(Type{ElementOf(f.arg_type(last).id)}, {}));
+    spread.args.insert(spread.args.end(), elements.begin(), elements.end());
+    call.args.resize(spread.args.size(), MakeConstant(Type{ElementOf(f.arg_type(last).id)}, {}));
   }
-  if (call.function->strict && std::ranges::any_of(args, &Datum::is_null)) return Datum::Null();
-  CallFrame spread{args.data(), args.size(), &call, f.context};
-  return call.function->kernel(spread);
+  if (call.function->strict && std::ranges::any_of(spread.args, &Datum::is_null))
+    return std::nullopt;
+  return spread;
+}
+
+Datum SpreadArray(CallFrame& f) {
+  const std::optional<SpreadCall> spread = Spread(f);
+  if (!spread.has_value()) return Datum::Null();
+  CallFrame frame{spread->args.data(), spread->args.size(), &spread->call, f.context};
+  return spread->call.function->kernel(frame);
+}
+
+std::unique_ptr<SetGenerator> SpreadArrayOfSet(CallFrame& f) {
+  const std::optional<SpreadCall> spread = Spread(f);
+  if (!spread.has_value()) return GenerateRows(std::make_shared<const std::vector<Row>>());
+  CallFrame frame{spread->args.data(), spread->args.size(), &spread->call, f.context};
+  return spread->call.function->set_kernel(frame);
 }
 
 template <int kSign>
@@ -106,7 +128,11 @@ void DeriveFunctions(const FunctionDef& def, std::deque<DerivedFunction>* out) {
     twin.params.back() = last == TypeId::kAny ? TypeId::kAnyArray : ArrayOf(last);
     twin.variadic = false;
     twin.strict = false;
-    twin.kernel = SpreadArray;
+    if (def.set_kernel == nullptr) {
+      twin.kernel = SpreadArray;
+    } else {
+      twin.set_kernel = SpreadArrayOfSet;
+    }
   }
   if (!def.is_operator || def.params.size() != 2) return;
   const auto add = [&](std::string name, TypeId result, Kernel kernel) {

@@ -249,8 +249,12 @@ ExprPtr ExprBinder::DomainOf(ExprPtr type_of) const {
 
 // All functions are in pg_catalog.
 SqlError ExprBinder::NoneInSchema(const ast::FunctionCall& e) {
-  const bool exists = e.name[0] == "public" || e.name[0] == "information_schema";
-  if (!exists) return errors::UndefinedSchema(e.name[0]).At(e.position);
+  if (e.name[0] != "public" && e.name[0] != "information_schema") {
+    if (context_.view == nullptr) return errors::UndefinedSchema(e.name[0]).At(e.position);
+    // This lookup fails if the schema does not exist.
+    SqlResult<TypePtr> type = context_.view->FindType(e.name[0], e.name[1]);
+    if (!type.has_value()) return Positioned(std::move(type).error(), e.position);
+  }
   std::string signature = e.name[0] + "." + e.name[1] + "(";
   for (size_t i = 0; i < e.args.size(); ++i) {
     SqlResult<ExprPtr> arg = Bind(*e.args[i].value);

@@ -9,12 +9,11 @@ namespace {
 
 // The constraints of that name in the database.
 SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
-                                                    DescriptorId database,
-                                                    const std::string& name) {
+                                                    DescriptorId schema, const std::string& name) {
   std::vector<DescriptorId> found;
   bool deferrable = true;
   for (const TablePtr& table : snapshot.tables) {
-    if (table->database_id != database) continue;
+    if (table->schema_id != schema) continue;
     for (const ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.name != name) continue;
       deferrable = deferrable && constraint.deferrable;
@@ -30,10 +29,32 @@ SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snaps
     return errors::Make(sqlstate::kWrongObjectType,
                         "constraint \"" + name + "\" is not deferrable");
   }
-  if (found.empty()) {
-    return errors::Make(sqlstate::kUndefinedObject, "constraint \"" + name + "\" does not exist");
-  }
   return found;
+}
+
+// Returns the constraints of that name in the first schema that has any.
+SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
+                                                    const CatalogScope& scope,
+                                                    const ast::QualifiedName& name) {
+  std::vector<std::string> schemas = {name.schema};
+  if (name.schema.empty()) {
+    schemas = scope.search_path;
+    // Earlier releases also find constraints outside the search path.
+    for (const SchemaDescriptor& schema : snapshot.schemas) schemas.push_back(schema.name);
+  }
+  for (const std::string& schema : schemas) {
+    const auto it = std::ranges::find_if(snapshot.schemas, [&](const SchemaDescriptor& one) {
+      return one.database_id == scope.database_id && one.name == schema;
+    });
+    if (it == snapshot.schemas.end()) {
+      if (!name.schema.empty()) return errors::UndefinedSchema(schema);
+      continue;
+    }
+    ASSIGN_OR_RETURN(std::vector<DescriptorId> found, FindDeferrable(snapshot, it->id, name.name));
+    if (!found.empty()) return found;
+  }
+  return errors::Make(sqlstate::kUndefinedObject,
+                      "constraint \"" + name.name + "\" does not exist");
 }
 
 }  // namespace
@@ -52,7 +73,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunSetConstraints(const StatementCa
     CO_RETURN_IF_ERROR(catalog);
     for (const ast::QualifiedName& name : set.names) {
       CO_ASSIGN_OR_RETURN(const std::vector<DescriptorId> found,
-                          FindDeferrable(*(*catalog)->snapshot, database_.id, name.name));
+                          FindDeferrable(*(*catalog)->snapshot, Scope(), name));
       for (const DescriptorId constraint : found) txn_.deferred().Set(constraint, set.deferred);
     }
   }

@@ -139,6 +139,21 @@ SqlStatus CheckHasHistory(const Relation& relation, int position) {
       .At(position);
 }
 
+// A column that a subquery returns twice needs two ids: grouping sets make one of them NULL.
+LogicalPtr WithDistinctColumns(LogicalPtr plan, ColumnTable* columns) {
+  std::set<ColumnId> seen(plan->columns.begin(), plan->columns.end());
+  if (seen.size() == plan->columns.size()) return plan;
+  seen.clear();
+  auto project = std::make_unique<LogicalProject>();
+  for (const ColumnId id : plan->columns) {
+    project->exprs.push_back(columns->Ref(id));
+    project->columns.push_back(seen.insert(id).second ? id
+                                                      : columns->Add(ColumnInfo(columns->Get(id))));
+  }
+  project->inputs.push_back(std::move(plan));
+  return project;
+}
+
 SqlStatus CheckReadable(const TableDescriptor& table) {
   if (!table.populated) {
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
@@ -258,6 +273,7 @@ SqlResult<BoundFrom> QueryBinder::Derived(BoundQuery query, const std::string& n
                             " columns available but " + std::to_string(column_names.size()) +
                             " columns specified");
   }
+  query.plan = WithDistinctColumns(std::move(query.plan), &context_.columns);
   for (size_t i = 0; i < query.names.size(); ++i) {
     const bool renamed = i < column_names.size() && !column_names[i].empty();
     out.scope.Add({.name = renamed ? column_names[i] : query.names[i],

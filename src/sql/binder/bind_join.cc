@@ -77,6 +77,25 @@ SqlResult<Scope> ScopeOfAlias(const ast::Join& join, const Scope& inside) {
                           std::to_string(alias.columns.size()) + " columns specified");
 }
 
+// Gives a subquery a column that is never NULL, so that its whole row can be NULL where an outer
+// join finds no match. Column pruning removes it if the row is not used.
+void MarkPresence(BindContext& context, BoundFrom* side) {
+  const std::vector<ScopeTable>& tables = side->scope.tables();
+  if (tables.size() != 1 || tables[0].present >= 0 || tables[0].plain_value) return;
+  if (side->plan->kind != LogicalKind::kProject) {
+    auto project = std::make_unique<LogicalProject>();
+    project->columns = side->plan->columns;
+    for (const ColumnId id : project->columns) project->exprs.push_back(context.columns.Ref(id));
+    project->inputs.push_back(std::move(side->plan));
+    side->plan = std::move(project);
+  }
+  auto& project = As<LogicalProject>(*side->plan);
+  project.exprs.push_back(MakeBool(true));
+  project.columns.push_back(
+      context.columns.Add({.name = "present", .table = {}, .type = Type{TypeId::kBool}}));
+  side->scope.SetPresent(project.columns.back());
+}
+
 JoinType TypeOf(ast::Join::Type type) {
   switch (type) {
     case ast::Join::Type::kLeft:
@@ -126,6 +145,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   RETURN_IF_ERROR(inner.Append(left.scope));
   ASSIGN_OR_RETURN(BoundFrom right, BindTableRef(*join.right, outer, &inner));
   const JoinType type = TypeOf(join.type);
+  if (type == JoinType::kRight || type == JoinType::kFull) MarkPresence(context_, &left);
+  if (type == JoinType::kLeft || type == JoinType::kFull) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
   if (context_.names != nullptr && join.natural && !names.empty()) {

@@ -69,6 +69,8 @@ class Scope {
   SqlResult<const ScopeTable*> TableOf(const ast::ColumnRef& ref) const;
   // Notes that these tables are a side of a join, which extends it with NULLs if `nullable`.
   void SetJoined(bool nullable);
+  // Sets ScopeTable::present of its only table.
+  void SetPresent(ColumnId id) { tables_.back().present = id; }
   // ScopeTable::updated of the table that was added last.
   void SetUpdated(ColumnId id) { tables_.back().updated = id; }
   // Notes that its only table is a recursive reference.

@@ -174,7 +174,12 @@ class RowEvaluator {
       for (const Datum& field : v.as_record().values) {
         if (field.is_null() == e.negated) return Datum::Bool(false);
       }
-      return Datum::Bool(true);
+      // A value lacks the attributes that were added to its type later. They are NULL.
+      const OwnTypes* const types = context_.settings->own_types;
+      const TypeId type = e.args[0]->type.id;
+      const auto* fields = types != nullptr && IsComposite(type) ? types->FieldsOf(type) : nullptr;
+      const bool is_short = fields != nullptr && fields->size() > v.as_record().values.size();
+      return Datum::Bool(!e.negated || !is_short);
     }
     return Datum::Bool(v.is_null() != e.negated);
   }

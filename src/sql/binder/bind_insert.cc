@@ -472,7 +472,9 @@ class InsertBinder {
                                Computation what) const {
     ColumnDescriptor column;
     if (what == Computation::kIndexPredicate) column.type = Type{TypeId::kBool};
-    return BindComputation(expr, what, table, *context_.settings, &column, context_.view);
+    RETURN_IF_ERROR(BindComputation(expr, what, table, *context_.settings, &column, context_.view));
+    // As the catalog would return it: an IN list becomes = ANY, for example.
+    return ComputationOf(column, table, context_.view);
   }
 
   // Whether the index is over just these columns and expressions, and has all rows for which the

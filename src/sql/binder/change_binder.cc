@@ -289,6 +289,17 @@ SqlResult<ExprPtr> ChangeTarget::DefaultFor(int ordinal, CatalogView* catalog) c
   return DefaultOf(column, catalog);
 }
 
+SqlResult<ExprPtr> ChangeTarget::DefaultForUpdate(int ordinal, CatalogView* catalog) const {
+  ColumnDescriptor column = instance.table->columns[static_cast<size_t>(ordinal)];
+  if (!view.has_value() || column.computed || column.identity == 'a') {
+    return DefaultFor(ordinal, catalog);
+  }
+  const auto shown = std::ranges::find(view->columns, ordinal, &ViewTarget::Column::ordinal);
+  column.identity = 0;
+  column.default_expr = view->views.front()->columns[shown->number - 1].default_expr;
+  return DefaultOf(WithDomainDefault(column, catalog), catalog);
+}
+
 void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
                               const std::string& alias) {
   NoteReadable(context, ids);
@@ -612,7 +623,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
       ASSIGN_OR_RETURN(ExprPtr bound,
                        value.kind == ast::ExprKind::kDefault && !part
-                           ? target_of_set.DefaultFor(ordinal, context->view)
+                           ? target_of_set.DefaultForUpdate(ordinal, context->view)
                            : BindAssigned(context, binder, value,
                                           values.empty() ? nullptr : std::move(values[i]),
                                           table.columns[static_cast<size_t>(ordinal)], target,

@@ -51,6 +51,8 @@ struct ChangeTarget {
   SqlResult<int> OrdinalOf(const ast::TargetColumn& column, std::string_view what) const;
   // The value of DEFAULT: the view's, the column's, or its domain's.
   SqlResult<ExprPtr> DefaultFor(int ordinal, CatalogView* catalog) const;
+  // The same for SET. Through a view, the defaults of the relations below it do not apply.
+  SqlResult<ExprPtr> DefaultForUpdate(int ordinal, CatalogView* catalog) const;
   // Makes the columns of a row of the table known, `ids` by ordinal, as statements see them.
   // `alias`: empty for that of the target.
   void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,

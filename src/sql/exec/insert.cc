@@ -182,6 +182,7 @@ class InsertCursor : public Cursor {
         for (size_t i = 0; i < rows.size(); ++i) {
           if (inserted[i]) kept.push_back(std::move(rows[i]));
         }
+        if (HasCheckOption()) CO_RETURN_IF_ERROR(co_await writer_.CheckRows(kept, 'a'));
         CO_RETURN_IF_ERROR(triggers_.NoteInserted(kept));
         co_return Return(kept);
       }
@@ -189,6 +190,11 @@ class InsertCursor : public Cursor {
         co_return co_await UpsertAll(std::move(rows));
     }
     co_return errors::Internal("unknown kind of ON CONFLICT");
+  }
+
+  bool HasCheckOption() const {
+    return std::ranges::any_of(node_.rules.checks,
+                               [](const CheckConstraint& check) { return !check.view.empty(); });
   }
 
   // The session can rerun a statement only while it holds back all of its output.
@@ -222,7 +228,8 @@ class InsertCursor : public Cursor {
 
   // Inserts the row, or changes the one that it meets.
   Task<SqlStatus> Upsert(Row proposed) {
-    SqlStatus checked = co_await writer_.CheckRows(std::span(&proposed, 1), 'a');
+    SqlStatus checked =
+        co_await writer_.CheckRows(std::span(&proposed, 1), 'a', /*is_proposed=*/true);
     CO_RETURN_IF_ERROR(checked);
     SqlResult<std::optional<Row>> existing =
         co_await writer_.FindExisting(proposed, node_.on_conflict.index_ids);

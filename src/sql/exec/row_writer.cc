@@ -150,13 +150,14 @@ Task<SqlResult<std::vector<Row>>> RowWriter::WithIndexed(std::span<const Row> ro
   co_return out;
 }
 
-Task<SqlStatus> RowWriter::CheckRows(std::span<const Row> rows, char policy) const {
+Task<SqlStatus> RowWriter::CheckRows(std::span<const Row> rows, char policy,
+                                     bool is_proposed) const {
   for (const Row& row : rows) {
     if (!calls_) {
-      CO_RETURN_IF_ERROR(CheckRow(row, policy));
+      CO_RETURN_IF_ERROR(CheckRow(row, policy, is_proposed));
       continue;
     }
-    std::function<SqlStatus()> check = [&] { return CheckRow(row, policy); };
+    std::function<SqlStatus()> check = [&] { return CheckRow(row, policy, is_proposed); };
     SqlStatus checked = co_await WithCalls(std::move(check));
     CO_RETURN_IF_ERROR(checked);
   }
@@ -179,7 +180,7 @@ SqlStatus RowWriter::CheckPolicies(const Row& row, char policy) const {
   return {};
 }
 
-SqlStatus RowWriter::CheckRow(const Row& row, char policy) const {
+SqlStatus RowWriter::CheckRow(const Row& row, char policy, bool is_proposed) const {
   // Before all else, which could tell of what the row is compared with.
   RETURN_IF_ERROR(CheckPolicies(row, policy));
   if (policy == 'u' || policy == 'd') return {};
@@ -194,7 +195,7 @@ SqlStatus RowWriter::CheckRow(const Row& row, char policy) const {
     }
   }
   for (const CheckConstraint& check : rules_->checks) {
-    if (!IsCondition(check) || check.policy != 0) continue;
+    if (!IsCondition(check) || check.policy != 0 || (is_proposed && !check.view.empty())) continue;
     ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*check.predicate, row, *context_->eval));
     if (!check.view.empty()) {
       // Unlike a constraint it wants to hear that the row is in the view.
@@ -326,7 +327,7 @@ Task<SqlStatus> RowWriter::FindUnlessConflict(std::span<const Row> rows,
 Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
                                               std::span<const uint32_t> arbiters, bool writes,
                                               std::vector<bool>* inserted) {
-  SqlStatus checked = co_await CheckRows(rows, 'a');
+  SqlStatus checked = co_await CheckRows(rows, 'a', /*is_proposed=*/true);
   CO_RETURN_IF_ERROR(checked);
   if (partitions_ != nullptr) {
     SqlStatus taken = co_await partitions_->TakeUnlessConflict(rows, arbiters, writes, inserted);

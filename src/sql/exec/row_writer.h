@@ -60,8 +60,9 @@ class RowWriter {
   // Inserts full rows. 23502, 23514, 23505.
   Task<SqlStatus> Insert(std::vector<Row> rows);
   // NOT NULL and CHECK: 23502, 23514. And policies: 42501, see CheckConstraint::policy. Rows that
-  // are there are asked about these alone.
-  Task<SqlStatus> CheckRows(std::span<const Row> rows, char policy) const;
+  // are there are asked about these alone. `is_proposed`: ON CONFLICT may not insert the rows, so
+  // a view's CHECK OPTION does not apply yet.
+  Task<SqlStatus> CheckRows(std::span<const Row> rows, char policy, bool is_proposed = false) const;
   // Inserts those of the rows that meet no row under the unique keys of `arbiters` (index ids; all
   // unique keys where empty), in their order; sets which. 23502, 23514, 23505 under other keys.
   Task<SqlStatus> InsertUnlessConflict(std::span<const Row> rows, std::vector<uint32_t> arbiters,
@@ -111,7 +112,7 @@ class RowWriter {
   };
 
   Task<SqlStatus> WithCalls(std::function<SqlStatus()> compute) const;
-  SqlStatus CheckRow(const Row& row, char policy) const;
+  SqlStatus CheckRow(const Row& row, char policy, bool is_proposed) const;
   SqlStatus CheckPolicies(const Row& row, char policy) const;
   Task<SqlResult<std::vector<Row>>> WithIndexed(std::span<const Row> rows) const;
   Task<SqlStatus> RemoveOpen(std::vector<OpenEntry> entries, std::span<const Row> rows);

@@ -356,6 +356,12 @@ class InsertBinder {
     std::set<int> assigned;
     for (const LogicalAssignment& a : node_->conflict_set) assigned.insert(a.ordinal);
     target_.NoteWrites(&context_, "update", assigned);
+    if (target_.view.has_value()) {
+      for (const ViewTarget::Level& level : target_.view->levels) {
+        node_->rules.checks.push_back(
+            {.predicate = level.condition, .view = level.view, .policy = 'v'});
+      }
+    }
     for (const char rows : {'u', 'w'}) {
       RETURN_IF_ERROR(AddPolicyChecks(&context_, target_.user, rows, /*reads=*/true, *table_,
                                       &node_->rules.checks));

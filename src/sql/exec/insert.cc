@@ -193,8 +193,9 @@ class InsertCursor : public Cursor {
   }
 
   bool HasCheckOption() const {
-    return std::ranges::any_of(node_.rules.checks,
-                               [](const CheckConstraint& check) { return !check.view.empty(); });
+    return std::ranges::any_of(node_.rules.checks, [](const CheckConstraint& check) {
+      return !check.view.empty() && check.policy == 0;
+    });
   }
 
   // The session can rerun a statement only while it holds back all of its output.
@@ -269,6 +270,9 @@ class InsertCursor : public Cursor {
 
   // Returns false if the condition or a trigger leaves the row alone.
   Task<SqlResult<bool>> UpdateExisting(Row old_row, Row proposed) {
+    // These checks come first: an error in the condition could reveal a hidden row.
+    CO_RETURN_IF_ERROR(co_await writer_.CheckRows(std::span(&old_row, 1), 'v'));
+    CO_RETURN_IF_ERROR(co_await writer_.CheckRows(std::span(&old_row, 1), 'u'));
     Row both = old_row;
     both.insert(both.end(), proposed.begin(), proposed.end());
     if (const ExprPtr& where = node_.on_conflict.where) {
@@ -282,8 +286,6 @@ class InsertCursor : public Cursor {
       CO_RETURN_IF_ERROR(tested);
       if (wanted.is_null() || !wanted.as_bool()) co_return false;
     }
-    SqlStatus checked = co_await writer_.CheckRows(std::span(&old_row, 1), 'u');
-    CO_RETURN_IF_ERROR(checked);
     Row changed = old_row;
     std::function<SqlStatus()> compute = [&]() -> SqlStatus {
       for (const Assignment& assignment : node_.on_conflict.assignments) {

@@ -170,6 +170,10 @@ SqlStatus RowWriter::CheckPolicies(const Row& row, char policy) const {
     if (check.policy != policy) continue;
     ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*check.predicate, row, *context_->eval));
     if (!holds.is_null() && holds.as_bool()) continue;
+    if (policy == 'v') {
+      return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                          "conflicting row is not visible through view \"" + check.view + "\"");
+    }
     // INSERT .. ON CONFLICT calls the row that it meets a new one.
     return errors::InsufficientPrivilege(
         std::string(is_there && !reads_own_rows_ ? "target" : "new") +
@@ -183,7 +187,7 @@ SqlStatus RowWriter::CheckPolicies(const Row& row, char policy) const {
 SqlStatus RowWriter::CheckRow(const Row& row, char policy, bool is_proposed) const {
   // Before all else, which could tell of what the row is compared with.
   RETURN_IF_ERROR(CheckPolicies(row, policy));
-  if (policy == 'u' || policy == 'd') return {};
+  if (policy == 'u' || policy == 'd' || policy == 'v') return {};
   const auto failing = [&](SqlError error) {
     error.detail = DescribeFailingRow(*rules_, *table_, row);
     return error;

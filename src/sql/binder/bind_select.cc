@@ -413,12 +413,12 @@ class SelectBinder {
     return {};
   }
 
-  // The item of the select list that is written like `e`, which has a subquery: bound twice, its
-  // plans would not be equal. Where nothing was bound to a subquery, Grouping finds what is equal.
+  // The item of the select list that is written like `e`. If bound twice, a subquery or an
+  // aggregate of a volatile function would not be equal to itself.
   std::optional<size_t> SameItem(const ast::Expr& e) const {
     const std::string text = ToSql(e);
-    // Saves the work for most keys; a literal with this word in it does no harm.
-    if (text.find("SELECT") == std::string::npos) return std::nullopt;
+    // Saves the work for most keys.
+    if (text.find('(') == std::string::npos) return std::nullopt;
     for (size_t i = 0; i < select_.items.size() && i < items_.size(); ++i) {
       // A star before it shifts the items.
       const bool star = select_.items[i].expr->kind == ast::ExprKind::kColumnRef &&

@@ -65,7 +65,10 @@ int64_t DiskBytes(const std::string& dir) {
 
 uint32_t StoreFormatOf(int64_t cluster_format) {
   using kv::ClusterFormat;
-  if (kv::HasFormat(cluster_format, ClusterFormat::kPlacement)) return storage::kStoreFormatNewest;
+  if (kv::HasFormat(cluster_format, ClusterFormat::kBoundRoutines))
+    return storage::kStoreFormatNewest;
+  if (kv::HasFormat(cluster_format, ClusterFormat::kPlacement))
+    return storage::kStoreFormatOfPlacement;
   if (kv::HasFormat(cluster_format, ClusterFormat::kTraces)) return storage::kStoreFormatOfTraces;
   return storage::kStoreFormatVersion;
 }

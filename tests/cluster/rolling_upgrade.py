@@ -1,8 +1,8 @@
-"""Upgrades three nodes of release 0.2 one at a time under load, finalizes, and adds a node.
+"""Upgrades three nodes of an earlier release one at a time under load, finalizes, and adds a node.
 
-CI has no build of that release, so run this by hand:
+CI has no build of such a release, so run this by hand:
 
-    STENO_OLD_BINARY=/path/to/0.2/steno python3 -m unittest rolling_upgrade
+    STENO_OLD_BINARY=/path/to/0.3/steno python3 -m unittest rolling_upgrade
 """
 
 import os
@@ -34,6 +34,7 @@ class RollingUpgradeTest(LoadedClusterTest):
         first = self.start()
         _, second, third = self.cluster.nodes
         self.create_workload_tables(first)
+        old_format = first.sql("SHOW steno.format")
         with Load(self.cluster) as load:
             clients = [self.start_appends(third, 1)]
             self.wait_for_progress(load, "before the upgrade")
@@ -46,7 +47,7 @@ class RollingUpgradeTest(LoadedClusterTest):
             for binary in (None, old, None):
                 self.restart(second, binary, load)
             self.restart(third, None, load)
-            self.assertEqual("5", first.sql("SHOW steno.format"))
+            self.assertEqual(old_format, first.sql("SHOW steno.format"))
             finalized = steno(first, "cluster", "finalize")
             self.assertEqual(0, finalized.returncode, finalized.stderr)
             added = add_node(self.cluster)

@@ -15,9 +15,10 @@ enum class ClusterFormat : int64_t {
   kSstsInLog = 4,      // files of the engine in Raft's log
   kTraces = 5,         // of intents that others have settled
   kPlacement = 6,      // planned moves, merges and idle ranges; new kinds of tables and indexes
+  kBoundRoutines = 7,  // RETURN and BEGIN ATOMIC bodies that name objects by their ids
 };
 static_assert(static_cast<int64_t>(ClusterFormat::kFirst) == kFormat.lowest);
-static_assert(static_cast<int64_t>(ClusterFormat::kPlacement) == kFormat.highest);
+static_assert(static_cast<int64_t>(ClusterFormat::kBoundRoutines) == kFormat.highest);
 
 // Whether a cluster whose setting is `value` has come to `format`.
 constexpr bool HasFormat(int64_t value, ClusterFormat format) {

@@ -63,7 +63,7 @@ inline constexpr ClusterSetting kFormat = {
     .unit = "",
     .default_value = 1,
     .lowest = 1,
-    .highest = 6,
+    .highest = 7,
     .description =
         "The newest format that nodes may begin to write; steno cluster finalize raises it."};
 

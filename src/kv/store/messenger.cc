@@ -59,6 +59,7 @@ constexpr uint8_t kSortedRows = 2;  // SettleRequest, too
 constexpr uint8_t kCommitNews = 4;
 constexpr uint8_t kTraces = 8;
 constexpr uint8_t kPlacement = 16;
+constexpr uint8_t kBoundRoutines = 32;
 // What a range counts for in the sum that stands there for what the sender leads.
 constexpr uint64_t kRangeBurden = 100;
 
@@ -446,7 +447,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
   peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
   peer.reads_commit_news = (abilities & kCommitNews) != 0;
-  peer.reads_newest_format = (abilities & kPlacement) != 0;
+  peer.reads_newest_format = (abilities & kBoundRoutines) != 0;
   if (has_burden && burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
@@ -510,7 +511,7 @@ void Messenger::Heartbeat() {
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
-      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement);
+      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines);
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       frames.emplace_back(peer, reads.Take());

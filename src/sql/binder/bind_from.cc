@@ -19,20 +19,6 @@
 namespace steno::sql {
 namespace {
 
-// See NameLog::Relation::columns.
-std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
-  std::vector<uint32_t> numbers;
-  if (IdOf(relation) < kFirstUserId) return numbers;
-  if (const TablePtr table = AsTable(relation)) {
-    for (const ColumnDescriptor& column : table->columns) {
-      if (!column.hidden && column.state == ElementState::kPublic) numbers.push_back(column.id);
-    }
-  } else if (const ViewPtr view = AsView(relation)) {
-    for (uint32_t number = 1; number <= view->columns.size(); ++number) numbers.push_back(number);
-  }
-  return numbers;
-}
-
 SqlError TooManyAliases(const LogicalScan& scan, const ast::Alias& alias, size_t named) {
   return errors::Make(sqlstate::kInvalidColumnReference,
                       "table \"" + scan.alias + "\" has " + std::to_string(named) +
@@ -117,9 +103,6 @@ SqlResult<BoundFrom> QueryBinder::BindNamed(const ast::TableName& ref, const Sco
       context_.names->relations.push_back({&ref, IdOf(*relation), ColumnNumbersOf(*relation)});
     }
   }
-  if (table.has_value() && ref.name.schema == kByIdSchema) {
-    if (const uint32_t last = LastColumnIn(ref.name.name)) table->scope.HideColumnsAfter(last);
-  }
   if (table.has_value() && ref.sample.has_value()) {
     RETURN_IF_ERROR(AddSample(&context_, *ref.sample, ref.position, &*table));
   }
@@ -152,6 +135,12 @@ LogicalPtr WithDistinctColumns(LogicalPtr plan, ColumnTable* columns) {
   }
   project->inputs.push_back(std::move(plan));
   return project;
+}
+
+// A stored query does not see the columns that were added after its definition.
+void HideNewColumns(const ast::QualifiedName& name, Scope* scope) {
+  const uint32_t last = name.schema == kByIdSchema ? LastColumnIn(name.name) : 0;
+  if (last != 0) scope->HideColumnsAfter(last);
 }
 
 SqlStatus CheckReadable(const TableDescriptor& table) {
@@ -188,6 +177,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
         context_.uses[use].columns.emplace(column.id, ++number);
       }
     }
+    HideNewColumns(name, &shown.scope);
     return shown;
   }
   ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, only));
@@ -225,6 +215,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   }
   if (!table->is_virtual) entry.present = entry.first + RowKeyOrdinals(*table)[0];
   out.scope.AddTable(std::move(entry));
+  HideNewColumns(name, &out.scope);
   if (named < alias.columns.size()) return TooManyAliases(*scan, alias, named);
   out.tables.push_back({scan->alias, table, scan->columns});
   RETURN_IF_ERROR(SecureRows(&context_, 'r', scan.get()));

@@ -8,6 +8,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/domain.h"
+#include "sql/binder/name_log.h"
 #include "sql/binder/partitions.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
@@ -97,6 +98,19 @@ TableInstance InstanceOfView(TablePtr table, std::string alias, const Scope& sco
   return instance;
 }
 
+// Notes what the statement does with each relation from the one that it names down to the table.
+void NoteChangeOf(const ChangeTarget& target, std::string_view what, BindContext* context) {
+  for (size_t i = target.first_use; i < target.end_use; ++i) {
+    RelationUse& use = context->uses[i];
+    use.queried = false;
+    use.inserts = what == "insert into";
+    use.updates = what == "update";
+    use.deletes = what == "delete from";
+    if (i > target.first_use)
+      use.read_by_view = target.view->sources[i - target.first_use - 1].read;
+  }
+}
+
 // A view with such triggers: they see its rows, and nothing else is written.
 SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries,
                                       const ast::QualifiedName& name, const std::string& alias,
@@ -107,16 +121,18 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   ASSIGN_OR_RETURN(target.from,
                    queries->BindTable(name, {.name = alias, .columns = {}}, name.position));
   target.end_use = std::min(target.first_use + 1, context->uses.size());
-  if (target.first_use < target.end_use) {
-    RelationUse& use = context->uses[target.first_use];
-    use.queried = false;
-    use.inserts = what == "insert into";
-    use.updates = what == "update";
-    use.deletes = what == "delete from";
-  }
+  NoteChangeOf(target, what, context);
   target.instance =
       InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);
   return target;
+}
+
+void NoteTarget(NameLog* names, const ast::QualifiedName& name, const std::string& alias,
+                const Relation& relation) {
+  if (names == nullptr) return;
+  const std::vector<uint32_t> columns = ColumnNumbersOf(relation);
+  names->targets.push_back(
+      {&name, &alias, IdOf(relation), columns.empty() ? 0 : std::ranges::max(columns)});
 }
 
 }  // namespace
@@ -132,15 +148,18 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   if (AsSequence(*relation) != nullptr) {
     return errors::Make(sqlstate::kWrongObjectType, "cannot change sequence \"" + name.name + "\"");
   }
+  NoteTarget(context->names, name, alias, *relation);
   if (const ViewPtr view = AsView(*relation); view != nullptr && HasInsteadOf(*view, what)) {
     return BindTriggered(context, queries, name, alias, *view, what);
   }
   ChangeTarget target;
+  target.names = context->names;
   target.first_use = context->uses.size();
   const DescriptorId user = context->user;
   ast::QualifiedName table = name;
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
+    const Unnoted unnoted(context);
     ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context->view, context));
     // Each is written by the owner of the one that it is seen through.
     for (const ViewPtr& one : target.view->views) {
@@ -165,16 +184,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
     target.from.tables = {InstanceOfView(target.view->table, shown, target.from.scope)};
   target.instance = target.from.tables[0];
   target.end_use = own_uses;
-  for (size_t i = target.first_use; i < target.end_use; ++i) {
-    RelationUse& use = context->uses[i];
-    use.queried = false;
-    use.inserts = what == "insert into";
-    use.updates = what == "update";
-    use.deletes = what == "delete from";
-    if (i > target.first_use && target.view.has_value()) {
-      use.read_by_view = target.view->sources[i - target.first_use - 1].read;
-    }
-  }
+  NoteChangeOf(target, what, context);
   if (target.view.has_value()) {
     ShowThroughView(context, *target.view, shown, &target.from);
     target.NoteColumns(context, target.from.scope);
@@ -241,6 +251,10 @@ SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
   }
   if (ordinal < 0) {
     return errors::UndefinedColumnOfRelation(column.name, instance.table->name).At(column.position);
+  }
+  if (names != nullptr) {
+    const DescriptorId relation = view.has_value() ? view->views.front()->id : instance.table->id;
+    names->target_columns.push_back({&column, {relation, *NumbersOf({ordinal}).begin()}});
   }
   return ordinal;
 }
@@ -356,7 +370,8 @@ void AddRowToScope(const TableDescriptor& table, const std::string& alias,
   for (size_t i = 0; i < ids.size(); ++i) {
     const ColumnDescriptor& column = table.columns[i];
     if (column.hidden || column.state != ElementState::kPublic) continue;
-    scope->Add({.name = column.name, .table = alias, .id = ids[i]});
+    const StoredColumn source{table.id, column.id, alias == table.name};
+    scope->Add({.name = column.name, .table = alias, .id = ids[i], .source = source});
   }
 }
 

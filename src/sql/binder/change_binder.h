@@ -45,6 +45,7 @@ struct ChangeTarget {
   BoundFrom from;  // the rows that there are, under the alias; its first table is the one to write
   TableInstance instance;
   std::optional<ViewTarget> view;
+  NameLog* names = nullptr;  // BindContext::names
 
   // The ordinal of a column that the statement writes. 42703 `column "x" of relation "t" does not
   // exist`; 0A000 for a view's column that is computed.

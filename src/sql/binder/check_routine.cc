@@ -1,15 +1,21 @@
 #include "sql/binder/check_routine.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "sql/binder/binder.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/define_view.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/name_log.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/variables.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
+#include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
 #include "sql/types/values.h"
@@ -100,57 +106,124 @@ SqlStatus CheckOutput(const Routine& routine, const std::vector<OutputColumn>& o
   return {};
 }
 
-}  // namespace
+SqlResult<std::vector<RoutineField>> FieldsOfParameter(const Routine::Parameter& parameter,
+                                                       CatalogView* view) {
+  if (IsComposite(parameter.type.id)) {
+    ASSIGN_OR_RETURN(const TypePtr type,
+                     view->FindType(static_cast<DescriptorId>(EnumOf(parameter.type.id))));
+    return type == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(type));
+  }
+  if (parameter.type.id != TypeId::kRecord || parameter.row_of == 0)
+    return std::vector<RoutineField>();
+  ASSIGN_OR_RETURN(const Relation relation, view->FindRelation(parameter.row_of));
+  return FieldsOf(relation);
+}
 
-SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
-                       const FormatSettings& settings, CatalogView* view) {
+// The statements of a function, and the options to bind them with.
+struct SqlBody {
+  std::vector<ParsedStatement> statements;
+  std::unique_ptr<ParameterNames> names;
+  BindOptions options;
+  bool is_polymorphic = false;  // then only a call can bind it
+};
+
+SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
+                               const FormatSettings& settings, CatalogView* view) {
+  SqlBody body;
   std::vector<RoutineField> parameters;
   std::vector<std::vector<RoutineField>> rows;
-  bool polymorphic = false;
   for (const Routine::Parameter& parameter : routine.parameters) {
     if (!IsInput(routine, parameter)) continue;
     parameters.push_back({parameter.name, parameter.type});
-    polymorphic = polymorphic || IsPolymorphic(parameter.type.id);
-    std::vector<RoutineField>& fields = rows.emplace_back();
-    if (IsComposite(parameter.type.id)) {
-      ASSIGN_OR_RETURN(const TypePtr type,
-                       view->FindType(static_cast<DescriptorId>(EnumOf(parameter.type.id))));
-      if (type != nullptr) fields = FieldsOf(Relation(type));
-      continue;
+    body.is_polymorphic = body.is_polymorphic || IsPolymorphic(parameter.type.id);
+    ASSIGN_OR_RETURN(rows.emplace_back(), FieldsOfParameter(parameter, view));
+    // Parameters that it does not use have a type all the same.
+    if (rows.back().empty()) body.options.parameter_types.push_back(parameter.type.id);
+    for (const RoutineField& field : rows.back())
+      body.options.parameter_types.push_back(field.type.id);
+  }
+  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, view));
+  ASSIGN_OR_RETURN(body.statements, Parse(text));
+  body.names =
+      std::make_unique<ParameterNames>(std::string(name), std::move(parameters), std::move(rows));
+  body.options.settings = &settings;
+  body.options.parameters_allowed = false;
+  body.options.variables = body.names.get();
+  body.options.checks_access = false;
+  return body;
+}
+
+bool IsBindable(const ast::Statement& statement) {
+  using Kind = ast::StatementKind;
+  return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
+         statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete;
+}
+
+// Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.
+SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBody body,
+                                                  CatalogView* view) {
+  const bool is_return = (routine.source[0] | 0x20) == 'r';
+  std::string text = is_return ? "RETURN " : "BEGIN ATOMIC\n";
+  bool has_values = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (IsBindable(*one.statement)) {
+      NameLog log;
+      BindOptions options = body.options;
+      options.names = &log;
+      RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+      PutMarkers(log);
+      has_values = has_values || !log.values.empty();
     }
-    if (parameter.type.id != TypeId::kRecord || parameter.row_of == 0) continue;
-    ASSIGN_OR_RETURN(const Relation relation, view->FindRelation(parameter.row_of));
-    fields = FieldsOf(relation);
+    if (is_return) {
+      const ast::Query& query = *ast::As<ast::SelectStatement>(*one.statement).query;
+      text += ToSql(*ast::As<ast::Select>(*query.body).items[0].expr);
+    } else {
+      text += " " + ToSql(*one.statement) + ";\n";
+    }
   }
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> body, Parse(SqlOf(routine)));
-  // What it does with values of any type only a call can tell.
-  if (polymorphic) return {};
-  BindOptions options;
-  // Parameters that it does not use have a type all the same.
-  for (size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].empty()) options.parameter_types.push_back(parameters[i].type.id);
-    for (const RoutineField& field : rows[i]) options.parameter_types.push_back(field.type.id);
-  }
-  ParameterNames names(std::string(name), std::move(parameters), std::move(rows));
-  options.settings = &settings;
-  options.parameters_allowed = false;
-  options.variables = &names;
-  options.checks_access = false;
+  text = WithoutMarkerQuotes(is_return ? text : text + "END");
+  bool has_names = false;
+  bool has_temporary = false;
+  WithNames(text, [&](const StoredName& name) {
+    has_names = true;
+    has_temporary = has_temporary || IsTemporary(name.id);
+    return std::string();
+  });
+  if (has_temporary || (!has_names && !has_values)) return std::optional<std::string>();
+  return std::optional(std::move(text));
+}
+
+}  // namespace
+
+SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
+                                        const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
+  if (body.is_polymorphic) return routine.source;
+  const auto marked = WithMarkers(routine, std::move(body), view);
+  if (!marked.has_value() && IsNeedsLoading(marked.error())) return marked.error();
+  if (!marked.has_value() || !marked->has_value()) return routine.source;
+  Routine stored = routine;
+  stored.source = **marked;
+  const SqlStatus checked = CheckSqlBody(stored, name, settings, view);
+  if (!checked.has_value() && IsNeedsLoading(checked.error())) return checked.error();
+  return checked.has_value() ? stored.source : routine.source;
+}
+
+SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
+                       const FormatSettings& settings, CatalogView* view) {
+  ASSIGN_OR_RETURN(const SqlBody body, ReadSqlBody(routine, name, settings, view));
+  if (body.is_polymorphic) return {};
   const bool is_void = routine.result.id == TypeId::kVoid;
   std::vector<OutputColumn> output;
   bool gives = false;
-  for (const ParsedStatement& one : body) {
-    using Kind = ast::StatementKind;
-    const Kind kind = one.statement->kind;
-    if (kind == Kind::kTransaction) {
+  for (const ParsedStatement& one : body.statements) {
+    if (one.statement->kind == ast::StatementKind::kTransaction) {
       return errors::Make("42P13", "transaction statements are not allowed in a SQL function");
     }
     gives = false;
-    const bool bound = kind == Kind::kSelect || kind == Kind::kInsert || kind == Kind::kUpdate ||
-                       kind == Kind::kDelete;
-    if (!bound) continue;
+    if (!IsBindable(*one.statement)) continue;
     ASSIGN_OR_RETURN(const LogicalStatement statement,
-                     BindStatement(*one.statement, options, view));
+                     BindStatement(*one.statement, body.options, view));
     gives = statement.returns_rows;
     output = statement.output;
   }

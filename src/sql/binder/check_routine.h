@@ -14,6 +14,11 @@ namespace steno::sql {
 // The statements of a function in SQL: names, types, and what the last one gives. 42P13.
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view);
+// Returns a RETURN or BEGIN ATOMIC body with markers in place of names (stored_query.h), so that
+// later DDL and settings do not change its meaning. Returns it unchanged if it names no object, or
+// has a construct that views cannot have either. REQUIRES: CheckSqlBody has accepted it.
+SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
+                                        const FormatSettings& settings, CatalogView* view);
 
 // The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
 // for the names of their columns (stored_query.h). 42P17 for rows that its events do not have.

@@ -50,6 +50,7 @@ class Marker {
       join->natural = false;
       join->using_columns = one.columns;
     }
+    MarkTargets();
     MarkRoutines();
     for (const NameLog::Value& one : log_.values) {
       const_cast<ast::Literal*>(one.literal)->text = one.text;
@@ -66,7 +67,23 @@ class Marker {
   }
 
  private:
+  void MarkTargets() const {
+    for (const NameLog::Target& one : log_.targets) {
+      if (one.alias->empty())
+        *const_cast<std::string*>(one.alias) = ToMarker({Kind::kOwnName, one.id});
+      auto* const name = const_cast<ast::QualifiedName*>(one.name);
+      *name = {};
+      name->name = ToMarker({Kind::kRelation, one.id, one.last_column});
+    }
+    for (const NameLog::TargetColumn& one : log_.target_columns) {
+      const_cast<ast::TargetColumn*>(one.ref)->name = ColumnMarker(one.column);
+    }
+  }
+
   void MarkRoutines() const {
+    for (const ast::FunctionCall* const call : log_.builtins) {
+      const_cast<ast::FunctionCall*>(call)->name = {ToMarker({Kind::kBuiltIn}), call->name.back()};
+    }
     std::map<const ast::Expr*, std::string> names;
     for (const NameLog::Routine& one : log_.routines) {
       auto* const ref = const_cast<ast::FunctionCall*>(one.ref);
@@ -208,6 +225,23 @@ SqlResult<std::vector<ViewDescriptor::Column>> ColumnsOf(const LogicalStatement&
 
 }  // namespace
 
+std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
+  std::vector<uint32_t> numbers;
+  if (IdOf(relation) < kFirstUserId) return numbers;
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      if (!column.hidden && column.state == ElementState::kPublic) numbers.push_back(column.id);
+    }
+  } else if (const ViewPtr view = AsView(relation)) {
+    for (uint32_t number = 1; number <= view->columns.size(); ++number) numbers.push_back(number);
+  }
+  return numbers;
+}
+
+void PutMarkers(const NameLog& log) {
+  Marker(&log).Run();
+}
+
 SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& names,
                                      const FormatSettings& settings, CatalogView* view) {
   BindOptions options;
@@ -229,7 +263,9 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
   options.names = &log;
   ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
   out.query.uses = UsesOf(log, plan);
-  Marker(&log).Run();
+  // A view's unmarked functions are the built-in ones.
+  log.builtins.clear();
+  PutMarkers(log);
   out.query.text = WithoutMarkerQuotes(ToSql(*tree));
   return out;
 }
@@ -252,6 +288,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
+    if (name.kind == Kind::kBuiltIn) return "pg_catalog";
     const auto known = relations.find(name.id);
     std::optional<Relation> relation;
     if (known != relations.end()) relation = known->second;

@@ -21,6 +21,11 @@ struct ViewDefinition {
 SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& names,
                                      const FormatSettings& settings, CatalogView* view);
 
+struct NameLog;  // name_log.h
+// Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
+// the tree itself, so that it may be changed.
+void PutMarkers(const NameLog& log);
+
 // The query as SQL that can be bound: relations stand in kByIdSchema.
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view);
 

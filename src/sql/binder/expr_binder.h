@@ -240,6 +240,8 @@ class ExprBinder {
   SqlResult<ExprPtr> ChooseVariable(const ast::ColumnRef& e, bool is_column);
   // bind_routine.cc; null: users have made no function of that name
   SqlResult<ExprPtr> BindRoutine(const RoutineCallText& call, const ExprList& args);
+  SqlResult<ExprPtr> ChooseFunction(const ast::FunctionCall& e, const std::string& name,
+                                    ExprList args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
   // Whether the call can only mean an aggregate that users made.
   SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);

@@ -6,6 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/name_log.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/sort_direction.h"
@@ -499,6 +500,12 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
                       CastsByFunction(*cast);
     return call ? CastCalled(name, *cast) : cast;
   }
+  return ChooseFunction(e, name, std::move(args));
+}
+
+// Chooses among the built-in and the user-defined functions of that name.
+SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const std::string& name,
+                                              ExprList args) {
   const auto builtins = FindFunctions(name);
   const bool builtin = !builtins.empty();
   const bool stored = context_.from_catalog || context_.views > 0;
@@ -524,6 +531,7 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
     if (!routine.has_value() && IsNeedsLoading(routine.error())) return routine;
   }
   ASSIGN_OR_RETURN(ExprPtr call, std::move(made));
+  if (context_.names != nullptr && e.name.size() == 1) context_.names->builtins.push_back(&e);
   // EXTRACT(year FROM d) and its like come from the parser under their full names.
   return e.name.size() == 2 && !e.args.empty() ? InSqlSyntax(std::move(call)) : call;
 }

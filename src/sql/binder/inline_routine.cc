@@ -102,7 +102,8 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                    !IsRowType(type.id) && type.id != TypeId::kVoid &&
                    inlining_depth < kInlinedMax && !HasDomains(routine);
   if (!may) return ExprPtr();
-  const SqlResult<std::vector<ParsedStatement>> body = Parse(SqlOf(routine));
+  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
+  const SqlResult<std::vector<ParsedStatement>> body = Parse(text);
   if (!body.has_value()) return ExprPtr();
   const ast::Expr* const expression = OnlyExpression(*body);
   if (expression == nullptr) return ExprPtr();

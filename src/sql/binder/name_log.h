@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/binder/scope.h"
+#include "sql/catalog/descriptor.h"
 #include "sql/parser/ast.h"
 
 namespace steno::sql {
@@ -16,6 +17,17 @@ struct NameLog {
     const ast::TableName* ref;
     DescriptorId id;
     std::vector<uint32_t> columns;  // their numbers; empty for sequences and system relations
+  };
+  // The relation that INSERT, UPDATE or DELETE changes.
+  struct Target {
+    const ast::QualifiedName* name;
+    const std::string* alias;
+    DescriptorId id;
+    uint32_t last_column;
+  };
+  struct TargetColumn {
+    const ast::TargetColumn* ref;
+    StoredColumn column;
   };
   struct NaturalJoin {
     const ast::Join* join;
@@ -68,7 +80,10 @@ struct NameLog {
     std::vector<std::string> columns;
   };
   std::vector<Relation> relations;
+  std::vector<Target> targets;
+  std::vector<TargetColumn> target_columns;
   std::vector<NaturalJoin> natural_joins;
+  std::vector<const ast::FunctionCall*> builtins;  // unqualified calls
   std::vector<Routine> routines;
   std::vector<Function> functions;
   std::vector<Column> columns;
@@ -80,5 +95,8 @@ struct NameLog {
   std::vector<Value> values;
   std::vector<DescriptorId> constants;  // relations that literals name
 };
+
+// The numbers of the relation's visible columns; none for sequences and system relations.
+std::vector<uint32_t> ColumnNumbersOf(const Relation& relation);
 
 }  // namespace steno::sql

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/status_macros.h"
+#include "sql/binder/define_view.h"
+#include "sql/catalog/policy_query.h"
 #include "sql/types/coercion.h"
 
 namespace steno::sql {
@@ -110,16 +112,16 @@ std::vector<Type> InputTypes(const Routine& routine) {
   return out;
 }
 
-std::string SqlOf(const Routine& routine) {
+SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view) {
   if (!routine.standard_body) return routine.source;
   // RETURN expression, or BEGIN ATOMIC statements END.
-  const std::string_view text = routine.source;
+  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(routine.source), view));
   constexpr size_t kReturn = 6;
-  if ((text[0] | 0x20) == 'r') return "SELECT" + std::string(text.substr(kReturn));
+  if ((text[0] | 0x20) == 'r') return "SELECT" + text.substr(kReturn);
   size_t begin = text.find_first_of("cC");  // of ATOMIC
   begin = begin == std::string_view::npos ? text.size() : begin + 1;
   constexpr size_t kEnd = 3;
-  return std::string(text.substr(begin, text.size() - begin - kEnd));
+  return text.substr(begin, text.size() - begin - kEnd);
 }
 
 }  // namespace steno::sql

@@ -45,6 +45,6 @@ inline bool IsOutput(const Routine::Parameter& parameter) {
   return parameter.mode == 'o' || parameter.mode == 'b' || parameter.mode == 't';
 }
 // The statements of a function in SQL, also where it was written in the standard's own syntax.
-std::string SqlOf(const Routine& routine);
+SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view);
 
 }  // namespace steno::sql

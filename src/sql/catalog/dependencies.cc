@@ -10,6 +10,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/policy_query.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 
@@ -57,6 +58,19 @@ void AddTriggers(const std::vector<TriggerDescriptor>& triggers, DescriptorId re
   }
 }
 
+// What the markers of a RETURN or BEGIN ATOMIC body name.
+void AddBody(DescriptorId all, const Routine& routine, std::vector<DependencyEntry>* out) {
+  WithNames(routine.source, [&](const StoredName& name) {
+    const bool has_part =
+        name.kind == StoredName::Kind::kColumn || name.kind == StoredName::Kind::kRoutine;
+    if (name.id >= kFirstUserId) {
+      out->push_back(
+          {name.id, has_part ? name.column : 0, DependencyKind::kSignature, all, routine.oid});
+    }
+    return std::string();
+  });
+}
+
 void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>* out) {
   for (const Routine& routine : routines.routines) {
     const auto stored = [](Type type, DescriptorId row_of) {
@@ -78,6 +92,7 @@ void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>
       add(parameter.type);
       AddCalls(parameter.default_expr, DependencyKind::kSignature, routines.id, routine.oid, out);
     }
+    if (routine.standard_body) AddBody(routines.id, routine, out);
     for (const DescriptorId id : used) {
       if (id == 0) continue;
       out->push_back({id, 0, DependencyKind::kSignature, routines.id, routine.oid});

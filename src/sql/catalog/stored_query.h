@@ -7,6 +7,7 @@
 //   c 16390.3    a column, by its number        t 16404     a type
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
+//   b 0          pg_catalog before a built-in function, in the body of a function
 //
 // Labels of enums stand in it as types/own_types.h has them, and so do labels and types in other
 // stored expressions (defaults, checks).
@@ -31,6 +32,7 @@ struct StoredName {
     kType = 't',
     kRoutine = 'f',
     kCollation = 'k',
+    kBuiltIn = 'b',
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;

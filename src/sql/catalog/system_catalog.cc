@@ -205,7 +205,7 @@ class SnapshotCatalog final : public SystemCatalog {
   std::optional<std::string> RoutineText(uint32_t oid, RoutinePart part) const override {
     const RoutineDescriptor* const all = FindRoutines(oid);
     if (all == nullptr) return SystemRoutineText(oid, part);
-    const Routine& routine = *all->Find(oid);
+    const Routine routine = WithPrintedBody(snapshot_, *all->Find(oid), *this);
     const bool none = (part == RoutinePart::kBody && !routine.standard_body) ||
                       (part == RoutinePart::kResult && routine.procedure);
     if (none) return std::nullopt;

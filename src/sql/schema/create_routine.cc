@@ -214,8 +214,13 @@ class Definer {
     if (!out_.plpgsql) {
       SqlStatus checked =
           CheckSqlBody(out_, create_.name.name, *context_.eval->settings, context_.view);
-      if (checked.has_value() || IsNeedsLoading(checked.error())) return checked;
-      return Placed(std::move(checked).error());
+      if (!checked.has_value()) {
+        return IsNeedsLoading(checked.error()) ? checked : Placed(std::move(checked).error());
+      }
+      if (!out_.standard_body || !context_.has_format_7) return {};
+      ASSIGN_OR_RETURN(out_.source, BindStandardBody(out_, create_.name.name,
+                                                     *context_.eval->settings, context_.view));
+      return {};
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));
     if (!parsed.has_value()) return Placed(parsed.error());

@@ -142,7 +142,13 @@ class Dropping {
   // The views that go, and the parts of tables that stay. `column`: of *open, goes too.
   Task<SqlResult<std::vector<Part>>> PartsOfOthers(uint32_t column) {
     std::vector<Part> parts = views_;
+    std::set<std::pair<DescriptorId, uint32_t>> routines;
     for (const auto& [entry, object] : entries_) {
+      // The body of a function may name a table and several of its columns.
+      if (entry.kind == DependencyKind::kSignature &&
+          !routines.emplace(entry.dependent, entry.dependent_part).second) {
+        continue;
+      }
       if (going_.contains(entry.dependent)) continue;
       const bool open = open_ != nullptr && entry.dependent == open_->id;
       if (IsUser(entry)) {
@@ -364,6 +370,10 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
                      std::vector<std::string> inside, SchemaContext* context) {
   Dropping dropping(open, context);
   for (const DependencyEntry& entry : views) {
+    if (IsUser(entry)) {
+      dropping.AddPart(entry, what);
+      continue;
+    }
     const auto view = std::ranges::find(relations, entry.dependent,
                                         [](const Relation& relation) { return IdOf(relation); });
     SqlStatus noted = co_await dropping.AddView(entry, *view, what);
@@ -499,11 +509,12 @@ Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::Dro
   std::vector<DependencyEntry> views;
   for (const DependencyEntry& entry : entries) {
     if (entry.object_part != column_id) continue;
-    if (entry.kind == DependencyKind::kView) views.push_back(entry);
+    if (entry.kind == DependencyKind::kView || IsUser(entry)) views.push_back(entry);
+    if (IsUser(entry)) continue;
     CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(entry.dependent, context));
     owned.push_back(std::move(relation));
   }
-  if (owned.empty()) co_return SqlStatus();
+  if (owned.empty() && views.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(table->schema_id, context));
   const std::string what =
       fmt::format("column {} of table {}{}", QuoteIdentifier(ColumnName(*table, column_id)), prefix,

@@ -72,6 +72,7 @@ struct SchemaContext {
   bool alone = true;  // the statement is all that its transaction does
   // Whether the cluster format allows descriptors that release 0.2 cannot read.
   bool has_format_6 = true;
+  bool has_format_7 = true;
   // The session applies a subscription, so TRUNCATE ignores foreign keys, as its DELETEs do.
   bool applies_subscription = false;
   EvalContext* eval = nullptr;

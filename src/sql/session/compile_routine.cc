@@ -141,7 +141,8 @@ std::vector<Slot> TriggerVariables(const TableDescriptor& table) {
 }
 
 // A function in SQL: its parameters are the variables, and it has no body but its statements.
-SqlStatus ReadStatements(const Routine& routine, std::string name, CompiledRoutine* out) {
+SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::string name,
+                         CompiledRoutine* out) {
   plpgsql::Function& function = out->function;
   function.conflict = "use_column";
   function.numbered.emplace();
@@ -158,7 +159,6 @@ SqlStatus ReadStatements(const Routine& routine, std::string name, CompiledRouti
   }
   function.found = static_cast<int>(function.variables.size());
   function.variables.push_back({.name = "found", .type = "boolean"});
-  const std::string text = SqlOf(routine);
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   for (const ParsedStatement& one : parsed) {
     out->statements.push_back(
@@ -212,7 +212,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
     const bool same_table =
         of_trigger == nullptr || compiled->parameters[0].shape == ShapeOf(of_trigger).shape;
     CO_ASSIGN_OR_RETURN(const bool current, co_await IsCurrent(compiled.get()));
-    if (current && same_table) co_return compiled;
+    if (current && same_table) co_return Guarded(compiled);
   }
   CO_ASSIGN_OR_RETURN(CompiledPtr compiled, co_await Compile(all, oid, of_trigger));
   if (of_trigger != nullptr) {
@@ -220,7 +220,16 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
   }
   if (compiled_.size() >= kCompiledMax) compiled_.clear();
   compiled_[key] = compiled;
-  co_return compiled;
+  co_return Guarded(compiled);
+}
+
+// The statements of a standard body have the names that its relations had when it was compiled.
+CompiledPtr RoutineRunner::Guarded(CompiledPtr compiled) {
+  if (!compiled->routine.standard_body) return compiled;
+  for (const Dependency& use : compiled->uses) {
+    if (guarded_.emplace(use.id, use.version).second) session_.AddGuards({use});
+  }
+  return compiled;
 }
 
 Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId oid,
@@ -237,8 +246,6 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
         plpgsql::Parse(routine.source, SignatureOfBody(routine, name));
     if (!parsed.has_value()) co_return std::move(parsed).error().At(0);
     out->function = *std::move(parsed);
-  } else {
-    CO_RETURN_IF_ERROR(ReadStatements(routine, name, out.get()));
   }
   plpgsql::ResultSpec& result = out->result;
   result.returns_set = routine.returns_set;
@@ -250,7 +257,11 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
     out->parameters = TriggerVariables(*of_trigger);
     co_return out;
   }
+  std::string sql;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    if (!routine.plpgsql) {
+      ASSIGN_OR_RETURN(sql, SqlOf(routine, view));
+    }
     ASSIGN_OR_RETURN(out->parameters, ParametersOf(routine, view));
     ASSIGN_OR_RETURN(out->gives, ResultOf(routine, view));
     out->uses = view->dependencies();
@@ -258,6 +269,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
   };
   SqlStatus bound = co_await session_.BindLoop(std::move(bind));
   CO_RETURN_IF_ERROR(bound);
+  if (!routine.plpgsql) CO_RETURN_IF_ERROR(ReadStatements(routine, sql, name, out.get()));
   for (size_t i = 0; i < routine.parameters.size(); ++i) {
     if (IsOutput(routine.parameters[i])) result.out.push_back(static_cast<int>(i));
   }

@@ -103,6 +103,7 @@ class RoutineRunner final : public RoutineHost {
 
   Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
+  CompiledPtr Guarded(CompiledPtr compiled);
   Task<SqlResult<Settings::Actor>> FindActor(DescriptorId role);
   Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
   std::vector<std::string> PathOf(const std::string& text) const;

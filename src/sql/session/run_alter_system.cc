@@ -45,10 +45,10 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
   if (definition == nullptr) return errors::UndefinedSetting(alter.name);
   if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
   const std::string newest = std::to_string(kv::kFormat.highest);
-  // Scripts written for release 0.2 name its format.
-  const std::string previous = std::to_string(static_cast<int>(kv::ClusterFormat::kTraces));
   const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
-  if (definition->cluster == &kv::kFormat && value != newest && value != previous) {
+  // Scripts written for releases 0.2 and 0.3 name their formats.
+  const bool is_released = value == "5" || value == "6";
+  if (definition->cluster == &kv::kFormat && value != newest && !is_released) {
     // What is written already cannot be taken back.
     return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);
   }

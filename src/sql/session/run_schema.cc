@@ -145,6 +145,8 @@ void SessionImpl::PrepareSchemaChange(const StatementCall* run, SchemaContext* c
   context->alone = run->alone && !txn_.is_explicit();
   context->has_format_6 =
       IsKnownToHaveFormat(services_->cluster_settings, kv::ClusterFormat::kPlacement);
+  context->has_format_7 =
+      IsKnownToHaveFormat(services_->cluster_settings, kv::ClusterFormat::kBoundRoutines);
   context->applies_subscription = options_.applies_subscription;
   context->last = run->simple || run->out->IsBeforeSync();
   context->estimate_rows = [this](DescriptorId table) { return EstimateRows(table); };

@@ -173,6 +173,10 @@ std::string SpecificName(const RoutineDescriptor& all, const Routine& routine) {
   return std::string(RoutineName(all)) + "_" + std::to_string(routine.oid);
 }
 
+std::string PrintedSourceOf(const VirtualContext& context, const Routine& routine) {
+  return WithPrintedBody(context.snapshot, routine, *context.catalog).source;
+}
+
 void FillStandardRoutines(const VirtualContext& context, RowMaker& row) {
   const std::string database = DatabaseName(context.snapshot, context.database_id);
   ForEachRoutine(context, [&](const RoutineDescriptor& all, const Routine& routine) {
@@ -185,7 +189,7 @@ void FillStandardRoutines(const VirtualContext& context, RowMaker& row) {
         .Text("routine_name", RoutineName(all))
         .Text("routine_type", routine.procedure ? "PROCEDURE" : "FUNCTION")
         .Text("routine_body", routine.plpgsql ? "EXTERNAL" : "SQL")
-        .Text("routine_definition", routine.source)
+        .Text("routine_definition", PrintedSourceOf(context, routine))
         .Text("external_language", routine.plpgsql ? "PLPGSQL" : "SQL")
         .Text("parameter_style", "GENERAL")
         .Text("is_deterministic", routine.volatility == 'i' ? "YES" : "NO")
@@ -285,7 +289,7 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
         .Int("prorettype", static_cast<int64_t>(ResultOf(routine)))
         .Text("prosrc", routine.standard_body ? std::string_view() : routine.source);
     SetParameters(routine, row);
-    if (routine.standard_body) row.Text("prosqlbody", routine.source);
+    if (routine.standard_body) row.Text("prosqlbody", PrintedSourceOf(context, routine));
     std::vector<std::string> settings;
     settings.reserve(routine.settings.size());
     for (const auto& [name, value] : routine.settings) {

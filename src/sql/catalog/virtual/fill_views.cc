@@ -1,4 +1,5 @@
 // Views and materialized views: pg_views, pg_matviews, pg_rewrite, information_schema.views.
+#include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
@@ -145,6 +146,15 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
                                                       : NameOf(*relation));
   });
   return " " + WithOwnNames(named, names, MarkerContext::kSql) + ";";
+}
+
+Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names) {
+  if (!routine.standard_body) return routine;
+  const std::string builtin = ToMarker({StoredName::Kind::kBuiltIn}) + ".";
+  const StoredQuery body{absl::StrReplaceAll(routine.source, {{builtin, ""}}), {}};
+  const std::string printed = DefinitionOf(snapshot, body, names);
+  routine.source = printed.substr(1, printed.size() - 2);
+  return routine;
 }
 
 }  // namespace steno::sql

@@ -76,6 +76,8 @@ void ForEachView(const VirtualContext& context,
 // The query as the catalog keeps it, with the names that all has now.
 std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& query,
                          const RegNames& names);
+// The function with today's names in its RETURN or BEGIN ATOMIC body.
+Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names);
 
 // The rows of pg_proc for functions that users made.
 void FillOwnRoutines(const VirtualContext& context, RowMaker& row);

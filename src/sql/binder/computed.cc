@@ -32,14 +32,15 @@ Words WordsFor(Computation what) {
 }
 
 SqlResult<ExprPtr> BindOn(BindContext* context, const ast::Expr& expr, std::string_view construct,
-                          const TableDescriptor& table) {
+                          const TableDescriptor& table, bool keeps_unknown = false) {
   context->parameters_allowed = false;
   const std::vector<ColumnId> ordinals = AddRowColumns(context, table, table.name);
   Scope scope;
   AddRowToScope(table, table.name, ordinals, &scope);
   Pending pending;
   ExprBinder binder(context, &scope, nullptr, &pending, {.construct = construct});
-  return binder.BindTyped(expr);
+  // A literal takes the type of its column.
+  return keeps_unknown ? binder.Bind(expr) : binder.BindTyped(expr);
 }
 
 ExprPtr RowOfArguments(const Expr& call) {
@@ -128,7 +129,8 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   context.settings = &settings;
   context.stored = true;
   context.from_catalog = false;
-  ASSIGN_OR_RETURN(ExprPtr value, BindOn(&context, expr, words.construct, table));
+  ASSIGN_OR_RETURN(ExprPtr value,
+                   BindOn(&context, expr, words.construct, table, what == Computation::kColumn));
   if (column->type.id == TypeId::kInvalid) column->type = value->type;
   ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), *column));
   if (what == Computation::kColumn) RETURN_IF_ERROR(CheckSources(*value, table));

@@ -49,7 +49,8 @@ SqlStatus CheckHeights(const LogicalStatement& statement) {
 }
 
 SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
-                                   const std::vector<std::string>& names) {
+                                   const std::vector<std::string>& names,
+                                   const BindOptions& options) {
   for (const ExprPtr& open : context.open_parameters) {
     // Another place has decided it, but too late.
     if (context.parameters[static_cast<size_t>(open->index)].id != TypeId::kInvalid) {
@@ -70,7 +71,7 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
     if (own == nullptr) return UnknownTypeOid(static_cast<uint32_t>(type.id));
   }
   RETURN_IF_ERROR(CheckColumnCount(names.size()));
-  RETURN_IF_ERROR(CheckAccess(context));
+  if (options.checks_access) RETURN_IF_ERROR(CheckAccess(context));
   if (!context.read_only) {
     RETURN_IF_ERROR(LimitErrors(context, root.get()));
     for (const LogicalCte& cte : context.ctes) {
@@ -111,7 +112,7 @@ SqlResult<LogicalStatement> BindChange(const T& statement, StatementTag tag,
   RETURN_IF_ERROR(PlaceReturning(&context, &queries, &change));
   queries.PopWith(pushed);
   ASSIGN_OR_RETURN(LogicalStatement out,
-                   Finish(std::move(context), std::move(change.root), change.names));
+                   Finish(std::move(context), std::move(change.root), change.names, options));
   out.tag = tag;
   out.returns_rows = change.has_returning;
   return out;
@@ -124,7 +125,7 @@ SqlResult<LogicalStatement> BindQueryStatement(const ast::Query& query, const Bi
   BindContext context = MakeContext(options, view);
   QueryBinder queries(&context);
   ASSIGN_OR_RETURN(BoundQuery bound, queries.BindQuery(query, nullptr));
-  return Finish(std::move(context), std::move(bound.plan), bound.names);
+  return Finish(std::move(context), std::move(bound.plan), bound.names, options);
 }
 
 namespace {
@@ -146,7 +147,7 @@ SqlResult<LogicalStatement> BindCall(const ast::CallStatement& call, const BindO
     return error;
   }
   ASSIGN_OR_RETURN(LogicalStatement out,
-                   Finish(std::move(context), std::move(bound->plan), bound->names));
+                   Finish(std::move(context), std::move(bound->plan), bound->names, options));
   out.returns_rows = out.output.size() != 1 || out.output[0].type.id != TypeId::kVoid;
   return out;
 }

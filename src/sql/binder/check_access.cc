@@ -39,8 +39,9 @@ class Holder {
     if (const TablePtr table = AsTable(use_.relation); table != nullptr && table->is_virtual) {
       return std::ranges::any_of(table->columns, on_column, &ColumnDescriptor::id);
     }
-    return std::ranges::any_of(access_.columns,
-                               [&](const auto& one) { return on_column(one.first); });
+    return std::ranges::any_of(access_.columns, [&](const auto& one) {
+      return !LacksColumn(use_.relation, static_cast<int>(one.first)) && on_column(one.first);
+    });
   }
 
  private:
@@ -52,7 +53,9 @@ class Holder {
 
 bool IsAllowed(const Roles& roles, const RelationUse& use, const RelationAccess& access) {
   const Holder holder(roles, use, access);
-  const bool reads = use.queried || !use.read.empty();
+  // A MERGE whose actions all do nothing still joins the table's rows.
+  const bool writes = use.deletes || use.inserts || use.updates;
+  const bool reads = use.queried || !use.read.empty() || !writes;
   return (!reads || holder.Has(privilege::kSelect, use.read)) &&
          (!use.deletes || holder.Has(privilege::kDelete)) &&
          (!use.inserts || holder.Has(privilege::kInsert, use.inserted)) &&

@@ -127,6 +127,11 @@ Task<SqlStatus> CheckTemplate(std::string source, SchemaContext* context) {
     empty = inside.empty();
   }
   if (empty) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(*id, 0, context));
+  if (!owns) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied to copy database \"{}\"", source));
+  }
   co_return Unsupported(fmt::format("copying database \"{}\", which is not empty,", source));
 }
 

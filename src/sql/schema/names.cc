@@ -74,6 +74,13 @@ Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaCo
           .WithDetail("System catalog modifications are currently disallowed.");
     }
     CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await FindSchemaId(schema, context));
+    if (id != 0 && name.schema.empty()) {
+      // The search path leaves out the schemas that the user may not use.
+      CO_ASSIGN_OR_RETURN(const bool usable, co_await MayUsePlace(id, privilege::kUsage, context));
+      CO_ASSIGN_OR_RETURN(const bool creates,
+                          co_await MayUsePlace(id, privilege::kCreate, context));
+      if (!usable && !creates) continue;
+    }
     if (id != 0) {
       SqlStatus allowed = co_await CheckPlace(id, "schema " + schema, privilege::kCreate, context);
       CO_RETURN_IF_ERROR(allowed);

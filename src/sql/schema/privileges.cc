@@ -14,7 +14,7 @@ namespace steno::sql {
 namespace {
 
 std::string Describe(const Relation& relation) {
-  return fmt::format("{} {}", KindOf(relation), NameOf(relation));
+  return fmt::format("{} {}", KindOf(relation), PlainNameOf(relation));
 }
 
 SqlError MustOwn(const std::string& what) {

@@ -10,6 +10,12 @@
 
 namespace steno::sql {
 
+// The name without the prefix that a collation has in the catalog.
+inline std::string PlainNameOf(const Relation& relation) {
+  const TypePtr type = AsType(relation);
+  return type == nullptr ? NameOf(relation) : std::string(type->shown_name());
+}
+
 // Who is who, as the transaction reads it.
 Task<SqlResult<RolesPtr>> RolesOf(SchemaContext* context);
 // To be called once roles, places or default privileges were written.

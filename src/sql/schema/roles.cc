@@ -385,7 +385,7 @@ class Leftovers {
     }
   }
   void Add(const Relation& relation) {
-    const std::string what = fmt::format("{} {}", KindOf(relation), NameOf(relation));
+    const std::string what = fmt::format("{} {}", KindOf(relation), PlainNameOf(relation));
     const RelationAccess& access = catalog_.AccessOf(IdOf(relation));
     if (OwnerOf(relation) == role_) {
       Line("owner of " + what);

@@ -289,7 +289,9 @@ Task<SqlStatus> RunOne(const ast::RoutineStatement* statement, FoundRoutine foun
     co_return co_await GrantOn(statement, std::move(found), context);
   }
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (!roles->Inherits(context->scope.user, found.routine().owner)) {
+  const bool drops_from_own_schema =
+      statement->op == Op::kDrop && roles->OwnsPlace(context->scope.user, found.all->schema_id);
+  if (!roles->Inherits(context->scope.user, found.routine().owner) && !drops_from_own_schema) {
     const std::string_view kind = found.routine().procedure ? "procedure " : "function ";
     co_return errors::InsufficientPrivilege(
         fmt::format("must be owner of {}{}", kind, RoutineName(*found.all)));

@@ -1,4 +1,5 @@
 // LOCK TABLE.
+#include <set>
 #include <utility>
 
 #include "sql/catalog/access.h"
@@ -46,6 +47,27 @@ SqlStatus CheckMayLock(const Relation& relation, LockStrength mode, DescriptorId
                                        " " + NameOf(relation));
 }
 
+// Adds the relation to `tables`, or for a view the tables below it.
+SqlStatus AddTablesToLock(const Relation& relation, LockStrength mode, DescriptorId user,
+                          CatalogView* catalog,
+                          std::set<std::pair<DescriptorId, DescriptorId>>* seen,
+                          std::vector<TablePtr>* tables) {
+  if (!seen->emplace(IdOf(relation), user).second) return {};
+  RETURN_IF_ERROR(CheckMayLock(relation, mode, user, catalog));
+  if (TablePtr table = AsTable(relation)) tables->push_back(std::move(table));
+  const ViewPtr view = AsView(relation);
+  if (view == nullptr || view->id < kFirstUserId) return {};
+  const DescriptorId reader =
+      catalog->AccessOf(view->id).as_invoker ? catalog->scope().user : view->owner;
+  for (const StoredQuery::Use& use : view->query.uses) {
+    ASSIGN_OR_RETURN(const Relation below, catalog->FindRelation(use.relation));
+    const TablePtr table = AsTable(below);
+    if (AsView(below) == nullptr && (table == nullptr || table->is_materialized_view())) continue;
+    RETURN_IF_ERROR(AddTablesToLock(below, mode, reader, catalog, seen, tables));
+  }
+  return {};
+}
+
 }  // namespace
 
 Task<SqlResult<ExecuteOutcome>> SessionImpl::RunLock(const StatementCall* run) {
@@ -57,11 +79,11 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunLock(const StatementCall* run) {
   std::vector<TablePtr> tables;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     tables.clear();
+    std::set<std::pair<DescriptorId, DescriptorId>> seen;
     for (const ast::QualifiedName& name : lock.tables) {
       ASSIGN_OR_RETURN(const Relation relation,
                        view->FindRelation(name.catalog, name.schema, name.name));
-      RETURN_IF_ERROR(CheckMayLock(relation, mode, settings_.user().id, view));
-      if (TablePtr table = AsTable(relation)) tables.push_back(std::move(table));
+      RETURN_IF_ERROR(AddTablesToLock(relation, mode, settings_.user().id, view, &seen, &tables));
     }
     return {};
   };

@@ -67,9 +67,21 @@ bool HasNull(const Row& values) {
   return std::ranges::any_of(values, [](const Datum& value) { return value.is_null(); });
 }
 
-kv::Span ChildSpan(const ForeignKey& key, const Row& values) {
+// The index entries of the rows that refer to the values. A key may name one column several times,
+// as in FOREIGN KEY (a, a). If the values for that column differ, no row can refer to them.
+std::optional<kv::Span> ChildSpan(const ForeignKey& key, const Row& values) {
   const Row row = RowWith(*key.child, key.child_ordinals, values);
-  return EntriesWith(*key.child, *key.child->FindIndex(key.child_index), row, values.size());
+  size_t columns = 0;
+  for (size_t i = 0; i < values.size(); ++i) {
+    const auto later = std::span(key.child_ordinals).subspan(i + 1);
+    const auto at = static_cast<size_t>(key.child_ordinals[i]);
+    if (std::ranges::find(later, key.child_ordinals[i]) == later.end()) {
+      ++columns;
+    } else if (Compare(key.child->columns[at].type.id, values[i], row[at]) != 0) {
+      return std::nullopt;
+    }
+  }
+  return EntriesWith(*key.child, *key.child->FindIndex(key.child_index), row, columns);
 }
 
 SqlError Violation(const ReferenceCheck& check) {

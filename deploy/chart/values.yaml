@@ -4,7 +4,7 @@
 # highest pods first.
 nodes: 3
 # Built from the Dockerfile, and pushed to where the cluster finds it.
-image: steno:0.3.0
+image: steno:0.4.0
 
 # Secrets with the files that `steno cert` makes (docs/operations.md).
 tls:

@@ -165,7 +165,7 @@ spec:
               app.kubernetes.io/component: node
       containers:
         - name: steno
-          image: steno:0.3.0
+          image: steno:0.4.0
           args: [start]
           ports:
             - {name: sql, containerPort: 5432}
@@ -309,7 +309,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: init
-          image: steno:0.3.0
+          image: steno:0.4.0
           # Volumes may take minutes before the first node starts.
           args: [init, --if-needed, --wait=1800, --nodes=3, "--host=steno:26257"]
           env:

@@ -26,6 +26,19 @@ bool PartitionsFire(const TableDescriptor& table, char event, bool before, bool 
   });
 }
 
+// A BEFORE UPDATE row trigger may change any column, so all generated columns count as updated.
+std::vector<int> UpdatedColumns(const TableDescriptor& table, std::vector<int> assigned) {
+  const auto may_change_row = [](const TriggerDescriptor& trigger) {
+    return trigger.updates && trigger.each_row && trigger.timing == 'b';
+  };
+  if (std::ranges::none_of(table.triggers, may_change_row)) return assigned;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    const ColumnDescriptor& column = table.columns[i];
+    if (column.computed && !column.hidden) assigned.push_back(static_cast<int>(i));
+  }
+  return assigned;
+}
+
 }  // namespace
 
 std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments) {
@@ -49,7 +62,7 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
                          ExecContext* context)
     : table_(std::move(table)),
       event_(event),
-      assigned_(std::move(assigned)),
+      assigned_(event == 'u' ? UpdatedColumns(*table_, std::move(assigned)) : std::move(assigned)),
       context_(*context),
       idle_(context->routines == nullptr ||
             (!PartitionsFire(*table_, event, /*before=*/false, context->replica) &&

@@ -84,7 +84,7 @@ absl::Status Publication::Create(const std::string& tables) {
   const std::string temporary = "'" + name_ + "_' || pg_backend_pid()";
   RETURN_IF_ERROR(source_.Run(
       fmt::format("SELECT pg_create_logical_replication_slot({}, 'pgoutput', true)", temporary)));
-  const absl::Status copied = source_.Run(
+  absl::Status copied = source_.Run(
       fmt::format("SELECT pg_copy_logical_replication_slot({}, '{}', false)", temporary, name_));
   RETURN_IF_ERROR(source_.Run(fmt::format("SELECT pg_drop_replication_slot({})", temporary)));
   return copied;

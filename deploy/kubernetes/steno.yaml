@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 2b6ac63f0ab33a12
+# Digest: b4b626c8adcddec3
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -283,7 +283,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so another specification makes another Job.
-  name: steno-init-67534e99
+  name: steno-init-b2b02890
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno

@@ -36,13 +36,14 @@ class HistoryTest(unittest.TestCase):
         stale = self.client(1)
         stale.run("SET steno.max_staleness = '5min'")
         self.wait_for_stale_table(stale, "later")
+        # psql sends statements that are joined by \; as one implicit transaction.
         statements = [
             "WITH u AS (UPDATE t SET v = 0 WHERE id + 0 = {} RETURNING 1) SELECT count(*) FROM u",
             "WITH d AS (DELETE FROM t WHERE id + 0 = {} RETURNING 1) SELECT count(*) FROM d",
-            "SELECT FROM t LIMIT 0; UPDATE t SET v = 0 WHERE id + 0 = {} RETURNING 1",
+            r"SELECT FROM t LIMIT 0\; UPDATE t SET v = 0 WHERE id + 0 = {} RETURNING 1",
             "SELECT 1 FROM t WHERE id + 0 = {} FOR UPDATE",
             "SELECT zero({})",
-            "SELECT FROM pg_advisory_xact_lock(1) WHERE false; SELECT count(*) FROM t WHERE id = {}",
+            r"SELECT FROM pg_advisory_xact_lock(1) WHERE false\; SELECT count(*) FROM t WHERE id = {}",
             "SELECT (setval('s', max(id)) = {})::int FROM t",
         ]
         # Three runs of each reach the plan cache.

@@ -6,6 +6,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import time
 import unittest
 
 import append_client
@@ -189,6 +190,9 @@ class ScalingTest(LoadedClusterTest):
         lost = self.cluster.node(number)
         c.wait_until(lambda: [n.metric("steno_range_replicas") for n in self.cluster.nodes].count(2) == 2,
                      TIMEOUT_S, "the other nodes have freed their replicas")
+        # A freed replica comes back after a restart unless its deletion has been flushed. The reaper
+        # starts that once a second, and no metric reports its end.
+        time.sleep(5)
         for node in self.cluster.nodes:
             node.kill()
         others = [node for node in self.cluster.nodes if node is not lost]

@@ -7,6 +7,4 @@ AVOIDED: dict[str, str] = {
     "empty-jsonb-array": "'[]'::jsonb sorts above scalars; PostgreSQL sorts it below them",
     "rename-join-column": "renaming a column of a USING or NATURAL join breaks a view (42703)",
     "repeated-column": "an INSERT through a view that selects a column twice gives 42701, not 42601",
-    "repeated-key-column": "a foreign key that lists a referencing column twice may not be enforced",
-    "stale-prepare": "with steno.max_staleness, preparing a SELECT that writes misses new objects (42P01)",
 }

@@ -89,8 +89,6 @@ def stale_session(c: Context) -> Iterator[Step]:
         production = c.pick([statements.change] * 3 + [statements.insert, writing_string, routines.do_block,
                                                        routines.call_writer])
         for step in production(c):
-            if str(step.statement).startswith(("SELECT", "WITH")) and not c.allows("stale-prepare"):
-                step = dataclasses.replace(step, protocol=Protocol.SIMPLE)
             yield dataclasses.replace(step, stale=step.target == Target.BOTH and step.effect == Effect.WRITE)
 
 

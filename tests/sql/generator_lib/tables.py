@@ -152,8 +152,6 @@ def foreign_key(c: Context) -> Iterator[Step]:
     if not candidates:
         return
     parent, child, keys, columns = c.pick(candidates)
-    if len(set(columns)) < len(columns) and not c.allows("repeated-key-column"):
-        return
     ours, theirs = (", ".join(column.name for column in names) for names in (columns, keys))
     valid = child.kind == "p" or c.chance(0.7)
     if valid:

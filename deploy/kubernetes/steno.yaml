@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: b4b626c8adcddec3
+# Digest: fdb4699f6be7149e
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -166,6 +166,12 @@ spec:
       containers:
         - name: steno
           image: steno:0.4.0
+          # Only a shell can leave the locality out if the pod has no zone. settings.locality comes first.
+          command:
+            - bash
+            - -c
+            - STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
+            - steno
           args: [start]
           ports:
             - {name: sql, containerPort: 5432}
@@ -176,6 +182,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # Kubernetes 1.35 and later copy this label from the machine.
+            - name: POD_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - {name: STENO_STORE, value: /var/lib/steno/data}
             - {name: STENO_INSECURE, value: "true"}
             - {name: STENO_LISTEN, value: ":26257"}

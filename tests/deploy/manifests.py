@@ -47,7 +47,8 @@ def environment(of: Object, fields: dict[str, str]) -> dict[str, str]:
     found: dict[str, str] = {}
     for entry in of.get("env", []):
         if "valueFrom" in entry:
-            value = fields[entry["valueFrom"]["fieldRef"]["fieldPath"]]
+            path = entry["valueFrom"]["fieldRef"]["fieldPath"]
+            value = fields.get(path, "") if path.startswith("metadata.labels[") else fields[path]
         else:
             value = re.sub(r"\$\((\w+)\)", lambda name: found[name[1]], entry["value"])
         found[entry["name"]] = value

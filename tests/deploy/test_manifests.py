@@ -2,8 +2,10 @@
 
 import json
 import os
+import pathlib
 import re
 import subprocess
+import tempfile
 import unittest
 
 import manifests
@@ -30,6 +32,20 @@ class Manifests(unittest.TestCase):
         names = [name for name in manifests.environment(node, fields) if name.startswith("STENO_")]
         self.assertGreater(len(names), 5)
         self.assertEqual([name for name in names if name not in known], [])
+
+    def test_a_node_gets_the_zone_of_its_pod(self) -> None:
+        node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (directory / "steno").write_text('#!/bin/sh\necho "$* [$STENO_LOCALITY]"\n')
+        (directory / "steno").chmod(0o755)
+        for zone, settings, expected in [("", {}, ""), ("eu-1a", {}, "zone=eu-1a"),
+                                         ("eu-1a", {"STENO_LOCALITY": "rack=7"}, "rack=7")]:
+            fields = {"metadata.name": "steno-0", "metadata.namespace": "default",
+                      "metadata.labels['topology.kubernetes.io/zone']": zone}
+            environment = {**manifests.environment(node, fields), **settings,
+                           "PATH": f"{directory}:{os.environ['PATH']}"}
+            self.assertEqual(f"start [{expected}]\n", subprocess.check_output(
+                [*node["command"], *node["args"]], env=environment, text=True))
 
     def test_flags_of_init(self) -> None:
         init = manifests.container(manifests.only(manifests.load(), "Job"))

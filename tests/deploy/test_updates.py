@@ -5,8 +5,10 @@ A script stands in for getent, and so for the cluster's DNS. pods.py runs whole 
 
 import os
 import pathlib
+import re
 import subprocess
 import sys
+import tempfile
 import unittest
 
 import manifests
@@ -116,6 +118,36 @@ class Updates(unittest.TestCase):
             self.write_script("steno", f"#!/bin/sh\n'{STENO}' \"$@\" | grep -v '^! {hidden} '\nexit 1\n")
             c.wait_until(lambda: self.would_wait(first), TIMEOUT_S, f"the hook waits without {hidden} lines")
         self.assertFalse(self.would_wait(spare))
+
+
+class Rollback(unittest.TestCase):
+    """The pre-rollback hook's script. A script stands in for steno too, since the nodes have DNS names."""
+
+    def decommissioned(self, nodes, members, pods):
+        """`members` is None if no node answers. Returns the ordinals that the hook tries to remove."""
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        listing = "".join(f"{10 + n}  my-db-{n}.my-db.ns.svc:26257  no  0 us\n" for n in members or [])
+        (directory / "listing").write_text("id  address\n7  other-9.example:26257\n8    no  0 us\n" + listing)
+        (directory / "names").write_text("".join(f"my-db-{n}.my-db.ns.svc\n" for n in pods))
+        ls = "exit 1" if members is None else f"exec cat '{directory}/listing'"
+        steno = f'#!/bin/sh\n[ "$2" = ls ] && {ls}\necho "$@"; exit 7'
+        for name, text in [("getent", GETENT), ("steno", steno)]:
+            (directory / name).write_text(text)
+            (directory / name).chmod(0o755)
+        hook = subprocess.run(["bash", manifests.CHART / "files/remove-surplus-nodes.sh", "my-db", "ns",
+                               str(nodes), "my-db:26257"], capture_output=True, text=True, timeout=TIMEOUT_S,
+                              env={"PATH": f"{directory}:{os.environ['PATH']}"})
+        self.assertEqual((7 if hook.stdout else 0, ""), (hook.returncode, hook.stderr))
+        return [int(n) for n in re.findall(r" my-db-(\d+)\.my-db\.ns\.svc:26257", hook.stdout)]
+
+    def test_nodes_above_the_count_are_decommissioned(self):
+        self.assertEqual([3, 4], self.decommissioned(3, members=range(5), pods=range(5)))
+        self.assertEqual([3, 4, 11], self.decommissioned(3, members=[0, 1, 2, 3, 11], pods=[0, 1, 2, 4]))
+        self.assertEqual([3], self.decommissioned(3, members=None, pods=range(4)))
+
+    def test_a_rollback_that_removes_no_pod_needs_no_cluster(self):
+        self.assertEqual([], self.decommissioned(3, members=range(3), pods=range(3)))
+        self.assertEqual([], self.decommissioned(3, members=None, pods=range(3)))
 
 
 if __name__ == "__main__":

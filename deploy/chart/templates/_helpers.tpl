@@ -125,6 +125,12 @@ topologySpreadConstraints:
 containers:
   - name: steno
     image: {{ .Values.image }}
+    # Only a shell can leave the locality out if the pod has no zone. settings.locality comes first.
+    command:
+      - bash
+      - -c
+      - STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
+      - steno
     args: [start]
     ports:
       - {name: sql, containerPort: 5432}
@@ -138,6 +144,9 @@ containers:
         valueFrom: {fieldRef: {fieldPath: metadata.name}}
       - name: POD_NAMESPACE
         valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+      # Kubernetes 1.35 and later copy this label from the machine.
+      - name: POD_ZONE
+        valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
       - {name: STENO_STORE, value: /var/lib/steno/data}
       {{- include "steno.trust" . | nindent 6 }}
       - {name: STENO_LISTEN, value: ":26257"}

@@ -1,16 +1,29 @@
-{{- /* Only an upgrade that lowers `nodes` has this hook, so other upgrades need no running cluster. */}}
+{{- /* Only an upgrade that lowers `nodes` has its hook, so other upgrades need no running cluster. */}}
+{{- $hooks := dict }}
 {{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $before := dig "spec" "replicas" 0 $current | int }}
 {{- if gt $before (int .Values.nodes) }}
+{{- $_ := set $hooks "scale-down" "pre-upgrade" }}
+{{- end }}
+{{- /*
+A rollback runs the stored hooks of the revision that it returns to, so every revision needs that one.
+The list is empty only for `helm template`, whose users would apply the hook as an ordinary Job.
+*/}}
+{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
+{{- $_ := set $hooks "rollback" "pre-rollback" }}
+{{- end }}
+{{- range $name, $hook := $hooks }}
+{{- with $ }}
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-scale-down
+  name: {{ .Release.Name }}-{{ $name }}
   labels:
     {{- include "steno.labels" . | nindent 4 }}
   annotations:
-    # If it fails, the upgrade fails and no pod is deleted.
-    helm.sh/hook: pre-upgrade
+    # If it fails, the upgrade or rollback fails and no pod is deleted.
+    helm.sh/hook: {{ $hook }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 0
@@ -27,6 +40,15 @@ spec:
       containers:
         - name: decommission
           image: {{ .Values.image }}
+          {{- if eq $hook "pre-rollback" }}
+          command:
+            - bash
+            - -c
+            - |
+              {{- .Files.Get "files/remove-surplus-nodes.sh" | trim | replace "\n\n" "\n" | nindent 14 }}
+            - remove-surplus-nodes
+          args: [{{ quote .Release.Name }}, {{ quote .Release.Namespace }}, "{{ int .Values.nodes }}", "{{ .Release.Name }}:26257"]
+          {{- else }}
           args:
             - node
             - decommission
@@ -35,6 +57,7 @@ spec:
             {{- range untilStep (int .Values.nodes) $before 1 }}
             - {{ $.Release.Name }}-{{ . }}.{{ $.Release.Name }}.{{ $.Release.Namespace }}.svc:26257
             {{- end }}
+          {{- end }}
           env:
             {{- include "steno.trust" . | nindent 12 }}
           resources:
@@ -51,4 +74,5 @@ spec:
         - name: certs
           secret: {secretName: {{ .Values.tls.rootSecret }}, defaultMode: 0440}
       {{- end }}
+{{- end }}
 {{- end }}

@@ -235,7 +235,6 @@ struct Digits {
     const size_t point = text.find('.');
     whole = text.substr(0, point);
     if (point != std::string_view::npos) fraction = text.substr(point + 1);
-    if (text.find_first_not_of("0.") == std::string_view::npos) negative = false;
   }
 };
 
@@ -579,7 +578,11 @@ SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Da
     ASSIGN_OR_RETURN(number, Numeric::Multiply(number, factor));
   }
   if (number.is_finite()) number = number.Round(parsed.fraction);
-  return Datum::String(NumberPrinter(parsed, Digits(number.ToString())).Print());
+  Digits digits(number.ToString());
+  // Only floats have a negative zero.
+  if ((digits.whole + digits.fraction).find_first_not_of('0') == std::string::npos)
+    digits.negative = false;
+  return Datum::String(NumberPrinter(parsed, std::move(digits)).Print());
 }
 
 SqlResult<Datum> kernels::TextToNumber(const Datum& text, const Datum& pattern) {

@@ -129,6 +129,12 @@ void TranslateEscape(std::string_view pattern, size_t at, Translated* out) {
     case 'Z':
       out->pattern.append("\\z");
       return;
+    case 'b':
+      out->pattern.append("\\x08");
+      return;
+    case 'B':
+      out->pattern.append("\\\\");
+      return;
     case 'e':
       out->pattern.append("\\x1B");
       return;
@@ -225,6 +231,78 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
   return out;
 }
 
+// Returns the position of the last character of the escape or bracket expression at `at`.
+size_t EndOfAtom(std::string_view pattern, size_t at) {
+  if (pattern[at] == '\\') {
+    const bool braced = pattern.substr(at + 1, 2) == "x{" || pattern.substr(at + 1, 2) == "p{";
+    return braced ? std::min(pattern.find('}', at), pattern.size()) : at + 1;
+  }
+  while (++at < pattern.size() && pattern[at] != ']') {
+    if (pattern[at] == '\\') {
+      ++at;
+    } else if (pattern.substr(at, 2) == "[:") {
+      at = std::min(pattern.find(":]", at + 2), pattern.size()) + 1;
+    }
+  }
+  return at;
+}
+
+// Whether the translated pattern as a whole is non-greedy. The first atom that has a preference
+// decides; alternatives are greedy, and {n} keeps the preference of its atom.
+bool PrefersShortest(std::string_view pattern) {
+  enum class Preference : uint8_t { kNone, kLongest, kShortest };
+  std::vector<Preference> groups(1, Preference::kNone);
+  Preference atom = Preference::kNone;
+  for (size_t i = 0; i < pattern.size(); ++i) {
+    const char c = pattern[i];
+    const bool counts = c == '{' && i + 1 < pattern.size() && absl::ascii_isdigit(pattern[i + 1]);
+    if (c == '*' || c == '+' || c == '?' || counts) {
+      const size_t end = counts ? std::min(pattern.find('}', i), pattern.size() - 1) : i;
+      const bool exact = counts && pattern.find(',', i) > end;
+      const bool lazy = pattern.substr(end + 1, 1) == "?";
+      if (!exact) atom = lazy ? Preference::kShortest : Preference::kLongest;
+      i = lazy ? end + 1 : end;
+      continue;
+    }
+    if (groups.back() == Preference::kNone) groups.back() = atom;
+    atom = Preference::kNone;
+    if (c == '\\' || c == '[') {
+      i = EndOfAtom(pattern, i);
+    } else if (c == '|') {
+      groups.back() = Preference::kLongest;
+    } else if (c == '(') {
+      groups.push_back(Preference::kNone);
+      if (pattern.substr(i + 1, 1) == "?") ++i;
+    } else if (c == ')' && groups.size() > 1) {
+      atom = groups.back();
+      groups.pop_back();
+    }
+  }
+  return (groups[0] == Preference::kNone ? atom : groups[0]) == Preference::kShortest;
+}
+
+// Returns the end of the preferred match at `begin`, given that one match ends at `end`.
+size_t PreferredEnd(const Regex& regex, std::string_view text, size_t begin, size_t end) {
+  if (regex.longest != nullptr) {
+    re2::StringPiece match;
+    const bool found =
+        regex.longest->Match(Piece(text), begin, text.size(), RE2::ANCHOR_START, &match, 1);
+    return found ? begin + match.size() : end;
+  }
+  if (!regex.prefers_shortest) return end;
+  // RE2 cannot stop at the first accepting state, so this bisects. Most matches are the shortest
+  // already, which the first step shows.
+  size_t low = begin;
+  for (size_t limit = end - 1; low < end; limit = low + (end - low) / 2) {
+    if (regex.linear->Match(Piece(text), begin, limit, RE2::ANCHOR_START, nullptr, 0)) {
+      end = limit;
+    } else {
+      low = limit + 1;
+    }
+  }
+  return end;
+}
+
 // PostgreSQL's words for what is wrong.
 std::string Explain(const RE2& regex) {
   switch (regex.error_code()) {
@@ -281,7 +359,13 @@ SqlResult<Compiled> CompileUncached(std::string_view pattern, const Flags& given
     return CompileBacktracking(pattern, given);
   }
   if (!compiled->ok()) return errors::InvalidRegex(Explain(*compiled));
-  return std::make_shared<const Regex>(std::move(compiled), nullptr);
+  const bool shortest = translated.non_greedy && PrefersShortest(translated.pattern);
+  std::unique_ptr<const RE2> longest;
+  if (translated.non_greedy && !shortest) {
+    options.set_longest_match(true);
+    longest = std::make_unique<const RE2>(text, options);
+  }
+  return std::make_shared<const Regex>(std::move(compiled), nullptr, shortest, std::move(longest));
 }
 
 // Least recently used expressions of one thread.
@@ -342,6 +426,12 @@ SqlResult<std::optional<Match>> FindFrom(const Regex& regex, std::string_view te
     if (!linear.Match(Piece(text), from, text.size(), RE2::UNANCHORED, pieces.data(),
                       static_cast<int>(pieces.size()))) {
       return std::nullopt;
+    }
+    const auto begin = static_cast<size_t>(pieces[0].data() - text.data());
+    const size_t end = PreferredEnd(regex, text, begin, begin + pieces[0].size());
+    if (end != begin + pieces[0].size()) {
+      linear.Match(Piece(text), begin, end, RE2::ANCHOR_BOTH, pieces.data(),
+                   static_cast<int>(pieces.size()));
     }
     for (const re2::StringPiece& piece : pieces) {
       match.groups.emplace_back(piece.data(), piece.size());

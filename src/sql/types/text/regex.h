@@ -2,7 +2,7 @@
 // or refer back to what they have matched, are beyond it, and go to regex_backtracking.h.
 //
 // PostgreSQL's expressions (ARE) are close to RE2's. What differs: they prefer the longest match
-// unless a quantifier is marked non-greedy; '.' matches newlines; \m \M \y \Y and \Z are spelled
+// unless the first quantifier is non-greedy; '.' matches newlines; \m \M \y \Y and \Z are spelled
 // \b \B \z here. Compiled expressions are kept per thread.
 // Internal to the type library; callers use the kernels of text_functions.h.
 #pragma once
@@ -23,6 +23,10 @@ namespace steno::sql::regex {
 struct Regex {
   std::unique_ptr<const RE2> linear;
   std::unique_ptr<const BacktrackingRegex> backtracking;
+  // If the pattern has non-greedy quantifiers, `linear` only divides a match among the groups. The
+  // match itself is the shortest one, or else the one that `longest` finds.
+  bool prefers_shortest = false;
+  std::unique_ptr<const RE2> longest = nullptr;
 };
 using Compiled = std::shared_ptr<const Regex>;
 // 2201B where the pattern is wrong, 22023 for unknown flags. The result is only good for `text`: if

@@ -65,6 +65,13 @@ class NodeTest(unittest.TestCase):
         self.assertIn("57014", self.client.run(f"SELECT jsonb_path_exists({nested}, '{path}')"))
         self.assertRegex(self.client.run("TABLE v24 LIMIT 1"), "57014|53200")
 
+    def test_the_tokens_of_an_index_search_count(self):
+        self.client.run("CREATE TABLE docs AS SELECT 'word' || g AS s FROM generate_series(1, 2000) g")
+        self.client.run("CREATE INDEX ON docs USING gin (s gin_trgm_ops); ANALYZE docs")
+        search = "SELECT count(*) FROM docs WHERE s LIKE '%' || repeat('abc', 500000) || '%'"
+        self.assertIn("53200", self.client.run(search)[:1000])
+        self.assertEqual(0, self.used_bytes())
+
     def test_notices_count(self):
         answer = self.client.run(block("t text := repeat('x', 1000000)",
                                        "FOR i IN 1..40 LOOP RAISE NOTICE '%', t; END LOOP"))

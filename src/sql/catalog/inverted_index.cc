@@ -11,6 +11,7 @@
 #include "sql/catalog/partition_hash.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/trigram_threshold.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/hstore.h"
 #include "sql/types/json/json_key.h"
 #include "sql/types/row_codec.h"
@@ -284,6 +285,7 @@ std::string_view RowOfInvertedKey(std::string_view key) {
 SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDescriptor& index,
                                    size_t column, std::string_view op, const Datum& value,
                                    const FunctionHost* session) {
+  const EvaluationScope scope;  // the tokens of a long value take many times its size
   const TokenQueryMaker maker(kv::keys::IndexPrefix(table.id, index.id), column);
   if (value.is_null()) return maker.Any({});
   const Type type = TypeOfPart(table, index.columns[column]);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <limits>
 
+#include "sql/types/evaluation_scope.h"
+
 namespace steno::sql {
 namespace {
 
@@ -141,6 +143,7 @@ bool Matches(const TsItems& query, const TsLookup& lookup) {
       std::ranges::any_of(query, [](const TsItem& item) { return item.kind == Kind::kPhrase; });
   std::vector<Part> parts;
   for (size_t i = 0; i < query.size(); ++i) {
+    PollCancel();
     const TsItem& item = query[i];
     if (item.is_operand()) {
       TsHits hits = lookup(i, phrases);

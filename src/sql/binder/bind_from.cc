@@ -209,7 +209,9 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     ++named;
     ScopeColumn named_column = {.name = shown, .table = scan->alias, .id = id};
     if (shown == column.name) {
-      named_column.source = {table->id, column.id, alias.name.empty()};
+      // An alias stays when the column is renamed.
+      named_column.source = {table->id, named <= alias.columns.size() ? 0 : column.id,
+                             alias.name.empty()};
     }
     out.scope.Add(std::move(named_column));
   }

@@ -84,12 +84,21 @@ class InsertBinder {
     return row;
   }
 
+  // A view may show a column of its table under two names.
+  SqlError AssignedTwice(int ordinal) const {
+    return errors::SyntaxError(
+        "multiple assignments to same column \"" + ColumnAt(ordinal).name + "\"", 0);
+  }
+
   SqlStatus BindColumns() {
     std::map<int, bool> in_parts;
     for (const ast::TargetColumn& column : statement_.columns) {
       ASSIGN_OR_RETURN(const int ordinal, target_.OrdinalOf(column, "insert into"));
       const auto [seen, first] = in_parts.emplace(ordinal, !column.steps.empty());
       if (!first && (!seen->second || column.steps.empty())) {
+        const auto same_name =
+            std::ranges::find(statement_.columns, column.name, &ast::TargetColumn::name);
+        if (&*same_name == &column) return AssignedTwice(ordinal);
         return errors::Make(sqlstate::kDuplicateColumn,
                             "column \"" + column.name + "\" specified more than once")
             .At(column.position);
@@ -143,6 +152,11 @@ class InsertBinder {
                                  statement_.columns[width].position);
     }
     targets_.resize(width);
+    if (target_.view.has_value() && statement_.columns.empty()) {
+      for (const int ordinal : targets_) {
+        if (std::ranges::count(targets_, ordinal) > 1) return AssignedTwice(ordinal);
+      }
+    }
     return {};
   }
 

@@ -152,6 +152,8 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   if (context_.names != nullptr && join.natural && !names.empty()) {
     context_.names->natural_joins.push_back({&join, names});
   }
+  if (context_.names != nullptr)
+    std::ranges::copy(names, std::back_inserter(context_.names->join_columns));
   if (context_.log != nullptr) context_.log->merged[&join] = names;
   ExprPtr condition;
   std::vector<MergedColumn> merged;

@@ -15,6 +15,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/same_item.h"
 #include "sql/binder/sort_direction.h"
 #include "sql/binder/windows.h"
 #include "sql/expr/collate.h"
@@ -263,7 +264,7 @@ class SelectBinder {
     SortRequest key;
     key.position = StartOf(e);
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, construct, false));
-    if (!item.has_value()) item = SameItem(e);
+    if (!item.has_value()) item = SameItem(select_, items_.size(), e);
     if (item.has_value()) {
       if (context_.log != nullptr) context_.log->items[&e] = *item;
       key.item = *item;
@@ -341,7 +342,11 @@ class SelectBinder {
     const bool several_sets = group_by.sets.size() > 1;
     Grouping grouping(&context_, &from_, &pending_, several_sets);
     std::vector<int> numbers;
-    for (ExprPtr& key : keys) numbers.push_back(grouping.Add(std::move(key)));
+    for (size_t i = 0; i < keys.size(); ++i) {
+      ASSIGN_OR_RETURN(const auto item, ItemFor(*group_by.keys[i], "GROUP BY", true));
+      numbers.push_back(several_sets && item.has_value() ? grouping.AddItem(keys[i], &items_[*item])
+                                                         : grouping.Add(keys[i]));
+    }
     if (!several_sets) return grouping;
     for (std::vector<int>& set : group_by.sets) {
       for (int& key : set) key = numbers[static_cast<size_t>(key)];
@@ -413,25 +418,9 @@ class SelectBinder {
     return {};
   }
 
-  // The item of the select list that is written like `e`. If bound twice, a subquery or an
-  // aggregate of a volatile function would not be equal to itself.
-  std::optional<size_t> SameItem(const ast::Expr& e) const {
-    const std::string text = ToSql(e);
-    // Saves the work for most keys.
-    if (text.find('(') == std::string::npos) return std::nullopt;
-    for (size_t i = 0; i < select_.items.size() && i < items_.size(); ++i) {
-      // A star before it shifts the items.
-      const bool star = select_.items[i].expr->kind == ast::ExprKind::kColumnRef &&
-                        ast::As<ast::ColumnRef>(*select_.items[i].expr).star;
-      if (star) break;
-      if (ToSql(*select_.items[i].expr) == text) return i;
-    }
-    return std::nullopt;
-  }
-
   SqlResult<ExprPtr> BindGroupKey(const ast::Expr& e) {
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, "GROUP BY", true));
-    if (!item.has_value()) item = SameItem(e);
+    if (!item.has_value()) item = SameItem(select_, items_.size(), e);
     if (!item.has_value()) {
       ExprBinder binder(&context_, &from_.scope, &queries_, &pending_,
                         {.construct = "GROUP BY", .allow_sets = true});
@@ -476,13 +465,23 @@ class SelectBinder {
     ExprList calls;
     for (const PendingSet& set : pending_.sets) calls.push_back(set.call);
     RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, calls));
-    ProjectSets(pending_.sets, &plan_);
+    ExprList keys;
+    for (const auto* list : {&distinct_on_, &order_by_}) {
+      for (const SortRequest& key : *list) keys.push_back(key.expr ? key.expr : items_[key.item]);
+    }
+    // With ORDER BY, DISTINCT ON chooses its rows before the functions that no key needs.
+    if (!distinct_on_.empty() && !order_by_.empty() && CanPostponeSets(keys, items_, pending_)) {
+      postponed_sets_ = pending_.sets;
+    } else {
+      ProjectSets(pending_.sets, &plan_);
+    }
     return {};
   }
 
   // A volatile item that is no sort key is computed after ORDER BY and LIMIT: in the order of the
   // result, and only for its rows.
   bool IsPostponed(size_t item) const {
+    if (UsesSets(*items_[item], postponed_sets_, pending_)) return true;
     const auto is_key = [item](const SortRequest& key) {
       return key.expr == nullptr && key.item == item;
     };
@@ -512,6 +511,7 @@ class SelectBinder {
       return id;
     };
     std::set<ColumnId> needed_later;
+    for (const PendingSet& set : postponed_sets_) CollectColumns(*set.call, &needed_later);
     for (size_t i = 0; i < items_.size(); ++i) {
       if (!IsPostponed(i)) {
         output_.push_back(add(items_[i], names_[i]));
@@ -561,6 +561,7 @@ class SelectBinder {
       plan_ = std::move(sort);
     }
     if (on) AddDistinct(distinct_columns_);
+    ProjectSets(postponed_sets_, &plan_);
     return {};
   }
 
@@ -667,6 +668,7 @@ class SelectBinder {
   ExprPtr having_;
   std::vector<SortRequest> distinct_on_;
   std::vector<SortRequest> order_by_;
+  std::vector<PendingSet> postponed_sets_;
   std::vector<ast::LockingClause> locking_;
   std::vector<LogicalLock::Target> locks_;
   std::vector<ColumnId> output_;

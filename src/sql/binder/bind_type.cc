@@ -122,14 +122,15 @@ std::string Dotted(const ast::Names& names) {
 // The type that users made under the name; kInvalid: there is none.
 SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr* domain) {
   const std::string schema = names.size() > 1 ? names[names.size() - 2] : "";
-  if (view == nullptr) {
-    // Stored expressions name enums by their ids, and need no more of them.
-    uint32_t id = 0;
-    const std::string& text = names.back();
-    std::from_chars(text.data(), text.data() + text.size(), id);
-    return schema == kByIdSchema ? Type{TypeId{id}} : Type();
-  }
-  ASSIGN_OR_RETURN(TypePtr type, view->FindType(schema, names.back()));
+  uint32_t id = 0;
+  if (schema == kByIdSchema)
+    std::from_chars(names.back().data(), names.back().data() + names.back().size(), id);
+  // Stored expressions name enums by their ids, and need no more of them.
+  if (view == nullptr) return id != 0 ? Type{TypeId{id}} : Type();
+  // They name a composite type by its OID, which is not the id of its descriptor.
+  ASSIGN_OR_RETURN(TypePtr type, IsComposite(TypeId{id})
+                                     ? view->FindType(static_cast<DescriptorId>(EnumOf(TypeId{id})))
+                                     : view->FindType(schema, names.back()));
   if (type == nullptr && names.back().starts_with('_')) {
     // The name of its array type.
     ASSIGN_OR_RETURN(type, view->FindType(schema, std::string_view(names.back()).substr(1)));

@@ -85,7 +85,7 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
   for (ScopeColumn column : derived.scope.columns()) {
     ++number;
     if (column.name == view.columns[number - 1].name) {
-      column.source = {view.id, number, alias.name.empty()};
+      column.source = {view.id, number <= alias.columns.size() ? 0 : number, alias.name.empty()};
     }
     out.scope.Add(std::move(column));
   }

@@ -122,6 +122,12 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
     return MakeCast(context, std::move(e), length, target, cast_context, implicit);
   }
   if (IsNullConstant(*e) && e->type.id == TypeId::kUnknown) return MakeNull(target);
+  if (target.id == TypeId::kRecord && e->kind == ExprKind::kRow && !e->value.is_null()) {
+    // A whole row has the names of its fields already, which is all that the cast would add.
+    auto record = std::make_shared<Expr>(*e);
+    record->type = target;
+    return ExprPtr(std::move(record));
+  }
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
   if (!cast.has_value() || cast->context > cast_context) return ExprPtr();
   return MakeCast(context, std::move(e), *cast, target, cast_context, implicit);

@@ -41,8 +41,10 @@ class Marker {
     for (const NameLog::Relation& one : log_.relations) {
       auto* ref = const_cast<ast::TableName*>(one.ref);
       if (ref->alias.name.empty()) ref->alias.name = ToMarker({Kind::kOwnName, one.id});
+      // A query that is stored again still must not see the columns that were added since.
+      uint32_t last = ref->name.schema == kByIdSchema ? LastColumnIn(ref->name.name) : 0;
+      if (last == 0 && !one.columns.empty()) last = std::ranges::max(one.columns);
       ref->name = {};
-      const uint32_t last = one.columns.empty() ? 0 : std::ranges::max(one.columns);
       ref->name.name = ToMarker({Kind::kRelation, one.id, last});
     }
     for (const NameLog::NaturalJoin& one : log_.natural_joins) {
@@ -223,6 +225,22 @@ SqlResult<std::vector<ViewDescriptor::Column>> ColumnsOf(const LogicalStatement&
   return columns;
 }
 
+SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions options,
+                                     CatalogView* view) {
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(ToSql(query)));
+  auto* tree = static_cast<ast::SelectStatement*>(own[0].statement.get())->query.get();
+  NameLog log;
+  options.names = &log;
+  ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
+  StoredQuery out;
+  out.uses = UsesOf(log, plan);
+  // A view's unmarked functions are the built-in ones.
+  log.builtins.clear();
+  PutMarkers(log);
+  out.text = WithoutMarkerQuotes(ToSql(*tree));
+  return out;
+}
+
 }  // namespace
 
 std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
@@ -257,17 +275,43 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
     }
     ASSIGN_OR_RETURN(out.columns, ColumnsOf(plan, names));
   }
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(ToSql(query)));
-  auto* tree = static_cast<ast::SelectStatement*>(own[0].statement.get())->query.get();
-  NameLog log;
-  options.names = &log;
-  ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
-  out.query.uses = UsesOf(log, plan);
-  // A view's unmarked functions are the built-in ones.
-  log.builtins.clear();
-  PutMarkers(log);
-  out.query.text = WithoutMarkerQuotes(ToSql(*tree));
+  ASSIGN_OR_RETURN(out.query, StoredQueryOf(query, options, view));
   return out;
+}
+
+SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
+                                       const FormatSettings& settings, CatalogView* view) {
+  // Release 0.3 stored NATURAL as it was written.
+  if (query.text.find(" USING (") == std::string::npos &&
+      query.text.find("NATURAL ") == std::string::npos)
+    return query;
+  ASSIGN_OR_RETURN(const std::string text,
+                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  NameLog log;
+  BindOptions options;
+  options.settings = &settings;
+  options.checks_access = false;
+  options.names = &log;
+  RETURN_IF_ERROR(BindQueryStatement(tree, options, view));
+  const auto is_joined = [&](const std::string& name) {
+    return std::ranges::count(log.join_columns, name) > 0;
+  };
+  if (!is_joined(ColumnName(rename.relation, rename.column)) && !is_joined(rename.new_name))
+    return query;
+  for (const NameLog::Relation& use : log.relations) {
+    const uint32_t last = LastColumnIn(use.ref->name.name);
+    if (use.id != IdOf(rename.relation) || (last != 0 && rename.column > last)) continue;
+    ast::Alias& alias = const_cast<ast::TableName*>(use.ref)->alias;
+    if (alias.name.empty()) alias.name = NameOf(rename.relation);
+    const auto count =
+        static_cast<size_t>(std::ranges::find(use.columns, rename.column) - use.columns.begin());
+    for (size_t i = alias.columns.size(); i <= count && i < use.columns.size(); ++i) {
+      alias.columns.push_back(ColumnName(rename.relation, use.columns[i]));
+    }
+  }
+  return StoredQueryOf(tree, options, view);
 }
 
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view) {

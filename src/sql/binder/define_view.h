@@ -21,6 +21,16 @@ struct ViewDefinition {
 SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& names,
                                      const FormatSettings& settings, CatalogView* view);
 
+struct ColumnRename {
+  Relation relation;
+  uint32_t column = 0;
+  std::string new_name;
+};
+// Returns the query to store before the column is renamed. If its old or new name is one that the
+// query joins by, the relation gets column aliases that keep today's names.
+SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
+                                       const FormatSettings& settings, CatalogView* view);
+
 struct NameLog;  // name_log.h
 // Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
 // the tree itself, so that it may be changed.

@@ -423,10 +423,11 @@ SqlResult<ExprPtr> ExprBinder::BindConditional(const ast::ConditionalExpr& e) {
       out->flag = true;
       return ExprPtr(std::move(out));
     }
+    const Type declared = args[0]->type;
     ASSIGN_OR_RETURN(ExprPtr equal, MakeComparison(ExprKind::kNullIf, "=", std::move(args[0]),
                                                    std::move(args[1]), e.position));
     auto out = std::make_shared<Expr>(*equal);
-    out->type = out->args[0]->type;
+    out->type = IsComposite(declared.id) ? declared : out->args[0]->type;
     return ExprPtr(std::move(out));
   }
   ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &args, construct));

@@ -8,6 +8,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/query_log.h"
+#include "sql/catalog/type_names.h"
 #include "sql/expr/assign_parts.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -58,14 +59,21 @@ const Expr* RowOf(const Expr& e) {
   return first != nullptr && std::ranges::all_of(e.args, has_same_types) ? first : nullptr;
 }
 
+// Whether it makes a row of the columns of a table or of a query.
+bool IsWholeRow(const Expr& e) {
+  const Expr* const row = RowOf(e);
+  return row != nullptr && !row->value.is_null() && e.kind != ExprKind::kCoalesce &&
+         (e.kind == ExprKind::kRow || (e.args.size() == 3 && IsNullConstant(*e.args[1])));
+}
+
 std::string FieldName(const Expr& row, size_t i) {
   if (row.value.is_null()) return "f" + std::to_string(i + 1);
   return std::string(row.value.as_array().elements[i].as_string());
 }
 
-ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position) {
-  auto row = std::make_shared<Expr>(
-      *Node(ExprKind::kRow, Type{TypeId::kRecord}, std::move(fields), position));
+ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position,
+                 Type type = Type{TypeId::kRecord}) {
+  auto row = std::make_shared<Expr>(*Node(ExprKind::kRow, type, std::move(fields), position));
   row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
   return row;
 }
@@ -75,6 +83,25 @@ ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type ty
   field->index = static_cast<int>(i);
   field->name = name;
   return field;
+}
+
+// Returns the row type of the table or view that has exactly these columns, or else record.
+SqlResult<Type> TypeOfWholeRow(const BindContext& context,
+                               const std::vector<ScopeColumn>& columns) {
+  const Type record{TypeId::kRecord};
+  const DescriptorId relation = columns.empty() ? 0 : columns[0].source.relation;
+  // The expressions that a table stores must not depend on its own type.
+  if (relation < kFirstUserId || context.view == nullptr || context.stored ||
+      context.from_catalog || !context.view->as_of().empty()) {
+    return record;
+  }
+  ASSIGN_OR_RETURN(const TypePtr type, context.view->FindType(RowTypeId(relation)));
+  const auto is_same = [&](const TypeField& field, const ScopeColumn& column) {
+    return field.name == column.name && field.type.id == context.columns.Get(column.id).type.id;
+  };
+  return type != nullptr && std::ranges::equal(type->fields, columns, is_same)
+             ? Type{type->type_id()}
+             : record;
 }
 
 }  // namespace
@@ -195,8 +222,8 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   if (context_.names != nullptr && !columns.empty()) {
     context_.names->columns.push_back({&e, columns[0].source, e.names.back(), /*row=*/true});
   }
-  const Type type{TypeId::kRecord};
-  ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position);
+  ASSIGN_OR_RETURN(const Type type, TypeOfWholeRow(context_, columns));
+  ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position, type);
   if (context_.log != nullptr && !columns.empty()) {
     return context_.log->NoteRow(e, columns[0], row);
   }
@@ -243,9 +270,16 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
         .At(position);
   }
   std::vector<NamedField> out;
-  if (IsComposite(value->type.id)) {
+  if (IsComposite(value->type.id) && !IsWholeRow(*value)) {
     const auto id = static_cast<DescriptorId>(EnumOf(value->type.id));
-    const TypePtr own = context_.view == nullptr ? nullptr : context_.view->KnownType(id);
+    TypePtr own = context_.view == nullptr ? nullptr : context_.view->KnownType(id);
+    if (own == nullptr && context_.view != nullptr) {
+      // Nothing has looked up the type of a parameter or a variable yet.
+      ASSIGN_OR_RETURN(own, context_.view->FindType(id));
+    }
+    // A stored query has the field's name, so the relation must keep it.
+    if (context_.names != nullptr && RelationOfRowType(id) != 0)
+      context_.names->constants.push_back(id);
     if (own == nullptr) return Unsupported("fields of this row value are", position);
     for (size_t i = 0; i < own->fields.size(); ++i) {
       const TypeField& field = own->fields[i];
@@ -336,7 +370,7 @@ SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
     if (steps[i].type == StepType::kField) {
       SqlResult<ExprPtr> field = BindField(value, steps[i].field, e.position);
       const bool of_table = i == 0 && e.operand->kind == ast::ExprKind::kColumnRef &&
-                            value->type.id == TypeId::kRecord;
+                            (value->type.id == TypeId::kRecord || IsWholeRow(*value));
       if (of_table && !field.has_value() && field.error().sqlstate == sqlstate::kUndefinedColumn) {
         return errors::UndefinedColumn(ast::As<ast::ColumnRef>(*e.operand).names.back(),
                                        steps[i].field)

@@ -20,7 +20,25 @@ int Grouping::Add(ExprPtr expr) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
     if (Equal(*exprs_[i], *expr)) return static_cast<int>(i);
   }
-  const bool plain = expr->kind == ExprKind::kColumn && local_.contains(expr->index);
+  return AddSeparate(std::move(expr));
+}
+
+int Grouping::AddItem(const ExprPtr& expr, ExprPtr* item) {
+  for (const auto& [number, known] : items_) {
+    if (known == item) return number;
+  }
+  int number = Add(expr);
+  if (items_.contains(number)) {
+    number = AddSeparate(expr);
+    *item = context_.columns.Ref(groups_.back());
+  }
+  items_[number] = item;
+  return number;
+}
+
+int Grouping::AddSeparate(ExprPtr expr) {
+  const bool plain = expr->kind == ExprKind::kColumn && local_.contains(expr->index) &&
+                     std::ranges::count(ids_, expr->index) == 0;
   ids_.push_back(
       plain ? expr->index
             : context_.columns.Add({.name = ToPgText(*expr), .table = {}, .type = expr->type}));

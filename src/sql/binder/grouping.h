@@ -3,6 +3,7 @@
 // of a set that it does not belong to, and so is another column than the one below.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,6 +19,9 @@ class Grouping {
 
   // Adds a grouped expression; its number.
   int Add(ExprPtr expr);
+  // The same for an item of the select list. Equal items are different keys, as a grouping set may
+  // have one and lack the other; then *item becomes the value of its own key.
+  int AddItem(const ExprPtr& expr, ExprPtr* item);
   // The combinations to group by, of numbers that Add gave.
   void SetSets(std::vector<std::vector<int>> sets, bool distinct);
   // `e` in terms of the groups. 42803 `column "t.a" must appear in the GROUP BY clause or be used
@@ -30,6 +34,7 @@ class Grouping {
   LogicalPtr Build(LogicalPtr input, const Pending& pending) const;
 
  private:
+  int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
   // Whether the groups have a column of FROM; adds it where they decide its value.
   bool Covers(ColumnId id);
@@ -43,6 +48,7 @@ class Grouping {
   const BoundFrom& from_;
   Pending& pending_;
   std::set<ColumnId> local_;
+  std::map<int, const ExprPtr*> items_;  // by the number of their key
   std::vector<ExprPtr> exprs_;
   std::vector<ColumnId> ids_;     // below the aggregation
   std::vector<ColumnId> groups_;  // above it

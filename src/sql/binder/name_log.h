@@ -83,6 +83,7 @@ struct NameLog {
   std::vector<Target> targets;
   std::vector<TargetColumn> target_columns;
   std::vector<NaturalJoin> natural_joins;
+  std::vector<std::string> join_columns;           // of USING and NATURAL
   std::vector<const ast::FunctionCall*> builtins;  // unqualified calls
   std::vector<Routine> routines;
   std::vector<Function> functions;

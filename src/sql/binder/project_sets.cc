@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/row_query.h"
+
 namespace steno::sql {
 
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {
@@ -30,6 +32,23 @@ void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {
     node->inputs.push_back(std::move(*plan));
     *plan = std::move(node);
   }
+}
+
+bool UsesSets(const Expr& e, const std::vector<PendingSet>& sets, const Pending& pending) {
+  if (sets.empty()) return false;
+  const std::set<ColumnId> used = ColumnsUsedBy(e, pending);
+  const auto is_used = [&](const PendingSet& set) { return used.contains(set.column); };
+  return std::ranges::any_of(sets, is_used);
+}
+
+bool CanPostponeSets(const ExprList& keys, const ExprList& items, const Pending& pending) {
+  const auto uses_sets = [&](const ExprPtr& e) { return UsesSets(*e, pending.sets, pending); };
+  const auto is_subquery = [&](const Expr& e) {
+    return e.kind == ExprKind::kColumn && pending.subqueries.contains(e.index);
+  };
+  // Subqueries run before the sort.
+  const auto feeds = [&](const ExprPtr& e) { return uses_sets(e) && AnyNode(*e, is_subquery); };
+  return std::ranges::none_of(keys, uses_sets) && std::ranges::none_of(items, feeds);
 }
 
 }  // namespace steno::sql

@@ -13,4 +13,9 @@ namespace steno::sql {
 // calls that they are for.
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan);
 
+// Whether `e`, or a subquery in it, uses the result of one of the sets.
+bool UsesSets(const Expr& e, const std::vector<PendingSet>& sets, const Pending& pending);
+// Whether the pending sets can be computed after the rows were sorted by `keys`.
+bool CanPostponeSets(const ExprList& keys, const ExprList& items, const Pending& pending);
+
 }  // namespace steno::sql

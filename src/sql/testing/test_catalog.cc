@@ -164,6 +164,9 @@ void TestCatalog::Load(CatalogView* view) const {
     loaded.schema_missing = name.first != "public";
     view->Provide(name, std::move(loaded));
   }
+  // It has no types, not even those of its tables' rows.
+  const auto ids = view->needed_ids();
+  for (const DescriptorId id : ids) view->Provide(id, {});
 }
 
 std::string DescribeError(const SqlError& error, std::string_view sql) {

@@ -306,6 +306,15 @@ SqlResult<Type> CommonType(std::span<const Type> types, std::string_view constru
       result = type;
       continue;
     }
+    // Functions and variables hold the rows of a table as records, so these must mix with its type.
+    if (IsRowType(type.id) && IsRowType(result.id)) {
+      result = Type{TypeId::kRecord};
+      continue;
+    }
+    if (IsRowType(ElementOf(type.id)) && IsRowType(ElementOf(result.id))) {
+      result = Type{TypeId::kRecordArray};
+      continue;
+    }
     if (CategoryOf(type.id) != CategoryOf(result.id)) {
       return errors::TypesNotMatched(construct, result, type);
     }

@@ -6,6 +6,7 @@
 
 #include "sql/exec/routines.h"
 #include "sql/exec/sliced_input.h"
+#include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {
@@ -14,6 +15,15 @@ namespace {
 constexpr size_t kFirstRows = 16;
 constexpr size_t kGrowth = 8;
 
+// The other expressions of a row must see what set_config() has set for that row.
+bool ChangesSettings(const ExprList& exprs) {
+  return std::ranges::any_of(exprs, [](const ExprPtr& e) {
+    return AnyNode(*e, [](const Expr& node) {
+      return node.kind == ExprKind::kFunction && node.function->name == "set_config";
+    });
+  });
+}
+
 class ProjectCursor : public Cursor {
  public:
   ProjectCursor(const ProjectNode& node, ExecContext* context)
@@ -21,7 +31,7 @@ class ProjectCursor : public Cursor {
         context_(context),
         input_(OpenBefore(node.exprs, *node.inputs[0], context)),
         awaited_(Awaited::By(node.exprs)),
-        rows_max_(awaited_.routines ? 1 : RowsAtOnce(node.exprs)),
+        rows_max_(awaited_.routines || ChangesSettings(node.exprs) ? 1 : RowsAtOnce(node.exprs)),
         rows_(rows_max_) {
     wide_ = std::any_of(node.exprs.begin(), node.exprs.end(), ComputesWideValue);
     if (wide_) rows_ = std::min(rows_max_, kFirstRows);

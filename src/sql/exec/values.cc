@@ -10,8 +10,11 @@ class ValuesCursor : public Cursor {
  public:
   ValuesCursor(const ValuesNode& node, ExecContext* context) : node_(node), context_(context) {}
 
+  void Want(int64_t rows) override { wanted_ = rows; }
+
   Task<SqlResult<bool>> Next(Batch* out) override {
-    size_t n = std::min(node_.rows.size() - next_, static_cast<size_t>(kBatchRows));
+    const int64_t most = wanted_ == 0 ? kBatchRows : std::min<int64_t>(wanted_, kBatchRows);
+    size_t n = std::min(node_.rows.size() - next_, static_cast<size_t>(most));
     Awaited awaited;
     for (size_t i = 0; i < n; ++i) {
       const Awaited row = Awaited::By(node_.rows[next_ + i]);
@@ -50,6 +53,7 @@ class ValuesCursor : public Cursor {
   const ValuesNode& node_;
   ExecContext* const context_;
   size_t next_ = 0;
+  int64_t wanted_ = 0;
 };
 
 }  // namespace

@@ -101,6 +101,16 @@ bool IsConfidential(std::string_view name) {
   return std::ranges::count(kNames, name) > 0;
 }
 
+// Whether a predefined role lets `role` read the confidential relation.
+bool IsOpenedByRole(const Roles& roles, DescriptorId role, std::string_view name) {
+  if (name == "pg_shmem_allocations" || name == "pg_backend_memory_contexts") {
+    return roles.Inherits(role, kReadAllStatsRole);
+  }
+  const bool of_server = name == "pg_config" || name.find("_file_") != std::string_view::npos ||
+                         name == "pg_replication_origin_status";
+  return !of_server && roles.Inherits(role, kReadAllDataRole);
+}
+
 }  // namespace
 
 Acl AclOf(const Relation& relation, const RelationAccess& access) {
@@ -117,9 +127,19 @@ Acl AclOf(const Relation& relation, const RelationAccess& access) {
 
 Roles::Held HeldOnRelation(const Roles& roles, DescriptorId role, const Relation& relation,
                            const RelationAccess& access) {
-  Roles::Held held = roles.HeldBy(role, OwnerOf(relation), AclOf(relation, access));
+  const Acl acl = AclOf(relation, access);
+  Roles::Held held = roles.HeldBy(role, OwnerOf(relation), acl);
   const TablePtr table = AsTable(relation);
-  if (table != nullptr && table->is_virtual) return held;
+  if (table != nullptr && table->is_virtual) {
+    if (IsOpenedByRole(roles, role, table->name)) held.granted |= privilege::kSelect;
+    return held;
+  }
+  // The owner of a database is the one member of pg_database_owner there.
+  const DescriptorId database = std::visit([](const auto& r) { return r->database_id; }, relation);
+  if (std::ranges::count(acl, kDatabaseOwnerRole, &AclItem::grantee) > 0 &&
+      roles.OwnsPlace(role, database)) {
+    held.granted |= roles.HeldBy(kDatabaseOwnerRole, OwnerOf(relation), acl).granted;
+  }
   if (roles.Inherits(role, kReadAllDataRole)) held.granted |= privilege::kSelect;
   if (roles.Inherits(role, kWriteAllDataRole)) {
     held.granted |= privilege::kInsert | privilege::kUpdate | privilege::kDelete;

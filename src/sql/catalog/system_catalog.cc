@@ -393,16 +393,11 @@ class SnapshotCatalog final : public SystemCatalog {
 
   std::optional<std::string> Comment(uint32_t oid, std::string_view catalog,
                                      int column) const override {
-    static const std::map<std::string_view, int64_t> kClasses = {
-        {"pg_class", kRelationClass},    {"pg_constraint", kConstraintClass},
-        {"pg_proc", kRoutineClass},      {"pg_trigger", kTriggerClass},
-        {"pg_namespace", kSchemaClass},  {"pg_type", kTypeClass},
-        {"pg_database", kDatabaseClass}, {"pg_authid", kRoleClass}};
-    const auto wanted = kClasses.find(catalog);
-    if (!catalog.empty() && wanted == kClasses.end()) return std::nullopt;
+    const VirtualTable* const wanted = FindVirtualTable(kPgCatalogId, catalog);
+    if (!catalog.empty() && wanted == nullptr) return std::nullopt;
     for (sql::Comment& comment : CommentsOf(snapshot_)) {
       const bool found = comment.oid == oid && comment.column == column &&
-                         (catalog.empty() || comment.object_class == wanted->second);
+                         (catalog.empty() || comment.object_class == wanted->id);
       if (found) return std::move(comment.text);
     }
     return std::nullopt;

@@ -26,6 +26,7 @@ enum class ObjectType {
   kTablespace,
   kLanguage,
   kCollation,
+  kPublication,
 };
 
 // DEFERRABLE, INITIALLY DEFERRED and NOT VALID behind a constraint.

@@ -261,6 +261,7 @@ ast::StatementPtr ReadDropExtension(std::span<const Lexeme> tokens) {
     name.position = tokens[next].position;
     more = is(++next, P::COMMA);
   }
+  if (is(next, P::K_CASCADE)) drop->behavior = ast::DropBehavior::kCascade;
   if (is(next, P::K_CASCADE) || is(next, P::K_RESTRICT)) ++next;
   if (is(next, P::SEMI)) ++next;
   return next + 1 == tokens.size() ? std::move(drop) : nullptr;

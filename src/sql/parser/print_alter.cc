@@ -6,11 +6,11 @@ namespace {
 
 std::string_view WordOf(ast::ObjectType object) {
   static constexpr std::string_view kWords[] = {
-      "TABLE",    "INDEX",     "VIEW",       "MATERIALIZED VIEW",
-      "SEQUENCE", "SCHEMA",    "DATABASE",   "TYPE",
-      "DOMAIN",   "COLUMN",    "CONSTRAINT", "ROLE",
-      "FUNCTION", "EXTENSION", "TABLESPACE", "LANGUAGE",
-      "COLLATION"};
+      "TABLE",     "INDEX",      "VIEW",       "MATERIALIZED VIEW",
+      "SEQUENCE",  "SCHEMA",     "DATABASE",   "TYPE",
+      "DOMAIN",    "COLUMN",     "CONSTRAINT", "ROLE",
+      "FUNCTION",  "EXTENSION",  "TABLESPACE", "LANGUAGE",
+      "COLLATION", "PUBLICATION"};
   return kWords[static_cast<int>(object)];
 }
 

@@ -507,6 +507,17 @@ SqlResult<ast::StatementPtr> RoutineReader::Comment() {
     RETURN_IF_ERROR(text(&comment->text));
     return Done(std::move(comment));
   }
+  if (const bool collation = in_.Take("collation"); collation || in_.Take("publication")) {
+    auto comment = std::make_unique<ast::CommentStatement>();
+    comment->object = collation ? ast::ObjectType::kCollation : ast::ObjectType::kPublication;
+    if (collation) {
+      ASSIGN_OR_RETURN(comment->name, Qualified());
+    } else {
+      ASSIGN_OR_RETURN(comment->name.name, in_.Name());
+    }
+    RETURN_IF_ERROR(text(&comment->text));
+    return Done(std::move(comment));
+  }
   auto comment = std::make_unique<ast::RoutineStatement>();
   comment->op = ast::RoutineStatement::Op::kComment;
   if (!TakeObject(&comment->object)) return in_.Unexpected();

@@ -51,7 +51,14 @@ SqlResult<ast::StatementPtr> RoutineReader::AlterCollation() {
     ASSIGN_OR_RETURN(rename->new_name, in_.Name());
     return ast::StatementPtr(std::move(rename));
   }
-  if (in_.Peek().Is("refresh") || in_.Peek().Is("set")) {
+  if (in_.Take({"set", "schema"})) {
+    auto move = std::make_unique<ast::SetSchemaStatement>();
+    move->object = ast::ObjectType::kCollation;
+    move->name = std::move(name);
+    ASSIGN_OR_RETURN(move->schema, in_.Name());
+    return ast::StatementPtr(std::move(move));
+  }
+  if (in_.Peek().Is("refresh")) {
     return errors::FeatureNotSupported("this form of ALTER COLLATION is not supported");
   }
   return in_.Unexpected();

@@ -87,7 +87,8 @@ bool IsRoutineStatement(std::span<const Lexeme> tokens) {
   }
   if (verb == "comment") {
     const std::string_view object = WordAt(tokens, 2);
-    return IsRoutineWord(object) || object == "trigger";
+    return IsRoutineWord(object) || object == "trigger" || object == "collation" ||
+           object == "publication";
   }
   if (verb != "grant" && verb != "revoke") return false;
   for (size_t at = 1; at + 1 < tokens.size(); ++at) {

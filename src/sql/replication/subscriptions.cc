@@ -25,15 +25,6 @@ SqlError SubscriptionChanged() {
   return NotPrepared("the subscription was changed or dropped, or another worker has advanced it");
 }
 
-Task<SqlStatus> PutChangedSubscription(kv::Txn* txn, const Subscription* subscription) {
-  CO_ASSIGN_OR_RETURN(const auto stored, co_await LockOrigin(txn, subscription->oid));
-  Origin origin = stored.value_or(Origin());
-  ++origin.generation;
-  PutOrigin(txn, subscription->oid, origin);
-  PutSubscription(txn, *subscription);
-  co_return SqlStatus();
-}
-
 Task<SqlStatus> DisableIn(kv::Txn* txn, DescriptorId oid) {
   CO_ASSIGN_OR_RETURN(auto subscription, co_await LockSubscription(txn, oid));
   if (!subscription.has_value()) co_return SqlStatus();

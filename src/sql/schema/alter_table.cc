@@ -191,6 +191,7 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescri
   const AlterAction::Type type = step[0]->type;
   const bool of_column = type <= AlterAction::Type::kDropExpression;
   if (!of_column || type == AlterAction::Type::kSetNotNull) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(table, 0, context));
   const PartitionChange change = [&](const TableDescriptor* parent,
                                      TableDescriptor* below) -> Task<SqlStatus> {
     const std::string& name =

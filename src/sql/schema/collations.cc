@@ -1,4 +1,4 @@
-// CREATE, ALTER and DROP COLLATION. Collations are kept as types, see TypeDescriptor.
+// CREATE COLLATION. Collations are kept as types, see TypeDescriptor.
 #include "sql/binder/collations.h"
 
 #include <fmt/format.h>
@@ -18,12 +18,6 @@ namespace steno::sql {
 namespace {
 
 constexpr char kInvalidDefinition[] = "42P17";
-
-SqlError NoCollation(const ast::QualifiedName& name) {
-  return errors::Make(
-      sqlstate::kUndefinedObject,
-      fmt::format("collation \"{}\" for encoding \"UTF8\" does not exist", Dotted(name)));
-}
 
 // The options by their names, each once.
 SqlResult<std::map<std::string, std::string>> OptionsOf(const std::vector<ast::Option>& options) {
@@ -119,25 +113,6 @@ SqlStatus CopyOf(const ast::Names& from, CatalogView* view, TypeDescriptor* coll
   return {};
 }
 
-// As it is in the namespace.
-ast::QualifiedName KeyOf(ast::QualifiedName name) {
-  name.name = CollationKey(name.name);
-  return name;
-}
-
-Task<SqlResult<Relation>> LockCollation(ast::QualifiedName name, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto found, co_await LockRelation(KeyOf(name), context));
-  if (!found.has_value()) co_return NoCollation(name);
-  co_return *found;
-}
-
-Task<SqlStatus> CheckIsFree(DescriptorId schema, std::string name, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto taken,
-                      co_await Catalog::FindEntry(context->txn, schema, CollationKey(name), true));
-  if (!taken.has_value()) co_return SqlStatus();
-  co_return errors::DuplicateObject("collation", name);
-}
-
 }  // namespace
 
 SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
@@ -179,7 +154,8 @@ Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement
   SqlStatus defined = co_await BindNames(std::move(define), context);
   CO_RETURN_IF_ERROR(defined);
   CO_ASSIGN_OR_RETURN(collation.schema_id, co_await SchemaToCreateIn(create->name, context));
-  SqlStatus free = co_await CheckIsFree(collation.schema_id, create->name.name, context);
+  SqlStatus free =
+      co_await CheckNameIsFree(collation.schema_id, CollationKey(create->name.name), context);
   if (!free.has_value()) {
     CO_RETURN_IF_ERROR(SkipOrFail(std::move(free).error(), create->if_not_exists, context));
     co_return tag;
@@ -195,57 +171,6 @@ Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement
                     {NamespaceEntry::Kind::kType, collation.id, 0});
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(collation)), context);
   co_return tag;
-}
-
-Task<SqlResult<std::string>> DropCollations(const ast::DropStatement* drop,
-                                            SchemaContext* context) {
-  std::vector<Relation> collations;
-  std::string what;
-  for (const ast::QualifiedName& name : drop->names) {
-    const ast::QualifiedName key = KeyOf(name);
-    CO_ASSIGN_OR_RETURN(const auto found, co_await LockRelation(key, context));
-    if (!found.has_value()) {
-      SqlError missing =
-          drop->if_exists ? errors::UndefinedObject("collation", Dotted(name)) : NoCollation(name);
-      CO_RETURN_IF_ERROR(SkipOrFail(std::move(missing), drop->if_exists, context));
-      continue;
-    }
-    SqlStatus allowed = co_await CheckMayDrop(*found, context);
-    CO_RETURN_IF_ERROR(allowed);
-    collations.push_back(*found);
-    what = "collation " + Dotted(name);
-  }
-  if (!collations.empty()) {
-    if (collations.size() > 1) what.clear();
-    SqlStatus dropped =
-        co_await DropWithDependents(std::move(collations), what, drop->behavior, context);
-    CO_RETURN_IF_ERROR(dropped);
-  }
-  co_return std::string("DROP COLLATION");
-}
-
-Task<SqlResult<std::string>> RenameCollation(const ast::RenameStatement* rename,
-                                             SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockCollation(rename->name, context));
-  SqlStatus allowed = co_await CheckOwns(relation, "collation " + rename->name.name, context);
-  CO_RETURN_IF_ERROR(allowed);
-  TypeDescriptor collation = *AsType(relation);
-  SqlStatus free = co_await CheckIsFree(collation.schema_id, rename->new_name, context);
-  CO_RETURN_IF_ERROR(free);
-  DeleteNamespaceEntry(context->txn, collation.schema_id, collation.name);
-  collation.name = CollationKey(rename->new_name);
-  PutNamespaceEntry(context->txn, collation.schema_id, collation.name,
-                    {NamespaceEntry::Kind::kType, collation.id, 0});
-  PutChanged(std::make_shared<const TypeDescriptor>(std::move(collation)), context);
-  co_return std::string("ALTER COLLATION");
-}
-
-Task<SqlResult<std::string>> ChangeCollationOwner(const ast::AlterOwnerStatement* alter,
-                                                  SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Relation collation, co_await LockCollation(alter->name, context));
-  SqlStatus changed = co_await ChangeOwner(alter->owner, collation, context);
-  CO_RETURN_IF_ERROR(changed);
-  co_return std::string("ALTER COLLATION");
 }
 
 }  // namespace steno::sql

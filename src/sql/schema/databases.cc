@@ -9,6 +9,7 @@
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/initial_settings.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
 #include "sql/types/errors.h"
@@ -100,17 +101,6 @@ Task<SqlResult<std::optional<DescriptorId>>> LockName(std::string name, SchemaCo
   co_return entry.has_value() ? std::optional(entry->id) : std::nullopt;
 }
 
-Task<SqlStatus> CheckMayCreate(SchemaContext* context) {
-  const DescriptorId user = context->scope.user;
-  if (user == kRootRoleId) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  const RoleDescriptor* const role = roles->Find(user);
-  if (roles->IsSuperuser(user) || (role != nullptr && role->creates_databases)) {
-    co_return SqlStatus();
-  }
-  co_return errors::InsufficientPrivilege("permission denied to create database");
-}
-
 // There is nothing in templates but what every database has.
 Task<SqlStatus> CheckTemplate(std::string source, SchemaContext* context) {
   if (IsTemplate(source)) co_return SqlStatus();
@@ -159,16 +149,11 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
                                             SchemaContext* context) {
   if (!context->alone) co_return errors::ActiveTransaction("CREATE DATABASE");
   CO_ASSIGN_OR_RETURN(DatabaseOptions options, ReadOptions(*create));
-  SqlStatus allowed = co_await CheckMayCreate(context);
-  CO_RETURN_IF_ERROR(allowed);
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   DescriptorId owner = context->scope.user;
   if (!options.owner.empty()) {
     CO_ASSIGN_OR_RETURN(owner, FindRole(*roles, options.owner, *context));
-    if (!roles->IsMember(context->scope.user, owner)) {
-      co_return errors::InsufficientPrivilege(
-          fmt::format("must be member of role \"{}\"", roles->NameOf(owner)));
-    }
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
   }
   SqlStatus known = co_await CheckTemplate(std::move(options.source), context);
   CO_RETURN_IF_ERROR(known);
@@ -194,80 +179,110 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   co_return std::string("CREATE DATABASE");
 }
 
-Task<SqlResult<std::string>> DropDatabase(const ast::DropDatabaseStatement* drop,
-                                          SchemaContext* context) {
-  if (!context->alone) co_return errors::ActiveTransaction("DROP DATABASE");
-  const std::string& name = drop->name;
+namespace {
+
+CatalogObject ObjectOfDatabase(DescriptorId id, const std::string& name, const Roles& roles) {
+  return {{ObjectKind::kDatabase, id}, name, roles.PlaceOf(id).owner, "database " + name};
+}
+
+Task<ResolvedObject> ResolveDatabase(const ObjectCommand* command, const ObjectRef* ref,
+                                     SchemaContext* context) {
+  if (command->verb == ObjectCommand::Verb::kDrop && !context->alone)
+    co_return errors::ActiveTransaction("DROP DATABASE");
+  const std::string& name = ref->name.name;
   CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
-  if (!id.has_value()) {
-    CO_RETURN_IF_ERROR(SkipOrFail(errors::UndefinedDatabase(name), drop->if_exists, context));
-    co_return std::string("DROP DATABASE");
+  if (!id.has_value()) co_return SkipMissing(errors::UndefinedDatabase(name), *command, context);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  co_return std::optional(ObjectOfDatabase(*id, name, *roles));
+}
+
+Task<SqlResult<CatalogObjects>> ListDatabases(ObjectKind, const CatalogSnapshot* catalog,
+                                              SchemaContext*) {
+  CatalogObjects objects;
+  for (const DatabaseDescriptor& database : catalog->databases) {
+    objects.push_back(ObjectOfDatabase(database.id, database.name, *catalog->roles));
   }
-  SqlStatus done = co_await CheckPlace(*id, "database " + name, 0, context);
-  CO_RETURN_IF_ERROR(done);
-  if (*id == context->scope.database_id) {
+  co_return objects;
+}
+
+// The statement names one database.
+Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
+                             SchemaContext* context) {
+  const std::string& name = objects[0].name;
+  const DescriptorId id = objects[0].address.id;
+  if (id == context->scope.database_id) {
     co_return errors::Make(sqlstate::kObjectInUse, "cannot drop the currently open database");
   }
-  if (IsRequired(*id)) {
+  if (IsRequired(id)) {
     co_return errors::Make(
         sqlstate::kDependentObjectsStillExist,
         fmt::format("cannot drop database {} because it is required by the database system", name));
   }
-  done = co_await CheckNobodyThere(*id, name, drop->force, context);
+  SqlStatus done = co_await CheckNobodyThere(id, name, drop->force, context);
   CO_RETURN_IF_ERROR(done);
-  done = co_await DropReplicationOf(*id, name, context);
+  done = co_await DropReplicationOf(id, name, context);
   CO_RETURN_IF_ERROR(done);
-  done = co_await DropSchemasOf(*id, context);
+  done = co_await DropSchemasOf(id, context);
   CO_RETURN_IF_ERROR(done);
-  done = co_await DropInitialSettings(context->txn, *id);
+  done = co_await DropInitialSettings(context->txn, id);
   CO_RETURN_IF_ERROR(done);
-  done = co_await DropDefaultsOf(*id, context);
+  done = co_await DropDefaultsOf(id, context);
   CO_RETURN_IF_ERROR(done);
-  done = co_await DeleteComments(context->txn, *id);
+  done = co_await DeleteComments(context->txn, id);
   CO_RETURN_IF_ERROR(done);
   for (const Extension& extension : kExtensions) {
-    PutComment(context->txn, MarkOf(extension, *id), std::nullopt);
+    PutComment(context->txn, MarkOf(extension, id), std::nullopt);
   }
   DeleteNamespaceEntry(context->txn, 0, name);
-  DeleteDescriptor(context->txn, *id);
-  DeletePlace(context->txn, *id);
+  DeleteDescriptor(context->txn, id);
+  DeletePlace(context->txn, id);
   context->changes->changed = true;
-  if (drop->force) context->changes->left_database = *id;
+  if (drop->force) context->changes->left_database = id;
   done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
-  co_return std::string("DROP DATABASE");
+  co_return SqlStatus();
 }
 
-Task<SqlResult<std::string>> RenameDatabase(const ast::RenameStatement* rename,
-                                            SchemaContext* context) {
-  const std::string& name = rename->name.name;
-  CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
-  if (!id.has_value()) co_return errors::UndefinedDatabase(name);
-  SqlStatus done = co_await CheckPlace(*id, "database " + name, 0, context);
+Task<SqlStatus> RenameDatabase(CatalogObject object, std::string new_name, SchemaContext* context) {
+  const std::string& name = object.name;
+  const DescriptorId id = object.address.id;
+  SqlStatus done =
+      co_await CheckAttribute(&RoleDescriptor::creates_databases, "rename database", context);
   CO_RETURN_IF_ERROR(done);
-  done = co_await CheckMayCreate(context);
-  CO_RETURN_IF_ERROR(done);
-  CO_ASSIGN_OR_RETURN(const auto taken, co_await LockName(rename->new_name, context));
-  if (taken.has_value() || IsTemplate(rename->new_name)) {
-    co_return errors::DuplicateDatabase(rename->new_name);
+  CO_ASSIGN_OR_RETURN(const auto taken, co_await LockName(new_name, context));
+  if (taken.has_value() || IsTemplate(new_name)) {
+    co_return errors::DuplicateDatabase(new_name);
   }
-  if (*id == context->scope.database_id) {
+  if (id == context->scope.database_id) {
     co_return errors::FeatureNotSupported("current database cannot be renamed");
   }
-  if (IsRequired(*id)) co_return Unsupported("renaming the database " + name);
-  done = co_await CheckNobodyThere(*id, name, /*end=*/false, context);
+  if (IsRequired(id)) co_return Unsupported("renaming the database " + name);
+  done = co_await CheckNobodyThere(id, name, /*end=*/false, context);
   CO_RETURN_IF_ERROR(done);
-  CO_ASSIGN_OR_RETURN(const auto read, co_await Catalog::ReadDescriptor(context->txn, *id, true));
+  CO_ASSIGN_OR_RETURN(const auto read, co_await Catalog::ReadDescriptor(context->txn, id, true));
   if (!read.has_value() || !std::holds_alternative<DatabaseDescriptor>(*read)) {
     co_return errors::DataCorrupted(fmt::format("database {} of the catalog cannot be read", name));
   }
   auto database = std::get<DatabaseDescriptor>(*read);
-  database.name = rename->new_name;
+  database.name = new_name;
   DeleteNamespaceEntry(context->txn, 0, name);
-  PutNamespaceEntry(context->txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, *id, 0});
+  PutNamespaceEntry(context->txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, id, 0});
   PutDescriptor(context->txn, database);
   context->changes->changed = true;
-  co_return std::string("ALTER DATABASE");
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+ObjectOperations DatabaseOperations() {
+  return {.noun = "database",
+          .resolve = ResolveDatabase,
+          .drop = DropDatabase,
+          .rename = RenameDatabase,
+          .set_owner = SetContainerOwner,
+          .list = ListDatabases,
+          .is_shared = true,
+          .comment = CommentedObject::Part::kWhole};
 }
 
 }  // namespace steno::sql

@@ -523,4 +523,22 @@ Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::Dro
                           context);
 }
 
+Task<SqlStatus> DropUsersOfExtension(std::string extension, std::vector<DependencyEntry> users,
+                                     ast::DropBehavior behavior, SchemaContext* context) {
+  Dropping dropping(nullptr, context);
+  std::vector<Relation> views;
+  for (const DependencyEntry& entry : users) {
+    if (!GoesWhole(entry)) {
+      dropping.AddPart(entry, "type " + extension);
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(views.emplace_back(), co_await LockRelation(entry.dependent, context));
+    CO_RETURN_IF_ERROR(co_await dropping.AddView(entry, views.back(), "type " + extension));
+  }
+  CO_RETURN_IF_ERROR(co_await dropping.Add(std::move(views)));
+  CO_ASSIGN_OR_RETURN(std::vector<Part> parts, co_await dropping.PartsOfOthers(0));
+  CO_RETURN_IF_ERROR(CheckBehavior(parts, "extension " + extension, behavior, context));
+  co_return co_await dropping.Remove(std::move(parts));
+}
+
 }  // namespace steno::sql

@@ -1,6 +1,8 @@
 // CREATE EXTENSION and DROP EXTENSION.
 #include "sql/catalog/extensions.h"
-#include "sql/schema/statements.h"
+#include "sql/schema/object_address.h"
+#include "sql/schema/privileges.h"
+#include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
@@ -14,24 +16,78 @@ Task<SqlResult<bool>> IsCreated(const Extension* extension, SchemaContext* conte
   co_return comments.contains(MarkOf(*extension, context->scope.database_id));
 }
 
-// 2BP01 where columns are of the type that the extension stands for.
-Task<SqlStatus> CheckUnused(const Extension* extension, SchemaContext* context) {
-  const std::string name(extension->name);
-  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
-  std::string users;
-  for (const TablePtr& table : catalog->tables) {
-    if (table->database_id != context->scope.database_id) continue;
+// The columns of the type that the extension provides.
+std::vector<DependencyEntry> ColumnsUsing(std::string_view extension,
+                                          const CatalogSnapshot& catalog, DescriptorId database) {
+  std::vector<DependencyEntry> columns;
+  for (const TablePtr& table : catalog.tables) {
+    if (table->database_id != database) continue;
     for (const ColumnDescriptor& column : table->columns) {
-      if (ExtensionOfType(column.type.id) != name) continue;
-      users += (users.empty() ? "column " : "\ncolumn ") + column.name + " of table " +
-               table->name + " depends on type " + name;
+      if (column.hidden || ExtensionOfType(column.type.id) != extension) continue;
+      DependencyEntry& entry = columns.emplace_back();
+      // A materialized view cannot lose a column.
+      entry.kind =
+          table->is_materialized_view() ? DependencyKind::kView : DependencyKind::kColumnType;
+      entry.dependent = table->id;
+      entry.dependent_part = column.id;
     }
   }
-  if (users.empty()) co_return SqlStatus();
-  co_return errors::Make(sqlstate::kDependentObjectsStillExist,
-                         "cannot drop extension " + name + " because other objects depend on it")
-      .WithDetail(std::move(users))
-      .WithHint("Use DROP ... CASCADE to drop the dependent objects too.");
+  return columns;
+}
+
+// The catalog does not record who created an extension. So whoever could create it counts as its
+// owner.
+Task<SqlStatus> CheckManagesExtension(const Extension* extension, std::string denial,
+                                      SchemaContext* context) {
+  const bool is_trusted = extension != kExtensions && extension->name != "pg_stat_statements";
+  CO_ASSIGN_OR_RETURN(const bool may_create, co_await MayUsePlace(context->scope.database_id,
+                                                                  privilege::kCreate, context));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (roles->IsSuperuser(context->scope.user) || (is_trusted && may_create)) co_return SqlStatus();
+  co_return errors::InsufficientPrivilege(std::move(denial));
+}
+
+Task<ResolvedObject> ResolveExtension(const ObjectCommand* command, const ObjectRef* ref,
+                                      SchemaContext* context) {
+  const std::string& name = ref->name.name;
+  const Extension* const extension = FindExtension(name);
+  bool created = false;
+  if (extension != nullptr) {
+    CO_ASSIGN_OR_RETURN(created, co_await IsCreated(extension, context));
+  }
+  if (!created)
+    co_return SkipMissing(errors::UndefinedObject("extension", name), *command, context);
+  co_return std::optional(CatalogObject{{ObjectKind::kExtension, extension->oid}, name});
+}
+
+Task<SqlStatus> CheckOwnsExtension(const ObjectCommand*, CatalogObject object,
+                                   SchemaContext* context) {
+  co_return co_await CheckManagesExtension(FindExtension(object.address.id),
+                                           "must be owner of extension " + object.name, context);
+}
+
+Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects objects,
+                               SchemaContext* context) {
+  const DescriptorId database = context->scope.database_id;
+  CO_ASSIGN_OR_RETURN(const bool owns_database, co_await MayUsePlace(database, 0, context));
+  for (const CatalogObject& object : objects) {
+    const Extension* const extension = FindExtension(object.address.id);
+    if (extension == kExtensions) co_return Unsupported("DROP EXTENSION " + object.name);
+    CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+    std::vector<DependencyEntry> columns = ColumnsUsing(object.name, *catalog, database);
+    // CREATE on the database must not be enough to drop the columns of others.
+    if (command->behavior == ast::DropBehavior::kCascade && !owns_database) {
+      for (const DependencyEntry& column : columns) {
+        CO_ASSIGN_OR_RETURN(Relation table, co_await LockRelation(column.dependent, context));
+        CO_RETURN_IF_ERROR(
+            co_await CheckOwns(std::move(table), "extension " + object.name, context));
+      }
+    }
+    CO_RETURN_IF_ERROR(
+        co_await DropUsersOfExtension(object.name, std::move(columns), command->behavior, context));
+    PutComment(context->txn, MarkOf(*extension, database), std::nullopt);
+  }
+  co_return SqlStatus();
 }
 
 }  // namespace
@@ -54,25 +110,20 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
   co_return std::string("CREATE EXTENSION");
 }
 
-Task<SqlResult<std::string>> DropExtensions(const ast::DropStatement* drop,
-                                            SchemaContext* context) {
-  for (const ast::QualifiedName& name : drop->names) {
-    const Extension* const extension = FindExtension(name.name);
-    bool created = false;
-    if (extension != nullptr) {
-      CO_ASSIGN_OR_RETURN(created, co_await IsCreated(extension, context));
-    }
-    if (!created) {
-      SqlError unknown = errors::UndefinedObject("extension", name.name);
-      CO_RETURN_IF_ERROR(SkipOrFail(std::move(unknown), drop->if_exists, context));
-      continue;
-    }
-    if (extension == kExtensions) co_return Unsupported("DROP EXTENSION " + name.name);
-    SqlStatus unused = co_await CheckUnused(extension, context);
-    CO_RETURN_IF_ERROR(unused);
-    PutComment(context->txn, MarkOf(*extension, context->scope.database_id), std::nullopt);
-  }
-  co_return std::string("DROP EXTENSION");
+Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context) {
+  const Extension* const extension = FindExtension(name);
+  if (extension == nullptr) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const bool created, co_await IsCreated(extension, context));
+  if (created) co_return SqlStatus();
+  co_return co_await CheckManagesExtension(
+      extension, "permission denied to create extension \"" + name + "\"", context);
+}
+
+ObjectOperations ExtensionOperations() {
+  return {.noun = "extension",
+          .resolve = ResolveExtension,
+          .check = CheckOwnsExtension,
+          .drop = DropExtensions};
 }
 
 }  // namespace steno::sql

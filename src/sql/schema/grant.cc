@@ -153,7 +153,10 @@ class RelationChange {
         (change_.whole & privilege::kUsage) != 0) {
       return errors::Make(kInvalidGrant, "invalid privilege type USAGE for table");
     }
-    const Privileges wanted = change_.whole & AllPrivileges(sql::ClassOf(relation_));
+    // ALL includes USAGE of a sequence, also if the statement calls it a table.
+    const Privileges possible = AllPrivileges(sql::ClassOf(relation_));
+    const Privileges wanted =
+        change_.all && change_.whole != 0 ? possible : change_.whole & possible;
     if (wanted != 0) RETURN_IF_ERROR(ChangeWhole(wanted));
     for (const auto& [privileges, columns] : change_.columns) {
       for (const std::string& name : columns) RETURN_IF_ERROR(ChangeColumn(privileges, name));
@@ -412,10 +415,7 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
   const DescriptorId all = AllSchemasOf(context->scope.database_id);
   if (schemas.empty()) schemas.push_back(all);
   for (const DescriptorId owner : owners) {
-    if (!roles->IsMember(context->scope.user, owner)) {
-      co_return errors::InsufficientPrivilege(
-          fmt::format("must be member of role \"{}\"", roles->NameOf(owner)));
-    }
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
     std::vector<DefaultPrivileges> defaults;
     for (const DefaultPrivileges& one : roles->stored().defaults) {
       if (one.role == owner) defaults.push_back(one);

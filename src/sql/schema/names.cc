@@ -92,7 +92,7 @@ Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaCo
 }
 
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
-                                                        SchemaContext* context) {
+                                                        SchemaContext* context, bool lock) {
   CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
   std::vector<std::string> candidates = context->scope.search_path;
   if (!name.schema.empty()) candidates = {name.schema};
@@ -120,7 +120,7 @@ Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
     CO_ASSIGN_OR_RETURN(const bool seen, co_await MayUsePlace(id, privilege::kUsage, context));
     if (!seen && name.schema.empty()) continue;
     if (!seen) co_return errors::InsufficientPrivilege("permission denied for schema " + schema);
-    auto entry = co_await Catalog::FindEntry(context->txn, id, name.name, /*lock=*/true);
+    auto entry = co_await Catalog::FindEntry(context->txn, id, name.name, lock);
     CO_RETURN_IF_ERROR(entry);
     if (entry->has_value()) co_return std::optional(FoundEntry{**entry, id});
   }
@@ -176,17 +176,23 @@ Task<SqlResult<TableDescriptor>> LockTable(DescriptorId id, SchemaContext* conte
   co_return *table;
 }
 
-Task<SqlResult<std::optional<Relation>>> LockRelation(ast::QualifiedName name,
-                                                      SchemaContext* context, Privileges enough) {
+Task<SqlResult<std::optional<Relation>>> LockUnchecked(ast::QualifiedName name,
+                                                       SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::optional<FoundEntry> found, co_await FindRelation(name, context));
   if (!found.has_value()) co_return std::optional<Relation>();
   if (found->entry.kind == NamespaceEntry::Kind::kIndex) {
     co_return errors::WrongObjectType(name.name, "a table");
   }
   CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(found->entry.id, context));
-  SqlStatus allowed = co_await CheckMayChange(relation, enough, context);
-  CO_RETURN_IF_ERROR(allowed);
   co_return std::optional(std::move(relation));
+}
+
+Task<SqlResult<std::optional<Relation>>> LockRelation(ast::QualifiedName name,
+                                                      SchemaContext* context, Privileges enough) {
+  CO_ASSIGN_OR_RETURN(std::optional<Relation> relation,
+                      co_await LockUnchecked(std::move(name), context));
+  if (relation.has_value()) CO_RETURN_IF_ERROR(co_await CheckMayChange(*relation, enough, context));
+  co_return relation;
 }
 
 Task<SqlResult<std::optional<TableDescriptor>>> LockTable(ast::QualifiedName name,
@@ -204,6 +210,8 @@ Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, Schema
   auto taken = co_await Catalog::FindEntry(context->txn, schema_id, name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
   if (!taken->has_value()) co_return SqlStatus();
+  if (name.starts_with(kCollationPrefix))
+    co_return errors::DuplicateObject("collation", name.substr(1));
   if ((*taken)->kind == NamespaceEntry::Kind::kType) {
     co_return errors::Make(sqlstate::kDuplicateObject,
                            fmt::format("type \"{}\" already exists", name));

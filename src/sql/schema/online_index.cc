@@ -255,7 +255,7 @@ class Filler {
           continue;
         }
         if (!seen.emplace(entry.key, &row).second) {
-          co_return CannotCreateUnique(*table, *index, row);
+          co_return co_await DuplicateKey(table, index, &row);
         }
         keys.push_back(std::move(entry.key));
         values.emplace_back(&row, std::move(entry.value));
@@ -270,10 +270,16 @@ class Filler {
       const std::optional<std::string>& known = (*got)[i].value;
       // Its writer was faster.
       if (known.has_value() && *known == values[i].second) continue;
-      if (known.has_value()) co_return CannotCreateUnique(*table, *index, *values[i].first);
+      if (known.has_value()) co_return co_await DuplicateKey(table, index, values[i].first);
       context_.txn->Put(std::move(keys[i]), std::move(values[i].second));
     }
     co_return SqlStatus();
+  }
+
+  Task<SqlStatus> DuplicateKey(const TableDescriptor* table, const IndexDescriptor* index,
+                               const Row* row) {
+    CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(table, &context_));
+    co_return CannotCreateUnique(*table, *index, *row, shows_key);
   }
 
   IndexBuild& build_;

@@ -5,34 +5,12 @@
 
 #include "sql/catalog/default_privileges.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
-#include "sql/schema/publications.h"
-#include "sql/schema/routines.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
-
-// Whom the user may give something to that is in `place`.
-Task<SqlResult<DescriptorId>> NewOwner(std::string name, DescriptorId place,
-                                       SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, name, *context));
-  const DescriptorId user = context->scope.user;
-  if (roles->IsSuperuser(user)) co_return owner;
-  if (!roles->IsMember(user, owner)) {
-    co_return errors::InsufficientPrivilege(
-        fmt::format("must be member of role \"{}\"", roles->NameOf(owner)));
-  }
-  if (roles->MayUse(owner, place, privilege::kCreate)) co_return owner;
-  CO_ASSIGN_OR_RETURN(const auto descriptor,
-                      co_await Catalog::ReadDescriptor(context->txn, place, /*lock=*/false));
-  std::string what = "database " + context->scope.database;
-  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
-    what = "schema " + std::get<SchemaDescriptor>(*descriptor).name;
-  }
-  co_return errors::InsufficientPrivilege("permission denied for " + what);
-}
 
 // What the old owner had goes to the new one.
 Task<SqlStatus> MoveRights(DescriptorId relation, DescriptorId before, DescriptorId now,
@@ -76,23 +54,56 @@ Task<SqlStatus> GiveTo(DescriptorId owner, Relation relation, SchemaContext* con
   co_return co_await GiveSequences(owner, IdOf(relation), context);
 }
 
-Task<SqlStatus> GivePlace(DescriptorId owner, DescriptorId place, DescriptorId database,
-                          SchemaContext* context) {
+}  // namespace
+
+Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string name,
+                                           SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  PlaceAccess access = roles->PlaceOf(place);
+  CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, name, *context));
+  if (owner == object.owner || roles->IsSuperuser(context->scope.user)) co_return owner;
+  CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+  // For a database or a schema the user must be able to create one; for all else, the new owner.
+  if (object.address.kind == ObjectKind::kDatabase) {
+    CO_RETURN_IF_ERROR(co_await CheckAttribute(&RoleDescriptor::creates_databases,
+                                               "change owner of database", context));
+    co_return owner;
+  }
+  if (object.address.kind == ObjectKind::kSchema) {
+    CO_RETURN_IF_ERROR(co_await CheckMayCreateInDatabase(context));
+    co_return owner;
+  }
+  const DescriptorId container = object.schema != 0 ? object.schema : context->scope.database_id;
+  if (roles->MayUse(owner, container, privilege::kCreate)) co_return owner;
+  CO_ASSIGN_OR_RETURN(const auto descriptor,
+                      co_await Catalog::ReadDescriptor(context->txn, container, /*lock=*/false));
+  std::string what = "database " + context->scope.database;
+  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
+    what = "schema " + std::get<SchemaDescriptor>(*descriptor).name;
+  }
+  co_return errors::InsufficientPrivilege("permission denied for " + what);
+}
+
+Task<SqlStatus> SetRelationOwner(CatalogObject object, DescriptorId owner, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(object.address.id, context));
+  co_return co_await GiveTo(owner, std::move(relation), context);
+}
+
+Task<SqlStatus> SetContainerOwner(CatalogObject object, DescriptorId owner,
+                                  SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  PlaceAccess access = roles->PlaceOf(object.address.id);
   if (access.owner == owner) co_return SqlStatus();
   if (access.acl.has_value()) access.acl = WithOwner(*access.acl, access.owner, owner);
   access.owner = owner;
-  access.database = database;
-  PutPlace(context->txn, place, access);
+  access.database = object.address.kind == ObjectKind::kSchema ? context->scope.database_id : 0;
+  PutPlace(context->txn, object.address.id, access);
   co_return co_await ChangeRoles(RolesChange::kChanges, context);
 }
 
-}  // namespace
-
 Task<SqlStatus> ChangeOwner(std::string to, TableDescriptor* table, SchemaContext* context) {
+  CatalogObject object = ObjectOf(std::make_shared<const TableDescriptor>(*table));
   CO_ASSIGN_OR_RETURN(const DescriptorId owner,
-                      co_await NewOwner(std::move(to), table->schema_id, context));
+                      co_await FindNewOwner(std::move(object), std::move(to), context));
   if (table->owner == owner) co_return SqlStatus();
   SqlStatus moved = co_await MoveRights(table->id, table->owner, owner, context);
   CO_RETURN_IF_ERROR(moved);
@@ -102,7 +113,7 @@ Task<SqlStatus> ChangeOwner(std::string to, TableDescriptor* table, SchemaContex
 
 Task<SqlStatus> ChangeOwner(std::string to, Relation relation, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const DescriptorId owner,
-                      co_await NewOwner(std::move(to), SchemaOf(relation), context));
+                      co_await FindNewOwner(ObjectOf(relation), std::move(to), context));
   const SequencePtr sequence = AsSequence(relation);
   if (sequence != nullptr && sequence->owner_table != 0 && sequence->owner != owner) {
     CO_ASSIGN_OR_RETURN(const TableDescriptor table,
@@ -115,47 +126,6 @@ Task<SqlStatus> ChangeOwner(std::string to, Relation relation, SchemaContext* co
   co_return co_await GiveTo(owner, std::move(relation), context);
 }
 
-Task<SqlResult<std::string>> AlterOwner(const ast::AlterOwnerStatement* alter,
-                                        SchemaContext* context) {
-  const std::string tag = SchemaStatementTag(*alter);
-  const std::string& name = alter->name.name;
-  const DescriptorId here = context->scope.database_id;
-  SqlStatus changed;
-  switch (alter->object) {
-    case ast::ObjectType::kSchema: {
-      CO_ASSIGN_OR_RETURN(const auto schema,
-                          co_await Catalog::FindSchema(context->txn, here, name));
-      if (!schema.has_value()) co_return errors::UndefinedSchema(name);
-      changed = co_await CheckPlace(schema->id, "schema " + name, 0, context);
-      CO_RETURN_IF_ERROR(changed);
-      CO_ASSIGN_OR_RETURN(const DescriptorId owner, co_await NewOwner(alter->owner, here, context));
-      changed = co_await GivePlace(owner, schema->id, here, context);
-      break;
-    }
-    case ast::ObjectType::kDatabase: {
-      CO_ASSIGN_OR_RETURN(const auto database, co_await Catalog::FindDatabase(context->txn, name));
-      if (!database.has_value()) co_return errors::UndefinedDatabase(name);
-      changed = co_await CheckPlace(database->id, "database " + name, 0, context);
-      CO_RETURN_IF_ERROR(changed);
-      CO_ASSIGN_OR_RETURN(const DescriptorId owner,
-                          co_await NewOwner(alter->owner, database->id, context));
-      changed = co_await GivePlace(owner, database->id, 0, context);
-      break;
-    }
-    case ast::ObjectType::kType:
-    case ast::ObjectType::kDomain: {
-      CO_ASSIGN_OR_RETURN(const auto type, co_await LockRelation(alter->name, context));
-      if (!type.has_value() || AsType(*type) == nullptr) co_return errors::UndefinedType(name);
-      changed = co_await ChangeOwner(alter->owner, *type, context);
-      break;
-    }
-    default:
-      co_return Unsupported(tag + " OWNER TO");
-  }
-  CO_RETURN_IF_ERROR(changed);
-  co_return tag;
-}
-
 namespace {
 
 template <typename T>
@@ -163,19 +133,20 @@ bool IsIn(const std::vector<T>& list, const T& one) {
   return std::ranges::find(list, one) != list.end();
 }
 
-std::vector<Relation> OwnedBy(const std::vector<DescriptorId>& roles,
-                              const CatalogSnapshot& catalog, DescriptorId database) {
-  std::vector<Relation> out;
-  const auto add = [&](const auto& relations) {
-    for (const auto& one : relations) {
-      if (one->database_id == database && IsIn(roles, one->owner)) out.emplace_back(one);
+// In the order of their kinds.
+Task<SqlResult<CatalogObjects>> OwnedBy(const std::vector<DescriptorId>* roles,
+                                        const CatalogSnapshot* catalog, SchemaContext* context) {
+  CatalogObjects owned;
+  for (int number = 0; number < kObjectKinds; ++number) {
+    const auto kind = static_cast<ObjectKind>(number);
+    const ObjectOperations operations = OperationsOf(kind);
+    if (operations.list == nullptr) continue;
+    CO_ASSIGN_OR_RETURN(CatalogObjects all, co_await operations.list(kind, catalog, context));
+    for (CatalogObject& object : all) {
+      if (IsIn(*roles, object.owner)) owned.push_back(std::move(object));
     }
-  };
-  add(catalog.tables);
-  add(catalog.views);
-  add(catalog.sequences);
-  add(catalog.types);
-  return out;
+  }
+  co_return owned;
 }
 
 // The list without what the roles were granted, and what rests on it.
@@ -255,23 +226,21 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   co_return co_await ChangeRoles(RolesChange::kChanges, context);
 }
 
-Task<SqlStatus> DropAll(std::vector<Relation> relations, std::vector<SchemaDescriptor> schemas,
-                        ast::DropBehavior behavior, SchemaContext* context) {
-  for (Relation& relation : relations) {
-    CO_ASSIGN_OR_RETURN(relation, co_await LockRelation(IdOf(relation), context));
-  }
-  SqlStatus dropped;
-  if (!relations.empty()) {
-    dropped = co_await DropWithDependents(std::move(relations), "", behavior, context);
-    CO_RETURN_IF_ERROR(dropped);
-  }
-  for (const SchemaDescriptor& schema : schemas) {
-    ast::DropStatement drop;
-    drop.object = ast::ObjectType::kSchema;
-    drop.behavior = behavior;
-    drop.names.emplace_back().name = schema.name;
-    auto gone = co_await DropSchemas(&drop, context);
-    CO_RETURN_IF_ERROR(gone);
+Task<SqlStatus> DropAll(CatalogObjects objects, ast::DropBehavior behavior,
+                        SchemaContext* context) {
+  std::erase_if(objects, [](const CatalogObject& object) {
+    return OperationsOf(object.address.kind).is_shared;
+  });
+  const ObjectCommand command{.verb = ObjectCommand::Verb::kDrop, .behavior = behavior};
+  for (auto first = objects.begin(); first != objects.end();) {
+    // Kinds that share the operation go together, as they may depend on each other.
+    const auto drop = OperationsOf(first->address.kind).drop;
+    const auto last = std::find_if(first, objects.end(), [drop](const CatalogObject& object) {
+      return OperationsOf(object.address.kind).drop != drop;
+    });
+    CatalogObjects together(first, last);
+    CO_RETURN_IF_ERROR(co_await drop(&command, std::move(together), context));
+    first = last;
   }
   co_return SqlStatus();
 }
@@ -301,40 +270,15 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
                     "by the database system",
                     drops ? "drop" : "reassign"));
   }
-  const DescriptorId here = context->scope.database_id;
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
-  std::vector<SchemaDescriptor> schemas;
-  for (const SchemaDescriptor& schema : catalog->schemas) {
-    const bool theirs = IsIn(from, roles->PlaceOf(schema.id).owner);
-    if (schema.database_id == here && theirs) schemas.push_back(schema);
-  }
-  std::vector<Relation> relations = OwnedBy(from, *catalog, here);
-  SqlStatus done = co_await ReassignPublications(from, to, context);
-  CO_RETURN_IF_ERROR(done);
+  CO_ASSIGN_OR_RETURN(CatalogObjects objects, co_await OwnedBy(&from, catalog.get(), context));
   if (drops) {
-    done = co_await DropAll(std::move(relations), std::move(schemas), owned->behavior, context);
-    CO_RETURN_IF_ERROR(done);
-    done = co_await DropRoutinesOf(&from, catalog.get(), owned->behavior, context);
-    CO_RETURN_IF_ERROR(done);
-    done = co_await TakeRights(&from, catalog.get(), context);
-    CO_RETURN_IF_ERROR(done);
+    CO_RETURN_IF_ERROR(co_await DropAll(std::move(objects), owned->behavior, context));
+    CO_RETURN_IF_ERROR(co_await TakeRights(&from, catalog.get(), context));
     co_return std::string("DROP OWNED");
   }
-  for (const Relation& relation : relations) {
-    CO_ASSIGN_OR_RETURN(Relation locked, co_await LockRelation(IdOf(relation), context));
-    done = co_await GiveTo(to, std::move(locked), context);
-    CO_RETURN_IF_ERROR(done);
-  }
-  done = co_await GiveRoutines(&from, to, catalog.get(), context);
-  CO_RETURN_IF_ERROR(done);
-  for (const SchemaDescriptor& schema : schemas) {
-    done = co_await GivePlace(to, schema.id, here, context);
-    CO_RETURN_IF_ERROR(done);
-  }
-  for (const DatabaseDescriptor& database : catalog->databases) {
-    if (!IsIn(from, roles->PlaceOf(database.id).owner)) continue;
-    done = co_await GivePlace(to, database.id, 0, context);
-    CO_RETURN_IF_ERROR(done);
+  for (const CatalogObject& object : objects) {
+    CO_RETURN_IF_ERROR(co_await OperationsOf(object.address.kind).set_owner(object, to, context));
   }
   co_return std::string("REASSIGN OWNED");
 }

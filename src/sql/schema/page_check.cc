@@ -122,7 +122,10 @@ Task<SqlStatus> PageCheck::FindMissing(const IndexDescriptor* index, const std::
                        index->name, Describe(*index, row),
                        entry.must_be_unique && !duplicate ? entry.key : kv::Key()});
     if (!repairs_) continue;
-    if (duplicate) co_return CannotCreateUnique(table_, *index, row);
+    if (duplicate) {
+      CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(&table_, &context_));
+      co_return CannotCreateUnique(table_, *index, row, shows_key);
+    }
     CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
     puts.emplace(entry.key, entry.value);
     relied_on.push_back(entry.key);

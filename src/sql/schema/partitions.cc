@@ -149,10 +149,17 @@ Task<SqlStatus> Link(TableDescriptor parent, TableDescriptor table,
 
 Task<SqlResult<TableDescriptor>> LockNamedPartition(const AlterAction* action,
                                                     SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(auto table, co_await LockTable(action->partition, context));
-  if (!table.has_value()) co_return errors::UndefinedTable(Dotted(action->partition));
+  // The owner of a partitioned table may detach the partitions of others.
+  Task<SqlResult<std::optional<Relation>>> lock =
+      action->type == AlterAction::Type::kDetachPartition
+          ? LockUnchecked(action->partition, context)
+          : LockRelation(action->partition, context);
+  CO_ASSIGN_OR_RETURN(const auto relation, co_await lock);
+  if (!relation.has_value()) co_return errors::UndefinedTable(Dotted(action->partition));
+  const TablePtr table = AsTable(*relation);
+  if (table == nullptr) co_return errors::WrongObjectType(action->partition.name, "a table");
   CO_RETURN_IF_ERROR(CheckNotInUse(*table, "ALTER TABLE", *context));
-  co_return *std::move(table);
+  co_return *table;
 }
 
 // 23503 if a row refers to one that has left the table, or a table above it, with a partition.

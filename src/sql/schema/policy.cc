@@ -7,6 +7,7 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -72,12 +73,15 @@ SqlError Exists(const std::string& name, const std::string& table) {
                       fmt::format("policy \"{}\" for table \"{}\" already exists", name, table));
 }
 
+SqlError MissingPolicy(const std::string& name, const std::string& table, bool skipped) {
+  return errors::Make(sqlstate::kUndefinedObject,
+                      fmt::format("policy \"{}\" for {} \"{}\" does not exist", name,
+                                  skipped ? "relation" : "table", table));
+}
+
 Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const TableDescriptor* table,
                                std::vector<Policy>* policies, SchemaContext* context) {
-  const auto named = [&](const std::string& name) {
-    return std::ranges::find(*policies, name, &Policy::name);
-  };
-  const auto found = named(statement->name);
+  const auto found = std::ranges::find(*policies, statement->name, &Policy::name);
   if (statement->op == PolicyOp::kCreate) {
     if (found != policies->end()) co_return Exists(statement->name, table->name);
     Policy policy;
@@ -91,19 +95,7 @@ Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const Tabl
     CO_ASSIGN_OR_RETURN(policy.oid, co_await AllocateDescriptorIds(context->db, 1));
     policies->push_back(std::move(policy));
   } else if (found == policies->end()) {
-    const bool skips = statement->op == PolicyOp::kDrop && statement->if_exists;
-    co_return SkipOrFail(
-        errors::Make(sqlstate::kUndefinedObject,
-                     fmt::format("policy \"{}\" for {} \"{}\" does not exist", statement->name,
-                                 skips ? "relation" : "table", table->name)),
-        skips, context);
-  } else if (statement->op == PolicyOp::kDrop) {
-    policies->erase(found);
-  } else if (statement->op == PolicyOp::kRename) {
-    if (named(statement->new_name) != policies->end()) {
-      co_return Exists(statement->new_name, table->name);
-    }
-    found->name = statement->new_name;
+    co_return MissingPolicy(statement->name, table->name, /*skipped=*/false);
   } else {
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
     SqlStatus set = co_await SetRows(statement, table, context, &*found);
@@ -114,7 +106,46 @@ Task<SqlStatus> ChangePolicies(const ast::PolicyStatement* statement, const Tabl
   co_return SqlStatus();
 }
 
+Task<ResolvedObject> ResolvePolicy(const ObjectCommand* command, const ObjectRef* ref,
+                                   SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(ref->name, context));
+  if (!relation.has_value())
+    co_return SkipMissing(errors::UndefinedTable(Dotted(ref->name)), *command, context);
+  if (AsTable(*relation) == nullptr) co_return errors::WrongObjectType(ref->name.name, "a table");
+  CO_ASSIGN_OR_RETURN(const RelationAccess access,
+                      co_await ReadRelationAccess(context->txn, IdOf(*relation)));
+  const auto found = std::ranges::find(access.policies, ref->part, &Policy::name);
+  if (found == access.policies.end()) {
+    co_return SkipMissing(MissingPolicy(ref->part, NameOf(*relation), command->if_exists), *command,
+                          context);
+  }
+  co_return std::optional(PartOf(*relation, ObjectKind::kPolicy, found->oid, ref->part));
+}
+
+// The statement names one policy.
+Task<SqlStatus> DropPolicy(const ObjectCommand*, CatalogObjects objects, SchemaContext* context) {
+  const ObjectAddress address = objects[0].address;
+  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(address.id, context));
+  co_return co_await RemovePolicy(std::move(table), address.part, context);
+}
+
+Task<SqlStatus> RenamePolicy(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(object.address.id, context));
+  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, table.id));
+  if (std::ranges::count(access.policies, name, &Policy::name) > 0)
+    co_return Exists(name, table.name);
+  std::ranges::find(access.policies, object.address.part, &Policy::oid)->name = std::move(name);
+  std::ranges::sort(access.policies, {}, &Policy::name);
+  PutRelationAccess(context->txn, table.id, access);
+  PutTable(std::move(table), context);
+  co_return SqlStatus();
+}
+
 }  // namespace
+
+ObjectOperations PolicyOperations() {
+  return {.noun = "policy", .resolve = ResolvePolicy, .drop = DropPolicy, .rename = RenamePolicy};
+}
 
 Task<SqlResult<std::string>> RunPolicy(const ast::PolicyStatement* statement,
                                        SchemaContext* context) {

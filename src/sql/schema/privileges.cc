@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/binder/limit_errors.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/temporary.h"
@@ -67,11 +68,16 @@ Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> 
                                               std::move(work));
 }
 
-Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* context) {
+Task<SqlStatus> CheckActsAs(DescriptorId owner, std::string what, SchemaContext* context) {
   if (context->scope.user == kRootRoleId) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (roles->Inherits(context->scope.user, OwnerOf(relation))) co_return SqlStatus();
+  if (owner == kDatabaseOwnerRole) owner = roles->PlaceOf(context->scope.database_id).owner;
+  if (roles->Inherits(context->scope.user, owner)) co_return SqlStatus();
   co_return MustOwn(what);
+}
+
+Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* context) {
+  co_return co_await CheckActsAs(OwnerOf(relation), std::move(what), context);
 }
 
 Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context) {
@@ -89,11 +95,46 @@ Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaConte
   co_return Denied(Describe(relation));
 }
 
-Task<SqlStatus> CheckMayDrop(Relation relation, SchemaContext* context) {
+Task<SqlStatus> CheckMayChangePartitions(const TableDescriptor* table, Privileges enough,
+                                         SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) co_return SqlStatus();
+  for (const Partition& partition : table->partitioning.partitions) {
+    CO_ASSIGN_OR_RETURN(const Relation below, co_await LockRelation(partition.id, context));
+    CO_RETURN_IF_ERROR(co_await CheckMayChange(below, enough, context));
+    CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(AsTable(below).get(), enough, context));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckMayCreateInDatabase(SchemaContext* context) {
+  return CheckPlace(context->scope.database_id, "database " + context->scope.database,
+                    privilege::kCreate, context);
+}
+
+Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string action,
+                               SchemaContext* context) {
   if (context->scope.user == kRootRoleId) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (roles->OwnsPlace(context->scope.user, SchemaOf(relation))) co_return SqlStatus();
-  co_return co_await CheckMayChange(std::move(relation), 0, context);
+  const RoleDescriptor* const role = roles->Find(context->scope.user);
+  if (role != nullptr && (role->superuser || role->*attribute)) co_return SqlStatus();
+  co_return errors::InsufficientPrivilege("permission denied to " + action);
+}
+
+SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
+  if (roles.IsMember(user, role)) return {};
+  return errors::InsufficientPrivilege(
+      fmt::format("must be member of role \"{}\"", roles.NameOf(role)));
+}
+
+Task<SqlResult<bool>> MayShowValues(const TableDescriptor* table, SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  if (user == kRootRoleId) co_return true;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const RelationAccess access,
+                      co_await ReadRelationAccess(context->txn, table->id));
+  const Relation relation = std::make_shared<const TableDescriptor>(*table);
+  co_return !PoliciesHold(*roles, user, *table, access) &&
+      (HeldOnRelation(*roles, user, relation, access).granted & privilege::kSelect) != 0;
 }
 
 Task<SqlResult<bool>> MayUsePlace(DescriptorId place, Privileges needed, SchemaContext* context) {
@@ -148,6 +189,10 @@ AskedTypes AskedTypesOf(const Relation& relation) {
   }
   if (const ViewPtr view = AsView(relation)) {
     for (const ViewDescriptor::Column& column : view->columns) AddOwnType(column.type, 0, &types);
+  }
+  if (const TypePtr type = AsType(relation)) {
+    AddOwnType(type->base, type->base_domain, &types);
+    for (const TypeField& field : type->fields) AddOwnType(field.type, field.domain, &types);
   }
   return types;
 }

@@ -34,12 +34,23 @@ Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> 
 Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context);
 // The same for what goes with a relation; `what`: "index i".
 Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* context);
-// The owner of a schema may drop what is in it, too.
-Task<SqlStatus> CheckMayDrop(Relation relation, SchemaContext* context);
+// The same for anything that `owner` owns.
+Task<SqlStatus> CheckActsAs(DescriptorId owner, std::string what, SchemaContext* context);
+// CheckMayChange for all partitions below the table.
+Task<SqlStatus> CheckMayChangePartitions(const TableDescriptor* table, Privileges enough,
+                                         SchemaContext* context);
 // The same for a schema or a database, `what`: "schema s". `needed` is 0 for ownership.
 Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges needed,
                            SchemaContext* context);
 Task<SqlResult<bool>> MayUsePlace(DescriptorId place, Privileges needed, SchemaContext* context);
+Task<SqlStatus> CheckMayCreateInDatabase(SchemaContext* context);
+// Passes for an extension that exists already, so that IF NOT EXISTS needs no privilege.
+Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context);
+// 42501 "permission denied to `action`" unless the user is a superuser or has the attribute.
+Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string action,
+                               SchemaContext* context);
+// 42501 unless `user` may SET ROLE to `role`.
+SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role);
 
 // The types that users made which something of a descriptor has, by their ids.
 using AskedTypes = std::set<DescriptorId>;
@@ -59,15 +70,11 @@ Task<SqlStatus> ChangeOwner(std::string to, TableDescriptor* table, SchemaContex
 // The same of all else that has a descriptor.
 Task<SqlStatus> ChangeOwner(std::string to, Relation relation, SchemaContext* context);
 
-Task<SqlResult<std::string>> AlterOwner(const ast::AlterOwnerStatement* alter,
-                                        SchemaContext* context);
 Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaContext* context);
 Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
                                         SchemaContext* context);
 Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
                                        SchemaContext* context);
-Task<SqlResult<std::string>> RenameRole(const ast::RenameStatement* rename, SchemaContext* context);
-Task<SqlResult<std::string>> DropRoles(const ast::DropRoleStatement* drop, SchemaContext* context);
 Task<SqlResult<std::string>> GrantRoles(const ast::GrantStatement* grant, SchemaContext* context);
 // GRANT and REVOKE on objects.
 Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaContext* context);

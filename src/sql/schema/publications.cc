@@ -12,6 +12,7 @@
 #include "sql/catalog/publications.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
@@ -64,7 +65,6 @@ class PublicationChange {
         context_(*context) {}
 
   Task<SqlStatus> Run() {
-    if (statement_.op == PublicationOp::kOwner) co_return ChangeOwner();
     CO_RETURN_IF_ERROR(SetOptions());
     if (publication_.all_tables && !(statement_.tables.empty() && statement_.schemas.empty())) {
       co_return errors::Make(
@@ -93,21 +93,6 @@ class PublicationChange {
   }
 
  private:
-  SqlStatus ChangeOwner() {
-    ASSIGN_OR_RETURN(const DescriptorId to, FindRole(*roles_, statement_.to, context_));
-    const DescriptorId user = context_.scope.user;
-    const bool needs_superuser = publication_.all_tables || !publication_.schemas.empty();
-    const bool allowed = roles_->IsMember(user, to) &&
-                         roles_->MayUse(to, context_.scope.database_id, privilege::kCreate) &&
-                         (!needs_superuser || roles_->IsSuperuser(to));
-    if (!allowed && !roles_->IsSuperuser(user)) {
-      return errors::InsufficientPrivilege(fmt::format(
-          "permission denied to change owner of publication \"{}\"", publication_.name));
-    }
-    publication_.owner = to;
-    return {};
-  }
-
   SqlStatus SetOptions() {
     for (const ast::Option& option : statement_.options) {
       if (option.name == "publish") {
@@ -256,10 +241,6 @@ Task<SqlStatus> ChangePublication(const ast::PublicationStatement* statement, st
   auto found = std::ranges::find(*all, name, &Publication::name);
   if (statement->op == PublicationOp::kCreate) {
     if (!context->has_format_6) co_return NeedsFinalizedCluster("CREATE PUBLICATION");
-    const SqlStatus allowed =
-        co_await CheckPlace(context->scope.database_id, "database " + context->scope.database,
-                            privilege::kCreate, context);
-    CO_RETURN_IF_ERROR(allowed);
     if (found != all->end()) co_return errors::DuplicateObject("publication", name);
     found = all->emplace(all->end());
     found->name = name;
@@ -267,27 +248,95 @@ Task<SqlStatus> ChangePublication(const ast::PublicationStatement* statement, st
     found->all_tables = statement->all_tables;
     CO_ASSIGN_OR_RETURN(found->oid, co_await AllocateDescriptorIds(context->db, 1));
   }
-  if (found == all->end()) {
-    co_return SkipOrFail(errors::UndefinedObject("publication", name), statement->if_exists,
-                         context);
-  }
-  if (!roles->IsSuperuser(context->scope.user) &&
-      !roles->Inherits(context->scope.user, found->owner)) {
-    co_return errors::InsufficientPrivilege("must be owner of publication " + name);
-  }
-  if (statement->op == PublicationOp::kDrop) {
-    all->erase(found);
-    co_return SqlStatus();
-  }
-  if (statement->op == PublicationOp::kRename) {
-    if (FindPublication(*all, statement->to) != nullptr) {
-      co_return errors::DuplicateObject("publication", statement->to);
-    }
-    found->name = statement->to;
-    co_return SqlStatus();
-  }
+  if (found == all->end()) co_return errors::UndefinedObject("publication", name);
   PublicationChange change(statement, &*found, roles, context);
   co_return co_await change.Run();
+}
+
+CatalogObject ObjectOfPublication(const Publication& publication) {
+  return {{ObjectKind::kPublication, publication.oid},
+          publication.name,
+          publication.owner,
+          "publication " + publication.name};
+}
+
+Task<SqlResult<Publications>> LockPublications(SchemaContext* context) {
+  return ReadPublications(context->scope.database_id, /*lock=*/true, context->txn);
+}
+
+Task<ResolvedObject> ResolvePublication(const ObjectCommand* command, const ObjectRef* ref,
+                                        SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Publications all, co_await LockPublications(context));
+  const Publication* const found = FindPublication(all, ref->name.name);
+  if (found != nullptr) co_return std::optional(ObjectOfPublication(*found));
+  co_return SkipMissing(errors::UndefinedObject("publication", ref->name.name), *command, context);
+}
+
+Task<SqlResult<CatalogObjects>> ListPublications(ObjectKind, const CatalogSnapshot*,
+                                                 SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Publications all, co_await LockPublications(context));
+  CatalogObjects objects;
+  std::ranges::transform(all, std::back_inserter(objects), ObjectOfPublication);
+  co_return objects;
+}
+
+Task<SqlStatus> DropPublications(const ObjectCommand*, CatalogObjects objects,
+                                 SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(Publications all, co_await LockPublications(context));
+  for (const CatalogObject& object : objects) {
+    std::erase_if(all, [&](const Publication& one) { return one.oid == object.address.id; });
+    PutComment(context->txn, {object.address.id}, std::nullopt);
+  }
+  PutPublications(context->scope.database_id, all, context);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RenamePublication(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(Publications all, co_await LockPublications(context));
+  if (FindPublication(all, name) != nullptr) co_return errors::DuplicateObject("publication", name);
+  std::ranges::find(all, object.address.id, &Publication::oid)->name = std::move(name);
+  PutPublications(context->scope.database_id, all, context);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> SetPublicationOwner(CatalogObject object, DescriptorId owner,
+                                    SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(Publications all, co_await LockPublications(context));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  Publication& publication = *std::ranges::find(all, object.address.id, &Publication::oid);
+  if (publication.owner == owner) co_return SqlStatus();
+  const bool needs_superuser = publication.all_tables || !publication.schemas.empty();
+  if (needs_superuser && !roles->IsSuperuser(owner) && !roles->IsSuperuser(context->scope.user)) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied to change owner of publication \"{}\"", publication.name));
+  }
+  publication.owner = owner;
+  PutPublications(context->scope.database_id, all, context);
+  co_return SqlStatus();
+}
+
+Task<SqlResult<CatalogObjects>> ListSubscriptions(ObjectKind, const CatalogSnapshot*,
+                                                  SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto records, co_await ReadReplicationRecords(context->db));
+  CatalogObjects objects;
+  for (const Subscription& one : records.subscriptions) {
+    objects.push_back({{ObjectKind::kSubscription, one.oid}, one.name, one.owner});
+  }
+  co_return objects;
+}
+
+Task<SqlStatus> SetSubscriptionOwner(CatalogObject object, DescriptorId owner,
+                                     SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto subscription,
+                      co_await LockSubscription(context->txn, object.address.id));
+  // The list was read outside of this transaction.
+  if (!subscription.has_value() || subscription->owner != object.owner) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (!roles->IsSuperuser(owner)) {
+    co_return errors::InsufficientPrivilege("the owner of a subscription must be a superuser");
+  }
+  subscription->owner = owner;
+  co_return co_await PutChangedSubscription(context->txn, &*subscription);
 }
 
 }  // namespace
@@ -394,17 +443,30 @@ Task<SqlStatus> CheckNotInRowFilter(const TableDescriptor* table, uint32_t colum
   co_return SqlStatus();
 }
 
-Task<SqlStatus> ReassignPublications(std::vector<DescriptorId> from, DescriptorId to,
-                                     SchemaContext* context) {
-  const DescriptorId database = context->scope.database_id;
-  CO_ASSIGN_OR_RETURN(Publications all,
-                      co_await ReadPublications(database, /*lock=*/true, context->txn));
-  if (all.empty()) co_return SqlStatus();
-  for (Publication& publication : all) {
-    if (std::ranges::count(from, publication.owner) > 0) publication.owner = to;
-  }
-  std::erase_if(all, [](const Publication& publication) { return publication.owner == 0; });
-  PutPublications(database, all, context);
+ObjectOperations PublicationOperations() {
+  return {.noun = "publication",
+          .resolve = ResolvePublication,
+          .drop = DropPublications,
+          .rename = RenamePublication,
+          .set_owner = SetPublicationOwner,
+          .list = ListPublications,
+          .comment = CommentedObject::Part::kWhole};
+}
+
+// sql/replication runs the statements that name a subscription, which are for superusers only.
+ObjectOperations SubscriptionOperations() {
+  return {.noun = "subscription",
+          .set_owner = SetSubscriptionOwner,
+          .list = ListSubscriptions,
+          .is_shared = true};
+}
+
+Task<SqlStatus> PutChangedSubscription(kv::Txn* txn, const Subscription* subscription) {
+  CO_ASSIGN_OR_RETURN(const auto stored, co_await LockOrigin(txn, subscription->oid));
+  Origin origin = stored.value_or(Origin());
+  ++origin.generation;
+  PutOrigin(txn, subscription->oid, origin);
+  PutSubscription(txn, *subscription);
   co_return SqlStatus();
 }
 
@@ -442,6 +504,9 @@ Task<SqlStatus> DropReplicationOf(DescriptorId database, std::string name, Schem
     if (slot.lease.IsHeld(records.now_us)) co_return in_use("an active logical replication slot");
     DeleteSlot(context->txn, slot.name);
   }
+  CO_ASSIGN_OR_RETURN(const Publications all,
+                      co_await ReadPublications(database, /*lock=*/true, context->txn));
+  for (const Publication& one : all) PutComment(context->txn, {one.oid}, std::nullopt);
   PutPublications(database, {}, context);
   co_return SqlStatus();
 }

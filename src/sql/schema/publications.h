@@ -9,6 +9,8 @@
 
 namespace steno::sql {
 
+struct Subscription;  // catalog/replication_records.h
+
 // 0A000 for `what` until the cluster format allows logical replication.
 SqlError NeedsFinalizedCluster(std::string_view what);
 // Returns the value of a Boolean option; no value means true. 42601.
@@ -26,9 +28,8 @@ Task<SqlStatus> UnpublishColumn(const TableDescriptor* table, uint32_t column,
 // 0A000 if a row filter reads the column, whose type is to change.
 Task<SqlStatus> CheckNotInRowFilter(const TableDescriptor* table, uint32_t column,
                                     SchemaContext* context);
-// Gives the publications of the roles `from` to the role `to`, or drops them if that is 0.
-Task<SqlStatus> ReassignPublications(std::vector<DescriptorId> from, DescriptorId to,
-                                     SchemaContext* context);
+// Writes the subscription, and fences the workers that run its previous definition.
+Task<SqlStatus> PutChangedSubscription(kv::Txn* txn, const Subscription* subscription);
 // 2BP01 if the role owns a publication or a subscription.
 Task<SqlStatus> CheckOwnsNoReplication(const CatalogSnapshot* catalog, const RoleDescriptor* role,
                                        SchemaContext* context);

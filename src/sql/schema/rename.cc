@@ -1,9 +1,13 @@
 // ALTER .. RENAME: of a relation or a type, of an index, or of a column or constraint.
 #include <algorithm>
+#include <set>
 
 #include "sql/binder/computed.h"
+#include "sql/binder/define_view.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/dependencies.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
@@ -37,21 +41,40 @@ NamespaceEntry::Kind EntryKindOf(const Relation& relation) {
   return AsView(relation) != nullptr ? Kind::kView : Kind::kType;
 }
 
-Task<SqlStatus> RenameRelation(const ast::RenameStatement* rename, Relation relation,
-                               SchemaContext* context) {
-  const DescriptorId schema = SchemaOf(relation);
-  SqlStatus free = co_await CheckNameIsFree(schema, rename->new_name, context);
-  CO_RETURN_IF_ERROR(free);
-  DeleteNamespaceEntry(context->txn, schema, NameOf(relation));
-  PutNamespaceEntry(context->txn, schema, rename->new_name,
-                    {EntryKindOf(relation), IdOf(relation), 0});
-  std::visit(
-      [&](const auto& before) {
-        auto renamed = std::make_shared<std::remove_cvref_t<decltype(*before)>>(*before);
-        renamed->name = rename->new_name;
-        PutChanged(std::shared_ptr<const std::remove_cvref_t<decltype(*before)>>(renamed), context);
-      },
-      relation);
+// A view names the columns of USING as they were called when it was defined. Where the new name of
+// a column would change what they mean, the view gets an alias that keeps the old one.
+Task<SqlStatus> KeepNameInViews(Relation relation, const ast::RenameStatement* rename,
+                                SchemaContext* context) {
+  const uint32_t column = ColumnNumberOf(relation, rename->sub_name);
+  if (column == 0) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, IdOf(relation)));
+  std::set<DescriptorId> views;
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind == DependencyKind::kView) views.insert(entry.dependent);
+  }
+  for (const DescriptorId id : views) {
+    CO_ASSIGN_OR_RETURN(const Relation dependent, co_await LockRelation(id, context));
+    const ViewPtr view = AsView(dependent);
+    const StoredQuery before = view != nullptr ? view->query : AsTable(dependent)->query;
+    StoredQuery query;
+    std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+      const CatalogView::ActingAs unchecked(context->view, kRootRoleId);
+      ASSIGN_OR_RETURN(query, KeepJoinColumns(before, {relation, column, rename->new_name},
+                                              *context->eval->settings, context->view));
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
+    if (query == before) continue;
+    if (view != nullptr) {
+      ViewDescriptor changed = *view;
+      changed.query = std::move(query);
+      PutChanged(std::make_shared<const ViewDescriptor>(std::move(changed)), context);
+    } else {
+      TableDescriptor changed = *AsTable(dependent);
+      changed.query = std::move(query);
+      PutTable(std::move(changed), context);
+    }
+  }
   co_return SqlStatus();
 }
 
@@ -96,11 +119,13 @@ Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDes
     co_return errors::Make(sqlstate::kInvalidTableDefinition,
                            "cannot rename inherited column \"" + rename->sub_name + "\"");
   }
+  CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(table, 0, context));
   const PartitionChange rename_in = [&](const TableDescriptor*,
                                         TableDescriptor* one) -> Task<SqlStatus> {
-    const TableDescriptor before = *one;
+    const TablePtr before = std::make_shared<const TableDescriptor>(*one);
+    CO_RETURN_IF_ERROR(co_await KeepNameInViews(before, rename, context));
     std::function<SqlStatus()> change = [&] {
-      *one = before;
+      *one = *before;
       return RenameColumn(*rename, one, context->view);
     };
     co_return co_await BindNames(std::move(change), context);
@@ -138,28 +163,6 @@ Task<SqlStatus> RenameConstraint(const ast::RenameStatement* rename, TableDescri
   co_return SqlStatus();
 }
 
-// Renames what the name stands for, if that is an index: ALTER TABLE does so too.
-Task<SqlResult<bool>> RenamedIndex(const ast::RenameStatement* rename, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(rename->name, context));
-  if (!found.has_value() || found->entry.kind != NamespaceEntry::Kind::kIndex) co_return false;
-  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(found->entry.id, context));
-  SqlStatus allowed = co_await CheckOwns(std::make_shared<const TableDescriptor>(table),
-                                         "index " + rename->name.name, context);
-  CO_RETURN_IF_ERROR(allowed);
-  const IndexDescriptor* index = table.FindIndex(std::string_view(rename->name.name));
-  if (index == nullptr) {
-    co_return errors::DataCorrupted("index \"" + rename->name.name + "\" is not in its table");
-  }
-  SqlStatus renamed = co_await RenameIndex(index->id, rename->new_name, &table, context);
-  CO_RETURN_IF_ERROR(renamed);
-  PutTable(std::move(table), context);
-  co_return true;
-}
-
-}  // namespace
-
-namespace {
-
 // 42809 where ALTER names another kind of relation; ALTER TABLE renames all of them but types.
 SqlStatus CheckKind(const ast::RenameStatement& rename, const Relation& relation) {
   switch (rename.relation) {
@@ -189,20 +192,27 @@ SqlStatus CheckKind(const ast::RenameStatement& rename, const Relation& relation
 
 }  // namespace
 
-Task<SqlResult<std::string>> Rename(const ast::RenameStatement* rename, SchemaContext* context) {
+Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(object.address.id, context));
+  if (object.address.kind == ObjectKind::kCollation) name = CollationKey(name);
+  CO_RETURN_IF_ERROR(co_await CheckNameIsFree(object.schema, name, context));
+  DeleteNamespaceEntry(context->txn, object.schema, NameOf(relation));
+  PutNamespaceEntry(context->txn, object.schema, name, {EntryKindOf(relation), IdOf(relation), 0});
+  std::visit(
+      [&](const auto& before) {
+        auto renamed = std::make_shared<std::remove_cvref_t<decltype(*before)>>(*before);
+        renamed->name = name;
+        PutChanged(std::shared_ptr<const std::remove_cvref_t<decltype(*before)>>(renamed), context);
+      },
+      relation);
+  co_return SqlStatus();
+}
+
+Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
+                                        SchemaContext* context) {
   using Type = ast::ObjectType;
-  constexpr Type kKnown[] = {
-      Type::kTable, Type::kIndex, Type::kSequence, Type::kView, Type::kMaterializedView,
-      Type::kType,  Type::kDomain};
   const std::string tag = SchemaStatementTag(*rename);
-  if (std::ranges::count(kKnown, rename->relation) == 0) co_return Unsupported(tag + " RENAME");
   const bool column = rename->object == Type::kColumn;
-  const bool constraint = rename->object == Type::kConstraint;
-  const bool whole = !column && !constraint;
-  if (whole && (rename->object == Type::kTable || rename->object == Type::kIndex)) {
-    CO_ASSIGN_OR_RETURN(const bool renamed, co_await RenamedIndex(rename, context));
-    if (renamed) co_return tag;
-  }
   CO_ASSIGN_OR_RETURN(const auto relation, co_await LockRelation(rename->name, context));
   if (!relation.has_value()) {
     const std::string name = Dotted(rename->name);
@@ -212,13 +222,8 @@ Task<SqlResult<std::string>> Rename(const ast::RenameStatement* rename, SchemaCo
     co_return tag;
   }
   CO_RETURN_IF_ERROR(CheckKind(*rename, *relation));
-  SqlStatus renamed;
-  if (whole) {
-    renamed = co_await RenameRelation(rename, *relation, context);
-    CO_RETURN_IF_ERROR(renamed);
-    co_return tag;
-  }
   if (const ViewPtr found = AsView(*relation); found != nullptr && column) {
+    CO_RETURN_IF_ERROR(co_await KeepNameInViews(*relation, rename, context));
     ViewDescriptor view = *found;
     CO_RETURN_IF_ERROR(RenameColumnOfView(*rename, &view));
     PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
@@ -240,8 +245,8 @@ Task<SqlResult<std::string>> Rename(const ast::RenameStatement* rename, SchemaCo
   const TablePtr found = AsTable(*relation);
   if (found == nullptr) co_return errors::WrongObjectType(rename->name.name, "a table");
   TableDescriptor table = *found;
-  renamed = co_await (column ? RenameColumnOfTable(rename, &table, context)
-                             : RenameConstraint(rename, &table, context));
+  SqlStatus renamed = co_await (column ? RenameColumnOfTable(rename, &table, context)
+                                       : RenameConstraint(rename, &table, context));
   CO_RETURN_IF_ERROR(renamed);
   PutTable(std::move(table), context);
   if (found->is_partitioned()) renamed = co_await SyncPartitions(found->id, context);

@@ -8,6 +8,7 @@
 #include "auth/verifier.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/languages.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
 #include "sql/schema/routines.h"
@@ -214,7 +215,6 @@ SqlStatus MayCreate(const Roles& roles, DescriptorId user, const RoleDescriptor&
   if (role.superuser) return Refused("must be superuser to create superusers");
   if (role.replicates) return Refused("must be superuser to create replication users");
   if (role.bypasses_rows) return Refused("must be superuser to create bypassrls users");
-  if (!MayMakeRoles(roles, user)) return Refused("permission denied to create role");
   return {};
 }
 
@@ -297,34 +297,6 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
   const RolesChange change =
       ChangesPlans(before, role) ? RolesChange::kChanges : RolesChange::kAdds;
   SqlStatus done = co_await ChangeRoles(change, context);
-  CO_RETURN_IF_ERROR(done);
-  co_return std::string("ALTER ROLE");
-}
-
-Task<SqlResult<std::string>> RenameRole(const ast::RenameStatement* rename,
-                                        SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  CO_ASSIGN_OR_RETURN(const DescriptorId id, FindRole(*roles, rename->name.name, *context));
-  RoleDescriptor role = *roles->Find(id);
-  const DescriptorId user = context->scope.user;
-  if (id == context->session_user || id == user) {
-    co_return errors::FeatureNotSupported(id == context->session_user
-                                              ? "session user cannot be renamed"
-                                              : "current user cannot be renamed");
-  }
-  if (id == kRootRoleId) co_return errors::FeatureNotSupported("role \"root\" cannot be renamed");
-  CO_RETURN_IF_ERROR(CheckName(role.name));
-  CO_RETURN_IF_ERROR(CheckName(rename->new_name));
-  if (roles->Find(std::string_view(rename->new_name)) != nullptr) {
-    co_return errors::DuplicateObject("role", rename->new_name);
-  }
-  if (role.superuser && !roles->IsSuperuser(user)) {
-    co_return Refused("must be superuser to rename superusers");
-  }
-  if (!MayMakeRoles(*roles, user)) co_return Refused("permission denied to rename role");
-  role.name = rename->new_name;
-  PutRole(context->txn, role);
-  SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
   co_return std::string("ALTER ROLE");
 }
@@ -426,7 +398,6 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
   const Roles& roles = *catalog->roles;
   const RoleDescriptor role = *roles.Find(id);
-  CO_RETURN_IF_ERROR(MayDrop(role, roles, *context));
   std::string left = Leftovers(*catalog, id).Describe();
   if (!left.empty()) {
     co_return errors::Make(
@@ -449,23 +420,70 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   co_return co_await ChangeRoles(RolesChange::kChanges, context);
 }
 
+Task<ResolvedObject> ResolveRole(const ObjectCommand* command, const ObjectRef* ref,
+                                 SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  const SqlResult<DescriptorId> id = FindRole(*roles, ref->name.name, *context);
+  if (!id.has_value()) co_return SkipMissing(id.error(), *command, context);
+  co_return std::optional(CatalogObject{{ObjectKind::kRole, *id}, roles->NameOf(*id)});
+}
+
+SqlStatus MayRename(const RoleDescriptor& role, const std::string& name, const Roles& roles,
+                    const SchemaContext& context) {
+  const DescriptorId user = context.scope.user;
+  if (role.id == context.session_user || role.id == user) {
+    return errors::FeatureNotSupported(role.id == context.session_user
+                                           ? "session user cannot be renamed"
+                                           : "current user cannot be renamed");
+  }
+  if (role.id == kRootRoleId) return errors::FeatureNotSupported("role \"root\" cannot be renamed");
+  RETURN_IF_ERROR(CheckName(role.name));
+  RETURN_IF_ERROR(CheckName(name));
+  if (roles.Find(std::string_view(name)) != nullptr) return errors::DuplicateObject("role", name);
+  if (role.superuser && !roles.IsSuperuser(user))
+    return Refused("must be superuser to rename superusers");
+  if (!MayMakeRoles(roles, user)) return Refused("permission denied to rename role");
+  return {};
+}
+
+Task<SqlStatus> CheckManagesRole(const ObjectCommand* command, CatalogObject object,
+                                 SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  const RoleDescriptor& role = *roles->Find(object.address.id);
+  if (command->verb == ObjectCommand::Verb::kDrop) co_return MayDrop(role, *roles, *context);
+  if (command->verb == ObjectCommand::Verb::kRename)
+    co_return MayRename(role, command->argument, *roles, *context);
+  const DescriptorId user = context->scope.user;
+  if (role.superuser && !roles->IsSuperuser(user)) co_return Refused("must be superuser");
+  if (!MayMakeRoles(*roles, user)) co_return Refused("must have CREATEROLE privilege");
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> DropRoles(const ObjectCommand*, CatalogObjects objects, SchemaContext* context) {
+  for (const CatalogObject& object : objects) {
+    CO_RETURN_IF_ERROR(co_await DropRole(object.address.id, context));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RenameRole(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  RoleDescriptor role = *roles->Find(object.address.id);
+  role.name = std::move(name);
+  PutRole(context->txn, role);
+  co_return co_await ChangeRoles(RolesChange::kAdds, context);
+}
+
 }  // namespace
 
-Task<SqlResult<std::string>> DropRoles(const ast::DropRoleStatement* drop, SchemaContext* context) {
-  for (const std::string& name : drop->names) {
-    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-    if (!MayMakeRoles(*roles, context->scope.user)) {
-      co_return Refused("permission denied to drop role");
-    }
-    const SqlResult<DescriptorId> id = FindRole(*roles, name, *context);
-    if (!id.has_value()) {
-      CO_RETURN_IF_ERROR(SkipOrFail(id.error(), drop->if_exists, context));
-      continue;
-    }
-    SqlStatus dropped = co_await DropRole(*id, context);
-    CO_RETURN_IF_ERROR(dropped);
-  }
-  co_return std::string("DROP ROLE");
+ObjectOperations RoleOperations() {
+  return {.noun = "role",
+          .resolve = ResolveRole,
+          .check = CheckManagesRole,
+          .drop = DropRoles,
+          .rename = RenameRole,
+          .is_shared = true,
+          .comment = CommentedObject::Part::kWhole};
 }
 
 Task<SqlResult<std::string>> GrantRoles(const ast::GrantStatement* grant, SchemaContext* context) {

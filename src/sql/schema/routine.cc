@@ -8,6 +8,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -33,14 +34,14 @@ std::string_view WordFor(ast::RoutineKind kind) {
 }
 
 // FUNCTION also means an aggregate, except in DROP and for options.
-bool IsMeant(const ast::RoutineStatement& statement, const Routine& routine) {
+bool IsMeant(ObjectCommand::Verb verb, ast::RoutineKind keyword, const Routine& routine) {
   using Kind = ast::RoutineKind;
   if (!routine.aggregate.has_value()) {
-    return statement.object == Kind::kRoutine ||
-           statement.object == (routine.procedure ? Kind::kProcedure : Kind::kFunction);
+    return keyword == Kind::kRoutine ||
+           keyword == (routine.procedure ? Kind::kProcedure : Kind::kFunction);
   }
-  if (statement.op == Op::kAlter || statement.object == Kind::kProcedure) return false;
-  return statement.object != Kind::kFunction || statement.op != Op::kDrop;
+  if (verb == ObjectCommand::Verb::kAlter || keyword == Kind::kProcedure) return false;
+  return keyword != Kind::kFunction || verb != ObjectCommand::Verb::kDrop;
 }
 
 // Whether these are the types of the function's arguments.
@@ -161,6 +162,9 @@ Task<SqlStatus> RemoveRoutine(FoundRoutine found, SchemaContext* context) {
   co_return SqlStatus();
 }
 
+namespace {
+
+// `alone`: the statement drops no other function.
 Task<SqlStatus> DropRoutine(FoundRoutine found, bool alone, ast::DropBehavior behavior,
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(found.all->schema_id, context));
@@ -172,8 +176,6 @@ Task<SqlStatus> DropRoutine(FoundRoutine found, bool alone, ast::DropBehavior be
   CO_ASSIGN_OR_RETURN(const Relation now, co_await LockRelation(found.all->id, context));
   co_return co_await RemoveRoutine({AsRoutine(now), found.oid}, context);
 }
-
-namespace {
 
 Task<SqlStatus> MoveToSchema(FoundRoutine found, DescriptorId schema, std::string name,
                              SchemaContext* context) {
@@ -238,44 +240,98 @@ Task<SqlStatus> MoveToSchema(FoundRoutine found, DescriptorId schema, std::strin
   co_return SqlStatus();
 }
 
-// 42501 unless the user may give what is in the schema to the role.
-SqlStatus CheckMayGive(const Roles& roles, DescriptorId to, DescriptorId schema,
-                       const SchemaContext& context) {
-  const DescriptorId user = context.scope.user;
-  if (roles.IsSuperuser(user)) return {};
-  if (!roles.IsMember(user, to)) {
-    return errors::InsufficientPrivilege(
-        fmt::format("must be member of role \"{}\"", roles.NameOf(to)));
-  }
-  if (roles.MayUse(to, schema, privilege::kCreate)) return {};
-  return errors::InsufficientPrivilege("permission denied for the schema of the function");
+CatalogObject ObjectOfRoutine(const RoutineDescriptor& all, const Routine& routine) {
+  const std::string name(RoutineName(all));
+  return {.address = {ObjectKind::kRoutine, all.id, routine.oid},
+          .name = name,
+          .owner = routine.owner,
+          .owned_as = (routine.procedure ? "procedure " : "function ") + name,
+          .schema = all.schema_id};
 }
 
-Task<SqlStatus> Alter(const ast::RoutineStatement* alter, FoundRoutine found,
-                      SchemaContext* context) {
-  if (alter->op == Op::kRename) {
-    const DescriptorId schema = found.all->schema_id;
-    co_return co_await MoveToSchema(std::move(found), schema, alter->to, context);
+Task<ResolvedObject> ResolveRoutine(const ObjectCommand* command, const ObjectRef* ref,
+                                    SchemaContext* context) {
+  const std::string_view word = WordFor(ref->routine_kind);
+  CO_ASSIGN_OR_RETURN(const auto found, co_await FindRoutine(ref->routine, context));
+  if (!found.has_value())
+    co_return SkipMissing(Missing(*ref->routine, word, command->if_exists), *command, context);
+  const Routine& routine = found->routine();
+  if (IsMeant(command->verb, ref->routine_kind, routine))
+    co_return std::optional(ObjectOfRoutine(*found->all, routine));
+  if (word == "function" && routine.aggregate.has_value()) {
+    co_return errors::Make(
+        sqlstate::kWrongObjectType,
+        fmt::format("\"{}\" is an aggregate function", RoutineName(*found->all)));
   }
-  if (alter->op == Op::kSetSchema) {
-    ast::QualifiedName there;
-    there.schema = alter->to;
-    there.name = std::string(RoutineName(*found.all));
-    CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await SchemaToCreateIn(there, context));
-    const std::string name = there.name;
-    co_return co_await MoveToSchema(std::move(found), schema, name, context);
+  co_return errors::Make(sqlstate::kWrongObjectType,
+                         fmt::format("{} is not {} {}", SignatureOf(*found->all, routine),
+                                     word[0] == 'a' ? "an" : "a", word));
+}
+
+Task<SqlResult<FoundRoutine>> LockRoutine(ObjectAddress address, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(address.id, context));
+  co_return FoundRoutine{AsRoutine(relation), address.part};
+}
+
+Task<SqlResult<CatalogObjects>> ListRoutines(ObjectKind, const CatalogSnapshot* catalog,
+                                             SchemaContext* context) {
+  CatalogObjects objects;
+  for (const RoutinePtr& all : catalog->routines) {
+    if (all->database_id != context->scope.database_id) continue;
+    for (const Routine& routine : all->routines) objects.push_back(ObjectOfRoutine(*all, routine));
   }
+  co_return objects;
+}
+
+Task<SqlStatus> DropRoutines(const ObjectCommand* command, CatalogObjects objects,
+                             SchemaContext* context) {
+  for (const CatalogObject& object : objects) {
+    // It may have gone with an object that was dropped before it.
+    CO_ASSIGN_OR_RETURN(const auto now, co_await LockIfThere(object.address.id, context));
+    FoundRoutine found{now.has_value() ? AsRoutine(*now) : nullptr, object.address.part};
+    if (found.all == nullptr || found.all->Find(found.oid) == nullptr) continue;
+    CO_RETURN_IF_ERROR(co_await DropRoutine(std::move(found), command->objects.size() == 1,
+                                            command->behavior, context));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RenameRoutine(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(FoundRoutine found, co_await LockRoutine(object.address, context));
+  co_return co_await MoveToSchema(std::move(found), object.schema, std::move(name), context);
+}
+
+Task<SqlStatus> MoveRoutine(CatalogObject object, std::string schema, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(FoundRoutine found, co_await LockRoutine(object.address, context));
+  ast::QualifiedName there;
+  there.schema = std::move(schema);
+  there.name = object.name;
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaToCreateIn(there, context));
+  co_return co_await MoveToSchema(std::move(found), id, object.name, context);
+}
+
+Task<SqlStatus> SetRoutineOwner(CatalogObject object, DescriptorId owner, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const FoundRoutine found, co_await LockRoutine(object.address, context));
+  RoutineDescriptor all = *found.all;
+  Routine& routine = *std::ranges::find(all.routines, found.oid, &Routine::oid);
+  if (routine.owner == owner) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, all.id));
+  const auto acl = access.columns.find(found.oid);
+  if (acl != access.columns.end()) {
+    acl->second = WithOwner(acl->second, routine.owner, owner);
+    PutRelationAccess(context->txn, all.id, access);
+  }
+  if (all.owner == routine.owner) all.owner = owner;
+  routine.owner = owner;
+  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> SetRoutineOptions(const ast::RoutineStatement* alter, FoundRoutine found,
+                                  SchemaContext* context) {
+  CO_RETURN_IF_ERROR(co_await CheckMaySetOptions(&alter->options, context));
   RoutineDescriptor all = *found.all;
   const auto routine = std::ranges::find(all.routines, found.oid, &Routine::oid);
-  if (alter->op == Op::kOwner) {
-    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-    CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, alter->to, *context));
-    CO_RETURN_IF_ERROR(CheckMayGive(*roles, owner, all.schema_id, *context));
-    SqlStatus given = co_await GiveRoutine(all.id, &*routine, owner, context);
-    CO_RETURN_IF_ERROR(given);
-  }
-  SqlStatus may_set = co_await CheckMaySetOptions(&alter->options, context);
-  CO_RETURN_IF_ERROR(may_set);
   for (const ast::Option& option : alter->options) {
     CO_RETURN_IF_ERROR(SetRoutineOption(option, &*routine));
   }
@@ -283,64 +339,33 @@ Task<SqlStatus> Alter(const ast::RoutineStatement* alter, FoundRoutine found,
   co_return SqlStatus();
 }
 
-Task<SqlStatus> RunOne(const ast::RoutineStatement* statement, FoundRoutine found,
-                       SchemaContext* context) {
-  if (statement->op == Op::kGrant || statement->op == Op::kRevoke) {
-    co_return co_await GrantOn(statement, std::move(found), context);
-  }
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  const bool drops_from_own_schema =
-      statement->op == Op::kDrop && roles->OwnsPlace(context->scope.user, found.all->schema_id);
-  if (!roles->Inherits(context->scope.user, found.routine().owner) && !drops_from_own_schema) {
-    const std::string_view kind = found.routine().procedure ? "procedure " : "function ";
-    co_return errors::InsufficientPrivilege(
-        fmt::format("must be owner of {}{}", kind, RoutineName(*found.all)));
-  }
-  if (statement->op == Op::kDrop) {
-    const bool alone = statement->routines.size() == 1;
-    co_return co_await DropRoutine(std::move(found), alone, statement->behavior, context);
-  }
-  if (statement->op == Op::kComment) {
-    const bool none = !statement->text.has_value() || statement->text->empty();
-    PutComment(context->txn, {found.all->id, CommentedObject::Part::kRoutine, found.oid},
-               none ? std::nullopt : statement->text);
-    co_return SqlStatus();
-  }
-  co_return co_await Alter(statement, std::move(found), context);
-}
-
 }  // namespace
+
+ObjectOperations RoutineOperations() {
+  return {.noun = "function",
+          .resolve = ResolveRoutine,
+          .drop = DropRoutines,
+          .rename = RenameRoutine,
+          .set_schema = MoveRoutine,
+          .set_owner = SetRoutineOwner,
+          .list = ListRoutines,
+          .comment = CommentedObject::Part::kRoutine};
+}
 
 Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
                                         SchemaContext* context) {
-  const std::string_view word = WordFor(statement->object);
-  for (const ast::RoutineRef& ref : statement->routines) {
-    auto looked = co_await FindRoutine(&ref, context);
-    if (!looked.has_value()) {
-      const bool skips =
-          statement->if_exists && looked.error().sqlstate == sqlstate::kInvalidSchemaName;
-      CO_RETURN_IF_ERROR(SkipOrFail(std::move(looked).error(), skips, context));
-      continue;
-    }
-    std::optional<FoundRoutine> found = *std::move(looked);
-    if (found.has_value() && !IsMeant(*statement, found->routine())) {
-      if (word == "function" && found->routine().aggregate.has_value()) {
-        co_return errors::Make(
-            sqlstate::kWrongObjectType,
-            fmt::format("\"{}\" is an aggregate function", RoutineName(*found->all)));
-      }
-      co_return errors::Make(
-          sqlstate::kWrongObjectType,
-          fmt::format("{} is not {} {}", SignatureOf(*found->all, found->routine()),
-                      word[0] == 'a' ? "an" : "a", word));
-    }
-    if (!found.has_value()) {
-      CO_RETURN_IF_ERROR(
-          SkipOrFail(Missing(ref, word, statement->if_exists), statement->if_exists, context));
-      continue;
-    }
-    SqlStatus done = co_await RunOne(statement, *std::move(found), context);
-    CO_RETURN_IF_ERROR(done);
+  const bool alters = statement->op == Op::kAlter;
+  // GRANT and REVOKE take FUNCTION for an aggregate, as OWNER TO does.
+  const ObjectCommand command{alters ? ObjectCommand::Verb::kAlter
+                                     : ObjectCommand::Verb::kSetOwner};
+  for (const ast::RoutineRef& routine : statement->routines) {
+    const ObjectRef ref{ObjectKind::kRoutine, routine.name, {}, &routine, statement->object};
+    CO_ASSIGN_OR_RETURN(const auto object, co_await ResolveRoutine(&command, &ref, context));
+    if (!object.has_value()) continue;
+    CO_ASSIGN_OR_RETURN(const FoundRoutine found, co_await LockRoutine(object->address, context));
+    Task<SqlStatus> change =
+        alters ? SetRoutineOptions(statement, found, context) : GrantOn(statement, found, context);
+    CO_RETURN_IF_ERROR(co_await change);
   }
   co_return SchemaStatementTag(*statement);
 }

@@ -15,29 +15,10 @@ namespace {
 
 using Op = ast::RoutineStatement::Op;
 
-// As it is now; none: it is gone.
-Task<SqlResult<std::optional<Relation>>> LockIfThere(DescriptorId id, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto descriptor,
-                      co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/true));
-  if (!descriptor.has_value()) co_return std::optional<Relation>();
-  CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(id, context));
-  co_return std::optional(std::move(relation));
-}
-
 const TriggerDescriptor* FindTrigger(const Relation& relation, DescriptorId oid) {
   const std::vector<TriggerDescriptor>& triggers = *TriggersOf(relation);
   const auto found = std::ranges::find(triggers, oid, &TriggerDescriptor::oid);
   return found == triggers.end() ? nullptr : &*found;
-}
-
-Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, table.id));
-  const std::vector<Policy> before = access.policies;
-  std::erase_if(access.policies, [&](const Policy& policy) { return policy.oid == oid; });
-  PutPolicyDependencies(context->txn, table.id, before, access.policies);
-  PutRelationAccess(context->txn, table.id, access);
-  PutTable(std::move(table), context);
-  co_return SqlStatus();
 }
 
 // The field of a composite type that is of a type which goes; null: it has gone before.
@@ -55,6 +36,24 @@ const TypeField* FieldAt(const TypeDescriptor& type, const DependencyEntry& entr
 }
 
 }  // namespace
+
+Task<SqlResult<std::optional<Relation>>> LockIfThere(DescriptorId id, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto descriptor,
+                      co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/true));
+  if (!descriptor.has_value()) co_return std::optional<Relation>();
+  CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(id, context));
+  co_return std::optional(std::move(relation));
+}
+
+Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, table.id));
+  const std::vector<Policy> before = access.policies;
+  std::erase_if(access.policies, [&](const Policy& policy) { return policy.oid == oid; });
+  PutPolicyDependencies(context->txn, table.id, before, access.policies);
+  PutRelationAccess(context->txn, table.id, access);
+  PutTable(std::move(table), context);
+  co_return SqlStatus();
+}
 
 Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto user, co_await LockIfThere(entry.dependent, context));
@@ -117,58 +116,6 @@ Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
   co_return SqlStatus();
 }
 
-Task<SqlStatus> DropRoutinesOf(const std::vector<DescriptorId>* roles,
-                               const CatalogSnapshot* catalog, ast::DropBehavior behavior,
-                               SchemaContext* context) {
-  for (const RoutinePtr& before : catalog->routines) {
-    if (before->database_id != context->scope.database_id) continue;
-    for (const Routine& routine : before->routines) {
-      if (std::ranges::count(*roles, routine.owner) == 0) continue;
-      CO_ASSIGN_OR_RETURN(const auto now, co_await LockIfThere(before->id, context));
-      const RoutinePtr all = now.has_value() ? AsRoutine(*now) : nullptr;
-      if (all == nullptr || all->Find(routine.oid) == nullptr) continue;
-      SqlStatus dropped =
-          co_await DropRoutine({all, routine.oid}, /*alone=*/false, behavior, context);
-      CO_RETURN_IF_ERROR(dropped);
-    }
-  }
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> GiveRoutines(const std::vector<DescriptorId>* roles, DescriptorId to,
-                             const CatalogSnapshot* catalog, SchemaContext* context) {
-  const auto theirs = [&](const Routine& routine) {
-    return std::ranges::count(*roles, routine.owner) > 0;
-  };
-  for (const RoutinePtr& before : catalog->routines) {
-    const bool some = before->database_id == context->scope.database_id &&
-                      std::ranges::any_of(before->routines, theirs);
-    if (!some) continue;
-    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(before->id, context));
-    RoutineDescriptor all = *AsRoutine(relation);
-    for (Routine& routine : all.routines) {
-      if (!theirs(routine)) continue;
-      SqlStatus given = co_await GiveRoutine(all.id, &routine, to, context);
-      CO_RETURN_IF_ERROR(given);
-    }
-    if (std::ranges::count(*roles, all.owner) > 0) all.owner = to;
-    PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
-  }
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> GiveRoutine(DescriptorId all, Routine* routine, DescriptorId to,
-                            SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, all));
-  const auto acl = access.columns.find(routine->oid);
-  if (acl != access.columns.end() && routine->owner != to) {
-    acl->second = WithOwner(acl->second, routine->owner, to);
-    PutRelationAccess(context->txn, all, access);
-  }
-  routine->owner = to;
-  co_return SqlStatus();
-}
-
 Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all,
                                 SchemaContext* context) {
   ast::RoutineStatement one;
@@ -197,6 +144,16 @@ Task<SqlStatus> GrantOn(const ast::RoutineStatement* grant, FoundRoutine found,
   Acl acl = own == access.columns.end() ? DefaultAcl(ObjectClass::kFunction, owner) : own->second;
   const auto [grantor, may] =
       roles->BestGrantor(context->scope.user, owner, acl, privilege::kExecute);
+  const Privileges held = roles->HeldBy(context->scope.user, owner, acl).granted;
+  if (may == 0 && held != 0) {
+    const bool revokes = grant->op == Op::kRevoke;
+    context->notice("WARNING",
+                    errors::Make(revokes ? "01006" : "01007",
+                                 fmt::format("no privileges {} \"{}\"",
+                                             revokes ? "could be revoked for" : "were granted for",
+                                             RoutineName(*found.all))));
+    co_return SqlStatus();
+  }
   if (may == 0) {
     co_return errors::InsufficientPrivilege("permission denied for function " +
                                             std::string(RoutineName(*found.all)));

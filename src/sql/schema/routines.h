@@ -12,7 +12,7 @@ namespace steno::sql {
 
 Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
                                            SchemaContext* context);
-// DROP, ALTER, GRANT, REVOKE and COMMENT.
+// GRANT, REVOKE, and ALTER of options.
 Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
                                         SchemaContext* context);
 Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
@@ -34,31 +34,24 @@ std::string SignatureOf(const RoutineDescriptor& all, const Routine& routine);
 std::string ShownName(const Relation& relation);
 // What stands before names of the schema in errors: nothing where the search path leads to it.
 Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* context);
-// Drops it: with CASCADE also what calls it, else that is in the way. `alone`: no other is dropped
-// by the same statement.
-Task<SqlStatus> DropRoutine(FoundRoutine found, bool alone, ast::DropBehavior behavior,
-                            SchemaContext* context);
 // Writes the functions of the name without this one, or nothing any more.
 Task<SqlStatus> RemoveRoutine(FoundRoutine found, SchemaContext* context);
 
 // Drops what calls a function that is about to go, `what` in words: see dependents.cc.
 Task<SqlStatus> DropUsersOf(DescriptorId all, DescriptorId oid, std::string what, bool alone,
                             ast::DropBehavior behavior, SchemaContext* context);
+// The same for the columns and materialized views that have the type of an extension.
+Task<SqlStatus> DropUsersOfExtension(std::string extension, std::vector<DependencyEntry> users,
+                                     ast::DropBehavior behavior, SchemaContext* context);
 
 // --- routine_users.cc ---
+// Locks the relation. Returns nullopt if the statement has dropped it.
+Task<SqlResult<std::optional<Relation>>> LockIfThere(DescriptorId id, SchemaContext* context);
+Task<SqlStatus> RemovePolicy(TableDescriptor table, DescriptorId oid, SchemaContext* context);
 // What depends by kTrigger, kSignature, kPolicy or kDomain, in words; "" where it is gone already.
 Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* context);
 // Drops it.
 Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context);
-// DROP OWNED and REASSIGN OWNED: the functions of these roles.
-Task<SqlStatus> DropRoutinesOf(const std::vector<DescriptorId>* roles,
-                               const CatalogSnapshot* catalog, ast::DropBehavior behavior,
-                               SchemaContext* context);
-Task<SqlStatus> GiveRoutines(const std::vector<DescriptorId>* roles, DescriptorId to,
-                             const CatalogSnapshot* catalog, SchemaContext* context);
-// Gives the function another owner: *routine, and what was granted by the one before.
-Task<SqlStatus> GiveRoutine(DescriptorId all, Routine* routine, DescriptorId to,
-                            SchemaContext* context);
 // GRANT .. ON ALL FUNCTIONS IN SCHEMA, for those of one name.
 Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all,
                                 SchemaContext* context);

@@ -44,11 +44,12 @@ SqlStatus Decode(const TableDescriptor& table, const RowReader& reader, const kv
 }  // namespace
 
 SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
-                            const Row& row) {
+                            const Row& row, bool shows_key) {
   const KeyDescription key = DescribeKey(table, index, row);
   SqlError error = errors::Make(sqlstate::kUniqueViolation,
                                 fmt::format("could not create unique index \"{}\"", index.name));
-  error.detail = fmt::format("Key ({})=({}) is duplicated.", key.columns, key.values);
+  error.detail = shows_key ? fmt::format("Key ({})=({}) is duplicated.", key.columns, key.values)
+                           : "Duplicate keys exist.";
   error.constraint = index.name;
   return AtTable(std::move(error), table);
 }
@@ -94,10 +95,11 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
   for (uint32_t id : index_ids) indexes.push_back(to->FindIndex(id));
   MemoryAccount memory;
   memory.DrawOn(context->memory);
+  CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(to, context));
   BulkWriter filler(
       to, indexes, context->txn,
-      [to](const IndexDescriptor& index, const Row& row) {
-        return CannotCreateUnique(*to, index, row);
+      [to, shows_key](const IndexDescriptor& index, const Row& row) {
+        return CannotCreateUnique(*to, index, row, shows_key);
       },
       &memory);
   IndexExpressions expressions(to, context);

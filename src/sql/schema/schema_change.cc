@@ -2,10 +2,12 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
+#include "sql/schema/required_privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/schema/row_types.h"
 #include "sql/schema/table_locking.h"
@@ -52,6 +54,8 @@ std::string_view NameOf(ast::ObjectType type) {
       return "LANGUAGE";
     case ast::ObjectType::kCollation:
       return "COLLATION";
+    case ast::ObjectType::kPublication:
+      return "PUBLICATION";
   }
   return "OBJECT";
 }
@@ -239,13 +243,9 @@ Task<SqlResult<std::string>> RunAlter(const ast::AlterTableStatement* alter,
 }
 
 Task<SqlResult<std::string>> RunRename(const ast::RenameStatement* rename, SchemaContext* context) {
-  using Type = ast::ObjectType;
-  if (rename->object == Type::kSchema) return RenameSchema(rename, context);
-  if (rename->object == Type::kDatabase) return RenameDatabase(rename, context);
-  if (rename->object == Type::kRole) return RenameRole(rename, context);
-  if (rename->object == Type::kCollation) return RenameCollation(rename, context);
-  const bool field = rename->object == Type::kColumn && rename->relation == Type::kType;
-  return field ? RenameField(rename, context) : Rename(rename, context);
+  const bool field =
+      rename->object == ast::ObjectType::kColumn && rename->relation == ast::ObjectType::kType;
+  return field ? RenameField(rename, context) : RenamePart(rename, context);
 }
 
 // Statements about functions, triggers, databases and upkeep, and about who may do what.
@@ -257,21 +257,12 @@ Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaCo
       return RunRoutine(&ast::As<ast::RoutineStatement>(*statement), context);
     case Kind::kTrigger:
       return RunTrigger(&ast::As<ast::TriggerStatement>(*statement), context);
-    case Kind::kAlterOwner: {
-      const auto* alter = &ast::As<ast::AlterOwnerStatement>(*statement);
-      return alter->object == ast::ObjectType::kCollation ? ChangeCollationOwner(alter, context)
-                                                          : AlterOwner(alter, context);
-    }
     case Kind::kCreateDatabase:
       return CreateDatabase(&ast::As<ast::CreateDatabaseStatement>(*statement), context);
-    case Kind::kDropDatabase:
-      return DropDatabase(&ast::As<ast::DropDatabaseStatement>(*statement), context);
     case Kind::kCreateRole:
       return CreateRole(&ast::As<ast::CreateRoleStatement>(*statement), context);
     case Kind::kAlterRole:
       return AlterRole(&ast::As<ast::AlterRoleStatement>(*statement), context);
-    case Kind::kDropRole:
-      return DropRoles(&ast::As<ast::DropRoleStatement>(*statement), context);
     case Kind::kGrant: {
       const auto* grant = &ast::As<ast::GrantStatement>(*statement);
       return grant->object.has_value() ? Grant(grant, context) : GrantRoles(grant, context);
@@ -303,8 +294,6 @@ Task<SqlResult<std::string>> RunByKind(const ast::Statement* statement, SchemaCo
       return CreateSequence(&ast::As<ast::CreateSequenceStatement>(*statement), context);
     case Kind::kAlterSequence:
       return AlterSequence(&ast::As<ast::AlterSequenceStatement>(*statement), context);
-    case Kind::kComment:
-      return CommentOn(&ast::As<ast::CommentStatement>(*statement), context);
     case Kind::kCreateExtension:
       return CreateExtension(&ast::As<ast::CreateExtensionStatement>(*statement), context);
     case Kind::kCreateCollation:
@@ -325,41 +314,22 @@ Task<SqlResult<std::string>> RunByKind(const ast::Statement* statement, SchemaCo
       return RunRename(&ast::As<ast::RenameStatement>(*statement), context);
     case Kind::kCreateSchema:
       return CreateSchema(&ast::As<ast::CreateSchemaStatement>(*statement), context);
-    case Kind::kSetSchema:
-      return SetSchema(&ast::As<ast::SetSchemaStatement>(*statement), context);
     case Kind::kCreateView:
       return CreateView(&ast::As<ast::CreateViewStatement>(*statement), context);
     case Kind::kCreateTableAs:
       return CreateTableAs(&ast::As<ast::CreateTableAsStatement>(*statement), context);
     case Kind::kRefresh:
       return Refresh(&ast::As<ast::RefreshStatement>(*statement), context);
-    case Kind::kDrop: {
-      const auto* drop = &ast::As<ast::DropStatement>(*statement);
-      switch (drop->object) {
-        case ast::ObjectType::kTable:
-        case ast::ObjectType::kSequence:
-        case ast::ObjectType::kView:
-        case ast::ObjectType::kMaterializedView:
-        case ast::ObjectType::kType:
-        case ast::ObjectType::kDomain:
-          return DropRelations(drop, context);
-        case ast::ObjectType::kIndex:
-          return DropIndexes(drop, context);
-        case ast::ObjectType::kSchema:
-          return DropSchemas(drop, context);
-        case ast::ObjectType::kExtension:
-          return DropExtensions(drop, context);
-        case ast::ObjectType::kCollation:
-          return DropCollations(drop, context);
-        default:
-          break;
-      }
-      break;
-    }
     default:
       return RunAccess(statement, context);
   }
-  return Refuse(SchemaStatementTag(*statement));
+}
+
+Task<SqlResult<std::string>> RunHandler(const ast::Statement* statement, SchemaContext* context) {
+  const std::optional<ObjectCommand> command = ObjectCommandOf(*statement);
+  if (!command.has_value()) co_return co_await RunByKind(statement, context);
+  CO_RETURN_IF_ERROR(co_await RunObjectCommand(&*command, context));
+  co_return SchemaStatementTag(*statement);
 }
 
 // Under SERIALIZABLE the scan of a large table runs in a transaction whose reads need not stand.
@@ -386,9 +356,10 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   const bool in_step = OnlyValidates(*statement) && context->alone && context->last &&
                        context->locking != TableLocking::kOnline &&
                        context->txn->buffered_bytes() == 0;
+  CO_RETURN_IF_ERROR(co_await CheckRequiredPrivileges(statement, context));
   Task<SqlResult<std::string>> work =
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
-              : RunByKind(statement, context);
+              : RunHandler(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));

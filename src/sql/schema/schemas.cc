@@ -6,6 +6,7 @@
 #include "sql/catalog/default_privileges.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -149,15 +150,9 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   if (!create->authorization.empty()) {
     CO_ASSIGN_OR_RETURN(owner, FindRole(*roles, create->authorization, *context));
-    if (!roles->IsMember(user, owner)) {
-      co_return errors::InsufficientPrivilege("must be member of role \"" + roles->NameOf(owner) +
-                                              "\"");
-    }
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, user, owner));
     if (schema.name.empty()) schema.name = roles->NameOf(owner);
   }
-  SqlStatus allowed = co_await CheckPlace(schema.database_id, "database " + context->scope.database,
-                                          privilege::kCreate, context);
-  CO_RETURN_IF_ERROR(allowed);
   CO_RETURN_IF_ERROR(CheckSchemaName(schema.name));
   CO_ASSIGN_OR_RETURN(const auto database, co_await Catalog::ReadDescriptor(
                                                context->txn, schema.database_id, /*lock=*/false));
@@ -207,24 +202,49 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   co_return std::string("CREATE SCHEMA");
 }
 
-Task<SqlResult<std::string>> DropSchemas(const ast::DropStatement* drop, SchemaContext* context) {
+namespace {
+
+CatalogObject ObjectOfSchema(const SchemaDescriptor& schema, const Roles& roles) {
+  return {{ObjectKind::kSchema, schema.id},
+          schema.name,
+          roles.PlaceOf(schema.id).owner,
+          "schema " + schema.name};
+}
+
+Task<ResolvedObject> ResolveSchema(const ObjectCommand* command, const ObjectRef* ref,
+                                   SchemaContext* context) {
+  const std::string& name = ref->name.name;
+  const bool system = name == "pg_catalog" || name == "pg_temp" || name == "information_schema";
+  if (system && command->verb == ObjectCommand::Verb::kDrop) {
+    CO_RETURN_IF_ERROR(co_await CheckActsAs(kRootRoleId, "schema " + name, context));
+    co_return errors::Make(
+        sqlstate::kDependentObjectsStillExist,
+        fmt::format("cannot drop schema {} because it is required by the database system", name));
+  }
+  CO_ASSIGN_OR_RETURN(const auto schema, co_await LockSchema(name, context));
+  if (!schema.has_value()) co_return SkipMissing(errors::UndefinedSchema(name), *command, context);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  co_return std::optional(ObjectOfSchema(*schema, *roles));
+}
+
+Task<SqlResult<CatalogObjects>> ListSchemas(ObjectKind, const CatalogSnapshot* catalog,
+                                            SchemaContext* context) {
+  CatalogObjects objects;
+  for (const SchemaDescriptor& schema : catalog->schemas) {
+    if (schema.database_id == context->scope.database_id)
+      objects.push_back(ObjectOfSchema(schema, *catalog->roles));
+  }
+  co_return objects;
+}
+
+Task<SqlStatus> DropSchemas(const ObjectCommand* drop, CatalogObjects objects,
+                            SchemaContext* context) {
   std::vector<SchemaDescriptor> schemas;
   std::vector<Relation> relations;
   std::vector<std::string> told;
-  for (const ast::QualifiedName& name : drop->names) {
-    if (name.name == "pg_catalog" || name.name == "pg_temp" || name.name == "information_schema") {
-      co_return errors::Make(
-          sqlstate::kDependentObjectsStillExist,
-          fmt::format("cannot drop schema {} because it is required by the database system",
-                      name.name));
-    }
-    CO_ASSIGN_OR_RETURN(const auto schema, co_await LockSchema(name.name, context));
-    if (!schema.has_value()) {
-      CO_RETURN_IF_ERROR(SkipOrFail(errors::UndefinedSchema(name.name), drop->if_exists, context));
-      continue;
-    }
-    SqlStatus allowed = co_await CheckPlace(schema->id, "schema " + name.name, 0, context);
-    CO_RETURN_IF_ERROR(allowed);
+  for (const CatalogObject& object : objects) {
+    CO_ASSIGN_OR_RETURN(const auto schema, co_await LockSchema(object.name, context));
+    if (!schema.has_value()) co_return errors::UndefinedSchema(object.name);
     CO_ASSIGN_OR_RETURN(std::vector<Relation> inside, co_await RelationsIn(schema->id, context));
     if (!inside.empty() && drop->behavior != ast::DropBehavior::kCascade) {
       CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(schema->id, context));
@@ -232,23 +252,22 @@ Task<SqlResult<std::string>> DropSchemas(const ast::DropStatement* drop, SchemaC
       std::string detail;
       for (const Relation& relation : inside) {
         detail += fmt::format("{}{} {}{} depends on schema {}", detail.empty() ? "" : "\n",
-                              KindOf(relation), prefix, ShownName(relation), name.name);
+                              KindOf(relation), prefix, ShownName(relation), object.name);
       }
       co_return errors::Make(
           sqlstate::kDependentObjectsStillExist,
-          fmt::format("cannot drop schema {} because other objects depend on it", name.name))
+          fmt::format("cannot drop schema {} because other objects depend on it", object.name))
           .WithDetail(std::move(detail))
           .WithHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
-    std::ranges::move(Told(inside, name.name, context->scope), std::back_inserter(told));
+    std::ranges::move(Told(inside, object.name, context->scope), std::back_inserter(told));
     std::ranges::move(inside, std::back_inserter(relations));
     schemas.push_back(*schema);
   }
-  SqlStatus done =
-      co_await Remove(std::move(schemas), std::move(relations), std::move(told), context);
-  CO_RETURN_IF_ERROR(done);
-  co_return std::string("DROP SCHEMA");
+  co_return co_await Remove(std::move(schemas), std::move(relations), std::move(told), context);
 }
+
+}  // namespace
 
 Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto entries, co_await Catalog::ReadEntries(context->txn, database));
@@ -268,29 +287,26 @@ Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context) {
   co_return co_await Remove(std::move(schemas), std::move(relations), {}, context);
 }
 
-Task<SqlResult<std::string>> RenameSchema(const ast::RenameStatement* rename,
-                                          SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(auto schema, co_await LockSchema(rename->name.name, context));
-  if (!schema.has_value()) co_return errors::UndefinedSchema(rename->name.name);
-  SqlStatus allowed = co_await CheckPlace(schema->id, "schema " + schema->name, 0, context);
-  CO_RETURN_IF_ERROR(allowed);
-  CO_RETURN_IF_ERROR(CheckSchemaName(rename->new_name));
-  CO_ASSIGN_OR_RETURN(const auto taken, co_await LockSchema(rename->new_name, context));
-  if (taken.has_value()) co_return errors::DuplicateSchema(rename->new_name);
+namespace {
+
+Task<SqlStatus> RenameSchema(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto schema, co_await LockSchema(object.name, context));
+  if (!schema.has_value()) co_return errors::UndefinedSchema(object.name);
+  CO_RETURN_IF_ERROR(CheckSchemaName(name));
+  CO_ASSIGN_OR_RETURN(const auto taken, co_await LockSchema(name, context));
+  if (taken.has_value()) co_return errors::DuplicateSchema(name);
   if (schema->id == kPublicSchemaId) co_return Unsupported("renaming the schema public");
   // A new version of each relation tells nodes that know it by the schema's old name.
   CO_ASSIGN_OR_RETURN(std::vector<Relation> relations, co_await RelationsIn(schema->id, context));
   for (Relation& relation : relations) PutChanged(std::move(relation), context);
   DeleteNamespaceEntry(context->txn, schema->database_id, schema->name);
-  schema->name = rename->new_name;
+  schema->name = name;
   PutNamespaceEntry(context->txn, schema->database_id, schema->name,
                     {NamespaceEntry::Kind::kSchema, schema->id, 0});
   PutDescriptor(context->txn, *schema);
   context->changes->changed = true;
-  co_return std::string("ALTER SCHEMA");
+  co_return SqlStatus();
 }
-
-namespace {
 
 // Puts the names of a relation, and of what goes with it, into another schema.
 class Mover {
@@ -364,29 +380,30 @@ class Mover {
 
 }  // namespace
 
-Task<SqlResult<std::string>> SetSchema(const ast::SetSchemaStatement* set, SchemaContext* context) {
-  const std::string tag = SchemaStatementTag(*set);
-  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockRelation(set->name, context));
-  if (!relation.has_value()) {
-    CO_RETURN_IF_ERROR(
-        SkipOrFail(errors::UndefinedTable(Dotted(set->name)), set->if_exists, context));
-    co_return tag;
-  }
-  const SequencePtr sequence = AsSequence(*relation);
+ObjectOperations SchemaOperations() {
+  return {.noun = "schema",
+          .resolve = ResolveSchema,
+          .drop = DropSchemas,
+          .rename = RenameSchema,
+          .set_owner = SetContainerOwner,
+          .list = ListSchemas,
+          .comment = CommentedObject::Part::kWhole};
+}
+
+Task<SqlStatus> MoveRelation(CatalogObject object, std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(object.address.id, context));
+  const SequencePtr sequence = AsSequence(relation);
   if (sequence != nullptr && sequence->owner_table != 0) {
     co_return errors::FeatureNotSupported("cannot move an owned sequence into another schema");
   }
-  CO_ASSIGN_OR_RETURN(const auto schema, co_await LockSchema(set->schema, context));
-  if (!schema.has_value()) co_return errors::UndefinedSchema(set->schema);
+  CO_ASSIGN_OR_RETURN(const auto schema, co_await LockSchema(name, context));
+  if (!schema.has_value()) co_return errors::UndefinedSchema(name);
   SqlStatus allowed =
       co_await CheckPlace(schema->id, "schema " + schema->name, privilege::kCreate, context);
   CO_RETURN_IF_ERROR(allowed);
-  if (schema->id != SchemaOf(*relation)) {
-    Mover mover(schema->id, context);
-    SqlStatus moved = co_await mover.Move(*relation);
-    CO_RETURN_IF_ERROR(moved);
-  }
-  co_return tag;
+  if (schema->id == object.schema) co_return SqlStatus();
+  Mover mover(schema->id, context);
+  co_return co_await mover.Move(relation);
 }
 
 }  // namespace steno::sql

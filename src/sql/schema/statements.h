@@ -16,11 +16,6 @@ Task<SqlResult<std::string>> CreateTable(const ast::CreateTableStatement* statem
                                          SchemaContext* context);
 Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* statement,
                                          SchemaContext* context);
-// DROP of tables, sequences, views and types.
-Task<SqlResult<std::string>> DropRelations(const ast::DropStatement* statement,
-                                           SchemaContext* context);
-Task<SqlResult<std::string>> DropIndexes(const ast::DropStatement* statement,
-                                         SchemaContext* context);
 // Removes an index that no constraint rests on from *table. 2BP01.
 Task<SqlStatus> DropIndex(std::string name, ast::DropBehavior behavior, TableDescriptor* table,
                           SchemaContext* context);
@@ -32,43 +27,23 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
                                   SchemaContext* context);
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* statement,
                                         SchemaContext* context);
-Task<SqlResult<std::string>> Rename(const ast::RenameStatement* statement, SchemaContext* context);
+// RENAME COLUMN and RENAME CONSTRAINT.
+Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* statement,
+                                        SchemaContext* context);
 Task<SqlResult<std::string>> CreateSequence(const ast::CreateSequenceStatement* statement,
                                             SchemaContext* context);
 Task<SqlResult<std::string>> AlterSequence(const ast::AlterSequenceStatement* statement,
                                            SchemaContext* context);
-Task<SqlResult<std::string>> CommentOn(const ast::CommentStatement* statement,
-                                       SchemaContext* context);
 Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement* statement,
                                              SchemaContext* context);
-Task<SqlResult<std::string>> DropExtensions(const ast::DropStatement* statement,
-                                            SchemaContext* context);
 Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement* statement,
                                              SchemaContext* context);
-Task<SqlResult<std::string>> DropCollations(const ast::DropStatement* statement,
-                                            SchemaContext* context);
-Task<SqlResult<std::string>> RenameCollation(const ast::RenameStatement* statement,
-                                             SchemaContext* context);
-Task<SqlResult<std::string>> ChangeCollationOwner(const ast::AlterOwnerStatement* statement,
-                                                  SchemaContext* context);
 Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* statement,
                                           SchemaContext* context);
-Task<SqlResult<std::string>> DropSchemas(const ast::DropStatement* statement,
-                                         SchemaContext* context);
 // All schemas of a database, with what is in them.
 Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context);
 Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* statement,
                                             SchemaContext* context);
-Task<SqlResult<std::string>> DropDatabase(const ast::DropDatabaseStatement* statement,
-                                          SchemaContext* context);
-// ALTER DATABASE .. RENAME TO.
-Task<SqlResult<std::string>> RenameDatabase(const ast::RenameStatement* statement,
-                                            SchemaContext* context);
-// ALTER SCHEMA .. RENAME TO.
-Task<SqlResult<std::string>> RenameSchema(const ast::RenameStatement* statement,
-                                          SchemaContext* context);
-Task<SqlResult<std::string>> SetSchema(const ast::SetSchemaStatement* statement,
-                                       SchemaContext* context);
 Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* statement,
                                         SchemaContext* context);
 // CREATE TABLE .. AS and CREATE MATERIALIZED VIEW.
@@ -110,7 +85,10 @@ struct FoundEntry {
   DescriptorId schema_id = 0;
 };
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
-                                                        SchemaContext* context);
+                                                        SchemaContext* context, bool lock = true);
+// Like LockRelation, for callers that check privileges themselves.
+Task<SqlResult<std::optional<Relation>>> LockUnchecked(ast::QualifiedName name,
+                                                       SchemaContext* context);
 // The relation for a change of it, locked. nullopt: there is none. 42809 for an index. 42501 for
 // who does not own it or, where `enough` is given, has not that privilege.
 Task<SqlResult<std::optional<Relation>>> LockRelation(ast::QualifiedName name,
@@ -187,9 +165,11 @@ void AddHiddenKey(TableDescriptor* table, DescriptorId index_oid);
 
 // --- Rows ---
 std::vector<int> AllOrdinals(const TableDescriptor& table);
+// Returns whether errors may show the table's values: the user may read all rows and columns.
+Task<SqlResult<bool>> MayShowValues(const TableDescriptor* table, SchemaContext* context);
 // 23505 for a row whose key another row has, in an index that is being built.
 SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
-                            const Row& row);
+                            const Row& row, bool shows_key);
 // Reads the rows of the table in order of its primary index, as many at a time as come.
 Task<SqlStatus> ForEachPage(const TableDescriptor* table, SchemaContext* context,
                             std::function<Task<SqlStatus>(std::vector<Row>)> visit);
@@ -221,7 +201,7 @@ void PutSequence(SequenceDescriptor sequence, SchemaContext* context);
 void PutChanged(Relation relation, SchemaContext* context);
 // A table that is new, with its names and key spaces.
 void PutNewTable(TableDescriptor table, SchemaContext* context);
-// 42P07, 42710.
+// 42P07, 42710. The name of a collation has its prefix.
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context);
 // All rows of the table are gone: its indexes begin anew under new ids. The caller writes the
 // descriptor.

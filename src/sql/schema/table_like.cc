@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -86,13 +87,23 @@ Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement
     for (const std::string_view part : kParts) {
       if (has(like.including, part) && !has(like.excluding, part)) pattern.including.emplace(part);
     }
-    CO_ASSIGN_OR_RETURN(const auto relation,
-                        co_await LockRelation(like.table, context, privilege::kSelect));
+    CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(like.table, context));
     if (!relation.has_value()) {
       co_return errors::UndefinedTable(Dotted(like.table)).At(like.table.position);
     }
+    const TypePtr type = AsType(*relation);
+    CO_RETURN_IF_ERROR(co_await CheckMayChange(
+        *relation, type != nullptr ? privilege::kUsage : privilege::kSelect, context));
     if (const TablePtr table = AsTable(*relation)) {
       pattern.table = *table;
+    } else if (type != nullptr && type->composite) {
+      for (const TypeField& from : type->fields) {
+        ColumnDescriptor& column = pattern.table.columns.emplace_back();
+        column.id = pattern.table.next_column_id++;
+        column.name = from.name;
+        column.type = from.type;
+        column.domain = from.domain;
+      }
     } else if (const ViewPtr view = AsView(*relation)) {
       for (const ViewDescriptor::Column& from : view->columns) {
         ColumnDescriptor& column = pattern.table.columns.emplace_back();

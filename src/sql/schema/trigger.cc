@@ -6,6 +6,7 @@
 #include "sql/binder/check_routine.h"
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/foreign_key_switch.h"
+#include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
@@ -229,42 +230,57 @@ Task<SqlStatus> SwitchInPartitions(const ast::TriggerStatement* statement, Descr
   co_return co_await ChangePartitions(&table, &follow, context);
 }
 
-SqlStatus ChangeTrigger(const ast::TriggerStatement& statement, const Relation& relation,
-                        SchemaContext* context) {
+Task<ResolvedObject> ResolveTrigger(const ObjectCommand* command, const ObjectRef* ref,
+                                    SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(ref->name, context));
+  if (!relation.has_value())
+    co_return SkipMissing(errors::UndefinedTable(Dotted(ref->name)), *command, context);
+  const std::vector<TriggerDescriptor>* const triggers = TriggersOf(*relation);
+  if (triggers == nullptr) co_return errors::WrongObjectType(NameOf(*relation), "a table or view");
+  const auto found = std::ranges::find(*triggers, ref->part, &TriggerDescriptor::name);
+  if (found == triggers->end())
+    co_return SkipMissing(Missing(ref->part, *relation, command->if_exists), *command, context);
+  co_return std::optional(PartOf(*relation, ObjectKind::kTrigger, found->oid, ref->part));
+}
+
+// Renames the trigger, or drops it if `name` is empty.
+Task<SqlStatus> ChangeTrigger(CatalogObject object, std::string name, SchemaContext* context) {
+  const bool drops = name.empty();
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(object.address.id, context));
+  const TablePtr table = AsTable(relation);
+  if (table != nullptr) {
+    CO_RETURN_IF_ERROR(
+        CheckNoPendingEvents(*table, drops ? "DROP TRIGGER" : "ALTER TRIGGER", *context));
+  }
   std::vector<TriggerDescriptor> triggers = *TriggersOf(relation);
-  const auto found = std::ranges::find(triggers, statement.name, &TriggerDescriptor::name);
-  if (found == triggers.end()) {
-    return SkipOrFail(Missing(statement.name, relation, statement.if_exists), statement.if_exists,
-                      context);
-  }
-  const CommentedObject about{IdOf(relation), CommentedObject::Part::kTrigger, found->oid};
-  if (statement.op == TriggerOp::kComment) {
-    const bool none = !statement.text.has_value() || statement.text->empty();
-    PutComment(context->txn, about, none ? std::nullopt : statement.text);
-    return {};
-  }
+  const auto found = std::ranges::find(triggers, object.address.part, &TriggerDescriptor::oid);
   if (found->inherited_from != 0) {
-    return errors::Make(
-        statement.op == TriggerOp::kDrop ? sqlstate::kDependentObjectsStillExist
-                                         : sqlstate::kFeatureNotSupported,
+    co_return errors::Make(
+        drops ? sqlstate::kDependentObjectsStillExist : sqlstate::kFeatureNotSupported,
         fmt::format("cannot {} trigger {} on table {} because its partitioned table requires it",
-                    statement.op == TriggerOp::kDrop ? "drop" : "rename", found->name,
-                    NameOf(relation)));
+                    drops ? "drop" : "rename", found->name, NameOf(relation)));
   }
-  if (statement.op == TriggerOp::kDrop) {
-    PutComment(context->txn, about, std::nullopt);
+  if (drops) {
+    PutComment(context->txn, {IdOf(relation), CommentedObject::Part::kTrigger, found->oid},
+               std::nullopt);
     triggers.erase(found);
   } else {
-    if (std::ranges::count(triggers, statement.new_name, &TriggerDescriptor::name) > 0) {
-      return errors::Make(sqlstate::kDuplicateObject,
-                          fmt::format("trigger \"{}\" for relation \"{}\" already exists",
-                                      statement.new_name, NameOf(relation)));
+    if (std::ranges::count(triggers, name, &TriggerDescriptor::name) > 0) {
+      co_return errors::Make(
+          sqlstate::kDuplicateObject,
+          fmt::format("trigger \"{}\" for relation \"{}\" already exists", name, NameOf(relation)));
     }
-    found->name = statement.new_name;
+    found->name = std::move(name);
     std::ranges::sort(triggers, {}, &TriggerDescriptor::name);
   }
   PutTriggers(relation, std::move(triggers), context);
-  return {};
+  if (table == nullptr || !table->is_partitioned()) co_return SqlStatus();
+  co_return co_await SyncPartitions(table->id, context);
+}
+
+// The statement names one trigger.
+Task<SqlStatus> DropTrigger(const ObjectCommand*, CatalogObjects objects, SchemaContext* context) {
+  co_return co_await ChangeTrigger(std::move(objects[0]), std::string(), context);
 }
 
 }  // namespace
@@ -304,15 +320,16 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
   }
   if (const TablePtr table = AsTable(*relation)) {
     CO_RETURN_IF_ERROR(CheckNoPendingEvents(*table, tag, *context));
+    // Partitions get a copy of a row trigger.
+    if (statement->each_row)
+      CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(table.get(), enough, context));
   }
   SqlStatus done;
   if (statement->op == TriggerOp::kCreate) {
     done = co_await Create(statement, *relation, context);
-  } else if (statement->op == TriggerOp::kEnable) {
+  } else {
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
     done = Switch(*statement, *relation, roles->IsSuperuser(context->scope.user), context);
-  } else {
-    done = ChangeTrigger(*statement, *relation, context);
   }
   const TablePtr table = AsTable(*relation);
   if (done.has_value() && table != nullptr && table->is_partitioned()) {
@@ -322,6 +339,14 @@ Task<SqlResult<std::string>> RunTrigger(const ast::TriggerStatement* statement,
   }
   CO_RETURN_IF_ERROR(done);
   co_return tag;
+}
+
+ObjectOperations TriggerOperations() {
+  return {.noun = "trigger",
+          .resolve = ResolveTrigger,
+          .drop = DropTrigger,
+          .rename = ChangeTrigger,
+          .comment = CommentedObject::Part::kTrigger};
 }
 
 }  // namespace steno::sql

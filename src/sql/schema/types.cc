@@ -335,6 +335,11 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
   };
   SqlStatus changed = co_await BindNames(std::move(change), context);
   CO_RETURN_IF_ERROR(changed);
+  AskedTypes used;
+  for (const TypeField& field : type.fields) {
+    if (std::ranges::count(before.fields, field) == 0) AddOwnType(field.type, field.domain, &used);
+  }
+  CO_RETURN_IF_ERROR(co_await CheckMayUse(std::move(used), context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }

@@ -184,6 +184,31 @@ Task<SqlStatus> ChangeViewDefault(const ast::AlterTableAction* action, Descripto
   co_return SqlStatus();
 }
 
+namespace {
+
+// A result column has the base type of a domain that it is cast to, so its type does not show that
+// it needs USAGE on the domain.
+Task<SqlStatus> CheckMayUseDomains(const ast::Query* query, SchemaContext* context) {
+  if (context->scope.user == kRootRoleId || query->body->kind != ast::QueryBodyKind::kSelect)
+    co_return SqlStatus();
+  AskedTypes domains;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    for (const ast::SelectItem& item : ast::As<ast::Select>(*query->body).items) {
+      if (item.expr->kind != ast::ExprKind::kTypeCast) continue;
+      TypePtr domain;
+      const SqlResult<Type> type =
+          BindType(ast::As<ast::TypeCast>(*item.expr).type, context->view, &domain);
+      if (!type.has_value() && IsNeedsLoading(type.error())) return type.error();
+      if (domain != nullptr) AddOwnType(Type(), domain->id, &domains);
+    }
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
+  co_return co_await CheckMayUse(std::move(domains), context);
+}
+
+}  // namespace
+
 Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
                                         SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> recursive, RecursiveQuery(*create));
@@ -197,6 +222,7 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
   CO_ASSIGN_OR_RETURN(view.check, CheckOptionOf(*create));
   CO_ASSIGN_OR_RETURN(view.schema_id, co_await SchemaToCreateIn(create->name, context));
   CO_ASSIGN_OR_RETURN(ViewDefinition definition, co_await Define(query, create->columns, context));
+  CO_RETURN_IF_ERROR(co_await CheckMayUseDomains(query, context));
   view.query = std::move(definition.query);
   view.columns = std::move(definition.columns);
   if (UsesTemporary(view.query) && !context->set_on_commit) {
@@ -275,6 +301,9 @@ Task<SqlStatus> CheckTypesExist(const TableDescriptor* table, SchemaContext* con
   for (const ColumnDescriptor& column : table->columns) {
     if (!IsOwnType(column.type.id)) continue;
     const DescriptorId rows_of = RelationOfRowType(static_cast<uint32_t>(column.type.id));
+    if (IsTemporary(rows_of) && !context->set_on_commit) {
+      co_return Unsupported("a permanent column with the row type of a temporary table");
+    }
     const auto id = rows_of != 0 ? rows_of : static_cast<DescriptorId>(EnumOf(column.type.id));
     CO_ASSIGN_OR_RETURN(const CatalogView::Loaded type,
                         co_await context->catalog->LoadRelation(context->txn, id));
@@ -341,6 +370,10 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
     columns = std::move(definition.columns);
   } else {
     CO_ASSIGN_OR_RETURN(columns, co_await context->describe_query(source));
+  }
+  if (source->kind == ast::StatementKind::kSelect) {
+    CO_RETURN_IF_ERROR(
+        co_await CheckMayUseDomains(ast::As<ast::SelectStatement>(*source).query.get(), context));
   }
   CO_RETURN_IF_ERROR(AddColumns(columns, create->columns, &table));
   SqlStatus exist = co_await CheckTypesExist(&table, context);

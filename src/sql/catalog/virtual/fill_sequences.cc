@@ -4,6 +4,7 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
+#include "sql/catalog/publications.h"
 #include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
@@ -276,6 +277,8 @@ void ForEachSequence(const VirtualContext& context,
 
 std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot) {
   using Part = CommentedObject::Part;
+  constexpr int64_t kCollationClass = 3456;
+  constexpr int64_t kPublicationClass = 6104;
   std::vector<Comment> out;
   for (const auto& [about, text] : snapshot.comments) {
     // Each database that has an extension has one on it.
@@ -312,8 +315,13 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot) {
           comment.oid = extension->shown_oid();
           comment.object_class = kExtensionClass;
         }
-        if (std::ranges::any_of(snapshot.types, [&](const TypePtr& t) { return is_it(*t); })) {
-          comment.object_class = kTypeClass;
+        for (const TypePtr& type : snapshot.types) {
+          if (is_it(*type))
+            comment.object_class = type->is_collation() ? kCollationClass : kTypeClass;
+        }
+        for (const auto& [database, publications] : snapshot.publications) {
+          if (std::ranges::count(*publications, about.object, &Publication::oid) > 0)
+            comment.object_class = kPublicationClass;
         }
         break;
     }

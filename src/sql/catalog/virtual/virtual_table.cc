@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "monitor/tables.h"
+#include "sql/catalog/virtual/information_access.h"
 #include "sql/catalog/virtual/monitor_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_columns.h"
@@ -213,6 +214,7 @@ std::vector<Row> FillVirtualTable(const VirtualTable& table, const VirtualContex
   RowMaker maker(table, emit);
   if (filler != nullptr) filler(context, maker);
   if (table.schema_id == kStenoSchemaId) FillMonitorTable(table, context, maker);
+  HideInaccessibleRows(table, context, &rows);
   return rows;
 }
 

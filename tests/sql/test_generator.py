@@ -13,13 +13,14 @@ from generator_lib.nodes import Node, clause, listed, optional, parameterized
 from generator_lib.schema import Column, Index, Relation, Routine, Schema
 
 HERE = pathlib.Path(__file__).resolve().parent
-SEEDS = 16
+# Enough to run every plan node and fast path. A change of the grammar may need more.
+SEEDS = 31
 
 
 class GeneratorTest(unittest.TestCase):
     def test_fixed_seeds(self):
         result = subprocess.run([sys.executable, "-B", str(HERE / "generator"), "--seed", "1", "--seeds",
-                                 str(SEEDS), "--shrink-seconds", "5"],
+                                 str(SEEDS), "--shrink-seconds", "5", "--require-coverage"],
                                 capture_output=True, text=True)
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 

@@ -22,9 +22,9 @@ _NOT_COMPARED = re.compile(
     r"|hash|cash)")
 # Which PostgreSQL takes for a type and its length. Steno calls them, too.
 _TYPES = {"char", "numeric", "bit", "varchar", "time", "timestamp", "interval"}
-# Whose numbers say how long the result becomes.
-_SIZES = {"repeat", "lpad", "rpad", "generate_series", "chr", "factorial", "||"}
-_KEYWORDS = ("position", "overlay", "substring")
+# Whose numbers say how long the result becomes; PostgreSQL 15 lets make_interval() overflow silently.
+_SIZES = {"repeat", "lpad", "rpad", "generate_series", "chr", "factorial", "||", "make_interval"}
+_KEYWORDS = ("position", "overlay", "substring", "normalize")
 _FUNCTIONS = """
 SELECT p.proname, p.prokind, p.proretset, p.provariadic <> 0, p.prorettype::regtype::text,
   (SELECT string_agg(t::regtype::text, ';' ORDER BY i)
@@ -173,7 +173,7 @@ class Calls:
             concrete = self._concrete(type_, base)
             if self.choice.random() < 0.06:
                 concrete = self.choice.choice(values.RELATED.get(concrete, [concrete]))
-            if call.name in _SIZES and concrete in ("integer", "bigint", "numeric"):
+            if call.name in _SIZES and concrete in ("integer", "bigint", "numeric", "double precision"):
                 arguments.append(Node(concrete, self.choice.choice(values.SMALL)))
             else:
                 arguments.append(self._value(concrete, depth - 1))

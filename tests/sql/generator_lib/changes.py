@@ -25,7 +25,7 @@ class Changes:
 
     def target(self) -> Relation:
         c, schema = self._c, self._c.schema
-        views = [v for v in schema.views if v.name.startswith(SIMPLE_PREFIX) or c.allows("repeated-column")]
+        views = [view for view in schema.views if view.name.startswith(SIMPLE_PREFIX) or c.chance(0.3)]
         others = [r for r in views * 3 + schema.partitions if r.updatable and r.writable_columns]
         return c.pick(others if others and c.chance(0.25) else schema.short_tables)
 

@@ -99,6 +99,8 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return "time or memory limit"
     if peer.state in (REFUSED, INTERNAL, _NO_COLLATION):
         return "PostgreSQL cannot run it"
+    if steno.message.startswith("conflicting row is not visible through view"):
+        return "an upsert does not update a row that its view hides"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (

@@ -23,7 +23,7 @@ class Composites:
 
     def make(self) -> Node:
         return self._c.pick([self._distinct_on, self._star_join, self._recursive, self._filter_above,
-                             self._locking, self._volatile, self._per_key, self._aggregates,
+                             self._locking, self._volatile, self._per_key, self._aggregates, self._whole_rows,
                              *[self._near_duplicates, self._semi_join] * 2])()
 
     def _scope(self, relation: Relation | None = None) -> tuple[Node, Scope]:
@@ -148,6 +148,18 @@ class Composites:
             f"CASE WHEN {number} <> 0 THEN {quotient} END", f"count({quotient}) FILTER (WHERE {number} <> 0)",
             f"CASE WHEN {number} = 0 THEN NULL ELSE (SELECT {quotient}) END",
             f"coalesce(CASE WHEN {number} = 0 THEN 'zero' END, ({quotient})::text)"]), " FROM ", source)
+
+    def _whole_rows(self) -> Node:
+        """Passes whole rows through an expression that keeps their type, and takes them apart again."""
+        c = self._c
+        table = self._queries.relation()
+        rows, field = clause(f"{table.name} AS x"), c.pick(table.columns).name
+        return Node(QUERY, c.pick([
+            clause(f"SELECT (u).{field} FROM (SELECT unnest(ARRAY(SELECT x FROM ", rows, ")) AS u) AS s"),
+            clause(f"SELECT (r).{field} FROM (SELECT unnest(array_agg(x)) AS r FROM ", rows, ") AS s"),
+            clause(f"SELECT (CASE WHEN x.{field} IS NOT NULL THEN x END).{field} FROM ", rows),
+            clause(f"SELECT ((SELECT x)).{field} FROM ", rows),
+            clause(f"SELECT (lag(x, 0) OVER ()).{field} FROM ", rows)]))
 
     def _distinct_on(self) -> Node:
         c = self._c

@@ -46,5 +46,6 @@ def steps(c: Context, length: int, only: Collection[str] = ()) -> Iterator[Step]
     weights = [PRODUCTIONS[production] * c.pick([0.2, 1, 1, 3]) for production in productions]
     for production in c.random.choices(productions, weights, k=length):
         yield from production(c)
+    yield from map(statements.join_by_key, c.schema.long_tables)
     yield statements.observe(c, *c.schema.long_tables)
     yield steno_only("CHECK DATABASE")

@@ -37,9 +37,7 @@ SELECT (SELECT json_agg(json_build_object(
     ORDER BY oid) FROM pg_proc
   WHERE oid IN (SELECT objid FROM pg_depend
                 WHERE refobjid = 'public'::regnamespace AND refclassid = 'pg_namespace'::regclass)),
- (SELECT string_agg(definition, ' ') FROM (
-    SELECT pg_get_viewdef(oid) FROM pg_class WHERE relkind IN ('v', 'm') AND oid >= 16384 UNION ALL
-    SELECT pg_get_function_sqlbody(oid) FROM pg_proc WHERE oid >= 16384) AS stored(definition))"""
+ (SELECT string_agg(pg_get_function_sqlbody(oid), ' ') FROM pg_proc WHERE oid >= 16384)"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -108,7 +106,7 @@ class Routine:
 class Schema:
     relations: list[Relation] = dataclasses.field(default_factory=list)
     routines: list[Routine] = dataclasses.field(default_factory=list)
-    join_columns: frozenset[str] = frozenset()  # in the USING and NATURAL joins of stored queries
+    join_columns: frozenset[str] = frozenset()  # in the USING and NATURAL joins of function bodies
 
     @property
     def tables(self) -> list[Relation]:

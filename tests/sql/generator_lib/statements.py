@@ -9,7 +9,7 @@ from .composites import Composites
 from .context import Context
 from .datatypes import TYPES
 from .expressions import VOLATILE, Scope
-from .nodes import Node, clause, listed
+from .nodes import QUERY, Node, clause, listed
 from .queries import Queries
 from .schema import JOURNAL, Relation
 from .shapes import Shapes, foreign
@@ -118,6 +118,12 @@ def long_query(c: Context) -> Iterator[Step]:
         form = c.pick([composites.summary, composites.long_join, composites.long_join, composites.page])
         step = _as_text(form(c.pick(c.schema.long_tables)))
         yield dataclasses.replace(step, runs=1, protocol=c.pick(_PROTOCOLS))
+
+
+def join_by_key(table: Relation) -> Step:
+    """Returns a join of two long inputs in key order, which random conditions seldom are."""
+    return _as_text(Node(QUERY, f"SELECT count(*), sum(y.a) FROM {table.name} AS x JOIN {table.name} AS y"
+                                " ON x.a = y.a"))
 
 
 def spill(c: Context) -> Iterator[Step]:

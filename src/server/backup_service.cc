@@ -11,6 +11,7 @@
 #include "base/status_macros.h"
 #include "coord/keys.h"
 #include "coord/records.h"
+#include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
 #include "kv/txn/backup_fence.h"
@@ -18,6 +19,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/replication_records.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/services/dropped_rows.h"
 
@@ -71,7 +73,7 @@ bool IsRestored(kv::KeyView key) {
   const kv::Key nodes = kv::keys::IdCounter("node");
   const kv::Key ranges = kv::keys::IdCounter(kv::kRangeIdCounter);
   if (key == nodes || key == ranges || key == LastBackupKey() || key == sql::BackupHoldKey() ||
-      key == sql::BackedUpToKey() || key == txn::BackupFenceKey() || key == HistoryEpochKey()) {
+      key == sql::BackedUpToKey() || key == txn::BackupFenceKey() || key == kv::HistoryEpochKey()) {
     return false;
   }
   if (sql::ReplicationSpan().Contains(key) || kv::keys::ProtectedTimes().Contains(key))
@@ -230,6 +232,9 @@ Task<absl::StatusOr<rpc::ExportAnswer>> BackupService::Export(rpc::ExportQuery q
   }
   Touch(answer.upto);
   co_await Hold();
+  // The operation logs follow all tables. They serve slots, which are not restored.
+  query.span.end = std::min(query.span.end, sql::OperationLogs().start);
+  if (query.span.start >= query.span.end) co_return answer;
   kv::KvResult<kv::ExportPage> page =
       co_await exporter_->Export(std::move(query.span), query.after, answer.upto);
   Touch(answer.upto);

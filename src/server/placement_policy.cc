@@ -10,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/catalog/streamed_tables.h"
 
 namespace steno::server {
 namespace {
@@ -51,6 +52,11 @@ void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOw
     if (!factor.has_value() || *factor == cluster::kReplicationFactor) continue;
     const kv::Span span = kv::keys::TableSpan(table->id);
     policy->factors[span.start] = {span.end, *factor};
+    // A streamed table can be written only while its operation log can.
+    if (!sql::IsStreamed(*table) || *factor < cluster::kReplicationFactor) continue;
+    auto& [log_end, log_factor] = policy->factors[sql::OperationLogs().start];
+    log_end = sql::OperationLogs().end;
+    log_factor = std::max<uint32_t>(log_factor, *factor);
   }
 }
 
@@ -109,7 +115,8 @@ uint32_t PlacementPolicy::FactorOf(const range::RangeDescriptor& range,
 }
 
 bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
-  return key >= FirstUserKey() && !indexes.contains(kv::keys::IndexPrefixOf(key));
+  return key >= FirstUserKey() && key < sql::OperationLogs().start &&
+         !indexes.contains(kv::keys::IndexPrefixOf(key));
 }
 
 PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,

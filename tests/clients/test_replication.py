@@ -3,7 +3,6 @@
 import json
 import os
 import pathlib
-import select
 import subprocess
 import typing
 import unittest
@@ -33,14 +32,6 @@ class ReplicationTest(unittest.TestCase):
             self.url, connection_factory=psycopg2.extras.LogicalReplicationConnection, **options)
         self.addCleanup(connection.close)
         return connection.cursor()
-
-    def next_message(self, cursor: typing.Any) -> typing.Any:
-        def read() -> typing.Any:
-            message = cursor.read_message()
-            if message is None:
-                select.select([cursor], [], [], 1)
-            return message
-        return c.wait_until(read, r.WAIT_S, "a message", interval_s=0)
 
     def test_pg_recvlogical(self) -> None:
         def run(*flags: str) -> str:
@@ -75,6 +66,8 @@ class ReplicationTest(unittest.TestCase):
 
     def test_exported_snapshot(self) -> None:
         self.sql("INSERT INTO t VALUES (1, 'before')")
+        # Only the first slot that streams a table waits for its writers.
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}_first', 'pgoutput')")
         with psycopg2.connect(self.url) as open_before:
             open_before.cursor().execute("INSERT INTO t VALUES (2, 'after')")
             cursor = self.cursor()
@@ -84,7 +77,7 @@ class ReplicationTest(unittest.TestCase):
         self.assertEqual([("before",)], self.sql(
             f"BEGIN ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'; SELECT v FROM t"))
         cursor.start_replication(self.slot, decode=True)
-        (change,) = json.loads(self.next_message(cursor).payload)["change"]
+        (change,) = json.loads(r.next_message(cursor).payload)["change"]
         self.assertEqual([2, "after"], change["columnvalues"])
         c.wait_until(lambda: self.sql("SELECT 1 FROM pg_stat_replication"), r.WAIT_S, "the sender")
         cursor.connection.close()
@@ -102,8 +95,8 @@ class ReplicationTest(unittest.TestCase):
         cursor.start_replication(self.slot, decode=True, options={"format-version": "2"})
         actions = ""
         while not actions.endswith("C"):
-            actions += json.loads(self.next_message(cursor).payload)["action"]
-        self.assertEqual("BDD" + "U" * (count - 2) + "IIC", actions)
+            actions += json.loads(r.next_message(cursor).payload)["action"]
+        self.assertEqual("B" + "U" * count + "DIC", actions)
 
     def stream(self, start: int = 0) -> typing.Any:
         cursor = self.cursor()
@@ -115,7 +108,7 @@ class ReplicationTest(unittest.TestCase):
         """Returns its messages, without those that describe tables."""
         messages: list[typing.Any] = []
         while not messages or messages[-1].payload[:1] != b"C":
-            message = self.next_message(cursor)
+            message = r.next_message(cursor)
             messages += [message] * (message.payload[:1] != b"R")
         return messages
 
@@ -174,7 +167,7 @@ class ReplicationTest(unittest.TestCase):
         self.sql("INSERT INTO t VALUES (1), (2), (3); ALTER PUBLICATION p SET (publish = 'insert, delete')")
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
         self.sql("ALTER TABLE t ADD w int; DELETE FROM t WHERE id = 2; ALTER TABLE t ALTER w TYPE text")
-        self.assertEqual("BDDDIIC", self.consume())
+        self.assertEqual("BDC", self.consume())
         self.sql("TRUNCATE t; INSERT INTO t VALUES (4)")
         self.assertEqual("BIC", self.consume())
 
@@ -187,7 +180,7 @@ class ReplicationTest(unittest.TestCase):
                     ALTER PUBLICATION p SET (publish_via_partition_root)""")
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
         self.sql("TRUNCATE low; INSERT INTO parts VALUES (1)")
-        self.assertEqual("BDDIC", self.consume())
+        self.assertEqual("BIC", self.consume())
         self.sql("TRUNCATE parts")
         self.assertEqual("BTC", self.consume())
 

@@ -1,6 +1,7 @@
 """What the tests of logical replication share: a PostgreSQL, and ways to compare it with Steno."""
 
 import pathlib
+import select
 import subprocess
 import sys
 import typing
@@ -55,6 +56,15 @@ def wait_until_equal(first: str, second: str, *relations: str) -> None:
     for relation in relations:
         c.wait_until(lambda: contents(first, relation) == contents(second, relation), WAIT_S,
                      f"the same rows in {relation}")
+
+
+def next_message(cursor: typing.Any) -> typing.Any:
+    def read() -> typing.Any:
+        message = cursor.read_message()
+        if message is None:
+            select.select([cursor], [], [], 1)
+        return message
+    return c.wait_until(read, WAIT_S, "a message", interval_s=0)
 
 
 def wait_until_copied(url: str) -> None:

@@ -71,7 +71,7 @@ JSON_OPTIONS = [
     "include-typmod=0",
     "include-domain-data-type=1 include-type-oids=1",
     "include-domain-data-type=1 include-typmod=0",
-    "actions=insert",
+    "actions=insert include-default=1",
 ]
 
 

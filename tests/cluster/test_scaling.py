@@ -211,6 +211,7 @@ class ScalingTest(LoadedClusterTest):
         self.assertIn("nothing to recover", steno(first, "debug", "recover").stdout)
         place = f"--to={self.cluster.directory / 'backups'}"
         self.assertIn("full", steno(first, "backup", place).stdout)
+        first.sql("SELECT pg_create_logical_replication_slot('s', 'wal2json')")
         # With one node down, the survivor takes part in the commit.
         self.cluster.nodes[1].kill()
         first.sql("INSERT INTO t VALUES (-1, 1), (1000, 1)")
@@ -225,6 +226,8 @@ class ScalingTest(LoadedClusterTest):
         self.assertEqual(expected, survivor.sql("SELECT count(*), sum(v) FROM t"))
         # The earlier backup may have rows that the recovery has discarded.
         self.assertIn("debug recover", steno(survivor, "backup", place, "--incremental").stderr)
+        c.wait_until(lambda: survivor.sql("SELECT wal_status FROM pg_replication_slots") == "lost", TIMEOUT_S,
+                     "so may the slot's consumer")
         c.wait_until(lambda: "! range" in steno(survivor, "node", "status").stdout
                      and survivor.metric("steno_range_replicas_missing") == 8, TIMEOUT_S,
                      "single copies are a problem")

@@ -119,7 +119,7 @@ inline constexpr ClusterSetting kSlotRetention = {
     .unit = "ms",
     .default_value = 43'200'000,
     .lowest = 1'000,
-    .highest = 82'800'000,
+    .highest = 2'592'000'000,
     .description = "How far a replication slot may lag before it is marked as lost."};
 
 inline constexpr std::array kClusterSettings = {

@@ -320,4 +320,19 @@ bool IsUnfilledInverted(const TableDescriptor& table, const IndexDescriptor& ind
   return method == "gin" || (method == "gist" && std::ranges::any_of(index.columns, is_searched));
 }
 
+void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
+                     const Row& new_row, std::vector<kv::Key>* removed,
+                     std::vector<std::pair<kv::Key, std::string>>* puts) {
+  const std::vector<IndexEntry> before = IndexEntriesOf(table, index, old_row);
+  const std::vector<IndexEntry> after = IndexEntriesOf(table, index, new_row);
+  for (const IndexEntry& entry : before) {
+    if (std::ranges::binary_search(after, entry.key, {}, &IndexEntry::key)) continue;
+    removed->push_back(entry.key);
+  }
+  for (const IndexEntry& entry : after) {
+    if (std::ranges::binary_search(before, entry.key, {}, &IndexEntry::key)) continue;
+    if (index.state != ElementState::kDeleteOnly) puts->emplace_back(entry.key, entry.value);
+  }
+}
+
 }  // namespace steno::sql

@@ -56,4 +56,9 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
 // Returns whether this is a GIN index without entries, as releases up to 0.2 make them.
 bool IsUnfilledInverted(const TableDescriptor& table, const IndexDescriptor& index);
 
+// Appends the entries of an inverted index in which two versions of a row differ.
+void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
+                     const Row& new_row, std::vector<kv::Key>* removed,
+                     std::vector<std::pair<kv::Key, std::string>>* puts);
+
 }  // namespace steno::sql

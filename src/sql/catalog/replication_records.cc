@@ -1,6 +1,7 @@
 #include "sql/catalog/replication_records.h"
 
 #include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/types/errors.h"
@@ -24,6 +25,9 @@ kv::Span SlotConsumerSpan() {
 }
 kv::Key SlotConsumerKey(const std::string& name) {
   return kv::keys::Setting("replication.slot/" + name);
+}
+kv::Span CaptureSpan() {
+  return {kv::keys::Setting("capture/"), kv::keys::Setting("capture0")};
 }
 kv::Key SlotProtectionKey(const std::string& name) {
   return kv::keys::ProtectedTime("slot/" + name);
@@ -65,7 +69,7 @@ Slot ReadSlotFields(RecordReader& r, DescriptorId database) {
             ReadUseLease(r),
             {r.Bool(), ReadPosition(r), ReadPosition(r), ReadPosition(r), r.Signed()},
             {}};
-  slot.consumer.confirmed = slot.confirmed;
+  slot.began = slot.consumer.confirmed = slot.confirmed;
   return slot;
 }
 
@@ -76,8 +80,13 @@ SqlStatus AddSlotConsumer(std::string_view bytes, Slot* slot) {
   r.Id();
   const uint64_t written_at = ReadPosition(r);
   const Slot::Consumer consumer{ReadPosition(r), ReadPosition(r), ReadPosition(r)};
+  const uint64_t began = ReadPosition(r);
+  const uint64_t logged_from = ReadPosition(r);
   if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
-  if (written_at == slot->confirmed) slot->consumer = consumer;
+  if (written_at != slot->confirmed) return {};
+  slot->consumer = consumer;
+  slot->began = began;
+  slot->logged_from = logged_from;
   return {};
 }
 
@@ -197,9 +206,9 @@ void PutSlot(kv::Txn* txn, const Slot& slot) {
   txn->Put(ReplicationKey("slot", slot.name), w.Take());
   RecordWriter consumer = BeginReplicationRecord('c', slot.database);
   WritePositions(consumer, {slot.confirmed, slot.consumer.confirmed, slot.consumer.released_change,
-                            slot.consumer.released_end});
+                            slot.consumer.released_end, slot.began, slot.logged_from});
   txn->Put(SlotConsumerKey(slot.name), consumer.Take());
-  if (slot.lost) return txn->Delete(SlotProtectionKey(slot.name));
+  if (slot.lost || slot.ReadsOnlyLog()) return txn->Delete(SlotProtectionKey(slot.name));
   txn->Put(SlotProtectionKey(slot.name), std::to_string(slot.confirmed - 1));
 }
 
@@ -207,6 +216,39 @@ void DeleteSlot(kv::Txn* txn, const std::string& name) {
   txn->Delete(ReplicationKey("slot", name));
   txn->Delete(SlotConsumerKey(name));
   txn->Delete(SlotProtectionKey(name));
+}
+
+Task<SqlResult<std::map<DescriptorId, Capture>>> LoadCaptures(kv::Txn* txn) {
+  std::map<DescriptorId, Capture> captures;
+  bool intact = true;
+  std::function<void(kv::KeyView, std::string_view)> add = [&](kv::KeyView,
+                                                               std::string_view value) {
+    RecordReader r(value);
+    r.Require(r.U8() == kReplicationVersion && r.U8() == 'p');
+    Capture& capture = captures[r.Id()];
+    capture = Capture{r.U8()};
+    intact = intact && r.AtEnd() && capture <= Capture::kAllTables;
+  };
+  const auto read = co_await kv::ScanAll(txn, CaptureSpan(), std::move(add));
+  if (!read.has_value()) co_return FromKvError(read.error());
+  if (!intact) co_return errors::DataCorrupted("a replication record cannot be read");
+  co_return captures;
+}
+
+Task<SqlResult<Capture>> ReadCapture(kv::Db* db, DescriptorId database) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "replication", .read_only = true});
+  auto captures = co_await LoadCaptures(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(captures);
+  co_return (*captures)[database];
+}
+
+void PutCapture(kv::Txn* txn, DescriptorId database, std::optional<Capture> capture) {
+  kv::Key key = kv::keys::Setting("capture/" + std::to_string(database));
+  if (!capture.has_value()) return txn->Delete(std::move(key));
+  RecordWriter w = BeginReplicationRecord('p', database);
+  w.U8(static_cast<uint8_t>(*capture));
+  txn->Put(std::move(key), w.Take());
 }
 
 Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid) {

@@ -8,7 +8,8 @@
 //
 // Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer.
 //
-// A backup does not restore any of it: the other ends have moved on since.
+// A backup does not restore any of it: the other ends have moved on since. It does restore
+// "capture/DATABASE", which exists while the database has streamed tables or an operation log.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,7 @@
 
 #include "kv/api/txn.h"
 #include "runtime/task.h"
+#include "sql/catalog/capture.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/sql_error.h"
 
@@ -62,7 +64,16 @@ struct Slot {
   UseLease lease;
   Stream stream;
   Consumer consumer;
+  // When it was created; for a slot of release 0.3, its position at the upgrade.
+  uint64_t began = 0;
+  // From this position on, all tables that it can carry are streamed tables. 0: not yet.
+  uint64_t logged_from = 0;
 
+  // Whether it reads nothing but the operation log, and so needs no old row versions.
+  bool ReadsOnlyLog() const { return logged_from != 0 && confirmed >= logged_from; }
+  Capture capture() const {
+    return plugin == "pgoutput" ? Capture::kPublishedTables : Capture::kAllTables;
+  }
   // False if a stream that is asked to begin at `start` would skip a released transaction.
   bool CanResumeAt(uint64_t start) const {
     return start >= consumer.released_end || consumer.confirmed >= consumer.released_end ||
@@ -125,9 +136,16 @@ Task<SqlResult<ReplicationRecords>> ReadReplicationRecords(kv::Db* db);
 
 // The Lock functions lock the record exclusively, and return nullopt if there is none.
 Task<SqlResult<std::optional<Slot>>> LockSlot(kv::Txn* txn, std::string name);
-// Also protects the slot's history from the garbage collector, unless it is lost.
+// Also protects the row versions that the slot needs from the garbage collector.
 void PutSlot(kv::Txn* txn, const Slot& slot);
 void DeleteSlot(kv::Txn* txn, const std::string& name);
+
+// By database. A record of kNone remains until the log is deleted.
+Task<SqlResult<std::map<DescriptorId, Capture>>> LoadCaptures(kv::Txn* txn);
+// Reads in a transaction of its own.
+Task<SqlResult<Capture>> ReadCapture(kv::Db* db, DescriptorId database);
+// nullopt deletes the record.
+void PutCapture(kv::Txn* txn, DescriptorId database, std::optional<Capture> capture);
 
 Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid);
 Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid);

@@ -3,6 +3,8 @@
 #include <map>
 #include <set>
 
+#include "sql/catalog/streamed_tables.h"
+
 namespace steno::sql {
 
 CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog& after) {
@@ -12,10 +14,15 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
   const auto truncations = [&](const StreamTable& table) -> uint32_t {
     return is_new(table) ? 0 : table.stored->truncations - earlier[table.stored->id]->truncations;
   };
+  const auto is_logged = [&](const StreamTable& table) {
+    const StreamTable* const then = before.FindStored(table.stored->id);
+    return IsStreamed(*(then == nullptr ? table : *then).stored);
+  };
   CatalogCommit plan;
   std::map<DescriptorId, uint32_t> primary_indexes;
   std::set<DescriptorId> keeps_rows;  // published tables
   for (const StreamTable& table : after.tables()) {
+    if (is_logged(table)) continue;
     primary_indexes[table.stored->id] = table.stored->primary().id;
     const bool filled = is_new(table) || truncations(table) != 0;
     (filled ? plan.filled : plan.kept).push_back(&table);
@@ -25,7 +32,7 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
   std::set<DescriptorId> emptied;  // published tables
   std::set<DescriptorId> deleted;  // stored tables
   for (const StreamTable& table : after.tables()) {
-    if (truncations(table) == 0) continue;
+    if (truncations(table) == 0 || is_logged(table)) continue;
     const bool publishes_truncate = (table.actions & Publication::kTruncate) != 0;
     const bool only_rewritten = truncations(table) % kTruncationsOfRewrite == 0;
     if (publishes_truncate && !keeps_rows.contains(table.published->id)) {
@@ -38,7 +45,7 @@ CatalogCommit PlanCatalogCommit(const StreamCatalog& before, const StreamCatalog
     const auto found = primary_indexes.find(table.stored->id);
     const bool stays =
         found != primary_indexes.end() && found->second == table.stored->primary().id;
-    if (stays || emptied.contains(table.published->id)) continue;
+    if (stays || is_logged(table) || emptied.contains(table.published->id)) continue;
     const bool deletes = deleted.contains(table.stored->id) && table.Publishes(RowOp::kDelete);
     (deletes ? plan.deleted : plan.replaced).push_back(&table);
   }

@@ -1,4 +1,5 @@
-// What a commit that changes the catalog means for the tables of a stream.
+// What a commit that changes the catalog means for the tables of a stream whose changes are read
+// from their rows' versions.
 #pragma once
 
 #include <vector>

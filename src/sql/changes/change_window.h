@@ -12,7 +12,7 @@ namespace steno::sql {
 struct StreamTable;
 
 struct StreamChange {
-  const StreamTable* table = nullptr;
+  const StreamTable* table = nullptr;  // null: a chunk of the operation log
   kv::Change change;
 };
 

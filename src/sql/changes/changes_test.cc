@@ -85,6 +85,26 @@ TEST_F(ChangesTest, AChainOfUpdatesStaysUpdates) {
   EXPECT_EQ(rows[0].old_row[0].as_int(), 2);
 }
 
+TEST(LogParser, ReadsEntriesThatAreCutAnywhere) {
+  std::string bytes;
+  AppendLogEntry({.tables = {7}, .key = "k", .value = std::string(200, 'v')}, &bytes);
+  AppendLogEntry({.kind = LogEntry::Kind::kTruncate, .tables = {7, 8}}, &bytes);
+  for (size_t cut = 1; cut < bytes.size(); ++cut) {
+    LogParser parser;
+    std::vector<LogEntry> entries;
+    for (const std::string& chunk : {bytes.substr(0, cut), bytes.substr(cut)}) {
+      parser.Add(chunk);
+      while (std::optional<LogEntry> entry = *parser.Next()) entries.push_back(*entry);
+    }
+    ASSERT_EQ(entries.size(), 2);
+    EXPECT_EQ(entries[0].value.size(), 200);
+    EXPECT_THAT(entries[1].tables, testing::ElementsAre(7, 8));
+    EXPECT_TRUE(parser.Finish().has_value());
+    parser.Add(bytes.substr(0, 1));
+    EXPECT_FALSE(parser.Finish().has_value());
+  }
+}
+
 TEST_F(ChangesTest, AWindowShrinksByWholeCommits) {
   ChangeWindow window(kv::Timestamp(9), kv::Timestamp(100));
   window.Add(table(),

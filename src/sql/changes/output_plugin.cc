@@ -15,16 +15,33 @@ uint32_t XidOf(kv::Timestamp commit) {
                   kFirstNormalXid);
 }
 
+bool OutputPlugin::SendsTruncate(const StreamCatalog& catalog, const TableDescriptor& table) const {
+  const StreamTable* const found = catalog.FindPublished(table.id);
+  return found != nullptr && (found->actions & Publication::kTruncate) != 0;
+}
+
+std::string CommitTimeText(kv::Timestamp commit) {
+  return TextForMessage(Type{TypeId::kTimestampTz},
+                        Datum::Int(commit.wall_us() - kProtocolEpochUs));
+}
+
+bool IsPlainNumber(TypeId type) {
+  using enum TypeId;
+  constexpr TypeId kNumbers[] = {kInt2, kInt4, kInt8, kOid, kFloat4, kFloat8, kNumeric};
+  return std::ranges::count(kNumbers, type) > 0;
+}
+
 SqlStatus CheckPluginName(const std::string& name) {
-  if (name == "pgoutput" || name == "wal2json") return {};
+  if (name == "pgoutput" || name == "wal2json" || name == "test_decoding") return {};
   return errors::Make("58P01", fmt::format("output plugin \"{}\" does not exist", name))
-      .WithHint("The output plugins are pgoutput and wal2json.");
+      .WithHint("The output plugins are pgoutput, wal2json and test_decoding.");
 }
 
 SqlResult<std::unique_ptr<OutputPlugin>> MakeOutputPlugin(const std::string& name,
                                                           const PluginOptions& options,
                                                           std::vector<std::string> search_path) {
   RETURN_IF_ERROR(CheckPluginName(name));
+  if (name == "test_decoding") return MakeTestDecoding(options, std::move(search_path));
   return name == "pgoutput" ? MakePgoutput(options) : MakeWal2json(options, std::move(search_path));
 }
 

@@ -27,8 +27,10 @@ SqlResult<std::vector<std::string>> ParsePublicationNames(const std::string& lis
 
 class Pgoutput final : public OutputPlugin {
  public:
-  Pgoutput(std::vector<std::string> publications, bool binary_values)
-      : publications_(std::move(publications)), binary_values_(binary_values) {}
+  Pgoutput(std::vector<std::string> publications, bool binary_values, bool messages)
+      : publications_(std::move(publications)),
+        binary_values_(binary_values),
+        messages_(messages) {}
 
   bool is_binary() const override { return true; }
   std::vector<std::string> required_publications() const override { return publications_; }
@@ -41,6 +43,8 @@ class Pgoutput final : public OutputPlugin {
     }
     return selected;
   }
+
+  bool SendsMessage(std::string_view) const override { return messages_; }
 
   void Begin(kv::Timestamp commit, MessageQueue* out) override {
     commit_ = commit;
@@ -74,16 +78,27 @@ class Pgoutput final : public OutputPlugin {
     return {};
   }
 
-  void Truncate(const StreamCatalog& catalog, const std::vector<const StreamTable*>& tables,
+  void Truncate(const StreamCatalog& catalog, const Truncation& truncation,
                 MessageQueue* out) override {
     std::string message = "T";
-    AppendInt32(static_cast<int32_t>(tables.size()), &message);
-    message.push_back(0);  // neither CASCADE nor RESTART IDENTITY
-    for (const StreamTable* table : tables) {
-      Describe(catalog, *table, out);
-      AppendBigEndian(table->published->id, &message);
+    AppendInt32(static_cast<int32_t>(truncation.tables.size()), &message);
+    message.push_back(
+        static_cast<char>((truncation.cascade ? 1 : 0) | (truncation.restart_identity ? 2 : 0)));
+    for (const TablePtr& table : truncation.tables) {
+      Describe(catalog, *catalog.FindPublished(table->id), out);
+      AppendBigEndian(table->id, &message);
     }
     out->Add(commit_, std::move(message));
+  }
+
+  void Message(const LogicalMessage& logical, MessageQueue* out) override {
+    std::string message = "M";
+    message.push_back(logical.transactional ? 1 : 0);
+    AppendBigEndian(logical.commit.raw() + (logical.transactional ? 0 : 1), &message);
+    AppendCString(logical.prefix, &message);
+    AppendInt32(static_cast<int32_t>(logical.content.size()), &message);
+    message += logical.content;
+    out->Add(logical.commit, std::move(message));
   }
 
   void Commit(MessageQueue* out) override {
@@ -155,6 +170,7 @@ class Pgoutput final : public OutputPlugin {
 
   const std::vector<std::string> publications_;
   const bool binary_values_;
+  const bool messages_;
   kv::Timestamp commit_;
   std::set<const StreamTable*> described_;
   std::map<DescriptorId, std::string> relations_;  // as sent last
@@ -165,7 +181,7 @@ class Pgoutput final : public OutputPlugin {
 SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& options) {
   std::string version;
   std::vector<std::string> publications;
-  // There are no logical messages and no prepared transactions, and only commits are streamed.
+  // There are no prepared transactions, and only commits are streamed.
   std::map<std::string, bool> switches = {
       {"binary", false}, {"messages", false}, {"streaming", false}, {"two_phase", false}};
   for (const auto& [name, value] : options) {
@@ -186,8 +202,8 @@ SqlResult<std::unique_ptr<OutputPlugin>> MakePgoutput(const PluginOptions& optio
   if (publications.empty()) {
     return errors::InvalidParameterValue("publication_names parameter missing");
   }
-  return std::unique_ptr<OutputPlugin>(
-      std::make_unique<Pgoutput>(std::move(publications), switches["binary"]));
+  return std::unique_ptr<OutputPlugin>(std::make_unique<Pgoutput>(
+      std::move(publications), switches["binary"], switches["messages"]));
 }
 
 }  // namespace steno::sql

@@ -1,7 +1,6 @@
 #include "sql/changes/row_changes.h"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -24,27 +23,39 @@ SqlResult<bool> PassesFilter(const ExprPtr& filter, const Row& row) {
   return !result.is_null() && result.as_bool();
 }
 
+// An entry of the primary index; no row if `value` is null.
+struct StoredRow {
+  const kv::Key& key;
+  const std::string* value;
+};
+
 // Returns nullopt if the change is not published. An update that moves a row into or out of the
 // filter is an insert or a delete to the consumer.
-SqlResult<std::optional<RowChange>> DecodeChange(const StreamTable& table,
-                                                 const kv::Change& change) {
+SqlResult<std::optional<RowChange>> DecodeRows(const StreamTable& table, StoredRow before,
+                                               StoredRow after) {
   RowChange row;
   row.table = &table;
-  bool had = change.old_value.has_value();
-  bool has = change.value.has_value();
+  bool had = before.value != nullptr;
+  bool has = after.value != nullptr;
   const auto op = [&] { return !had ? RowOp::kInsert : has ? RowOp::kUpdate : RowOp::kDelete; };
   if (!table.Publishes(op())) return std::optional<RowChange>();
   const ExprPtr& filter = table.filters[static_cast<size_t>(op())];
   if (had) {
-    ASSIGN_OR_RETURN(row.old_row, DecodeStored(*table.reader, change.key, *change.old_value));
+    ASSIGN_OR_RETURN(row.old_row, DecodeStored(*table.reader, before.key, *before.value));
     ASSIGN_OR_RETURN(had, PassesFilter(filter, row.old_row));
   }
   if (has) {
-    ASSIGN_OR_RETURN(row.new_row, DecodeStored(*table.reader, change.key, *change.value));
+    ASSIGN_OR_RETURN(row.new_row, DecodeStored(*table.reader, after.key, *after.value));
     ASSIGN_OR_RETURN(has, PassesFilter(filter, row.new_row));
   }
   row.op = op();
   return had || has ? std::optional(std::move(row)) : std::nullopt;
+}
+
+SqlResult<std::optional<RowChange>> DecodeChange(const StreamTable& table,
+                                                 const kv::Change& change) {
+  return DecodeRows(table, {change.key, change.old_value ? &*change.old_value : nullptr},
+                    {change.key, change.value ? &*change.value : nullptr});
 }
 
 SqlResult<std::vector<kv::Key>> UniqueKeysOf(const StreamTable& table, const kv::Key& key,
@@ -65,12 +76,6 @@ SqlResult<std::vector<kv::Key>> UniqueKeysOf(const StreamTable& table, const kv:
   return keys;
 }
 
-// The unique keys that an update frees and takes; empty if they stay.
-struct MovedKeys {
-  std::vector<kv::Key> freed;
-  std::vector<kv::Key> taken;
-};
-
 SqlResult<MovedKeys> MovedKeysOf(const StreamTable& table, const kv::Change& update) {
   MovedKeys keys;
   if (table.unique_indexes.empty()) return keys;
@@ -83,62 +88,33 @@ bool MaySplit(const StreamTable& table) {
   return table.Publishes(RowOp::kDelete) && table.Publishes(RowOp::kInsert);
 }
 
-// Orders updates by a depth-first search from each to those that free the keys that it takes.
-class UpdateOrder {
- public:
-  void Add(RowChange row, MovedKeys keys) {
-    for (kv::Key& key : keys.freed) freed_by_[std::move(key)] = updates_.size();
-    updates_.push_back({std::move(row), std::move(keys.taken)});
+// The parts of an update are a delete and an insert, if both are published.
+std::optional<RowChange> PartOf(RowChange row, UpdatePart part) {
+  if (part == UpdatePart::kWhole) return row;
+  const bool old_part = part == UpdatePart::kOldRow;
+  if (row.op == RowOp::kUpdate && MaySplit(*row.table)) {
+    row.op = old_part ? RowOp::kDelete : RowOp::kInsert;
   }
-
-  void AppendTo(std::vector<RowChange>* out) {
-    for (size_t root = 0; root < updates_.size(); ++root) {
-      if (updates_[root].state == State::kWaiting) Visit(root, out);
-    }
-  }
-
- private:
-  enum class State { kWaiting, kOnPath, kDone };
-  struct Update {
-    RowChange row;
-    std::vector<kv::Key> needs;
-    State state = State::kWaiting;
-  };
-
-  // Iterative: a chain can be as long as the transaction.
-  void Visit(size_t root, std::vector<RowChange>* out) {
-    std::vector<size_t> path = {root};
-    while (!path.empty()) {
-      Update& update = updates_[path.back()];
-      update.state = State::kOnPath;
-      if (update.needs.empty()) {
-        update.state = State::kDone;
-        out->push_back(std::move(update.row));
-        path.pop_back();
-        continue;
-      }
-      const auto holder = freed_by_.find(update.needs.back());
-      update.needs.pop_back();
-      if (holder == freed_by_.end() || holder->second == path.back()) continue;
-      Update& other = updates_[holder->second];
-      if (other.state == State::kWaiting) path.push_back(holder->second);
-      if (other.state == State::kOnPath && other.row.op == RowOp::kUpdate &&
-          MaySplit(*other.row.table)) {
-        out->push_back({other.row.table, RowOp::kDelete, std::move(other.row.old_row), {}});
-        other.row.op = RowOp::kInsert;
-      }
-    }
-  }
-
-  std::vector<Update> updates_;
-  std::map<kv::Key, size_t> freed_by_;
-};
+  if (old_part != (row.op == RowOp::kDelete)) return std::nullopt;
+  return row;
+}
 
 }  // namespace
 
+SqlResult<std::optional<RowChange>> DecodeLoggedRow(const StreamTable& table,
+                                                    const LogEntry& entry) {
+  const StoredRow before{entry.old_key.empty() ? entry.key : entry.old_key,
+                         entry.kind == LogEntry::Kind::kInsert ? nullptr : &entry.old_value};
+  const StoredRow after{entry.key, entry.kind == LogEntry::Kind::kDelete ? nullptr : &entry.value};
+  ASSIGN_OR_RETURN(std::optional<RowChange> row, DecodeRows(table, before, after));
+  if (!row.has_value()) return row;
+  return PartOf(*std::move(row), UpdatePart{entry.flags});
+}
+
 SqlResult<std::vector<RowChange>> OrderTransaction(std::span<const StreamChange> changes) {
   std::vector<RowChange> rows;
-  UpdateOrder updates;
+  std::vector<RowChange> updates;
+  std::vector<MovedKeys> keys;
   for (const StreamChange& one : changes) {
     ASSIGN_OR_RETURN(std::optional<RowChange> row, DecodeChange(*one.table, one.change));
     if (!row.has_value()) continue;
@@ -146,10 +122,13 @@ SqlResult<std::vector<RowChange>> OrderTransaction(std::span<const StreamChange>
       rows.push_back(*std::move(row));
       continue;
     }
-    ASSIGN_OR_RETURN(MovedKeys keys, MovedKeysOf(*one.table, one.change));
-    updates.Add(*std::move(row), std::move(keys));
+    ASSIGN_OR_RETURN(keys.emplace_back(), MovedKeysOf(*one.table, one.change));
+    updates.push_back(*std::move(row));
   }
-  updates.AppendTo(&rows);
+  for (const auto& [update, part] : OrderUpdates(std::move(keys))) {
+    RowChange row = part == UpdatePart::kOldRow ? updates[update] : std::move(updates[update]);
+    if (auto sent = PartOf(std::move(row), part)) rows.push_back(*std::move(sent));
+  }
   std::ranges::stable_sort(
       rows, {}, [](const RowChange& row) { return std::ranges::find(kApplyOrder, row.op); });
   return rows;

@@ -1,15 +1,15 @@
-// From the changed keys of one commit to row changes, in an order that a consumer can apply.
+// Row changes, from an entry of the operation log or from the changed keys of one commit.
 //
-// Only a transaction's net effect is stored, not the order of its statements. A consumer checks
-// unique keys row by row, so deletes come first, then updates, then inserts; and an update that
-// takes a unique key comes after the one that frees it. In a cycle, one update becomes a delete
-// and an insert.
+// The keys show only a transaction's net effect, not the order of its statements. A consumer checks
+// unique keys row by row, so deletes come first, then updates (update_order.h), then inserts.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "sql/changes/change_window.h"
+#include "sql/changes/log_format.h"
 #include "sql/changes/stream_catalog.h"
 
 namespace steno::sql {
@@ -21,6 +21,10 @@ struct RowChange {
   Row old_row;  // not for kInsert
   Row new_row;  // not for kDelete
 };
+
+// Returns nullopt if the change is not published. XX001, and the errors of row filters.
+SqlResult<std::optional<RowChange>> DecodeLoggedRow(const StreamTable& table,
+                                                    const LogEntry& entry);
 
 inline constexpr RowOp kApplyOrder[] = {RowOp::kDelete, RowOp::kUpdate, RowOp::kInsert};
 

@@ -11,7 +11,9 @@
 #include "kv/api/keys.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -191,6 +193,18 @@ SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
   return std::shared_ptr<const StreamCatalog>(std::move(catalog));
 }
 
+const StreamTable* StreamCatalog::FindStored(DescriptorId id) const {
+  const auto found = std::ranges::lower_bound(
+      tables_, id, {}, [](const StreamTable& table) { return table.stored->id; });
+  return found != tables_.end() && found->stored->id == id ? &*found : nullptr;
+}
+
+const StreamTable* StreamCatalog::FindPublished(DescriptorId id) const {
+  const auto found =
+      std::ranges::find(tables_, id, [](const StreamTable& table) { return table.published->id; });
+  return found == tables_.end() ? nullptr : &*found;
+}
+
 const TypeDescriptor* StreamCatalog::FindType(TypeId type) const {
   const auto found = std::ranges::find_if(
       snapshot_->types, [type](const TypePtr& one) { return one->type_id() == type; });
@@ -205,6 +219,14 @@ std::pair<std::string, std::string> StreamCatalog::UserTypeName(TypeId type) con
   return {SchemaNameIn(*snapshot_, found->schema_id), (array ? "_" : "") + found->name};
 }
 
+std::string StreamCatalog::QuotedTypeName(TypeId type,
+                                          const std::vector<std::string>& search_path) const {
+  const auto [schema, name] = UserTypeName(type);
+  if (name.empty()) return name;
+  const bool visible = std::ranges::count(search_path, schema) > 0;
+  return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name);
+}
+
 const std::vector<EnumLabel>* StreamCatalog::LabelsOf(TypeId type) const {
   const TypeDescriptor* const found = FindType(type);
   return found == nullptr || found->composite ? nullptr : &found->labels;
@@ -213,6 +235,39 @@ const std::vector<EnumLabel>* StreamCatalog::LabelsOf(TypeId type) const {
 const std::vector<TypeField>* StreamCatalog::FieldsOf(TypeId type) const {
   const TypeDescriptor* const found = FindType(type);
   return found == nullptr || !found->composite ? nullptr : &found->fields;
+}
+
+void SetCatalogEntry(kv::KeyView key, std::string_view value, CatalogEntries* entries) {
+  if (value.empty() || kv::keys::Comments().Contains(key)) {
+    entries->erase(kv::Key(key));
+  } else {
+    entries->insert_or_assign(kv::Key(key), std::string(value));
+  }
+}
+
+bool IsInAnyOf(const Publications& publications, const TableDescriptor& table) {
+  return std::ranges::any_of(publications, [&table](const Publication& one) {
+    return one.all_tables || std::ranges::count(one.tables, table.id, &Publication::Table::table) ||
+           std::ranges::count(one.schemas, table.schema_id, &Publication::Schema::schema);
+  });
+}
+
+Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database, Capture capture) {
+  std::map<DescriptorId, const TableDescriptor*> tables;
+  for (const TablePtr& table : snapshot.tables) {
+    if (table->database_id == database && IsPublishable(*table)) tables[table->id] = table.get();
+  }
+  Mismarked mismarked;
+  for (const auto& [id, table] : tables) {
+    bool captured = capture == Capture::kAllTables;
+    for (auto at = tables.find(id); capture == Capture::kPublishedTables && at != tables.end();
+         at = tables.find(at->second->partition_of)) {
+      captured = captured || IsInAnyOf(PublicationsOf(snapshot, database), *at->second);
+    }
+    if (captured == IsStreamed(*table)) continue;
+    (captured ? mismarked.unmarked : mismarked.needless).push_back(id);
+  }
+  return mismarked;
 }
 
 std::string SchemaNameIn(const CatalogSnapshot& snapshot, DescriptorId schema) {

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/capture.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/table_codec.h"
@@ -58,9 +60,14 @@ class StreamCatalog final : public OwnTypes {
 
   const CatalogSnapshot& snapshot() const { return *snapshot_; }
   const std::vector<StreamTable>& tables() const { return tables_; }
+  // Both return null if the stream does not carry the table.
+  const StreamTable* FindStored(DescriptorId id) const;
+  const StreamTable* FindPublished(DescriptorId id) const;
   const FormatSettings& settings() const { return settings_; }
   // Returns the schema and the name of a user-defined type or its array; empty for other types.
   std::pair<std::string, std::string> UserTypeName(TypeId type) const;
+  // The same as SQL, with the schema unless it is in `search_path`.
+  std::string QuotedTypeName(TypeId type, const std::vector<std::string>& search_path) const;
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override;
   const std::vector<TypeField>* FieldsOf(TypeId type) const override;
@@ -70,8 +77,22 @@ class StreamCatalog final : public OwnTypes {
 
   std::shared_ptr<const CatalogSnapshot> snapshot_;
   FormatSettings settings_;
-  std::vector<StreamTable> tables_;
+  std::vector<StreamTable> tables_;  // by the id of the stored table
 };
+
+// The stored keys and values of DecodingCatalogSpan, without comments.
+using CatalogEntries = std::map<kv::Key, std::string>;
+// An empty value erases the entry.
+void SetCatalogEntry(kv::KeyView key, std::string_view value, CatalogEntries* entries);
+
+// Whether a publication names the table itself, its schema or all tables.
+bool IsInAnyOf(const Publications& publications, const TableDescriptor& table);
+
+struct Mismarked {
+  std::vector<DescriptorId> unmarked;  // a slot can stream them, but they are not streamed tables
+  std::vector<DescriptorId> needless;  // the opposite
+};
+Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database, Capture capture);
 
 // Returns "" if there is none.
 std::string SchemaNameIn(const CatalogSnapshot& snapshot, DescriptorId schema);

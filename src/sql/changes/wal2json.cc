@@ -9,7 +9,6 @@
 #include "absl/strings/str_split.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/changes/output_plugin.h"
-#include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
@@ -28,6 +27,8 @@ struct JsonOptions {
   std::optional<uint8_t> actions;
   std::optional<TablePatterns> added;
   TablePatterns filtered;
+  std::optional<std::vector<std::string>> added_prefixes;
+  std::vector<std::string> filtered_prefixes;
   std::vector<std::string> search_path;
   std::map<std::string, bool, std::less<>> switches = {{"include-xids", false},
                                                        {"include-timestamp", false},
@@ -36,6 +37,7 @@ struct JsonOptions {
                                                        {"include-typmod", true},
                                                        {"include-type-oids", false},
                                                        {"include-not-null", false},
+                                                       {"include-default", false},
                                                        {"include-column-positions", false},
                                                        {"include-domain-data-type", false},
                                                        {"include-lsn", false},
@@ -83,6 +85,12 @@ SqlResult<uint8_t> ParseJsonActions(const std::string& list) {
   return actions;
 }
 
+std::vector<std::string> ParsePrefixes(const std::string& list) {
+  std::vector<std::string> prefixes = absl::StrSplit(list, ',');
+  for (std::string& prefix : prefixes) absl::StripAsciiWhitespace(&prefix);
+  return prefixes;
+}
+
 std::string JsonText(std::string_view text) {
   std::string json;
   AppendJsonString(text, &json);
@@ -118,26 +126,27 @@ class Wal2json final : public OutputPlugin {
 
   Publications Select(const CatalogSnapshot& snapshot, DescriptorId database) const override {
     Publications selected(1);
-    // Consumers of format 1 do not expect TRUNCATE.
-    selected[0].actions = options_.actions.value_or(
-        options_.per_row ? Publication::kAll : Publication::kAll - Publication::kTruncate);
+    selected[0].actions = Actions();
     for (const TablePtr& table : snapshot.tables) {
-      if (table->database_id != database || table->is_partitioned()) continue;
-      const std::string schema = SchemaNameIn(snapshot, table->schema_id);
-      const auto matches = [&](const auto& pattern) {
-        return (pattern.first.empty() || pattern.first == schema) &&
-               (pattern.second.empty() || pattern.second == table->name);
-      };
-      if (std::ranges::any_of(options_.filtered, matches)) continue;
-      if (options_.added.has_value() && std::ranges::none_of(*options_.added, matches)) continue;
-      selected[0].tables.emplace_back().table = table->id;
+      if (table->database_id == database && !table->is_partitioned() && Wants(snapshot, *table)) {
+        selected[0].tables.emplace_back().table = table->id;
+      }
     }
     return selected;
   }
 
+  bool SendsTruncate(const StreamCatalog& catalog, const TableDescriptor& table) const override {
+    return (Actions() & Publication::kTruncate) != 0 && Wants(catalog.snapshot(), table);
+  }
+
+  bool SendsMessage(std::string_view prefix) const override {
+    return std::ranges::count(options_.filtered_prefixes, prefix) == 0 &&
+           (!options_.added_prefixes || std::ranges::count(*options_.added_prefixes, prefix) > 0);
+  }
+
   void Begin(kv::Timestamp commit, MessageQueue* out) override {
     commit_ = commit;
-    first_ = true;
+    first_ = in_transaction_ = true;
     if (options_.per_row) {
       if (On("include-transaction")) out->Add(commit_, Boundary("B"));
       return;
@@ -154,7 +163,7 @@ class Wal2json final : public OutputPlugin {
                    MessageQueue* out) override {
     constexpr std::string_view kKinds[] = {"insert", "update", "delete"};
     const StreamTable& table = *change.table;
-    JsonList object = Head(kKinds[static_cast<size_t>(change.op)], table);
+    JsonList object = Head(kKinds[static_cast<size_t>(change.op)], catalog, *table.published);
     if (change.op != RowOp::kDelete) {
       RETURN_IF_ERROR(AddRow(catalog, table, change.new_row, /*key=*/false, &object));
     }
@@ -168,9 +177,24 @@ class Wal2json final : public OutputPlugin {
         .WithHint("Use the option format-version 2, or write-in-chunks.");
   }
 
-  void Truncate(const StreamCatalog&, const std::vector<const StreamTable*>& tables,
+  void Truncate(const StreamCatalog& catalog, const Truncation& truncation,
                 MessageQueue* out) override {
-    for (const StreamTable* table : tables) Emit(Head("truncate", *table), out);
+    for (const TablePtr& table : truncation.tables) Emit(Head("truncate", catalog, *table), out);
+  }
+
+  void Message(const LogicalMessage& message, MessageQueue* out) override {
+    commit_ = message.commit;
+    JsonList object;
+    if (options_.per_row) {
+      object = Action("M", "", message.transactional);
+    } else {
+      object.Add("kind", JsonText("message"));
+    }
+    object.Add("transactional", message.transactional ? "true" : "false")
+        .Add("prefix", JsonText(message.prefix))
+        .Add("content", JsonText(message.content));
+    if (options_.per_row || in_transaction_) return Emit(object, out);
+    out->Add(commit_, JsonList().Add("change", "[" + object.Object() + "]").Object());
   }
 
   void Commit(MessageQueue* out) override {
@@ -179,11 +203,28 @@ class Wal2json final : public OutputPlugin {
     } else if (On("include-transaction")) {
       out->Add(commit_, Boundary("C"));
     }
+    in_transaction_ = false;
     out->EndTransaction();
   }
 
  private:
   bool On(std::string_view name) const { return options_.switches.find(name)->second; }
+
+  // Consumers of format 1 do not expect TRUNCATE.
+  uint8_t Actions() const {
+    return options_.actions.value_or(options_.per_row ? Publication::kAll
+                                                      : Publication::kAll - Publication::kTruncate);
+  }
+
+  bool Wants(const CatalogSnapshot& snapshot, const TableDescriptor& table) const {
+    const std::string schema = SchemaNameIn(snapshot, table.schema_id);
+    const auto matches = [&](const auto& pattern) {
+      return (pattern.first.empty() || pattern.first == schema) &&
+             (pattern.second.empty() || pattern.second == table.name);
+    };
+    return std::ranges::none_of(options_.filtered, matches) &&
+           (!options_.added.has_value() || std::ranges::any_of(*options_.added, matches));
+  }
 
   void Emit(const JsonList& object, MessageQueue* out) {
     if (options_.per_row) {
@@ -199,16 +240,15 @@ class Wal2json final : public OutputPlugin {
     if (On("write-in-chunks")) out->Add(commit_, std::exchange(pending_, {}));
   }
 
-  std::string CommitTime() const {
-    return JsonText(TextForMessage(Type{TypeId::kTimestampTz},
-                                   Datum::Int(commit_.wall_us() - kProtocolEpochUs)));
-  }
+  std::string CommitTime() const { return JsonText(CommitTimeText(commit_)); }
 
-  JsonList Action(std::string_view action, std::string_view lsn) const {
+  JsonList Action(std::string_view action, std::string_view lsn, bool transactional = true) const {
     JsonList object;
     object.Add("action", JsonText(action));
-    if (On("include-xids")) object.Add("xid", std::to_string(XidOf(commit_)));
-    if (On("include-timestamp")) object.Add("timestamp", CommitTime());
+    if (On("include-xids")) {
+      object.Add("xid", transactional ? std::to_string(XidOf(commit_)) : "null");
+    }
+    if (On("include-timestamp")) object.Add("timestamp", transactional ? CommitTime() : "null");
     if (On("include-lsn")) object.Add("lsn", JsonText(lsn));
     return object;
   }
@@ -219,7 +259,8 @@ class Wal2json final : public OutputPlugin {
     return object.Object();
   }
 
-  JsonList Head(std::string_view kind, const StreamTable& table) const {
+  JsonList Head(std::string_view kind, const StreamCatalog& catalog,
+                const TableDescriptor& table) const {
     JsonList object(On("pretty-print") ? ",\n\t " : ",");
     if (options_.per_row) {
       // The queue fills in the LSN.
@@ -227,8 +268,10 @@ class Wal2json final : public OutputPlugin {
     } else {
       object.Add("kind", JsonText(kind));
     }
-    if (On("include-schemas")) object.Add("schema", JsonText(table.schema));
-    return object.Add("table", JsonText(table.published->name));
+    if (On("include-schemas")) {
+      object.Add("schema", JsonText(SchemaNameIn(catalog.snapshot(), table.schema_id)));
+    }
+    return object.Add("table", JsonText(table.name));
   }
 
   // A column's type as the consumer is told.
@@ -266,8 +309,7 @@ class Wal2json final : public OutputPlugin {
     if (internal) return (array ? "_" : "") + name;
     const bool visible = std::ranges::count(options_.search_path, schema) > 0;
     if (visible && !array) return name;
-    return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name) +
-           (array ? "[]" : "");
+    return catalog.QuotedTypeName(element, options_.search_path) + (array ? "[]" : "");
   }
 
   SqlResult<std::string> Value(const StreamCatalog& catalog, Type type, const Datum& value,
@@ -278,16 +320,13 @@ class Wal2json final : public OutputPlugin {
     if (as_string) return JsonText(text);
     if (type.id == kBool) return std::string(value.as_bool() ? "true" : "false");
     if (type.id == kBytea && text.starts_with("\\x")) text.erase(0, 2);
-    constexpr TypeId kNumbers[] = {kInt2, kInt4, kInt8, kOid, kFloat4, kFloat8, kNumeric};
-    if (std::ranges::count(kNumbers, type.id) == 0 || On("numeric-data-types-as-string")) {
-      return JsonText(text);
-    }
+    if (!IsPlainNumber(type.id) || On("numeric-data-types-as-string")) return JsonText(text);
     return absl::ascii_isdigit(text.back()) ? text : "null";  // JSON lacks NaN and Infinity
   }
 
   SqlStatus AddRow(const StreamCatalog& catalog, const StreamTable& table, const Row& row, bool key,
                    JsonList* object) const {
-    JsonList columns, names, types, oids, positions, optionals, values;
+    JsonList columns, names, types, oids, positions, optionals, defaults, values;
     for (const StreamTable::Column& column : table.columns) {
       const Datum& datum = row[column.ordinal];
       if (key && (!column.is_key || (datum.is_null() && !options_.per_row))) continue;
@@ -299,9 +338,11 @@ class Wal2json final : public OutputPlugin {
       const std::string oid = std::to_string(shown.oid);
       const std::string position = std::to_string(declared.id);
       const char* const optional = declared.not_null ? "false" : "true";
+      const bool has_default = !declared.default_expr.empty() && !declared.computed;
+      const std::string preset = has_default ? JsonText(declared.default_expr) : "null";
       if (!options_.per_row) {
         names.Add(name), types.Add(shown.name), oids.Add(oid), positions.Add(position);
-        optionals.Add(optional), values.Add(value);
+        optionals.Add(optional), defaults.Add(preset), values.Add(value);
         continue;
       }
       JsonList one;
@@ -311,6 +352,7 @@ class Wal2json final : public OutputPlugin {
       one.Add("value", value);
       if (On("include-not-null") && !key) one.Add("optional", optional);
       if (On("include-column-positions") && !key) one.Add("position", position);
+      if (On("include-default") && !key) one.Add("default", preset);
       columns.Add(one.Object());
     }
     if (options_.per_row) {
@@ -325,6 +367,7 @@ class Wal2json final : public OutputPlugin {
     if (On("include-type-oids")) into.Add(prefix + "typeoids", oids.Array());
     if (On("include-column-positions") && !key) into.Add("columnpositions", positions.Array());
     if (On("include-not-null") && !key) into.Add("columnoptionals", optionals.Array());
+    if (On("include-default") && !key) into.Add("columndefaults", defaults.Array());
     into.Add(prefix + "values", values.Array());
     if (key) object->Add("oldkeys", old_keys.Object());
     return {};
@@ -356,6 +399,7 @@ class Wal2json final : public OutputPlugin {
 
   const JsonOptions options_;
   kv::Timestamp commit_;
+  bool in_transaction_ = false;
   bool first_ = true;    // no change of the transaction has been added
   std::string pending_;  // the beginning of the next message
 };
@@ -376,6 +420,10 @@ SqlResult<std::unique_ptr<OutputPlugin>> MakeWal2json(const PluginOptions& optio
       ASSIGN_OR_RETURN(parsed.added, ParseTablePatterns(text));
     } else if (name == "filter-tables") {
       ASSIGN_OR_RETURN(parsed.filtered, ParseTablePatterns(text));
+    } else if (name == "add-msg-prefixes") {
+      parsed.added_prefixes = ParsePrefixes(text);
+    } else if (name == "filter-msg-prefixes") {
+      parsed.filtered_prefixes = ParsePrefixes(text);
     } else if (parsed.switches.contains(name)) {
       ASSIGN_OR_RETURN(parsed.switches[name], PluginSwitch(name, value));
     } else {

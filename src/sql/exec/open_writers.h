@@ -14,6 +14,7 @@
 
 #include "runtime/task.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/exec/operation_log.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -77,8 +78,11 @@ class OpenWriters {
   Task<SqlStatus> Publish(std::span<const Dependency> used);
   bool empty() const { return writers_.empty(); }
   bool IsChanging(DescriptorId table) const;
+  // All writers share it, which orders their operations.
+  OperationLog& log() { return log_; }
 
  private:
+  OperationLog log_;
   std::vector<Writer*> writers_;
   std::vector<Buffer*> buffers_;
   int level_ = 0;

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "sql/catalog/partition_bounds.h"
+#include "sql/catalog/streamed_tables.h"
+#include "sql/exec/row_log.h"
 #include "sql/exec/row_writer.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
@@ -28,6 +30,7 @@ PartitionWriter::PartitionWriter(const PartitionTree* tree, const RowRules* rule
     writers_.push_back(std::make_unique<RowWriter>(
         leaf.table, &rules->leaves[leaf.number],
         keys == nullptr ? nullptr : keys->leaves[leaf.number], context));
+    writers_.back()->LeaveInsertsUnlogged();
   }
 }
 
@@ -103,12 +106,29 @@ std::vector<uint32_t> PartitionWriter::IndexesOf(size_t leaf,
   return ids;
 }
 
+void PartitionWriter::LogInserts(const Shares& shares, const std::vector<bool>* inserted) const {
+  std::map<size_t, std::pair<const TableDescriptor*, const Row*>> by_place;
+  for (const auto& [leaf, share] : shares) {
+    const TableDescriptor* const table = tree_.leaves()[leaf].table.get();
+    for (size_t i = 0; IsStreamed(*table) && i < share.places.size(); ++i) {
+      if (inserted != nullptr && !(*inserted)[share.places[i]]) continue;
+      by_place[share.places[i]] = {table, &share.rows[i]};
+    }
+  }
+  RowLog log(&context_);
+  for (const auto& [place, row] : by_place) log.Add(*row.first, nullptr, row.second);
+  log.Flush();
+}
+
 Task<SqlStatus> PartitionWriter::Insert(std::span<const Row> rows) {
   CO_ASSIGN_OR_RETURN(Shares shares, co_await SharesOf(rows));
   for (auto& [leaf, share] : shares) {
-    SqlStatus written = co_await writers_[leaf]->Insert(std::move(share.rows));
+    std::vector<Row> own =
+        IsStreamed(writers_[leaf]->table()) ? share.rows : std::exchange(share.rows, {});
+    SqlStatus written = co_await writers_[leaf]->Insert(std::move(own));
     CO_RETURN_IF_ERROR(written);
   }
+  LogInserts(shares, nullptr);
   co_return SqlStatus();
 }
 
@@ -126,6 +146,7 @@ Task<SqlStatus> PartitionWriter::TakeUnlessConflict(std::span<const Row> rows,
     CO_RETURN_IF_ERROR(done);
     for (size_t i = 0; i < taken.size(); ++i) (*free)[share.places[i]] = taken[i];
   }
+  if (writes) LogInserts(shares, free);
   co_return SqlStatus();
 }
 

@@ -53,6 +53,8 @@ class PartitionWriter {
 
   // The new rows, complete for their leaves.
   Task<SqlResult<Shares>> SharesOf(std::span<const Row> rows);
+  // `inserted` is by place; null: all rows were.
+  void LogInserts(const Shares& shares, const std::vector<bool>* inserted) const;
   Task<SqlStatus> Complete(size_t leaf, std::vector<Row>* rows);
   std::vector<uint32_t> IndexesOf(size_t leaf, std::span<const uint32_t> root_ids) const;
 

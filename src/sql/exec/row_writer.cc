@@ -10,8 +10,10 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
+#include "sql/catalog/inverted_index.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
+#include "sql/exec/row_log.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/exec/unique_lookup.h"
 #include "sql/expr/routine_calls.h"
@@ -41,22 +43,6 @@ bool HasVolatileCheck(const RowRules& rules) {
   return std::ranges::any_of(rules.checks, [](const CheckConstraint& check) {
     return CallsVolatileRoutine(*check.predicate);
   });
-}
-
-// Writes the entries of an inverted index in which two versions of a row differ.
-void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
-                     const Row& new_row, std::vector<kv::Key>* removed,
-                     std::vector<std::pair<kv::Key, std::string>>* puts) {
-  const std::vector<IndexEntry> before = IndexEntriesOf(table, index, old_row);
-  const std::vector<IndexEntry> after = IndexEntriesOf(table, index, new_row);
-  for (const IndexEntry& entry : before) {
-    if (std::ranges::binary_search(after, entry.key, {}, &IndexEntry::key)) continue;
-    removed->push_back(entry.key);
-  }
-  for (const IndexEntry& entry : after) {
-    if (std::ranges::binary_search(before, entry.key, {}, &IndexEntry::key)) continue;
-    if (Writable(index)) puts->emplace_back(entry.key, entry.value);
-  }
 }
 
 SqlError AlreadyModified(bool deletes) {
@@ -302,11 +288,13 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   if (WritesInBulk()) {
     SqlStatus added = co_await AddBulk(rows);
     CO_RETURN_IF_ERROR(added);
+    LogInserts(rows);
   } else {
     for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
     SqlStatus absent = co_await CheckAbsent(rows);
     CO_RETURN_IF_ERROR(absent);
     for (const Row& row : rows) PutRow(row);
+    LogInserts(rows);
     if (!exclusions_.idle()) {
       SqlStatus free = co_await exclusions_.Check(rows);
       CO_RETURN_IF_ERROR(free);
@@ -378,6 +366,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
       continue;
     }
     PutRow(rows[i]);
+    LogInserts(rows.subspan(i, 1));
     ++inserted_;
     if (!exclusions_.idle()) CO_RETURN_IF_ERROR(exclusions_.NoteDeferrable(rows[i]));
     if (!references_.idle()) added.push_back(rows[i]);
@@ -537,6 +526,7 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     CO_RETURN_IF_ERROR(unique);
   }
   for (auto& [key, value] : puts) context_->txn->Put(std::move(key), std::move(value));
+  LogUpdates(old_rows, new_rows, unique_keys_change);
   if (!exclusions_.idle()) {
     SqlStatus free = co_await exclusions_.Check(new_rows, old_rows);
     CO_RETURN_IF_ERROR(free);
@@ -637,7 +627,9 @@ Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<cons
 Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
   registration_.NoteChange();
   std::vector<OpenEntry> open;
+  RowLog log(context_);
   for (size_t i = 0; i < rows.size(); ++i) {
+    log.Add(*table_, &rows[i], nullptr);
     context_->txn->Delete(PrimaryKeyOf(*table_, rows[i]));
     for (const IndexDescriptor& index : table_->indexes) {
       if (index.primary) continue;
@@ -650,6 +642,7 @@ Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
       }
     }
   }
+  log.Flush();
   if (open.empty()) co_return SqlStatus();
   co_return co_await RemoveOpen(std::move(open), rows);
 }

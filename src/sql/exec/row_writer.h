@@ -15,6 +15,8 @@
 // Old index entries are derived from the row as the statement has read it. If a trigger or function
 // has changed the table since, the stored rows are compared with these first.
 //
+// Each change of a streamed table is also appended to the operation log (operation_log.h).
+//
 // Thread-compatible.
 #pragma once
 
@@ -45,6 +47,8 @@ class RowWriter {
 
   // For ON CONFLICT, which looks for the rows that it has written.
   void ReadOwnRows();
+  // For a partition, whose parent logs inserts in the order of the statement.
+  void LeaveInsertsUnlogged() { logs_inserts_ = false; }
 
   // Fills in the columns that follow from the others. REQUIRED of each row before it is written.
   SqlStatus Compute(Row* row) const;
@@ -129,6 +133,8 @@ class RowWriter {
                                      bool writes, std::vector<bool>* free);
   bool WritesInBulk() const;
   void PutRow(const Row& row);
+  void LogInserts(std::span<const Row> rows);
+  void LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows, bool keys_move);
   Task<SqlStatus> AddBulk(std::span<const Row> rows);
   Task<SqlStatus> Remove(std::span<const Row> rows);
 
@@ -141,6 +147,7 @@ class RowWriter {
   const bool calls_;
   bool reads_own_rows_ = false;
   bool assumes_unique_ = false;
+  bool logs_inserts_ = true;
   int64_t inserted_ = 0;
   std::set<kv::Key> planned_;       // unique keys of rows that FindUnlessConflict has let through
   std::optional<BulkWriter> bulk_;  // once something was written so

@@ -85,6 +85,26 @@ std::unique_ptr<SetGenerator> SubscriptionStatusRows(CallFrame& f) {
   return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kSubscriptionStatus}));
 }
 
+// (transactional, prefix, content)
+Datum EmitMessageFunction(CallFrame& f) {
+  ReplicationCall call{.kind = f.arg(0).as_bool() ? ReplicationKind::kEmitTransactionalMessage
+                                                  : ReplicationKind::kEmitMessage,
+                       .options = {StringArgument(f, 1), StringArgument(f, 2)}};
+  if (AskSession(f, CallOf(std::move(call))).is_null()) return Datum::Null();
+  const SharedRows answer = f.context.sequences->Rows();
+  return answer == nullptr || answer->empty() ? FromLsn(0) : answer->front().front();
+}
+
+template <ReplicationKind kind>
+std::unique_ptr<SetGenerator> ControlRows(CallFrame& f) {
+  return AskSessionForRows(f, CallOf({.kind = kind}));
+}
+
+// pg_class.relfilenode is the relation's OID too.
+Datum RelationFilenode(CallFrame& f) {
+  return f.arg(0);
+}
+
 const RelationFacts* FactsOrFail(CallFrame& f) {
   const RelationFacts* const facts =
       f.context.catalog == nullptr ? nullptr : f.context.catalog->relation_facts();
@@ -150,6 +170,24 @@ void AddReplicationFunctions(FunctionList* out) {
   add_changes("pg_logical_slot_peek_changes", SlotChangeRows<kPeek, false>, kText);
   add_changes("pg_logical_slot_get_binary_changes", SlotChangeRows<kGet, true>, kBytea);
   add_changes("pg_logical_slot_peek_binary_changes", SlotChangeRows<kPeek, true>, kBytea);
+  for (const TypeId content : {kText, kBytea}) {
+    add(Fn("pg_logical_emit_message", {kBool, kText, content}, kLsnType, EmitMessageFunction,
+           Volatility::kVolatile));
+  }
+  add(RowsFn(
+      "pg_control_system", {}, ControlRows<ReplicationKind::kControlSystem>,
+      {"pg_control_version", "catalog_version_no", "system_identifier", "pg_control_last_modified"},
+      {kInt4, kInt4, kInt8, kTimestampTz}));
+  add(RowsFn(
+      "pg_control_checkpoint", {}, ControlRows<ReplicationKind::kControlCheckpoint>,
+      {"checkpoint_lsn", "redo_lsn", "redo_wal_file", "timeline_id", "prev_timeline_id",
+       "full_page_writes", "next_xid", "next_oid", "next_multixact_id", "next_multi_offset",
+       "oldest_xid", "oldest_xid_dbid", "oldest_active_xid", "oldest_multi_xid",
+       "oldest_multi_dbid", "oldest_commit_ts_xid", "newest_commit_ts_xid", "checkpoint_time"},
+      {kLsnType, kLsnType, kText, kInt4, kInt4, kBool, kText, kOid, kXid, kXid, kXid, kOid, kXid,
+       kXid, kOid, kXid, kXid, kTimestampTz}));
+  out->push_back(
+      Fn("pg_relation_filenode", {kRegClass}, kOid, RelationFilenode, Volatility::kStable));
   add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType}, kVoid,
          AdvanceSubscription, Volatility::kVolatile));
   add(RowsFn("steno.subscription_status", {}, SubscriptionStatusRows,

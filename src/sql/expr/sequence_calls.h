@@ -41,6 +41,10 @@ struct ReplicationCall {
     kPeekChanges,
     kAdvanceSubscription,
     kSubscriptionStatus,
+    kEmitMessage,  // `options` are its prefix and its content
+    kEmitTransactionalMessage,
+    kControlSystem,
+    kControlCheckpoint,
   };
   Kind kind = Kind::kCreateSlot;
   std::string slot = {};

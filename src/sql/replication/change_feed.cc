@@ -5,9 +5,10 @@
 #include <utility>
 
 #include "absl/synchronization/mutex.h"
-#include "kv/api/keys.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
+#include "sql/schema/publications.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -18,12 +19,6 @@ constexpr size_t kQueuedBytesMax = 256 << 10;
 constexpr int64_t kWindowBytesMax = 64 << 20;
 constexpr int64_t kIdleEveryNs = 200'000'000;
 constexpr int kReadAttemptsMax = 4;
-
-// To a feed, history that was cleared with its table is gone for good, like what was collected.
-SqlError FeedError(kv::Error error) {
-  if (error.kind == kv::ErrorKind::kSnapshotTooOld) error.kind = kv::ErrorKind::kHistoryGone;
-  return FromKvError(error);
-}
 
 // Reads in flight. They may outlive the feed: one can wait long behind a large commit.
 struct PageReads {
@@ -64,23 +59,21 @@ ChangeFeed::ChangeFeed(const ReplicationEnv& env, FeedOptions options,
       plugin_(std::move(plugin)),
       consumer_(consumer),
       memory_(env.memory),
+      writer_(plugin_.get(), &queue_),
+      old_log_(env.db),
       resolved_(options_.after),
       catalog_read_(options_.after) {}
-
-Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> ChangeFeed::ReadSnapshot(kv::Timestamp at) {
-  const std::unique_ptr<kv::Txn> txn =
-      env_.db->Begin({.label = "change stream", .read_only = true, .as_of = at});
-  auto snapshot = co_await env_.catalog->LoadSnapshot(txn.get());
-  co_await txn->Rollback();
-  co_return snapshot;
-}
 
 Task<SqlStatus> ChangeFeed::CheckPublications() {
   const std::vector<std::string> names = plugin_->required_publications();
   if (names.empty()) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await ReadSnapshot(env_.db->Now()));
+  const std::unique_ptr<kv::Txn> txn =
+      env_.db->Begin({.label = "change stream", .read_only = true});
+  const auto existing = co_await ReadPublications(options_.database, /*lock=*/false, txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(existing);
   for (const std::string& name : names) {
-    if (FindPublication(PublicationsOf(*snapshot, options_.database), name) == nullptr) {
+    if (FindPublication(*existing, name) == nullptr) {
       co_return errors::UndefinedObject("publication", name);
     }
   }
@@ -88,22 +81,31 @@ Task<SqlStatus> ChangeFeed::CheckPublications() {
 }
 
 Task<SqlStatus> ChangeFeed::CloseTables() {
-  CO_ASSIGN_OR_RETURN(const CatalogPtr catalog, co_await LoadCatalog(env_.db->Now()));
-  std::vector<kv::Span> spans(1, CatalogSpan());
-  for (const StreamTable& table : catalog->tables()) spans.push_back(table.span());
+  CO_ASSIGN_OR_RETURN(const DecodingCatalog catalog, co_await LoadCatalog(env_.db->Now()));
+  std::vector<kv::Span> spans = {CatalogSpan(), LogChunks(options_.database)};
+  for (const StreamTable& table : catalog.tables->tables()) spans.push_back(table.span());
   co_return co_await ClosePast(env_.db, std::move(spans));
 }
 
-Task<SqlResult<ChangeFeed::CatalogPtr>> ChangeFeed::LoadCatalog(kv::Timestamp at) {
-  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await ReadSnapshot(at));
-  const Publications selected = plugin_->Select(*snapshot, options_.database);
+SqlResult<std::shared_ptr<const StreamCatalog>> ChangeFeed::MakeCatalog(
+    const CatalogEntries& entries) const {
+  ASSIGN_OR_RETURN(const auto snapshot, SnapshotOfEntries(entries));
+  return StreamCatalog::Make(snapshot, options_.database,
+                             plugin_->Select(*snapshot, options_.database), options_.settings,
+                             plugin_->sends_generated_columns());
+}
+
+Task<SqlResult<DecodingCatalog>> ChangeFeed::LoadCatalog(kv::Timestamp at) {
+  DecodingCatalog catalog;
+  CO_ASSIGN_OR_RETURN(catalog.entries, co_await ReadCatalogAt(env_.db, options_.database, at));
+  CO_ASSIGN_OR_RETURN(catalog.tables, MakeCatalog(catalog.entries));
   // A publication publishes nothing from before its creation, but it must not be gone.
-  if (selected.size() < plugin_->required_publications().size()) {
+  if (plugin_->Select(catalog.tables->snapshot(), options_.database).size() <
+      plugin_->required_publications().size()) {
     const SqlStatus exist = co_await CheckPublications();
     CO_RETURN_IF_ERROR(exist);
   }
-  co_return StreamCatalog::Make(snapshot, options_.database, selected, options_.settings,
-                                plugin_->sends_generated_columns());
+  co_return catalog;
 }
 
 Task<SqlResult<std::vector<kv::ChangePage>>> ChangeFeed::ReadPages(std::vector<kv::Span> spans,
@@ -138,24 +140,68 @@ Task<SqlResult<std::vector<kv::ChangePage>>> ChangeFeed::ReadPages(std::vector<k
 }
 
 Task<SqlStatus> ChangeFeed::FindCatalogCommits(kv::Timestamp upto) {
-  // Publications, comments and descriptors are beside each other.
-  std::vector<kv::Span> span(
-      1, kv::Span{kv::keys::Access(kPublicationsKind, 0), kv::keys::Descriptors().end});
-  for (;;) {
-    CO_ASSIGN_OR_RETURN(const auto pages, co_await ReadPages(span, catalog_read_, upto));
-    for (const kv::Change& change : pages[0].changes) catalog_commits_.insert(change.ts);
-    if (!pages[0].resume.has_value()) break;
-    span[0].start = *pages[0].resume;
+  for (std::vector<kv::Span> span(1, DecodingCatalogSpan());;) {
+    const auto pages = co_await ReadPages(span, catalog_read_, upto);
+    if (!pages.has_value() && pages.error().sqlstate == kHistoryGoneState) {
+      upto = env_.db->Now();
+      CO_ASSIGN_OR_RETURN(const auto undo, co_await ReadCatalogUndo(env_.db, options_.database,
+                                                                    catalog_read_, upto));
+      for (const kv::Change& change : undo) catalog_commits_.insert(change.ts);
+      break;
+    }
+    CO_RETURN_IF_ERROR(pages);
+    const kv::ChangePage& page = pages->front();
+    for (const kv::Change& change : page.changes) catalog_commits_.insert(change.ts);
+    if (!page.resume.has_value()) break;
+    span[0].start = *page.resume;
   }
   catalog_read_ = upto;
   co_return SqlStatus();
 }
 
-Task<SqlStatus> ChangeFeed::Gather(Tables tables, ChangeWindow* window) {
+Task<SqlResult<kv::ChangePage>> ChangeFeed::ReadLog(kv::Key from, kv::Timestamp upto) {
+  std::vector<kv::Span> span(1, LogChunks(options_.database, upto));
+  const bool resumes = !from.empty();
+  if (resumes) span[0].start = std::move(from);
+  if (span[0].start >= span[0].end) co_return kv::ChangePage();
+  auto recent = co_await ReadPages(span, resolved_, upto);
+  if (recent.has_value()) {
+    std::erase_if(recent->front().changes, [](const kv::Change& one) { return !one.value; });
+    co_return std::move(recent->front());
+  }
+  if (recent.error().sqlstate != kHistoryGoneState) co_return recent.error();
+  CO_ASSIGN_OR_RETURN(kv::ChangePage page,
+                      co_await old_log_.Read(span[0], resumes, resolved_, upto));
+  // After the read, because a scan does not notice that chunks were deleted.
+  CO_RETURN_IF_ERROR(co_await CheckLogReaches(env_.db, options_.database, resolved_));
+  co_return page;
+}
+
+void ChangeFeed::AddToWindow(const StreamTable* table, std::vector<kv::Change> changes,
+                             ChangeWindow* window) {
   // Other statements need the node's memory too.
   const int64_t budget = env_.memory == nullptr
                              ? kWindowBytesMax
                              : std::min(kWindowBytesMax, env_.memory->limit_bytes() / 4);
+  window->Add(table, std::move(changes));
+  // Only its size decides whether a commit is read in passes, which orders it differently: a
+  // consumer that resumes within the commit needs the same order again.
+  while (window->bytes() > budget ||
+         (!memory_.Resize(window->bytes()) && window->has_several_commits())) {
+    window->Halve();
+  }
+}
+
+Task<SqlStatus> ChangeFeed::GatherLog(ChangeWindow* window) {
+  for (std::optional<kv::Key> from = ""; from.has_value() && !window->collapsed();) {
+    CO_ASSIGN_OR_RETURN(kv::ChangePage page, co_await ReadLog(*from, window->upto()));
+    AddToWindow(nullptr, std::move(page.changes), window);
+    from = std::move(page.resume);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ChangeFeed::Gather(Tables tables, ChangeWindow* window) {
   std::deque<std::pair<const StreamTable*, kv::Span>> unread;
   for (const StreamTable* table : tables) unread.emplace_back(table, table->span());
   while (!unread.empty() && !window->collapsed()) {
@@ -167,13 +213,7 @@ Task<SqlStatus> ChangeFeed::Gather(Tables tables, ChangeWindow* window) {
     for (kv::ChangePage& page : pages) {
       const auto [table, span] = std::move(unread.front());
       unread.pop_front();
-      window->Add(table, std::move(page.changes));
-      // Only its size decides whether a commit is read in passes, which orders it differently: a
-      // consumer that resumes within the commit needs the same order again.
-      while (window->bytes() > budget ||
-             (!memory_.Resize(window->bytes()) && window->has_several_commits())) {
-        window->Halve();
-      }
+      AddToWindow(table, std::move(page.changes), window);
       if (page.resume.has_value()) unread.emplace_back(table, kv::Span{*page.resume, span.end});
     }
   }
@@ -194,7 +234,7 @@ Task<SqlStatus> ChangeFeed::Advance(kv::Timestamp target) {
 
 Task<SqlStatus> ChangeFeed::AdvanceBy(uint64_t length) {
   const kv::Timestamp target(resolved_.raw() + length);
-  if (catalog_ == nullptr) {
+  if (catalog_.tables == nullptr) {
     CO_ASSIGN_OR_RETURN(catalog_, co_await LoadCatalog(resolved_));
   }
   SqlStatus status;
@@ -214,12 +254,16 @@ Task<SqlStatus> ChangeFeed::AdvanceBy(uint64_t length) {
 
 Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   Tables tables;
-  for (const StreamTable& table : catalog_->tables()) tables.push_back(&table);
+  for (const StreamTable& table : catalog_.tables->tables()) {
+    if (!IsStreamed(*table.stored)) tables.push_back(&table);
+  }
   ChangeWindow window(resolved_, upto);
   SqlStatus status = co_await Gather(tables, &window);
+  if (status.has_value()) status = co_await GatherLog(&window);
   CO_RETURN_IF_ERROR(status);
   if (window.collapsed()) {
-    status = co_await SendInPasses(tables);
+    status = co_await SendLogInPages();
+    if (status.has_value()) status = co_await SendChangesOf(tables);
     if (status.has_value()) EndCommit(resolved_.Next());
     co_return status;
   }
@@ -228,8 +272,7 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
     if (full()) co_return status;
     const kv::Timestamp commit = changes[begin].change.ts;
     while (end < changes.size() && changes[end].change.ts == commit) ++end;
-    auto rows = OrderTransaction(std::span(changes).subspan(begin, end - begin));
-    status = co_await SendRows(commit, std::move(rows));
+    status = co_await SendCommit(std::span(changes).subspan(begin, end - begin));
     CO_RETURN_IF_ERROR(status);
     EndCommit(commit);
   }
@@ -237,11 +280,45 @@ Task<SqlStatus> ChangeFeed::SendWindow(kv::Timestamp upto) {
   co_return status;
 }
 
+LogDecoder ChangeFeed::NewDecoder(kv::Timestamp commit) {
+  return {commit, &catalog_, [this](const CatalogEntries& own) { return MakeCatalog(own); },
+          &writer_};
+}
+
+// The changes are in key order, in which the log follows all tables.
+Task<SqlStatus> ChangeFeed::SendCommit(std::span<const StreamChange> changes) {
+  const kv::Timestamp commit = changes[0].change.ts;
+  const auto log = std::ranges::find(changes, nullptr, &StreamChange::table);
+  LogDecoder decoder = NewDecoder(commit);
+  for (auto chunk = log; chunk != changes.end(); ++chunk) {
+    CO_RETURN_IF_ERROR(decoder.Add(chunk->change.value.value_or("")));
+    CO_RETURN_IF_ERROR(co_await SendIfFull());
+  }
+  CO_RETURN_IF_ERROR(decoder.Finish());
+  auto rows = OrderTransaction({changes.begin(), log});
+  co_return co_await SendRows(commit, std::move(rows));
+}
+
+Task<SqlStatus> ChangeFeed::SendLogInPages() {
+  const kv::Timestamp commit = resolved_.Next();
+  LogDecoder decoder = NewDecoder(commit);
+  for (std::optional<kv::Key> from = ""; from.has_value();) {
+    CO_ASSIGN_OR_RETURN(kv::ChangePage page, co_await ReadLog(*from, commit));
+    for (const kv::Change& chunk : page.changes) {
+      CO_RETURN_IF_ERROR(decoder.Add(chunk.value.value_or("")));
+      CO_RETURN_IF_ERROR(co_await SendIfFull());
+    }
+    from = std::move(page.resume);
+  }
+  co_return decoder.Finish();
+}
+
 Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const kv::Timestamp commit = resolved_.Next();
-  CO_ASSIGN_OR_RETURN(CatalogPtr next, co_await LoadCatalog(commit));
-  const CatalogCommit plan = PlanCatalogCommit(*catalog_, *next);
-  SqlStatus status = co_await SendChangesOf(plan.replaced);
+  CO_ASSIGN_OR_RETURN(DecodingCatalog next, co_await LoadCatalog(commit));
+  const CatalogCommit plan = PlanCatalogCommit(*catalog_.tables, *next.tables);
+  SqlStatus status = co_await SendLogInPages();
+  if (status.has_value()) status = co_await SendChangesOf(plan.replaced);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.deleted) {
     status = co_await SendAllRows(table, RowOp::kDelete);
@@ -249,10 +326,9 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   }
   catalog_ = std::move(next);
   plugin_->ForgetTables();
-  if (!plan.truncated.empty()) {
-    BeginOnce(commit);
-    plugin_->Truncate(*catalog_, plan.truncated, &queue_);
-  }
+  Truncation truncation;
+  for (const StreamTable* table : plan.truncated) truncation.tables.push_back(table->published);
+  writer_.Truncate(commit, *catalog_.tables, truncation);
   status = co_await SendChangesOf(plan.kept);
   CO_RETURN_IF_ERROR(status);
   for (const StreamTable* table : plan.filled) {
@@ -319,21 +395,19 @@ Task<SqlStatus> ChangeFeed::SendAllRows(const StreamTable* table, RowOp op) {
 Task<SqlStatus> ChangeFeed::SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows) {
   CO_RETURN_IF_ERROR(rows);
   for (const RowChange& row : *rows) {
-    BeginOnce(commit);
-    CO_RETURN_IF_ERROR(plugin_->Change(*catalog_, row, &queue_));
-    if (queue_.bytes() < kQueuedBytesMax) continue;
-    const SqlStatus sent = co_await consumer_->Send(queue_.Take());
-    CO_RETURN_IF_ERROR(sent);
+    CO_RETURN_IF_ERROR(writer_.Change(commit, *catalog_.tables, row));
+    CO_RETURN_IF_ERROR(co_await SendIfFull());
   }
   co_return SqlStatus();
 }
 
-void ChangeFeed::BeginOnce(kv::Timestamp commit) {
-  if (!std::exchange(in_transaction_, true)) plugin_->Begin(commit, &queue_);
+Task<SqlStatus> ChangeFeed::SendIfFull() {
+  if (queue_.bytes() < kQueuedBytesMax) co_return SqlStatus();
+  co_return co_await consumer_->Send(queue_.Take());
 }
 
 void ChangeFeed::EndCommit(kv::Timestamp commit) {
-  if (std::exchange(in_transaction_, false)) plugin_->Commit(&queue_);
+  writer_.End();
   resolved_ = commit;
 }
 

@@ -1,27 +1,31 @@
 // ChangeFeed: the commits of a database in timestamp order, as messages of an output plugin.
 //
-//   kv::Db::Changes ─► ChangeWindow ─► OrderTransaction ─► OutputPlugin ─► FeedConsumer
-//     by table           by time          by operation
+//   operation log ─► ChangeWindow ─┬─► LogDecoder ───────┬─► OutputPlugin ─► FeedConsumer
+//   row versions  ─►    by time    └─► OrderTransaction ─┘
+//
+// Row versions are read only for tables that were not streamed tables at the time, as before the
+// cluster was finalized. They yield a commit's net effect.
 //
 // Each Advance reads one window. A window ends before the next commit that changes the catalog;
 // that commit is a window of its own, in which tables may also be truncated, created or rewritten.
-// A commit that does not fit in memory is read three times, for its deletes, updates and inserts.
+// Of a commit that does not fit in memory, the log is read page by page, and row versions three
+// times: for deletes, updates and inserts.
 //
 // Thread-compatible.
 #pragma once
 
 #include <memory>
 #include <set>
-#include <string_view>
+#include <span>
 #include <vector>
 
 #include "sql/changes/change_window.h"
+#include "sql/changes/log_decoder.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/replication/environment.h"
+#include "sql/replication/log_reader.h"
 
 namespace steno::sql {
-
-inline constexpr std::string_view kHistoryGoneState = "72000";
 
 // An error from either method ends the feed.
 class FeedConsumer {
@@ -57,26 +61,32 @@ class ChangeFeed {
   bool full() const { return options_.messages_max > 0 && queue_.total() >= options_.messages_max; }
 
  private:
-  using CatalogPtr = std::shared_ptr<const StreamCatalog>;
   using Tables = std::vector<const StreamTable*>;
 
-  Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> ReadSnapshot(kv::Timestamp at);
-  Task<SqlResult<CatalogPtr>> LoadCatalog(kv::Timestamp at);
+  Task<SqlResult<DecodingCatalog>> LoadCatalog(kv::Timestamp at);
+  SqlResult<std::shared_ptr<const StreamCatalog>> MakeCatalog(const CatalogEntries& entries) const;
   // Returns the first page of each span.
   Task<SqlResult<std::vector<kv::ChangePage>>> ReadPages(std::vector<kv::Span> spans,
                                                          kv::Timestamp after, kv::Timestamp upto);
   Task<SqlStatus> FindCatalogCommits(kv::Timestamp upto);
+  // Returns the chunks from the key `from` on of the commits in (resolved_, upto].
+  Task<SqlResult<kv::ChangePage>> ReadLog(kv::Key from, kv::Timestamp upto);
+  void AddToWindow(const StreamTable* table, std::vector<kv::Change> changes, ChangeWindow* window);
   Task<SqlStatus> Gather(Tables tables, ChangeWindow* window);
+  Task<SqlStatus> GatherLog(ChangeWindow* window);
 
   Task<SqlStatus> AdvanceBy(uint64_t length);
   Task<SqlStatus> SendWindow(kv::Timestamp upto);
   Task<SqlStatus> SendCatalogCommit();
-  // These three send parts of the commit at resolved_.Next().
+  Task<SqlStatus> SendCommit(std::span<const StreamChange> changes);
+  // These four send parts of the commit at resolved_.Next().
+  Task<SqlStatus> SendLogInPages();
   Task<SqlStatus> SendChangesOf(Tables tables);
   Task<SqlStatus> SendInPasses(Tables tables);
   Task<SqlStatus> SendAllRows(const StreamTable* table, RowOp op);
   Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
-  void BeginOnce(kv::Timestamp commit);
+  LogDecoder NewDecoder(kv::Timestamp commit);
+  Task<SqlStatus> SendIfFull();
   void EndCommit(kv::Timestamp commit);
 
   const ReplicationEnv env_;
@@ -85,11 +95,12 @@ class ChangeFeed {
   FeedConsumer* const consumer_;
   MemoryShare memory_;
   MessageQueue queue_;
-  CatalogPtr catalog_;  // as of resolved_
+  CommitWriter writer_;
+  LogScanner old_log_;
+  DecodingCatalog catalog_;  // as of resolved_
   kv::Timestamp resolved_;
   kv::Timestamp catalog_read_;               // catalog_commits_ is complete up to this time
   std::set<kv::Timestamp> catalog_commits_;  // above resolved_
-  bool in_transaction_ = false;
   // A range refuses a window in which one row has changed too often. Nothing of it was sent then.
   bool window_too_long_ = false;
   uint64_t window_max_ = UINT64_MAX;  // in raw timestamps

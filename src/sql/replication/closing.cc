@@ -7,6 +7,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/replication_records.h"
+#include "sql/changes/log_format.h"
 
 namespace steno::sql {
 namespace {
@@ -32,7 +33,7 @@ Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans) {
 }
 
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
-  std::vector<kv::Span> catalog(1, CatalogSpan());
+  std::vector<kv::Span> catalog = {CatalogSpan(), LogChunks(database)};
   const SqlStatus closed = co_await ClosePast(env.db, std::move(catalog));
   CO_RETURN_IF_ERROR(closed);
   const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});

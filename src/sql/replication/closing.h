@@ -13,7 +13,7 @@
 namespace steno::sql {
 
 Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans);
-// Closes the catalog and the tables of `database`.
+// Closes the catalog, and the tables and the operation log of `database`.
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database);
 
 bool ChangesPublications(const kv::Txn& txn);

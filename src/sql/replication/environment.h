@@ -13,6 +13,7 @@
 namespace steno::sql {
 
 class SourceConnector;  // source.h
+class TableLocks;       // sql/services/table_locks.h
 
 // Everything outlives its users.
 struct ReplicationEnv {
@@ -24,6 +25,7 @@ struct ReplicationEnv {
   const kv::ClusterSettings* settings = nullptr;  // null: the defaults
   SourceConnector* sources = nullptr;             // null: this node cannot subscribe
   uint64_t system_id = 0;                         // of the cluster
+  TableLocks* table_locks = nullptr;              // null: schema changes do not wait for writers
 
   int64_t now_us() const { return db->Now().wall_us(); }
   int64_t slot_retention_us() const {
@@ -35,6 +37,9 @@ struct ReplicationEnv {
 // How long a UseLease lasts, and how often its holder renews it.
 inline constexpr int64_t kUseLeaseUs = 6'000'000;
 inline constexpr int64_t kRenewEveryNs = 1'000'000'000;
+
+// Waits for so many microseconds. Fails if the statement is cancelled, also for 0.
+using PauseFunction = std::function<Task<SqlStatus>(int64_t)>;
 
 using TxnStep = std::function<Task<SqlStatus>(kv::Txn*)>;
 // Runs `step` in a new transaction and commits it. Retries after conflicts.

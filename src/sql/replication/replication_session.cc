@@ -11,6 +11,7 @@
 #include "sql/exec/memory_account.h"
 #include "sql/expr/snapshot_id.h"
 #include "sql/replication/closing.h"
+#include "sql/replication/log_maintenance.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/publications.h"
 #include "sql/types/errors.h"
@@ -59,6 +60,26 @@ SqlResult<PluginOptions> PairOptions(const std::vector<std::string>& words) {
   return options;
 }
 
+bool MayHoldLocks(const kv::Txn& txn) {
+  return txn.buffered_bytes() > 0 || txn.costs().locking_ns > 0;
+}
+
+// Every commit is durable, so the present is a checkpoint. Fields that have no meaning are NULL.
+Row ControlRow(CallKind kind, const ReplicationEnv& env) {
+  constexpr size_t kCheckpointColumns = 18;
+  const kv::Timestamp now = env.db->Now();
+  Row row;
+  if (kind == CallKind::kControlSystem) {
+    row = {Datum::Null(), Datum::Null(), Datum::Int(static_cast<int64_t>(env.system_id))};
+  } else {
+    const Datum timeline = Datum::Int(1);  // as in IDENTIFY_SYSTEM
+    row = {FromLsn(now.raw()), FromLsn(now.raw()), Datum::Null(), timeline, timeline};
+    row.resize(kCheckpointColumns - 1, Datum::Null());
+  }
+  row.push_back(Datum::Int(now.wall_us() - kProtocolEpochUs));
+  return row;
+}
+
 int64_t SenderTimeoutUs(const FunctionHost& session) {
   for (const FunctionHost::Setting& setting : session.AllSettings()) {
     if (setting.name == "wal_sender_timeout") return std::stoll(setting.value) * 1000;
@@ -85,7 +106,7 @@ SlotUser ReplicationSession::NewSlotUser() const {
 }
 
 Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::string plugin,
-                                                         bool temporary) {
+                                                         bool temporary, bool may_wait) {
   if (env_.settings != nullptr && !kv::HasFormat(*env_.settings, kv::ClusterFormat::kPlacement)) {
     co_return NeedsFinalizedCluster("logical replication");
   }
@@ -93,8 +114,9 @@ Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::
   slot.name = name;
   slot.plugin = std::move(plugin);
   slot.temporary = temporary;
-  CO_ASSIGN_OR_RETURN(const SlotPtr use,
-                      co_await SlotUse::Create(env_, std::move(slot), NewSlotUser()));
+  PauseFunction pause = may_wait ? host_.pause : nullptr;
+  CO_ASSIGN_OR_RETURN(const SlotPtr use, co_await SlotUse::Create(env_, std::move(slot),
+                                                                  NewSlotUser(), std::move(pause)));
   if (temporary) {
     temporary_slots_[name] = use;
   } else {
@@ -198,8 +220,9 @@ Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
              : "CREATE_REPLICATION_SLOT ... (SNAPSHOT 'export') must not be called inside a "
                "transaction");
   }
-  CO_ASSIGN_OR_RETURN(const uint64_t start,
-                      co_await CreateSlot(command.slot, command.plugin, command.temporary));
+  const bool may_wait = !host_.in_transaction_block() || !MayHoldLocks(*host_.transaction());
+  CO_ASSIGN_OR_RETURN(const uint64_t start, co_await CreateSlot(command.slot, command.plugin,
+                                                                command.temporary, may_wait));
 
   const std::string snapshot = FormatSnapshotId(start - 1);
   if (uses) {
@@ -240,6 +263,12 @@ Task<SqlStatus> ReplicationSession::RunStart(const ReplicationCommand* command, 
 // --- Functions ---
 
 Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCall call) {
+  if (call.kind == CallKind::kEmitMessage || call.kind == CallKind::kEmitTransactionalMessage) {
+    co_return co_await EmitMessage(&call);
+  }
+  if (call.kind == CallKind::kControlSystem || call.kind == CallKind::kControlCheckpoint) {
+    co_return std::vector<Row>(1, ControlRow(call.kind, env_));
+  }
   const bool of_subscription =
       call.kind == CallKind::kAdvanceSubscription || call.kind == CallKind::kSubscriptionStatus;
   SqlStatus status = co_await CheckRole(/*replication_is_enough=*/!of_subscription);
@@ -251,8 +280,9 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   } else if (call.kind == CallKind::kAdvanceSubscription) {
     status = co_await AdvanceSubscription(host_.transaction(), call);
   } else if (call.kind == CallKind::kCreateSlot) {
+    const bool may_wait = !MayHoldLocks(*host_.transaction());
     CO_ASSIGN_OR_RETURN(const uint64_t start,
-                        co_await CreateSlot(call.slot, call.plugin, call.temporary));
+                        co_await CreateSlot(call.slot, call.plugin, call.temporary, may_wait));
     rows.emplace_back().push_back(Datum::String(call.slot));
     rows.back().push_back(FromLsn(start));
   } else if (call.kind == CallKind::kDropSlot) {
@@ -268,6 +298,32 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   }
   CO_RETURN_IF_ERROR(status);
   co_return rows;
+}
+
+Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const ReplicationCall* call) {
+  if (!HasOperationLogs(env_)) co_return NeedsFinalizedCluster("pg_logical_emit_message()");
+  const DescriptorId database = host_.session->database_id();
+  const bool transactional = call->kind == CallKind::kEmitTransactionalMessage;
+  std::string entry;
+  AppendLogEntry({.kind = LogEntry::Kind::kMessage,
+                  .flags = transactional ? LogEntry::kTransactional : uint8_t{0},
+                  .key = call->options[0],
+                  .value = call->options[1]},
+                 &entry);
+  CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(env_.db, database));
+  kv::Timestamp position = env_.db->Now();
+  if (capture != Capture::kNone && transactional) {
+    host_.log->Append(host_.transaction(), database, entry);
+  } else if (capture != Capture::kNone) {
+    const std::unique_ptr<kv::Txn> txn = env_.db->Begin({.label = "replication"});
+    OperationLog log;
+    log.Begin(*txn);
+    log.Append(txn.get(), database, entry);
+    const auto committed = co_await txn->Commit();
+    if (!committed.has_value()) co_return FromKvError(committed.error());
+    position = committed->Next();
+  }
+  co_return std::vector<Row>(1, Row(1, FromLsn(position.raw())));
 }
 
 Task<SqlStatus> ReplicationSession::AdvanceSlot(const ReplicationCall* call, SlotUse* slot,

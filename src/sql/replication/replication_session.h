@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sql/changes/replication_protocol.h"
+#include "sql/exec/operation_log.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/sequence_calls.h"
 #include "sql/replication/slots.h"
@@ -25,6 +26,7 @@ class ReplicationSession {
     std::function<FormatSettings()> format;
     std::function<bool()> in_transaction_block;
     std::function<kv::Txn*()> transaction;  // of the statement that runs
+    OperationLog* log = nullptr;
     std::function<Task<SqlStatus>(std::string)> run_sql;
   };
   ReplicationSession(const ReplicationEnv& env, Host host) : env_(env), host_(std::move(host)) {}
@@ -41,8 +43,10 @@ class ReplicationSession {
   // 42501 unless the current role is a superuser or, if that is enough, has REPLICATION.
   Task<SqlStatus> CheckRole(bool replication_is_enough);
   SlotUser NewSlotUser() const;
-  // Returns the slot's first position.
-  Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary);
+  // Returns the slot's first position. `may_wait`: for the writers of tables that it is the first
+  // to stream, which is possible unless the session is one of them.
+  Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary,
+                                       bool may_wait);
   Task<SqlStatus> DropSlot(std::string name, bool wait);
   Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);
   // Stores the slot's position and releases it. Returns `outcome` if that is an error. If the
@@ -56,6 +60,8 @@ class ReplicationSession {
                            ReplicationClient* client);
   Task<SqlStatus> ReadChanges(const ReplicationCall* call, SlotUse* slot, std::vector<Row>* rows);
   Task<SqlStatus> AdvanceSlot(const ReplicationCall* call, SlotUse* slot, std::vector<Row>* rows);
+
+  Task<SqlResult<std::vector<Row>>> EmitMessage(const ReplicationCall* call);
 
   const ReplicationEnv env_;
   const Host host_;

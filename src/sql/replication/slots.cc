@@ -7,9 +7,11 @@
 
 #include "absl/synchronization/mutex.h"
 #include "base/log.h"
+#include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/replication/closing.h"
+#include "sql/replication/log_maintenance.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -28,6 +30,9 @@ using SlotEdit = std::function<SqlStatus(std::optional<Slot>*)>;
 
 Task<SqlStatus> EditSlotIn(kv::Txn* txn, std::string name, const SlotEdit* edit) {
   CO_ASSIGN_OR_RETURN(std::optional<Slot> slot, co_await LockSlot(txn, name));
+  const auto epoch = co_await kv::ReadHistoryEpoch(txn);
+  if (!epoch.has_value()) co_return FromKvError(epoch.error());
+  if (slot.has_value() && slot->began < epoch->raw()) slot->lost = true;
   CO_RETURN_IF_ERROR((*edit)(&slot));
   slot.has_value() ? PutSlot(txn, *slot) : DeleteSlot(txn, name);
   co_return SqlStatus();
@@ -36,6 +41,11 @@ Task<SqlStatus> EditSlotIn(kv::Txn* txn, std::string name, const SlotEdit* edit)
 Task<SqlStatus> EditSlot(kv::Db* db, std::string name, SlotEdit edit) {
   TxnStep step = [&](kv::Txn* txn) { return EditSlotIn(txn, name, &edit); };
   co_return co_await CommitWithRetries(db, std::move(step));
+}
+
+Task<SqlStatus> AddSlotIn(kv::Txn* txn, const Slot* slot, const SlotEdit* edit, bool logs) {
+  if (logs) CO_RETURN_IF_ERROR(co_await OpenLog(txn, slot->database, slot->capture()));
+  co_return co_await EditSlotIn(txn, slot->name, edit);
 }
 
 bool SlotExists(const std::optional<Slot>& slot, int64_t now_us) {
@@ -85,6 +95,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
       return SlotLeaseExpired(own.name);
     }
     own.lost = own.lost || (*stored)->lost;
+    own.logged_from = std::max(own.logged_from, (*stored)->logged_from);
     MoveSlot((*stored)->confirmed, (*stored)->consumer, &own);
     own.lease.expires_us = state->env.now_us() + kUseLeaseUs;
     *stored = own;
@@ -96,6 +107,7 @@ Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step)
   absl::MutexLock lock(&state->mu);
   if (stored.has_value()) {
     state->slot.lease = own.lease;
+    state->slot.logged_from = std::max(state->slot.logged_from, own.logged_from);
     state->slot.lost = state->slot.lost || own.lost;
   } else if (stored.error().sqlstate == sqlstate::kObjectInUse) {
     state->slot.lease.expires_us = 0;
@@ -130,16 +142,13 @@ SlotUse::~SlotUse() {
 }
 
 Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Slot slot,
-                                                          SlotUser user) {
+                                                          SlotUser user, PauseFunction pause) {
   CO_RETURN_IF_ERROR(CheckSlotName(slot.name));
   CO_RETURN_IF_ERROR(CheckPluginName(slot.plugin));
-  const kv::Timestamp start = env.db->Now();
-  std::vector<kv::Span> all = {CatalogSpan(),
-                               {kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}};
-  SqlStatus status = co_await ClosePast(env.db, std::move(all));
-  CO_RETURN_IF_ERROR(status);
+  // If the node fails before the slot is complete, it goes with its lease.
+  const bool temporary = std::exchange(slot.temporary, true);
   slot.database = user.database;
-  slot.confirmed = slot.consumer.confirmed = start.Next().raw();
+  slot.began = slot.confirmed = slot.consumer.confirmed = env.db->Now().raw();
   SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
     if (SlotExists(*stored, env.now_us())) {
       return errors::DuplicateObject("replication slot", slot.name);
@@ -148,9 +157,38 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Sl
     *stored = slot;
     return {};
   };
-  status = co_await EditSlot(env.db, slot.name, std::move(edit));
-  CO_RETURN_IF_ERROR(status);
-  co_return std::make_unique<SlotUse>(env, std::move(slot));
+  TxnStep step = [&](kv::Txn* txn) { return AddSlotIn(txn, &slot, &edit, HasOperationLogs(env)); };
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(step)));
+  auto use = std::make_unique<SlotUse>(env, std::move(slot));
+  const SqlStatus begun = co_await use->Begin(temporary, user.process_id, std::move(pause));
+  if (begun.has_value()) co_return std::move(use);
+  (void)co_await use->Drop();  // otherwise its lease expires
+  co_return begun.error();
+}
+
+Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction pause) {
+  constexpr int64_t kRetryUs = 300'000;
+  const ReplicationEnv& env = state_->env;
+  bool logged = false;
+  while (HasOperationLogs(env)) {
+    CO_ASSIGN_OR_RETURN(logged, co_await MarkTables(env, slot().database, -1 - process_id));
+    if (logged || !pause) break;
+    CO_RETURN_IF_ERROR(co_await pause(kRetryUs));
+  }
+  const uint64_t start = env.db->Now().Next().raw();
+  std::vector<kv::Span> all = {CatalogSpan(),
+                               {kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}};
+  CO_RETURN_IF_ERROR(co_await ClosePast(env.db, std::move(all)));
+  {
+    absl::MutexLock lock(&state_->mu);
+    Slot& own = state_->slot;
+    own.temporary = temporary;
+    own.confirmed = own.consumer.confirmed = start;
+    if (logged) own.logged_from = start;
+  }
+  // Release stores the others.
+  if (!temporary) co_return SqlStatus();
+  co_return co_await Save();
 }
 
 Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Acquire(ReplicationEnv env, std::string name,
@@ -185,8 +223,8 @@ SqlStatus SlotUse::Check() const {
   if (!slot.lost) return {};
   return UnreadableSlot(slot.name)
       .WithDetail(
-          "The slot is lost: it lagged by more than steno.slot_retention, or a dropped or "
-          "truncated table was cleared to free a full disk.")
+          "The slot is lost: it lagged by more than steno.slot_retention, steno debug recover may "
+          "have discarded commits, or rows that it needed were cleared to free a full disk.")
       .WithHint("Drop the slot, create it again, and copy the tables again.");
 }
 
@@ -232,15 +270,38 @@ Task<SqlStatus> SlotUse::Drop() {
   return StoreSlot(state_, LeaseStep::kDrop);
 }
 
+int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot) {
+  // Row versions are kept for a day at most.
+  constexpr int64_t kVersionsUsMax = int64_t{23} * 3600 * 1'000'000;
+  return std::min(env.slot_retention_us(), slot.ReadsOnlyLog() ? INT64_MAX : kVersionsUsMax);
+}
+
+Task<SqlStatus> NoteSlotIsLogged(kv::Db* db, Slot seen, uint64_t position) {
+  SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
+    if (stored->has_value() && (*stored)->began == seen.began) {
+      (*stored)->logged_from = std::max((*stored)->logged_from, position);
+    }
+    return {};
+  };
+  co_return co_await EditSlot(db, seen.name, std::move(edit));
+}
+
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records) {
+  if (records->slots.empty()) co_return SqlStatus();
+  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
+  const auto epoch = co_await kv::ReadHistoryEpoch(txn.get());
+  co_await txn->Rollback();
+  if (!epoch.has_value()) co_return FromKvError(epoch.error());
   const auto is_overdue = [&](const Slot& slot) {
     // A running stream gets the time to release a transaction that is overdue, and to store that.
     const bool streams = slot.stream.running && slot.lease.IsHeld(records->now_us);
-    const int64_t lag_max_us = env.slot_retention_us() + (streams ? 2 * kUseLeaseUs : 0);
+    const int64_t lag_max_us = RetentionUs(env, slot) + (streams ? 2 * kUseLeaseUs : 0);
     return !slot.lost && records->now_us - kv::Timestamp(slot.confirmed).wall_us() > lag_max_us;
   };
   for (const Slot& seen : records->slots) {
-    if (SlotExists(seen, records->now_us) && !is_overdue(seen)) continue;
+    // Any edit marks such a slot as lost.
+    const bool outdated = !seen.lost && seen.began < epoch->raw();
+    if (SlotExists(seen, records->now_us) && !is_overdue(seen) && !outdated) continue;
     bool lost = false;
     SlotEdit edit = [&](std::optional<Slot>* stored) -> SqlStatus {
       if (!SlotExists(*stored, records->now_us)) stored->reset();
@@ -250,6 +311,7 @@ Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* record
     };
     const SqlStatus edited = co_await EditSlot(env.db, seen.name, std::move(edit));
     CO_RETURN_IF_ERROR(edited);
+    if (outdated) LOG_WARN("replication: a slot is lost after a recovery slot={}", seen.name);
     if (lost) LOG_WARN("replication: a slot lagged too far and is lost slot={}", seen.name);
   }
   co_return SqlStatus();

@@ -25,9 +25,11 @@ struct SlotUser {
 // Thread-compatible. If it is destroyed without Release or Drop, the lease expires.
 class SlotUse {
  public:
-  // The new slot begins at the present. 42602, 42710, 58P01.
+  // The new slot begins at the present. If it is the first to stream a table, it waits for that
+  // table's writers, and calls `pause` meanwhile; if that is empty, such tables are left to the
+  // background. 42602, 42710, 58P01.
   static Task<SqlResult<std::unique_ptr<SlotUse>>> Create(ReplicationEnv env, Slot slot,
-                                                          SlotUser user);
+                                                          SlotUser user, PauseFunction pause);
   // 42704; 55006 if it is in use.
   static Task<SqlResult<std::unique_ptr<SlotUse>>> Acquire(ReplicationEnv env, std::string name,
                                                            SlotUser user);
@@ -55,11 +57,17 @@ class SlotUse {
   struct State;
 
  private:
+  Task<SqlStatus> Begin(bool temporary, int32_t process_id, PauseFunction pause);
+
   const std::shared_ptr<State> state_;
 };
 
-// Marks the slots among `records` as lost that lag beyond steno.slot_retention, and deletes the
-// temporary slots of failed nodes.
+// Returns how far the slot may lag, in microseconds.
+int64_t RetentionUs(const ReplicationEnv& env, const Slot& slot);
+// Records that all tables which the slot can carry are streamed tables from `position` on.
+Task<SqlStatus> NoteSlotIsLogged(kv::Db* db, Slot seen, uint64_t position);
+// Marks the slots among `records` as lost that lag beyond their retention or are of an earlier
+// history epoch, and deletes the temporary slots of failed nodes.
 Task<SqlStatus> ExpireSlots(ReplicationEnv env, const ReplicationRecords* records);
 // Returns the age of the oldest confirmed position, in microseconds; lost slots do not count.
 int64_t OldestSlotLagUs(const ReplicationRecords& records);

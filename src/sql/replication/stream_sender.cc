@@ -100,7 +100,7 @@ void StreamSender::ReportProgress() {
   slot_->Report(confirmations_.confirmed(), stream_);
   // The slot of a client that has been sent everything must not be lost while its tables are idle.
   const kv::Timestamp now = env_.db->Now();
-  const int64_t retention_us = env_.slot_retention_us();
+  const int64_t retention_us = RetentionUs(env_, slot_->slot());
   const Confirmations::Transaction& last = confirmations_.last();
   Slot::Consumer consumer = slot_->slot().consumer;
   if (last.end > consumer.confirmed && kv::Timestamp(last.end) < now.Plus(-retention_us)) {

@@ -34,9 +34,6 @@ class ReplicationClient {
   virtual void EndStream() = 0;
 };
 
-// Waits for so many microseconds. Fails if the statement is cancelled, also for 0.
-using PauseFunction = std::function<Task<SqlStatus>(int64_t)>;
-
 class StreamSender final : private FeedConsumer {
  public:
   // The pointers outlive it. A client that is silent for `timeout_us` is dropped, unless that is 0.

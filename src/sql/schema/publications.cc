@@ -17,9 +17,6 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
-namespace {
-
-using PublicationOp = ast::PublicationStatement::Op;
 
 Task<SqlResult<Publications>> ReadPublications(DescriptorId database, bool lock, kv::Txn* txn) {
   kv::GetOptions options;
@@ -31,6 +28,10 @@ Task<SqlResult<Publications>> ReadPublications(DescriptorId database, bool lock,
   if (!publications.has_value()) co_return errors::DataCorrupted("publications cannot be read");
   co_return *std::move(publications);
 }
+
+namespace {
+
+using PublicationOp = ast::PublicationStatement::Op;
 
 void PutPublications(DescriptorId database, const Publications& all, SchemaContext* context) {
   kv::Key key = kv::keys::Access(kPublicationsKind, database);

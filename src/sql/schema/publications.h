@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/catalog/publications.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {
@@ -16,6 +17,7 @@ SqlError NeedsFinalizedCluster(std::string_view what);
 // Returns the value of a Boolean option; no value means true. 42601.
 SqlResult<bool> BooleanOption(const ast::Option& option);
 
+Task<SqlResult<Publications>> ReadPublications(DescriptorId database, bool lock, kv::Txn* txn);
 Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* statement,
                                             SchemaContext* context);
 SqlStatus SetReplicaIdentity(const ast::AlterTableAction& action, TableDescriptor* table,

@@ -10,6 +10,7 @@
 #include "sql/schema/required_privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/schema/row_types.h"
+#include "sql/schema/streaming.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
@@ -362,6 +363,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
               : RunHandler(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
+  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context, statement->kind == Kind::kPublication));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
   if (context->has_format_6) co_return tag;
   for (const auto& [id, relation] : context->relations) {

@@ -105,7 +105,7 @@ struct SchemaContext {
   // Whether checks of the table's foreign keys wait for the commit. May be empty: none does.
   std::function<bool(DescriptorId)> has_deferred_checks;
   // The statements around this one that are changing rows; null if there are none.
-  const OpenWriters* writers = nullptr;
+  OpenWriters* writers = nullptr;
   // severity, notice
   std::function<void(std::string_view, const SqlError&)> notice;
   // Sends a line of progress to the client at once.

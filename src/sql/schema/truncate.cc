@@ -10,6 +10,7 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
 #include "sql/schema/split_points.h"
+#include "sql/schema/streaming.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -128,6 +129,7 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
                       co_await TablesToTruncate(truncate, context));
   SqlStatus fired = co_await FireTruncateTriggers(&tables, 'b', context);
   CO_RETURN_IF_ERROR(fired);
+  LogTruncate(*truncate, tables, context);
   for (const TableDescriptor& listed : tables) {
     // A trigger may have altered it.
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(listed.id, context));

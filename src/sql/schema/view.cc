@@ -14,6 +14,7 @@
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/streaming.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -388,6 +389,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
       co_await PutNewAccess(std::make_shared<const TableDescriptor>(std::move(table)), context);
   CO_RETURN_IF_ERROR(given);
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
+  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_ASSIGN_OR_RETURN(const int64_t rows, co_await Populate(source, id, owner, context));
   co_return TagOf(*create, rows);
 }

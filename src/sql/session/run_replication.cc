@@ -79,7 +79,8 @@ ReplicationEnv ReplicationEnvOf(const SessionServices& services) {
           .memory = services.memory,
           .settings = services.cluster_settings,
           .sources = services.sources,
-          .system_id = services.system_id};
+          .system_id = services.system_id,
+          .table_locks = services.table_locks};
 }
 
 std::shared_ptr<ReplicationSession> SessionImpl::NewReplicationSession() {
@@ -91,6 +92,7 @@ std::shared_ptr<ReplicationSession> SessionImpl::NewReplicationSession() {
   host.format = [this] { return settings_.format(); };
   host.in_transaction_block = [this] { return txn_.is_explicit(); };
   host.transaction = [this]() -> kv::Txn* { return txn_.BeginKvIfNeeded(); };
+  host.log = &txn_.writers().log();
   host.run_sql = [this](std::string sql) { return RunWithoutOutput(this, std::move(sql)); };
   return std::make_shared<ReplicationSession>(ReplicationEnvOf(*services_), std::move(host));
 }

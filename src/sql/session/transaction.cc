@@ -59,6 +59,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
     if (temporary_ != nullptr) txn = temporary_->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
+    writers_.log().Begin(*kv_);
     view_ = kv_->BeginView();
   }
   return kv_.get();

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/log.h"
+#include "sql/replication/log_maintenance.h"
 #include "sql/replication/slots.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/subscriber/initial_copy.h"
@@ -117,6 +118,7 @@ Task<void> RunWorker(JobPtr job) {
 ReplicationService::ReplicationService(const ReplicationEnv& env, SessionFactory* sessions, Rng rng)
     : env_(env), sessions_(sessions), processes_(sessions->ProcessIdBase()), rng_(rng) {
   scope_.Spawn(env_.executor, Watch());
+  scope_.Spawn(env_.executor, MaintainLogsForever(env_));
 }
 
 Task<void> ReplicationService::Watch() {

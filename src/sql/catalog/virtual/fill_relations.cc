@@ -3,6 +3,7 @@
 
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/partition_bounds.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -49,10 +50,11 @@ bool IsForeign(const ConstraintDescriptor& c) {
 }
 
 Datum OptionsOf(const TableDescriptor& table) {
-  if (table.options.empty()) return Datum::Null();
   std::vector<Datum> texts;
-  for (const auto& [name, value] : table.options)
-    texts.push_back(Datum::String(name + "=" + value));
+  for (const auto& [name, value] : table.options) {
+    if (name != kStreamedOption) texts.push_back(Datum::String(name + "=" + value));
+  }
+  if (texts.empty()) return Datum::Null();
   return Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(texts)));
 }
 

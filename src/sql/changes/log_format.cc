@@ -1,0 +1,94 @@
+#include "sql/changes/log_format.h"
+
+#include <utility>
+
+#include "base/encoding.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/publications.h"
+#include "sql/catalog/record_bytes.h"
+#include "sql/catalog/streamed_tables.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+kv::Key LogKey(DescriptorId database, char tag) {
+  return kv::keys::IndexPrefix(kOperationLogId, database) + tag;
+}
+
+kv::Key TimedLogKey(DescriptorId database, char tag, kv::Timestamp time) {
+  kv::Key key = LogKey(database, tag);
+  EncodeUint64(time.raw(), &key);
+  return key;
+}
+
+SqlError CorruptLog() {
+  return errors::DataCorrupted("an entry of the operation log cannot be read");
+}
+
+}  // namespace
+
+void AppendLogEntry(const LogEntry& entry, std::string* out) {
+  RecordWriter body;
+  body.U8(static_cast<uint8_t>(entry.kind));
+  body.U8(entry.flags);
+  body.Ids(entry.tables);
+  for (const auto* text : {&entry.key, &entry.value, &entry.old_key, &entry.old_value}) {
+    body.String(*text);
+  }
+  ByteWriter length;
+  length.Varint(body.size());
+  out->append(length.Take()).append(body.Take());
+}
+
+void LogParser::Add(std::string_view chunk) {
+  bytes_.erase(0, std::exchange(read_, 0));
+  bytes_ += chunk;
+}
+
+SqlResult<std::optional<LogEntry>> LogParser::Next() {
+  ByteReader framed(std::string_view(bytes_).substr(read_));
+  std::string_view body;
+  if (!framed.String(&body)) return std::optional<LogEntry>();
+  read_ = static_cast<size_t>(body.data() - bytes_.data()) + body.size();
+  RecordReader r(body);
+  LogEntry entry{
+      LogEntry::Kind{r.U8()}, r.U8(), r.Ids(), r.String(), r.String(), r.String(), r.String()};
+  const auto is_one_of = [&entry](std::string_view kinds) {
+    return kinds.find(static_cast<char>(entry.kind)) != std::string_view::npos;
+  };
+  r.Require(is_one_of("IUD") ? entry.tables.size() == 1 : is_one_of("TMC"));
+  if (!r.AtEnd()) return CorruptLog();
+  return std::optional(std::move(entry));
+}
+
+SqlStatus LogParser::Finish() const {
+  return read_ == bytes_.size() ? SqlStatus() : CorruptLog();
+}
+
+kv::Key LogChunkPrefix(DescriptorId database, kv::Timestamp time, const kv::TxnId& transaction) {
+  kv::Key key = TimedLogKey(database, 'o', time);
+  EncodeUint64(transaction.high, &key);
+  EncodeUint64(transaction.low, &key);
+  return key;
+}
+
+kv::Span LogChunks(DescriptorId database, kv::Timestamp upto) {
+  return {LogKey(database, 'o'), upto == kv::Timestamp::Max()
+                                     ? LogKey(database, 'o' + 1)
+                                     : TimedLogKey(database, 'o', upto.Next())};
+}
+
+kv::Key CatalogUndoPrefix(DescriptorId database, kv::Timestamp commit) {
+  return TimedLogKey(database, 'c', commit);
+}
+
+kv::Key LogStateKey(DescriptorId database) {
+  return LogKey(database, 's');
+}
+
+kv::Span DecodingCatalogSpan() {
+  return {kv::keys::Access(kPublicationsKind, 0), kv::keys::Descriptors().end};
+}
+
+}  // namespace steno::sql

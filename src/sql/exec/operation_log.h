@@ -1,0 +1,50 @@
+// OperationLog: appends a session's operations to the operation log (changes/log_format.h).
+//
+// The entries are ordinary buffered writes of the transaction. So they commit with it, savepoints
+// and retries undo them, and those of a large transaction spill to disk. Thread-compatible.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "kv/api/txn.h"
+#include "sql/catalog/descriptor.h"
+
+namespace steno::sql {
+
+class OperationLog {
+ public:
+  // REQUIRED for each transaction, before its first read: under READ COMMITTED, a later read
+  // timestamp can be above the commit's.
+  void Begin(const kv::Txn& txn) { at_ = {txn.id(), txn.read_timestamp()}; }
+  // `entries` are whole.
+  void Append(kv::Txn* txn, DescriptorId database, std::string_view entries);
+  // The transaction may have written to the catalog.
+  void NoteSchemaChange() { schema_changed_ = true; }
+
+ private:
+  // A rollback to a savepoint may have removed the chunks that it names.
+  struct Position {
+    kv::TxnId transaction = {};
+    kv::Timestamp began = {};
+    kv::Key prefix = {};  // empty until the first entry
+    // Appends extend the first chunk while it is small, so that most transactions write one key.
+    kv::Key open_chunk = {};
+    size_t appended_bytes = 0;
+    std::map<kv::Key, std::string> logged_catalog = {};
+    kv::Key catalog_chunk = {};  // has the latest of logged_catalog
+  };
+
+  void LogCatalog(kv::Txn* txn);
+  kv::Key NextKey();
+  // Returns the key of the last chunk.
+  kv::Key PutChunks(kv::Txn* txn, std::string_view entries);
+
+  Position at_;
+  uint64_t chunks_ = 0;
+  bool schema_changed_ = false;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,350 @@
+#include "sql/replication/log_maintenance.h"
+
+#include <algorithm>
+#include <atomic>
+#include <span>
+#include <utility>
+
+#include "base/log.h"
+#include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
+#include "sql/catalog/streamed_tables.h"
+#include "sql/changes/log_format.h"
+#include "sql/replication/log_reader.h"
+#include "sql/replication/slots.h"
+#include "sql/schema/publications.h"
+#include "sql/services/table_locks.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr int32_t kMaintenanceProcess = INT32_MIN;
+constexpr size_t kMarksPerCommit = 64;
+// How long a mark holds up the writers of a table while it waits for earlier ones.
+constexpr int64_t kMarkPatienceNs = 300'000'000;
+
+// Until the next round, the log's state keeps old versions from being collected.
+int64_t MaintenanceEveryUs(const ReplicationEnv& env) {
+  constexpr int64_t kLongestUs = 10'000'000;
+  return env.settings == nullptr ? kLongestUs
+                                 : std::min(kLongestUs, env.settings->Get(kv::kGcTtl) * 1000);
+}
+
+// --- Marks ---
+
+struct MarkChange {
+  ReplicationEnv env;
+  DescriptorId database = 0;
+  int32_t process = 0;
+  bool streamed = false;
+  // What it was decided by.
+  Capture capture = Capture::kNone;
+  std::string publications;
+};
+
+Task<void> LosePatience(std::shared_ptr<kv::Txn> txn, std::shared_ptr<std::atomic<bool>> waiting) {
+  for (co_await Sleep(kMarkPatienceNs); *waiting; co_await Sleep(kMarkPatienceNs)) {
+    co_await txn->StopWaiting();
+  }
+}
+
+// Returns false if the table is in use. The locks only spare its writers a 40001.
+Task<SqlResult<bool>> ChangeMark(const MarkChange* change, std::shared_ptr<kv::Txn> txn,
+                                 DescriptorId id, kv::WaitPolicy wait) {
+  const ReplicationEnv& env = change->env;
+  constexpr auto kMode = kv::LockStrength::kTableExclusive;
+  if (env.table_locks != nullptr) co_await env.table_locks->Claim({change->process, id, kMode});
+  const auto waiting = std::make_shared<std::atomic<bool>>(true);
+  if (wait == kv::WaitPolicy::kBlock) env.scope->Spawn(env.executor, LosePatience(txn, waiting));
+  auto got = co_await txn->Get(TableLockKey(id), {.lock = kMode, .wait = wait});
+  *waiting = false;
+  if (got.has_value()) {
+    got = co_await txn->Get(kv::keys::Descriptor(id),
+                            {.lock = kv::LockStrength::kExclusive, .wait = kv::WaitPolicy::kError});
+  }
+  if (!got.has_value()) {
+    if (got.error().kind == kv::ErrorKind::kLockNotAvailable) co_return false;
+    co_return FromKvError(got.error());
+  }
+  CO_ASSIGN_OR_RETURN(auto stored, co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false));
+  auto* const table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
+  if (table == nullptr || IsStreamed(*table) == change->streamed) co_return true;
+  SetStreamed(table, change->streamed);
+  ++table->version;
+  PutDescriptor(txn.get(), *stored);
+  co_return true;
+}
+
+// Returns the tables that it has left as they were.
+Task<SqlResult<std::vector<DescriptorId>>> ChangeMarksIn(const MarkChange* change,
+                                                         std::shared_ptr<kv::Txn> txn,
+                                                         std::vector<DescriptorId> ids,
+                                                         kv::WaitPolicy wait) {
+  if (!change->streamed) {
+    // A new slot or publication relies on the marks that it finds.
+    CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn.get()));
+    CO_ASSIGN_OR_RETURN(const Publications publications,
+                        co_await ReadPublications(change->database, /*lock=*/false, txn.get()));
+    if (captures[change->database] != change->capture ||
+        EncodePublications(publications) != change->publications) {
+      co_return ids;
+    }
+  }
+  std::vector<DescriptorId> left;
+  for (const DescriptorId id : ids) {
+    CO_ASSIGN_OR_RETURN(const bool done, co_await ChangeMark(change, txn, id, wait));
+    if (!done) left.push_back(id);
+  }
+  co_return left;
+}
+
+Task<SqlResult<std::vector<DescriptorId>>> CommitMarks(const MarkChange* change,
+                                                       std::vector<DescriptorId> ids,
+                                                       kv::WaitPolicy wait) {
+  const ReplicationEnv& env = change->env;
+  const std::shared_ptr<kv::Txn> txn = env.db->Begin({.label = "replication"});
+  auto left = co_await ChangeMarksIn(change, txn, ids, wait);
+  if (left.has_value() && left->size() < ids.size()) {
+    const auto committed = co_await txn->Commit();
+    if (!committed.has_value()) left = FromKvError(committed.error());
+    env.catalog->ForgetAll(env.db->Now());
+  } else {
+    co_await txn->Rollback();
+  }
+  if (env.table_locks != nullptr) env.table_locks->EndClaims(change->process);
+  if (!left.has_value() && left.error().sqlstate.starts_with("40")) co_return ids;
+  co_return left;
+}
+
+// A transaction waits for one table at most, so that it causes no deadlock. Returns whether all
+// marks were changed.
+Task<SqlResult<bool>> ChangeMarks(const MarkChange* change, std::vector<DescriptorId> ids) {
+  bool all = true;
+  for (size_t begin = 0; begin < ids.size(); begin += kMarksPerCommit) {
+    const auto some = std::span(ids).subspan(begin, std::min(kMarksPerCommit, ids.size() - begin));
+    std::vector<DescriptorId> busy(some.begin(), some.end());
+    CO_ASSIGN_OR_RETURN(busy, co_await CommitMarks(change, busy, kv::WaitPolicy::kError));
+    for (const DescriptorId id : busy) {
+      std::vector<DescriptorId> one(1, id);
+      CO_ASSIGN_OR_RETURN(one, co_await CommitMarks(change, one, kv::WaitPolicy::kBlock));
+      all = all && one.empty();
+    }
+  }
+  co_return all;
+}
+
+// Completes `change` but for `streamed`.
+Task<SqlResult<Mismarked>> FindMismarked(MarkChange* change) {
+  const std::unique_ptr<kv::Txn> txn =
+      change->env.db->Begin({.label = "replication", .read_only = true});
+  auto captures = co_await LoadCaptures(txn.get());
+  const auto snapshot = co_await change->env.catalog->LoadSnapshot(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(captures);
+  CO_RETURN_IF_ERROR(snapshot);
+  change->capture = (*captures)[change->database];
+  change->publications = EncodePublications(PublicationsOf(**snapshot, change->database));
+  co_return MismarkedTables(**snapshot, change->database, change->capture);
+}
+
+// --- One round for one database ---
+
+struct LogRound {
+  ReplicationEnv env;
+  DescriptorId database = 0;
+  bool is_due = false;
+  LogState state = {};
+  std::vector<Slot> slots = {};  // that are not lost
+};
+
+LogState NewLogState(kv::Timestamp now) {
+  return {.released = now, .deleted = now, .archived = now, .due = {}};
+}
+
+Task<SqlStatus> ArchiveCatalog(kv::Txn* txn, LogRound* round, kv::Timestamp upto) {
+  LogState& state = round->state;
+  auto changes =
+      co_await ReadCatalogVersions(round->env.db, std::max(state.archived, state.released), upto);
+  if (!changes.has_value() && changes.error().sqlstate == kHistoryGoneState) {
+    LOG_WARN("replication: the catalog's history was collected before it was copied database={}",
+             round->database);
+    state.released = upto;
+    changes = std::vector<kv::Change>();
+  }
+  CO_RETURN_IF_ERROR(changes);
+  for (kv::Change& change : *changes) {
+    txn->Put(CatalogUndoPrefix(round->database, change.ts) + change.key,
+             std::move(change.old_value).value_or(""));
+  }
+  state.archived = upto;
+  co_return SqlStatus();
+}
+
+// The slots are read under the state's lock, which OpenLog takes too. So a slot that is not among
+// them begins after `released`.
+Task<SqlStatus> BeginRoundIn(kv::Txn* txn, LogRound* round) {
+  const ReplicationEnv& env = round->env;
+  CO_ASSIGN_OR_RETURN(const auto stored, co_await GetLogState(txn, round->database, /*lock=*/true));
+  const kv::Timestamp now = txn->read_timestamp();
+  LogState& state = round->state = stored.value_or(NewLogState(now));
+  // Without a state, as after a restore, there may be chunks of any age.
+  if (!stored.has_value()) state.deleted = kv::Timestamp(1);
+  round->is_due = state.due <= now || state.due > now.Plus(2 * MaintenanceEveryUs(env));
+  if (!round->is_due) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(env.db));
+  round->slots = std::move(records.slots);
+  std::erase_if(round->slots, [round](const Slot& slot) {
+    return slot.database != round->database || slot.lost;
+  });
+  Capture capture = Capture::kNone;
+  kv::Timestamp passed = now;
+  for (const Slot& slot : round->slots) {
+    capture = std::max(capture, slot.capture());
+    passed = std::min(passed, kv::Timestamp(slot.confirmed).Prev());
+  }
+  state.released = std::max(state.released, passed);
+  state.due = now.Plus(MaintenanceEveryUs(env) * 9 / 10);
+  CO_RETURN_IF_ERROR(co_await ArchiveCatalog(txn, round, now));
+  PutLogState(txn, round->database, state);
+  CO_ASSIGN_OR_RETURN(const auto captures, co_await LoadCaptures(txn));
+  const auto found = captures.find(round->database);
+  if (found == captures.end() || found->second != capture)
+    PutCapture(txn, round->database, capture);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> DeleteChunksIn(kv::Txn* txn, const kv::ChangePage* page) {
+  for (const kv::Change& chunk : page->changes) {
+    if (chunk.value.has_value()) txn->Delete(chunk.key);
+  }
+  co_return SqlStatus();
+}
+
+// Clearing a span would be cheaper, but a long transaction may yet commit a chunk anywhere.
+Task<SqlStatus> DeleteReleasedChunks(const LogRound* round) {
+  kv::Db* const db = round->env.db;
+  const LogState& state = round->state;
+  LogScanner scanner(db);
+  kv::Span span = LogChunks(round->database, state.released);
+  bool is_old = false;
+  for (bool resumes = false; state.deleted < state.released; resumes = true) {
+    SqlResult<kv::ChangePage> page = kv::ChangePage();
+    if (!is_old) {
+      auto recent = co_await db->Changes(span, state.deleted, state.released);
+      if (recent.has_value()) {
+        page = *std::move(recent);
+      } else {
+        page = FeedError(recent.error());
+      }
+      is_old = !page.has_value() && page.error().sqlstate == kHistoryGoneState;
+    }
+    if (is_old) page = co_await scanner.Read(span, resumes, state.deleted, state.released);
+    CO_RETURN_IF_ERROR(page);
+    TxnStep step = [&page](kv::Txn* txn) { return DeleteChunksIn(txn, &*page); };
+    CO_RETURN_IF_ERROR(co_await CommitWithRetries(db, std::move(step)));
+    if (!page->resume.has_value()) break;
+    span.start = *page->resume;
+  }
+  co_return SqlStatus();
+}
+
+// `unused`: the round has found neither slots nor marks.
+Task<SqlStatus> EndRoundIn(kv::Txn* txn, const LogRound* round, bool unused) {
+  const DescriptorId database = round->database;
+  CO_ASSIGN_OR_RETURN(auto state, co_await GetLogState(txn, database, /*lock=*/true));
+  if (!state.has_value()) co_return SqlStatus();
+  state->deleted = std::max(state->deleted, round->state.released);
+  CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn));
+  if (unused && captures[database] == Capture::kNone) {
+    PutCapture(txn, database, std::nullopt);
+    state.reset();
+  }
+  PutLogState(txn, database, state);
+  std::vector<kv::Key> copies;
+  std::function<void(kv::KeyView, std::string_view)> add =
+      [&copies](kv::KeyView key, std::string_view) { copies.emplace_back(key); };
+  kv::Span span{CatalogUndoPrefix(database, {}),
+                CatalogUndoPrefix(database, state ? state->deleted.Next() : kv::Timestamp::Max())};
+  const auto read = co_await kv::ScanAll(txn, std::move(span), std::move(add));
+  if (!read.has_value()) co_return FromKvError(read.error());
+  for (kv::Key& key : copies) txn->Delete(std::move(key));
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> MaintainLog(ReplicationEnv env, DescriptorId database) {
+  LogRound round{env, database};
+  TxnStep begin = [&round](kv::Txn* txn) { return BeginRoundIn(txn, &round); };
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(begin)));
+  if (!round.is_due) co_return SqlStatus();
+  MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true, Capture::kNone, ""};
+  CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
+  CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
+  // A slot needs row versions up to the last mark. The next round extends this if it has to.
+  const kv::Timestamp marked = env.db->Now().Plus(all_marked ? 1 : 3 * MaintenanceEveryUs(env));
+  for (const Slot& slot : round.slots) {
+    const bool lacked_marks = !tables.unmarked.empty() && slot.capture() == change.capture;
+    if (slot.logged_from != 0 && !lacked_marks) continue;
+    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(env.db, slot, marked.raw()));
+  }
+  change.streamed = false;
+  CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.needless));
+  CO_RETURN_IF_ERROR(co_await DeleteReleasedChunks(&round));
+  const bool unused = round.slots.empty() && tables.needless.empty();
+  TxnStep end = [&round, unused](kv::Txn* txn) { return EndRoundIn(txn, &round, unused); };
+  co_return co_await CommitWithRetries(env.db, std::move(end));
+}
+
+}  // namespace
+
+bool HasOperationLogs(const ReplicationEnv& env) {
+  return env.settings == nullptr || kv::HasFormat(*env.settings, kv::ClusterFormat::kBoundRoutines);
+}
+
+Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture) {
+  CO_ASSIGN_OR_RETURN(const auto state, co_await GetLogState(txn, database, /*lock=*/true));
+  PutLogState(txn, database, state.value_or(NewLogState(txn->read_timestamp())));
+  CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn));
+  if (captures[database] < capture) PutCapture(txn, database, capture);
+  co_return SqlStatus();
+}
+
+Task<SqlResult<bool>> MarkTables(ReplicationEnv env, DescriptorId database, int32_t process) {
+  MarkChange change{env, database, process, /*streamed=*/true, Capture::kNone, ""};
+  CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
+  co_return co_await ChangeMarks(&change, tables.unmarked);
+}
+
+Task<SqlStatus> MaintainLogs(ReplicationEnv env) {
+  if (!HasOperationLogs(env)) co_return SqlStatus();
+  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
+  auto databases = co_await LoadCaptures(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(databases);
+  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
+  // Slots from before the cluster was finalized have no log yet.
+  for (const Slot& slot : records.slots) {
+    if (!slot.lost) databases->try_emplace(slot.database);
+  }
+  SqlStatus outcome;
+  for (const auto& entry : *databases) {
+    const SqlStatus maintained = co_await MaintainLog(env, entry.first);
+    if (outcome.has_value()) outcome = maintained;
+  }
+  co_return outcome;
+}
+
+Task<void> MaintainLogsForever(ReplicationEnv env) {
+  constexpr int64_t kLookEveryUs = 1'000'000;
+  for (int64_t waited_us = kLookEveryUs;; waited_us += kLookEveryUs) {
+    co_await Sleep(kLookEveryUs * 1000);
+    if (waited_us < MaintenanceEveryUs(env)) continue;
+    waited_us = 0;
+    const SqlStatus maintained = co_await MaintainLogs(env);
+    if (maintained.has_value()) continue;
+    LOG_INFO("replication: the operation logs were not maintained error={}",
+             maintained.error().message);
+  }
+}
+
+}  // namespace steno::sql

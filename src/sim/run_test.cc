@@ -106,6 +106,7 @@ TEST(Sim, FindsMistakesOfWhoCoordinates) {
         std::tuple("keys_unchecked", "keys", "keys: operations"),
         std::tuple("history_skipping", "history", "history: changes consumed"),
         std::tuple("history_mistimed", "history", "follower reads"),
+        std::tuple("sql_stream_skipping", "sql_stream", "sql_stream: applied"),
         std::tuple("watch_forgetful", "watch", "watch: seen")}) {
     options.workloads = {wrong};
     size_t found = 0;

@@ -183,6 +183,14 @@ TEST(SimSeeds, LoadsSplitAhead) {
   EXPECT_GE(counted["ranges placed for loads"], 10U);
 }
 
+TEST(SimSeeds, StreamsKeepACopy) {
+  const Names faults = {"crash", "pause", "partition", "split", "skew", "weather"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(15001, 6, faults, {"sql_stream"}, &counted), 0);
+  EXPECT_GE(counted["sql_stream: applied"], 100U);
+  EXPECT_GE(counted["sql_stream: maintained"], 5U);
+}
+
 TEST(SimSeeds, AuditsReplaceACorruptReplica) {
   Counters counted;
   EXPECT_EQ(RunSeeds(12001, 6, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);

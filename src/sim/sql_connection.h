@@ -56,6 +56,7 @@ class SqlConnection {
   }
   // Rolls back if a transaction is open, so that the next user of the connection finds none.
   Task<void> Reset();
+  sql::SessionFactory& sessions() const { return *sessions_; }
 
  private:
   Task<sql::SqlStatus> Open();

@@ -17,6 +17,7 @@
 #include "sim/sql_predicate_workload.h"
 #include "sim/sql_register_workload.h"
 #include "sim/sql_replace_workload.h"
+#include "sim/sql_stream_workload.h"
 #include "sim/sql_unique_workload.h"
 #include "sim/unique_workload.h"
 #include "sim/watch_workload.h"
@@ -86,7 +87,9 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "watch_forgetful",
                                                            "history_skipping",
                                                            "history_mistimed",
-                                                           "append_impatient"};
+                                                           "append_impatient",
+                                                           "sql_stream",
+                                                           "sql_stream_skipping"};
   return names;
 }
 
@@ -123,6 +126,9 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_unique") return std::make_unique<SqlUniqueWorkload>(std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
+  if (name == "sql_stream" || name == "sql_stream_skipping") {
+    return std::make_unique<SqlStreamWorkload>(name != "sql_stream", std::move(fail));
+  }
   if (name == "sql_bulk") return std::make_unique<SqlBulkWorkload>(std::move(fail));
   if (name == "sql_predicate") return std::make_unique<SqlPredicateWorkload>(std::move(fail));
   if (name == "keys" || name == "keys_unchecked") {

@@ -24,7 +24,7 @@ if(TARGET steno)
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
   set(waiting addresses backup_store bad_input certificates damage disk_hang flag_precedence
               garbage_collection history init lost_node node_down pgbench_kill privileges ranges ready
-              replication schema_changes stores vanished_client)
+              replication replication_streams schema_changes stores vanished_client)
   set(working backup index_builds pushdown replication_kill scaling)
   list(TRANSFORM waiting PREPEND cluster_)
   list(TRANSFORM working PREPEND cluster_)

@@ -1,0 +1,270 @@
+"""Steno's streams against PostgreSQL's, message by message, and the life of the operation log.
+
+STENO_STREAM_SEED and STENO_STREAM_SECONDS choose the first seed, and how long to go on with more.
+"""
+
+import contextlib
+import json
+import os
+import random
+import re
+import struct
+import time
+import typing
+import unittest
+
+import psycopg2
+import psycopg2.extras
+
+import cluster as c
+import replication as r
+import stream_generator
+
+TRANSACTIONS = 40
+PLUGINS = ["pgoutput", "test_decoding", "wal2json"]
+
+
+def split_relation(data: bytes) -> tuple[bytes, list[object]]:
+    """Returns the table's name, and the description without the OIDs of user-defined types."""
+    schema, name, rest = data[5:].split(b"\0", 2)
+    identity, rest = rest[:1], rest[3:]
+    keys, columns = [], []
+    while rest:
+        column, tail = rest[1:].split(b"\0", 1)
+        oid, modifier = struct.unpack(">Ii", tail[:8])
+        keys.append(rest[0])
+        columns.append((column, oid if oid < 16384 else None, modifier))
+        rest = tail[8:]
+    if not any(keys):  # Steno sends such a table as REPLICA IDENTITY FULL
+        identity, keys = b"f", [1] * len(keys)
+    return schema + b"." + name, [identity, keys, columns]
+
+
+def comparable_pgoutput(messages: list[bytes]) -> list[object]:
+    """PostgreSQL repeats descriptions at will, so each change is paired with the latest one."""
+    relations = {}
+    out: list[object] = []
+    for data in messages:
+        kind = data[:1]
+        if kind == b"R":
+            relations[data[1:5]] = split_relation(data)
+        elif kind in b"IUD":
+            out.append((kind, relations[data[1:5]], data[5:]))
+        elif kind == b"T":
+            out.append((kind, data[5], [relations[data[i:i + 4]] for i in range(6, len(data), 4)]))
+        elif kind == b"M":
+            out.append((kind, data[1], data[10:]))
+        elif kind in b"BC":
+            out.append(kind)
+    return out
+
+
+def comparable_json(messages: list[bytes]) -> list[object]:
+    """Only the extension sends empty transactions, and a stray comma before a lone message."""
+    out: list[object] = []
+    for message in (json.loads(text.replace(b'"change":[,', b'"change":[')) for text in messages):
+        if message == {"action": "C"} and out[-1] == {"action": "B"}:
+            out.pop()
+        elif message.get("change") != []:
+            out.append(message)
+    return out
+
+
+def comparable_text(messages: list[bytes]) -> list[object]:
+    """Only PostgreSQL sends empty transactions."""
+    return list(re.sub(rb"BEGIN\0COMMIT\0", b"", b"".join(m + b"\0" for m in messages)).split(b"\0"))
+
+
+def peek(url: str, slot: str, options: str) -> list[bytes]:
+    words = "".join(f", '{word}'" for word in re.split("[ =]", options))
+    return [bytes(data) for data, in r.rows(
+        url, f"SELECT data FROM pg_logical_slot_peek_binary_changes('{slot}', NULL, NULL{words})")]
+
+
+def outcomes(url: str, statements: list[str]) -> list[tuple[str, bool]]:
+    """Returns whether each statement has succeeded."""
+    out = []
+    with contextlib.closing(psycopg2.connect(url)) as connection:
+        connection.autocommit = True
+        cursor = connection.cursor()
+        for sql in statements:
+            if sql.startswith(("BEGIN", "SAVEPOINT", "ROLLBACK", "COMMIT")):
+                cursor.execute(sql)
+                continue
+            try:
+                cursor.execute(f"SAVEPOINT one; {sql}; RELEASE one")
+                out.append((sql, True))
+            except psycopg2.Error:
+                cursor.execute("ROLLBACK TO one; RELEASE one")
+                out.append((sql, False))
+    return out
+
+
+class Consumer:
+    """Reads a pgoutput slot, is stopped again and again, and resumes as real consumers do."""
+
+    def __init__(self, url: str, slot: str) -> None:
+        self.url, self.slot = url, slot
+        self.messages: list[typing.Any] = []
+
+    def commits(self) -> list[int]:
+        return [m.data_start for m in self.messages if m.payload[:1] == b"C"]
+
+    def read(self, count: int, rule: str) -> None:
+        last = self.messages[-1] if self.messages and rule == "stores the last LSN" else None
+        while last is None and self.messages and self.messages[-1].payload[:1] != b"C":
+            self.messages.pop()
+        connection = psycopg2.connect(self.url,
+                                      connection_factory=psycopg2.extras.LogicalReplicationConnection)
+        with contextlib.closing(connection):
+            cursor = connection.cursor()
+            cursor.start_replication(self.slot, start_lsn=last.data_start if last else 0,
+                                     options={"proto_version": "1", "publication_names": "everything"})
+            # It skips what it has: up to that message, or else up to that commit.
+            seeks = last.data_start if last and last.payload[:1] != b"C" else None
+            applied, repeats = max(self.commits(), default=0), False
+            while len(self.messages) < count:
+                message = r.next_message(cursor)
+                if message.payload[:1] == b"B":
+                    repeats = struct.unpack(">Q", message.payload[1:9])[0] < applied
+                if seeks is not None:
+                    seeks = None if message.data_start == seeks else seeks
+                elif not repeats and message.payload[:1] not in b"RY":
+                    self.messages.append(message)
+            end = self.messages[-1]
+            flushed = {"confirms an LSN plus a length": end.data_start + len(end.payload),
+                       "confirms a commit with the next": max(self.commits()[:-1], default=0)}
+            cursor.send_feedback(flush_lsn=flushed.get(rule, 0), force=True)
+        active = f"SELECT 1 FROM pg_replication_slots WHERE slot_name = '{self.slot}' AND active"
+        c.wait_until(lambda: not r.rows(self.url, active), r.WAIT_S, "the end of the stream")
+
+
+class StreamTest(unittest.TestCase):
+    node: c.Node
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cluster.start()
+        cls.node = cluster.nodes[0]
+
+    def setUp(self) -> None:
+        self.slot = self.id().rpartition(".")[2]
+        self.url = r.new_database(self.node.url, self.slot)
+
+    def sql(self, text: str) -> list[tuple[typing.Any, ...]]:
+        return r.rows(self.url, text)
+
+    def create_slot(self, plugin: str = "test_decoding") -> None:
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', '{plugin}')")
+        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
+
+    def consume(self, upto: str = "NULL") -> list[str]:
+        lines = self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', {upto}, NULL)")
+        return [re.sub(r"\[[a-z]+\]|table public.", "", line) for line, in lines
+                if not line.startswith(("BEGIN", "COMMIT"))]
+
+    def assert_same(self, expected: list[object], actual: list[object], what: str) -> None:
+        for i, (wanted, got) in enumerate(zip(expected + [None], actual + [None])):
+            self.assertEqual(wanted, got, f"{what}: item {i}, after {expected[max(i - 2, 0):i]}")
+
+    def compare(self, seed: int, postgres: r.Postgres) -> None:
+        generator = stream_generator.Generator(seed)
+        urls = pg, steno = [r.new_database(url, f"seed{seed}") for url in (postgres.url, self.node.url)]
+        publications = [generator.publication(name) for name in ("p", "q", "everything")]
+        # With all three, every table is streamed from the start.
+        plugins = PLUGINS if seed % 2 == 1 else ["pgoutput"]
+        for url in urls:
+            r.rows(url, ";".join([stream_generator.SCHEMA, *publications]))
+            for plugin in plugins:
+                r.rows(url, f"SELECT pg_create_logical_replication_slot('{plugin}', '{plugin}')")
+        statements = [sql for _ in range(TRANSACTIONS) for sql in generator.transaction()]
+        statements += ["BEGIN", "SELECT pg_logical_emit_message(false, 'beat', 'x')", "ROLLBACK",
+                       "BEGIN", "INSERT INTO outbox VALUES (99)", "COMMIT"]
+        self.assert_same([*outcomes(pg, statements)], [*outcomes(steno, statements)], f"seed {seed}")
+        reads = [("pgoutput", comparable_pgoutput, f"proto_version=1 messages=true publication_names={names}")
+                 for names in ("p", "p,q", "everything")]
+        reads += [("test_decoding", comparable_text, "include-xids=0"),
+                  ("wal2json", comparable_json, "format-version=1 include-not-null=1"),
+                  ("wal2json", comparable_json, "format-version=2 filter-tables=public.child")]
+        for slot, comparable, options in reads:
+            if slot in plugins:
+                self.assert_same(comparable(peek(pg, slot, options)), comparable(peek(steno, slot, options)),
+                                 f"seed {seed}, {slot} {options}, {publications}")
+        self.check_resumption(steno, generator.rng)
+        for url, server in zip(urls, (postgres.url, self.node.url)):
+            for plugin in plugins:
+                r.rows(url, f"SELECT pg_drop_replication_slot('{plugin}')")
+            r.rows(server, f"DROP DATABASE seed{seed} WITH (FORCE)")
+
+    def check_resumption(self, url: str, rng: random.Random) -> None:
+        whole = [data for data in peek(url, "pgoutput", "proto_version=1 publication_names=everything")
+                 if data[:1] not in b"RY"]
+        if len(whole) < 6:
+            return
+        consumer = Consumer(url, "pgoutput")
+        rules = ["stores the last LSN", "confirms an LSN plus a length", "confirms a commit with the next"]
+        for count, rule in zip([*sorted(rng.sample(range(1, len(whole)), 5)), len(whole)], rules * 2):
+            consumer.read(count, rule)
+        self.assert_same([*whole], [m.payload for m in consumer.messages], "a resumed stream")
+
+    def test_equals_postgres(self) -> None:
+        seed = first = int(os.environ.get("STENO_STREAM_SEED", "1"))
+        end = time.monotonic() + float(os.environ.get("STENO_STREAM_SECONDS", "0"))
+        with r.Postgres() as postgres:
+            while seed < first + 2 or time.monotonic() < end:
+                self.compare(seed, postgres)
+                seed += 1
+
+    def test_one_statement_moves_unique_keys(self) -> None:
+        """PostgreSQL refuses such statements, so its subscribers need them in an order that works."""
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE); INSERT INTO t VALUES (1, 1), (2, 2)")
+        self.create_slot()
+        self.sql("UPDATE t SET u = u + 1")
+        self.assertEqual(["t: UPDATE: id:2 u:3", "t: UPDATE: id:1 u:2"], self.consume())
+        self.sql("UPDATE t SET u = 5 - u")
+        self.assertEqual(["t: DELETE: id:1", "t: UPDATE: id:2 u:2", "t: INSERT: id:1 u:3"], self.consume())
+
+    def test_commit_below_its_last_snapshot(self) -> None:
+        self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")
+        self.create_slot()
+        with contextlib.closing(psycopg2.connect(self.url)) as writer:
+            cursor = writer.cursor()
+            cursor.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED")
+            cursor.execute("PREPARE add AS INSERT INTO t VALUES (1)")
+            cursor.execute("SAVEPOINT first; EXECUTE add; ROLLBACK TO first; SELECT FROM u")
+            (between,), = self.sql("SELECT pg_current_wal_lsn()")
+            cursor.execute("EXECUTE add")
+            writer.commit()
+        self.assertEqual(["t: INSERT: id:1"], self.consume(f"'{between}'") + self.consume())
+
+    def test_slot_outlives_row_versions(self) -> None:
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
+        self.create_slot()
+        self.sql("ALTER SYSTEM SET steno.slot_retention = '7d'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
+        for sql in ["INSERT INTO t VALUES (1, 1)", "INSERT INTO gone VALUES (5)", "DROP TABLE gone",
+                    "ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 2", "ALTER TABLE t DROP w",
+                    "DELETE FROM t"]:
+            self.sql(sql)
+        (then,), = self.sql("SELECT now()::text")
+        self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.gc_ttl")
+
+        def is_collected() -> bool:
+            self.sql("UPDATE churn SET n = n + 1")
+            try:
+                self.sql(f"SELECT FROM t AS OF SYSTEM TIME '{then}'")
+            except psycopg2.Error as error:
+                return bool(error.pgcode == "72000")
+            return False
+
+        self.sql("CREATE TABLE churn AS SELECT generate_series(1, 200) AS n")
+        c.wait_until(is_collected, r.WAIT_S, "the collection of old versions")
+        self.assertEqual(["t: INSERT: id:1 v:1", "gone: INSERT: id:5", "t: UPDATE: id:1 w:2",
+                          "t: DELETE: id:1"],
+                         [line for line in self.consume() if not line.startswith("churn")])
+
+
+if __name__ == "__main__":
+    unittest.main()

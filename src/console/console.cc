@@ -13,7 +13,7 @@
 #include "base/log.h"
 #include "console/bundle.h"
 #include "console/visit.h"
-#include "sql/session/process_id.h"
+#include "sql/activity/process_id.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::console {

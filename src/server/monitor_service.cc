@@ -19,7 +19,7 @@
 #include "monitor/changes.h"
 #include "monitor/redact.h"
 #include "server/node.h"
-#include "sql/session/cluster_view.h"
+#include "sql/activity/cluster_view.h"
 
 namespace steno::server {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kv/storage/mvcc_key.h"
-#include "sql/session/process_id.h"
+#include "sql/activity/process_id.h"
 
 namespace steno::server {
 

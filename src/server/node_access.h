@@ -1,4 +1,4 @@
-// NodeAccess: what the sessions of a node ask of it and of others (sql/session/cluster_access.h),
+// NodeAccess: what the sessions of a node ask of it and of others (sql/activity/cluster_access.h),
 // and the way to the others for coordination.
 #pragma once
 
@@ -13,7 +13,7 @@
 #include "kv/store/store.h"
 #include "kv/txn/range_cache.h"
 #include "server/inquiries.h"
-#include "sql/session/cluster_access.h"
+#include "sql/activity/cluster_access.h"
 
 namespace steno::server {
 

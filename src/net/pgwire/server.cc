@@ -17,7 +17,7 @@
 #include "net/tcp/address.h"
 #include "net/tcp/socket.h"
 #include "runtime/clock.h"
-#include "sql/session/process_id.h"
+#include "sql/activity/process_id.h"
 
 namespace steno::pgwire {
 namespace {

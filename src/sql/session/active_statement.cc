@@ -6,8 +6,8 @@
 
 #include "base/checksum.h"
 #include "base/utf8.h"
+#include "sql/activity/activity.h"
 #include "sql/parser/constants.h"
-#include "sql/session/activity.h"
 #include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {

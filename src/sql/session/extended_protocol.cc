@@ -330,7 +330,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Execute(std::string portal, int64_t
     co_await txn_.Fail();
     co_return outcome;
   }
-  if (!open) co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+  if (!open) co_return ClientGone();
   if (tag.has_value()) {
     pending_tag_ = *tag;
     pending_sink_ = sink;

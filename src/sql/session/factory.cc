@@ -4,8 +4,8 @@
 
 #include "auth/verifier.h"
 #include "base/log.h"
+#include "sql/activity/process_id.h"
 #include "sql/session/index_builds.h"
-#include "sql/session/process_id.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"

@@ -1,7 +1,7 @@
 // Who the session acts as, and what he may do where no statement is planned.
-#include "sql/session/acting_role.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
+#include "sql/settings/acting_role.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

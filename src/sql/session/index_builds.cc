@@ -8,7 +8,7 @@
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
 #include "sql/catalog/inverted_index.h"
-#include "sql/session/cluster_format.h"
+#include "sql/services/cluster_format.h"
 
 namespace steno::sql {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/session/cluster_view.h"
+#include "sql/activity/cluster_view.h"
 #include "sql/session/session_impl.h"
 #include "sql/types/errors.h"
 

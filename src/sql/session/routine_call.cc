@@ -12,7 +12,7 @@
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
 #include "sql/session/current_of.h"
-#include "sql/session/settings_table.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 

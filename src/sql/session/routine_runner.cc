@@ -7,10 +7,10 @@
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/routine_body.h"
-#include "sql/session/acting_role.h"
 #include "sql/session/routine_call.h"
 #include "sql/session/statement_snapshot.h"
 #include "sql/session/table_use.h"
+#include "sql/settings/acting_role.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

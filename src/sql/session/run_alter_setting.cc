@@ -1,7 +1,7 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
 #include "sql/catalog/initial_settings.h"
-#include "sql/session/ignored_settings.h"
 #include "sql/session/session_impl.h"
+#include "sql/settings/ignored_settings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -9,10 +9,10 @@
 #include "base/check.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
+#include "sql/activity/cluster_view.h"
 #include "sql/catalog/catalog.h"
-#include "sql/session/cluster_view.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/settings_table.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

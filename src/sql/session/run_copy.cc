@@ -5,10 +5,10 @@
 #include <iterator>
 
 #include "sql/binder/standalone.h"
+#include "sql/copy/copy_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/optimizer/side_effects.h"
-#include "sql/session/copy_rows.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/session_tables.h"
 #include "sql/session/statement_snapshot.h"
@@ -19,10 +19,6 @@ namespace {
 
 constexpr int64_t kCopyBatchRows = 1000;
 constexpr size_t kCopyOutBytes = 32 << 10;
-
-SqlError CopyClientGone() {
-  return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
-}
 
 // Everything goes through the client's connection, whatever its file is.
 std::shared_ptr<Progress> BeginProgress(DescriptorId relation, bool from) {
@@ -196,14 +192,13 @@ Task<SqlResult<int64_t>> SessionImpl::CopyTo(const StatementCall* run,
       CO_RETURN_IF_ERROR(writer.Append(batch, row, format_, &out));
       if (out.text.size() < kCopyOutBytes) continue;
       progress->Add(ProgressInfo::kBytesProcessed, static_cast<int64_t>(out.text.size()));
-      if (!co_await run->out->OnCopyRows(std::exchange(out, {}))) co_return CopyClientGone();
+      if (!co_await run->out->OnCopyRows(std::exchange(out, {}))) co_return ClientGone();
     }
     rows += static_cast<int64_t>(batch.rows());
     progress->Set(ProgressInfo::kTuplesProcessed, rows);
   }
   writer.AppendTrailer(&out);
-  if (!out.ends.empty() && !co_await run->out->OnCopyRows(std::move(out)))
-    co_return CopyClientGone();
+  if (!out.ends.empty() && !co_await run->out->OnCopyRows(std::move(out))) co_return ClientGone();
   run->out->OnCopyOutDone();
   co_return rows;
 }
@@ -295,7 +290,7 @@ Task<SqlResult<bool>> SessionImpl::ReadCopyData(ResultBuffer* out, CopyRowReader
     case CopyInput::Kind::kDisconnected:
       break;
   }
-  co_return CopyClientGone();
+  co_return ClientGone();
 }
 
 // Inserts the rows that are complete.

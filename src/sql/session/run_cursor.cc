@@ -19,10 +19,6 @@ SqlError CannotBeRun(const Portal& portal) {
   return errors::Make("55000", "portal \"" + portal.name + "\" cannot be run");
 }
 
-SqlError ClientGone() {
-  return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
-}
-
 Batch LastRow(const Batch& batch) {
   std::vector<Type> types;
   for (size_t c = 0; c < batch.columns(); ++c) types.push_back(batch.column(c).type());

@@ -53,7 +53,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::RunCall(const StatementCall* run) {
     for (const Row& row : rows) batch.AppendRow(row);
     run->out->OnColumns(ColumnsOf(*plan));
     if (!co_await run->out->TakeRows(std::move(batch))) {
-      co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+      co_return ClientGone();
     }
   }
   run->out->OnComplete("CALL");
@@ -110,7 +110,7 @@ Task<SqlStatus> SessionImpl::EndInProcedure(bool commit, bool chain) {
   }
   // Notices report progress; they print with the settings that they were made under.
   if (notices_ != nullptr && !co_await notices_->SendNow()) {
-    co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+    co_return ClientGone();
   }
   TakeFormat();
   co_return SqlStatus();

@@ -1,13 +1,13 @@
 // SELECT, VALUES, INSERT, UPDATE and DELETE.
 #include <algorithm>
 
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/exec/change_queue.h"
-#include "sql/session/cluster_view.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/session_tables.h"
-#include "sql/session/statement_samples.h"
 #include "sql/session/statement_snapshot.h"
 #include "sql/types/errors.h"
 
@@ -283,7 +283,7 @@ Task<SqlResult<ExecuteOutcome>> SessionImpl::Drain(Execution* execution, const S
     if (txn_.is_explicit()) answer_.Add(batch, format_);
     if (!co_await run->out->TakeRows(std::move(batch))) {
       execution->Fail();
-      co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+      co_return ClientGone();
     }
   }
   if (changes) {

@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "sql/replication/replication_session.h"
+#include "sql/results/text_sink.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/text_sink.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -6,7 +6,7 @@
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/schema_change.h"
-#include "sql/session/cluster_format.h"
+#include "sql/services/cluster_format.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
@@ -49,7 +49,7 @@ bool MakesTemporary(const ast::Statement& statement) {
 Task<SqlStatus> ReportProgress(std::string text, ResultBuffer* out) {
   out->OnNotice("INFO", errors::Make("00000", std::move(text)));
   if (co_await out->SendNow()) co_return SqlStatus();
-  co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+  co_return ClientGone();
 }
 
 TemporaryStore::OnCommit ActionOf(ast::CreateTableStatement::OnCommit on_commit) {

@@ -100,7 +100,7 @@ Task<SqlResult<int64_t>> SessionImpl::FetchScrolled(const ast::FetchStatement* f
       batch.AppendRow(row(passed.first + i * passed.step));
     }
     if (!co_await out->OnRows(batch)) {
-      co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+      co_return ClientGone();
     }
   }
   co_return passed.count;

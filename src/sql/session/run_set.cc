@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 
 #include "absl/strings/ascii.h"
-#include "sql/session/ignored_settings.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
-#include "sql/session/settings_table.h"
 #include "sql/session/system_time.h"
+#include "sql/settings/ignored_settings.h"
+#include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"

@@ -6,13 +6,13 @@
 #include "absl/strings/numbers.h"
 #include "base/log.h"
 #include "base/utf8.h"
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
 #include "sql/plan/explain.h"
-#include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
 #include "sql/session/routine_runner.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/session_tables.h"
-#include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

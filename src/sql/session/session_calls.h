@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
+#include "sql/coordination/coordination.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/services/advisory_locks.h"
-#include "sql/session/coordination.h"
 #include "sql/session/transaction.h"
 
 namespace steno::sql {

@@ -93,7 +93,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       coordination_(
           {.coordination = services->coordination,
            .settings = &settings_,
-           .transaction = &txn_,
+           .transaction = [this] { return txn_.BeginKvIfNeeded(); },
            .database = database_.id,
            .process = options_.process_id,
            .label = LabelOf(options_),
@@ -453,7 +453,7 @@ Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> sourc
   deadline_.Stop();
   const bool open = co_await out.Flush();
   CO_RETURN_IF_ERROR(status);
-  if (!open) co_return errors::Make(sqlstate::kConnectionFailure, "the client is gone");
+  if (!open) co_return ClientGone();
   if (empty) sink->OnEmptyQuery();
   co_return SqlStatus();
 }

@@ -19,31 +19,28 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/memory_pool.h"
 #include "base/rng.h"
+#include "sql/activity/activity.h"
 #include "sql/parser/parser.h"
+#include "sql/results/result_buffer.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/sequences.h"
 #include "sql/services/statement_stats.h"
 #include "sql/services/statistics.h"
-#include "sql/session/activity.h"
 #include "sql/session/execution.h"
 #include "sql/session/for_values.h"
-#include "sql/session/result_buffer.h"
 #include "sql/session/session.h"
 #include "sql/session/session_calls.h"
 #include "sql/session/session_types.h"
 #include "sql/session/transaction.h"
 #include "sql/session/transaction_script.h"
+#include "sql/types/datetime/epoch.h"
 
 namespace steno::sql {
-
-// 2000-01-01 in microseconds since 1970.
-inline constexpr int64_t kPostgresEpochUs = 946'684'800'000'000;
 
 class CopyRowReader;
 class QuickPoint;         // sql/exec/quick_point.h

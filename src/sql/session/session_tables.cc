@@ -9,7 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/temporary.h"
-#include "sql/session/cluster_format.h"
+#include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

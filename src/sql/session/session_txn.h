@@ -22,7 +22,7 @@
 #include "kv/api/txn.h"
 #include "sql/exec/memory_account.h"
 #include "sql/session/interrupt.h"
-#include "sql/session/settings.h"
+#include "sql/settings/settings.h"
 
 namespace steno::sql {
 

@@ -13,8 +13,8 @@
 #include "sql/binder/standalone.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/snapshot_id.h"
-#include "sql/session/session_impl.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 

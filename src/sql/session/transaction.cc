@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
 #include "sql/catalog/key_names.h"
 #include "sql/replication/closing.h"
 #include "sql/services/sequences.h"
-#include "sql/session/cluster_view.h"
 #include "sql/session/known_statements.h"
-#include "sql/session/statement_samples.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -15,7 +15,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "kv/api/cluster_settings.h"
@@ -24,13 +23,14 @@
 #include "sql/expr/server_view.h"
 #include "sql/schema/schema_change.h"
 #include "sql/services/advisory_locks.h"
+#include "sql/services/commit_hooks.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/row_ids.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/deferred_checks.h"
 #include "sql/session/session_txn.h"
-#include "sql/session/settings.h"
-#include "sql/session/temporary_store.h"
+#include "sql/settings/settings.h"
+#include "sql/temporary/temporary_store.h"
 
 namespace steno::coord {
 struct Coordination;
@@ -48,18 +48,6 @@ class StatementCounts;
 class StatementStats;
 class Statistics;
 class SharedNotifications;
-
-// Has a say in how transactions end.
-class CommitHooks {
- public:
-  virtual ~CommitHooks() = default;
-  // Writes what goes with the transaction's writes, or says why they may not be committed.
-  virtual Task<SqlStatus> BeforeCommit(kv::Txn* txn) = 0;
-  // The error of a commit that has failed with `failure`.
-  virtual SqlError Explain(SqlError error, const kv::Error& failure) = 0;
-  // Once for each transaction, whether it used KV or not.
-  virtual void AfterEnd(bool committed) = 0;
-};
 
 // What the sessions of a node share. All outlive them.
 struct SessionServices {

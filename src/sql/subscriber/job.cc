@@ -1,8 +1,8 @@
 #include "sql/subscriber/job.h"
 
 #include "absl/strings/numbers.h"
+#include "sql/activity/process_id.h"
 #include "sql/changes/output_plugin.h"
-#include "sql/session/process_id.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

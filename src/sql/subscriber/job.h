@@ -12,8 +12,8 @@
 #include "sql/catalog/replication_records.h"
 #include "sql/replication/environment.h"
 #include "sql/replication/source.h"
+#include "sql/results/text_sink.h"
 #include "sql/session/session.h"
-#include "sql/session/text_sink.h"
 #include "sql/subscriber/target_table.h"
 
 namespace steno::sql {

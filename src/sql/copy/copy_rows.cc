@@ -1,0 +1,360 @@
+#include "sql/copy/copy_rows.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/utf8.h"
+#include "sql/exec/exec.h"
+#include "sql/types/errors.h"
+#include "sql/types/io.h"
+#include "sql/types/string_types.h"
+#include "sql/types/text/text_util.h"
+
+namespace steno::sql {
+namespace {
+
+// Characters that an error shows of a value.
+constexpr size_t kShownCharacters = 100;
+
+SqlError BadValue(std::string message) {
+  return errors::InvalidParameterValue(std::move(message));
+}
+
+SqlResult<char> OneCharacter(const ast::Option& option) {
+  if (option.text.size() == 1) return option.text[0];
+  return errors::FeatureNotSupported(
+      fmt::format("COPY {} must be a single one-byte character", option.name));
+}
+
+SqlResult<bool> IsOn(const ast::Option& option, std::string_view alternative = {}) {
+  const std::string text = AsciiLower(option.text);
+  if (text.empty() || text == "true" || text == "on" || text == "1") return true;
+  if (text == "false" || text == "off" || text == "0") return false;
+  return errors::Make(sqlstate::kSyntaxError,
+                      fmt::format("{} requires a Boolean value{}", option.name, alternative));
+}
+
+SqlStatus SetFormat(const ast::Option& option, CopyFormat* format) {
+  if (option.text == "csv") {
+    format->csv = true;
+    format->delimiter = ',';
+    format->null.clear();
+    return {};
+  }
+  if (option.text == "text") return {};
+  if (option.text == "binary") {
+    format->binary = true;
+    return {};
+  }
+  return BadValue("COPY format \"" + option.text + "\" not recognized").At(option.position);
+}
+
+// The options that are set where the format is known; `escape` stays as it is where it was given.
+SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* format) {
+  const std::string& name = option.name;
+  if (name == "format") return {};
+  const bool of_text = name == "delimiter" || name == "null" || name == "header";
+  if (format->binary && of_text) {
+    return errors::SyntaxError("cannot specify " + AsciiUpper(name) + " in BINARY mode", 0);
+  }
+  if (name == "delimiter") {
+    ASSIGN_OR_RETURN(format->delimiter, OneCharacter(option));
+  } else if (name == "null") {
+    format->null = option.text;
+  } else if (name == "header") {
+    format->match_header = AsciiLower(option.text) == "match";
+    if (format->match_header) {
+      format->header = true;
+      return {};
+    }
+    ASSIGN_OR_RETURN(format->header, IsOn(option, " or \"match\""));
+  } else if (name == "freeze") {
+    RETURN_IF_ERROR(IsOn(option));
+  } else if (name == "quote" || name == "escape") {
+    if (!format->csv) {
+      return errors::FeatureNotSupported(fmt::format("COPY {} available only in CSV mode", name));
+    }
+    ASSIGN_OR_RETURN(const char c, OneCharacter(option));
+    if (name == "escape") {
+      *escape_given = true;
+      format->escape = c;
+    } else {
+      format->quote = c;
+      if (!*escape_given) format->escape = c;
+    }
+  } else if (name == "encoding") {
+    if (option.text != "UTF8" && option.text != "utf8" && option.text != "UTF-8") {
+      return errors::FeatureNotSupported("COPY in another encoding than UTF8 is not supported");
+    }
+  } else if (name == "force_quote" || name == "force_null" || name == "force_not_null") {
+    // PlaceForced looks at them.
+  } else {
+    return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
+  }
+  return {};
+}
+
+// What would make lines that cannot be read back.
+SqlStatus CheckFormat(const CopyFormat& format) {
+  const auto breaks_lines = [](char c) { return c == '\r' || c == '\n'; };
+  if (breaks_lines(format.delimiter)) {
+    return BadValue("COPY delimiter cannot be newline or carriage return");
+  }
+  if (format.null.find_first_of("\r\n") != std::string::npos) {
+    return BadValue("COPY null representation cannot use newline or carriage return");
+  }
+  constexpr std::string_view kReserved = "\\.abcdefghijklmnopqrstuvwxyz0123456789";
+  if (!format.csv && kReserved.find(format.delimiter) != std::string_view::npos) {
+    return BadValue(fmt::format("COPY delimiter cannot be \"{}\"", format.delimiter));
+  }
+  if (format.csv && format.delimiter == format.quote) {
+    return BadValue("COPY delimiter and quote must be different");
+  }
+  if (format.null.find(format.delimiter) != std::string::npos) {
+    return errors::FeatureNotSupported("COPY delimiter must not appear in the NULL specification");
+  }
+  if (format.csv && format.null.find(format.quote) != std::string::npos) {
+    return errors::FeatureNotSupported(
+        "CSV quote character must not appear in the NULL specification");
+  }
+  return {};
+}
+
+}  // namespace
+
+SqlResult<CopyFormat> CopyFormatOf(const ast::CopyStatement& copy) {
+  CopyFormat format;
+  std::set<std::string_view> seen;
+  for (const ast::Option& option : copy.options) {
+    if (!seen.insert(option.name).second) {
+      return errors::SyntaxError("conflicting or redundant options", option.position);
+    }
+    if (option.name == "format") RETURN_IF_ERROR(SetFormat(option, &format));
+  }
+  bool escape_given = false;
+  for (const ast::Option& option : copy.options) {
+    RETURN_IF_ERROR(SetOption(option, &escape_given, &format));
+  }
+  if (format.match_header && !copy.from) {
+    return errors::FeatureNotSupported("cannot use \"match\" with HEADER in COPY TO");
+  }
+  if (!format.binary) RETURN_IF_ERROR(CheckFormat(format));
+  return format;
+}
+
+SqlStatus PlaceForced(const ast::CopyStatement& copy, const std::vector<std::string>& names,
+                      CopyFormat* format) {
+  struct Forced {
+    std::string_view option;
+    std::string_view words;
+    bool from;
+    std::vector<bool> CopyFormat::* places;
+  };
+  static constexpr Forced kForced[] = {
+      {"force_quote", "force quote", false, &CopyFormat::force_quote},
+      {"force_not_null", "force not null", true, &CopyFormat::force_not_null},
+      {"force_null", "force null", true, &CopyFormat::force_null}};
+  for (const ast::Option& option : copy.options) {
+    const auto* const forced = std::ranges::find(kForced, option.name, &Forced::option);
+    if (forced == std::end(kForced)) continue;
+    if (!format->csv) {
+      return errors::FeatureNotSupported(
+          fmt::format("COPY {} available only in CSV mode", forced->words));
+    }
+    if (copy.from != forced->from) {
+      return errors::FeatureNotSupported(fmt::format("COPY {} only available using COPY {}",
+                                                     forced->words, forced->from ? "FROM" : "TO"));
+    }
+    std::vector<bool>& places = format->*forced->places;
+    places.assign(names.size(), option.value == ast::Option::Value::kStar);
+    // A single name may come without a list.
+    ast::Names given = option.list;
+    if (option.value == ast::Option::Value::kWord) given.push_back(option.text);
+    for (const std::string& name : given) {
+      const auto at = std::ranges::find(names, name);
+      if (at == names.end()) {
+        return errors::Make(
+            sqlstate::kInvalidColumnReference,
+            fmt::format("{} column \"{}\" not referenced by COPY", AsciiUpper(option.name), name));
+      }
+      places[static_cast<size_t>(at - names.begin())] = true;
+    }
+  }
+  return {};
+}
+
+CopyRowReader::CopyRowReader(const PlannedCopy* plan, CopyFormat format, EvalContext* eval)
+    : plan_(*plan),
+      table_(*plan->insert->table),
+      format_(format),
+      header_(format.header),
+      eval_(eval),
+      parser_(std::move(format)) {
+  ExprList values;
+  for (const Assignment& missing : plan->defaults) values.push_back(missing.value);
+  awaited_ = Awaited::By(values);
+}
+
+// Where in the input an error arose, as PostgreSQL's CONTEXT tells it.
+SqlError CopyRowReader::AtLine(SqlError error, const std::string& column,
+                               std::string_view value) const {
+  std::string where =
+      fmt::format("COPY {}, line {}", table_.name, format_.binary ? binary_.row() : parser_.line());
+  if (!column.empty()) where += fmt::format(", column {}", column);
+  if (!value.empty()) {
+    const std::string_view shown = value.substr(0, utf8::PrefixBytes(value, kShownCharacters));
+    where += fmt::format(": \"{}{}\"", shown, shown.size() < value.size() ? "..." : "");
+  }
+  if (!error.context.empty()) error.context += "\n";
+  error.context += where;
+  return error;
+}
+
+SqlStatus CopyRowReader::CheckHeader() const {
+  const auto fail = [](std::string message) {
+    return errors::Make(sqlstate::kBadCopyFileFormat, std::move(message));
+  };
+  const size_t expected = plan_.ordinals.size();
+  if (fields_.size() != expected) {
+    return fail(fmt::format("wrong number of fields in header line: got {}, expected {}",
+                            fields_.size(), expected));
+  }
+  for (size_t i = 0; i < expected; ++i) {
+    const std::string& name = table_.columns[static_cast<size_t>(plan_.ordinals[i])].name;
+    if (fields_[i] == name) continue;
+    const std::string got = fields_[i].has_value() ? "\"" + *fields_[i] + "\""
+                                                   : "null value (\"" + format_.null + "\")";
+    return fail(fmt::format("column name mismatch in header line field {}: got {}, expected \"{}\"",
+                            i + 1, got, name));
+  }
+  return {};
+}
+
+SqlStatus CopyRowReader::TakeFields(Row* row) {
+  if (format_.binary && fields_.size() != plan_.ordinals.size()) {
+    return AtLine(errors::Make(
+        sqlstate::kBadCopyFileFormat,
+        fmt::format("row field count is {}, expected {}", fields_.size(), plan_.ordinals.size())));
+  }
+  if (fields_.size() > plan_.ordinals.size()) {
+    return AtLine(
+        errors::Make(sqlstate::kBadCopyFileFormat, "extra data after last expected column"));
+  }
+  for (size_t i = 0; i < plan_.ordinals.size(); ++i) {
+    const auto ordinal = static_cast<size_t>(plan_.ordinals[i]);
+    const ColumnDescriptor& column = table_.columns[ordinal];
+    if (i >= fields_.size()) {
+      return AtLine(errors::Make(sqlstate::kBadCopyFileFormat,
+                                 fmt::format("missing data for column \"{}\"", column.name)));
+    }
+    if (!fields_[i].has_value()) continue;
+    if (format_.binary) {
+      SqlResult<Datum> value = BinaryIn(column.type, *fields_[i], *eval_->settings);
+      if (!value.has_value()) return AtLine(value.error(), column.name);
+      (*row)[ordinal] = *std::move(value);
+      continue;
+    }
+    SqlStatus valid = ValidateUtf8(*fields_[i]);
+    if (!valid.has_value()) return AtLine(valid.error(), column.name);
+    SqlResult<Datum> value = TextIn(column.type, *fields_[i], *eval_->settings);
+    if (!value.has_value()) return AtLine(value.error(), column.name, *fields_[i]);
+    (*row)[ordinal] = *std::move(value);
+  }
+  return {};
+}
+
+SqlResult<bool> CopyRowReader::Next(std::vector<Row>* rows) {
+  for (;;) {
+    SqlResult<bool> more = format_.binary ? binary_.Next(&fields_) : parser_.Next(&fields_);
+    if (!more.has_value()) return AtLine(more.error());
+    if (!*more) return false;
+    if (!header_) break;
+    header_ = false;
+    if (!format_.match_header) continue;
+    SqlStatus named = CheckHeader();
+    if (!named.has_value()) return AtLine(named.error());
+  }
+  Row row(table_.columns.size());
+  RETURN_IF_ERROR(TakeFields(&row));
+  rows->push_back(std::move(row));
+  return true;
+}
+
+SqlStatus CopyRowReader::SetDefaults(std::span<Row> rows) const {
+  for (Row& row : rows) {
+    for (const Assignment& missing : plan_.defaults) {
+      ASSIGN_OR_RETURN(row[static_cast<size_t>(missing.ordinal)],
+                       EvaluateConstant(*missing.value, *eval_));
+    }
+  }
+  return {};
+}
+
+SqlStatus CopyRowReader::Filter(std::vector<Row>* rows) {
+  if (condition_ == nullptr) return {};
+  std::vector<Row> wanted;
+  for (Row& row : *rows) {
+    ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*condition_, row, *eval_));
+    if (!holds.is_null() && holds.as_bool()) wanted.push_back(std::move(row));
+  }
+  excluded_ += static_cast<int64_t>(rows->size() - wanted.size());
+  *rows = std::move(wanted);
+  return {};
+}
+
+void CopyRowWriter::AppendTrailer(CopyRows* out) const {
+  if (!format_.binary) return;
+  AppendBinaryTrailer(&out->text);
+  out->ends.push_back(out->text.size());
+}
+
+void CopyRowWriter::AppendHeader(const std::vector<std::string>& names, CopyRows* out) const {
+  // It goes in one message with the first row, or with the end: clients count on that.
+  if (format_.binary) AppendBinaryHeader(&out->text);
+  if (!format_.header) return;
+  CopyFormat as_needed = format_;
+  as_needed.force_quote.clear();
+  AppendCopyLine(as_needed, CopyFields(names.begin(), names.end()), &out->text);
+  out->ends.push_back(out->text.size());
+}
+
+SqlStatus CopyRowWriter::Append(const Batch& batch, size_t row, const FormatSettings& settings,
+                                CopyRows* out) {
+  fields_.resize(batch.columns());
+  int64_t bytes = 0;
+  for (size_t c = 0; c < batch.columns(); ++c) {
+    const Datum& value = batch.Get(c, row);
+    std::optional<std::string>& field = fields_[c];
+    if (value.is_null()) {
+      field.reset();
+      continue;
+    }
+    if (field.has_value()) {
+      field->clear();
+    } else {
+      field.emplace();
+    }
+    if (format_.binary) {
+      AppendBinary(batch.column(c).type(), value, settings, &*field);
+    } else {
+      RETURN_IF_ERROR(AppendText(batch.column(c).type(), value, settings, &*field));
+    }
+    bytes += static_cast<int64_t>(field->size());
+    // Escaping may double it.
+    if (bytes > kValueTextBytesMax / 2) {
+      return errors::ProgramLimitExceeded("the row is too long to be sent");
+    }
+  }
+  if (format_.binary) {
+    AppendBinaryRow(fields_, &out->text);
+  } else {
+    AppendCopyLine(format_, fields_, &out->text);
+  }
+  out->ends.push_back(out->text.size());
+  return {};
+}
+
+}  // namespace steno::sql

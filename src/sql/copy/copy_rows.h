@@ -1,0 +1,88 @@
+// The options of COPY, and the way of rows between its lines and tables.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sql/exec/copy_binary.h"
+#include "sql/exec/copy_text.h"
+#include "sql/exec/exec.h"
+#include "sql/expr/eval.h"
+#include "sql/optimizer/planner.h"
+#include "sql/parser/ast.h"
+#include "sql/results/result_sink.h"
+#include "sql/types/batch.h"
+
+namespace steno::sql {
+
+// The format that the options ask for; 22023, 42601, 0A000.
+SqlResult<CopyFormat> CopyFormatOf(const ast::CopyStatement& copy);
+// Completes it with what options say of single columns: `names` are those that are copied. 42P10.
+SqlStatus PlaceForced(const ast::CopyStatement& copy, const std::vector<std::string>& names,
+                      CopyFormat* format);
+
+// COPY FROM: full rows of the table out of the bytes that the client sends. `plan` and `eval`
+// outlive it.
+class CopyRowReader {
+ public:
+  CopyRowReader(const PlannedCopy* plan, CopyFormat format, EvalContext* eval);
+
+  void Feed(std::string_view bytes) {
+    bytes_ += static_cast<int64_t>(bytes.size());
+    format_.binary ? binary_.Feed(bytes) : parser_.Feed(bytes);
+  }
+  void Finish() { format_.binary ? binary_.Finish() : parser_.Finish(); }
+  // WHERE, over rows of the table; null: all are wanted.
+  void set_condition(ExprPtr condition) { condition_ = std::move(condition); }
+  // Appends the next row to `rows`, without the defaults. False: more bytes are needed, or the end.
+  // Errors name the line.
+  SqlResult<bool> Next(std::vector<Row>* rows);
+  // What the defaults of a row wait for; and their values, for all of `rows`.
+  const Awaited& awaited() const { return awaited_; }
+  SqlStatus SetDefaults(std::span<Row> rows) const;
+  // Leaves out what WHERE does not want.
+  SqlStatus Filter(std::vector<Row>* rows);
+  // What it was fed, and the rows that it has left out.
+  int64_t bytes() const { return bytes_; }
+  int64_t excluded() const { return excluded_; }
+
+ private:
+  SqlStatus CheckHeader() const;
+  SqlStatus TakeFields(Row* row);
+  SqlError AtLine(SqlError error, const std::string& column = {},
+                  std::string_view value = {}) const;
+
+  const PlannedCopy& plan_;
+  const TableDescriptor& table_;
+  const CopyFormat format_;
+  bool header_;  // it is still to come
+  ExprPtr condition_;
+  Awaited awaited_;
+  EvalContext* const eval_;
+  CopyParser parser_;
+  CopyBinaryParser binary_;
+  CopyFields fields_;
+  int64_t bytes_ = 0;
+  int64_t excluded_ = 0;
+};
+
+// COPY TO: rows as lines. `format` outlives it.
+class CopyRowWriter {
+ public:
+  explicit CopyRowWriter(const CopyFormat* format) : format_(*format) {}
+
+  // The line of the columns' names, if the format has one.
+  void AppendHeader(const std::vector<std::string>& names, CopyRows* out) const;
+  // One row of the batch. 54000 where it is too long.
+  SqlStatus Append(const Batch& batch, size_t row, const FormatSettings& settings, CopyRows* out);
+  // What comes behind the last row.
+  void AppendTrailer(CopyRows* out) const;
+
+ private:
+  const CopyFormat& format_;
+  CopyFields fields_;  // of the last row: for their memory
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,26 @@
+#include "sql/services/cluster_format.h"
+
+#include <memory>
+
+#include "absl/strings/numbers.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/catalog.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+Task<SqlResult<bool>> ReadHasFormat(kv::Db* db, const kv::ClusterSettings* settings,
+                                    kv::ClusterFormat format) {
+  if (IsKnownToHaveFormat(settings, format)) co_return true;
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "format", .read_only = true});
+  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
+  co_await txn->Rollback();
+  if (!got.has_value()) co_return FromKvError(got.error());
+  int64_t stored = kv::kFormat.default_value;
+  if (got->value.has_value() && !absl::SimpleAtoi(*got->value, &stored)) {
+    co_return errors::DataCorrupted("the setting steno.format is not a number");
+  }
+  co_return kv::HasFormat(stored, format);
+}
+
+}  // namespace steno::sql

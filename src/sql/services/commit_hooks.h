@@ -1,0 +1,21 @@
+#pragma once
+
+#include "kv/api/txn.h"
+#include "runtime/task.h"
+#include "sql/types/sql_error.h"
+
+namespace steno::sql {
+
+// Takes part in the commit of a session's transactions.
+class CommitHooks {
+ public:
+  virtual ~CommitHooks() = default;
+  // Writes what goes with the transaction's writes, or says why they may not be committed.
+  virtual Task<SqlStatus> BeforeCommit(kv::Txn* txn) = 0;
+  // The error of a commit that has failed with `failure`.
+  virtual SqlError Explain(SqlError error, const kv::Error& failure) = 0;
+  // Once for each transaction, whether it used KV or not.
+  virtual void AfterEnd(bool committed) = 0;
+};
+
+}  // namespace steno::sql

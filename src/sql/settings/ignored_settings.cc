@@ -1,0 +1,108 @@
+#include "sql/settings/ignored_settings.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/ascii.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr std::string_view kEffectiveSettings[] = {"application_name",
+                                                   "bytea_output",
+                                                   "check_function_bodies",
+                                                   "client_encoding",
+                                                   "client_min_messages",
+                                                   "DateStyle",
+                                                   "default_text_search_config",
+                                                   "default_transaction_isolation",
+                                                   "default_transaction_read_only",
+                                                   "extra_float_digits",
+                                                   "idle_in_transaction_session_timeout",
+                                                   "idle_session_timeout",
+                                                   "IntervalStyle",
+                                                   "lock_timeout",
+                                                   "log_min_duration_statement",
+                                                   "role",
+                                                   "row_security",
+                                                   "search_path",
+                                                   "session_authorization",
+                                                   "session_replication_role",
+                                                   "standard_conforming_strings",
+                                                   "statement_timeout",
+                                                   "TimeZone",
+                                                   "transaction_isolation",
+                                                   "transaction_read_only"};
+
+// Features that Steno does not have, so that "off" and 0 are what it does.
+constexpr std::string_view kAbsentFeatures[] = {"enable_async_append",
+                                                "enable_bitmapscan",
+                                                "enable_gathermerge",
+                                                "enable_incremental_sort",
+                                                "enable_parallel_append",
+                                                "enable_parallel_hash",
+                                                "enable_partition_pruning",
+                                                "enable_tidscan",
+                                                "escape_string_warning",
+                                                "geqo",
+                                                "jit",
+                                                "jit_expressions",
+                                                "jit_tuple_deforming",
+                                                "max_parallel_maintenance_workers",
+                                                "max_parallel_workers",
+                                                "max_parallel_workers_per_gather",
+                                                "synchronize_seqscans",
+                                                "update_process_title"};
+
+bool DescribesSteno(const SettingDefinition& setting, const std::string& value) {
+  const std::string& name = setting.name;
+  const SqlResult<std::string> standard = CanonicalSetting(setting, setting.default_value);
+  if (standard.has_value() && *standard == value) return true;
+  if (std::ranges::count(kAbsentFeatures, name) > 0) return value == "off" || value == "0";
+  if (name.starts_with("lc_")) {
+    const bool english = name == "lc_messages" || name == "lc_time";
+    return value == "C" || value == "POSIX" || value.starts_with("C.") ||
+           (english && value.starts_with("en_"));
+  }
+  // A commit always waits for a majority, and is visible on every node.
+  if (name == "synchronous_commit") return value != "off";
+  if (name == "default_tablespace" || name == "temp_tablespaces") return value == "pg_default";
+  if (name == "timezone_abbreviations") return absl::AsciiStrToLower(value) == "default";
+  // pg_dump sets it, so that a table that is replaced by a view meanwhile does not run code.
+  return name == "restrict_nonsystem_relation_kind";
+}
+
+// These settings are not declared, so they take any text.
+bool PlpgsqlHonors(std::string_view name, std::string_view value) {
+  const std::string word = absl::AsciiStrToLower(std::string(value));
+  if (name == "plpgsql.variable_conflict") {
+    return word == "error" || word == "use_column" || word == "use_variable";
+  }
+  const std::optional<bool> on = ParseBoolSetting(value);
+  if (name == "plpgsql.check_asserts") return on.has_value();
+  return word == "none" || on == false;
+}
+
+SqlError NoEffect(std::string_view name) {
+  return errors::Make("01000", "parameter \"" + std::string(name) + "\" has no effect in Steno");
+}
+
+}  // namespace
+
+std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view value) {
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  if (setting == nullptr && name.starts_with("plpgsql.") && !PlpgsqlHonors(name, value)) {
+    return NoEffect(name);
+  }
+  if (setting == nullptr || setting->cluster != nullptr || setting->name.starts_with("steno.") ||
+      std::ranges::count(kEffectiveSettings, setting->name) > 0) {
+    return std::nullopt;
+  }
+  const SqlResult<std::string> canonical = CanonicalSetting(*setting, value);
+  if (!canonical.has_value() || DescribesSteno(*setting, *canonical)) return std::nullopt;
+  return NoEffect(setting->name);
+}
+
+}  // namespace steno::sql

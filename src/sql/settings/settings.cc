@@ -1,0 +1,536 @@
+#include "sql/settings/settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "sql/catalog/name_list.h"
+#include "sql/parser/parser.h"
+#include "sql/settings/fences.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/datetime/datetime.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/text_search.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr char kCannotChange[] = "55P02";
+constexpr double kZoneHoursMax = 15.99;
+
+constexpr std::string_view kReported[] = {"server_version",
+                                          "server_encoding",
+                                          "client_encoding",
+                                          "application_name",
+                                          "is_superuser",
+                                          "session_authorization",
+                                          "DateStyle",
+                                          "IntervalStyle",
+                                          "TimeZone",
+                                          "integer_datetimes",
+                                          "in_hot_standby",
+                                          "default_transaction_read_only",
+                                          "standard_conforming_strings"};
+
+bool IsReported(std::string_view name) {
+  return std::find(std::begin(kReported), std::end(kReported), name) != std::end(kReported);
+}
+
+SqlError Invalid(std::string_view name, std::string_view value) {
+  return errors::InvalidParameterValue(
+      fmt::format("invalid value for parameter \"{}\": \"{}\"", name, value));
+}
+
+bool IsOfTransaction(std::string_view name) {
+  return name.starts_with("transaction_");
+}
+
+SqlResult<std::string> CheckEncoding(std::string_view value) {
+  std::string plain;
+  for (char c : value) {
+    if (absl::ascii_isalnum(static_cast<unsigned char>(c))) plain.push_back(absl::ascii_tolower(c));
+  }
+  if (plain == "utf8" || plain == "unicode") return std::string("UTF8");
+  // Means that nothing is converted. What is sent must be UTF-8 all the same.
+  if (plain == "sqlascii") return std::string("SQL_ASCII");
+  if (plain.starts_with("latin") || plain.starts_with("win")) {
+    return errors::FeatureNotSupported(
+        fmt::format("conversion between {} and UTF8 is not supported", value));
+  }
+  return Invalid("client_encoding", value);
+}
+
+constexpr std::pair<std::string_view, DateStyle> kDateStyles[] = {
+    {"ISO", DateStyle::kIso},
+    {"SQL", DateStyle::kSql},
+    {"Postgres", DateStyle::kPostgres},
+    {"German", DateStyle::kGerman}};
+
+// What `value` does not name stays as in `before`.
+SqlResult<std::string> CheckDateStyle(std::string_view value,
+                                      std::string_view before = "ISO, MDY") {
+  std::string_view style;
+  std::string_view order;
+  const auto words = SplitNames(value);
+  if (!words.has_value()) return Invalid("DateStyle", value);
+  for (const std::string& word : *words) {
+    const std::string lower = absl::AsciiStrToLower(word);
+    if (lower == "mdy" || lower == "us" || lower.starts_with("noneuro")) {
+      order = "MDY";
+    } else if (lower == "dmy" || lower.starts_with("euro")) {
+      order = "DMY";
+    } else if (lower == "ymd") {
+      order = "YMD";
+    } else if (lower == "default") {
+      before = "ISO, MDY";
+    } else {
+      const auto named = std::ranges::find_if(kDateStyles, [&](const auto& known) {
+        return absl::AsciiStrToLower(std::string(known.first)) == lower;
+      });
+      if (named == std::end(kDateStyles)) return Invalid("DateStyle", value);
+      style = named->first;
+    }
+  }
+  if (order.empty()) order = style == "German" ? "DMY" : before.substr(before.find(' ') + 1);
+  return fmt::format("{}, {}", style.empty() ? before.substr(0, before.find(',')) : style, order);
+}
+
+// The zone of a number: here, and only here, hours east of Greenwich. In POSIX's form, which counts
+// the other way round, it is what others read.
+std::string ZoneOfHours(double hours) {
+  const auto seconds = std::llround(std::abs(hours) * 3600);
+  std::string text = fmt::format("{:02}", seconds / 3600);
+  if (seconds % 3600 != 0) text += fmt::format(":{:02}", seconds / 60 % 60);
+  if (seconds % 60 != 0) text += fmt::format(":{:02}", seconds % 60);
+  return hours < 0 ? fmt::format("<-{0}>+{0}", text) : fmt::format("<+{0}>-{0}", text);
+}
+
+// Values that more than their type decides.
+SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) {
+  if (name == "client_encoding") return CheckEncoding(value);
+  if (name == "DateStyle") return CheckDateStyle(value);
+  if (name == "TimeZone" || name == "log_timezone") {
+    double hours = 0;
+    const bool number = absl::SimpleAtod(value, &hours) && std::abs(hours) <= kZoneHoursMax;
+    std::string zone = number ? ZoneOfHours(hours) : value;
+    if (!FindTimeZone(zone).has_value()) return Invalid(name, value);
+    return zone;
+  }
+  if (name == "default_text_search_config" && !SearchConfigOf(value).has_value()) {
+    return Invalid(name, value);
+  }
+  if (name == "steno.fence") RETURN_IF_ERROR(ParseFences(value));
+  if (name == "steno.listen_from" && !value.empty()) {
+    int64_t revision = 0;
+    if (!absl::SimpleAtoi(value, &revision) || revision < 0) {
+      return Invalid(name, value).WithHint("Give a revision, as steno.revision() tells it.");
+    }
+  }
+  if (name == "search_path") {
+    if (!SplitNames(value).has_value()) {
+      return Invalid(name, value).WithDetail("List syntax is invalid.");
+    }
+    return value;
+  }
+  if (name == "default_with_oids" && value != "off") {
+    return errors::FeatureNotSupported("tables declared WITH OIDS are not supported");
+  }
+  if (name == "standard_conforming_strings" && value != "on") {
+    return errors::FeatureNotSupported("standard_conforming_strings = off is not supported");
+  }
+  return value;
+}
+
+// REQUIRES: it is one of the setting's values.
+IntervalStyle IntervalStyleOf(std::string_view value) {
+  if (value == "postgres_verbose") return IntervalStyle::kPostgresVerbose;
+  if (value == "sql_standard") return IntervalStyle::kSqlStandard;
+  return value == "iso_8601" ? IntervalStyle::kIso8601 : IntervalStyle::kPostgres;
+}
+
+bool IsIdentity(std::string_view name) {
+  return name == "role" || name == "session_authorization";
+}
+
+int64_t* TimeoutOf(std::string_view name, Timeouts* timeouts) {
+  if (name == "statement_timeout") return &timeouts->statement_ms;
+  if (name == "lock_timeout") return &timeouts->lock_ms;
+  if (name == "idle_session_timeout") return &timeouts->idle_session_ms;
+  if (name == "idle_in_transaction_session_timeout") {
+    return &timeouts->idle_in_transaction_session_ms;
+  }
+  return nullptr;
+}
+
+SqlStatus CheckChangeable(const SettingDefinition& setting) {
+  using Context = SettingDefinition::Context;
+  const std::string head = "parameter \"" + setting.name + "\" cannot be ";
+  switch (setting.context) {
+    case Context::kInternal:
+      return errors::Make(kCannotChange, head + "changed");
+    case Context::kPostmaster:
+      return errors::Make(kCannotChange, head + "changed without restarting the server");
+    case Context::kSighup:
+      return errors::Make(kCannotChange, head + "changed now");
+    case Context::kBackend:
+      return errors::Make(kCannotChange, head + "set after connection start");
+    case Context::kSuperuser:
+    case Context::kUser:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string JoinNames(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) {
+    if (!text.empty()) text += ", ";
+    text += name.empty() ? "\"\"" : QuoteIdentifier(name);
+  }
+  return text;
+}
+
+Settings::Settings(std::string user, const kv::ClusterSettings* cluster)
+    : login_name_(std::move(user)), cluster_(cluster) {
+  startup_["session_authorization"] = login_name_;
+  roles_[login_name_] = {};
+  for (const char* name : {"TimeZone", "role"}) Apply(name);
+}
+
+void Settings::SetLogin(Role login, FindRole find) {
+  roles_[login_name_] = login;
+  find_role_ = std::move(find);
+  TakeIdentity();
+}
+
+void Settings::TakeIdentity() {
+  session_user_name_ = *Find("session_authorization");
+  session_user_ = roles_.at(session_user_name_);
+  const std::string& role = *Find("role");
+  user_name_ = role == "none" ? session_user_name_ : role;
+  user_ = roles_.at(user_name_);
+  startup_["is_superuser"] = user_.superuser ? "on" : "off";
+  reported_changed_ = true;
+  ++plan_epoch_;
+  Apply("search_path");  // for "$user"
+}
+
+SqlStatus Settings::CheckMayChangeRole(const std::string& name) const {
+  if (actor_ == nullptr || !IsIdentity(name)) return {};
+  return errors::InsufficientPrivilege(fmt::format(
+      "cannot set parameter \"{}\" within {}", name,
+      actor_->restricted ? "security-restricted operation" : "security-definer function"));
+}
+
+// With another session user goes the role that the last one has taken on.
+void Settings::ForgetRole(bool local) {
+  Put(true, "role", std::nullopt);
+  Put(local, "role", "none");
+}
+
+const std::string* Settings::Find(const std::string& name) const {
+  for (const Values* values : {&local_, &session_, &startup_}) {
+    if (const auto it = values->find(name); it != values->end()) return &it->second;
+  }
+  const SettingDefinition* definition = FindSettingDefinition(name);
+  return definition == nullptr ? nullptr : &definition->default_value;
+}
+
+std::string Settings::ValueOf(const SettingDefinition& setting) const {
+  const bool is_own = local_.contains(setting.name) || session_.contains(setting.name) ||
+                      startup_.contains(setting.name);
+  if (setting.cluster != nullptr && cluster_ != nullptr && !is_own) {
+    return std::to_string(cluster_->Get(*setting.cluster));
+  }
+  return *Find(setting.name);
+}
+
+SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_view name,
+                                                                   std::string_view value,
+                                                                   bool startup) {
+  const SettingDefinition* setting = FindSettingDefinition(name);
+  if (setting == nullptr) {
+    if (name.find('.') == std::string_view::npos) return errors::UndefinedSetting(name);
+    return std::pair(std::string(name), std::string(value));
+  }
+  if (!startup || setting->context == SettingDefinition::Context::kInternal ||
+      setting->cluster != nullptr) {
+    RETURN_IF_ERROR(CheckChangeable(*setting));
+  }
+  RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
+  if (setting->context == SettingDefinition::Context::kSuperuser && !user().superuser) {
+    return errors::InsufficientPrivilege("permission denied to set parameter \"" + setting->name +
+                                         "\"");
+  }
+  ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
+  if (setting->name == "DateStyle") {
+    ASSIGN_OR_RETURN(kept, CheckDateStyle(kept, Show("DateStyle").value_or("ISO, MDY")));
+  }
+  ASSIGN_OR_RETURN(kept, CheckSpecial(setting->name, std::move(kept)));
+  const bool is_none = setting->name == "role" && kept == "none";
+  const std::string& self = setting->name == "role" ? session_user_name_ : login_name_;
+  if (IsIdentity(setting->name) && kept != self && !is_none) {
+    if (find_role_ == nullptr) {
+      return errors::InvalidParameterValue("role \"" + kept + "\" does not exist");
+    }
+    ASSIGN_OR_RETURN(roles_[kept], find_role_(setting->name, kept));
+  }
+  return std::pair(setting->name, std::move(kept));
+}
+
+SqlStatus Settings::Set(std::string_view name, std::string_view value, bool local) {
+  ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/false));
+  local = local || IsOfTransaction(kept.first);
+  if (local && !in_transaction_) return {};
+  MakeKnown(kept.first);
+  if (!local) Put(true, kept.first, std::nullopt);
+  Put(local, kept.first, std::move(kept.second));
+  if (kept.first == "session_authorization") ForgetRole(local);
+  Apply(kept.first);
+  return {};
+}
+
+SqlResult<std::string> Settings::Check(std::string_view name, std::string_view value) {
+  ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/false));
+  return std::move(kept.second);
+}
+
+void Settings::SetInitial(const std::string& name, const std::string& value) {
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  if (setting == nullptr && name.find('.') == std::string::npos) return;  // of a newer node
+  SqlResult<std::string> kept = setting == nullptr ? value : CanonicalSetting(*setting, value);
+  if (kept.has_value()) kept = CheckSpecial(name, *std::move(kept));
+  if (kept.has_value()) startup_[name] = *std::move(kept);
+  Apply(name);
+}
+
+SqlStatus Settings::SetStartup(std::string_view name, std::string_view value) {
+  ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/true));
+  startup_[kept.first] = std::move(kept.second);
+  Apply(kept.first);
+  return {};
+}
+
+SqlStatus Settings::Reset(std::string_view name, bool local) {
+  const SettingDefinition* setting = FindSettingDefinition(name);
+  if (setting == nullptr) {
+    if (name.find('.') == std::string_view::npos) return errors::UndefinedSetting(name);
+    MakeKnown(std::string(name));
+    Put(true, std::string(name), std::nullopt);
+    Put(false, std::string(name), std::nullopt);
+    return {};
+  }
+  RETURN_IF_ERROR(CheckChangeable(*setting));
+  RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
+  if (local) {
+    const auto startup = startup_.find(setting->name);
+    return Set(name, startup == startup_.end() ? setting->default_value : startup->second, true);
+  }
+  Put(true, setting->name, std::nullopt);
+  Put(false, setting->name, std::nullopt);
+  if (setting->name == "session_authorization") ForgetRole(/*local=*/false);
+  Apply(setting->name);
+  return {};
+}
+
+void Settings::ResetAll() {
+  std::vector<std::string> names;
+  for (const auto& [name, value] : session_) names.push_back(name);
+  for (const auto& [name, value] : local_) names.push_back(name);
+  for (const std::string& name : names) {
+    // DISCARD and RESET ALL leave the transaction's settings and the user's identity alone.
+    if (IsOfTransaction(name) || IsIdentity(name)) continue;
+    Put(true, name, std::nullopt);
+    Put(false, name, std::nullopt);
+    Apply(name);
+  }
+}
+
+// A setting that nobody has defined stays one once it is named: empty by default.
+void Settings::MakeKnown(const std::string& name) {
+  if (IsCustom(name)) session_.try_emplace(name);
+}
+
+bool Settings::IsCustom(const std::string& name) const {
+  return FindSettingDefinition(name) == nullptr && !startup_.contains(name);
+}
+
+void Settings::Put(bool local, const std::string& name, std::optional<std::string> value) {
+  Values& values = local ? local_ : session_;
+  if (!local && !value.has_value() && IsCustom(name)) value.emplace();
+  const auto it = values.find(name);
+  std::optional<std::string> before;
+  if (it != values.end()) before = it->second;
+  if (before == value) return;
+  if (in_transaction_) log_.push_back({local, name, std::move(before)});
+  if (value.has_value()) {
+    values[name] = *std::move(value);
+  } else {
+    values.erase(name);
+  }
+}
+
+void Settings::Undo(const Change& change) {
+  Values& values = change.local ? local_ : session_;
+  if (change.before.has_value()) {
+    values[change.name] = *change.before;
+  } else {
+    values.erase(change.name);
+  }
+  Apply(change.name);
+}
+
+void Settings::BeginTransaction() {
+  in_transaction_ = true;
+  if (default_isolation_ != "serializable") {
+    Put(true, "transaction_isolation", default_isolation_);
+    Apply("transaction_isolation");
+  }
+  if (!default_read_only_) return;
+  Put(true, "transaction_read_only", "on");
+  Apply("transaction_read_only");
+}
+
+void Settings::RollbackTo(size_t mark) {
+  while (log_.size() > mark) {
+    const Change change = std::move(log_.back());
+    log_.pop_back();
+    Undo(change);
+  }
+}
+
+void Settings::Commit() {
+  in_transaction_ = false;
+  log_.clear();
+  const Values local = std::exchange(local_, {});
+  for (const auto& [name, value] : local) Apply(name);
+}
+
+void Settings::Rollback() {
+  RollbackTo(0);
+  Commit();
+}
+
+void Settings::Apply(const std::string& name) {
+  const std::string* value = Find(name);
+  if (value == nullptr) return;
+  reported_changed_ = reported_changed_ || IsReported(name);
+  if (name == "TimeZone") {
+    if (auto zone = FindTimeZone(*value)) format_.time_zone = *zone;
+    ++plan_epoch_;
+  } else if (name == "search_path") {
+    search_path_.clear();
+    for (std::string& schema : SplitNames(*value).value_or(std::vector<std::string>())) {
+      search_path_.push_back(schema == "$user" ? user_name_ : std::move(schema));
+    }
+    ++plan_epoch_;
+  } else if (IsIdentity(name)) {
+    TakeIdentity();
+  } else if (name == "row_security") {
+    row_security_ = *value == "on";
+    ++plan_epoch_;
+  } else if (name == "extra_float_digits") {
+    format_.extra_float_digits = std::atoi(value->c_str());
+    ++plan_epoch_;
+  } else if (name == "bytea_output") {
+    format_.bytea_output = *value == "escape" ? FormatSettings::ByteaOutput::kEscape
+                                              : FormatSettings::ByteaOutput::kHex;
+    ++plan_epoch_;
+  } else if (name == "DateStyle") {
+    for (const auto& [word, style] : kDateStyles) {
+      if (value->starts_with(word)) format_.date_style = style;
+    }
+    format_.date_order = value->ends_with("DMY")   ? DateOrder::kDayFirst
+                         : value->ends_with("YMD") ? DateOrder::kYearFirst
+                                                   : DateOrder::kMonthFirst;
+    ++plan_epoch_;
+  } else if (name == "IntervalStyle") {
+    format_.interval_style = IntervalStyleOf(*value);
+    ++plan_epoch_;
+  } else if (int64_t* timeout = TimeoutOf(name, &timeouts_); timeout != nullptr) {
+    *timeout = std::atoll(value->c_str());
+  } else if (name == "default_transaction_read_only") {
+    default_read_only_ = *value == "on";
+  } else if (name == "default_transaction_isolation") {
+    default_isolation_ = *value;
+  } else if (name == "transaction_isolation") {
+    isolation_ = *value == "serializable"      ? kv::Isolation::kSerializable
+                 : *value == "repeatable read" ? kv::Isolation::kRepeatableRead
+                                               : kv::Isolation::kReadCommitted;
+  } else if (name == "transaction_read_only") {
+    read_only_ = *value == "on";
+  } else if (name == kv::kLogMinDuration.name) {
+    const SettingDefinition* const setting = FindSettingDefinition(name);
+    const bool is_own = value != &setting->default_value;
+    own_log_min_duration_ms_ = is_own ? std::optional(std::atoll(value->c_str())) : std::nullopt;
+  } else if (name == "session_replication_role") {
+    replica_ = *value == "replica";
+  } else if (name == "steno.max_staleness") {
+    max_staleness_ms_ = std::atoll(value->c_str());
+  } else if (name == "steno.pushdown") {
+    pushdown_ = *value;
+  } else if (name == "steno.strict") {
+    strict_ = *value == "on";
+  } else if (name == "client_min_messages") {
+    min_messages_ = *value;
+  }
+}
+
+int64_t Settings::log_min_duration_ms() const {
+  if (own_log_min_duration_ms_.has_value()) return *own_log_min_duration_ms_;
+  return cluster_ == nullptr ? -1 : cluster_->Get(kv::kLogMinDuration);
+}
+
+bool Settings::ShowsNotice(std::string_view severity) const {
+  if (severity == "INFO") return true;
+  if (min_messages_ == "error") return false;
+  return severity == "WARNING" || min_messages_ != "warning";
+}
+
+std::optional<std::string> Settings::Show(std::string_view name) const {
+  const SettingDefinition* setting = FindSettingDefinition(name);
+  if (setting != nullptr) return ShowSetting(*setting, ValueOf(*setting));
+  const std::string* value = Find(std::string(name));
+  return value == nullptr ? std::nullopt : std::optional(*value);
+}
+
+std::vector<FunctionHost::Setting> Settings::All() const {
+  std::vector<FunctionHost::Setting> all;
+  for (const SettingDefinition& setting : AllSettingDefinitions()) {
+    FunctionHost::Setting& out = all.emplace_back();
+    out.name = setting.name;
+    out.value = ValueOf(setting);
+    out.unit = setting.unit;
+    out.context = setting.context_name();
+    out.vartype = setting.type_name();
+    out.boot_value = setting.default_value;
+  }
+  return all;
+}
+
+std::vector<std::pair<std::string, std::string>> Settings::Reported() const {
+  std::vector<std::pair<std::string, std::string>> reported;
+  for (std::string_view name : kReported) {
+    reported.emplace_back(name, *Find(std::string(name)));
+  }
+  return reported;
+}
+
+std::vector<std::pair<std::string, std::string>> Settings::TakeChanged() {
+  std::vector<std::pair<std::string, std::string>> changed;
+  if (!std::exchange(reported_changed_, false)) return changed;
+  std::vector<std::pair<std::string, std::string>> now = Reported();
+  for (size_t i = 0; i < now.size(); ++i) {
+    if (told_.empty() || told_[i].second != now[i].second) changed.push_back(now[i]);
+  }
+  told_ = std::move(now);
+  return changed;
+}
+
+}  // namespace steno::sql

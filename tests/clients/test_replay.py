@@ -38,9 +38,9 @@ class Replays:
         self.other.execute("UPDATE hot SET v = v + 1")
         self.run_sql("UPDATE hot SET v = v + 1", "COMMIT")
 
-    def behind_a_writer(self, sql):
+    def behind_a_writer(self, sql, before="UPDATE hot SET v = v + 1", meanwhile="SELECT"):
         """Runs a statement that waits for a changed row, and so runs twice. Returns its value."""
-        self.other.execute("BEGIN; UPDATE hot SET v = v + 1")
+        self.other.execute(f"BEGIN; {before}")
         watcher = self.connect()
         waits = "SELECT count(*) FROM pg_locks WHERE NOT granted"
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
@@ -48,8 +48,65 @@ class Replays:
             try:
                 c.wait_until(lambda: watcher.execute(waits).fetchone()[0], 20, "a waiter", 0.02)
             finally:
-                self.other.execute("COMMIT")
+                self.other.execute(f"{meanwhile}; COMMIT")
             return result.result(30)
+
+    def test_a_conflict_in_each_phase_goes_unnoticed(self):
+        self.run_sql("CREATE TABLE gate (id int PRIMARY KEY)", "INSERT INTO gate VALUES (1)", """
+            CREATE FUNCTION work(writes_hot boolean) RETURNS int LANGUAGE plpgsql AS $$
+            DECLARE seen int := (SELECT v FROM hot);
+            BEGIN
+              RAISE NOTICE 'working';
+              PERFORM FROM gate FOR UPDATE;
+              INSERT INTO log VALUES (nextval('s'), seen);
+              IF writes_hot THEN UPDATE hot SET v = v + 1; END IF;
+              RETURN 7;
+            END $$""", "CREATE TABLE sink (n int)")
+        notices = []
+        self.conn.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+        # A write of the changed row fails in its statement. A read of it fails only the commit.
+        for phase, writes_hot in ("statement", "true"), ("commit", "false"):
+            for in_block in False, True:
+                for sql, answer in ("SELECT work({})", 7), ("INSERT INTO sink SELECT work({})", None):
+                    with self.subTest(phase=phase, in_block=in_block, sql=sql):
+                        self.other.execute("DELETE FROM log; UPDATE hot SET v = 0")
+                        number = self.run_sql("SELECT nextval('s')") + 1
+                        notices.clear()
+                        if in_block:
+                            self.run_sql("BEGIN", "SELECT count(*) FROM gate")
+                        self.assertEqual(answer, self.behind_a_writer(
+                            sql.format(writes_hot), "SELECT FROM gate FOR UPDATE",
+                            "UPDATE hot SET v = 1; SELECT FROM log"))
+                        if in_block:
+                            self.run_sql("COMMIT")
+                        self.assertEqual(["working"], notices)
+                        # Only a second attempt can have seen the 1.
+                        self.assertEqual([(number, "1")], self.other.execute("TABLE log").fetchall())
+
+    def test_a_copy_that_has_taken_data_is_not_replayed(self):
+        self.run_sql("CREATE FUNCTION heat() RETURNS trigger LANGUAGE plpgsql AS "
+                     "$$ BEGIN UPDATE hot SET v = v + 1; RETURN NEW; END $$",
+                     "CREATE TRIGGER heat BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION heat()",
+                     "BEGIN", "SELECT v < 0 FROM hot")
+        self.other.execute("UPDATE hot SET v = v + 1")
+        with self.assertRaises(errors.SerializationFailure), self.conn.cursor().copy("COPY log FROM STDIN") as copy:
+            copy.write_row((1, "first"))
+
+    def test_a_replay_does_not_take_a_session_lock_twice(self):
+        self.run_sql("BEGIN", "SELECT count(*) FROM log", "SELECT pg_advisory_lock(31)")
+        with self.assertRaises(errors.SerializationFailure):
+            self.commit_by_replay()
+        self.assertTrue(self.run_sql("ROLLBACK", "SELECT pg_advisory_unlock(31)"))
+        self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(31)"))
+
+    def test_a_commit_is_not_replayed_without_its_settings(self):
+        self.conn.execute("SET app.tenant = 'before'")
+        self.conn.execute("SET app.tenant = 'inside'; BEGIN")
+        self.run_sql("SELECT v < 0 FROM hot", "INSERT INTO log VALUES (1, current_setting('app.tenant'))")
+        self.other.execute("UPDATE hot SET v = v + 1; SELECT FROM log")
+        with self.assertRaises(errors.SerializationFailure):
+            self.run_sql("COMMIT")
+        self.assertEqual([], self.log())
 
     def test_settings(self):
         note = "INSERT INTO log VALUES ({}, current_setting('app.tenant'))"

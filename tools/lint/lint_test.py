@@ -211,17 +211,27 @@ class MembersTest(LintTest):
         };
         """)
 
-    def found_with(self, limit, name="Store"):
-        return self.found(lambda *arguments: members.check(*arguments, {("a.h", name): limit}),
-                          {"a.h": self.HEADER})
+    def found_with(self, methods=2, data=6, files=2, name="Store"):
+        limits = {("src/kv/a.h", name): members.Size(methods, data, files)}
+        return self.found(lambda *arguments: members.check(*arguments, limits),
+                          {"src/kv/a.h": self.HEADER, "src/kv/a.cc": "void Store::Run() {}\n",
+                           "src/kv/b.cc": "Task<int> Store::Go() {}\n", "src/kv/c.cc": "  Store::Call();\n"})
 
-    def test_data_members_are_counted(self):
-        self.assertEqual([], self.found_with(6))
-        (finding,) = self.found_with(5)
-        self.assertIn("a.h:5 Store has 6 data members, 5 at most", finding)
+    def test_methods_members_and_files_are_counted(self):
+        self.assertEqual([], self.found_with())
+        for smaller, message in (({"methods": 1}, "2 methods, 1"), ({"data": 5}, "6 data members, 5"),
+                                 ({"files": 1}, "2 source files, 1")):
+            (finding,) = self.found_with(**smaller)
+            self.assertIn(f"a.h:5 Store has {message} at most", finding)
+
+    def test_every_class_of_sql_has_a_limit(self):
+        header = "class Big {\n" + "".join(f"  void F{i}();\n" for i in range(56)) + "};\n"
+        (finding,) = self.found(lambda *arguments: members.check(*arguments, {}),
+                                {"src/sql/a.h": header, "src/net/a.h": header})
+        self.assertIn("src/sql/a.h:1 Big has 56 methods", finding)
 
     def test_a_class_that_moved_is_a_finding(self):
-        (finding,) = self.found_with(6, "Replica")
+        (finding,) = self.found_with(name="Replica")
         self.assertIn("class Replica is not here", finding)
 
 
@@ -234,6 +244,13 @@ class PythonTest(LintTest):
 
 
 class SizesTest(LintTest):
+    def test_a_flat_switch_may_be_long(self):
+        def function(case):
+            return "int F(int a) {\n  switch (a) {\n" + "".join(f"    case {i}:\n{case}" for i in range(40)) + "  }\n}\n"
+        self.assertEqual([], self.found(sizes.check, {"src/a.cc": function("      return 1;\n")}))
+        (finding,) = self.found(sizes.check, {"src/a.cc": function("      a += 1;\n" * 4)})
+        self.assertIn("F has 204 lines", finding)
+
     def test_file_and_line(self):
         long_file = "int a;\n" * 701
         self.assertEqual(["src/a.cc:700 701 lines, 700 at most: which type is missing?"],

@@ -49,7 +49,7 @@ std::optional<std::vector<int64_t>> NumbersOf(std::string_view message) {
   return numbers;
 }
 
-// The session's, from "psql (pid 5)", as SessionImpl names its transactions; 0: it is nobody's.
+// The session's, from "psql (pid 5)", as SessionState names its transactions; 0: it is nobody's.
 int32_t ProcessOf(std::string_view label) {
   constexpr std::string_view kBefore = "(pid ";
   const size_t at = label.rfind(kBefore);

@@ -1,5 +1,5 @@
 // Temporary tables have ids of their own, so that whoever sees a key knows what it belongs to:
-// their descriptors and rows are with the session (sql/session/temporary_store.h), and not in the
+// their descriptors and rows are with the session (sql/temporary/temporary_store.h), and not in the
 // replicated map. An id means another table in every session.
 #pragma once
 

@@ -69,7 +69,7 @@ struct ExecContext {
   }
 
   kv::Txn* txn = nullptr;
-  // The session's current one (session/statement_snapshot.h); null or 0: reads see all own writes.
+  // The session's current one (statement_snapshot.h); null or 0: reads see all own writes.
   const kv::SavepointToken* statement_snapshot = nullptr;
   std::function<kv::Txn*(kv::Timestamp)> txn_at;  // for AS OF SYSTEM TIME
   EvalContext* eval = nullptr;

@@ -44,7 +44,7 @@ ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* funct
                         ExprList args, int position);
 
 // Calls that the binder makes up, under numbers that no function has. Their first arguments are
-// constants with SQL for the session to run (session/helper_calls.h).
+// constants with SQL for the session to run (routines/helper_calls.h).
 // (query, values of its parameters ..): the condition of a policy.
 inline constexpr uint32_t kPolicyCall = 1;
 // (step, finish, whether each is strict, first state, array of argument rows): an aggregate.

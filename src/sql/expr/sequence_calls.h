@@ -61,7 +61,7 @@ struct ReplicationCall {
   friend bool operator==(const ReplicationCall&, const ReplicationCall&) = default;
 };
 
-// steno.lock() and its kin; sql/session/coordination.h says what each does.
+// steno.lock() and its kin; sql/coordination/coordination.h says what each does.
 struct CoordinationCall {
   enum class Kind : uint8_t {
     kLock,

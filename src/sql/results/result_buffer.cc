@@ -114,7 +114,7 @@ Task<bool> ResultBuffer::PassThrough() {
 }
 
 bool ResultBuffer::CutBack(const Mark& mark) {
-  if (given_ != mark.given) return false;
+  if (SentSince(mark)) return false;
   events_.erase(events_.begin() + static_cast<ptrdiff_t>(mark.events), events_.end());
   bytes_ = mark.bytes;
   return true;

@@ -34,9 +34,15 @@ class ResultBuffer final : public ResultSink {
   void OnEmptyQuery() override { sink_->OnEmptyQuery(); }
   void OnNotice(std::string_view severity, const SqlError& notice) override;
   // COPY talks with the client: REQUIRES PassThrough before.
-  void OnCopyIn(const CopyDescription& description) override { sink_->OnCopyIn(description); }
+  void OnCopyIn(const CopyDescription& description) override {
+    ++given_;
+    sink_->OnCopyIn(description);
+  }
   Task<CopyInput> ReadCopyInput() override { return sink_->ReadCopyInput(); }
-  void OnCopyOut(const CopyDescription& description) override { sink_->OnCopyOut(description); }
+  void OnCopyOut(const CopyDescription& description) override {
+    ++given_;
+    sink_->OnCopyOut(description);
+  }
   Task<bool> OnCopyRows(CopyRows rows) override { return sink_->OnCopyRows(std::move(rows)); }
   void OnCopyOutDone() override { sink_->OnCopyOutDone(); }
   bool IsBeforeSync() const override { return sink_->IsBeforeSync(); }
@@ -69,12 +75,13 @@ class ResultBuffer final : public ResultSink {
     uint64_t given = 0;
   };
   Mark mark() const { return {events_.size(), bytes_, given_}; }
+  // Whether the client has got anything since the mark.
+  bool SentSince(const Mark& mark) const { return given_ != mark.given; }
   // Takes back what came since; false if the client has got some of it.
   bool CutBack(const Mark& mark);
+  bool empty() const { return events_.empty(); }
   // The tag that everything kept ends with, if it does.
   std::optional<std::string> TakeLastTag();
-  // Whether nothing waits, and the client has got nothing since Retain.
-  bool unused() const { return !sent_ && events_.empty(); }
 
  private:
   struct Tag {

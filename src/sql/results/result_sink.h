@@ -84,6 +84,8 @@ class ResultSink {
   }
 };
 
+enum class ExecuteOutcome { kComplete, kSuspended, kEmpty };
+
 // The error of a statement whose sink has returned false.
 inline SqlError ClientGone() {
   return errors::Make(sqlstate::kConnectionFailure, "the client is gone");

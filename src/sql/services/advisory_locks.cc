@@ -295,7 +295,6 @@ Task<SqlResult<int64_t>> SessionLocks::Take(AdvisoryCall call, AdvisoryLock lock
 }
 
 Task<SqlResult<int64_t>> SessionLocks::Run(AdvisoryCall call) {
-  called_ = true;
   const AdvisoryLock lock{database_, call.class_id, call.object_id, call.object_part};
   switch (call.kind) {
     case AdvisoryCall::Kind::kLock:

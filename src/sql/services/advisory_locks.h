@@ -126,13 +126,10 @@ class SessionLocks {
   const std::pair<AdvisoryLock, bool>& wanted() const { return wanted_; }
   // AdvisoryLocks::GuardCommit. REQUIRES: not empty.
   Task<SqlStatus> GuardCommit(kv::Txn* txn) { return AdvisoryLocks::GuardCommit(txn, member_); }
-  // Whether Run was called since ForgetCalls(): what has called it cannot be run again unnoticed.
-  bool called() const { return called_; }
-  void NoteCall() { called_ = true; }
-  void ForgetCalls() {
-    called_ = false;
-    log_.clear();
-  }
+  // Ends all marks.
+  void ForgetCalls() { log_.clear(); }
+  // Whether a session-level lock was taken or released since ForgetCalls().
+  bool changed_session_locks() const { return !log_.empty(); }
 
  private:
   // How often, by the session and by its transaction.
@@ -151,7 +148,6 @@ class SessionLocks {
   const std::function<void(bool)> on_wait_;
   Held held_;            // by lock and whether it is shared
   uint64_t member_ = 0;  // that holds them, the first if there were several
-  bool called_ = false;
   // The session-level locks that were taken since ForgetCalls(); nullopt for a release.
   std::vector<std::optional<Held::key_type>> log_;
   std::pair<AdvisoryLock, bool> wanted_;

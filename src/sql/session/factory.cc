@@ -7,7 +7,9 @@
 #include "sql/activity/process_id.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/utility/ddl.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/datetime/epoch.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -79,7 +81,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .coordination = options.coordination,
                 .activities = &activities_,
                 .statistics = &statistics_,
-                .known_statements = &known_statements_,
+                .plan_cache = &plan_cache_,
                 .statement_stats = &statement_stats_,
                 .table_locks = &table_locks_,
                 .notifications = &notifications_,
@@ -114,11 +116,11 @@ Task<void> SessionFactoryImpl::ContinueIndexBuild(IndexBuild build) {
   options.database = database->name;
   options.settings = {{"application_name", "index build"}};
   options.process_id = static_cast<int32_t>(process_id_base_ | kSessionMask);
-  const std::map<std::string, std::string> settings = options.settings;
   SessionImpl session(&services_, std::move(options), *database, {}, rng);
-  SqlStatus built = session.ApplyStartup(settings);
+  SqlStatus built = session.Start({});
   const uint32_t index = build.index;
-  if (built.has_value()) built = co_await session.ContinueIndexBuild(std::move(build));
+  if (built.has_value())
+    built = co_await sql::ContinueIndexBuild(std::move(build), &session.state());
   if (!built.has_value()) {
     LOG_INFO("sql: an index is not built index={} error={}", index, built.error().message);
   }
@@ -222,17 +224,15 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   }
   if (!initial.has_value()) initial = co_await FindInitialSettings();
   const InitialSettings::Values values = initial->For(login.id, database.id);
-  const std::map<std::string, std::string> settings = options.settings;
   auto session = std::make_unique<SessionImpl>(&services_, std::move(options), std::move(database),
                                                login, rng);
-  session->ApplyInitial(values);
-  CO_RETURN_IF_ERROR(session->ApplyStartup(settings));
+  CO_RETURN_IF_ERROR(session->Start(values));
   co_return std::unique_ptr<Session>(std::move(session));
 }
 
 std::vector<std::pair<std::string, std::string>> SessionFactoryImpl::ReportedSettings(
     const Session& session) const {
-  return static_cast<const SessionImpl&>(session).settings().Reported();
+  return static_cast<const SessionImpl&>(session).state().settings().Reported();
 }
 
 SessionTotals SessionFactoryImpl::Totals() const {

@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "base/rng.h"
 #include "runtime/task.h"
@@ -15,13 +14,14 @@
 #include "sql/catalog/initial_settings.h"
 #include "sql/coordination/notification_backlog.h"
 #include "sql/services/advisory_locks.h"
+#include "sql/services/dropped_rows.h"
+#include "sql/services/plan_cache.h"
 #include "sql/services/row_ids.h"
 #include "sql/services/sequences.h"
 #include "sql/services/statistics.h"
 #include "sql/services/table_locks.h"
-#include "sql/session/known_statements.h"
 #include "sql/session/session.h"
-#include "sql/session/transaction.h"
+#include "sql/session/state/services.h"
 
 namespace steno::sql {
 
@@ -87,7 +87,7 @@ class SessionFactoryImpl final : public SessionFactory {
   AdvisoryLocks advisory_locks_;
   const DroppedRows dropped_rows_;
   Statistics statistics_;
-  KnownStatements known_statements_;
+  PlanCache plan_cache_;
   StatementStats statement_stats_;
   TableLocks table_locks_;
   SharedNotifications notifications_;

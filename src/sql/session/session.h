@@ -30,6 +30,7 @@
 #include "runtime/task.h"
 #include "sql/results/notification.h"
 #include "sql/results/result_sink.h"
+#include "sql/session/state/session_options.h"
 #include "sql/types/batch.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
@@ -71,8 +72,6 @@ struct QuickAnswer {
   bool has_row = false;
   Row row;
 };
-
-enum class ExecuteOutcome { kComplete, kSuspended, kEmpty };
 
 class Session {
  public:
@@ -139,31 +138,6 @@ class Session {
 
   // Rolls back what is open. To be called once, last.
   virtual Task<void> Close() = 0;
-};
-
-// How a connection is encrypted; without a version it is not.
-struct Encryption {
-  std::string version;  // "TLSv1.3"
-  std::string cipher;
-  int bits = 0;
-  std::string certificate_of;  // whom the client's certificate names
-};
-
-struct SessionOptions {
-  std::string user;
-  std::string database;
-  // The other startup parameters: application_name, client_encoding, options, settings.
-  std::map<std::string, std::string> settings;
-  int32_t process_id = 0;      // as in BackendKeyData
-  uint32_t cancel_key = 0;     // likewise
-  std::string client_address;  // with the port
-  Encryption encryption;
-  bool replication = false;           // replication=database: Query also takes replication commands
-  bool applies_subscription = false;  // see SchemaContext
-  // Tells the client 57P01 and disconnects it. Thread-safe; not called once the session is gone.
-  std::function<void()> terminate = [] {};
-  // There is something for TakeNotifications. Likewise.
-  std::function<void()> wake = [] {};
 };
 
 // What a user's password is checked with.

@@ -1,440 +1,123 @@
 #include "sql/session/session_impl.h"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
-#include "base/status_macros.h"
 #include "sql/changes/replication_protocol.h"
-#include "sql/parser/parse_valid.h"
-#include "sql/session/active_statement.h"
-#include "sql/session/routine_runner.h"
-#include "sql/session/session_tables.h"
-#include "sql/types/datetime/datetime.h"
+#include "sql/session/bind_parameters.h"
+#include "sql/session/replication_commands.h"
+#include "sql/session/state/active_statement.h"
+#include "sql/settings/startup.h"
 #include "sql/types/errors.h"
-#include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
 
 namespace steno::sql {
 namespace {
 
-constexpr int64_t kBackoffFirstNs = 500'000;
-constexpr int64_t kBackoffMaxNs = 50'000'000;
-
-std::string LabelOf(const SessionOptions& options) {
-  const auto name = options.settings.find("application_name");
-  return fmt::format(
-      "{} (pid {})",
-      name == options.settings.end() || name->second.empty() ? "session" : name->second,
-      options.process_id);
-}
-
-// If its plan has side effects, a stale transaction is retried as a fresh one.
-bool MayBeQuery(const ast::Statement& statement) {
-  return statement.kind == ast::StatementKind::kSelect ||
-         statement.kind == ast::StatementKind::kExecute;
-}
+using TxnState = Transaction::State;
 
 // Returns the position from which on the statements only query, or use settings.
 size_t StartOfFinalQueries(const std::vector<PreparedPtr>& statements) {
-  using Kind = ast::StatementKind;
+  constexpr uint16_t kHarmless = statement_rule::kMayBeQuery | statement_rule::kUsesSettings;
   size_t start = statements.size();
-  for (; start > 0; --start) {
-    const ast::Statement& statement = *statements[start - 1]->statement();
-    const bool is_setting = statement.kind == Kind::kSet || statement.kind == Kind::kReset ||
-                            statement.kind == Kind::kShow;
-    if (!MayBeQuery(statement) && !is_setting) break;
-  }
+  while (start > 0 && RowOf(*statements[start - 1]->statement()).Has(kHarmless)) --start;
   return start;
 }
 
-bool EndsFailedBlock(const ast::Statement& statement) {
-  if (statement.kind != ast::StatementKind::kTransaction) return false;
-  using Op = ast::TransactionStatement::Op;
-  switch (ast::As<ast::TransactionStatement>(statement).op) {
-    case Op::kCommit:
-    case Op::kRollback:
-    case Op::kRollbackTo:
-      return true;
-    default:
-      return false;
+// Parse and Bind accept such a statement in a failed transaction.
+bool NeedsNoTransaction(const PreparedStatement& prepared) {
+  const ast::Statement* const tree = prepared.statement();
+  return tree == nullptr || RowOf(*tree).Has(statement_rule::kEndsFailedBlock);
+}
+
+std::string_view StateOf(TransactionStatus status) {
+  switch (status) {
+    case TransactionStatus::kIdle:
+      return "idle";
+    case TransactionStatus::kInTransaction:
+      return "idle in transaction";
+    case TransactionStatus::kFailed:
+      return "idle in transaction (aborted)";
   }
+  return "idle";
 }
 
 }  // namespace
 
 SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options,
                          DatabaseDescriptor database, Settings::Role login, Rng rng)
-    : services_(services),
-      options_(std::move(options)),
-      database_(std::move(database)),
-      rng_(rng),
-      interrupt_(std::make_shared<Interrupt>()),
-      deadline_(interrupt_, services->executor, Interrupt::Reason::kTimeout),
-      settings_(options_.user, services_->cluster_settings),
-      temporary_(services->memory),
-      txn_(services, &settings_, interrupt_, LabelOf(options_),
-           [this](Transaction::Ends ends) { LetPortalsGo(ends); }),
-      row_ids_(services->row_ids),
-      sequences_(
-          services->sequences, services->catalog,
-          [this](DescriptorId id, std::string_view change) { return FindSequence(id, change); }),
-      lock_deadline_(interrupt_, services->executor, Interrupt::Reason::kLockTimeout),
-      locks_(
-          services->advisory_locks, database_.id, options_.process_id,
-          [this](int64_t micros) { return Pause(micros); },
-          [this](bool waits) {
-            if (waits) lock_deadline_.Start(settings_.timeouts().lock_ms);
-            if (!waits) lock_deadline_.Stop();
-            ShowWantedLock(waits);
-          }),
-      coordination_(
-          {.coordination = services->coordination,
-           .settings = &settings_,
-           .transaction = [this] { return txn_.BeginKvIfNeeded(); },
-           .database = database_.id,
-           .process = options_.process_id,
-           .label = LabelOf(options_),
-           .wait = [this](Promise<bool> woken,
-                          int64_t micros) { return PauseUntil(std::move(woken), micros); },
-           .check_superuser =
-               [this](std::string message) { return CheckSuperuser(std::move(message)); },
-           .wake = options_.wake,
-           .terminate = options_.terminate,
-           .notifications = services->notifications}),
-      calls_(
-          &sequences_, &locks_, &coordination_, &txn_,
-          [this](SqlError warning) { Warn(std::move(warning)); },
-          [this] { return NewReplicationSession(); }),
-      routines_(std::make_unique<RoutineRunner>(this)),
-      activity_(std::make_shared<Activity>(
-          DescribeSession(options_, database_, clock_time()),
-          Activity::Controls{[interrupt = interrupt_] { interrupt->Cancel(); }, options_.terminate,
-                             options_.cancel_key})),
-      tables_(std::make_unique<SessionTables>(services, &txn_, &settings_, interrupt_,
-                                              options_.process_id)) {
-  settings_.SetLogin(login, [this](std::string_view setting, const std::string& name) {
-    return FindRole(setting, name);
-  });
-  types_.set_new_labels(&txn_.changes().new_labels);
-  settings_.set_own_types(&types_);
-  format_.own_types = &types_;
-  txn_.set_hooks(&coordination_);
-  txn_.set_temporary(&temporary_);
-  txn_.set_session_state(&sequences_, &locks_);
-  services_->activities->Add(options_.process_id, activity_);
+    : state_(services, std::move(options), std::move(database), login, rng,
+             {.before_end =
+                  [this](Transaction::Ends ends) {
+                    catalog_.Unload();
+                    portals_.BeforeEnd(ends);
+                  },
+              .new_replication = [this] { return NewReplicationSession(&state_, this); }}),
+      portals_(&state_.txn(), &state_.interrupt()),
+      catalog_(&state_),
+      planner_(&state_, &catalog_, &portals_),
+      inspector_(&state_),
+      monitor_(&state_),
+      host_(&state_, &statements_, &portals_, &inspector_),
+      queries_(&state_, &catalog_, &planner_, &portals_, &inspector_, &monitor_),
+      sources_(&state_, &catalog_, &planner_, &statements_, &queries_),
+      committer_(&state_, &portals_),
+      runner_(Parts(), &monitor_),
+      routines_(&state_, &catalog_, &planner_, &committer_, &runner_),
+      driver_(&state_, &runner_, &committer_, &monitor_),
+      point_reads_(&state_, &planner_, &statements_, &portals_, &driver_, &monitor_) {
+  state_.Attach(&host_, &routines_);
 }
 
-// Here, where RoutineRunner is known.
-SessionImpl::~SessionImpl() {
-  services_->activities->Remove(options_.process_id);
+SessionParts SessionImpl::Parts() {
+  return {&state_.services(), &state_,           &state_.txn(),   &state_.settings(),
+          &state_.identity(), &state_.notices(), &state_.locks(), &state_.coordination(),
+          &state_.tables(),   &statements_,      &portals_,       &catalog_,
+          &planner_,          &inspector_,       &queries_,       &committer_,
+          &routines_,         &sources_};
 }
 
-int64_t SessionImpl::server_start_time() const {
-  return services_->activities->started_micros();
-}
-
-int64_t SessionImpl::clock_time() const {
-  return services_->db->Now().wall_us() - kPostgresEpochUs;
-}
-
-std::vector<std::string> SessionImpl::search_path() const {
-  std::vector<std::string> path;
-  const std::vector<std::string>& all = acting_path_ ? *acting_path_ : settings_.search_path();
-  for (const std::string& schema : all) {
-    if (schema == "pg_catalog") continue;
-    const bool exists = schema == "public" || schema == "information_schema" ||
-                        (catalog_ != nullptr && catalog_->functions->SchemaExists(schema));
-    if (exists) path.push_back(schema);
-  }
-  return path;
-}
-
-std::optional<std::string> SessionImpl::setting(std::string_view name) const {
-  return settings_.Show(name);
-}
-
-void SessionImpl::Notice(ResultBuffer* out, std::string_view severity, const SqlError& notice) {
-  if (settings_.ShowsNotice(severity)) out->OnNotice(severity, notice);
-}
-
-// --- The transaction around statements ---
-
-bool SessionImpl::MayRestart(const ResultBuffer& out, int attempt) const {
-  if (out.sent() || attempt >= kTxnRetriesMax || !txn_.CanRestart()) return false;
-  if (interrupt_->reason() != Interrupt::Reason::kNone || locks_.called()) return false;
-  return txn_.state() == Transaction::State::kImplicit || txn_.data_statements() == 0;
-}
-
-// Full jitter below a bound that doubles. False: interrupted meanwhile.
-Task<bool> SessionImpl::Backoff(int attempt) {
-  const int64_t bound = std::min(kBackoffMaxNs, kBackoffFirstNs << std::min(attempt, 16));
-  co_await Sleep(rng_.Between(bound / 2, bound));
-  co_return interrupt_->reason() == Interrupt::Reason::kNone;
-}
-
-SqlStatus SessionImpl::CheckGoOn() {
-  RETURN_IF_ERROR(interrupt_->Check());
-  return txn_.ChargeBuffer();
-}
-
-SqlError SessionImpl::Interrupted(SqlError error) const {
-  const SqlStatus why = interrupt_->Check();
-  const bool cancelled = error.sqlstate == sqlstate::kQueryCanceled;
-  if (cancelled && !why.has_value()) return why.error();
-  return types_.WithNames(txn_.WithNames(std::move(error)));
-}
-
-Task<SqlStatus> SessionImpl::CheckDeferred(std::vector<ReferenceCheck> checks) {
-  if (checks.empty()) co_return SqlStatus();
-  txn_.BeginStatement();
-  EvalContext eval;
-  const FormatSettings settings = format_;
-  eval.settings = &settings;
-  eval.session = this;
-  ExecContext context;
-  context.txn = txn_.BeginKvIfNeeded();
-  context.eval = &eval;
-  context.memory.DrawOn(services_->memory);
-  context.check_cancel = [this] { return CheckGoOn(); };
-  SqlStatus checked = co_await CheckReferences(std::move(checks), &context);
-  if (!checked.has_value()) co_return types_.WithNames(std::move(checked).error());
-  co_return checked;
-}
-
-Task<SqlStatus> SessionImpl::PrepareCommit() {
-  if (txn_.deferred().has_triggers()) {
-    txn_.BeginStatement();
-    routines_->BeginStatement();
-    SqlStatus fired = co_await routines_->FireDeferred(/*at_commit=*/true);
-    if (!fired.has_value()) co_return Interrupted(std::move(fired).error());
-  }
-  SqlStatus checked = co_await CheckDeferred(txn_.deferred().all());
-  CO_RETURN_IF_ERROR(checked);
-  SqlStatus held = co_await HoldCursors();
-  CO_RETURN_IF_ERROR(held);
-  const bool writes = txn_.has_kv() && txn_.BeginKvIfNeeded()->buffered_bytes() > 0;
-  if (locks_.empty() || !writes) co_return SqlStatus();
-  co_return co_await locks_.GuardCommit(txn_.BeginKvIfNeeded());
-}
-
-Task<SqlStatus> SessionImpl::CommitTransaction() {
-  SqlStatus status = co_await PrepareCommit();
-  if (status.has_value()) {
-    const WaitScope wait(activity_.get(), Activity::Wait::kCommit);
-    status = co_await txn_.Commit();
-  } else {
-    co_await txn_.Rollback();
-  }
-  SettleHeld(status.has_value());
-  co_return status;
-}
-
-// Before the transaction that they read through goes: no execution outlives it but of those that
-// are held, which read nothing any more.
-void SessionImpl::LetPortalsGo(Transaction::Ends ends) {
-  ForgetLoadedCatalog();
-  const bool all = ends == Transaction::Ends::kTransaction;
-  std::erase_if(portals_, [&](const auto& entry) {
-    const Portal& portal = entry.second;
-    return !portal.held && (all || portal.is_cursor);
-  });
-  for (auto& [name, portal] : portals_) {
-    if (portal.held || portal.execution == nullptr) continue;
-    portal.execution.reset();
-    portal.spent = true;
-  }
-}
-
-Task<SqlStatus> SessionImpl::Pause(int64_t micros) {
-  return PauseUntil(Promise<bool>(), micros);
-}
-
-Task<SqlStatus> SessionImpl::PauseAsleep(int64_t micros) {
-  const WaitScope wait(activity_.get(), Activity::Wait::kSleep);
-  co_return co_await Pause(micros);
-}
-
-Task<SqlStatus> SessionImpl::PauseUntil(Promise<bool> woken, int64_t micros) {
-  const TimerId timer = services_->executor->PostAfter(micros * 1000, [woken] { woken.Set(true); });
-  interrupt_->SetWaker([woken] { woken.Set(false); });
-  co_await woken.GetFuture();
-  interrupt_->ClearWaker();
-  services_->executor->CancelTimer(timer);
-  co_return interrupt_->Check();
-}
-
-void SessionImpl::TakeFormat() {
-  format_ = settings_.format();
-  format_.now_micros = txn_.start_micros();
-  format_.reg_names = catalog_ == nullptr ? nullptr : catalog_->functions.get();
-}
-
-Task<SqlResult<ExecuteOutcome>> SessionImpl::RunStatement(StatementCall run) {
-  const ast::Statement* statement = run.statement->statement();
-  const bool is_cursor = run.portal != nullptr && run.portal->is_cursor;
-  if (statement == nullptr && !is_cursor) co_return ExecuteOutcome::kEmpty;
-  if (txn_.failed() && (is_cursor || !EndsFailedBlock(*statement))) {
-    co_return errors::InFailedTransaction();
-  }
-  statement_micros_ = clock_time();
-  statement_rows_ = 0;
-  answer_.Reset();
-  txn_.Enter(statement_micros_);
-  if (std::exchange(format_epoch_, settings_.plan_epoch()) != settings_.plan_epoch()) {
-    // Rows that wait print with the settings of before.
-    co_await run.out->Flush();
-  }
-  TakeFormat();
-  notices_ = run.out;
-  routines_->BeginStatement();
-  txn_.ExpectQuery(is_cursor || (MayBeQuery(*statement) && run.only_queries_follow));
-  if (txn_.has_kv()) {
-    txn_.BeginKvIfNeeded()->ForgetError();
-    co_await txn_.AlignIsolation();
-  }
-  if (run.portal != nullptr) CO_RETURN_IF_ERROR(CheckRunnable(*run.portal));
-  txn_.BeginStatement();
-  run.may_commit = run.alone && !txn_.is_explicit() && txn_.statements() == 0;
-  Outcome outcome;
-  if (is_cursor) {
-    run.portal->current = Batch();
-    outcome = co_await RunQuery(&run);
-  } else {
-    outcome = co_await Dispatch(&run);
-  }
-  ForgetLoadedCatalog();
-  if (outcome.has_value() && !is_proven_) {
-    SqlStatus proven = co_await ProveIdentity();
-    if (!proven.has_value()) {
-      run.out->TakeLastTag();
-      outcome = proven.error();
-    }
-  }
-  if (!is_cursor) CountRun(run.statement.get(), outcome.has_value());
-  if (!outcome.has_value()) co_return Interrupted(outcome.error());
-  // Who has waited for a lock wants to see what its last holder has done.
-  if (locks_.called() && *outcome == ExecuteOutcome::kComplete) co_await txn_.DropUnusedKv();
-  // A portal that is suspended has given rows, and cannot be run from its beginning any more.
-  if (*outcome != ExecuteOutcome::kEmpty && txn_.state() != Transaction::State::kIdle) {
-    if (txn_.has_kv()) txn_.BeginKvIfNeeded()->RelyOnGuards();
-    NoteAnswer(run);
-    txn_.CountStatement();
-  }
-  co_return outcome;
-}
-
-Task<SqlResult<ExecuteOutcome>> SessionImpl::Dispatch(const StatementCall* run) {
-  using Kind = ast::StatementKind;
-  const ast::Statement& statement = *run->statement->statement();
-  if (statement.kind == Kind::kCall && run->statement->shared == nullptr) return RunCall(run);
-  if (IsPlanned(statement))
-    return run->statement->shared == nullptr ? RunQuery(run) : RunKnown(run);
-  if (IsSchemaStatement(statement.kind)) return RunSchema(run);
-  switch (statement.kind) {
-    case Kind::kTransaction:
-      return RunTransaction(run);
-    case Kind::kSet:
-    case Kind::kReset:
-    case Kind::kSetConstraints:
-      return RunSet(run);
-    case Kind::kAlterSystem:
-      return RunAlterSystem(run);
-    case Kind::kAlterSetting:
-      return RunAlterSetting(run);
-    case Kind::kShow:
-      return RunShow(run);
-    case Kind::kSplitAt:
-      return RunSplitAt(run);
-    case Kind::kShowRanges:
-      return RunShowRanges(run);
-    case Kind::kDiscard:
-      return RunDiscard(run);
-    case Kind::kDo:
-      return RunDo(run);
-    case Kind::kPrepare:
-      return RunPrepare(run);
-    case Kind::kExecute:
-      return RunExecute(run);
-    case Kind::kDeclareCursor:
-      return RunDeclare(run);
-    case Kind::kFetch:
-      return RunFetch(run);
-    case Kind::kExplain:
-      return RunExplain(run);
-    case Kind::kCopy:
-      return RunCopy(run);
-    case Kind::kVacuum:
-    case Kind::kLockTable:
-    case Kind::kCheckpoint:
-      return RunVacuum(run);
-    default:
-      return RunOther(run);
-  }
-}
-
-namespace {
-
-SqlStatus Admit(MemoryShare* memory, int64_t bytes) {
-  if (!memory->Resize(bytes)) return NodeOutOfMemory(memory->limit_bytes());
+SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) {
+  Settings& settings = state_.settings();
+  for (const auto& [name, value] : initial) settings.SetInitial(name, value);
+  RETURN_IF_ERROR(ApplyStartupParameters(state_.options().settings, &settings));
+  state_.RefreshFormat();
+  settings.TakeChanged();  // the client is told all of them
   return {};
-}
-
-}  // namespace
-
-SqlResult<std::vector<ParsedStatement>> ParseWithin(MemoryShare* memory, std::string_view sql) {
-  return sql::Parse(sql, [memory](int64_t bytes) { return Admit(memory, bytes); });
-}
-
-SqlResult<std::vector<ParsedStatement>> ParseSent(MemoryShare* memory, std::string_view sql) {
-  // Parse takes names that no client may write (catalog/stored_query.h).
-  RETURN_IF_ERROR(ValidateUtf8(sql));
-  return Contain(
-      [&] { return ParseValid(sql, [memory](int64_t bytes) { return Admit(memory, bytes); }); });
-}
-
-// Before statements run again: nobody has seen what they gave.
-Task<void> SessionImpl::TakeBack(ResultBuffer* out) {
-  out->Discard();
-  co_await txn_.Restart();
 }
 
 // --- Simple protocol ---
 
 Task<SqlStatus> SessionImpl::Query(std::string sql, ResultSink* sink) {
   const auto text = std::make_shared<const std::string>(std::move(sql));
-  const int64_t began = clock_time();
-  BeginMessage(text);
-  const ActiveStatement active(interrupt_.get(), services_->memory, text);
-  Task<SqlStatus> run = options_.replication && IsReplicationCommand(*text)
-                            ? RunReplicationCommand(*text, sink)
-                            : RunMessage(text, sink);
+  const int64_t began = state_.Now();
+  state_.activity().Begin(text, began);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory, text);
+  Task<SqlStatus> run = state_.options().replication && IsReplicationCommand(*text)
+                            ? RunReplicationCommand(*text, sink, &state_)
+                            : RunQuery(text, sink);
   SqlStatus status = co_await run;
   if (!status.has_value()) {
-    deadline_.Stop();
-    co_await txn_.Fail();
-    if (!txn_.is_explicit()) co_await txn_.Rollback();
+    state_.deadline().Stop();
+    co_await state_.txn().Fail();
+    if (!state_.txn().is_explicit()) co_await state_.txn().Rollback();
   }
   co_await EndMessage();
-  LogIfSlow(*text, began);
+  monitor_.LogIfSlow(*text, began);
   co_return status;
 }
 
-Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> source,
-                                        ResultSink* sink) {
-  GiveTag();
-  interrupt_->Arm();
+Task<SqlStatus> SessionImpl::RunQuery(std::shared_ptr<const std::string> source, ResultSink* sink) {
+  SendPendingTag();
+  state_.interrupt().Arm();
   ResultBuffer out(sink, /*simple=*/true);
-  statements_.erase("");
-  portals_.erase("");
-  MemoryShare memory(services_->memory);
+  statements_.Erase("");
+  portals_.Erase("");
+  MemoryShare memory(state_.services().memory);
   std::vector<PreparedPtr> statements;
-  PreparedPtr known = found_known_.has_value() ? *std::move(found_known_) : FindKnown(source);
-  found_known_.reset();
-  if (known != nullptr) {
-    statements.push_back(std::move(known));
+  std::optional<PreparedPtr> cached = point_reads_.TakeCached();
+  if (!cached.has_value()) cached = planner_.FindCached(source);
+  if (*cached != nullptr) {
+    statements.push_back(*std::move(cached));
   } else {
     auto parsed = ParseSent(&memory, *source);
     CO_RETURN_IF_ERROR(parsed);
@@ -447,10 +130,9 @@ Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> sourc
     }
   }
   const bool empty = statements.empty();
-  if (!txn_.is_explicit() || !script_.has_lines()) sequences_.Settle();
-  // An empty string, too, ends the implicit transaction of messages before.
-  SqlStatus status = co_await RunString(std::move(statements), &out);
-  deadline_.Stop();
+  // An empty string, too, ends the implicit transaction of earlier messages.
+  SqlStatus status = co_await RunStatements(std::move(statements), &out);
+  state_.deadline().Stop();
   const bool open = co_await out.Flush();
   CO_RETURN_IF_ERROR(status);
   if (!open) co_return ClientGone();
@@ -458,118 +140,270 @@ Task<SqlStatus> SessionImpl::RunMessage(std::shared_ptr<const std::string> sourc
   co_return SqlStatus();
 }
 
-namespace {
-
-// The statements of one message, in turn.
-struct StatementString {
-  std::vector<PreparedPtr> statements;
-  size_t final_queries = StartOfFinalQueries(statements);
-  size_t next = 0;
-  size_t first = 0;    // of the statements that a restart runs again
-  size_t dropped = 0;  // statements before it are gone
-
-  void DropUntil(size_t end) {
-    for (; dropped < end; ++dropped) statements[dropped].reset();
-  }
-};
-
-}  // namespace
-
-// Runs the statements; the implicit transaction that is open at the end is committed.
-Task<SqlStatus> SessionImpl::RunString(std::vector<PreparedPtr> statements, ResultBuffer* out) {
-  StatementString run{.statements = std::move(statements)};
-  size_t timed = 0;  // those before have had their time begin; one that is run again has the last's
-  int attempt = 0;
-  // Begun by messages of before, which nobody can run again.
-  bool inherited = txn_.state() == Transaction::State::kImplicit;
-  for (;;) {
-    if (txn_.state() == Transaction::State::kIdle) {
-      inherited = false;
+Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, ResultBuffer* out) {
+  const Transaction& txn = state_.txn();
+  const size_t final_queries = StartOfFinalQueries(statements);
+  for (size_t i = 0; i < statements.size(); ++i) {
+    // No retry goes back beyond this point.
+    if (i > 0 &&
+        (txn.state() == TxnState::kIdle || (txn.is_explicit() && txn.data_statements() == 0))) {
       co_await out->Flush();
       out->Retain();
-      if (run.next == run.statements.size()) co_return SqlStatus();
-      if (run.next != run.first) sequences_.Settle();
-      run.DropUntil(run.first = run.next);
     }
-    const bool ended = run.next == run.statements.size();
-    if (ended && txn_.is_explicit()) co_return SqlStatus();
-    if (ended) {
-      // A commit that fails ends the transaction; Enter begins the next attempt's.
-      const bool may_restart =
-          txn_.data_statements() > 0 && !inherited && !out->sent() && !locks_.called();
-      notices_ = out;
-      const SqlStatus status = co_await CommitTransaction();
-      if (status.has_value()) co_return status;
-      // The last statement has failed with its transaction; those before have had their say.
-      out->TakeLastTag();
-      const bool again = may_restart && attempt < kTxnRetriesMax &&
-                         status.error().sqlstate == sqlstate::kSerializationFailure;
-      if (!again || !co_await Backoff(attempt++)) co_return Interrupted(status.error());
-      CountRestart(run.statements[run.first].get());
-      co_await TakeBack(out);
-      run.next = run.first;
-      continue;
-    }
-    StatementCall call{.statement = run.statements[run.next], .out = out};
-    call.alone = run.statements.size() == 1;
-    call.only_queries_follow = run.next >= run.final_queries;
-    const bool was_explicit = txn_.is_explicit();
-    if (was_explicit && txn_.data_statements() == 0) {
-      co_await out->Flush();
-      out->Retain();
-      if (run.next != run.first) sequences_.Settle();
-      run.DropUntil(run.first = run.next);
-      txn_.MarkRestart();
-    }
-    if (run.next == timed) {
-      StartStatementTime();
-      ++timed;
-    }
-    const ResultBuffer::Mark before = out->mark();
-    Outcome outcome = co_await RunStatement(std::move(call));
-    run.statements[run.next]->described = false;  // its columns may be others when it runs again
-    if (outcome.has_value()) {
-      // Made again if it is run again: plans take more than trees.
-      run.statements[run.next]->plan = nullptr;
-      ++run.next;
-      if (out->sent()) run.DropUntil(run.next);
-      const bool commits = run.next == run.statements.size() && !txn_.is_explicit();
-      if (txn_.is_explicit() || (out->full() && !commits)) co_await out->Flush();
-      continue;
-    }
-    if (inherited || !MayRestart(*out, attempt)) {
-      if (txn_.CanRestart() && out->CutBack(before) && co_await RunAgain()) continue;
-      co_return outcome.error();
-    }
-    if (!co_await Backoff(attempt++)) co_return interrupt_->Check();
-    co_await TakeBack(out);
-    run.next = run.first;
+    StartStatementTimeout();
+    StatementCall call{.statement = std::move(statements[i]),
+                       .out = out,
+                       .alone = statements.size() == 1,
+                       .only_queries_follow = i >= final_queries};
+    CO_RETURN_IF_ERROR(co_await driver_.Run(std::move(call)));
+    const bool is_last = i + 1 == statements.size();
+    if (txn.is_explicit() || (out->full() && !is_last)) co_await out->Flush();
   }
+  if (txn.state() == TxnState::kIdle || txn.is_explicit()) co_return SqlStatus();
+  co_return co_await driver_.Commit(out);
+}
+
+// --- Extended protocol ---
+
+Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
+                                   std::vector<uint32_t> parameter_types) {
+  SendPendingTag();
+  state_.interrupt().Arm();
+  const auto source = std::make_shared<const std::string>(std::move(sql));
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
+  state_.deadline().Start(state_.settings().timeouts().statement_ms);
+  SqlStatus status = co_await Prepare(name, source, std::move(parameter_types));
+  if (!status.has_value()) {
+    if (name.empty()) statements_.Erase(name);
+    co_await state_.txn().Fail();
+    status = state_.ErrorForClient(status.error());
+  }
+  state_.deadline().Stop();
+  co_return status;
+}
+
+Task<SqlStatus> SessionImpl::Prepare(std::string name, std::shared_ptr<const std::string> source,
+                                     std::vector<uint32_t> parameter_types) {
+  CO_ASSIGN_OR_RETURN(PreparedPtr prepared,
+                      ParseOne(name, std::move(source), parameter_types, state_.services().memory));
+  Transaction& txn = state_.txn();
+  const bool needs_transaction = !NeedsNoTransaction(*prepared);
+  if (needs_transaction && txn.failed()) co_return errors::InFailedTransaction();
+  if (!name.empty() && statements_.Find(name) != nullptr)
+    co_return errors::DuplicatePreparedStatement(name);
+  if (needs_transaction) {
+    prepared->made_micros = state_.Now();
+    state_.activity().NoteTransaction(prepared->made_micros);
+    txn.Enter(prepared->made_micros);
+    if (txn.has_kv()) txn.BeginKvIfNeeded()->ForgetError();
+    CO_RETURN_IF_ERROR(co_await driver_.Describe([this, statement = prepared.get()] {
+      return DescribePrepared(statement, &planner_, &statements_, &portals_);
+    }));
+  }
+  co_return statements_.Keep(name, std::move(prepared));
+}
+
+Task<SqlResult<StatementDescription>> SessionImpl::DescribeStatement(std::string name) {
+  SendPendingTag();
+  const SqlResult<PreparedPtr> found = statements_.Get(name);
+  if (!found.has_value()) {
+    co_await state_.txn().Fail();
+    co_return found.error();
+  }
+  const PreparedStatement& prepared = **found;
+  co_return StatementDescription{prepared.parameters, prepared.columns, prepared.returns_rows};
+}
+
+Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
+                                  std::vector<WireFormat> formats,
+                                  std::vector<RawParameter> parameters) {
+  SendPendingTag();
+  state_.interrupt().Arm();
+  Portal made;
+  made.name = std::move(portal);
+  made.statement = statements_.Find(statement);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               made.statement == nullptr ? nullptr : made.statement->source);
+  const SqlStatus status = co_await AddPortal(std::move(made), std::move(statement),
+                                              std::move(formats), std::move(parameters));
+  if (status.has_value()) co_return status;
+  co_await state_.txn().Fail();
+  co_return state_.ErrorForClient(status.error());
+}
+
+Task<SqlStatus> SessionImpl::AddPortal(Portal portal, std::string statement,
+                                       std::vector<WireFormat> formats,
+                                       std::vector<RawParameter> parameters) {
+  CO_RETURN_IF_ERROR(ValidateUtf8(portal.name));
+  if (portal.statement == nullptr) co_return statements_.Get(statement).error();
+  const PreparedStatement& prepared = *portal.statement;
+  Transaction& txn = state_.txn();
+  if (txn.failed() && !NeedsNoTransaction(prepared)) co_return errors::InFailedTransaction();
+  if (!portal.name.empty() && portals_.Find(portal.name) != nullptr)
+    co_return errors::DuplicateCursor(portal.name);
+  CO_RETURN_IF_ERROR(CheckParameterCount(statement, prepared, formats.size(), parameters.size()));
+  const int64_t now = state_.Now();
+  state_.activity().NoteTransaction(now);
+  txn.Enter(now);
+  if (const ast::Statement* const tree = prepared.statement()) {
+    portal.named_columns = NamedColumnsOf(*tree, statements_, &portals_);
+  }
+  CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(prepared.parameters));
+  state_.RefreshFormat();
+  CO_ASSIGN_OR_RETURN(portal.parameters,
+                      DecodeParameters(prepared, formats, parameters, state_.format()));
+  portals_.Add(std::move(portal));
+  co_return SqlStatus();
+}
+
+Task<SqlResult<PortalDescription>> SessionImpl::DescribePortal(std::string portal) {
+  SendPendingTag();
+  const SqlResult<Portal*> found = portals_.Get(portal);
+  if (!found.has_value()) {
+    co_await state_.txn().Fail();
+    co_return found.error();
+  }
+  co_return PortalDescription{(*found)->columns(), (*found)->returns_rows()};
+}
+
+Task<Outcome> SessionImpl::Execute(std::string portal, int64_t max_rows, ResultSink* sink) {
+  SendPendingTag();
+  state_.interrupt().Arm();
+  Transaction& txn = state_.txn();
+  const SqlResult<Portal*> found = portals_.Get(portal);
+  if (!found.has_value()) {
+    co_await txn.Fail();
+    co_return found.error();
+  }
+  const std::shared_ptr<const std::string> source = (*found)->statement->source;
+  const int64_t began = state_.Now();
+  state_.activity().Begin(source, began);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
+  ResultBuffer out(sink, /*simple=*/false);
+  Outcome outcome = co_await RunPortal(*found, max_rows, &out);
+  if (source != nullptr) monitor_.LogIfSlow(*source, began);
+
+  const bool commits_later = outcome.has_value() && txn.state() == TxnState::kImplicit;
+  std::optional<std::string> tag = commits_later ? out.TakeLastTag() : std::nullopt;
+  // A statement that Sync may retry has not ended yet, nor has its time.
+  const bool may_retry = tag.has_value() && out.empty() && driver_.WouldRetryCommit(out);
+  if (!may_retry) {
+    state_.deadline().Stop();
+    driver_.ResultsSent();
+    const bool open = co_await out.Flush();
+    if (!outcome.has_value()) co_await txn.Fail();
+    if (outcome.has_value() && !open) co_return ClientGone();
+  }
+  if (tag.has_value()) pending_ = PendingTag{*std::move(tag), sink, source};
+  co_return outcome;
+}
+
+Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuffer* out) {
+  // The statement may close its own portal.
+  const std::string name = portal->name;
+  const bool returns_rows = portal->returns_rows();
+  // SQL cannot name the unnamed portal.
+  const auto running = name.empty() ? nullptr : portal->Activate();
+  StartStatementTimeout();
+  StatementCall call{.statement = portal->statement,
+                     .parameters = portal->parameters,
+                     .out = out,
+                     .portal = portal,
+                     .max_rows = max_rows,
+                     .simple = false,
+                     .only_queries_follow = out->IsBeforeSync()};
+  Outcome outcome = co_await driver_.Run(std::move(call));
+  if (Portal* const ran = portals_.Find(name)) {
+    ran->spent = !outcome.has_value() || (*outcome == ExecuteOutcome::kComplete && !returns_rows);
+  }
+  // While its rows and notices are held back, it can be retried if the commit fails.
+  if (outcome.has_value() && out->IsBeforeSync() && state_.txn().state() == TxnState::kImplicit &&
+      driver_.WouldRetryCommit(*out)) {
+    CO_RETURN_IF_ERROR(co_await driver_.Commit(out));
+  }
+  co_return outcome;
+}
+
+Task<SqlStatus> SessionImpl::Sync() {
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               pending_.has_value() ? pending_->source : nullptr);
+  SqlStatus status = co_await EndPipeline();
+  // A failed pipeline or retry has left its transaction open.
+  if (!state_.txn().is_explicit()) co_await state_.txn().Rollback();
+  co_await EndMessage();
+  co_return status;
+}
+
+Task<SqlStatus> SessionImpl::EndPipeline() {
+  if (state_.txn().state() != TxnState::kImplicit) {
+    SendPendingTag();
+    co_return SqlStatus();
+  }
+  const std::optional<PendingTag> pending = std::exchange(pending_, std::nullopt);
+  if (!pending.has_value()) co_return co_await driver_.Commit(nullptr);
+  ResultBuffer out(pending->sink, /*simple=*/false);
+  out.OnComplete(pending->tag);
+  SqlStatus status = co_await driver_.Commit(&out);
+  state_.deadline().Stop();
+  const bool open = co_await out.Flush();
+  if (status.has_value() && !open) co_return ClientGone();
+  co_return status;
+}
+
+void SessionImpl::SendPendingTag() {
+  state_.deadline().Stop();
+  driver_.ResultsSent();
+  const std::optional<PendingTag> pending = std::exchange(pending_, std::nullopt);
+  if (pending.has_value()) pending->sink->OnComplete(pending->tag);
 }
 
 void SessionImpl::CloseStatement(const std::string& name) {
-  GiveTag();
-  statements_.erase(name);
+  SendPendingTag();
+  statements_.Erase(name);
 }
 
 void SessionImpl::ClosePortal(const std::string& portal) {
-  GiveTag();
-  portals_.erase(portal);
+  SendPendingTag();
+  portals_.Erase(portal);
+}
+
+// --- Both protocols ---
+
+void SessionImpl::StartStatementTimeout() {
+  state_.deadline().Start(state_.settings().timeouts().statement_ms);
+  const Interrupt::Reason reason = point_reads_.TakeInterrupt();
+  if (reason != Interrupt::Reason::kNone) state_.interrupt().Repeat(reason);
+}
+
+Task<void> SessionImpl::EndMessage() {
+  // The statement may have failed before it began to run.
+  point_reads_.TakeInterrupt();
+  Transaction& txn = state_.txn();
+  const bool idle = txn.state() == TxnState::kIdle;
+  // A failed transaction keeps its locks only if it may continue from a savepoint.
+  if (idle || (txn.failed() && txn.savepoints() == 0)) co_await state_.locks().EndTransaction();
+  txn.EndMessage();
+  state_.tables().EndMessage();
+  if (idle) co_await state_.coordination().CatchUp();
+  state_.notices().DropWarnings();
+  const TransactionStatus now = status();
+  state_.activity().End(StateOf(now), now == TransactionStatus::kIdle ? 0 : txn.start_micros(),
+                        state_.Now(), txn.ended());
 }
 
 void SessionImpl::FailTransaction() {
-  GiveTag();
-  txn_.MarkFailed();
+  SendPendingTag();
+  state_.txn().MarkFailed();
 }
 
 int64_t SessionImpl::idle_timeout_ms() const {
-  const Timeouts& timeouts = settings_.timeouts();
+  const Timeouts& timeouts = state_.settings().timeouts();
   return status() == TransactionStatus::kIdle ? timeouts.idle_session_ms
                                               : timeouts.idle_in_transaction_session_ms;
 }
 
 TransactionStatus SessionImpl::status() const {
-  switch (txn_.state()) {
+  switch (state_.txn().state()) {
     case Transaction::State::kExplicit:
       return TransactionStatus::kInTransaction;
     case Transaction::State::kFailed:
@@ -580,13 +414,21 @@ TransactionStatus SessionImpl::status() const {
 }
 
 Task<void> SessionImpl::Close() {
-  GiveTag();
-  portals_.clear();
-  co_await txn_.Rollback();
-  co_await locks_.EndTransaction();
-  co_await locks_.UnlockAll();
-  co_await coordination_.ReleaseAll();
-  co_await calls_.Close();
+  SendPendingTag();
+  portals_.Clear();
+  co_await state_.txn().Rollback();
+  co_await state_.locks().EndTransaction();
+  co_await state_.locks().UnlockAll();
+  co_await state_.coordination().ReleaseAll();
+  co_await state_.calls().Close();
+}
+
+std::vector<std::pair<std::string, std::string>> SessionImpl::TakeChangedSettings() {
+  auto changed = state_.settings().TakeChanged();
+  for (const auto& [name, value] : changed) {
+    if (name == "application_name") state_.activity().SetApplicationName(value);
+  }
+  return changed;
 }
 
 }  // namespace steno::sql

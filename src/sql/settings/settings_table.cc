@@ -248,4 +248,9 @@ std::string ShowSetting(const SettingDefinition& setting, const std::string& val
   return fmt::format("{}{}", static_cast<int64_t>(base / best->factor), best->name);
 }
 
+std::string CanonicalSettingName(const std::string& name) {
+  const SettingDefinition* setting = FindSettingDefinition(name);
+  return setting == nullptr ? name : setting->name;
+}
+
 }  // namespace steno::sql

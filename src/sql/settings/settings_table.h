@@ -48,4 +48,7 @@ std::string ShowSetting(const SettingDefinition& setting, const std::string& val
 // settings_list.cc
 extern const char kSettingsList[];
 
+// Returns a setting's name in the case of its definition; an unknown name stays as it is.
+std::string CanonicalSettingName(const std::string& name);
+
 }  // namespace steno::sql

@@ -1,44 +1,91 @@
-"""The largest classes get no more data members: new state belongs in a small class of its own."""
+"""Classes stay small: new state and new behaviour belong in a class of their own."""
 
+import collections
+import dataclasses
 import re
+from collections.abc import Iterator
 
 from checks import cxx
 from checks.exceptions import Exceptions
-from checks.tree import Finding, Tree
+from checks.tree import Finding, Tree, is_test
 
+
+@dataclasses.dataclass(frozen=True)
+class Size:
+    methods: int
+    members: int
+    files: int  # sources that define its methods
+
+
+# Every class in a header below this directory has DEFAULT, unless LIMITS or an exception names it.
+CHECKED = "src/sql/"
+DEFAULT = Size(methods=55, members=35, files=4)
 # Lower a limit when its class shrinks; never raise one.
-DATA_MEMBERS_MAX = {
-    ("src/kv/range/replica.h", "Replica"): 12,
-    ("src/kv/store/store.h", "Store"): 18,
-    ("src/kv/txn/coordinator.h", "Coordinator"): 33,
-    ("src/sql/session/session_impl.h", "SessionImpl"): 50,
+LIMITS = {
+    ("src/kv/range/replica.h", "Replica"): Size(50, 12, 4),
+    ("src/kv/store/store.h", "Store"): Size(45, 18, 4),
+    ("src/kv/txn/coordinator.h", "Coordinator"): Size(99, 33, 6),
+    ("src/sql/session/session_impl.h", "SessionImpl"): Size(50, 16, 2),
+    ("src/sql/session/state/transaction.h", "Transaction"): Size(70, 35, 1),
 }
-_INNERMOST_BRACKETS = re.compile(r"\{[^{}]*\}|\([^()]*\)")
+_CLASS = re.compile(r"^class (\w+)\b[^;{]*\{(.*?)^\};", re.MULTILINE | re.DOTALL)
+_BRACES = re.compile(r"\{[^{}]*\}")
+_ANGLES = re.compile(r"<[^<>;]*>")
+_PARENTHESES = re.compile(r"\([^()]*\)")
 # The name of a data member ends in an underscore, and a comma or semicolon ends its declarator.
-_MEMBER = re.compile(r"\b([a-z]\w*_)\s*(?:\[[^\]]*\]\s*)*(?:ABSL_\w+\s*)*(?::\s*\d+\s*)?(?:=[^;,]*)?[;,]")
+_MEMBER = re.compile(r"\b([a-z]\w*_)\s*(?:\[[^\]]*\]\s*)*(?:ABSL_\w+[\s@]*)*(?::\s*\d+\s*)?(?:=[^;,]*)?[;,]")
+_METHOD = re.compile(r"(?<![\w~])(?!ABSL_)([A-Za-z]\w*[A-Za-z0-9])@")
+_DEFINITION = re.compile(r"^(?:\S[^\n(]*[ *&])?(\w+)::\w+\(", re.MULTILINE)
 
 
-def data_members(code: str, name: str) -> tuple[int, set[str]] | None:
-    """Returns the line and the data members of a class, or None if the code does not define it."""
-    head = re.search(rf"^class {name}\b[^;{{]*\{{(.*?)^\}};", code, re.MULTILINE | re.DOTALL)
-    if head is None:
-        return None
-    body, removed = head[1], 1
-    while removed:  # function bodies, parameters, initializers and nested types
-        body, removed = _INNERMOST_BRACKETS.subn(" ", body)
-    return cxx.line_of(code, head.start()), set(_MEMBER.findall(body))
+def _collapse(pattern: re.Pattern[str], replacement: str, text: str) -> str:
+    removed = 1
+    while removed:
+        text, removed = pattern.subn(replacement, text)
+    return text
 
 
-def check(tree: Tree, exceptions: Exceptions,
-          limits: dict[tuple[str, str], int] = DATA_MEMBERS_MAX) -> list[Finding]:
-    findings = []
-    for (path, name), limit in limits.items():
-        found = data_members(tree.code(path), name) if path in tree.paths else None
-        if found is None:
-            findings.append(Finding(path, 1, "members",
-                                    f"class {name} is not here: update tools/lint/checks/members.py"))
-        elif len(found[1]) > limit:
-            findings.append(Finding(path, found[0], "members",
-                                    f"{name} has {len(found[1])} data members, {limit} at most: move the "
-                                    "new state into a class of its own"))
-    return findings
+def _count(name: str, body: str) -> tuple[int, int]:
+    """Returns the number of methods, without constructors, and of data members."""
+    body = _collapse(_ANGLES, " ", _collapse(_BRACES, " ", body))
+    # An @ stands for each pair of parentheses.
+    body = _collapse(_PARENTHESES, "@", body)
+    methods = [found for found in _METHOD.findall(re.sub(r"=[^;]*;", ";", body)) if found != name]
+    return len(methods), len(set(_MEMBER.findall(body)))
+
+
+def _defining_files(tree: Tree) -> collections.Counter[tuple[str, str]]:
+    """Counts sources by their top directory below src/ and the class whose methods they define."""
+    return collections.Counter(
+        (path.split("/")[1], name) for path in tree.cxx_paths("src")
+        if path.endswith(".cc") and not is_test(path) for name in set(_DEFINITION.findall(tree.code(path))))
+
+
+def _check_class(path: str, line: int, name: str, size: Size, limit: Size) -> Iterator[Finding]:
+    for what, has, most in (("methods", size.methods, limit.methods),
+                            ("data members", size.members, limit.members),
+                            ("source files", size.files, limit.files)):
+        if has > most:
+            yield Finding(path, line, "members", f"{name} has {has} {what}, {most} at most: split it by responsibility")
+
+
+def check(tree: Tree, exceptions: Exceptions, limits: dict[tuple[str, str], Size] = LIMITS) -> list[Finding]:
+    findings: list[Finding] = []
+    files = _defining_files(tree)
+    missing = set(limits)
+    for path in tree.cxx_paths("src"):
+        if not path.endswith(".h"):
+            continue
+        code = tree.code(path)
+        for found in _CLASS.finditer(code):
+            name = found[1]
+            limit = limits.get((path, name), DEFAULT if path.startswith(CHECKED) else None)
+            missing.discard((path, name))
+            if limit is None:
+                continue
+            size = Size(*_count(name, found[2]), files[path.split("/")[1], name])
+            too_large = list(_check_class(path, cxx.line_of(code, found.start()), name, size, limit))
+            if too_large and not exceptions.allow("class-size", f"{path}:{name}"):
+                findings += too_large
+    return findings + [Finding(path, 1, "members", f"class {name} is not here: update tools/lint/checks/members.py")
+                       for path, name in sorted(missing)]

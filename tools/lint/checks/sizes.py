@@ -7,6 +7,8 @@ FILE_LINES_MAX = 700
 TEST_FILE_LINES_MAX = 1000
 FUNCTION_LINES_MAX = 70
 TEST_FUNCTION_LINES_MAX = 120
+CASE_LINES_MAX = 3
+AROUND_SWITCH_LINES_MAX = 10
 LINE_COLUMNS_MAX = 100
 HEADER_INCLUDES_MAX = 20
 
@@ -19,6 +21,18 @@ def _formatted(lines):
             on = line.rstrip().endswith("on")
         elif on:
             yield number, line
+
+
+def _is_flat_switch(lines: list[str]) -> bool:
+    """Whether a function is one switch with short cases. Cutting it in two would only hide cases."""
+    if sum(line.startswith("  switch (") for line in lines) != 1:
+        return False
+    longest = run = outside = 0
+    for line in lines:
+        outside += not line.startswith("    ") and line.strip() != ""
+        run = 0 if line.startswith(("    case ", "    default:")) or not line.startswith("    ") else run + 1
+        longest = max(longest, run)
+    return longest <= CASE_LINES_MAX and outside <= AROUND_SWITCH_LINES_MAX
 
 
 def _check_file(tree, exceptions, path):
@@ -35,6 +49,7 @@ def _check_file(tree, exceptions, path):
     function_max = TEST_FUNCTION_LINES_MAX if is_test(path) else FUNCTION_LINES_MAX
     for function in cxx.functions(tree.code(path)):
         if function.lines > function_max \
+                and not _is_flat_switch(lines[function.line - 1:][:function.lines]) \
                 and not exceptions.allow("function-lines", f"{path}:{function.name}"):
             yield Finding(path, function.line, "size",
                           f"{function.name} has {function.lines} lines, {function_max} at most")

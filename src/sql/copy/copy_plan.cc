@@ -1,0 +1,62 @@
+#include "sql/copy/copy_plan.h"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+
+#include "sql/binder/standalone.h"
+#include "sql/optimizer/side_effects.h"
+#include "sql/parser/parser.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+SqlResult<ExprPtr> BindCopyCondition(const ast::Expr& condition, const TableDescriptor& table,
+                                     const FormatSettings& settings, CatalogView* view) {
+  std::string text;
+  std::vector<uint32_t> columns;
+  SqlResult<ExprPtr> bound = BindCheck(condition, table, settings, &text, &columns, view);
+  if (bound.has_value()) return bound;
+  SqlError error = std::move(bound).error();
+  constexpr std::string_view kCheck = "check constraint";
+  const size_t at = error.message.find(kCheck);
+  if (at != std::string::npos) {
+    error.message.replace(at, kCheck.size(), "COPY FROM WHERE condition");
+  }
+  return error;
+}
+
+SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOptions& options,
+                                   CatalogView* view, DescriptorId* relation) {
+  ASSIGN_OR_RETURN(const TablePtr table,
+                   view->FindTable(copy.table->catalog, copy.table->schema, copy.table->name));
+  *relation = table->id;
+  if (table->is_partitioned()) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        fmt::format("cannot copy from partitioned table \"{}\"", table->name))
+        .WithHint("Try the COPY (SELECT ...) TO variant.");
+  }
+  ASSIGN_OR_RETURN(std::vector<int> ordinals, ColumnsOfCopy(*table, copy.columns));
+  if (view->scope().user == kRootRoleId) return PlanTableScan(table, std::move(ordinals));
+  // A query minds privileges and policies.
+  std::string text;
+  for (const int ordinal : ordinals) {
+    text += (text.empty() ? "SELECT " : ", ") +
+            QuoteIdentifier(table->columns[static_cast<size_t>(ordinal)].name);
+  }
+  if (text.empty()) text = "SELECT";
+  text += " FROM ";
+  if (!copy.table->schema.empty()) text += QuoteIdentifier(copy.table->schema) + ".";
+  text += QuoteIdentifier(copy.table->name);
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  return PlanStatement(*parsed[0].statement, options, view);
+}
+
+bool NeedsSnapshot(const PlannedCopy& plan) {
+  ExprList defaults;
+  for (const Assignment& one : plan.defaults) defaults.push_back(one.value);
+  return SideEffectsOf(*plan.insert, defaults).needs_snapshot;
+}
+
+}  // namespace steno::sql

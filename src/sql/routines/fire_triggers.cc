@@ -1,0 +1,229 @@
+// Triggers: which ones a change fires, and what they see.
+#include <algorithm>
+#include <utility>
+
+#include "sql/catalog/routine_text.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/routines/routine_call.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+using plpgsql::Frame;
+using plpgsql::Slot;
+using plpgsql::Value;
+
+// The places of a trigger's variables: as SignatureOfBody has them.
+enum : size_t {
+  kNew,
+  kOld,
+  kName,
+  kWhen,
+  kLevel,
+  kOp,
+  kRelid,
+  kRelname,
+  kTableName,
+  kTableSchema,
+  kNargs,
+  kArgv,
+  kVariables
+};
+
+std::string_view OperationOf(char event) {
+  if (event == 't') return "TRUNCATE";
+  return event == 'i' ? "INSERT" : event == 'u' ? "UPDATE" : "DELETE";
+}
+
+bool IsFired(const TriggerDescriptor& trigger, const ChangedRows& change, char timing,
+             bool each_row, const Settings& settings) {
+  if (!FiresOn(trigger, change.event, settings.replica())) return false;
+  if (trigger.timing != timing || trigger.each_row != each_row) return false;
+  if (change.event != 'u' || trigger.columns.empty() || change.assigned == nullptr) return true;
+  return std::ranges::any_of(*change.assigned, [&](int ordinal) {
+    const uint32_t column = change.table->columns[static_cast<size_t>(ordinal)].id;
+    return std::ranges::count(trigger.columns, column) > 0;
+  });
+}
+
+}  // namespace
+
+RoutineRunner::TableShape& RoutineRunner::ShapeOf(const TablePtr& table) {
+  TableShape& known = shapes_[table->id];
+  if (known.table != nullptr && (known.table == table || *known.table == *table)) {
+    known.table = table;
+    return known;
+  }
+  known = {.table = table};
+  for (size_t i = 0; i < table->columns.size(); ++i) {
+    const ColumnDescriptor& column = table->columns[i];
+    if (!column.hidden && column.state == ElementState::kPublic) known.ordinals.push_back(i);
+  }
+  known.shape = ShapeOfFields(FieldsOf(Relation(table)));
+  return known;
+}
+
+Task<SqlResult<std::string>> RoutineRunner::SchemaNameOf(TablePtr table) {
+  if (table->schema_id == kPublicSchemaId) co_return std::string("public");
+  std::string& known = ShapeOf(table).schema;
+  if (!known.empty()) co_return known;
+  CO_ASSIGN_OR_RETURN(const auto descriptor,
+                      co_await Catalog::ReadDescriptor(state_.txn().BeginKvIfNeeded(),
+                                                       table->schema_id, /*lock=*/false));
+  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
+    ShapeOf(table).schema = std::get<SchemaDescriptor>(*descriptor).name;
+  }
+  co_return ShapeOf(table).schema;
+}
+
+Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDescriptor* trigger,
+                                           CompiledPtr compiled, Frame* frame) {
+  if (trigger->condition.empty()) co_return true;
+  // The condition is a piece of the function by a number that no other has.
+  const plpgsql::Sql condition{ToParsable(TriggerConditionOf(*trigger, Relation(change.table))), 0,
+                               -1 - static_cast<int>(trigger->oid), true};
+  RoutineCall host(this, compiled.get(), nullptr);
+  CO_ASSIGN_OR_RETURN(const Value value, co_await host.Evaluate(&condition, frame));
+  co_return !value.value.is_null() && value.value.as_bool();
+}
+
+Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDescriptor* trigger,
+                                           const Row* old_row, const Row* new_row,
+                                           const TransitionTables* tables) {
+  CO_ASSIGN_OR_RETURN(const CompiledPtr compiled,
+                      co_await Find(trigger->function, trigger->function_oid, change.table));
+  const TableShape& shape = ShapeOf(change.table);
+  Frame frame;
+  frame.function = &compiled->function;
+  frame.slots = compiled->parameters;
+  for (const auto& [place, row] : {std::pair(kNew, new_row), std::pair(kOld, old_row)}) {
+    if (row == nullptr) continue;
+    for (const size_t ordinal : shape.ordinals)
+      frame.slots[place].values.push_back((*row)[ordinal]);
+  }
+  const auto set = [&](size_t place, std::string_view text) {
+    frame.slots[place].value = Datum::String(text);
+  };
+  set(kName, trigger->name);
+  set(kWhen, trigger->timing == 'b' ? "BEFORE" : trigger->timing == 'a' ? "AFTER" : "INSTEAD OF");
+  set(kLevel, trigger->each_row ? "ROW" : "STATEMENT");
+  set(kOp, OperationOf(change.event));
+  frame.slots[kRelid].value = Datum::Int(change.table->id);
+  set(kRelname, change.table->name);
+  set(kTableName, change.table->name);
+  CO_ASSIGN_OR_RETURN(const std::string schema, co_await SchemaNameOf(change.table));
+  set(kTableSchema, schema);
+  frame.slots[kNargs].value = Datum::Int(static_cast<int64_t>(trigger->arguments.size()));
+  std::vector<Datum> arguments;
+  for (const std::string& argument : trigger->arguments)
+    arguments.push_back(Datum::String(argument));
+  frame.slots[kArgv].value =
+      Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(arguments), /*lower_bound=*/0));
+  frame.slots.resize(compiled->function.variables.size());
+  frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
+
+  CO_ASSIGN_OR_RETURN(const bool wanted, co_await Wants(change, trigger, compiled, &frame));
+  if (!wanted) {
+    // As if it had returned the row.
+    co_return frame.slots[new_row == nullptr ? kOld : kNew].Whole();
+  }
+  Output out;
+  ++trigger_depth_;
+  SqlStatus run = co_await Invoke(compiled, &frame, tables, &out);
+  --trigger_depth_;
+  CO_RETURN_IF_ERROR(run);
+  co_return std::move(out.value);
+}
+
+Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* old_row,
+                                                Row* new_row) {
+  const char timing = change.table->is_view ? 'i' : 'b';
+  for (const TriggerDescriptor& trigger : change.table->triggers) {
+    if (!IsFired(trigger, change, timing, /*each_row=*/true, state_.settings())) continue;
+    CO_ASSIGN_OR_RETURN(const Value value,
+                        co_await Fire(change, &trigger, old_row, new_row, nullptr));
+    if (value.value.is_null()) co_return false;
+    if (!IsRowType(value.type.id)) {
+      co_return errors::DatatypeMismatch("cannot return non-composite value from a trigger");
+    }
+    if (new_row == nullptr) continue;
+    const TableShape& shape = ShapeOf(change.table);
+    const RecordValue& record = value.value.as_record();
+    if (record.values.size() != shape.ordinals.size()) {
+      co_return errors::DatatypeMismatch(
+          "returned row structure does not match the structure of the triggering table");
+    }
+    for (size_t i = 0; i < shape.ordinals.size(); ++i) {
+      CO_ASSIGN_OR_RETURN((*new_row)[shape.ordinals[i]],
+                          plpgsql::Convert({record.types[i], record.values[i]},
+                                           shape.shape->types[i], state_.format()));
+    }
+  }
+  co_return true;
+}
+
+Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
+                                         const Row* new_row) {
+  for (const TriggerDescriptor& trigger : change.table->triggers) {
+    if (!IsFired(trigger, change, 'a', /*each_row=*/true, state_.settings())) continue;
+    DeferredChecks& deferred = state_.txn().deferred();
+    // At the commit it would run without the restrictions.
+    if (!deferred.IsDeferred(trigger) || state_.settings().restricted()) {
+      CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
+      continue;
+    }
+    const auto copy = [](const Row* row) {
+      return row == nullptr ? std::nullopt : std::optional(*row);
+    };
+    CO_RETURN_IF_ERROR(
+        deferred.Add(DeferredTrigger{change.table, &trigger, change.event, copy(old_row),
+                                     copy(new_row), state_.settings().user().id}));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
+  size_t place = 0;
+  while (const auto due = state_.txn().deferred().TakeDue(&place, at_commit)) {
+    CO_RETURN_IF_ERROR(state_.CheckGoOn());
+    std::function<Task<SqlStatus>()> fire = [&]() -> Task<SqlStatus> {
+      const ChangedRows change = {due->table, due->event, nullptr};
+      const Row* const old_row = due->old_row.has_value() ? &*due->old_row : nullptr;
+      const Row* const new_row = due->new_row.has_value() ? &*due->new_row : nullptr;
+      CO_RETURN_IF_ERROR(co_await Fire(change, due->trigger, old_row, new_row, nullptr));
+      co_return SqlStatus();
+    };
+    SqlStatus fired = co_await RunAs(due->role, Purpose::kTrigger, std::move(fire));
+    CO_RETURN_IF_ERROR(fired);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
+                                             const std::vector<Row>* old_rows,
+                                             const std::vector<Row>* new_rows) {
+  for (const TriggerDescriptor& trigger : change.table->triggers) {
+    if (!IsFired(trigger, change, timing, /*each_row=*/false, state_.settings())) continue;
+    TransitionTables tables;
+    for (const auto& [name, rows] :
+         {std::pair(&trigger.old_table, old_rows), std::pair(&trigger.new_table, new_rows)}) {
+      if (name->empty() || rows == nullptr) continue;
+      const TableShape& shape = ShapeOf(change.table);
+      std::vector<Datum> records;
+      for (const Row& row : *rows) {
+        Slot slot;
+        slot.is_row = true;
+        slot.shape = shape.shape;
+        for (const size_t ordinal : shape.ordinals) slot.values.push_back(row[ordinal]);
+        records.push_back(slot.Whole().value);
+      }
+      tables[*name] = {shape.shape,
+                       Datum::FromArray(ArrayValue::Of(TypeId::kRecord, std::move(records)))};
+    }
+    CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, nullptr, nullptr, &tables));
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,133 @@
+#include "sql/routines/function_variables.h"
+
+#include <algorithm>
+
+namespace steno::sql {
+
+using plpgsql::ShapePtr;
+using plpgsql::Slot;
+
+void FunctionVariables::Begin() {
+  parameters_.clear();
+  shapes_.clear();
+}
+
+bool FunctionVariables::Holds() const {
+  const auto same_type = [this](const Parameter& parameter) {
+    if (!parameter.table.empty()) return tables_ != nullptr && tables_->contains(parameter.table);
+    return parameter.field != -1 || SlotOf(parameter.variable).type == parameter.type;
+  };
+  const auto same_shape = [this](const auto& seen) {
+    const ShapePtr& now = SlotOf(seen.first).shape;
+    if (now == seen.second) return true;
+    if (now == nullptr || seen.second == nullptr) return false;
+    return now->names == seen.second->names && now->types == seen.second->types;
+  };
+  return std::ranges::all_of(parameters_, same_type) && std::ranges::all_of(shapes_, same_shape);
+}
+
+std::vector<Datum> FunctionVariables::Values() const {
+  std::vector<Datum> values;
+  for (const Parameter& parameter : parameters_) {
+    if (!parameter.table.empty()) {
+      values.push_back(tables_->at(parameter.table).records);
+      continue;
+    }
+    const Slot& slot = SlotOf(parameter.variable);
+    if (parameter.field == kRowIsNull) {
+      values.push_back(Datum::Bool(slot.values.empty()));
+    } else if (parameter.field < 0) {
+      values.push_back(slot.value);
+    } else {
+      const auto place = static_cast<size_t>(parameter.field);
+      values.push_back(slot.values.empty() ? Datum::Null() : slot.values[place]);
+    }
+  }
+  return values;
+}
+
+ExprPtr FunctionVariables::Use(Parameter parameter) {
+  const auto known = std::ranges::find_if(parameters_, [&](const Parameter& other) {
+    return other.variable == parameter.variable && other.field == parameter.field &&
+           other.table == parameter.table;
+  });
+  const auto index = static_cast<int>(known - parameters_.begin());
+  const Type type = parameter.type;
+  if (known == parameters_.end()) parameters_.push_back(std::move(parameter));
+  return MakeParameter(index, type);
+}
+
+ExprPtr FunctionVariables::Whole(int variable) {
+  const Slot& slot = SlotOf(variable);
+  if (!slot.is_row) return Use({variable, -1, slot.type, ""});
+  shapes_.emplace_back(variable, slot.shape);
+  if (slot.shape == nullptr) return MakeNull(Type{TypeId::kRecord});
+  auto row = std::make_shared<Expr>();
+  row->kind = ExprKind::kRow;
+  row->type = Type{TypeId::kRecord};
+  row->value = slot.shape->labels;
+  for (size_t i = 0; i < slot.shape->types.size(); ++i) {
+    row->args.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
+  }
+  // A row of NULL fields is not NULL itself.
+  auto optional = std::make_shared<Expr>();
+  optional->kind = ExprKind::kCase;
+  optional->type = row->type;
+  optional->negated = true;
+  optional->args = {Use({variable, kRowIsNull, Type{TypeId::kBool}, ""}), MakeNull(row->type), row};
+  return optional;
+}
+
+SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& name) {
+  const Slot& slot = SlotOf(variable);
+  if (!slot.is_row) return ExprPtr();
+  const std::string& record = function_.variables[static_cast<size_t>(variable)].name;
+  if (slot.shape == nullptr) return plpgsql::NotAssigned(record);
+  const int field = slot.shape->Find(name);
+  if (field < 0) return plpgsql::NoSuchField(record, name);
+  shapes_.emplace_back(variable, slot.shape);
+  return Use({variable, field, slot.shape->types[static_cast<size_t>(field)], ""});
+}
+
+SqlResult<ExprPtr> FunctionVariables::Find(const ast::Names& names) {
+  int variable = function_.Find(scope_, names[0]);
+  if (variable >= 0) {
+    if (names.size() == 1) return Whole(variable);
+    if (SlotOf(variable).is_row) {
+      return names.size() == 2 ? Field(variable, names[1]) : ExprPtr();
+    }
+  }
+  if (names.size() < 2 || names.size() > 3) return ExprPtr();
+  for (int at = scope_; at >= 0; at = function_.scopes[static_cast<size_t>(at)].parent) {
+    const plpgsql::Scope& scope = function_.scopes[static_cast<size_t>(at)];
+    if (scope.label != names[0]) continue;
+    const auto found =
+        std::ranges::find(scope.names, names[1], &std::pair<std::string, int>::first);
+    if (found == scope.names.end()) return ExprPtr();
+    return names.size() == 2 ? Whole(found->second) : Field(found->second, names[2]);
+  }
+  return ExprPtr();
+}
+
+SqlResult<ExprPtr> FunctionVariables::FindParameter(int number) {
+  // Parameters are the first variables, before FOUND.
+  int variable = number - 1;
+  if (const auto& inputs = function_.numbered; inputs.has_value()) {
+    const auto place = static_cast<size_t>(variable);
+    variable = place < inputs->size() ? (*inputs)[place] : -1;
+  }
+  return variable >= 0 && variable < function_.found ? Whole(variable) : ExprPtr();
+}
+
+std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string& name) {
+  if (tables_ == nullptr) return std::nullopt;
+  const auto found = tables_->find(name);
+  if (found == tables_->end()) return std::nullopt;
+  Rows rows;
+  rows.records = Use({-1, -1, Type{TypeId::kRecordArray}, name});
+  rows.names = found->second.shape->names;
+  rows.types = found->second.shape->types;
+  return rows;
+}
+
+}  // namespace steno::sql

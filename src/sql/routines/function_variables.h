@@ -1,0 +1,69 @@
+// FunctionVariables: the variables of a function as the statements in it see them: each that a
+// statement names is one of its parameters. Thread-compatible.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sql/plpgsql/frame.h"
+#include "sql/session/plans/prepared_statement.h"
+
+namespace steno::sql {
+
+// Rows that a trigger has changed, under the names that REFERENCING gives them.
+struct TransitionTable {
+  plpgsql::ShapePtr shape;
+  Datum records;
+};
+using TransitionTables = std::map<std::string, TransitionTable>;
+
+// Belongs to one statement. Plans that were made with it hold as long as Holds() says so.
+class FunctionVariables final : public StatementVariables {
+ public:
+  // `function` outlives it.
+  FunctionVariables(const plpgsql::Function* function, int scope, Conflict conflict)
+      : function_(*function), scope_(scope), conflict_(conflict) {}
+
+  // The call that the statement belongs to from now on; gives the one before.
+  const plpgsql::Frame* Use(const plpgsql::Frame* frame) { return std::exchange(frame_, frame); }
+  // The same for the transition tables that it sees.
+  const TransitionTables* Show(const TransitionTables* tables) {
+    return std::exchange(tables_, tables);
+  }
+  // Whether the variables have the types still that they had when the statement was bound.
+  bool Holds() const;
+
+  std::vector<Datum> Values() const override;
+  void Begin() override;
+  SqlResult<ExprPtr> Find(const ast::Names& names) override;
+  SqlResult<ExprPtr> FindParameter(int number) override;
+  std::optional<Rows> FindRows(const std::string& name) override;
+  Conflict conflict() const override { return conflict_; }
+
+ private:
+  static constexpr int kRowIsNull = -2;
+  struct Parameter {
+    int variable = 0;
+    int field = -1;  // of a row, or kRowIsNull for the Boolean that says so
+    Type type;
+    std::string table;  // not empty: the rows of a transition table
+  };
+  const plpgsql::Slot& SlotOf(int variable) const {
+    return frame_->slots[static_cast<size_t>(variable)];
+  }
+  ExprPtr Use(Parameter parameter);
+  ExprPtr Whole(int variable);
+  SqlResult<ExprPtr> Field(int variable, const std::string& name);
+
+  const plpgsql::Function& function_;
+  const int scope_;
+  const Conflict conflict_;
+  const plpgsql::Frame* frame_ = nullptr;
+  const TransitionTables* tables_ = nullptr;
+  std::vector<Parameter> parameters_;
+  std::vector<std::pair<int, plpgsql::ShapePtr>> shapes_;  // of rows, as they were found
+};
+
+}  // namespace steno::sql

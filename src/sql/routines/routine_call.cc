@@ -1,0 +1,536 @@
+#include "sql/routines/routine_call.h"
+
+#include <algorithm>
+#include <charconv>
+#include <memory>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "sql/binder/collations.h"
+#include "sql/binder/domain.h"
+#include "sql/binder/standalone.h"
+#include "sql/exec/operators.h"
+#include "sql/parser/parser.h"
+#include "sql/session/plans/current_of.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
+
+namespace steno::sql {
+namespace {
+
+using plpgsql::Frame;
+using plpgsql::Rows;
+using plpgsql::RowShape;
+using plpgsql::Slot;
+using plpgsql::Sql;
+using plpgsql::Value;
+
+// Keeps what a statement gives.
+class RowCollector final : public ResultSink {
+ public:
+  RowCollector(MemoryPool* pool, ResultSink* notices) : pool_(pool), notices_(notices) {}
+
+  void OnColumns(const std::vector<ResultColumn>& columns) override {
+    std::vector<std::string> names;
+    std::vector<Type> types;
+    for (const ResultColumn& column : columns) {
+      names.push_back(column.name);
+      types.push_back(column.type);
+    }
+    rows.returns_rows = true;
+    rows.shape = RowShape::Of(std::move(names), std::move(types));
+  }
+  Task<bool> OnRows(const Batch& batch) override {
+    if (memory_ == nullptr) {
+      memory_ = std::make_shared<MemoryAccount>();
+      memory_->DrawOn(pool_);
+      rows.memory = memory_;
+    }
+    for (size_t i = 0; i < batch.rows() && status.has_value(); ++i) {
+      rows.rows.push_back(batch.GetRow(i));
+      status = memory_->Charge(BytesOf(rows.rows.back()));
+    }
+    co_return status.has_value();
+  }
+  void OnComplete(std::string_view tag) override {
+    // "INSERT 0 5", "UPDATE 3": the number comes last.
+    const std::string_view number = tag.substr(tag.rfind(' ') + 1);
+    std::from_chars(number.data(), number.data() + number.size(), rows.affected);
+  }
+  void OnEmptyQuery() override {}
+  void OnNotice(std::string_view severity, const SqlError& notice) override {
+    if (notices_ != nullptr) notices_->OnNotice(severity, notice);
+  }
+  void OnCopyIn(const CopyDescription&) override {}
+  Task<CopyInput> ReadCopyInput() override {
+    co_return CopyInput{CopyInput::Kind::kFail, "COPY from the client in a function"};
+  }
+  void OnCopyOut(const CopyDescription&) override {}
+  Task<bool> OnCopyRows(CopyRows) override { co_return false; }
+  void OnCopyOutDone() override {}
+
+  Rows rows;
+  SqlStatus status;
+
+ private:
+  MemoryPool* const pool_;
+  ResultSink* const notices_;
+  std::shared_ptr<MemoryAccount> memory_;  // null: there are no rows yet
+};
+
+// The expression that is all of the plan; null: it is to be run.
+ExprPtr OnlyExpression(const PlannedStatement& plan) {
+  // Names of relations and types that stand in it have to be proven, which running it does.
+  const bool proven = !plan.needs_system_catalog || plan.dependencies.empty();
+  const bool plain = plan.init_plans.empty() && plan.ctes.empty() && plan.exec_params == 0 &&
+                     proven && plan.server_topics == 0 && plan.columns.size() == 1;
+  if (!plain) return nullptr;
+  const PhysicalNode* node = plan.root.get();
+  if (node->kind == PhysicalKind::kProject) {
+    const auto& project = As<ProjectNode>(*node);
+    const PhysicalNode& input = *project.inputs[0];
+    const bool one = input.kind == PhysicalKind::kValues && input.types.empty() &&
+                     As<ValuesNode>(input).rows.size() == 1;
+    return one ? project.exprs[0] : ExprPtr();
+  }
+  if (node->kind != PhysicalKind::kValues) return nullptr;
+  const auto& values = As<ValuesNode>(*node);
+  return values.rows.size() == 1 ? values.rows[0][0] : ExprPtr();
+}
+
+void AddUses(const std::vector<Dependency>& more, std::vector<Dependency>* uses) {
+  for (const Dependency& use : more) {
+    const bool is_known = std::ranges::count(*uses, use.id, &Dependency::id) > 0;
+    if (!is_known && !use.version.empty()) uses->push_back(use);
+  }
+}
+
+// An error in the text of a piece tells where in it; another one, in which statement.
+SqlError Placed(SqlError error, const std::string& text, int shift, bool is_expression) {
+  if (error.position > shift) {
+    error.inner_position = error.position - shift;
+    error.inner_query = text;
+    error.position = 0;
+  } else if (!is_expression) {
+    error.position = 0;
+    error.context += (error.context.empty() ? "" : "\n") + ("SQL statement \"" + text + "\"");
+  }
+  return error;
+}
+
+// The variable that is all of the expression; -1: it is more.
+int OnlyVariable(const plpgsql::Function& function, const Sql& sql) {
+  std::string name;
+  for (const char c : sql.text) {
+    const bool upper = c >= 'A' && c <= 'Z';
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+    if (!upper && !plain) return -1;
+    name += static_cast<char>(upper ? c | 0x20 : c);
+  }
+  return function.Find(sql.scope, name);
+}
+
+constexpr std::string_view kSelect = "SELECT ";
+
+// The variables of a statement belong to another call again when this one is done with it.
+class Using {
+ public:
+  Using(FunctionVariables* variables, const Frame* frame, const TransitionTables* tables)
+      : variables_(*variables), frame_(variables->Use(frame)), tables_(variables->Show(tables)) {}
+  ~Using() {
+    variables_.Use(frame_);
+    variables_.Show(tables_);
+  }
+  Using(const Using&) = delete;
+
+ private:
+  FunctionVariables& variables_;
+  const Frame* const frame_;
+  const TransitionTables* const tables_;
+};
+
+}  // namespace
+
+RoutineCall::RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled,
+                         const TransitionTables* tables)
+    : runner_(*runner),
+      state_(runner->state_),
+      catalog_(runner->catalog_),
+      compiled_(*compiled),
+      tables_(tables) {
+  memory_.DrawOn(state_.services().memory);
+}
+
+SqlStatus RoutineCall::CheckMayRun(const ast::Statement& statement) const {
+  using Kind = ast::StatementKind;
+  if (statement.kind == Kind::kTransaction) {
+    return errors::FeatureNotSupported("cannot begin/end transactions in PL/pgSQL")
+        .WithHint("Use a BEGIN block with an EXCEPTION clause instead.");
+  }
+  if (statement.kind == Kind::kCopy) {
+    const auto& copy = ast::As<ast::CopyStatement>(statement);
+    if (copy.endpoint == ast::CopyStatement::Endpoint::kStdio) {
+      return errors::FeatureNotSupported("cannot COPY to/from client in PL/pgSQL");
+    }
+  }
+  if (const std::string* const cursor = CursorOf(statement)) {
+    const bool own = std::ranges::any_of(
+        compiled_.function.variables,
+        [&](const plpgsql::Variable& v) { return v.name == *cursor && v.type == "refcursor"; });
+    if (own) {
+      return errors::FeatureNotSupported(
+                 "WHERE CURRENT OF is not supported for cursors of functions")
+          .WithHint("Name the row by its key.");
+    }
+  }
+  const bool reads = statement.kind == Kind::kSelect || statement.kind == Kind::kShow ||
+                     statement.kind == Kind::kExplain;
+  if (reads || compiled_.routine.volatility == 'v') return {};
+  std::string verb = statement.kind == Kind::kInsert   ? "INSERT"
+                     : statement.kind == Kind::kUpdate ? "UPDATE"
+                     : statement.kind == Kind::kDelete ? "DELETE"
+                                                       : "this statement";
+  return errors::FeatureNotSupported(verb + " is not allowed in a non-volatile function");
+}
+
+SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
+  Piece& piece = compiled_.pieces[sql.id];
+  if (piece.statement != nullptr) return &piece;
+  auto statement = std::make_shared<PreparedStatement>();
+  const std::string text = sql.is_expression ? std::string(kSelect) + sql.text : sql.text;
+  statement->source = std::make_shared<const std::string>(text);
+  statement->memory.DrawOn(state_.services().memory);
+  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseWithin(&statement->memory, text));
+  if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
+  statement->parsed = std::move(parsed[0]);
+  statement->takes_parameters = false;
+  RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));
+  using Conflict = VariableNames::Conflict;
+  std::string& conflict = compiled_.function.conflict;
+  if (conflict.empty()) {
+    conflict = absl::AsciiStrToLower(
+        state_.settings().Show("plpgsql.variable_conflict").value_or("error"));
+  }
+  piece.variables =
+      std::make_unique<FunctionVariables>(&compiled_.function, sql.scope,
+                                          conflict == "use_column"     ? Conflict::kColumn
+                                          : conflict == "use_variable" ? Conflict::kVariable
+                                                                       : Conflict::kError);
+  statement->variables = piece.variables.get();
+  piece.statement = std::move(statement);
+  return &piece;
+}
+
+Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
+                                                std::vector<Datum> parameters, int64_t most) {
+  // A statement that is run again would undo its caller's rows along with its own.
+  const OpenWriters::Seal seal(&state_.txn().writers());
+  RowCollector collector(state_.services().memory, state_.notices().client());
+  ResultBuffer out(&collector, /*simple=*/true);
+  Portal portal;
+  StatementCall call;
+  call.statement = statement;
+  call.parameters = std::move(parameters);
+  call.out = &out;
+  call.alone = false;
+  const bool planned = IsPlanned(*statement->statement());
+  using Kind = ast::StatementKind;
+  const Kind kind = statement->statement()->kind;
+  const bool changes = kind == Kind::kInsert || kind == Kind::kUpdate || kind == Kind::kDelete ||
+                       kind == Kind::kMerge;
+  // Not through EXECUTE, whose statements have no variables.
+  call.may_commit =
+      may_commit_ && statement->variables != nullptr && (kind == Kind::kCall || kind == Kind::kDo);
+  // What changes rows changes all of them, whoever looks at how many.
+  if (planned && most > 0 && !changes && !call.may_commit) {
+    portal.statement = statement;
+    call.portal = &portal;
+    call.max_rows = most;
+  }
+  // At READ COMMITTED a volatile function sees what has committed meanwhile.
+  const bool sees_more = compiled_.routine.volatility == 'v';
+  // What lets the caller call this holds for the whole transaction: planning the statement again
+  // would not mend it.
+  if (state_.txn().has_kv()) state_.txn().BeginKvIfNeeded()->RelyOnGuards();
+  kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
+  if (call.may_commit) outer = nullptr;  // its transaction may end
+  Outcome outcome = co_await runner_.statements_.RunNested(&call);
+  state_.txn().EndInner(std::move(outer));
+  if (!planned) catalog_.Unload();
+  const bool taken = co_await out.Flush();
+  if (!collector.status.has_value()) co_return collector.status.error();
+  CO_RETURN_IF_ERROR(outcome);
+  if (!taken) co_return errors::Internal("rows of a statement in a function were lost");
+  if (planned && statement->plan != nullptr && statement->plan->returns_rows) {
+    // Also where there are none.
+    if (!collector.rows.returns_rows) collector.OnColumns(statement->columns);
+  }
+  collector.rows.changes = changes;
+  if (*outcome == ExecuteOutcome::kSuspended) {
+    collector.rows.affected = static_cast<int64_t>(collector.rows.rows.size());
+  }
+  co_return std::move(collector.rows);
+}
+
+Task<SqlResult<Rows>> RoutineCall::Run(const Sql* sql, Frame* frame, int64_t most) {
+  SqlResult<Piece*> piece = Prepare(*sql);
+  if (!piece.has_value()) co_return Placed(piece.error(), sql->text, 0, sql->is_expression);
+  FunctionVariables* const variables = (*piece)->variables.get();
+  const PreparedPtr statement = (*piece)->statement;
+  const Using using_frame(variables, frame, tables_);
+  if (statement->plan != nullptr && !variables->Holds()) statement->plan = nullptr;
+  statement->described = false;
+  SqlResult<Rows> rows = co_await RunStatement(statement, {}, most);
+  if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, 0, false);
+  const bool calls = statement->statement()->kind == ast::StatementKind::kCall;
+  if (calls && rows->returns_rows) {
+    CO_ASSIGN_OR_RETURN(rows->outputs, co_await OutputsOf(statement->plan));
+  }
+  co_return rows;
+}
+
+Task<SqlResult<std::vector<Rows::Output>>> RoutineCall::OutputsOf(PlanPtr plan) {
+  const Expr* const call = plan == nullptr ? nullptr : ProcedureCall(*plan->root);
+  if (call == nullptr || !IsRoutineCall(*call)) {
+    co_return errors::Internal("a CALL that calls no procedure");
+  }
+  CO_ASSIGN_OR_RETURN(
+      const CompiledPtr called,
+      co_await runner_.Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  std::vector<Rows::Output> outputs;
+  const std::vector<Routine::Parameter>& parameters = called->routine.parameters;
+  for (size_t i = 0; i < parameters.size(); ++i) {
+    const bool given = parameters[i].mode == 'o' || parameters[i].mode == 'b';
+    if (given) outputs.push_back({parameters[i].name, i});
+  }
+  co_return outputs;
+}
+
+Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
+                                                  const LoadedCatalog* catalog) {
+  EvalContext eval = state_.NewEval();
+  eval.parameters = std::move(parameters);
+  if (catalog != nullptr) eval.catalog = catalog->functions.get();
+  const Awaited awaited = Awaited::By({expression});
+  Value value{expression->type, Datum()};
+  if (awaited.nothing()) {
+    CO_ASSIGN_OR_RETURN(value.value, EvaluateConstant(*expression, eval));
+  } else {
+    ExecContext context;
+    context.eval = &eval;
+    state_.PrepareExec(&context);
+    std::function<SqlStatus()> compute = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(value.value, EvaluateConstant(*expression, eval));
+      return {};
+    };
+    SqlStatus computed = co_await ComputeAwaited(&context, awaited, 1, std::move(compute));
+    CO_RETURN_IF_ERROR(computed);
+  }
+  if (eval.sleep_micros > 0) {
+    SqlStatus paused = co_await state_.Pause(eval.sleep_micros);
+    CO_RETURN_IF_ERROR(paused);
+  }
+  co_return value;
+}
+
+Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
+  if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
+    co_return frame->slots[static_cast<size_t>(variable)].Whole();
+  }
+  const auto shift = static_cast<int>(kSelect.size());
+  SqlResult<Piece*> piece = Prepare(*sql);
+  if (!piece.has_value()) co_return Placed(piece.error(), sql->text, shift, true);
+  FunctionVariables* const variables = (*piece)->variables.get();
+  const PreparedPtr statement = (*piece)->statement;
+  const Using using_frame(variables, frame, tables_);
+  if (statement->plan != nullptr && !variables->Holds()) statement->plan = nullptr;
+  statement->described = false;
+  const SqlStatus planned = co_await runner_.planner_.EnsurePlan(statement.get());
+  if (!planned.has_value()) co_return Placed(planned.error(), sql->text, shift, true);
+  const PlanPtr plan = statement->plan;
+  if (const ExprPtr expression = OnlyExpression(*plan)) {
+    // No read proves this plan, and it may have the body of a function that is replaced later.
+    AddUses(plan->dependencies, &compiled_.uses);
+    std::shared_ptr<const LoadedCatalog> catalog;
+    if (plan->needs_system_catalog) {
+      state_.txn().BeginKvIfNeeded();
+      state_.txn().UseView();
+      CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
+    }
+    SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
+    if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
+    co_return value;
+  }
+  constexpr int64_t kDecisive = 2;
+  SqlResult<Rows> rows = co_await RunStatement(statement, {}, kDecisive);
+  if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, shift, true);
+  if (rows->shape->types.size() != 1) {
+    co_return errors::SyntaxError("query \"" + sql->text + "\" returned " +
+                                      std::to_string(rows->shape->types.size()) + " columns",
+                                  0);
+  }
+  if (rows->rows.size() > 1) {
+    co_return errors::Make(sqlstate::kCardinalityViolation,
+                           "query \"" + sql->text + "\" returned more than one row");
+  }
+  co_return Value{rows->shape->types[0], rows->rows.empty() ? Datum() : rows->rows[0][0]};
+}
+
+Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
+                                                  std::vector<Datum> parameters) {
+  query->described = false;
+  CO_RETURN_IF_ERROR(co_await runner_.planner_.EnsurePlan(query.get()));
+  ExprPtr expression = query->plan->needs_system_catalog ? nullptr : OnlyExpression(*query->plan);
+  if (expression != nullptr) {
+    CO_ASSIGN_OR_RETURN(
+        Value value, co_await EvaluateAlone(std::move(expression), std::move(parameters), nullptr));
+    co_return std::move(value.value);
+  }
+  CO_ASSIGN_OR_RETURN(Rows rows, co_await RunStatement(std::move(query), std::move(parameters), 1));
+  co_return rows.rows.empty() ? Datum() : std::move(rows.rows[0][0]);
+}
+
+Task<SqlStatus> RoutineCall::EndTransaction(bool commit, bool chain) {
+  if (!may_commit_) co_return errors::Make("2D000", "invalid transaction termination");
+  if (state_.txn().savepoints() > 0) {
+    co_return errors::Make("2D000", std::string("cannot ") + (commit ? "commit" : "roll back") +
+                                        " while a subtransaction is active");
+  }
+  co_return co_await runner_.committer_.EndInProcedure(commit, chain);
+}
+
+Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> arguments,
+                                           int64_t most) {
+  auto statement = std::make_shared<PreparedStatement>();
+  statement->source = std::make_shared<const std::string>(text);
+  statement->memory.DrawOn(state_.services().memory);
+  auto parsed = ParseWithin(&statement->memory, text);
+  if (!parsed.has_value()) co_return Placed(parsed.error(), text, 0, false);
+  Rows last;
+  std::vector<Datum> parameters;
+  parameters.reserve(arguments.size());
+  for (const Value& argument : arguments) parameters.push_back(argument.value);
+  for (ParsedStatement& one : *parsed) {
+    CO_RETURN_IF_ERROR(CheckMayRun(*one.statement));
+    auto single = std::make_shared<PreparedStatement>();
+    single->source = statement->source;
+    single->parsed = std::move(one);
+    for (const Value& argument : arguments) {
+      single->declared.push_back(argument.type.id);
+    }
+    SqlResult<Rows> rows = co_await RunStatement(std::move(single), parameters, most);
+    if (!rows.has_value()) co_return Placed(std::move(rows).error(), text, 0, false);
+    last = *std::move(rows);
+  }
+  co_return last;
+}
+
+Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
+  ExprPtr checked;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(const TypePtr type, view->FindType(domain));
+    if (type == nullptr) return {};
+    ASSIGN_OR_RETURN(checked,
+                     CheckedValue(MakeConstant(type->base, value), *type, settings(), view));
+    return {};
+  };
+  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+  CO_RETURN_IF_ERROR(bound);
+  if (checked == nullptr) co_return SqlStatus();
+  EvalContext eval = state_.NewEval();
+  std::function<SqlStatus()> check = [&]() -> SqlStatus {
+    RETURN_IF_ERROR(EvaluateConstant(*checked, eval));
+    return {};
+  };
+  co_return co_await EvaluateWithSequences(nullptr, &eval, nullptr, std::move(check), &runner_);
+}
+
+void RoutineCall::Notice(std::string_view severity, const SqlError& notice) {
+  const bool shown = severity != "LOG" && severity != "DEBUG" &&
+                     state_.settings().ShowsNotice(severity) &&
+                     state_.notices().client() != nullptr;
+  if (!shown) return;
+  // The client gets notices only after the call has returned.
+  const size_t bytes = notice.message.size() + notice.detail.size() + notice.hint.size();
+  SqlStatus charged = memory_.Charge(static_cast<int64_t>(bytes));
+  if (!charged.has_value()) AbortStatement(std::move(charged).error());
+  state_.notices().client()->OnNotice(severity, state_.types().WithNames(notice));
+}
+
+bool RoutineCall::ChecksAsserts() const {
+  return ParseBoolSetting(state_.settings().Show("plpgsql.check_asserts").value_or("on"))
+      .value_or(true);
+}
+
+size_t RoutineCall::BeginBlock() {
+  state_.txn().Savepoint("");
+  return state_.txn().savepoints();
+}
+
+void RoutineCall::EndBlock(size_t block) {
+  state_.txn().CloseBlock(block, /*undo=*/false);
+}
+
+bool RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
+  const bool over = error->sqlstate == sqlstate::kSerializationFailure ||
+                    error->sqlstate == sqlstate::kDeadlockDetected ||
+                    state_.interrupt().reason() != Interrupt::Reason::kNone ||
+                    state_.txn().CanRestart();
+  const bool undo = wanted && !over;
+  if (undo) *error = state_.types().WithNames(state_.txn().WithNames(std::move(*error)));
+  if (undo) catalog_.Unload();
+  return state_.txn().CloseBlock(block, undo) && undo;
+}
+
+// --- Declarations ---
+
+Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
+  const auto number = static_cast<int>(variable - compiled_.function.variables.data());
+  if (const auto known = compiled_.declared.find(number); known != compiled_.declared.end()) {
+    co_return known->second;
+  }
+  Slot slot;
+  std::string text = variable->type;
+  std::string lower = text;
+  for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c | 0x20 : c);
+  const auto without = [&](std::string_view end) {
+    std::string name = text.substr(0, lower.rfind('%'));
+    while (name.ends_with(' ')) name.pop_back();
+    return lower.ends_with(end) ? name : "";
+  };
+  if (lower == "record") {
+    slot.is_row = true;
+    co_return slot;
+  }
+  if (lower == "refcursor") text = "text";
+  const std::string row = without("rowtype");
+  const std::string column = without("type");
+  if (!row.empty() || !column.empty()) text = row.empty() ? column : row;
+  std::vector<Dependency> uses;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(const ast::TypeName name, ParseTypeName(text));
+    ASSIGN_OR_RETURN(slot, SlotOfType(name, row.empty() && !column.empty(), !row.empty(), view));
+    if (!variable->collation.empty()) {
+      if (!IsCollatable(slot.type.id)) {
+        return errors::DatatypeMismatch("collations are not supported by type " +
+                                        FormatType(slot.type));
+      }
+      ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(variable->collation, view));
+      slot.type.id = WithCollation(slot.type.id, found.rules);
+    }
+    uses = view->dependencies();
+    return {};
+  };
+  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+  if (!bound.has_value()) {
+    SqlError error = std::move(bound).error();
+    error.position = 0;
+    co_return error;
+  }
+  compiled_.uses.insert(compiled_.uses.end(), uses.begin(), uses.end());
+  compiled_.declared.emplace(number, slot);
+  co_return slot;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,58 @@
+// RoutineCall: what the interpreter of one call asks for. Internal to this module.
+#pragma once
+
+#include "sql/routines/routine_runner.h"
+
+namespace steno::sql {
+
+class RoutineCall final : public plpgsql::Host {
+ public:
+  // `tables` may be null. All outlive it.
+  RoutineCall(RoutineRunner* runner, CompiledRoutine* compiled, const TransitionTables* tables);
+
+  Task<SqlResult<plpgsql::Slot>> Declare(const plpgsql::Variable* variable) override;
+  Task<SqlResult<plpgsql::Value>> Evaluate(const plpgsql::Sql* expression,
+                                           plpgsql::Frame* frame) override;
+  Task<SqlResult<plpgsql::Rows>> Run(const plpgsql::Sql* statement, plpgsql::Frame* frame,
+                                     int64_t most) override;
+  Task<SqlResult<plpgsql::Rows>> RunText(std::string text, std::vector<plpgsql::Value> arguments,
+                                         int64_t most) override;
+  // Returns the only value of a query with parameters.
+  Task<SqlResult<Datum>> EvaluateQuery(PreparedPtr query, std::vector<Datum> parameters);
+  Task<SqlStatus> EndTransaction(bool commit, bool chain) override;
+  // No statement is under way around the routine, so it may end the transaction.
+  void AllowTransactionEnd() { may_commit_ = true; }
+  Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
+  const FormatSettings& settings() const override { return state_.format(); }
+  SqlStatus CheckGoOn() override { return state_.CheckGoOn(); }
+  SqlStatus Charge(int64_t bytes) override { return memory_.Charge(bytes); }
+  void Notice(std::string_view severity, const SqlError& notice) override;
+  std::string OuterContext() const override { return runner_.OuterContext(); }
+  bool ChecksAsserts() const override;
+  size_t BeginBlock() override;
+  void EndBlock(size_t block) override;
+  bool UndoBlock(size_t block, SqlError* error, bool wanted) override;
+
+ private:
+  using Piece = CompiledRoutine::Piece;
+  // The piece with its statement, parsed.
+  SqlResult<Piece*> Prepare(const plpgsql::Sql& sql);
+  Task<SqlResult<plpgsql::Rows>> RunStatement(PreparedPtr statement, std::vector<Datum> parameters,
+                                              int64_t most);
+  // What the columns of a CALL are of.
+  Task<SqlResult<std::vector<plpgsql::Rows::Output>>> OutputsOf(PlanPtr plan);
+  SqlStatus CheckMayRun(const ast::Statement& statement) const;
+  // `catalog`: null where it asks nothing of it.
+  Task<SqlResult<plpgsql::Value>> EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
+                                                const LoadedCatalog* catalog);
+
+  RoutineRunner& runner_;
+  SessionState& state_;
+  SessionCatalog& catalog_;
+  CompiledRoutine& compiled_;
+  const TransitionTables* const tables_;
+  MemoryAccount memory_;
+  bool may_commit_ = false;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,384 @@
+#include "sql/routines/routine_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/catalog/name_list.h"
+#include "sql/expr/collate.h"
+#include "sql/expr/routine_calls.h"
+#include "sql/routines/routine_call.h"
+#include "sql/routines/table_use.h"
+#include "sql/schema/routine_body.h"
+#include "sql/session/state/statement_snapshot.h"
+#include "sql/settings/acting_role.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+using plpgsql::Frame;
+using plpgsql::Interpreter;
+using plpgsql::ShapePtr;
+using plpgsql::Slot;
+using plpgsql::Value;
+
+// Functions that call functions. Each has some kilobytes of its own.
+constexpr int kDepthMax = 500;
+
+SqlError TooDeep() {
+  return errors::StatementTooComplex().WithHint(
+      "Functions call each other more than 500 levels deep: perhaps one calls itself without an "
+      "end.");
+}
+
+Value RecordOf(const ShapePtr& shape, Row row) {
+  Slot slot;
+  slot.is_row = true;
+  slot.shape = shape;
+  slot.values = std::move(row);
+  return slot.Whole();
+}
+
+}  // namespace
+
+// What a function's own search_path names, for whom it runs.
+std::vector<std::string> RoutineRunner::PathOf(const std::string& text) const {
+  std::vector<std::string> path = SplitNames(text).value_or(std::vector<std::string>());
+  const RolesPtr roles = state_.identity().CachedRoles();
+  for (std::string& schema : path) {
+    if (schema != "$user") continue;
+    const RoleDescriptor* const user = roles->Find(state_.Scope().user);
+    if (user != nullptr) schema = user->name;
+  }
+  return path;
+}
+
+std::string RoutineRunner::OuterContext() const {
+  std::string context;
+  for (size_t i = running_.size(); i-- > 1;) {
+    context += (context.empty() ? "" : "\n") + running_[i - 1]->Where();
+  }
+  return context;
+}
+
+// A function in SQL: its last statement gives what it gives.
+static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, RoutineCall* host,
+                                     std::vector<Row>* out) {
+  const plpgsql::ResultSpec* const result = &compiled->result;
+  plpgsql::Rows rows;
+  for (const plpgsql::Sql& statement : compiled->statements) {
+    const bool last = &statement == &compiled->statements.back();
+    const int64_t most = last && !result->returns_set && !result->is_void ? 1 : 0;
+    SqlResult<plpgsql::Rows> given = co_await host->Run(&statement, frame, most);
+    if (!given.has_value()) {
+      SqlError error = std::move(given).error();
+      const std::string& name = compiled->name;
+      const size_t number = static_cast<size_t>(&statement - compiled->statements.data()) + 1;
+      // Its own line says more than that of the statement.
+      const size_t line = error.context.rfind("SQL statement \"");
+      if (line != std::string::npos) error.context.resize(line == 0 ? 0 : line - 1);
+      error.context += (error.context.empty() ? "" : "\n") +
+                       ("SQL function \"" + name.substr(0, name.find('(')) + "\" statement " +
+                        std::to_string(number));
+      co_return error;
+    }
+    rows = *std::move(given);
+  }
+  if (result->is_void) co_return SqlStatus();
+  const bool whole =
+      rows.shape != nullptr && rows.shape->types.size() == 1 && IsRowType(rows.shape->types[0].id);
+  for (Row& row : rows.rows) {
+    Slot slot;
+    slot.is_row = slot.declared = true;
+    slot.shape = result->row;
+    if (compiled->gives.is_open) {
+      Value record = whole ? Value{rows.shape->types[0], row[0]} : RecordOf(rows.shape, row);
+      out->push_back(Row{std::move(record.value)});
+      continue;
+    }
+    if (!compiled->gives.is_row) {
+      const Type type = IsPolymorphic(result->type.id) ? rows.shape->types[0] : result->type;
+      CO_ASSIGN_OR_RETURN(Datum value,
+                          plpgsql::Convert({rows.shape->types[0], row[0]}, type, host->settings()));
+      if (result->domain != 0) {
+        SqlStatus checked = co_await host->CheckDomain(result->domain, value);
+        CO_RETURN_IF_ERROR(checked);
+      }
+      out->push_back(Row{std::move(value)});
+      continue;
+    }
+    if (whole) {
+      CO_RETURN_IF_ERROR(
+          plpgsql::Assign(&slot, {rows.shape->types[0], std::move(row[0])}, host->settings()));
+    } else {
+      CO_RETURN_IF_ERROR(plpgsql::AssignRow(&slot, rows.shape, std::move(row), host->settings()));
+    }
+    if (slot.values.empty() && !result->returns_set) continue;
+    slot.values.resize(result->row->types.size());
+    out->push_back(std::move(slot.values));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* frame,
+                                          const TransitionTables* tables, Output* out) {
+  RoutineCall host(this, compiled, tables);
+  if (out->may_commit) host.AllowTransactionEnd();
+  if (compiled->all != nullptr && !compiled->routine.plpgsql) {
+    co_return co_await RunStatements(compiled, frame, &host, &out->rows);
+  }
+  const plpgsql::ResultSpec* const result = &compiled->result;
+  Interpreter interpreter(&compiled->function, compiled->name, result, frame, &host);
+  running_.push_back(&interpreter);
+  SqlStatus run = co_await interpreter.Run();
+  running_.pop_back();
+  CO_RETURN_IF_ERROR(run);
+  out->value = std::move(interpreter.value());
+  if (result->is_trigger || result->is_void) {
+    // The value of type void is an empty text, not NULL.
+    const bool has_value = result->is_void && !result->returns_set && !compiled->routine.procedure;
+    if (has_value) out->rows.push_back(Row{Datum::String("")});
+    if (result->out.empty()) co_return SqlStatus();
+  }
+  if (result->returns_set) {
+    out->rows = std::move(interpreter.rows());
+    co_return SqlStatus();
+  }
+  if (!result->out.empty()) {
+    Row row;
+    for (const int variable : result->out) {
+      row.push_back(frame->slots[static_cast<size_t>(variable)].Whole().value);
+    }
+    out->rows.push_back(std::move(row));
+    co_return SqlStatus();
+  }
+  if (result->row == nullptr) {
+    out->rows.push_back(Row{out->value.value});
+    co_return SqlStatus();
+  }
+  if (out->value.value.is_null()) co_return SqlStatus();
+  Slot slot;
+  slot.is_row = slot.declared = true;
+  slot.shape = result->row;
+  CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(out->value), host.settings()));
+  out->rows.push_back(std::move(slot.values));
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
+                                      const TransitionTables* tables, Output* out) {
+  if (depth_ >= kDepthMax) co_return TooDeep();
+  const Routine& routine = compiled->routine;
+  // A volatile function sees the rows that its caller has changed so far.
+  OpenWriters& writers = state_.txn().writers();
+  const bool is_volatile = routine.volatility == 'v';
+  if (is_volatile && compiled->uses_tables) {
+    SqlStatus flushed = co_await writers.Flush();
+    CO_RETURN_IF_ERROR(flushed);
+  }
+  std::optional<OpenWriters::Seal> seal;
+  if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
+  std::optional<WithoutSnapshot> sees_all_writes;
+  if (is_volatile) sees_all_writes.emplace(&state_.txn());
+  std::optional<ActingRole> definer;
+  if (routine.security_definer) {
+    CO_ASSIGN_OR_RETURN(Settings::Actor owner, co_await state_.identity().FindActor(routine.owner));
+    definer.emplace(&state_.settings(), std::move(owner));
+  }
+  const auto acting_path = state_.function_path();
+  const LoadedCatalogPtr catalog = state_.names();
+  std::vector<std::pair<std::string, std::string>> before;
+  SqlStatus set;
+  for (const auto& [name, value] : routine.settings) {
+    if (name == "search_path") {
+      state_.function_path() = PathOf(value);
+      continue;
+    }
+    before.emplace_back(name, state_.settings().Show(name).value_or(""));
+    set = state_.settings().Set(name, value, /*local=*/true);
+    if (!set.has_value()) break;
+  }
+  if (!before.empty()) state_.RefreshFormat();
+  ++depth_;
+  committing_ += out->may_commit ? 1 : 0;
+  SqlStatus run = set;
+  if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
+  committing_ -= out->may_commit ? 1 : 0;
+  --depth_;
+  for (const auto& [name, value] : before) {
+    // A plain SET in the function outlasts it.
+    if (!state_.settings().IsLocal(CanonicalSettingName(name))) continue;
+    // It was valid before.
+    if (!state_.settings().Set(name, value, /*local=*/true).has_value()) continue;
+  }
+  // Names print as the caller's path has them.
+  const bool other_path = state_.function_path() != acting_path;
+  if (other_path) state_.set_names(catalog);
+  if (!before.empty() || other_path) state_.RefreshFormat();
+  state_.function_path() = acting_path;
+  co_return run;
+}
+
+Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
+                                                               std::vector<Datum> args,
+                                                               CompiledPtr* compiled,
+                                                               bool may_commit) {
+  CO_ASSIGN_OR_RETURN(
+      *compiled, co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  *compiled = InstanceFor(*compiled, call->args);
+  const Routine& routine = (*compiled)->routine;
+  Frame frame;
+  frame.function = &(*compiled)->function;
+  frame.slots = (*compiled)->parameters;
+  CO_ASSIGN_OR_RETURN(frame.collation, DeriveCollation(call->args));
+  size_t next = 0;
+  for (size_t i = 0; i < routine.parameters.size(); ++i) {
+    Slot& slot = frame.slots[i];
+    const bool output = !IsInput(routine, routine.parameters[i]);
+    if (IsPolymorphic(slot.type.id)) {
+      slot.type = output ? call->type : call->args[next]->type;
+      slot.is_row = IsRowType(slot.type.id);
+    }
+    slot.Collate(frame.collation);
+    if (output || next >= args.size()) continue;
+    Value value{call->args[next]->type, std::move(args[next])};
+    ++next;
+    if (routine.parameters[i].mode == 'o') continue;
+    CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(value), state_.format()));
+    if (slot.domain == 0) continue;
+    RoutineCall host(this, compiled->get(), nullptr);
+    SqlStatus checked = co_await host.CheckDomain(slot.domain, slot.value);
+    CO_RETURN_IF_ERROR(checked);
+  }
+  frame.slots.resize((*compiled)->function.variables.size());
+  Slot& found = frame.slots[static_cast<size_t>((*compiled)->function.found)];
+  found.type = Type{TypeId::kBool};
+  Output out;
+  out.may_commit = may_commit;
+  SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
+  CO_RETURN_IF_ERROR(run);
+  co_return out;
+}
+
+Task<SqlResult<Datum>> RoutineRunner::Call(const Expr* call, std::vector<Datum> args) {
+  const uint32_t oid = RoutineOf(*call);
+  if (oid == kPolicyCall || oid == kPresentPolicyCall || oid == kFoldCall) {
+    if (depth_ >= kDepthMax) co_return TooDeep();
+    std::optional<Transaction::InPresent> present;
+    if (oid == kPresentPolicyCall) present.emplace(&state_.txn());
+    CompiledRoutine stable;
+    stable.routine.volatility = 's';
+    RoutineCall host(this, &stable, nullptr);
+    ++depth_;
+    SqlResult<Datum> value = co_await helpers_.Run(&host, call, std::move(args));
+    --depth_;
+    co_return value;
+  }
+  CompiledPtr compiled;
+  CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
+  if (out.rows.empty()) co_return Datum::Null();
+  if (compiled->result.row == nullptr) co_return std::move(out.rows[0][0]);
+  co_return RecordOf(compiled->result.row, std::move(out.rows[0])).value;
+}
+
+Task<SqlResult<std::vector<Row>>> RoutineRunner::CallRows(const Expr* call, std::vector<Datum> args,
+                                                          bool as_columns) {
+  // Who names the columns of a record gives their types behind the arguments.
+  Datum columns;
+  CompiledPtr compiled;
+  const std::vector<Datum> all = args;
+  CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
+  const bool is_one_void = compiled->result.is_void && !compiled->result.returns_set;
+  if (is_one_void && out.rows.empty()) out.rows.emplace_back(1);
+  if (compiled->gives.is_open) {
+    if (!as_columns) co_return std::move(out.rows);
+    columns = all.back();
+    const std::vector<Type>& types = columns.as_record().types;
+    for (Row& row : out.rows) {
+      Row values(types.size());
+      if (!row[0].is_null()) {
+        const RecordValue& record = row[0].as_record();
+        if (record.types.size() != types.size()) {
+          co_return errors::DatatypeMismatch(
+              "function return row and query-specified return row do not match");
+        }
+        for (size_t i = 0; i < types.size(); ++i) {
+          CO_ASSIGN_OR_RETURN(values[i], plpgsql::Convert({record.types[i], record.values[i]},
+                                                          types[i], state_.format()));
+        }
+      }
+      row = std::move(values);
+    }
+    co_return std::move(out.rows);
+  }
+  const ShapePtr& shape = compiled->result.row;
+  if (as_columns && out.rows.empty() && !compiled->result.returns_set) {
+    out.rows.emplace_back(shape == nullptr ? 1 : shape->types.size());
+  }
+  if (as_columns || shape == nullptr) co_return std::move(out.rows);
+  for (Row& row : out.rows) row = Row{RecordOf(shape, std::move(row)).value};
+  co_return std::move(out.rows);
+}
+
+Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
+                                     std::function<Task<SqlStatus>()> work) {
+  if (owner == state_.settings().user().id) co_return co_await work();
+  CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));
+  actor.restricted = purpose == Purpose::kMaintenance;
+  const ActingRole acting(&state_.settings(), std::move(actor));
+  co_return co_await work();
+}
+
+const Expr* ProcedureCall(const PhysicalNode& node) {
+  if (node.kind == PhysicalKind::kFunctionScan)
+    return As<FunctionScanNode>(node).calls[0].call.get();
+  return node.inputs.empty() ? nullptr : ProcedureCall(*node.inputs[0]);
+}
+
+Task<SqlResult<bool>> RoutineRunner::MayCommit(const Expr* call) {
+  CO_ASSIGN_OR_RETURN(
+      const CompiledPtr compiled,
+      co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  if (!compiled->may_commit.has_value())
+    compiled->may_commit = MayEndTransaction(compiled->routine);
+  co_return *compiled->may_commit;
+}
+
+Task<SqlResult<std::vector<Row>>> RoutineRunner::RunProcedure(const Expr* call,
+                                                              std::vector<Datum> args) {
+  CompiledPtr compiled;
+  CO_ASSIGN_OR_RETURN(Output out,
+                      co_await CallWith(call, std::move(args), &compiled, /*may_commit=*/true));
+  co_return std::move(out.rows);
+}
+
+Task<SqlStatus> RoutineRunner::RunBlock(const ast::DoStatement* block, bool may_commit) {
+  if (block->language != "plpgsql") {
+    co_return errors::FeatureNotSupported("language \"" + block->language +
+                                          "\" does not support inline code execution");
+  }
+  auto compiled = std::make_shared<CompiledRoutine>();
+  compiled->name = "inline_code_block";
+  SqlResult<plpgsql::Function> parsed =
+      plpgsql::Parse(block->source, {.name = "", .returns_value = false});
+  SqlStatus checked = parsed.has_value() ? plpgsql::CheckSql(*parsed) : parsed.error();
+  if (!checked.has_value()) {
+    SqlError error = std::move(checked).error();
+    const bool placed = error.position > 0 && block->source_position > 0;
+    error.position = placed ? error.position + block->source_position - 1 : 0;
+    co_return error;
+  }
+  compiled->function = *std::move(parsed);
+  compiled->result.returns_value = false;
+  compiled->result.is_void = true;
+  Frame frame;
+  frame.function = &compiled->function;
+  frame.slots.resize(compiled->function.variables.size());
+  frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
+  Output out;
+  out.may_commit = may_commit;
+  co_return co_await Invoke(std::move(compiled), &frame, nullptr, &out);
+}
+
+}  // namespace steno::sql

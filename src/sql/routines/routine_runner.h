@@ -1,0 +1,165 @@
+// RoutineRunner: runs functions, triggers and DO blocks in a session.
+//
+//   exec ──► RoutineHost ──► Find (compiled once) ──► Invoke ──► plpgsql::Interpreter
+//                                                                     │ plpgsql::Host
+//                            the session's own statements ◄── RoutineCall
+//
+// Statements in functions are planned and run as the client's are, within the same transaction;
+// their plans are kept with the function, for as long as the session uses it. Thread-compatible.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "sql/binder/routine_result.h"
+#include "sql/exec/memory_account.h"
+#include "sql/exec/routines.h"
+#include "sql/plpgsql/interpreter.h"
+#include "sql/routines/function_variables.h"
+#include "sql/routines/helper_calls.h"
+#include "sql/session/plans/session_planner.h"
+#include "sql/session/run/committer.h"
+#include "sql/session/run/statement_call.h"
+
+namespace steno::sql {
+
+// A function as a session runs it.
+struct CompiledRoutine {
+  // A piece of SQL in it, once it has run.
+  struct Piece {
+    PreparedPtr statement;
+    std::unique_ptr<FunctionVariables> variables;
+  };
+
+  RoutinePtr all;  // null: a DO block
+  Routine routine;
+  std::string name;  // "f(integer)"
+  plpgsql::Function function;
+  std::vector<plpgsql::Sql> statements;  // of a function in SQL, whose `function` has no body
+  std::optional<bool> may_commit;        // none: nobody has asked yet
+  bool uses_tables = true;               // see MayUseTables
+  plpgsql::ResultSpec result;
+  RoutineResult gives;
+  std::vector<plpgsql::Slot> parameters;  // empty
+  std::vector<Dependency> uses;           // relations that its types rest on
+  std::map<int, Piece> pieces;
+  std::map<int, plpgsql::Slot> declared;  // by variable
+  // Of a function with polymorphic results: one with their real types, by those of the arguments.
+  std::map<std::vector<TypeId>, std::shared_ptr<CompiledRoutine>> instances;
+};
+using CompiledPtr = std::shared_ptr<CompiledRoutine>;
+
+class RoutineRunner final : public SessionRoutines {
+ public:
+  // All outlive it.
+  RoutineRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
+                Committer* committer, NestedRunner* statements)
+      : state_(*state),
+        catalog_(*catalog),
+        planner_(*planner),
+        committer_(*committer),
+        statements_(*statements) {}
+
+  Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
+  Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
+                                             bool as_columns) override;
+  Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
+                        std::function<Task<SqlStatus>()> work) override;
+  Task<SqlStatus> FireStatement(ChangedRows change, char timing, const std::vector<Row>* old_rows,
+                                const std::vector<Row>* new_rows) override;
+  Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
+  Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) override;
+
+  Task<SqlStatus> FireDeferred(bool at_commit) override;
+  void BeginStatement() override {
+    guarded_.clear();
+    validated_plans_.clear();
+    helpers_.BeginStatement();
+  }
+  bool NeedsValidation(const PlanPtr& plan) override {
+    return committing_ > 0 && validated_plans_.insert(plan).second;
+  }
+  bool is_running() const override { return depth_ > 0; }
+  int trigger_depth() const override { return trigger_depth_; }
+
+  // `may_commit`: no transaction block and no other statement is around it.
+  Task<SqlStatus> RunBlock(const ast::DoStatement* block, bool may_commit);
+  // Whether the procedure, or one that it calls, may come to end the transaction.
+  Task<SqlResult<bool>> MayCommit(const Expr* call);
+  // Runs such a procedure outside of any plan; returns its output parameters, if it has any.
+  Task<SqlResult<std::vector<Row>>> RunProcedure(const Expr* call, std::vector<Datum> args);
+  // Where the function that runs was called from, as lines of CONTEXT.
+  std::string OuterContext() const;
+
+ private:
+  friend class RoutineCall;
+  // What one call has come to.
+  struct Output {
+    std::vector<Row> rows;    // of the result's fields, or of its one value
+    plpgsql::Value value;     // of a trigger: what it returns
+    bool may_commit = false;  // set by the caller
+  };
+
+  Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
+  Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
+  CompiledPtr Guarded(CompiledPtr compiled);
+  Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
+  std::vector<std::string> PathOf(const std::string& text) const;
+  // Runs it over the parameters in the frame.
+  Task<SqlStatus> Invoke(CompiledPtr compiled, plpgsql::Frame* frame,
+                         const TransitionTables* tables, Output* out);
+  Task<SqlStatus> InvokeBody(CompiledRoutine* compiled, plpgsql::Frame* frame,
+                             const TransitionTables* tables, Output* out);
+  Task<SqlResult<Output>> CallWith(const Expr* call, std::vector<Datum> args, CompiledPtr* compiled,
+                                   bool may_commit = false);
+
+  // fire_triggers.cc
+  Task<SqlResult<plpgsql::Value>> Fire(ChangedRows change, const TriggerDescriptor* trigger,
+                                       const Row* old_row, const Row* new_row,
+                                       const TransitionTables* tables);
+  Task<SqlResult<bool>> Wants(ChangedRows change, const TriggerDescriptor* trigger,
+                              CompiledPtr compiled, plpgsql::Frame* frame);
+  struct TableShape {
+    TablePtr table;
+    plpgsql::ShapePtr shape;
+    std::vector<size_t> ordinals;
+    std::string schema;  // empty: not known yet
+  };
+  TableShape& ShapeOf(const TablePtr& table);
+  Task<SqlResult<std::string>> SchemaNameOf(TablePtr table);
+
+  SessionState& state_;
+  SessionCatalog& catalog_;
+  SessionPlanner& planner_;
+  Committer& committer_;
+  NestedRunner& statements_;
+  // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
+  // the function that calls it, if that has its own.
+  using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::vector<std::string>>;
+  std::map<Key, CompiledPtr> compiled_;
+  std::map<DescriptorId, TableShape> shapes_;
+  std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
+  std::vector<const plpgsql::Interpreter*> running_;
+  std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
+  HelperCalls helpers_;
+  int depth_ = 0;
+  int committing_ = 0;  // running procedures and blocks that may commit
+  int trigger_depth_ = 0;
+};
+
+// The call that is all of a CALL's plan; null: there is none.
+const Expr* ProcedureCall(const PhysicalNode& node);
+// Returns `generic` itself unless its result or an output parameter is polymorphic.
+CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args);
+// The rows of a result, from a function's point of view.
+plpgsql::ShapePtr ShapeOfFields(const std::vector<RoutineField>& fields);
+plpgsql::Slot SlotFor(Type type, const std::vector<RoutineField>& fields);
+// An empty slot for a type as declarations have it. `of_column`: t.a%TYPE; `of_row`: t%ROWTYPE.
+SqlResult<plpgsql::Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_row,
+                                    CatalogView* view);
+
+}  // namespace steno::sql

@@ -1,0 +1,39 @@
+#include "sql/routines/table_use.h"
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "sql/parser/tokens.h"
+
+namespace steno::sql {
+
+bool MayUseTables(const Routine& routine) {
+  if (!routine.plpgsql || routine.security_definer || !routine.settings.empty()) return true;
+  const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);
+  if (!tokens.has_value()) return true;
+  constexpr std::string_view kVerbs[] = {"alter",  "analyze", "call",    "copy",     "create",
+                                         "delete", "do",      "drop",    "execute",  "fetch",
+                                         "insert", "merge",   "perform", "refresh",  "reset",
+                                         "select", "set",     "table",   "truncate", "update"};
+  for (size_t i = 1; i < tokens->size(); ++i) {
+    const Token& before = (*tokens)[i - 1];
+    const Token& token = (*tokens)[i];
+    if (token.kind != Token::Kind::kWord) continue;
+    // An expression may have a FROM clause of its own.
+    const bool reads = token.Is("from") && !before.Is("distinct");
+    const bool catches = token.Is("when") && before.Is("exception");
+    if (reads || catches || std::ranges::count(kVerbs, token.text) > 0) return true;
+  }
+  return false;
+}
+
+bool MayEndTransaction(const Routine& routine) {
+  if (!routine.plpgsql || routine.security_definer || !routine.settings.empty()) return false;
+  const SqlResult<std::vector<Token>> tokens = Tokenize(routine.source);
+  return tokens.has_value() && std::ranges::any_of(*tokens, [](const Token& token) {
+           return token.Is("commit") || token.Is("rollback") || token.Is("call") || token.Is("do");
+         });
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,115 @@
+#include "sql/session/plans/portals.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/types/errors.h"
+#include "sql/types/io.h"
+
+namespace steno::sql {
+
+SqlStatus Portal::CheckRunnable() const {
+  const bool failed = execution != nullptr && execution->failed();
+  if (!spent && !failed) return {};
+  return errors::Make("55000", "portal \"" + name + "\" cannot be run");
+}
+
+Portal* Portals::Find(const std::string& name) {
+  const auto it = portals_.find(name);
+  return it == portals_.end() ? nullptr : &it->second;
+}
+
+SqlResult<Portal*> Portals::Get(const std::string& name) {
+  if (Portal* const portal = Find(name)) return portal;
+  RETURN_IF_ERROR(ValidateUtf8(name));
+  return errors::Make(sqlstate::kInvalidCursorName,
+                      fmt::format("portal \"{}\" does not exist", name));
+}
+
+void Portals::Add(Portal portal) {
+  portal.savepoints = txn_.savepoints();
+  std::string name = portal.name;
+  portals_.insert_or_assign(std::move(name), std::move(portal));
+}
+
+void Portals::CloseCursors() {
+  std::erase_if(portals_,
+                [](const auto& entry) { return entry.second.is_cursor && !entry.second.active(); });
+}
+
+std::vector<FunctionHost::CursorInfo> Portals::List(int64_t now) const {
+  std::vector<FunctionHost::CursorInfo> out;
+  for (const auto& [name, portal] : portals_) {
+    FunctionHost::CursorInfo& info = out.emplace_back();
+    info.name = name;
+    info.statement = *portal.statement->source;
+    info.holdable = portal.hold;
+    info.creation_time = portal.is_cursor ? portal.statement->made_micros : now;
+  }
+  return out;
+}
+
+// A portal that fails here has its failure told to whom fetches from it. What also ends the running
+// statement, an interrupt or a failure of the transaction, is given at once.
+Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
+  for (auto& [name, portal] : portals_) {
+    if (&portal == running || portal.execution == nullptr || portal.active()) continue;
+    const auto active = portal.Activate();
+    SqlStatus finished = co_await portal.execution->FinishAhead();
+    if (finished.has_value()) continue;
+    CO_RETURN_IF_ERROR(interrupt_.Check());
+    if (txn_.BeginKvIfNeeded()->error().has_value()) co_return finished;
+  }
+  txn_.UseView();
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> Portals::Hold() {
+  for (auto& [name, portal] : portals_) {
+    if (!portal.hold || portal.held) continue;
+    if (portal.execution != nullptr) {
+      if (portal.execution->failed()) continue;  // it ends with the transaction
+      const auto active = portal.Activate();
+      SqlStatus finished = co_await portal.execution->Finish();
+      CO_RETURN_IF_ERROR(finished);
+    }
+    portal.held = true;
+    portal.holding = true;
+    portal.savepoints = 0;
+  }
+  co_return SqlStatus();
+}
+
+void Portals::AfterCommit(bool committed) {
+  std::erase_if(portals_, [&](const auto& entry) { return entry.second.holding && !committed; });
+  for (auto& [name, portal] : portals_) portal.holding = false;
+}
+
+void Portals::BeforeEnd(Transaction::Ends ends) {
+  const bool all = ends == Transaction::Ends::kTransaction;
+  std::erase_if(portals_, [&](const auto& entry) {
+    const Portal& portal = entry.second;
+    return !portal.held && (all || portal.is_cursor);
+  });
+  for (auto& [name, portal] : portals_) {
+    if (portal.held || portal.execution == nullptr) continue;
+    portal.execution.reset();
+    portal.spent = true;
+  }
+}
+
+void Portals::AfterRelease() {
+  for (auto& [name, portal] : portals_) {
+    portal.savepoints = std::min(portal.savepoints, txn_.savepoints());
+  }
+}
+
+void Portals::AfterRollbackTo(size_t savepoints) {
+  std::erase_if(portals_, [&](const auto& entry) {
+    return !entry.second.held && entry.second.savepoints >= savepoints;
+  });
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,102 @@
+// The portals and cursors of a session, and how the end of a transaction or savepoint ends them.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sql/session/plans/execution.h"
+#include "sql/session/plans/prepared_statement.h"
+#include "sql/session/state/interrupt.h"
+#include "sql/session/state/transaction.h"
+
+namespace steno::sql {
+
+// A statement with its parameters, to be executed as a whole or in pieces; also a cursor.
+struct Portal {
+  std::string name;
+  PreparedPtr statement;
+  std::vector<Datum> parameters;
+  std::unique_ptr<Execution> execution;  // null: has not begun, or has ended
+  bool ended = false;
+  bool spent = false;     // failed, or done with nothing to give: cannot be run again
+  int64_t rows = 0;       // given so far
+  size_t savepoints = 0;  // open when it was made: those rolled back to take it with them
+  bool is_cursor = false;
+  // WITH HOLD: it outlives the transaction that commits it, and then needs none.
+  bool hold = false;
+  bool held = false;
+  bool holding = false;  // held, if the commit that is under way succeeds
+  PlanPtr plan;          // once it has begun
+  Batch current;         // of a cursor: the row that it is on; empty: none
+  // SCROLL: the rows that were read so far, and where the cursor is among them.
+  struct Scroll {
+    std::vector<Row> rows;
+    int64_t at = 0;
+    bool complete = false;
+  };
+  std::optional<Scroll> scroll;
+  // What an EXECUTE or a FETCH gives, by what its name meant at Bind.
+  std::optional<std::vector<ResultColumn>> named_columns;
+  // Set while it runs. A function that it calls must then neither close it nor fetch from it.
+  std::weak_ptr<bool> activation;
+
+  // The portal is active as long as the result exists, which may outlive it.
+  [[nodiscard]] std::shared_ptr<bool> Activate() {
+    auto token = std::make_shared<bool>();
+    activation = token;
+    return token;
+  }
+  // 55000 if it has failed: it must neither continue after the lost rows nor begin again.
+  SqlStatus CheckRunnable() const;
+  bool active() const { return !activation.expired(); }
+  const std::vector<ResultColumn>& columns() const {
+    return named_columns.has_value() ? *named_columns : statement->columns;
+  }
+  bool returns_rows() const {
+    return named_columns.has_value() ? !named_columns->empty() : statement->returns_rows;
+  }
+};
+
+// Thread-compatible.
+class Portals {
+ public:
+  // Both outlive it.
+  Portals(Transaction* txn, const Interrupt* interrupt) : txn_(*txn), interrupt_(*interrupt) {}
+
+  // Returns null if there is none. The pointer is valid until the portal is closed.
+  Portal* Find(const std::string& name);
+  // The same, but fails with 34000, as the protocol's messages do.
+  SqlResult<Portal*> Get(const std::string& name);
+  // Replaces one of the same name. It belongs to the innermost savepoint.
+  void Add(Portal portal);
+  void Erase(const std::string& name) { portals_.erase(name); }
+  void Clear() { portals_.clear(); }
+  // CLOSE ALL.
+  void CloseCursors();
+  // `now`: the creation time of portals that are not cursors.
+  std::vector<FunctionHost::CursorInfo> List(int64_t now) const;
+
+  // Called before a change. Reads all other open portals to their end, so that they return what was
+  // there when they were opened, and not what the transaction writes afterwards.
+  Task<SqlStatus> FinishOthers(const Portal* running);
+  // Called before a commit. Reads cursors WITH HOLD to their end, so that they need no transaction.
+  Task<SqlStatus> Hold();
+  // Keeps newly held cursors if the commit succeeded, and drops them if it failed.
+  void AfterCommit(bool committed);
+  // Ends all executions that read through the KV transaction.
+  void BeforeEnd(Transaction::Ends ends);
+  // RELEASE SAVEPOINT: the savepoint's portals now belong to what is around it.
+  void AfterRelease();
+  // ROLLBACK TO SAVEPOINT, which has left so many.
+  void AfterRollbackTo(size_t savepoints);
+
+ private:
+  Transaction& txn_;
+  const Interrupt& interrupt_;
+  std::map<std::string, Portal> portals_;
+};
+
+}  // namespace steno::sql

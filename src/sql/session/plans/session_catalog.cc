@@ -1,0 +1,134 @@
+#include "sql/session/plans/session_catalog.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/deparse/view_texts.h"
+#include "sql/session/plans/system_time.h"
+#include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
+
+namespace steno::sql {
+namespace {
+
+// Rounds of loading and binding: each makes progress, so more than a few is a bug.
+constexpr int kLoadRoundsMax = 1000;
+constexpr int64_t kSharedCatalogMicrosMax = 500'000;
+
+}  // namespace
+
+Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind,
+                                     std::function<bool()> is_told) {
+  CatalogScope scope = state_.Scope();
+  // Equal intervals in one statement mean the same time.
+  scope.now = services_.db->Now();
+  scope.resolve_time = [this, now = scope.now](const ast::Expr& time) {
+    return ResolveSystemTime(time, now, state_.PlanningFormat(), state_.host(),
+                             services_.cluster_settings);
+  };
+  CatalogView view(scope);
+  CatalogView* const loading = &view;
+  const SessionTypes::Following following(&state_.types(), &loading);
+  for (int round = 0; round < kLoadRoundsMax; ++round) {
+    view.BeginAttempt();
+    SqlStatus bound = [&] {
+      const EvaluationScope evaluation;
+      return bind(&view);
+    }();
+    if (bound.has_value() || !view.has_needs()) {
+      const std::vector<Dependency> cached = view.cached_dependencies();
+      if (cached.empty()) co_return bound;
+      if (bound.has_value()) {
+        if (is_told == nullptr || !is_told()) co_return bound;
+        CO_ASSIGN_OR_RETURN(const bool current, co_await AreCurrent(cached));
+        if (current) co_return bound;
+      }
+      for (const Dependency& one : cached) txn_.catalog()->Forget(one.id);
+      view = CatalogView(scope);
+      view.ReadAnew();
+      continue;
+    }
+    SqlStatus loaded = co_await txn_.catalog()->Load(txn_.BeginKvIfNeeded(), &view);
+    CO_RETURN_IF_ERROR(loaded);
+    CO_RETURN_IF_ERROR(co_await Catalog::LoadPast(services_.db, &view));
+  }
+  co_return errors::Internal("the catalog does not come to rest");
+}
+
+Task<SqlResult<bool>> SessionCatalog::AreCurrent(std::vector<Dependency> dependencies) {
+  std::vector<kv::Key> keys;
+  keys.reserve(dependencies.size());
+  for (const Dependency& one : dependencies) keys.push_back(GuardedKey(one.id));
+  if (keys.empty()) co_return true;
+  auto got = co_await txn_.BeginKvIfNeeded()->MultiGet(std::move(keys), kv::GetOptions());
+  if (!got.has_value()) co_return FromKvError(got.error());
+  for (size_t i = 0; i < dependencies.size(); ++i) {
+    if ((*got)[i].version != dependencies[i].version) co_return false;
+  }
+  co_return true;
+}
+
+void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
+                               const PlannedStatement* plan) {
+  // Its plans are its own, and rest on today's roles, which have no version at its time.
+  if (txn_.is_historical()) return;
+  for (const Dependency& dependency : dependencies) {
+    if (dependency.version.empty()) continue;
+    SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    const bool for_statement =
+        txn_.looks_again() && (plan != nullptr ? !MustLast(*plan, dependency)
+                                               : dependency.kind == Dependency::Kind::kOther);
+    kv->AddGuard({GuardedKey(dependency.id), dependency.version, for_statement});
+  }
+}
+
+Task<bool> SessionCatalog::IsOutdated(const PlannedStatement* plan) {
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  if (kv->error().has_value() || kv->dead()) co_return false;
+  if (state_.interrupt().reason() != Interrupt::Reason::kNone) co_return false;
+  for (const Dependency& dependency : plan->dependencies) {
+    if (dependency.version.empty()) continue;
+    kv::Key key = GuardedKey(dependency.id);
+    const auto got = co_await kv->Get(std::move(key), kv::GetOptions());
+    co_return !got.has_value();
+  }
+  co_return false;
+}
+
+Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::Load() {
+  // Where each statement sees what others have committed, a function that waits for a table finds
+  // it soon.
+  const bool old =
+      txn_.looks_again() && state_.Now() - shared_catalog_.read_micros > kSharedCatalogMicrosMax;
+  if (old) Unload();
+  const std::vector<std::string>& path = state_.search_path();
+  const bool shared = shared_catalog_.loaded != nullptr;
+  if (shared && shared_catalog_.search_path == path) co_return shared_catalog_.loaded;
+  auto loaded = std::make_shared<LoadedCatalog>();
+  if (shared) {
+    loaded->snapshot = shared_catalog_.loaded->snapshot;
+  } else {
+    const int64_t now = state_.Now();
+    CO_ASSIGN_OR_RETURN(loaded->snapshot, co_await txn_.LoadSnapshot());
+    shared_catalog_.read_micros = now;
+  }
+  loaded->functions = MakeSystemCatalog(loaded->snapshot.get(), state_.host(), &MakeQueryTexts);
+  shared_catalog_.loaded = std::move(loaded);
+  shared_catalog_.search_path = path;
+  co_return shared_catalog_.loaded;
+}
+
+Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::LoadNames() {
+  CO_ASSIGN_OR_RETURN(LoadedCatalogPtr loaded, co_await Load());
+  state_.set_names(loaded);
+  co_return loaded;
+}
+
+Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {
+  const bool named = std::ranges::any_of(
+      types, [](const Type& type) { return IsReg(type.id) || IsReg(ElementOf(type.id)); });
+  if (named) CO_RETURN_IF_ERROR(co_await LoadNames());
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

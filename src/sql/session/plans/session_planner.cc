@@ -1,0 +1,279 @@
+#include "sql/session/plans/session_planner.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "sql/binder/standalone.h"
+#include "sql/exec/quick_point.h"
+#include "sql/parser/literals.h"
+#include "sql/services/plan_cache.h"
+#include "sql/services/statistics.h"
+#include "sql/session/plans/current_of.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// A row by its whole key is read in one way, whatever the table holds.
+bool RestsOnStatistics(const PhysicalNode& node) {
+  if (node.kind == PhysicalKind::kLookupJoin) return true;
+  if (node.kind == PhysicalKind::kScan) {
+    const auto& scan = As<ScanNode>(node);
+    return !scan.points || scan.ranges.size() != 1 || scan.array_column >= 0;
+  }
+  return std::ranges::any_of(node.inputs,
+                             [](const PhysicalPtr& input) { return RestsOnStatistics(*input); });
+}
+
+bool RestsOnStatistics(const PlannedStatement& plan) {
+  return RestsOnStatistics(*plan.root) ||
+         std::ranges::any_of(plan.init_plans,
+                             [](const InitPlan& init) { return RestsOnStatistics(*init.plan); }) ||
+         std::ranges::any_of(plan.ctes, [](const CtePlan& cte) {
+           return cte.plan != nullptr && RestsOnStatistics(*cte.plan);
+         });
+}
+
+const ast::Statement* PlannedPart(const ast::Statement* tree) {
+  if (tree->kind == ast::StatementKind::kExplain) {
+    tree = ast::As<ast::ExplainStatement>(*tree).statement.get();
+  }
+  if (tree->kind != ast::StatementKind::kCreateTableAs) return tree;
+  return ast::As<ast::CreateTableAsStatement>(*tree).source.get();
+}
+
+SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& options,
+                            CatalogView* view) {
+  if (tree.kind != ast::StatementKind::kDeclareCursor) return PlanStatement(tree, options, view);
+  return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, options, view);
+}
+
+}  // namespace
+
+bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
+  const bool fresh = txn_.has_kv() && txn_.changes().changed;
+  return statement.plan != nullptr && statement.plan->cacheable && !fresh &&
+         statement.plan_epoch == settings_.plan_epoch() &&
+         statement.planned_for == settings_.user().id && statement.planned_as_of == txn_.as_of() &&
+         statement.stats_epoch == services_.statistics->epoch() &&
+         statement.temporary_version == state_.temporary().version();
+}
+
+Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool tells) {
+  if (HasPlan(*statement)) co_return SqlStatus();
+  const bool fresh = txn_.has_kv() && txn_.changes().changed;
+  statement->plan = nullptr;
+  statement->quick = nullptr;
+  const uint64_t stats_epoch = services_.statistics->epoch();
+  ForValues for_values;
+  SqlResult<PlanPtr> plan = co_await MakePlan(statement, tells, nullptr, &for_values.useful);
+  CO_RETURN_IF_ERROR(plan);
+  if (for_values.useful) for_values.Expect(**plan);
+  statement->for_values = for_values;
+  std::vector<ResultColumn> columns = ColumnsOf(**plan);
+  if (statement->described && statement->returns_rows) {
+    CO_RETURN_IF_ERROR(CheckSameColumns(columns, statement->columns));
+  }
+  statement->described = true;
+  statement->parameters = (*plan)->parameters;
+  // DECLARE itself gives nothing.
+  statement->returns_rows = (*plan)->returns_rows && IsPlanned(*statement->statement());
+  statement->columns = statement->returns_rows ? std::move(columns) : std::vector<ResultColumn>();
+  statement->plan = *std::move(plan);
+  if (statement->takes_parameters && IsPlanned(*statement->statement())) {
+    statement->quick = QuickPoint::Of(*statement->plan);
+  }
+  // A plan over the transaction's own changes must not outlive it.
+  // Nor one for the row that a cursor is on its next move.
+  const bool once = fresh || CursorOf(*statement->statement()) != nullptr;
+  statement->plan_epoch = once ? 0 : settings_.plan_epoch();
+  statement->planned_for = settings_.user().id;
+  statement->planned_as_of = txn_.as_of();
+  statement->stats_epoch = stats_epoch;
+  statement->temporary_version = state_.temporary().version();
+  co_return SqlStatus();
+}
+
+Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* statement, bool tells,
+                                                  const std::vector<Datum>* values,
+                                                  bool* misses_values) {
+  const FormatSettings settings = state_.PlanningFormat();
+  PlanOptions options;
+  options.parameter_types = statement->declared;
+  options.parameters_are_literals = statement->shared != nullptr;
+  if (statement->described && !options.parameters_are_literals) {
+    // The client has been told, and has bound values of these types.
+    options.parameter_types.clear();
+    for (const Type& type : statement->parameters) options.parameter_types.push_back(type.id);
+  }
+  options.parameters_allowed = statement->takes_parameters;
+  options.settings = &settings;
+  options.variables = statement->variables;
+  std::set<DescriptorId> unseen;
+  bool waits = true;
+  options.stats = [&](DescriptorId table) {
+    return services_.statistics->Find(table, waits ? &unseen : nullptr);
+  };
+  EvalContext known = state_.NewEval(&settings);
+  if (values != nullptr) known.parameters = *values;
+  options.values = &known;
+  options.misses_values = misses_values;
+  PlanPtr plan;
+  const ast::Statement* tree = PlannedPart(statement->statement());
+  // Parse begins the KV transaction, if it has to read the catalog.
+  if (tells) txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
+  std::vector<ParsedStatement> at_cursor;
+  if (const std::string* const name = CursorOf(*tree)) {
+    const Portal* const cursor = portals_.Find(*name);
+    if (cursor == nullptr || cursor->plan == nullptr) co_return errors::UndefinedCursor(*name);
+    CO_ASSIGN_OR_RETURN(at_cursor, WithCurrentRow(*tree, *cursor->plan, cursor->current, settings));
+    tree = at_cursor[0].statement.get();
+  }
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));
+    return {};
+  };
+  std::function<bool()> is_told = [&] { return tells && plan->returns_rows; };
+  SqlStatus bound = co_await catalog_.Bind(bind, is_told);
+  // A stale catalog may lack what the statement needs, and nobody retries a Parse or PREPARE.
+  if (!bound.has_value() && tells && txn_.reads_past()) {
+    txn_.ExpectQuery(false);
+    co_await txn_.AlignIsolation();
+    bound = co_await catalog_.Bind(bind, is_told);
+  }
+  CO_RETURN_IF_ERROR(bound);
+  if (unseen.empty()) co_return plan;
+  // A node that has just started knows no statistics yet, and a plan without may take a hundred
+  // times as long.
+  if (!RestsOnStatistics(*plan)) {
+    for (const DescriptorId table : unseen) (void)services_.statistics->Find(table);
+    co_return plan;
+  }
+  waits = false;
+  const bool any = co_await services_.statistics->LookFirst(std::move(unseen));
+  if (!any) co_return plan;
+  bound = co_await catalog_.Bind(std::move(bind), std::move(is_told));
+  CO_RETURN_IF_ERROR(bound);
+  co_return plan;
+}
+
+Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
+                                                   const std::vector<Datum>* parameters) {
+  const SqlStatus planned = co_await EnsurePlan(statement);
+  // A stale catalog may lack what the statement needs, and then nobody knows whether it writes.
+  if (!planned.has_value() || statement->plan->has_side_effects) {
+    CO_RETURN_IF_ERROR(txn_.RequireFresh());
+  }
+  CO_RETURN_IF_ERROR(planned);
+  // A statement of the plan cache gets its custom plan by running as it was written.
+  const bool is_custom =
+      statement->for_values.wanted() && !parameters->empty() && statement->shared == nullptr;
+  if (!is_custom) co_return statement->plan;
+  SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, parameters);
+  CO_RETURN_IF_ERROR(plan);
+  statement->for_values.Compare(**plan, *statement->plan);
+  co_return plan;
+}
+
+Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
+    const ast::ExecuteStatement* execute, PreparedPtr statement) {
+  if (execute->args.size() != statement->parameters.size()) {
+    co_return errors::Make(
+        sqlstate::kSyntaxError,
+        fmt::format("wrong number of parameters for prepared statement \"{}\"", execute->name))
+        .WithDetail(fmt::format("Expected {} parameters but got {}.", statement->parameters.size(),
+                                execute->args.size()));
+  }
+  CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(statement->parameters));
+  EvalContext eval = state_.NewEval();
+  std::vector<Datum> values;
+  for (size_t i = 0; i < execute->args.size(); ++i) {
+    ExprPtr value;
+    std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+      ASSIGN_OR_RETURN(value, BindConstantExpr(*execute->args[i], statement->parameters[i],
+                                               state_.format(), view));
+      return {};
+    };
+    SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+    CO_RETURN_IF_ERROR(bound);
+    CO_ASSIGN_OR_RETURN(values.emplace_back(), EvaluateConstant(*value, eval));
+  }
+  co_return values;
+}
+
+const std::string& SessionPlanner::CacheScope() {
+  if (!cache_scope_.empty() && cache_scope_epoch_ == settings_.plan_epoch()) return cache_scope_;
+  const FormatSettings& format = settings_.format();
+  cache_scope_ =
+      fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
+                  settings_.row_security(), JoinNames(settings_.search_path()),
+                  settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
+                  static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
+                  settings_.Show("DateStyle").value_or(""));
+  cache_scope_epoch_ = settings_.plan_epoch();
+  return cache_scope_;
+}
+
+PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source) {
+  // What the transaction has changed in the catalog is its own.
+  const bool own_catalog = txn_.is_historical() || (txn_.has_kv() && txn_.changes().changed);
+  if (services_.plan_cache == nullptr || own_catalog) return nullptr;
+  // Names may stand for temporary relations, which nobody else has.
+  if (state_.temporary().has_relations()) return nullptr;
+  std::optional<WithoutLiterals> text = TakeLiteralsOut(*source);
+  if (!text.has_value()) return nullptr;
+  std::string cache_key = CacheScope();
+  for (TypeId type : text->types) cache_key += std::to_string(static_cast<uint32_t>(type)) + ' ';
+  cache_key += text->text;
+  std::optional<PlanCache::Entry> entry = services_.plan_cache->Find(cache_key);
+  if (!entry.has_value() || entry->refused) return nullptr;
+  if (entry->parsed == nullptr) {
+    // The second time that it comes.
+    auto parsed = sql::Parse(text->text);
+    if (!parsed.has_value() || parsed->size() != 1) return nullptr;
+    entry->parsed = std::make_shared<const ParsedStatement>(std::move((*parsed)[0]));
+  }
+  auto statement = std::make_shared<PreparedStatement>();
+  statement->source = std::move(source);
+  statement->shared = std::move(entry->parsed);
+  statement->cache_key = std::move(cache_key);
+  statement->literals = std::move(text->literals);
+  statement->counts = std::move(entry->counts);
+  statement->declared = std::move(text->types);
+  if (entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
+    statement->plan = std::move(entry->plan);
+    statement->quick = std::move(entry->quick);
+    statement->plan_epoch = settings_.plan_epoch();
+    statement->planned_for = settings_.user().id;
+    statement->stats_epoch = entry->stats_epoch;
+    statement->for_values = entry->for_values;
+    statement->temporary_version = state_.temporary().version();
+    statement->parameters = statement->plan->parameters;
+    statement->returns_rows = statement->plan->returns_rows;
+    if (statement->returns_rows) statement->columns = ColumnsOf(*statement->plan);
+  }
+  return statement;
+}
+
+void SessionPlanner::KeepCached(const PreparedStatement& statement) {
+  // Over the transaction's own changes of the catalog it is another.
+  if (txn_.has_kv() && txn_.changes().changed) return;
+  PlanCache::Entry entry;
+  // The plan of a change at a cursor is for the row that this one is on.
+  entry.refused = statement.plan == nullptr || !statement.plan->cacheable ||
+                  CursorOf(*statement.statement()) != nullptr;
+  entry.counts = statement.counts;
+  if (!entry.refused) {
+    entry.parsed = statement.shared;
+    entry.plan = statement.plan;
+    entry.quick = statement.quick;
+    entry.stats_epoch = statement.stats_epoch;
+    entry.for_values = statement.for_values;
+  }
+  services_.plan_cache->Keep(statement.cache_key, std::move(entry));
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,62 @@
+// SessionPlanner: plans a session's statements, and decides when a plan may be used again, whether
+// a prepared statement or the node's plan cache has kept it. Thread-compatible.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sql/session/plans/portals.h"
+#include "sql/session/plans/prepared_statement.h"
+#include "sql/session/plans/session_catalog.h"
+
+namespace steno::sql {
+
+class SessionPlanner {
+ public:
+  // All outlive it.
+  SessionPlanner(SessionState* state, SessionCatalog* catalog, Portals* portals)
+      : state_(*state),
+        services_(state->services()),
+        settings_(state->settings()),
+        txn_(state->txn()),
+        catalog_(*catalog),
+        portals_(*portals) {}
+
+  // Whether the statement's plan may be used again. Its guards check the schema when it runs.
+  bool HasPlan(const PreparedStatement& statement);
+  // Plans a statement for which IsPlanned holds, or the query of a DECLARE, unless HasPlan.
+  // `tells`: the client learns its columns before it runs, so no stale schema may decide them.
+  Task<SqlStatus> EnsurePlan(PreparedStatement* statement, bool tells = false);
+  // Returns a new plan: a custom one if there are `values` for its parameters. Sets `misses_values`
+  // if values would help.
+  Task<SqlResult<PlanPtr>> MakePlan(const PreparedStatement* statement, bool tells,
+                                    const std::vector<Datum>* values = nullptr,
+                                    bool* misses_values = nullptr);
+  // Returns the statement's generic plan, or a custom plan for `parameters`.
+  Task<SqlResult<PlanPtr>> PlanToRun(PreparedStatement* statement,
+                                     const std::vector<Datum>* parameters);
+  // Returns the values that EXECUTE gives to the parameters of the statement.
+  Task<SqlResult<std::vector<Datum>>> ArgumentsOf(const ast::ExecuteStatement* execute,
+                                                  PreparedPtr statement);
+
+  // Looks the text of a simple query up in the plan cache. Returns null if it has to be parsed.
+  PreparedPtr FindCached(std::shared_ptr<const std::string> source);
+  // Stores the plan of a statement from FindCached, or that it has none.
+  void KeepCached(const PreparedStatement& statement);
+
+ private:
+  // The settings that plans depend on, as a prefix of the plan cache's keys.
+  const std::string& CacheScope();
+
+  SessionState& state_;
+  const SessionServices& services_;
+  const Settings& settings_;
+  Transaction& txn_;
+  SessionCatalog& catalog_;
+  Portals& portals_;
+  std::string cache_scope_;
+  uint64_t cache_scope_epoch_ = 0;  // of the settings
+};
+
+}  // namespace steno::sql

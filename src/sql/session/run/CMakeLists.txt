@@ -1,0 +1,1 @@
+steno_module(NAME session_run DEPS steno_session_plans steno_session_retry)

@@ -1,0 +1,95 @@
+#include "sql/session/run/committer.h"
+
+#include "sql/results/result_sink.h"
+
+namespace steno::sql {
+
+SavedModes SaveModes(const Settings& settings) {
+  SavedModes modes;
+  for (const std::string_view name :
+       {"transaction_isolation", "transaction_read_only", "transaction_deferrable"}) {
+    modes.emplace_back(name, settings.Show(name).value_or(""));
+  }
+  return modes;
+}
+
+SqlStatus BeginBlockWith(const SavedModes& modes, int64_t start_micros, SessionState* state) {
+  Transaction& txn = state->txn();
+  txn.Enter(start_micros);
+  txn.MakeExplicit();
+  for (const auto& [name, value] : modes) {
+    RETURN_IF_ERROR(state->SetSetting(name, value, /*local=*/true));
+  }
+  txn.MarkRestart();
+  return {};
+}
+
+Task<SqlStatus> Committer::CheckDeferred(std::vector<ReferenceCheck> checks) {
+  if (checks.empty()) co_return SqlStatus();
+  txn_.BeginStatement();
+  const FormatSettings format = state_.format();
+  EvalContext eval = state_.NewEval(&format);
+  ExecContext context;
+  context.txn = txn_.BeginKvIfNeeded();
+  context.eval = &eval;
+  context.memory.DrawOn(state_.services().memory);
+  context.check_cancel = [this] { return state_.CheckGoOn(); };
+  SqlStatus checked = co_await CheckReferences(std::move(checks), &context);
+  if (!checked.has_value()) co_return state_.types().WithNames(std::move(checked).error());
+  co_return checked;
+}
+
+Task<SqlStatus> Committer::Prepare() {
+  if (txn_.deferred().has_triggers()) {
+    txn_.BeginStatement();
+    state_.routines().BeginStatement();
+    SqlStatus fired = co_await state_.routines().FireDeferred(/*at_commit=*/true);
+    if (!fired.has_value()) co_return state_.ErrorForClient(std::move(fired).error());
+  }
+  SqlStatus checked = co_await CheckDeferred(txn_.deferred().all());
+  CO_RETURN_IF_ERROR(checked);
+  SqlStatus held = co_await portals_.Hold();
+  CO_RETURN_IF_ERROR(held);
+  const bool writes = txn_.has_kv() && txn_.BeginKvIfNeeded()->buffered_bytes() > 0;
+  if (state_.locks().empty() || !writes) co_return SqlStatus();
+  co_return co_await state_.locks().GuardCommit(txn_.BeginKvIfNeeded());
+}
+
+Task<SqlStatus> Committer::Commit() {
+  SqlStatus status = co_await Prepare();
+  if (status.has_value()) {
+    const WaitScope wait(&state_.activity(), Activity::Wait::kCommit);
+    status = co_await txn_.Commit();
+  } else {
+    co_await txn_.Rollback();
+  }
+  portals_.AfterCommit(status.has_value());
+  co_return status;
+}
+
+Task<SqlStatus> Committer::EndInProcedure(bool commit, bool chain) {
+  const SavedModes modes = chain ? SaveModes(state_.settings()) : SavedModes();
+  // From here on the client's statement must not be run again from its start.
+  txn_.NoteIrreversible();
+  SqlStatus ended;
+  if (commit) {
+    ended = co_await Commit();
+  } else {
+    co_await txn_.Rollback();
+  }
+  co_await state_.locks().EndTransaction();
+  state_.sequences().Settle();
+  txn_.Enter(state_.Now());
+  state_.routines().BeginStatement();
+  CO_RETURN_IF_ERROR(ended);
+  for (const auto& [name, value] : modes) {
+    CO_RETURN_IF_ERROR(state_.SetSetting(name, value, /*local=*/true));
+  }
+  // Notices report progress; they print with the settings that they were made under.
+  ResultSink* const client = state_.notices().client();
+  if (client != nullptr && !co_await client->SendNow()) co_return ClientGone();
+  state_.RefreshFormat();
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

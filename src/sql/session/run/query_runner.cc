@@ -1,0 +1,409 @@
+#include "sql/session/run/query_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
+#include "sql/exec/change_queue.h"
+#include "sql/services/statistics.h"
+#include "sql/session/retry/retry_policy.h"
+#include "sql/session/state/statement_snapshot.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Also what a SELECT changes in its WITH.
+bool ChangesRows(const PlannedStatement& plan) {
+  return plan.tag != StatementTag::kSelect || HasChangesInWith(plan);
+}
+
+std::string_view VerbOf(const PlannedStatement& plan) {
+  switch (plan.tag) {
+    case StatementTag::kSelect:
+      return "SELECT";
+    case StatementTag::kInsert:
+      return "INSERT";
+    case StatementTag::kUpdate:
+      return "UPDATE";
+    case StatementTag::kDelete:
+      return "DELETE";
+    case StatementTag::kMerge:
+      return "MERGE";
+  }
+  return "SELECT";
+}
+
+std::string TagOf(const PreparedStatement& statement, const PlannedStatement& plan, int64_t rows) {
+  // Cursors have a plan alone.
+  const ast::Statement* const tree = statement.statement();
+  if (tree != nullptr && tree->kind == ast::StatementKind::kCall) return "CALL";
+  std::string tag(plan.tag == StatementTag::kInsert ? "INSERT 0" : VerbOf(plan));
+  return tag.append(" ").append(std::to_string(rows));
+}
+
+// Whether the plan may write before it has read anything, which proves that its tables are as it
+// knows them: all others look for the rows, or whether keys are taken.
+bool WritesUnread(const PlannedStatement& plan) {
+  return plan.root->kind == PhysicalKind::kInsert &&
+         As<InsertNode>(*plan.root).table->HasHiddenKey();
+}
+
+// The table that the statement changes; null: none.
+TablePtr TableChangedBy(const PlannedStatement& plan) {
+  switch (plan.root->kind) {
+    case PhysicalKind::kInsert:
+      return As<InsertNode>(*plan.root).table;
+    case PhysicalKind::kUpdate:
+      return As<UpdateNode>(*plan.root).table;
+    case PhysicalKind::kDelete:
+      return As<DeleteNode>(*plan.root).table;
+    case PhysicalKind::kMerge:
+      return As<MergeNode>(*plan.root).table;
+    default:
+      return nullptr;
+  }
+}
+
+TablePtr TableWhoseRowsAreLocked(const PlannedStatement& plan) {
+  return plan.tag == StatementTag::kInsert ? nullptr : TableChangedBy(plan);
+}
+
+bool MayLoadInBulk(const PlannedStatement& plan) {
+  return plan.tag == StatementTag::kInsert || plan.tag == StatementTag::kMerge ||
+         HasChangesInWith(plan);
+}
+
+// The schema has changed since the plan was made; nothing was read under it. A client of simple
+// queries has not been told what they give.
+void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
+  const bool told = statement->takes_parameters && statement->shared == nullptr;
+  if (!told) statement->described = false;
+  for (const Dependency& dependency : statement->plan->dependencies) {
+    catalog->Forget(dependency.id);
+  }
+  statement->plan = nullptr;
+}
+
+SqlResult<std::vector<Datum>> ParametersFor(const PreparedStatement& statement,
+                                            const std::vector<Datum>& bound, int attempt,
+                                            const FormatSettings& settings) {
+  // After a schema change the literals may have other types.
+  if (attempt > 0 && statement.shared != nullptr) return statement.ReadLiterals(settings);
+  return statement.ValuesOr(bound);
+}
+
+void KeepInPortal(const PlanPtr& plan, ExecuteOutcome outcome, std::unique_ptr<Execution> execution,
+                  Portal* portal) {
+  portal->plan = plan;
+  portal->ended = outcome == ExecuteOutcome::kComplete;
+  if (!portal->ended) portal->execution = std::move(execution);
+}
+
+// Whether the plan inserts one batch of VALUES, and does nothing else.
+bool InsertsValuesOnly(const PlannedStatement& plan) {
+  if (plan.root->kind != PhysicalKind::kInsert || !plan.ctes.empty() || !plan.init_plans.empty())
+    return false;
+  const PhysicalNode* input = plan.root->inputs[0].get();
+  for (; input->kind == PhysicalKind::kProject; input = input->inputs[0].get()) {
+    if (Awaited::By(As<ProjectNode>(*input).exprs).routines) return false;
+  }
+  if (input->kind != PhysicalKind::kValues) return false;
+  constexpr size_t kRowsMax = 16;
+  const std::vector<ExprList>& rows = As<ValuesNode>(*input).rows;
+  return rows.size() <= kRowsMax &&
+         std::ranges::none_of(rows, [](const ExprList& row) { return Awaited::By(row).routines; });
+}
+
+bool IsUpdateOnly(const PlannedStatement& plan) {
+  return plan.root->kind == PhysicalKind::kUpdate && plan.ctes.empty() && plan.init_plans.empty();
+}
+
+// A forwarded update is awaited like a commit, and its 250 ms do not count for lock_timeout.
+bool ArePatient(const Timeouts& timeouts) {
+  constexpr int64_t kTimeoutMsMin = 2000;
+  const auto is_long = [](int64_t ms) { return ms == 0 || ms >= kTimeoutMsMin; };
+  return is_long(timeouts.statement_ms) && is_long(timeouts.lock_ms);
+}
+
+// Any other error would tell the client that nothing was written.
+SqlResult<ExecuteOutcome> AfterCommit(SqlResult<ExecuteOutcome> outcome, Execution& execution) {
+  if (outcome.has_value() || !execution.context().has_committed) return outcome;
+  return errors::Make(sqlstate::kStatementCompletionUnknown,
+                      "the update has committed, but its result cannot be returned")
+      .WithDetail(outcome.error().message);
+}
+
+SqlStatus CheckReadOnly(const Transaction& txn, const PlannedStatement& plan) {
+  if (!txn.read_only() || plan.read_only) return {};
+  return errors::ReadOnlyTransaction(ChangesRows(plan) ? VerbOf(plan) : "SELECT FOR UPDATE");
+}
+
+// For pg_sleep().
+Task<SqlStatus> PauseAsleep(SessionState* state, int64_t micros) {
+  const WaitScope wait(&state->activity(), Activity::Wait::kSleep);
+  co_return co_await state->Pause(micros);
+}
+
+FailureKind FailureOf(const Outcome& outcome, const SessionTxn& kv) {
+  if (outcome.has_value() || !kv.error().has_value()) return FailureKind::kOther;
+  if (kv.error()->kind == kv::ErrorKind::kGuardFailed) return FailureKind::kStalePlan;
+  return kv.error()->kind == kv::ErrorKind::kOldView ? FailureKind::kChangedRows
+                                                     : FailureKind::kOther;
+}
+
+}  // namespace
+
+Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
+                                                              std::vector<Datum> parameters,
+                                                              PlanActuals* actuals) {
+  CO_RETURN_IF_ERROR(CheckReadOnly(txn_, *plan));
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  txn_.UseView();
+  const int64_t requests = kv->costs().requests;
+  SqlStatus free = co_await state_.tables().Use(plan);
+  CO_RETURN_IF_ERROR(free);
+  // After the wait, which may be for a schema change, and before any read, which proves them.
+  catalog_.AddGuards(plan->dependencies, plan.get());
+  const bool may_have_waited = kv->costs().requests != requests;
+  if (may_have_waited && co_await catalog_.IsOutdated(plan.get()))
+    co_return FromKvError(*kv->error());
+  if (!txn_.writers().empty()) {
+    SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);
+    CO_RETURN_IF_ERROR(readable);
+  }
+  LoadedCatalogPtr catalog;
+  if (plan->needs_system_catalog) {
+    CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
+  }
+  if (plan->server_topics != 0)
+    CO_RETURN_IF_ERROR(co_await inspector_.Refresh(plan->server_topics));
+  auto execution = std::make_unique<Execution>(std::move(plan), std::move(parameters),
+                                               state_.format(), state_.host(), std::move(catalog));
+  ExecContext& context = execution->context();
+  state_.PrepareExec(&context);
+  execution->set_view(txn_.view());
+  context.actuals = actuals;
+  execution->set_pause([this](int64_t micros) { return PauseAsleep(&state_, micros); });
+  SqlStatus opened = co_await execution->Open();
+  CO_RETURN_IF_ERROR(opened);
+  co_return execution;
+}
+
+void QueryRunner::AllowEarlyCommit(const StatementCall& call, Execution* execution) {
+  // The commit has to follow at once, and TxnDriver has to have the whole transaction in its log.
+  const bool is_whole = call.may_commit && call.max_rows == 0 && call.is_last_message();
+  if (!is_whole || txn_.has_failed_since_commit()) return;
+  ExecContext& context = execution->context();
+  if (IsUpdateOnly(execution->plan())) {
+    context.may_forward_update = context.pushdown != Pushdown::kOff &&
+                                 state_.identity().is_verified() && state_.locks().empty() &&
+                                 ArePatient(state_.settings().timeouts()) &&
+                                 !state_.coordination().has_fences();
+  }
+  if (!InsertsValuesOnly(execution->plan())) return;
+  context.can_rerun_at_commit = [this, out = call.out] {
+    return DecideRetry({.failure = FailureKind::kConflict,
+                        .phase = RetryPhase::kCommit,
+                        .coverage = LogCoverage::kTransaction,
+                        .results_sent = out->sent(),
+                        .irreversible = txn_.irreversible()}) == RetryDecision::kRetryTransaction;
+  };
+}
+
+Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call) {
+  const PlannedStatement& plan = execution->plan();
+  const bool changes = ChangesRows(plan);
+  if (changes) AllowEarlyCommit(*call, execution);
+  int64_t given = 0;
+  // Rows that others have changed make the statement run again: nobody may have seen any by then.
+  const bool locks = txn_.looks_again() && !plan.read_only;
+  const bool begins = call->portal == nullptr || call->portal->rows == 0;
+  if (begins && (locks || (changes && call->max_rows > 0))) {
+    SqlStatus finished = co_await execution->Finish();
+    CO_RETURN_IF_ERROR(finished);
+  }
+  bool announced = !plan.returns_rows;
+  for (;;) {
+    if (call->max_rows > 0 && given == call->max_rows) {
+      call->portal->rows += given;
+      co_return ExecuteOutcome::kSuspended;
+    }
+    Batch batch;
+    const int64_t room = call->max_rows == 0 ? 0 : call->max_rows - given;
+    SqlResult<bool> more = co_await execution->Next(room, &batch);
+    state_.notices().SendWarnings(call->out);
+    CO_RETURN_IF_ERROR(more);
+    if (!announced) call->out->OnColumns(call->statement->columns);
+    announced = true;
+    if (!*more) break;
+    if (!plan.returns_rows) continue;
+    given += static_cast<int64_t>(batch.rows());
+    if (call->totals != nullptr && txn_.is_explicit()) {
+      call->totals->checksum.Add(batch, state_.format());
+    }
+    if (!co_await call->out->TakeRows(std::move(batch))) {
+      execution->Fail();
+      co_return ClientGone();
+    }
+  }
+  if (changes) {
+    // The transaction may stay open for long.
+    CO_RETURN_IF_ERROR(txn_.ChargeBuffer());
+    if (const TablePtr table = TableChangedBy(plan);
+        table && !table->is_view && !IsTemporary(table->id)) {
+      using Change = Statistics::Change;
+      const Change change = plan.tag == StatementTag::kInsert   ? Change::kInsert
+                            : plan.tag == StatementTag::kDelete ? Change::kDelete
+                                                                : Change::kUpdate;
+      services_.statistics->NoteChanges(table, change, execution->affected_rows());
+    }
+  }
+  if (call->portal != nullptr) call->portal->rows += given;
+  // RETURNING with subqueries is a query over the change, and gives a row for each that it changes.
+  const bool counts_changes =
+      plan.tag != StatementTag::kSelect && (!plan.returns_rows || TableChangedBy(plan) != nullptr);
+  const int64_t rows = counts_changes ? execution->affected_rows() : given;
+  const std::string tag = TagOf(*call->statement, plan, rows);
+  if (call->totals != nullptr) {
+    call->totals->rows = rows;
+    call->totals->checksum.Add(tag);
+  }
+  call->out->OnComplete(tag);
+  co_return ExecuteOutcome::kComplete;
+}
+
+Task<Outcome> QueryRunner::Resume(const StatementCall* call) {
+  Portal* const portal = call->portal;
+  if (portal->ended) {
+    // Executing a portal that has ended gives no more rows.
+    call->out->OnComplete(TagOf(*call->statement, *portal->plan, 0));
+    co_return ExecuteOutcome::kComplete;
+  }
+  Outcome outcome = co_await Drain(portal->execution.get(), call);
+  if (outcome.has_value() && *outcome == ExecuteOutcome::kComplete) {
+    portal->execution.reset();
+    portal->ended = true;
+  }
+  co_return outcome;
+}
+
+Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
+                                   std::vector<Datum> parameters) {
+  PreparedStatement* const statement = call->statement.get();
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  const bool changes = ChangesRows(*plan);
+  const int64_t began_micros = state_.Now();
+  const kv::TxnCosts costs_before = kv->costs();
+  if (call->totals != nullptr) *call->totals = {};
+  // The execution of a portal that can be suspended would outlive the sampler.
+  const bool counted = statement->variables == nullptr && call->max_rows == 0;
+  StatementCounts* const counts = counted ? monitor_.CountsOf(statement) : nullptr;
+  if (changes && counts != nullptr) txn_.set_last_write(statement->counts);
+  PlanSampler sampler(services_.cluster_view->monitor(), counts, *kv, began_micros);
+  StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
+  auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
+  Outcome outcome = execution.has_value() ? Outcome() : execution.error();
+  if (outcome.has_value()) outcome = AfterCommit(co_await Drain(&**execution, call), **execution);
+  snapshot.End();
+  sampler.Finish(*plan, state_.types(), outcome.has_value(), kv->error(), services_.db);
+  monitor_.NotePlan(plan, costs_before, kv->costs());
+  // A statement that has only called a function may have lost the privilege to. A commit checks the
+  // guards of a change.
+  const bool commit_checks = changes && !(txn_.looks_again() && txn_.is_explicit()) &&
+                             !state_.routines().NeedsValidation(plan);
+  const bool unchecked = !commit_checks && kv->costs().requests == costs_before.requests;
+  if ((unchecked || !outcome.has_value()) && co_await catalog_.IsOutdated(plan.get())) {
+    co_return FromKvError(*kv->error());
+  }
+  CO_RETURN_IF_ERROR(outcome);
+  if (plan == statement->plan) statement->for_values.Learn(state_.Now() - began_micros);
+  if (call->portal != nullptr) KeepInPortal(plan, *outcome, *std::move(execution), call->portal);
+  co_return outcome;
+}
+
+Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
+  PreparedStatement* const statement = call->statement.get();
+  SessionTables::LargeChange large(&state_.tables(), statement);
+  for (int retries = 0;; ++retries) {
+    CO_ASSIGN_OR_RETURN(const PlanPtr plan,
+                        co_await planner_.PlanToRun(statement, &call->parameters));
+    CO_ASSIGN_OR_RETURN(auto parameters,
+                        ParametersFor(*statement, call->parameters, retries, state_.format()));
+    if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
+    SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
+    // A failed attempt's writes are undone, also those of the functions that a SELECT calls.
+    const bool undoes = WritesUnread(*plan) || txn_.looks_again();
+    const kv::SavepointToken before = undoes ? kv->CreateSavepoint() : 0;
+    const ResultBuffer::Mark output = call->out->mark();
+    const Transaction::Checkpoint checkpoint = txn_.Save();
+    const int64_t inner_before = txn_.inner_statements();
+
+    Outcome outcome = co_await Execute(call, plan, std::move(parameters));
+
+    const FailureKind failure = FailureOf(outcome, *kv);
+    if (undoes && failure != FailureKind::kOther) kv->RollbackTo(before);
+    if (undoes && !kv->dead()) kv->Release(before);
+    large.End(failure == FailureKind::kChangedRows);
+    if (outcome.has_value()) co_return outcome;
+    // Bulk writes into the transaction's own tables bypass its savepoints.
+    const bool may_have_loaded =
+        txn_.changes().changed && (MayLoadInBulk(*plan) || txn_.inner_statements() != inner_before);
+    const RetryFacts facts{.failure = failure,
+                           .can_undo_statement = !may_have_loaded && txn_.CanRestore(checkpoint),
+                           .statement_results_sent = call->out->SentSince(output),
+                           .statement_retries = retries};
+    if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
+    call->out->CutBack(output);
+    txn_.Restore(checkpoint);
+    if (failure == FailureKind::kStalePlan) ForgetPlan(statement, services_.catalog);
+    catalog_.Unload();
+    kv->ForgetError();
+    txn_.BeginStatement();
+  }
+}
+
+Task<Outcome> QueryRunner::RunAsWritten(StatementCall* call) {
+  auto written = std::make_shared<PreparedStatement>();
+  written->source = call->statement->source;
+  written->memory.DrawOn(services_.memory);
+  CO_ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
+                      ParseWithin(&written->memory, *written->source));
+  written->parsed = std::move(parsed[0]);
+  written->takes_parameters = false;
+  call->statement = std::move(written);
+  call->parameters.clear();
+  co_return co_await RunWithRetries(call);
+}
+
+Task<Outcome> QueryRunner::RunCached(const StatementCall* cached) {
+  StatementCall call = *cached;
+  const PreparedPtr statement = call.statement;
+  const PlanPtr known = statement->plan;
+  const bool was_for_values = statement->for_values.wanted();
+  const SqlStatus planned = co_await planner_.EnsurePlan(statement.get());
+  SqlResult<std::vector<Datum>> literals =
+      planned.has_value() ? statement->ReadLiterals(state_.PlanningFormat()) : planned.error();
+  if (!literals.has_value()) {
+    // The error tells of the text as it was written, if that has one, too.
+    if (statement->plan == nullptr) planner_.KeepCached(*statement);
+    co_return co_await RunAsWritten(&call);
+  }
+  call.parameters = *std::move(literals);
+  Outcome outcome = ExecuteOutcome::kComplete;
+  if (statement->for_values.wanted()) {
+    // Literals prove more than values of parameters: that a partial index has all rows.
+    outcome = co_await RunAsWritten(&call);
+    const PlanPtr plan = call.statement->plan;
+    if (plan != nullptr) statement->for_values.Compare(*plan, *statement->plan);
+  } else {
+    outcome = co_await RunWithRetries(&call);
+  }
+  const bool learned = statement->plan != known || statement->for_values.wanted() != was_for_values;
+  if (outcome.has_value() && learned) planner_.KeepCached(*statement);
+  co_return outcome;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,66 @@
+// QueryRunner: runs statements that have a plan. It retries one within its transaction if the
+// schema has changed since it was planned, or at READ COMMITTED if its rows have.
+// Thread-compatible.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "sql/session/plans/session_planner.h"
+#include "sql/session/run/statement_call.h"
+#include "sql/session/run/statement_monitor.h"
+#include "sql/session/state/server_inspector.h"
+
+namespace steno::sql {
+
+class QueryRunner {
+ public:
+  // All outlive it.
+  QueryRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
+              Portals* portals, ServerInspector* inspector, StatementMonitor* monitor)
+      : state_(*state),
+        services_(state->services()),
+        txn_(state->txn()),
+        catalog_(*catalog),
+        planner_(*planner),
+        portals_(*portals),
+        inspector_(*inspector),
+        monitor_(*monitor) {}
+
+  // Sends the rows, and the tag unless the portal is suspended.
+  Task<Outcome> Run(const StatementCall* call) {
+    if (call->portal != nullptr && (call->portal->ended || call->portal->execution != nullptr)) {
+      return Resume(call);
+    }
+    return call->statement->shared == nullptr ? RunWithRetries(call) : RunCached(call);
+  }
+  // Opens a plan for a caller that takes its rows itself. `actuals`, if not null, gets what the
+  // operators do.
+  Task<SqlResult<std::unique_ptr<Execution>>> Open(PlanPtr plan, std::vector<Datum> parameters,
+                                                   PlanActuals* actuals = nullptr);
+
+ private:
+  Task<Outcome> RunWithRetries(const StatementCall* call);
+  // One attempt, with the check of its guards.
+  Task<Outcome> Execute(const StatementCall* call, PlanPtr plan, std::vector<Datum> parameters);
+  // Continues a portal that has begun.
+  Task<Outcome> Resume(const StatementCall* call);
+  Task<Outcome> Drain(Execution* execution, const StatementCall* call);
+  // Lets a small change that is a whole transaction rely on a retry, or commit at its leaseholder.
+  void AllowEarlyCommit(const StatementCall& call, Execution* execution);
+  // For a statement of the plan cache.
+  Task<Outcome> RunCached(const StatementCall* cached);
+  // Parses the text of such a statement with its literals, and runs that.
+  Task<Outcome> RunAsWritten(StatementCall* call);
+
+  SessionState& state_;
+  const SessionServices& services_;
+  Transaction& txn_;
+  SessionCatalog& catalog_;
+  SessionPlanner& planner_;
+  Portals& portals_;
+  ServerInspector& inspector_;
+  StatementMonitor& monitor_;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,30 @@
+#include "sql/session/run/session_host.h"
+
+#include "sql/activity/cluster_view.h"
+
+namespace steno::sql {
+
+std::vector<std::string> SessionHost::search_path() const {
+  std::vector<std::string> path;
+  const LoadedCatalogPtr& catalog = state_.names();
+  for (const std::string& schema : state_.search_path()) {
+    if (schema == "pg_catalog") continue;
+    const bool exists = schema == "public" || schema == "information_schema" ||
+                        (catalog != nullptr && catalog->functions->SchemaExists(schema));
+    if (exists) path.push_back(schema);
+  }
+  return path;
+}
+
+void SessionHost::ResetStatements(uint32_t user, uint32_t database, int64_t query) {
+  const SessionServices& services = state_.services();
+  services.scope->Spawn(services.executor,
+                        services.cluster_view->ResetStatements(user, database, query));
+}
+
+FunctionHost::Client SessionHost::client() const {
+  BackendInfo info = state_.activity().Describe();
+  return {std::move(info.client_address), info.client_port, std::move(info.query)};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,65 @@
+// SessionHost: a session, as SQL's built-in functions and the catalog's views see it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sql/session/plans/portals.h"
+#include "sql/session/state/server_inspector.h"
+#include "sql/session/state/session_state.h"
+
+namespace steno::sql {
+
+class SessionHost final : public FunctionHost {
+ public:
+  // All outlive it.
+  SessionHost(SessionState* state, const sql::PreparedStatements* statements,
+              const Portals* portals, ServerInspector* inspector)
+      : state_(*state), statements_(*statements), portals_(*portals), inspector_(*inspector) {}
+
+  std::string database() const override { return state_.database().name; }
+  uint32_t database_id() const override { return state_.database().id; }
+  std::string current_user() const override { return state_.settings().user_name(); }
+  std::string session_user() const override { return state_.settings().session_user_name(); }
+  std::vector<std::string> search_path() const override;
+  int32_t process_id() const override { return state_.options().process_id; }
+  int64_t transaction_time() const override { return state_.txn().start_micros(); }
+  int64_t statement_time() const override { return state_.statement_micros(); }
+  int64_t clock_time() const override { return state_.Now(); }
+  int64_t server_start_time() const override {
+    return state_.services().activities->started_micros();
+  }
+  std::optional<std::string> setting(std::string_view name) const override {
+    return state_.settings().Show(name);
+  }
+  SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
+    return state_.SetSetting(name, value, local);
+  }
+  uint64_t Random64() override { return state_.rng().Next(); }
+  uint64_t HybridTime() override { return state_.services().db->Now().raw(); }
+  int64_t NextRowId() override {
+    return state_.row_ids().available() > 0 ? state_.row_ids().Next() : 0;
+  }
+  std::vector<Setting> AllSettings() const override { return state_.settings().All(); }
+  std::vector<PreparedInfo> PreparedStatements() const override { return statements_.List(); }
+  std::vector<CursorInfo> Cursors() const override { return portals_.List(statement_time()); }
+  const ServerView& server() const override { return inspector_.view(); }
+  SqlResult<bool> SignalBackend(int32_t process_id, bool terminates) override {
+    return inspector_.SignalBackend(process_id, terminates);
+  }
+  void ResetStatements(uint32_t user, uint32_t database, int64_t query) override;
+  Client client() const override;
+  int trigger_depth() const override { return state_.routines().trigger_depth(); }
+  void Warn(SqlError warning) override { state_.notices().Warn(std::move(warning)); }
+  SqlStatus CheckCancel() override { return state_.interrupt().Check(); }
+
+ private:
+  SessionState& state_;
+  const sql::PreparedStatements& statements_;
+  const Portals& portals_;
+  ServerInspector& inspector_;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,86 @@
+#include "sql/session/run/statement_monitor.h"
+
+#include <algorithm>
+
+#include "base/log.h"
+#include "base/utf8.h"
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
+#include "sql/plan/explain.h"
+#include "sql/services/plan_cache.h"
+#include "sql/types/datetime/epoch.h"
+
+namespace steno::sql {
+
+StatementCounts* StatementMonitor::CountsOf(PreparedStatement* statement) {
+  const bool counted = services_.statement_stats != nullptr && statement != nullptr &&
+                       statement->source != nullptr && statement->statement() != nullptr;
+  if (!counted) return nullptr;
+  const DescriptorId user = state_.settings().user().id;
+  StatementCountsPtr& counts = statement->counts;
+  if (counts != nullptr && counts->user() == user && !counts->forgotten()) return counts.get();
+  std::string_view text = *statement->source;
+  const ParsedStatement& parsed = statement->parsed;
+  if (statement->shared == nullptr && parsed.begin < parsed.end && parsed.end <= text.size()) {
+    text = text.substr(parsed.begin, parsed.end - parsed.begin);
+  }
+  while (!text.empty() && (text.back() == ';' || text.back() == ' ' || text.back() == '\n')) {
+    text.remove_suffix(1);
+  }
+  counts = services_.statement_stats->Find(user, state_.database().id, text);
+  if (!statement->cache_key.empty()) {
+    services_.plan_cache->KeepCounts(statement->cache_key, counts);
+  }
+  return counts.get();
+}
+
+void StatementMonitor::CountRun(PreparedStatement* statement, int64_t began, int64_t ended,
+                                int64_t rows) {
+  StatementCounts* const counts = CountsOf(statement);
+  if (counts == nullptr) return;
+  counts->AddRun(began, ended - began, rows);
+  if (statement->plan != nullptr) return;
+  NoteIfDdl(services_.cluster_view->monitor(), *counts, began + kPostgresEpochUs);
+}
+
+void StatementMonitor::CountRestart(PreparedStatement* statement) {
+  StatementCounts* const counts = CountsOf(statement);
+  if (counts == nullptr) return;
+  counts->AddRestart();
+  services_.statement_stats->NoteRestart();
+}
+
+void StatementMonitor::NotePlan(const PlanPtr& plan, const kv::TxnCosts& before,
+                                const kv::TxnCosts& after) {
+  if (state_.settings().log_min_duration_ms() < 0) return;
+  logged_plan_ = plan;
+  logged_costs_.waited_ns = after.waited_ns - before.waited_ns;
+  logged_costs_.locking_ns = after.locking_ns - before.locking_ns;
+}
+
+void StatementMonitor::LogIfSlow(const std::string& text, int64_t began) {
+  const PlanPtr plan = std::exchange(logged_plan_, nullptr);
+  constexpr size_t kTextBytesMax = 8192;
+  constexpr int64_t kMicrosPerMs = 1000;
+  const int64_t limit_ms = state_.settings().log_min_duration_ms();
+  if (limit_ms < 0) return;
+  const int64_t micros = state_.Now() - began;
+  if (micros < limit_ms * kMicrosPerMs) return;
+  std::string line(BeforePassword(utf8::Truncate(text, kTextBytesMax)));
+  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  LOG_INFO("sql: statement duration_ms={:.3f} pid={} database={} statement={}",
+           static_cast<double>(micros) / kMicrosPerMs, state_.options().process_id,
+           state_.database().name, line);
+  if (plan == nullptr) return;
+  std::string steps;
+  for (const std::string& step : Explain(*plan, ExplainOptions())) {
+    steps += (steps.empty() ? "" : " | ") + WithOwnNames(step, state_.types(), MarkerContext::kSql);
+  }
+  constexpr double kNsPerMs = 1e6;
+  LOG_INFO("sql: plan pid={} waited_ms={:.3f} of_it_for_locks_ms={:.3f} plan={}",
+           state_.options().process_id, static_cast<double>(logged_costs_.waited_ns) / kNsPerMs,
+           static_cast<double>(logged_costs_.locking_ns) / kNsPerMs,
+           utf8::Truncate(steps, kTextBytesMax));
+}
+
+}  // namespace steno::sql

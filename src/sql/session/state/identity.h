@@ -1,0 +1,53 @@
+// Identity: checks which roles a session may act as, and the privileges that no plan checks.
+// Thread-compatible.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "sql/session/state/transaction.h"
+
+namespace steno::sql {
+
+class Identity {
+ public:
+  // All pointers outlive it.
+  Identity(const SessionServices* services, Settings* settings, Transaction* txn,
+           std::string login_name)
+      : services_(*services),
+        settings_(*settings),
+        txn_(*txn),
+        login_name_(std::move(login_name)) {}
+
+  // Returns the roles that this node has cached, which may be stale.
+  RolesPtr CachedRoles() const;
+  // Returns the current roles, with the transaction's own changes.
+  Task<SqlResult<RolesPtr>> LoadRoles();
+  // Fails with 42501 unless the user is a superuser, or has the privileges of `or_role`.
+  Task<SqlStatus> CheckSuperuser(std::string message, DescriptorId or_role = 0);
+  Task<SqlResult<Settings::Actor>> FindActor(DescriptorId role);
+
+  // Implements Settings::FindRole. It cannot wait, so it uses the roles that set_current_roles has
+  // provided, or else the cached ones. In that case Verify must follow the statement.
+  SqlResult<Settings::Role> FindRole(std::string_view setting, const std::string& name);
+  void set_current_roles(RolesPtr roles) { current_roles_ = std::move(roles); }
+
+  bool is_verified() const { return is_verified_; }
+  void RequireVerification() { is_verified_ = false; }
+  // Checks against the current roles that the session may be who it has become. 22023, 42501.
+  Task<SqlStatus> Verify();
+
+ private:
+  SqlResult<Settings::Role> CheckRole(const Roles& roles, std::string_view setting,
+                                      const std::string& name) const;
+
+  const SessionServices& services_;
+  Settings& settings_;
+  Transaction& txn_;
+  const std::string login_name_;
+  RolesPtr current_roles_;
+  bool is_verified_ = true;
+};
+
+}  // namespace steno::sql

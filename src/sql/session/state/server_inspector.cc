@@ -1,0 +1,163 @@
+#include "sql/session/state/server_inspector.h"
+
+#include <fmt/format.h>
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "sql/activity/cluster_view.h"
+#include "sql/catalog/replication_records.h"
+#include "sql/services/statistics.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Sums the sizes of indexes up, by the OIDs that functions are given.
+void SumSizes(const CatalogSnapshot& catalog, ServerView* view) {
+  for (const DatabaseDescriptor& database : catalog.databases) view->database_bytes[database.id];
+  for (const TablePtr& table : catalog.tables) {
+    for (const IndexDescriptor& index : table->indexes) {
+      const auto found = view->bytes.find({table->id, index.id});
+      if (found == view->bytes.end()) continue;
+      view->database_bytes[table->database_id] += found->second;
+      view->relation_bytes[index.oid] += found->second;
+      (index.primary ? view->relation_bytes : view->index_bytes)[table->id] += found->second;
+    }
+  }
+}
+
+}  // namespace
+
+Task<SqlStatus> ServerInspector::Refresh(ServerTopics topics) {
+  const auto of_nodes = static_cast<ServerTopics>(topics & ~(kSettledTopic | kReplicationTopic));
+  if (of_nodes != 0) co_await AskNodes(of_nodes);
+  if ((topics & kSettledTopic) != 0) CO_RETURN_IF_ERROR(co_await FindSettledTransactions());
+  if ((topics & kReplicationTopic) != 0) {
+    CO_ASSIGN_OR_RETURN(ReplicationRecords records, co_await ReadReplicationRecords(services_.db));
+    view_.replication = std::make_shared<const ReplicationRecords>(std::move(records));
+  }
+  co_return SqlStatus();
+}
+
+Task<void> ServerInspector::AskNodes(ServerTopics topics) {
+  ClusterView::Question question{.topics = topics};
+  const LoadedCatalogPtr catalog = state_.names();
+  const bool sizes = (topics & kTablesTopic) != 0 && catalog != nullptr;
+  if (sizes) {
+    std::vector<DescriptorId> tables;
+    for (const TablePtr& table : catalog->snapshot->tables) {
+      tables.push_back(table->id);
+      for (const IndexDescriptor& index : table->indexes) {
+        question.indexes.emplace_back(table->id, index.id);
+      }
+    }
+    co_await services_.statistics->Learn(std::move(tables));
+  }
+  std::vector<uint32_t> silent;
+  view_ = co_await services_.cluster_view->Look(std::move(question), &silent);
+  if (sizes) SumSizes(*catalog->snapshot, &view_);
+  // What tables take is told by whoever leads them now.
+  if ((topics & ~kTablesTopic) == 0) co_return;
+  // Functions cannot wait: whose sessions he may end, they ask of what is known here.
+  if (state_.settings().user().id != kRootRoleId) {
+    const SqlResult<RolesPtr> renewed = co_await state_.identity().LoadRoles();
+    if (!renewed.has_value()) view_.backends.clear();
+  }
+  for (const uint32_t node : silent) {
+    state_.notices().Warn(
+        errors::Make("01000", fmt::format("node {} does not answer: what it knows of its sessions "
+                                          "is missing here",
+                                          node)));
+  }
+}
+
+// A transaction's id is the time of its start. Nodes move their clocks above that of a message, so
+// whatever begins after a node was asked has a higher id than `settled`.
+Task<SqlStatus> ServerInspector::FindSettledTransactions() {
+  int64_t settled = txn_.start_micros();
+  std::vector<uint32_t> silent;
+  ClusterView::Question question{.topics = kSessionsTopic};
+  const ServerView view = co_await services_.cluster_view->Look(std::move(question), &silent);
+  if (!silent.empty()) {
+    co_return errors::Make(
+        sqlstate::kCannotConnectNow,
+        fmt::format("node {} does not answer, so its open transactions are not known", silent[0]));
+  }
+  for (const BackendInfo& other : view.backends) {
+    const bool is_open =
+        other.transaction_start != 0 && other.process_id != state_.options().process_id;
+    if (is_open) settled = std::min(settled, other.transaction_start);
+  }
+  view_.settled_before = settled;
+  // Some may have committed since the snapshot began.
+  const kv::Timestamp asked = services_.db->Now();
+  txn_.BeginStatement();
+  SessionTxn* const kv = txn_.BeginKvIfNeeded();
+  const auto moved = co_await kv->CatchUp({});
+  if (!moved.has_value()) co_return FromKvError(moved.error());
+  if (!txn_.looks_again() && kv->has_read() && kv->read_timestamp() < asked) {
+    co_return errors::SerializationFailure("rows have changed since the transaction's snapshot");
+  }
+  co_return SqlStatus();
+}
+
+SqlStatus ServerInspector::CheckMaySignal(const BackendInfo& target, bool terminates) const {
+  const DescriptorId user = state_.settings().user().id;
+  if (user == kRootRoleId) return {};
+  const RolesPtr roles = state_.identity().CachedRoles();
+  if (roles->IsSuperuser(user)) return {};
+  // One that was made at another node may not be known here yet.
+  const RoleDescriptor* const owner = roles->Find(std::string_view(target.user));
+  if (owner != nullptr && owner->superuser) {
+    return errors::InsufficientPrivilege(terminates
+                                             ? "must be a superuser to terminate superuser process"
+                                             : "must be a superuser to cancel superuser query");
+  }
+  const bool own = owner != nullptr && roles->Inherits(user, owner->id);
+  if (own || roles->Inherits(user, kSignalBackendRole)) return {};
+  return errors::InsufficientPrivilege(
+      std::string("must be a member of the role whose ") +
+      (terminates ? "process is being terminated" : "query is being canceled") +
+      " or member of pg_signal_backend");
+}
+
+SqlResult<bool> ServerInspector::SignalBackend(int32_t process_id, bool terminates) {
+  const BackendInfo* const target = view_.FindBackend(process_id);
+  if (target == nullptr) return false;
+  RETURN_IF_ERROR(CheckMaySignal(*target, terminates));
+  return services_.cluster_view->Signal(process_id, terminates);
+}
+
+// Sessions that were closed a moment ago may still be there: it waits for them as PostgreSQL does.
+// Clients that are ended may come back at once. These go when the database has gone.
+Task<SqlResult<int64_t>> ServerInspector::CountSessionsIn(DescriptorId database, bool end) {
+  constexpr int kLooks = 50;
+  constexpr int64_t kPauseUs = 100'000;
+  std::set<int32_t> first;
+  for (int look = 1;; ++look) {
+    state_.notices().DropWarnings();
+    co_await AskNodes(kSessionsTopic);
+    std::vector<BackendInfo> others = view_.backends;
+    std::erase_if(others, [&](const BackendInfo& one) {
+      return one.database_id != database || one.process_id == state_.options().process_id ||
+             (end && look > 1 && !first.contains(one.process_id));
+    });
+    if (look == 1) {
+      for (const BackendInfo& one : others) first.insert(one.process_id);
+    }
+    if (others.empty() || look == kLooks) co_return static_cast<int64_t>(others.size());
+    for (const BackendInfo& one : others) {
+      if (!end) break;
+      CO_RETURN_IF_ERROR(CheckMaySignal(one, /*terminates=*/true));
+    }
+    for (const BackendInfo& one : others) {
+      if (end) (void)services_.cluster_view->Signal(one.process_id, /*terminates=*/true);
+    }
+    SqlStatus go_on = co_await state_.Pause(kPauseUs);
+    CO_RETURN_IF_ERROR(go_on);
+  }
+}
+
+}  // namespace steno::sql

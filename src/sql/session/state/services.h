@@ -1,0 +1,65 @@
+#pragma once
+
+#include <cstdint>
+
+#include "base/memory_pool.h"
+#include "kv/api/cluster_settings.h"
+#include "kv/api/txn.h"
+#include "runtime/executor.h"
+#include "runtime/task.h"
+
+namespace steno::coord {
+struct Coordination;
+}
+namespace steno::sql {
+
+class Activities;
+class AdvisoryLocks;
+class Catalog;
+class ClusterView;
+class Sequences;
+class DroppedRows;
+class RowIds;
+class TableLocks;
+class PlanCache;
+class SpillSpace;
+class SourceConnector;
+class StatementStats;
+class Statistics;
+class SharedNotifications;
+
+// What the sessions of a node share. All outlive them.
+struct SessionServices {
+  kv::Db* db = nullptr;
+  Catalog* catalog = nullptr;
+  Executor* executor = nullptr;
+  // Holds what sessions leave behind: KV operations that were given up, clean-up.
+  TaskScope* scope = nullptr;
+  RowIds* row_ids = nullptr;
+  Sequences* sequences = nullptr;
+  const DroppedRows* dropped_rows = nullptr;
+  AdvisoryLocks* advisory_locks = nullptr;
+  // Null: this node coordinates nothing.
+  coord::Coordination* coordination = nullptr;
+  Activities* activities = nullptr;
+  Statistics* statistics = nullptr;
+  PlanCache* plan_cache = nullptr;
+  StatementStats* statement_stats = nullptr;
+  TableLocks* table_locks = nullptr;
+  SharedNotifications* notifications = nullptr;
+  ClusterView* cluster_view = nullptr;
+  // For statements and what transactions buffer; null: no limit.
+  MemoryPool* memory = nullptr;
+  // For rows that statements have no memory for; null: those fail.
+  SpillSpace* spill = nullptr;
+  // Null: they have their defaults.
+  kv::ClusterSettings* cluster_settings = nullptr;
+  // See ReplicationEnv.
+  SourceConnector* sources = nullptr;
+  uint64_t system_id = 0;
+};
+
+struct ReplicationEnv;  // sql/replication/environment.h
+ReplicationEnv ReplicationEnvOf(const SessionServices& services);
+
+}  // namespace steno::sql

@@ -1,0 +1,80 @@
+#include "sql/session/state/session_calls.h"
+
+#include <algorithm>
+#include <string>
+
+#include "base/status_macros.h"
+#include "sql/replication/replication_session.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+Task<SqlResult<int64_t>> SessionCalls::Lock(AdvisoryCall call) {
+  transaction_->NoteIrreversible();
+  const SqlResult<int64_t> answer = co_await locks_->Run(call);
+  const bool unlocks = call.kind == AdvisoryCall::Kind::kUnlock;
+  if (unlocks && answer.has_value() && *answer == 0) {
+    warn_(errors::Make("01000", std::string("you don't own a lock of type ") +
+                                    (call.shared ? "ShareLock" : "ExclusiveLock")));
+  }
+  co_return answer;
+}
+
+Task<SqlResult<int64_t>> SessionCalls::ExportSnapshot() {
+  const kv::KvResult<kv::Timestamp> at = co_await transaction_->BeginKvIfNeeded()->FixReadTime();
+  if (!at.has_value()) co_return FromKvError(at.error());
+  co_return static_cast<int64_t>(at->raw());
+}
+
+SharedRows SessionCalls::TakeRows() {
+  return replication_rows_ != nullptr ? std::move(replication_rows_) : coordination_->TakeRows();
+}
+
+ReplicationSession& SessionCalls::replication() {
+  if (replication_ == nullptr) replication_ = new_replication_();
+  return *replication_;
+}
+
+Task<void> SessionCalls::Close() {
+  if (replication_ != nullptr) co_await replication_->Close();
+}
+
+Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
+                                  std::vector<SqlResult<int64_t>>* answers) {
+  const auto is_single = [](const SequenceCall& call) {
+    return call.kind == SequenceCall::Kind::kAdvisory ||
+           call.kind == SequenceCall::Kind::kCoordination ||
+           call.kind == SequenceCall::Kind::kExportSnapshot;
+  };
+  while (!calls.empty()) {
+    if (is_single(calls[0])) {
+      SqlResult<int64_t> answer = 0;
+      if (calls[0].kind == SequenceCall::Kind::kAdvisory) {
+        answer = co_await Lock(calls[0].advisory);
+      } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
+        answer = co_await ExportSnapshot();
+      } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
+        transaction_->NoteIrreversible();
+        CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
+        replication_rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
+      } else {
+        transaction_->NoteIrreversible();
+        CoordinationCall call = *calls[0].coordination.call;
+        answer = co_await coordination_->Run(std::move(call));
+      }
+      // One that was not taken ends the statement: it is not asked again for the same place.
+      CO_RETURN_IF_ERROR(answer);
+      answers->push_back(std::move(answer));
+      calls = calls.subspan(1);
+      continue;
+    }
+    const auto end = std::find_if(calls.begin(), calls.end(), is_single);
+    const auto count = static_cast<size_t>(end - calls.begin());
+    SqlStatus run = co_await sequences_->Run(calls.first(count), answers);
+    CO_RETURN_IF_ERROR(run);
+    calls = calls.subspan(count);
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

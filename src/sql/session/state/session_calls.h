@@ -1,0 +1,53 @@
+// SessionCalls: answers what the functions of a session's statements wait for: sequences, advisory
+// locks, what the cluster coordinates, and replication. Thread-compatible.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "sql/coordination/coordination.h"
+#include "sql/exec/sequence_tape.h"
+#include "sql/services/advisory_locks.h"
+#include "sql/session/state/transaction.h"
+
+namespace steno::sql {
+
+class ReplicationSession;
+
+class SessionCalls final : public SequenceSource {
+ public:
+  // All outlive it. `warn` tells the client.
+  SessionCalls(SequenceSource* sequences, SessionLocks* locks, SessionCoordination* coordination,
+               Transaction* transaction, std::function<void(SqlError)> warn,
+               std::function<std::shared_ptr<ReplicationSession>()> new_replication)
+      : sequences_(sequences),
+        locks_(locks),
+        coordination_(coordination),
+        transaction_(transaction),
+        warn_(std::move(warn)),
+        new_replication_(std::move(new_replication)) {}
+
+  Task<SqlStatus> Run(std::span<const SequenceCall> calls,
+                      std::vector<SqlResult<int64_t>>* answers) override;
+  SharedRows TakeRows() override;
+  // Created on first use.
+  ReplicationSession& replication();
+  Task<void> Close();
+
+ private:
+  Task<SqlResult<int64_t>> Lock(AdvisoryCall call);
+  Task<SqlResult<int64_t>> ExportSnapshot();
+
+  SequenceSource* const sequences_;
+  SessionLocks* const locks_;
+  SessionCoordination* const coordination_;
+  Transaction* const transaction_;
+  const std::function<void(SqlError)> warn_;
+  const std::function<std::shared_ptr<ReplicationSession>()> new_replication_;
+  std::shared_ptr<ReplicationSession> replication_;
+  SharedRows replication_rows_;  // of the last call, if it was for replication_
+};
+
+}  // namespace steno::sql

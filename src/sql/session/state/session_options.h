@@ -1,0 +1,36 @@
+// What a client says about itself when it connects.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+
+namespace steno::sql {
+
+// How a connection is encrypted; without a version it is not.
+struct Encryption {
+  std::string version;  // "TLSv1.3"
+  std::string cipher;
+  int bits = 0;
+  std::string certificate_of;  // whom the client's certificate names
+};
+
+struct SessionOptions {
+  std::string user;
+  std::string database;
+  // The other startup parameters: application_name, client_encoding, options, settings.
+  std::map<std::string, std::string> settings;
+  int32_t process_id = 0;      // as in BackendKeyData
+  uint32_t cancel_key = 0;     // likewise
+  std::string client_address;  // with the port
+  Encryption encryption;
+  bool replication = false;           // replication=database: Query also takes replication commands
+  bool applies_subscription = false;  // see SchemaContext
+  // Tells the client 57P01 and disconnects it. Thread-safe; not called once the session is gone.
+  std::function<void()> terminate = [] {};
+  // There is something for TakeNotifications. Likewise.
+  std::function<void()> wake = [] {};
+};
+
+}  // namespace steno::sql

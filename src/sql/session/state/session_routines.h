@@ -1,0 +1,23 @@
+#pragma once
+
+#include "sql/exec/routines.h"
+#include "sql/optimizer/planner.h"
+
+namespace steno::sql {
+
+// What a session needs of the runner of its functions, procedures and triggers (sql/routines).
+class SessionRoutines : public RoutineHost {
+ public:
+  // Called before each of the client's statements.
+  virtual void BeginStatement() = 0;
+  // Fires the constraint triggers that are due, and those that these queue in turn.
+  virtual Task<SqlStatus> FireDeferred(bool at_commit) = 0;
+  // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.
+  // Returns true if such a procedure is running, and its transaction has not used the plan before.
+  virtual bool NeedsValidation(const PlanPtr& plan) = 0;
+  virtual bool is_running() const = 0;
+  // How many triggers run, one in the other.
+  virtual int trigger_depth() const = 0;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,284 @@
+#include "sql/session/state/session_state.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "sql/services/statistics.h"
+#include "sql/session/state/find_sequence.h"
+#include "sql/settings/ignored_settings.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/datetime/epoch.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+std::string LabelOf(const SessionOptions& options) {
+  const auto name = options.settings.find("application_name");
+  return fmt::format(
+      "{} (pid {})",
+      name == options.settings.end() || name->second.empty() ? "session" : name->second,
+      options.process_id);
+}
+
+// The session as others see it, before its first statement.
+BackendInfo DescribeSession(const SessionOptions& options, const DatabaseDescriptor& database,
+                            int64_t now) {
+  BackendInfo info;
+  info.process_id = options.process_id;
+  info.database_id = database.id;
+  info.database = database.name;
+  info.user = options.user;
+  const auto name = options.settings.find("application_name");
+  if (name != options.settings.end()) info.application_name = name->second;
+  // 127.0.0.1:5433, or [::1]:5433
+  std::string_view address = options.client_address;
+  const size_t colon = address.rfind(':');
+  if (colon != std::string_view::npos &&
+      absl::SimpleAtoi(std::string(address.substr(colon + 1)), &info.client_port)) {
+    address = address.substr(0, colon);
+  }
+  if (address.starts_with('[') && address.ends_with(']')) {
+    address = address.substr(1, address.size() - 2);
+  }
+  info.client_address = address;
+  info.tls_version = options.encryption.version;
+  info.tls_cipher = options.encryption.cipher;
+  info.tls_bits = options.encryption.bits;
+  info.certificate_of = options.encryption.certificate_of;
+  info.backend_start = now;
+  info.state_change = now;
+  return info;
+}
+
+SqlError IsolationIsDecided() {
+  return errors::Make(sqlstate::kActiveSqlTransaction,
+                      "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+}
+
+}  // namespace
+
+SessionState::SessionState(const SessionServices* services, SessionOptions options,
+                           DatabaseDescriptor database, Settings::Role login, Rng rng,
+                           Callbacks callbacks)
+    : services_(*services),
+      options_(std::move(options)),
+      database_(std::move(database)),
+      rng_(rng),
+      interrupt_(std::make_shared<Interrupt>()),
+      deadline_(interrupt_, services->executor, Interrupt::Reason::kTimeout),
+      lock_deadline_(interrupt_, services->executor, Interrupt::Reason::kLockTimeout),
+      settings_(options_.user, services->cluster_settings),
+      temporary_(services->memory),
+      txn_(services, &settings_, interrupt_, LabelOf(options_), std::move(callbacks.before_end)),
+      identity_(services, &settings_, &txn_, options_.user),
+      notices_(&settings_),
+      row_ids_(services->row_ids),
+      sequences_(services->sequences, services->catalog,
+                 [this](DescriptorId id, std::string_view change) {
+                   return FindSequence(&services_, &txn_, settings_.user().id, id, change);
+                 }),
+      locks_(
+          services->advisory_locks, database_.id, options_.process_id,
+          [this](int64_t micros) { return Pause(micros); },
+          [this](bool waits) { NoteLockWait(waits); }),
+      coordination_(
+          {.coordination = services->coordination,
+           .settings = &settings_,
+           .transaction = [this] { return txn_.BeginKvIfNeeded(); },
+           .database = database_.id,
+           .process = options_.process_id,
+           .label = LabelOf(options_),
+           .wait = [this](Promise<bool> woken,
+                          int64_t micros) { return Pause(micros, std::move(woken)); },
+           .check_superuser =
+               [this](std::string message) { return identity_.CheckSuperuser(std::move(message)); },
+           .wake = options_.wake,
+           .terminate = options_.terminate,
+           .notifications = services->notifications}),
+      calls_(
+          &sequences_, &locks_, &coordination_, &txn_,
+          [this](SqlError warning) { notices_.Warn(std::move(warning)); },
+          std::move(callbacks.new_replication)),
+      tables_(services, &txn_, &settings_, interrupt_, options_.process_id),
+      activity_(std::make_shared<Activity>(
+          DescribeSession(options_, database_, Now()),
+          Activity::Controls{[interrupt = interrupt_] { interrupt->Cancel(); }, options_.terminate,
+                             options_.cancel_key})) {
+  settings_.SetLogin(login, [this](std::string_view setting, const std::string& name) {
+    return identity_.FindRole(setting, name);
+  });
+  types_.set_new_labels(&txn_.changes().new_labels);
+  settings_.set_own_types(&types_);
+  format_.own_types = &types_;
+  txn_.Attach({&coordination_, &temporary_, tables_.uses(), &sequences_, &locks_});
+  services_.activities->Add(options_.process_id, activity_);
+}
+
+SessionState::~SessionState() {
+  services_.activities->Remove(options_.process_id);
+}
+
+int64_t SessionState::Now() const {
+  return services_.db->Now().wall_us() - kPostgresEpochUs;
+}
+
+Task<SqlStatus> SessionState::Pause(int64_t micros, Promise<bool> woken) {
+  const TimerId timer = services_.executor->PostAfter(micros * 1000, [woken] { woken.Set(true); });
+  interrupt_->SetWaker([woken] { woken.Set(false); });
+  co_await woken.GetFuture();
+  interrupt_->ClearWaker();
+  services_.executor->CancelTimer(timer);
+  co_return interrupt_->Check();
+}
+
+void SessionState::NoteLockWait(bool waits) {
+  if (!waits) {
+    lock_deadline_.Stop();
+    return activity_->SetWantedLock(std::nullopt);
+  }
+  lock_deadline_.Start(settings_.timeouts().lock_ms);
+  const auto& [lock, shared] = locks_.wanted();
+  activity_->SetWantedLock(ServerLock{.process_id = options_.process_id,
+                                      .database_id = lock.database,
+                                      .class_id = lock.class_id,
+                                      .object_id = lock.object_id,
+                                      .object_part = lock.object_part,
+                                      .shared = shared,
+                                      .granted = false});
+}
+
+SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
+  RETURN_IF_ERROR(CheckTransactionSetting(name, value));
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  const bool privileged =
+      setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
+  if (privileged && settings_.user().id != kRootRoleId) identity_.RequireVerification();
+  RETURN_IF_ERROR(settings_.Set(name, value, local));
+  if (std::optional<SqlError> warning = WarningIfIgnored(name, value)) {
+    notices_.Warn(*std::move(warning));
+  }
+  return {};
+}
+
+SqlStatus SessionState::CheckTransactionSetting(std::string_view name,
+                                                std::string_view value) const {
+  const SettingDefinition* setting = FindSettingDefinition(name);
+  if (setting == nullptr) return {};
+  // The statement that has called a routine is not counted before it ends.
+  const bool queried = txn_.data_statements() > 0 || (routines_->is_running() && txn_.has_kv());
+  if (setting->name == "transaction_isolation") {
+    ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
+    if (wanted == settings_.Show(setting->name)) return {};
+    if (txn_.savepoints() > 0) {
+      return errors::Make(sqlstate::kActiveSqlTransaction,
+                          "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
+    }
+    if (queried) return IsolationIsDecided();
+  } else if (setting->name == "transaction_read_only" && txn_.read_only()) {
+    ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
+    if (wanted == "on") return {};
+    if (txn_.savepoints() > 0) {
+      return errors::Make(sqlstate::kActiveSqlTransaction,
+                          "cannot set transaction read-write mode inside a read-only transaction");
+    }
+    if (queried) {
+      return errors::Make(sqlstate::kActiveSqlTransaction,
+                          "transaction read-write mode must be set before any query");
+    }
+  }
+  return {};
+}
+
+CatalogScope SessionState::Scope() const {
+  CatalogScope scope;
+  scope.database_id = database_.id;
+  scope.database = database_.name;
+  scope.search_path = search_path();
+  // Where the path does not say when temporary relations come, they come first.
+  std::vector<std::string>& path = scope.search_path;
+  const auto named = std::ranges::find(path, kTemporarySchema);
+  if (!temporary_.is_open() && named != path.end()) path.erase(named);
+  if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
+  scope.user = settings_.user().id;
+  scope.row_security = settings_.row_security();
+  return scope;
+}
+
+FormatSettings SessionState::PlanningFormat() const {
+  FormatSettings format = settings_.format();
+  format.now_micros = txn_.start_micros();
+  return format;
+}
+
+void SessionState::RefreshFormat() {
+  format_ = PlanningFormat();
+  format_epoch_ = settings_.plan_epoch();
+  if (names_ != nullptr) format_.reg_names = names_->functions.get();
+}
+
+void SessionState::set_names(LoadedCatalogPtr names) {
+  names_ = std::move(names);
+  format_.reg_names = names_ == nullptr ? nullptr : names_->functions.get();
+}
+
+EvalContext SessionState::NewEval(const FormatSettings* format) {
+  EvalContext eval;
+  eval.settings = format != nullptr ? format : &format_;
+  eval.session = host_;
+  return eval;
+}
+
+void SessionState::PrepareExec(ExecContext* context) {
+  context->txn = txn_.BeginKvIfNeeded();
+  context->statement_snapshot = &txn_.snapshots().current;
+  context->txn_at = [this](kv::Timestamp at) { return txn_.KvAt(at); };
+  context->session = host_;
+  context->memory.DrawOn(services_.memory);
+  context->spill = services_.spill;
+  const std::string_view pushdown = settings_.pushdown();
+  context->pushdown = pushdown == "off"  ? Pushdown::kOff
+                      : pushdown == "on" ? Pushdown::kOn
+                                         : Pushdown::kAuto;
+  context->check_cancel = [this] { return CheckGoOn(); };
+  context->is_private = [this](DescriptorId table, uint32_t index) {
+    return txn_.IsPrivate(table, index);
+  };
+  context->reserve_row_ids = [this](int64_t calls) { return row_ids_.Reserve(calls); };
+  context->sequences = &calls_;
+  context->routines = routines_;
+  context->replica = settings_.replica();
+  context->writers = &txn_.writers();
+  context->is_deferred = [this](const ConstraintDescriptor& constraint) {
+    return txn_.deferred().IsDeferred(constraint);
+  };
+  context->note_partition_rows = [this](const TablePtr& table, char event, int64_t rows) {
+    using Change = Statistics::Change;
+    if (IsTemporary(table->id)) return;
+    services_.statistics->NoteChanges(table,
+                                      event == 'i'   ? Change::kInsert
+                                      : event == 'u' ? Change::kUpdate
+                                                     : Change::kDelete,
+                                      rows);
+  };
+  context->defer_check = [this](ReferenceCheck&& check) {
+    return txn_.deferred().Add(std::move(check));
+  };
+}
+
+SqlStatus SessionState::CheckGoOn() {
+  RETURN_IF_ERROR(interrupt_->Check());
+  return txn_.ChargeBuffer();
+}
+
+SqlError SessionState::ErrorForClient(SqlError error) const {
+  const SqlStatus why = interrupt_->Check();
+  const bool cancelled = error.sqlstate == sqlstate::kQueryCanceled;
+  if (cancelled && !why.has_value()) return why.error();
+  return types_.WithNames(txn_.WithNames(std::move(error)));
+}
+
+}  // namespace steno::sql

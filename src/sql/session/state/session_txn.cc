@@ -1,0 +1,97 @@
+#include "sql/session/state/session_txn.h"
+
+#include <algorithm>
+
+namespace steno::sql {
+namespace {
+
+// A commit of less is over before anybody could end it.
+constexpr int64_t kLongCommitBytesMin = 256 << 10;
+
+Task<void> GiveUp(std::shared_ptr<kv::Txn> txn) {
+  co_await txn->Rollback();
+}
+
+Task<void> StopWaitingOf(std::shared_ptr<kv::Txn> txn) {
+  co_await txn->StopWaiting();
+}
+
+}  // namespace
+
+Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
+  if (abandoned_) {
+    co_return kv::Error{.kind = kv::ErrorKind::kCancelled, .message = "interrupted"};
+  }
+  const bool takes_long = written_bytes_ >= kLongCommitBytesMin;
+  if (takes_long) {
+    interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_] {
+      scope->Start(executor, GiveUp(txn));
+    });
+  }
+  kv::KvResult<kv::Timestamp> result = co_await txn_->Commit();
+  if (takes_long) interrupt_->ClearWaker();
+  if (!result.has_value()) Note(result.error());
+  co_return result;
+}
+
+Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key key,
+                                                                         std::string program) {
+  // This only ends a wait for the lock. The outcome must be known, so the answer is still awaited.
+  interrupt_->SetWaker([scope = scope_, executor = executor_, txn = txn_] {
+    scope->Spawn(executor, StopWaitingOf(txn));
+  });
+  auto result = co_await txn_->ForwardUpdate(std::move(key), std::move(program));
+  interrupt_->ClearWaker();
+  if (!result.has_value()) Note(result.error());
+  co_return result;
+}
+
+Task<void> SessionTxn::Rollback() {
+  co_await txn_->Rollback();
+}
+
+// The request to stop may arrive before the one that waits, so it is repeated.
+Task<bool> SessionTxn::Stop(Promise<bool> ended) {
+  constexpr int64_t kPauseMaxNs = 1'000'000'000;
+  for (int64_t pause_ns = 1'000'000; pause_ns < kPauseMaxNs && !ended.is_set(); pause_ns *= 2) {
+    co_await txn_->StopWaiting();
+    if (!ended.is_set()) co_await Sleep(pause_ns);
+  }
+  co_return ended.is_set();
+}
+
+bool SessionTxn::CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options) {
+  const bool counts =
+      options->lock != kv::LockStrength::kNone && options->wait == kv::WaitPolicy::kBlock &&
+      std::ranges::any_of(row_locks_.tables,
+                          [&](const kv::Span& table) { return table.Contains(first); });
+  if (!counts) return true;
+  if (row_locks_.covered) {
+    options->lock = kv::LockStrength::kNone;
+    return true;
+  }
+  row_locks_.asked += static_cast<int64_t>(keys);
+  return row_locks_.asked <= row_locks_.max;
+}
+
+Task<kv::KvResult<std::vector<kv::GetResult>>> SessionTxn::TooManyRowLocks() {
+  error_ = {.kind = kv::ErrorKind::kOldView, .message = "the statement locks too many rows"};
+  co_return *error_;
+}
+
+void SessionTxn::Note(const kv::Error& error) {
+  error_ = error;
+  switch (error.kind) {
+    case kv::ErrorKind::kOldView:
+    case kv::ErrorKind::kLockNotAvailable:
+    case kv::ErrorKind::kLockTimeout:
+    case kv::ErrorKind::kCancelled:  // abandoned_ tells
+    case kv::ErrorKind::kDuplicateKey:
+    case kv::ErrorKind::kGuardFailed:
+      return;
+    default:
+      dead_ = true;
+  }
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,227 @@
+// SessionTxn: the kv::Txn that a session gives to exec, catalog and schema: the real one, whose
+// operations an Interrupt can end, and which remembers how the last failed one failed, so that the
+// session can tell a failure to retry from one to report.
+//
+// lock_timeout is the time that one operation which takes locks may have: what it waits for is not
+// known here. As after a cancel the operation is left to itself and the transaction rolled back.
+// Only if there is a savepoint to go back to, the operation is stopped and the transaction kept.
+//
+// The calls that do not wait are noexcept: an exception from the KV layer must end the process, and
+// not be taken for a failure of the statement.
+//
+// Thread-compatible.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/memory_pool.h"
+#include "kv/api/txn.h"
+#include "sql/exec/memory_account.h"
+#include "sql/session/state/interrupt.h"
+#include "sql/settings/settings.h"
+
+namespace steno::sql {
+
+class SessionTxn final : public kv::Txn {
+ public:
+  // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
+  SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
+             const Settings* settings, TaskScope* scope, Executor* executor, MemoryPool* memory)
+      : txn_(std::move(txn)),
+        interrupt_(std::move(interrupt)),
+        settings_(*settings),
+        scope_(scope),
+        executor_(executor),
+        memory_(memory) {}
+
+  Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
+    return RunLocking(options, txn_->Get(std::move(key), options));
+  }
+  std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
+                             std::string* value) noexcept override {
+    return abandoned_ ? std::nullopt : txn_->TryGet(key, guards, value);
+  }
+  Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
+                                                          kv::GetOptions options) override {
+    if (!keys.empty() && !CountRowLocks(keys.front(), keys.size(), &options)) {
+      return TooManyRowLocks();
+    }
+    return RunLocking(options, txn_->MultiGet(std::move(keys), options));
+  }
+  Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override {
+    return Run(txn_->Scan(std::move(span), options));
+  }
+  Task<kv::KvResult<std::vector<kv::ScanPage>>> MultiScan(std::vector<kv::Span> spans,
+                                                          kv::ScanOptions options) override {
+    if (row_locks_.covered) options.will_lock = kv::LockStrength::kNone;
+    return Run(txn_->MultiScan(std::move(spans), options));
+  }
+  void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) noexcept override {
+    if (!abandoned_) txn_->PrefetchScan(std::move(spans), std::move(options));
+  }
+  bool MayForwardUpdate(kv::KeyView key) const noexcept override {
+    return !abandoned_ && interrupt_->reason() == Interrupt::Reason::kNone &&
+           txn_->MayForwardUpdate(key);
+  }
+  // An interrupt does not end it, because its outcome must be known.
+  Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key,
+                                                               std::string program) override;
+  std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
+    return txn_->CutAtRanges(std::move(span), parts);
+  }
+  kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
+  void UseView(kv::ViewPtr view) noexcept override {
+    if (!abandoned_) txn_->UseView(std::move(view));
+  }
+  kv::ReadId last_read() const override { return txn_->last_read(); }
+  void Use(kv::ReadId read, kv::UsedPart part) noexcept override {
+    // An operation that was given up may still use the transaction.
+    if (!abandoned_) txn_->Use(read, std::move(part));
+  }
+  void AddGuard(kv::Guard guard) noexcept override { txn_->AddGuard(std::move(guard)); }
+  void RelyOnGuards() noexcept override { txn_->RelyOnGuards(); }
+  void Put(kv::Key key, std::string value) noexcept override {
+    written_bytes_ += static_cast<int64_t>(key.size() + value.size());
+    txn_->Put(std::move(key), std::move(value));
+  }
+  void Delete(kv::Key key) noexcept override {
+    written_bytes_ += static_cast<int64_t>(key.size());
+    txn_->Delete(std::move(key));
+  }
+  int64_t buffered_bytes() const override { return txn_->buffered_bytes(); }
+  bool HasBufferedWriteIn(const kv::Span& span) const override {
+    return txn_->HasBufferedWriteIn(span);
+  }
+  std::vector<kv::Write> BufferedWritesIn(const kv::Span& span) const noexcept override {
+    return txn_->BufferedWritesIn(span);
+  }
+  Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
+    return Run(txn_->BulkWrite(std::move(rows), must_be_absent));
+  }
+  Task<kv::KvResult<bool>> ClearSpan(kv::Span span) override {
+    return Run(txn_->ClearSpan(std::move(span)));
+  }
+  Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override {
+    return Run(txn_->CatchUp(std::move(kept)));
+  }
+  void ValidateReadsIn(kv::Span rows) noexcept override { txn_->ValidateReadsIn(std::move(rows)); }
+  Task<void> StopWaiting() override { return txn_->StopWaiting(); }
+  kv::LockMarkPtr MarkLocks() noexcept override { return abandoned_ ? nullptr : txn_->MarkLocks(); }
+  void ReleaseLocksSince(const kv::LockMark& mark) noexcept override {
+    if (!abandoned_) txn_->ReleaseLocksSince(mark);
+  }
+  Task<void> LockBeside(kv::Key key, kv::LockStrength lock) override {
+    return txn_->LockBeside(std::move(key), lock);
+  }
+  Task<kv::KvResult<kv::Timestamp>> FixReadTime() override { return Run(txn_->FixReadTime()); }
+  kv::SavepointToken CreateSavepoint() noexcept override { return txn_->CreateSavepoint(); }
+  void RollbackTo(kv::SavepointToken savepoint) noexcept override { txn_->RollbackTo(savepoint); }
+  void Release(kv::SavepointToken savepoint) noexcept override { txn_->Release(savepoint); }
+
+  // Its outcome must be known. An interrupt only ends a large one that can still fail.
+  Task<kv::KvResult<kv::Timestamp>> Commit() override;
+  Task<void> Rollback() override;
+
+  kv::Timestamp read_timestamp() const override { return txn_->read_timestamp(); }
+  const kv::TxnId& id() const override { return txn_->id(); }
+  kv::TxnCosts costs() const override { return txn_->costs(); }
+  bool has_read() const override { return txn_->has_read(); }
+
+  // For LockBeside, which may outlast the session's interest in it.
+  const std::shared_ptr<kv::Txn>& shared() const { return txn_; }
+
+  // The locks that a statement takes on the rows of the table that it changes.
+  struct RowLocks {
+    std::vector<kv::Span> tables;  // the table, or its partitions; empty: nothing is counted
+    bool covered = false;          // the whole table is locked, so its rows need not be
+    int64_t max = INT64_MAX;       // beyond that a read fails with kOldView
+    int64_t asked = 0;
+  };
+  RowLocks& row_locks() { return row_locks_; }
+  void set_has_savepoint(bool has) { has_savepoint_ = has; }
+
+  // Draws on the node's memory for what is buffered: 53200 if there is no more.
+  SqlStatus ChargeBuffer() {
+    if (memory_.Resize(buffered_bytes())) return {};
+    return NodeOutOfMemory(memory_.limit_bytes());
+  }
+
+  // How the last failed operation failed; taken by the session when a statement begins.
+  const std::optional<kv::Error>& error() const { return error_; }
+  void Note(const kv::Error& error);
+  void ForgetError() { error_.reset(); }
+  // Whether it can only be rolled back.
+  bool dead() const { return abandoned_ || dead_; }
+
+ private:
+  // Returns false if there are too many.
+  bool CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options);
+  Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks();
+  // Returns whether the interrupted operation has ended soon enough.
+  Task<bool> Stop(Promise<bool> ended);
+
+  template <typename T>
+  static Task<T> Telling(Task<T> operation, Promise<bool> ended) {
+    T result = co_await operation;
+    ended.Set(true);
+    co_return result;
+  }
+
+  template <typename T>
+  Task<kv::KvResult<T>> Run(Task<kv::KvResult<T>> operation) {
+    // An operation that was given up may still use the transaction.
+    if (abandoned_) co_return kv::Error{.kind = kv::ErrorKind::kCancelled};
+    std::optional<Promise<bool>> ended;
+    if (has_savepoint_) operation = Telling(std::move(operation), ended.emplace());
+    kv::KvResult<T> result = co_await RaceInterrupt<T>(interrupt_.get(), scope_, executor_, txn_,
+                                                       std::move(operation), &abandoned_);
+    if (abandoned_ && ended.has_value()) {
+      abandoned_ = !co_await Stop(*ended);
+      if (!abandoned_ && interrupt_->reason() == Interrupt::Reason::kLockTimeout) {
+        result = kv::Error{.kind = kv::ErrorKind::kLockTimeout};
+      }
+    }
+    // Nothing else is possible now, and others may wait for its locks.
+    if (abandoned_) co_await txn_->Rollback();
+    if (!result.has_value()) Note(result.error());
+    co_return result;
+  }
+
+  template <typename T>
+  Task<kv::KvResult<T>> RunLocking(kv::GetOptions options, Task<kv::KvResult<T>> operation) {
+    const int64_t timeout_ms = settings_.timeouts().lock_ms;
+    const bool waits =
+        options.lock != kv::LockStrength::kNone && options.wait == kv::WaitPolicy::kBlock;
+    if (!waits || timeout_ms == 0) return Run(std::move(operation));
+    return RunWithin(timeout_ms, std::move(operation));
+  }
+
+  template <typename T>
+  Task<kv::KvResult<T>> RunWithin(int64_t timeout_ms, Task<kv::KvResult<T>> operation) {
+    Deadline deadline(interrupt_, executor_, Interrupt::Reason::kLockTimeout);
+    deadline.Start(timeout_ms);
+    kv::KvResult<T> result = co_await Run(std::move(operation));
+    // Why it was given up is asked for later.
+    if (!abandoned_) deadline.Stop();
+    co_return result;
+  }
+
+  const std::shared_ptr<kv::Txn> txn_;
+  const std::shared_ptr<Interrupt> interrupt_;
+  const Settings& settings_;
+  TaskScope* const scope_;
+  Executor* const executor_;
+  MemoryShare memory_;
+  int64_t written_bytes_ = 0;
+  bool abandoned_ = false;
+  bool dead_ = false;
+  bool has_savepoint_ = false;
+  RowLocks row_locks_;
+  std::optional<kv::Error> error_;
+};
+
+}  // namespace steno::sql

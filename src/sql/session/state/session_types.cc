@@ -1,0 +1,60 @@
+#include "sql/session/state/session_types.h"
+
+#include <algorithm>
+
+#include "sql/parser/parser.h"
+
+namespace steno::sql {
+
+SessionTypes::Following::~Following() {
+  const CatalogView& view = **types_.view_;
+  for (const TypePtr& type : view.types()) types_.known_[type->id] = FromView(view, type);
+  types_.view_ = outer_;
+}
+
+// The schema is left out where the name is found without it, or was never asked for.
+SessionTypes::Known SessionTypes::FromView(const CatalogView& view, TypePtr type) {
+  std::string name = QuoteIdentifier(type->shown_name());
+  const std::string schema = view.SchemaName(type->schema_id);
+  const bool visible = schema.empty() || std::ranges::count(view.scope().search_path, schema) > 0;
+  if (!visible) name = QuoteIdentifier(schema) + "." + name;
+  return {std::move(type), std::move(name)};
+}
+
+SessionTypes::Known SessionTypes::Find(TypeId type) const {
+  const auto id = static_cast<DescriptorId>(EnumOf(type));
+  if (view_ != nullptr) {
+    if (TypePtr loaded = (*view_)->KnownType(id)) return FromView(**view_, std::move(loaded));
+  }
+  const auto it = known_.find(id);
+  return it == known_.end() ? Known() : it->second;
+}
+
+const std::vector<EnumLabel>* SessionTypes::LabelsOf(TypeId type) const {
+  // The view, or known_, keeps it alive.
+  const TypePtr found = Find(type).type;
+  return found == nullptr || found->is_domain() ? nullptr : &found->labels;
+}
+
+const std::vector<TypeField>* SessionTypes::FieldsOf(TypeId type) const {
+  const TypePtr found = Find(type).type;
+  return found == nullptr || !found->composite ? nullptr : &found->fields;
+}
+
+std::string SessionTypes::OwnTypeName(TypeId type) const {
+  return Find(type).name;
+}
+
+bool SessionTypes::IsSettled(TypeId type, const EnumLabel& label) const {
+  return new_labels_ == nullptr ||
+         !new_labels_->contains({static_cast<DescriptorId>(type), label.place});
+}
+
+SqlError SessionTypes::WithNames(SqlError error) const {
+  for (std::string* text : {&error.message, &error.detail, &error.hint}) {
+    *text = WithOwnNames(*text, *this, MarkerContext::kMessage);
+  }
+  return error;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,54 @@
+// A statement does not see its own writes, nor those of the functions and triggers that it runs.
+// Its snapshot is a KV savepoint from its start, which its reads name (kv::GetOptions::snapshot).
+//
+// As in PostgreSQL, the statements of a STABLE or IMMUTABLE function read in their caller's
+// snapshot, and those of a VOLATILE function each take a new one.
+#pragma once
+
+#include <utility>
+
+#include "sql/session/state/transaction.h"
+
+namespace steno::sql {
+
+// Gives a statement a snapshot for its lifetime, unless it has inherited one. REQUIRES: the KV
+// transaction and the savepoints that exist now outlive it.
+class StatementSnapshot {
+ public:
+  // `is_needed`: PlannedStatement::needs_snapshot. A savepoint makes each write more expensive.
+  StatementSnapshot(Transaction* txn, bool is_needed) : snapshots_(txn->snapshots()) {
+    if (!is_needed || snapshots_.current != 0) return;
+    kv_ = txn->BeginKvIfNeeded();
+    snapshots_.current = kv_->CreateSavepoint();
+    ++snapshots_.open;
+  }
+  ~StatementSnapshot() { End(); }
+  StatementSnapshot(const StatementSnapshot&) = delete;
+
+  void End() {
+    SessionTxn* const kv = std::exchange(kv_, nullptr);
+    if (kv == nullptr) return;
+    if (!kv->dead()) kv->Release(snapshots_.current);
+    snapshots_.current = 0;
+    --snapshots_.open;
+  }
+
+ private:
+  Transaction::Snapshots& snapshots_;
+  SessionTxn* kv_ = nullptr;  // null: this object holds no savepoint
+};
+
+// Hides the caller's snapshot from a VOLATILE function for its lifetime.
+class WithoutSnapshot {
+ public:
+  explicit WithoutSnapshot(Transaction* txn)
+      : snapshots_(txn->snapshots()), outer_(std::exchange(snapshots_.current, 0)) {}
+  ~WithoutSnapshot() { snapshots_.current = outer_; }
+  WithoutSnapshot(const WithoutSnapshot&) = delete;
+
+ private:
+  Transaction::Snapshots& snapshots_;
+  const kv::SavepointToken outer_;
+};
+
+}  // namespace steno::sql

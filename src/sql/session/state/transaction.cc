@@ -1,0 +1,431 @@
+#include "sql/session/state/transaction.h"
+
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "sql/activity/cluster_view.h"
+#include "sql/activity/statement_samples.h"
+#include "sql/catalog/key_names.h"
+#include "sql/replication/closing.h"
+#include "sql/services/plan_cache.h"
+#include "sql/services/sequences.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+bool IsOldCatalog(kv::ErrorKind kind) {
+  return kind == kv::ErrorKind::kGuardFailed || kind == kv::ErrorKind::kReliedGuardFailed;
+}
+
+// Whether a transaction that reads stale data has failed in a way that a fresh one would not.
+bool NeedsPresent(bool is_stale, kv::ErrorKind kind) {
+  return is_stale && (kind == kv::ErrorKind::kReadOnly || kind == kv::ErrorKind::kHistoryGone);
+}
+
+void ForgetCatalog(const SessionServices& services) {
+  services.catalog->ForgetAll(services.db->Now());
+  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans();
+}
+
+// A cached descriptor was stale, and so are the plans that were made from it.
+void ForgetIfOld(kv::ErrorKind kind, const SessionServices& services, Settings* settings) {
+  if (!IsOldCatalog(kind)) return;
+  ForgetCatalog(services);
+  settings->ForgetPlans();
+}
+
+// With names in place of keys; roles that may not read everything are told no values of them.
+SqlError Named(SqlError error, kv::Error failure, const Settings& settings, Catalog* catalog) {
+  const DescriptorId user = settings.user().id;
+  const RolesPtr roles = catalog->CachedRoles();
+  if (user != kRootRoleId && (roles == nullptr || !roles->IsSuperuser(user))) {
+    error.detail = WithoutKeyValues(error.detail);
+    failure.message = WithoutKeyValues(failure.message);
+    failure.key = kv::Key(kv::keys::IndexPrefixOf(failure.key));
+  }
+  return catalog->WithNames(std::move(error), failure);
+}
+
+}  // namespace
+
+void Transaction::Enter(int64_t now_micros) {
+  if (state_ != State::kIdle) return;
+  state_ = State::kImplicit;
+  start_micros_ = now_micros;
+  last_write_ = nullptr;
+  settings_->BeginTransaction();
+  MarkRestart();
+}
+
+void Transaction::MakeExplicit() {
+  CHECK(state_ == State::kImplicit);
+  state_ = State::kExplicit;
+}
+
+SessionTxn* Transaction::BeginKvIfNeeded() {
+  CHECK(state_ != State::kIdle);
+  if (kv_ == nullptr) {
+    kv::TxnOptions options;
+    options.label = label_;
+    options.read_only = read_only();
+    options.isolation = isolation_ = settings_->isolation();
+    is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();
+    options.as_of =
+        is_stale_ ? services_->db->StaleReadTime(settings_->max_staleness_ms() * 1000) : as_of_;
+    std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
+    txn = parts_.temporary->Wrap(std::move(txn));
+    kv_ = NewKv(std::move(txn));
+    writers_.log().Begin(*kv_);
+    view_ = kv_->BeginView();
+  }
+  return kv_.get();
+}
+
+std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) const {
+  return std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
+                                      services_->executor, services_->memory);
+}
+
+bool Transaction::MayReadStale() const {
+  if (settings_->max_staleness_ms() == 0 || is_historical()) return false;
+  return is_explicit() ? read_only() : expects_query_ && !requires_fresh_;
+}
+
+SqlStatus Transaction::RequireFresh() {
+  if (is_explicit()) return {};
+  requires_fresh_ = true;
+  if (!is_stale_) return {};
+  const kv::Error error{.kind = kv::ErrorKind::kReadOnly,
+                        .message = "a transaction that has read stale data cannot write"};
+  kv_->Note(error);
+  return FromKvError(error);
+}
+
+Task<SqlStatus> Transaction::ReadAsOf(kv::Timestamp at) {
+  if (data_statements_ > 0 || !savepoints_.empty() || is_historical()) {
+    co_return errors::Make(sqlstate::kActiveSqlTransaction,
+                           "the time of a transaction must be set once, before any query");
+  }
+  if (kv_ != nullptr) {
+    before_end_(Ends::kKvTransaction);
+    co_await kv_->Rollback();
+    DropKv();
+  }
+  as_of_ = at;
+  past_catalog_ = std::make_unique<Catalog>(services_->db);
+  settings_->ForgetPlans();
+  co_return settings_->Set("transaction_read_only", "on", /*local=*/true);
+}
+
+Transaction::InPresent::InPresent(Transaction* txn)
+    : txn_(txn->is_historical() && !txn->other_time_.is_swapped ? txn : nullptr) {
+  if (txn_ != nullptr) txn_->SwapTimes();
+}
+
+Transaction::InPresent::~InPresent() {
+  if (txn_ != nullptr) txn_->SwapTimes();
+}
+
+void Transaction::SwapTimes() {
+  if (other_time_.as_of.empty()) {
+    other_time_.as_of = services_->db->Now();
+    other_time_.past_catalog = std::make_unique<Catalog>(services_->db);
+  }
+  std::swap(as_of_, other_time_.as_of);
+  std::swap(kv_, other_time_.kv);
+  std::swap(view_, other_time_.view);
+  std::swap(past_catalog_, other_time_.past_catalog);
+  other_time_.is_swapped = !other_time_.is_swapped;
+}
+
+kv::Txn* Transaction::KvAt(kv::Timestamp at) {
+  std::unique_ptr<SessionTxn>& past = past_kvs_[at];
+  if (past == nullptr) past = NewKv(services_->db->Begin({.label = label_, .as_of = at}));
+  return past.get();
+}
+
+void Transaction::DropKv() {
+  past_kvs_.clear();
+  other_time_ = {};
+  is_stale_ = false;
+  parts_.table_uses->End();
+  view_ = nullptr;
+  snapshot_ = nullptr;
+  kv_.reset();
+}
+
+Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapshot() {
+  SessionTxn* const kv = BeginKvIfNeeded();
+  const bool has_temporary = parts_.temporary->is_open();
+  if (looks_again() || has_temporary || kv->dead() || kv->buffered_bytes() > 0) {
+    co_return co_await catalog()->LoadSnapshot(kv);
+  }
+  if (snapshot_ == nullptr || snapshot_at_ != kv->read_timestamp()) {
+    CO_ASSIGN_OR_RETURN(snapshot_, co_await catalog()->LoadSnapshot(kv));
+    snapshot_at_ = kv->read_timestamp();
+  }
+  co_return snapshot_;
+}
+
+void Transaction::BeginStatement() {
+  if (kv_ != nullptr) view_ = kv_->BeginView();
+}
+
+Task<void> Transaction::AlignIsolation() {
+  const bool unused = kv_ != nullptr && data_statements_ == 0 && savepoints_.empty();
+  if (!unused || (isolation_ == settings_->isolation() && is_stale_ == MayReadStale())) co_return;
+  before_end_(Ends::kKvTransaction);
+  co_await kv_->Rollback();
+  DropKv();
+}
+
+SqlError Transaction::WithNames(SqlError error) const {
+  if (kv_ == nullptr || !kv_->error().has_value()) return error;
+  return Named(std::move(error), *kv_->error(), *settings_, services_->catalog);
+}
+
+bool Transaction::CanRestart() const {
+  if (kv_ == nullptr || !kv_->error().has_value() || !savepoints_.empty()) return false;
+  const kv::ErrorKind kind = kv_->error()->kind;
+  return kind == kv::ErrorKind::kRetry || kind == kv::ErrorKind::kOldView ||
+         kind == kv::ErrorKind::kSnapshotTooOld || kind == kv::ErrorKind::kDeadlock ||
+         IsOldCatalog(kind) || NeedsPresent(is_stale_, kind);
+}
+
+Transaction::Checkpoint Transaction::Save() {
+  return {settings_->Mark(), deferred_.mark(), parts_.sequences->Mark(), parts_.locks->Mark()};
+}
+
+bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
+  return parts_.locks->CanRewind(checkpoint.locks);
+}
+
+void Transaction::Restore(const Checkpoint& checkpoint) {
+  parts_.locks->Rewind(checkpoint.locks);
+  parts_.sequences->Rewind(checkpoint.sequences);
+  settings_->RollbackTo(checkpoint.settings);
+  deferred_.CutBack(checkpoint.deferred);
+}
+
+void Transaction::EndMessage() {
+  irreversible_ = false;
+  parts_.locks->ForgetCalls();
+}
+
+void Transaction::MarkRestart() {
+  if (data_statements_ > 0) return;
+  // Sequences go back to where the session has settled them, which outlasts a failed commit.
+  restart_ = {.settings = settings_->Mark(), .deferred = deferred_.mark()};
+}
+
+Task<void> Transaction::Restart() {
+  CHECK(savepoints_.empty());
+  before_end_(Ends::kKvTransaction);
+  ForgetOldCatalog();
+  if (kv_ != nullptr) {
+    needs_present_ = kv_->error().has_value() && NeedsPresent(is_stale_, kv_->error()->kind);
+    co_await kv_->Rollback();
+  }
+  DropKv();
+  restart_.locks = parts_.locks->Mark();
+  Restore(restart_);
+  services_->dropped_rows->ClearNow(std::move(changes_.created));
+  changes_ = {};
+  data_statements_ = 0;
+  has_failed_since_commit_ = true;
+}
+
+Task<void> Transaction::DropUnusedKv() {
+  const bool unused = kv_ != nullptr && data_statements_ == 0 && !kv_->has_read() &&
+                      kv_->buffered_bytes() == 0 && savepoints_.empty();
+  if (!unused) co_return;
+  before_end_(Ends::kKvTransaction);
+  co_await kv_->Rollback();
+  DropKv();
+}
+
+Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
+  const bool waits = settings_->strict() && !reads_past();
+  if (waits) services_->db->AnnounceClock();
+  const bool publishes = changes_.changed && ChangesPublications(*kv_);
+  kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
+  if (committed.has_value()) {
+    if (publishes) co_await CloseAfterPublishing(ReplicationEnvOf(*services_));
+    if (waits) co_await services_->db->AwaitClocksPast(*committed);
+  } else if (NeedsPresent(is_stale_, committed.error().kind)) {
+    needs_present_ = true;
+    co_return kv::Error{.kind = kv::ErrorKind::kRetry,
+                        .message = "a transaction that has read stale data cannot write"};
+  }
+  co_return committed;
+}
+
+void Transaction::End() {
+  DropKv();
+  if (!std::exchange(as_of_, {}).empty()) {
+    past_catalog_ = nullptr;
+    settings_->ForgetPlans();
+  }
+  changes_ = {};
+  deferred_.Clear();
+  services_->dropped_rows->ClearNow(std::exchange(garbage_, {}));
+  savepoints_.clear();
+  restart_ = {};
+  data_statements_ = 0;
+  statements_ = 0;
+  requires_fresh_ = false;
+  state_ = State::kIdle;
+}
+
+Task<SqlStatus> Transaction::Commit() {
+  before_end_(Ends::kTransaction);
+  if (kv_ == nullptr) {
+    settings_->Commit();
+    ++ended_.commits;
+    End();
+    parts_.hooks->AfterEnd(/*committed=*/true);
+    co_return SqlStatus();
+  }
+  SqlStatus ready = co_await parts_.hooks->BeforeCommit(kv_.get());
+  if (!ready.has_value()) {
+    co_await Rollback();
+    co_return ready;
+  }
+  services_->dropped_rows->Record(changes_.dropped, kv_.get());
+  kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
+  has_failed_since_commit_ = !committed.has_value();
+  if (changes_.changed) ForgetCatalog(*services_);
+  if (committed.has_value()) {
+    settings_->Commit();
+    ++ended_.commits;
+    services_->dropped_rows->ClearLater(std::move(changes_.dropped));
+    if (changes_.left_database != 0) {
+      services_->scope->Spawn(services_->executor,
+                              services_->cluster_view->EndSessionsIn(changes_.left_database));
+    }
+    End();
+    parts_.hooks->AfterEnd(/*committed=*/true);
+    co_return SqlStatus();
+  }
+  const kv::Error error = committed.error();
+  if (monitor::Monitor* const monitor = services_->cluster_view->monitor()) {
+    NoteConflict(monitor, last_write_.get(), error, services_->db->Now().wall_us());
+  }
+  ForgetIfOld(error.kind, *services_, settings_);
+  settings_->Rollback();
+  ++ended_.rollbacks;
+  // Where nobody knows whether it committed, nothing may be cleared.
+  const bool known = error.kind != kv::ErrorKind::kAmbiguous;
+  if (known) services_->dropped_rows->ClearNow(std::move(changes_.created));
+  End();
+  SqlError shown = Named(FromKvError(error), error, *settings_, services_->catalog);
+  parts_.hooks->AfterEnd(/*committed=*/false);
+  co_return parts_.hooks->Explain(std::move(shown), error);
+}
+
+void Transaction::ForgetOldCatalog() {
+  if (kv_ == nullptr || !kv_->error().has_value()) return;
+  ForgetIfOld(kv_->error()->kind, *services_, settings_);
+}
+
+Task<void> Transaction::Rollback() {
+  if (state_ == State::kIdle) co_return;
+  before_end_(Ends::kTransaction);
+  ForgetOldCatalog();
+  if (kv_ != nullptr) co_await kv_->Rollback();
+  settings_->Rollback();
+  ++ended_.rollbacks;
+  services_->dropped_rows->ClearNow(std::move(changes_.created));
+  End();
+  parts_.hooks->AfterEnd(/*committed=*/false);
+}
+
+Task<void> Transaction::Fail() {
+  if (state_ == State::kIdle) co_return;
+  if (!is_explicit()) {
+    co_await Rollback();
+    state_ = State::kImplicitFailed;
+    co_return;
+  }
+  state_ = State::kFailed;
+  ForgetOldCatalog();
+  // Without a savepoint there is nothing to go back to: others need not wait for ROLLBACK.
+  if (savepoints_.empty() && kv_ != nullptr) {
+    before_end_(Ends::kKvTransaction);
+    co_await kv_->Rollback();
+    DropKv();
+    services_->dropped_rows->ClearNow(std::move(changes_.created));
+    changes_ = {};
+  }
+}
+
+void Transaction::MarkFailed() {
+  if (state_ == State::kIdle) return;
+  state_ = is_explicit() ? State::kFailed : State::kImplicitFailed;
+}
+
+void Transaction::Savepoint(std::string name) {
+  const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
+  savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
+                         kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts()});
+  kv_->set_has_savepoint(true);
+}
+
+void Transaction::KeepSavepoints(size_t count) {
+  savepoints_.resize(count);
+  kv_->set_has_savepoint(count > 0);
+}
+
+SqlStatus Transaction::Release(const std::string& name) {
+  for (size_t i = savepoints_.size(); i-- > 0;) {
+    if (savepoints_[i].name != name) continue;
+    BeginKvIfNeeded()->Release(savepoints_[i].token);
+    KeepSavepoints(i);
+    return {};
+  }
+  return errors::UndefinedSavepoint(name);
+}
+
+void Transaction::GoBackTo(const SavepointState& savepoint) {
+  kv_->ForgetError();
+  kv_->RollbackTo(savepoint.token);
+  if (savepoint.row_locks != nullptr) kv_->ReleaseLocksSince(*savepoint.row_locks);
+  parts_.table_uses->Rewind(savepoint.table_locks);
+  parts_.locks->RestoreCounts(savepoint.advisory_locks);
+  settings_->RollbackTo(savepoint.settings_mark);
+  const SchemaChanges& then = savepoint.changes;
+  for (size_t k = then.created.size(); k < changes_.created.size(); ++k) {
+    garbage_.push_back(changes_.created[k]);
+  }
+  const bool changed = changes_.changed;
+  changes_ = then;
+  changes_.changed = changed;
+  deferred_.CutBack(savepoint.deferred);
+}
+
+bool Transaction::CloseBlock(size_t block, bool undo) {
+  CHECK(block == savepoints_.size());
+  const bool alive = !kv_->dead();
+  if (alive && undo) GoBackTo(savepoints_.back());
+  if (alive) kv_->Release(savepoints_.back().token);
+  KeepSavepoints(block - 1);
+  return alive;
+}
+
+SqlResult<size_t> Transaction::RollbackTo(const std::string& name) {
+  for (size_t i = savepoints_.size(); i-- > 0;) {
+    if (savepoints_[i].name != name) continue;
+    if (kv_->dead()) {
+      return errors::SerializationFailure("the transaction cannot go on after this failure")
+          .WithHint("The transaction might succeed if retried.");
+    }
+    GoBackTo(savepoints_[i]);
+    KeepSavepoints(i + 1);
+    state_ = State::kExplicit;
+    return i + 1;
+  }
+  return errors::UndefinedSavepoint(name);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,94 @@
+#include "sql/session/statement_runner.h"
+
+#include <string>
+
+#include "sql/schema/schema_change.h"
+#include "sql/session/run/statement_scope.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+std::string NameInErrors(const StatementRow& row, const ast::Statement& statement) {
+  if (IsSchemaStatement(statement.kind)) return SchemaStatementTag(statement);
+  return std::string(row.name.empty() ? row.tag : row.name);
+}
+
+}  // namespace
+
+SqlStatus StatementRunner::CheckRules(const StatementRow& row, const StatementCall& call) const {
+  namespace rule = statement_rule;
+  const auto name = [&] { return NameInErrors(row, *call.tree()); };
+  if (row.Has(rule::kUnrestrictedOnly) && state_.settings().restricted()) {
+    return errors::InsufficientPrivilege("cannot execute " + name() +
+                                         " within security-restricted operation");
+  }
+  if (row.Has(rule::kWrites) && txn_.read_only()) return errors::ReadOnlyTransaction(name());
+  const bool outside = IsOutsideBlock(call, txn_);
+  if (row.Has(rule::kOutsideBlock) && !outside) return errors::ActiveTransaction(name());
+  if (row.Has(rule::kInsideBlock) && outside) {
+    return errors::Make(sqlstate::kNoActiveSqlTransaction,
+                        name() + " can only be used in transaction blocks");
+  }
+  return {};
+}
+
+Task<Outcome> StatementRunner::Dispatch(StatementRow row, const StatementCall* call) {
+  // Queries have no rule to check, and save a coroutine.
+  if (row.Has(statement_rule::kReplayable)) return row.handler(call, &parts_, row.tag);
+  return CheckAndDispatch(row, call);
+}
+
+Task<Outcome> StatementRunner::CheckAndDispatch(StatementRow row, const StatementCall* call) {
+  if (row.Has(statement_rule::kFlushes)) co_await call->out->PassThrough();
+  CO_RETURN_IF_ERROR(CheckRules(row, *call));
+  co_return co_await row.handler(call, &parts_, row.tag);
+}
+
+Task<Outcome> StatementRunner::Run(StatementCall call) {
+  const StatementRow row = RowOf(call);
+  if (txn_.failed() && !row.Has(statement_rule::kEndsFailedBlock)) {
+    co_return errors::InFailedTransaction();
+  }
+  StatementScope scope(&state_, &monitor_, &call, state_.Now());
+  txn_.Enter(state_.statement_micros());
+  // Rows that wait are printed with the settings that they were made under.
+  if (!state_.format_is_current()) co_await call.out->Flush();
+  state_.RefreshFormat();
+  state_.routines().BeginStatement();
+  txn_.ExpectQuery(call.is_cursor() ||
+                   (row.Has(statement_rule::kMayBeQuery) && call.only_queries_follow));
+  if (txn_.has_kv()) {
+    txn_.BeginKvIfNeeded()->ForgetError();
+    co_await txn_.AlignIsolation();
+  }
+  if (call.portal != nullptr) CO_RETURN_IF_ERROR(call.portal->CheckRunnable());
+  if (call.is_cursor()) call.portal->current = Batch();
+  txn_.BeginStatement();
+  call.may_commit = IsOutsideBlock(call, txn_) && txn_.statements() == 0;
+
+  Outcome outcome = co_await Dispatch(row, &call);
+
+  std::get<SessionCatalog*>(parts_)->Unload();
+  if (outcome.has_value() && !state_.identity().is_verified()) {
+    const SqlStatus verified = co_await state_.identity().Verify();
+    if (!verified.has_value()) {
+      call.out->TakeLastTag();
+      outcome = verified.error();
+    }
+  }
+  // The client of a simple query is told the columns of each attempt.
+  if (call.simple) call.statement->described = false;
+  if (!outcome.has_value()) {
+    scope.Fail();
+    co_return state_.ErrorForClient(outcome.error());
+  }
+  // A statement that has waited for a lock should see what the last holder has committed.
+  if (txn_.irreversible() && *outcome == ExecuteOutcome::kComplete) co_await txn_.DropUnusedKv();
+  scope.Succeed(state_.Now());
+  // Plans take more memory than trees, and a long string keeps its statements for a retry.
+  if (call.simple) call.statement->plan = nullptr;
+  co_return outcome;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,36 @@
+// StatementRunner: runs one statement within the session's transaction. It checks the rules of the
+// statement's row in the statement table, and calls its handler. Thread-compatible.
+#pragma once
+
+#include "sql/session/statement_table.h"
+
+namespace steno::sql {
+
+class StatementRunner final : public NestedRunner {
+ public:
+  // All outlive it.
+  StatementRunner(SessionParts parts, StatementMonitor* monitor)
+      : parts_(std::move(parts)),
+        state_(*std::get<SessionState*>(parts_)),
+        txn_(state_.txn()),
+        monitor_(*monitor) {}
+
+  // Runs a statement of the client once, and fills its totals. If it fails, the transaction stays
+  // as it is, for TxnDriver to decide.
+  Task<Outcome> Run(StatementCall call);
+  Task<Outcome> RunNested(const StatementCall* call) override {
+    return Dispatch(RowOf(*call), call);
+  }
+
+ private:
+  SqlStatus CheckRules(const StatementRow& row, const StatementCall& call) const;
+  Task<Outcome> Dispatch(StatementRow row, const StatementCall* call);
+  Task<Outcome> CheckAndDispatch(StatementRow row, const StatementCall* call);
+
+  const SessionParts parts_;
+  SessionState& state_;
+  Transaction& txn_;
+  StatementMonitor& monitor_;
+};
+
+}  // namespace steno::sql

@@ -1,0 +1,96 @@
+// ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
+#include "sql/catalog/initial_settings.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/settings/ignored_settings.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+using Whom = InitialSettings::Whom;
+
+SqlResult<DescriptorId> FindNamed(const Roles& roles, const std::string& name,
+                                  const Settings& settings) {
+  if (name == "current_user" || name == "current_role") return settings.user().id;
+  if (name == "session_user") return settings.session_user().id;
+  if (const RoleDescriptor* const role = roles.Find(std::string_view(name))) return role->id;
+  return errors::Make("42704", "role \"" + name + "\" does not exist");
+}
+
+SqlStatus CheckMayAlter(const Whom& whom, const ast::AlterSettingStatement& alter,
+                        const Roles& roles, DescriptorId user) {
+  if (roles.IsSuperuser(user)) return {};
+  if (whom.role != 0) {
+    if (roles.IsSuperuser(whom.role)) {
+      return errors::InsufficientPrivilege("must be superuser to alter superusers");
+    }
+    const RoleDescriptor* const own = roles.Find(user);
+    if (whom.role == user || (own != nullptr && own->creates_roles)) return {};
+    return errors::InsufficientPrivilege("permission denied");
+  }
+  if (whom.database == 0) {
+    return errors::InsufficientPrivilege("must be superuser to alter settings globally");
+  }
+  if (roles.OwnsPlace(user, whom.database)) return {};
+  return errors::InsufficientPrivilege("must be owner of database " + alter.database);
+}
+
+// `change` is a SET or RESET.
+SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std::string>* values,
+                        SessionState* state) {
+  if (change.kind == ast::StatementKind::kReset) {
+    const std::string& name = ast::As<ast::ResetStatement>(change).name;
+    if (name.empty()) {
+      values->clear();
+    } else {
+      values->erase(CanonicalSettingName(name));
+    }
+    return {};
+  }
+  const auto& set = ast::As<ast::SetStatement>(change);
+  const std::string name = CanonicalSettingName(set.name);
+  if (name == "role" || name == "session_authorization" || name.starts_with("transaction_")) {
+    return errors::FeatureNotSupported("sessions cannot begin with a value of parameter \"" + name +
+                                       "\"");
+  }
+  if (set.to_default) {
+    values->erase(name);
+    return {};
+  }
+  ASSIGN_OR_RETURN(const std::string text, TextOfSetting(set, state->settings()));
+  RETURN_IF_ERROR(state->settings().Check(name, text));
+  if (std::optional<SqlError> warning = WarningIfIgnored(name, text)) {
+    state->notices().Send(state->notices().client(), "WARNING", *warning);
+  }
+  (*values)[name] = text;
+  return {};
+}
+
+}  // namespace
+
+Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const StatementCall* call,
+                                SessionState* state) {
+  kv::Txn* const txn = state->txn().BeginKvIfNeeded();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await state->services().catalog->LoadRoles(txn));
+  Whom whom;
+  if (!alter->role.empty()) {
+    CO_ASSIGN_OR_RETURN(whom.role, FindNamed(*roles, alter->role, state->settings()));
+  }
+  if (!alter->database.empty()) {
+    std::string name = alter->database;
+    CO_ASSIGN_OR_RETURN(const auto database, co_await Catalog::FindDatabase(txn, std::move(name)));
+    if (!database.has_value()) co_return errors::UndefinedDatabase(alter->database);
+    whom.database = database->id;
+  }
+  CO_RETURN_IF_ERROR(CheckMayAlter(whom, *alter, *roles, state->settings().user().id));
+  CO_ASSIGN_OR_RETURN(InitialSettings settings,
+                      co_await LoadInitialSettings(txn, /*to_change=*/true));
+  std::map<std::string, std::string>& values = settings.all[whom];
+  CO_RETURN_IF_ERROR(ChangeInitial(*alter->change, &values, state));
+  if (values.empty()) settings.all.erase(whom);
+  PutInitialSettings(txn, settings);
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

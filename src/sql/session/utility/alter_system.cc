@@ -1,0 +1,126 @@
+// ALTER SYSTEM: writes the settings of the cluster (kv/api/cluster_settings.h).
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "base/check.h"
+#include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
+#include "sql/activity/cluster_view.h"
+#include "sql/catalog/catalog.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/settings/settings_table.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+struct Change {
+  const kv::ClusterSetting* setting;
+  std::optional<std::string> value;  // none: back to the default
+};
+
+SqlError NotOfTheCluster(const std::string& name) {
+  std::string names;
+  for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
+    names += (names.empty() ? "" : ", ") + std::string(setting->name);
+  }
+  return errors::FeatureNotSupported("ALTER SYSTEM does not change parameter \"" + name + "\"")
+      .WithHint("It changes what holds for the whole cluster: " + names +
+                ". For other parameters use SET, or the connection's options.");
+}
+
+SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter) {
+  std::vector<Change> changes;
+  if (alter.name.empty()) {
+    for (const kv::ClusterSetting* setting : kv::kClusterSettings) {
+      if (setting != &kv::kFormat) changes.push_back({setting, std::nullopt});
+    }
+    return changes;
+  }
+  const SettingDefinition* definition = FindSettingDefinition(alter.name);
+  if (definition == nullptr) return errors::UndefinedSetting(alter.name);
+  if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
+  const std::string newest = std::to_string(kv::kFormat.highest);
+  const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
+  // Scripts written for releases 0.2 and 0.3 name their formats.
+  const bool is_released = value == "5" || value == "6";
+  if (definition->cluster == &kv::kFormat && value != newest && !is_released) {
+    // What is written already cannot be taken back.
+    return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);
+  }
+  Change& change = changes.emplace_back(definition->cluster);
+  if (alter.values.empty()) return changes;
+  if (alter.values.size() > 1) {
+    return errors::InvalidParameterValue("SET " + definition->name + " takes only one argument");
+  }
+  ASSIGN_OR_RETURN(change.value, CanonicalSetting(*definition, alter.values[0].text));
+  return changes;
+}
+
+// 55000 where a node may not read the newest format, which is about to be written.
+SqlStatus CheckAllUpdated(const std::vector<Change>& changes, const SessionServices& services) {
+  const bool raises = std::ranges::any_of(
+      changes, [](const Change& change) { return change.setting == &kv::kFormat; });
+  if (!raises || services.cluster_view == nullptr) return {};
+  const std::vector<uint32_t> nodes = services.cluster_view->NotUpdated();
+  if (nodes.empty()) return {};
+  return errors::Make("55000", "node " + std::to_string(nodes[0]) +
+                                   " is of an earlier release, or does not answer")
+      .WithHint("Update it first, or take it out by steno node decommission.");
+}
+
+// Keeps the stored format if it is higher than the one in `changes`, and updates the change.
+Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, std::vector<Change>* changes) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ALTER SYSTEM"});
+  for (Change& change : *changes) {
+    kv::Key key = kv::keys::Setting(change.setting->name);
+    if (change.setting == &kv::kFormat) {
+      CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
+      int64_t before = 0;
+      int64_t after = 0;
+      const bool lowers = absl::SimpleAtoi(stored.value.value_or(""), &before) &&
+                          absl::SimpleAtoi(change.value.value_or(""), &after) && after < before;
+      if (lowers) change.value = stored.value;
+    }
+    if (change.value.has_value()) {
+      txn->Put(std::move(key), *change.value);
+    } else {
+      txn->Delete(std::move(key));
+    }
+  }
+  co_return co_await txn->Commit();
+}
+
+}  // namespace
+
+Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const StatementCall* call,
+                               const SessionServices* services, Identity* identity,
+                               Notices* notices) {
+  SqlStatus allowed =
+      co_await identity->CheckSuperuser("must be superuser to execute ALTER SYSTEM command");
+  CO_RETURN_IF_ERROR(allowed);
+  CO_ASSIGN_OR_RETURN(std::vector<Change> changes, ChangesOf(*alter));
+  CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services));
+  const std::optional<std::string> asked = changes[0].value;
+  const auto written = co_await Write(services->db, &changes);
+  if (!written.has_value()) co_return FromKvError(written.error());
+  if (changes[0].value != asked) {
+    notices->Send(
+        call->out, "NOTICE",
+        errors::Make("00000", "the cluster already has format " + changes[0].value.value_or("")));
+  }
+  // The other nodes hear of it in a moment.
+  for (const Change& change : changes) {
+    if (services->cluster_settings == nullptr) break;
+    int64_t value = change.setting->default_value;
+    if (change.value.has_value()) CHECK(absl::SimpleAtoi(*change.value, &value));
+    services->cluster_settings->Set(*change.setting, value);
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

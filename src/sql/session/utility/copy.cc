@@ -1,0 +1,117 @@
+// COPY: plans it and takes its locks. sql/copy exchanges the rows with the client.
+#include <fmt/format.h>
+
+#include "sql/copy/copy_plan.h"
+#include "sql/copy/copy_stream.h"
+#include "sql/services/statistics.h"
+#include "sql/session/state/statement_snapshot.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+SqlResult<CopyFormat> FormatOfStream(const ast::CopyStatement& copy) {
+  if (copy.endpoint == ast::CopyStatement::Endpoint::kStdio) return CopyFormatOf(copy);
+  return errors::FeatureNotSupported("COPY to or from a file of the server is not supported")
+      .WithHint("Use \\copy of the client.");
+}
+
+// Sets *relation if a table is copied.
+Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId* relation,
+                                    SessionState* state, SessionCatalog* catalog) {
+  PlanPtr plan;
+  std::vector<Dependency> dependencies;
+  const FormatSettings settings = state->format();
+  PlanOptions options;
+  options.settings = &settings;
+  options.parameters_allowed = false;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    if (!copy->table.has_value()) {
+      ASSIGN_OR_RETURN(plan, PlanStatement(*copy->query, options, view));
+      return {};
+    }
+    ASSIGN_OR_RETURN(plan, PlanCopyOfTable(*copy, options, view, relation));
+    dependencies = view->dependencies();
+    return {};
+  };
+  std::function<bool()> is_told = [] { return true; };
+  SqlStatus bound = co_await catalog->Bind(std::move(bind), std::move(is_told));
+  CO_RETURN_IF_ERROR(bound);
+  catalog->AddGuards(dependencies);
+  if (!plan->returns_rows) {
+    co_return errors::FeatureNotSupported("COPY query must have a RETURNING clause");
+  }
+  co_return plan;
+}
+
+}  // namespace
+
+Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
+                        SessionState* state, SessionCatalog* catalog, Portals* portals,
+                        QueryRunner* queries) {
+  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  CopySource source;
+  CO_ASSIGN_OR_RETURN(const PlanPtr plan,
+                      co_await PlanCopyTo(copy, &source.relation, state, catalog));
+  for (const OutputColumn& column : plan->columns) source.columns.push_back(column.name);
+  CO_RETURN_IF_ERROR(PlaceForced(*copy, source.columns, &format));
+  if (plan->tag != StatementTag::kSelect)
+    CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
+  CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution, co_await queries->Open(plan, {}));
+  source.settings = &state->format();
+  source.next = [&](Batch* batch) { return execution->Next(0, batch); };
+  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await CopyOut(std::move(source), std::move(format),
+                                                           call->out, &state->activity()));
+  call->out->OnComplete(fmt::format("COPY {}", rows));
+  co_return ExecuteOutcome::kComplete;
+}
+
+Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* call,
+                          SessionState* state, SessionCatalog* catalog, Portals* portals) {
+  CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  PlannedCopy plan;
+  ExprPtr condition;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(plan, PlanCopyFrom(*copy->table, copy->columns, /*by_user=*/true, view));
+    if (copy->where == nullptr) return {};
+    ASSIGN_OR_RETURN(condition,
+                     BindCopyCondition(*copy->where, *plan.insert->table, state->format(), view));
+    return {};
+  };
+  std::function<bool()> is_told = [] { return true; };
+  CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
+  CO_ASSIGN_OR_RETURN(const bool waited,
+                      co_await state->tables().UseForCopy(plan.insert->table, plan.dependencies));
+  // It may have waited for a schema change.
+  if (waited) CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
+  catalog->AddGuards(plan.dependencies);
+  std::vector<std::string> names;
+  std::vector<Type> types;
+  for (const int ordinal : plan.ordinals) {
+    const ColumnDescriptor& column = plan.insert->table->columns[static_cast<size_t>(ordinal)];
+    names.push_back(column.name);
+    types.push_back(column.type);
+  }
+  CO_RETURN_IF_ERROR(PlaceForced(*copy, names, &format));
+  CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
+  SqlStatus named = co_await catalog->LoadNamesFor(std::move(types));
+  CO_RETURN_IF_ERROR(named);
+  const LoadedCatalogPtr kept = state->names();  // triggers may load another
+  const FormatSettings settings = state->format();
+  EvalContext eval = state->NewEval(&settings);
+  ExecContext context;
+  context.eval = &eval;
+  state->PrepareExec(&context);
+  const StatementSnapshot snapshot(&state->txn(), NeedsSnapshot(plan));
+  CO_ASSIGN_OR_RETURN(const int64_t rows,
+                      co_await CopyIn(&plan, std::move(format), std::move(condition), &context,
+                                      call->out, &state->activity()));
+  if (const TablePtr& table = plan.insert->table; !IsTemporary(table->id)) {
+    state->services().statistics->NoteChanges(table, Statistics::Change::kInsert, rows);
+  }
+  call->out->OnComplete(fmt::format("COPY {}", rows));
+  co_return ExecuteOutcome::kComplete;
+}
+
+}  // namespace steno::sql

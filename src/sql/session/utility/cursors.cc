@@ -1,0 +1,172 @@
+// DECLARE, FETCH, MOVE and CLOSE. A cursor is a portal that SQL names; without SCROLL it goes
+// forward only.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/exec/change_queue.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/session/utility/scroll.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+SqlError ForwardOnly() {
+  return errors::Make("55000", "cursor can only scan forward")
+      .WithHint("Declare it with SCROLL option to enable backward scan.");
+}
+
+SqlError CannotBeRun(const Portal& portal) {
+  return errors::Make("55000", "portal \"" + portal.name + "\" cannot be run");
+}
+
+Batch LastRow(const Batch& batch) {
+  std::vector<Type> types;
+  for (size_t c = 0; c < batch.columns(); ++c) types.push_back(batch.column(c).type());
+  Batch last(types);
+  Row row;
+  for (size_t c = 0; c < batch.columns(); ++c) row.push_back(batch.Get(c, batch.rows() - 1));
+  last.AppendRow(std::move(row));
+  return last;
+}
+
+SqlStatus CheckDeclare(const ast::DeclareCursorStatement& declare, const PlannedStatement& plan,
+                       bool outside_block) {
+  if (declare.hold && !plan.read_only) {
+    return errors::FeatureNotSupported("DECLARE CURSOR WITH HOLD ... FOR UPDATE is not supported")
+        .WithDetail("Holdable cursors must be READ ONLY.");
+  }
+  if (HasChangesInWith(plan)) {
+    return errors::FeatureNotSupported(
+        "DECLARE CURSOR must not contain data-modifying statements in WITH");
+  }
+  if (declare.scroll.value_or(false) && !plan.read_only) {
+    return errors::FeatureNotSupported("DECLARE SCROLL CURSOR ... FOR UPDATE is not supported")
+        .WithDetail("Scrollable cursors must be READ ONLY.");
+  }
+  if (declare.binary) return errors::FeatureNotSupported("BINARY cursors are not supported");
+  if (outside_block && !declare.hold) {
+    return errors::Make(sqlstate::kNoActiveSqlTransaction,
+                        "DECLARE CURSOR can only be used in transaction blocks");
+  }
+  return {};
+}
+
+// Gives the rows, but for MOVE; how many they are. RELATIVE n gives the last of n, and n = 0 the
+// row that the cursor is on.
+Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cursor,
+                                   ResultBuffer* out) {
+  const bool relative = fetch->direction == ast::FetchStatement::Direction::kRelative;
+  const int64_t skipped = relative ? fetch->count - 1 : 0;
+  int64_t passed = 0;
+  int64_t given = 0;
+  if (fetch->count == 0 && !cursor->current.empty()) {
+    given = 1;
+    if (!fetch->move && !co_await out->OnRows(cursor->current)) co_return ClientGone();
+  }
+  while (!cursor->ended && passed < fetch->count) {
+    Batch batch;
+    const int64_t until = passed < skipped ? skipped : fetch->count;
+    const int64_t room = std::min<int64_t>(until - passed, kBatchRows);
+    CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(room, &batch));
+    if (!more) {
+      cursor->ended = true;
+      cursor->current = Batch();
+      break;
+    }
+    const auto rows = static_cast<int64_t>(batch.rows());
+    cursor->current = LastRow(batch);
+    if (passed >= skipped) given += rows;
+    if (passed >= skipped && !fetch->move && !co_await out->OnRows(batch)) {
+      cursor->execution->Fail();
+      co_return ClientGone();
+    }
+    passed += rows;
+    cursor->rows += rows;
+  }
+  co_return given;
+}
+
+}  // namespace
+
+Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const StatementCall* call,
+                           SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
+                           Portals* portals, QueryRunner* queries) {
+  // What it was described with may be outdated by now.
+  call->statement->plan = nullptr;
+  SqlStatus planned = co_await planner->EnsurePlan(call->statement.get(), /*tells=*/true);
+  CO_RETURN_IF_ERROR(planned);
+  auto statement = std::make_shared<PreparedStatement>();
+  statement->plan = call->statement->plan;
+  CO_RETURN_IF_ERROR(CheckDeclare(*declare, *statement->plan, IsOutsideBlock(*call, state->txn())));
+  if (portals->Find(declare->name) != nullptr) co_return errors::DuplicateCursor(declare->name);
+  statement->source = call->statement->source;
+  statement->made_micros = state->statement_micros();
+  statement->columns = ColumnsOf(*statement->plan);
+  statement->described = true;
+  statement->returns_rows = true;
+  // A cursor is opened at once: it shows what was there when it was declared.
+  Portal portal;
+  portal.name = declare->name;
+  portal.statement = statement;
+  portal.is_cursor = true;
+  portal.hold = declare->hold;
+  if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{};
+  auto execution =
+      co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
+  CO_RETURN_IF_ERROR(execution);
+  // What it shows is decided now, though it may be read much later.
+  if (state->txn().looks_again() && co_await catalog->IsOutdated(statement->plan.get())) {
+    co_return FromKvError(*state->txn().BeginKvIfNeeded()->error());
+  }
+  portal.execution = *std::move(execution);
+  portal.plan = statement->plan;
+  portals->Add(std::move(portal));
+  co_return SqlStatus();
+}
+
+Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
+                       Portals* portals) {
+  using Direction = ast::FetchStatement::Direction;
+  Portal* const found = portals->Find(fetch->cursor);
+  if (found == nullptr) co_return errors::UndefinedCursor(fetch->cursor);
+  Portal& cursor = *found;
+  if (cursor.execution == nullptr && !cursor.ended) {
+    co_return errors::FeatureNotSupported("FETCH from a portal is not supported");
+  }
+  const bool forward =
+      fetch->direction == Direction::kForward || fetch->direction == Direction::kRelative;
+  if (!cursor.scroll.has_value() && (!forward || fetch->count < 0)) co_return ForwardOnly();
+  if (cursor.active()) co_return CannotBeRun(cursor);
+  CO_RETURN_IF_ERROR(cursor.CheckRunnable());
+  const auto active = cursor.Activate();
+  if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
+  co_await call->out->PassThrough();
+  if (!fetch->move) call->out->OnColumns(cursor.columns());
+  int64_t given = 0;
+  if (cursor.scroll.has_value()) {
+    CO_ASSIGN_OR_RETURN(given, co_await FetchScrolled(fetch, &cursor, call->out));
+  } else {
+    CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
+  }
+  call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
+  co_return ExecuteOutcome::kComplete;
+}
+
+SqlStatus RunCloseCursor(const ast::CloseCursorStatement* close, const StatementCall* call,
+                         Portals* portals) {
+  if (close->name.empty()) {
+    portals->CloseCursors();
+    return {};
+  }
+  const Portal* const cursor = portals->Find(close->name);
+  if (cursor == nullptr) return errors::UndefinedCursor(close->name);
+  if (cursor->active()) {
+    return errors::Make("24000", "cannot drop active portal \"" + close->name + "\"");
+  }
+  portals->Erase(close->name);
+  return {};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,297 @@
+// SPLIT AT, UNSPLIT and SHOW RANGES: where the ranges of tables begin and end, and which nodes hold
+// them. A split moves no rows and is not part of a transaction.
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <span>
+#include <utility>
+
+#include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
+#include "sql/binder/standalone.h"
+#include "sql/catalog/border_names.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/temporary.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/types/errors.h"
+#include "sql/types/row_codec.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+// What one statement may ask for. Each costs a round of consensus.
+constexpr size_t kSplitPointsMax = 1000;
+
+// An index, and whether its table as a whole was named.
+struct Place {
+  TablePtr table;
+  const IndexDescriptor* index = nullptr;
+  bool whole_table = false;
+
+  kv::Span span() const {
+    return whole_table ? kv::keys::TableSpan(table->id) : kv::keys::IndexSpan(table->id, index->id);
+  }
+};
+
+SqlError IsInNoRange(const std::string& table) {
+  return errors::Make(sqlstate::kWrongObjectType,
+                      "\"" + table + "\" is a temporary table, which is in no range");
+}
+
+SqlResult<Place> FindPlace(const ast::QualifiedName& name, ast::ObjectType object,
+                           const std::string& database, const LoadedCatalog& catalog) {
+  const bool index_wanted = object == ast::ObjectType::kIndex;
+  if (!name.catalog.empty() && name.catalog != database) {
+    return errors::FeatureNotSupported("cross-database references are not implemented: \"" +
+                                       name.catalog + "." + name.schema + "." + name.name + "\"");
+  }
+  std::string path = QuoteIdentifier(name.name);
+  if (!name.schema.empty()) path = QuoteIdentifier(name.schema) + "." + path;
+  ASSIGN_OR_RETURN(const uint32_t oid, catalog.functions->OidOf(TypeId::kRegClass, path));
+  for (const TablePtr& table : catalog.snapshot->tables) {
+    if (table->id == oid) {
+      if (index_wanted) return errors::WrongObjectType(name.name, "an index");
+      if (IsTemporary(table->id)) return IsInNoRange(table->name);
+      return Place{.table = table, .index = &table->primary(), .whole_table = true};
+    }
+    for (const IndexDescriptor& index : table->indexes) {
+      if (index.oid != oid) continue;
+      if (!index_wanted) return errors::WrongObjectType(name.name, "a table");
+      if (IsTemporary(table->id)) return IsInNoRange(table->name);
+      return Place{.table = table, .index = &index};
+    }
+  }
+  if (oid >= kFirstUserId) {
+    return errors::WrongObjectType(name.name, index_wanted ? "an index" : "a table");
+  }
+  return errors::InsufficientPrivilege("permission denied: \"" + name.name +
+                                       "\" is a system catalog");
+}
+
+// Whether a point can be one of the index: how many columns it may have.
+SqlStatus CheckPoints(const ast::SplitAtStatement& split, const Place& place) {
+  const TableDescriptor& table = *place.table;
+  const IndexDescriptor& index = *place.index;
+  if (index.primary && table.HasHiddenKey() && !split.points.empty()) {
+    return errors::FeatureNotSupported("table \"" + table.name +
+                                       "\" has no primary key to be split by")
+        .WithHint("Add one, or split an index of the table.");
+  }
+  if (split.points.size() > kSplitPointsMax) {
+    return errors::ProgramLimitExceeded("SPLIT AT takes no more than " +
+                                        std::to_string(kSplitPointsMax) + " points");
+  }
+  for (const ast::ExprList& point : split.points) {
+    if (point.size() <= index.columns.size()) continue;
+    return errors::SyntaxError(
+        "SPLIT AT has more values than index \"" + index.name + "\" has columns",
+        point[index.columns.size()]->position);
+  }
+  return {};
+}
+
+const ColumnDescriptor& ColumnAt(const Place& place, size_t part) {
+  const int ordinal = place.table->OrdinalOf(place.index->columns[part].column_id);
+  return place.table->columns[static_cast<size_t>(ordinal)];
+}
+
+bool HasPlacement(const kv::ClusterSettings* cluster) {
+  return cluster != nullptr && kv::HasFormat(*cluster, kv::ClusterFormat::kPlacement);
+}
+
+SqlStatus CheckFormatFor(const ast::SplitAtStatement& split, const kv::ClusterSettings* cluster) {
+  const auto needed =
+      split.unsplit ? kv::ClusterFormat::kPlacement : kv::ClusterFormat::kSeveralRanges;
+  if (cluster == nullptr || !cluster->known() || kv::HasFormat(*cluster, needed)) return {};
+  return errors::Make("55000", "the cluster still writes what its earlier release can read")
+      .WithHint(std::string("Once all nodes run this release, steno cluster finalize lets ") +
+                (split.unsplit ? "ranges be merged." : "tables be split."));
+}
+
+// If `records`, also marks the boundaries as kept.
+Task<SqlStatus> SplitAtAll(kv::Db* db, std::vector<kv::Key> keys, bool records,
+                           const std::function<SqlStatus()>* go_on) {
+  // The planner makes a recorded boundary that is missing, so a cancelled statement must not have
+  // recorded many.
+  constexpr size_t kRecordedTogether = 16;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    CO_RETURN_IF_ERROR((*go_on)());
+    if (records && i % kRecordedTogether == 0) {
+      const auto next = std::span(keys).subspan(i, std::min(kRecordedTogether, keys.size() - i));
+      std::vector<kv::Key> batch(next.begin(), next.end());
+      const auto written = co_await kv::WriteBoundaryRecords(db, std::move(batch), /*kept=*/true);
+      if (!written.has_value()) co_return FromKvError(written.error());
+    }
+    const auto done = co_await db->SplitAt(keys[i]);
+    if (!done.has_value()) co_return FromKvError(done.error());
+  }
+  co_return SqlStatus();
+}
+
+// Lets the planner merge at these keys; if there are none, at all boundaries inside `span`.
+Task<SqlStatus> Unsplit(kv::Db* db, kv::Span span, std::vector<kv::Key> keys) {
+  if (keys.empty()) {
+    const auto ranges = co_await db->Ranges(span);
+    if (!ranges.has_value()) co_return FromKvError(ranges.error());
+    for (const kv::RangeInfo& range : *ranges) {
+      if (range.span.start >= span.start) keys.push_back(range.span.start);
+    }
+  }
+  const auto written = co_await kv::WriteBoundaryRecords(db, std::move(keys), /*kept=*/false);
+  if (!written.has_value()) co_return FromKvError(written.error());
+  co_return SqlStatus();
+}
+
+Datum Number(uint64_t value) {
+  return Datum::Int(static_cast<int64_t>(value));
+}
+
+// The first key of the range that the point begins.
+Task<SqlResult<kv::Key>> SplitKey(const ast::ExprList* point, Place place, SessionState* state,
+                                  SessionCatalog* catalog) {
+  EvalContext eval = state->NewEval();
+  kv::Key key = kv::keys::IndexPrefix(place.table->id, place.index->id);
+  for (size_t i = 0; i < point->size(); ++i) {
+    const ColumnDescriptor& column = ColumnAt(place, i);
+    ExprPtr expr;
+    std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+      ASSIGN_OR_RETURN(expr, BindConstantExpr(*(*point)[i], column.type, state->format(), view));
+      return {};
+    };
+    SqlStatus bound = co_await catalog->Bind(std::move(bind));
+    CO_RETURN_IF_ERROR(bound);
+    CO_ASSIGN_OR_RETURN(const Datum value, EvaluateConstant(*expr, eval));
+    if (value.is_null() && column.not_null) {
+      co_return errors::NullNotAllowed("column \"" + column.name + "\" is never null")
+          .At((*point)[i]->position);
+    }
+    EncodeKeyColumn(column.type, value, place.index->columns[i].descending, &key);
+  }
+  co_return key;
+}
+
+// The keys that the statement asks for, if the user may know what is in them.
+Task<SqlResult<kv::Span>> SpanToShow(const ast::ShowRangesStatement* show,
+                                     const LoadedCatalog* loaded, SessionState* state) {
+  if (show->name.name.empty()) {
+    SqlStatus allowed = co_await state->identity().CheckSuperuser(
+        "must be superuser or have privileges of pg_monitor to see all ranges", kMonitorRole);
+    CO_RETURN_IF_ERROR(allowed);
+    co_return kv::Span{kv::keys::kGlobalMin, kv::keys::kGlobalMax};
+  }
+  CO_ASSIGN_OR_RETURN(const Place place,
+                      FindPlace(show->name, show->object, state->database().name, *loaded));
+  // Borders are values of rows.
+  CO_ASSIGN_OR_RETURN(
+      const std::optional<bool> may_read,
+      loaded->functions->HasPrivilege({.oid = place.table->id, .privileges = "SELECT"}));
+  if (!may_read.value_or(false)) {
+    co_return errors::InsufficientPrivilege("permission denied for table " + place.table->name);
+  }
+  // Policies may hide some of those.
+  const CatalogSnapshot& catalog = *loaded->snapshot;
+  if (catalog.AccessOf(place.table->id).row_security &&
+      !catalog.roles->Inherits(state->settings().user().id, place.table->owner)) {
+    SqlStatus allowed = co_await state->identity().CheckSuperuser(
+        "must be superuser or have privileges of pg_monitor to see ranges of a table with "
+        "row-level security",
+        kMonitorRole);
+    CO_RETURN_IF_ERROR(allowed);
+  }
+  co_return place.span();
+}
+
+}  // namespace
+
+std::vector<ResultColumn> RangeColumns() {
+  return {{.name = "range_id", .type = Type{TypeId::kInt8}},
+          {.name = "start_key", .type = Type{TypeId::kText}},
+          {.name = "end_key", .type = Type{TypeId::kText}},
+          {.name = "size_bytes", .type = Type{TypeId::kInt8}},
+          {.name = "leaseholder", .type = Type{TypeId::kInt4}},
+          {.name = "replicas", .type = Type{TypeId::kInt4Array}}};
+}
+
+Task<SqlStatus> RunSplitAt(const ast::SplitAtStatement* split, const StatementCall* call,
+                           SessionState* state, SessionCatalog* catalog) {
+  const bool of_index = split->object == ast::ObjectType::kIndex;
+  CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->LoadNames());
+  SqlResult<Place> place = FindPlace(split->name, split->object, state->database().name, *loaded);
+  const bool skips =
+      split->if_exists && !place.has_value() && place.error().sqlstate == sqlstate::kUndefinedTable;
+  if (skips) {
+    SqlError notice = place.error();
+    notice.message += ", skipping";
+    notice.sqlstate = "00000";
+    state->notices().Send(call->out, "NOTICE", notice);
+    co_return SqlStatus();
+  }
+  CO_RETURN_IF_ERROR(place);
+  if (!loaded->snapshot->roles->Inherits(state->settings().user().id, place->table->owner)) {
+    co_return errors::InsufficientPrivilege(
+        "must be owner of " +
+        (of_index ? "index " + place->index->name : "table " + place->table->name));
+  }
+  CO_RETURN_IF_ERROR(CheckPoints(*split, *place));
+  CO_RETURN_IF_ERROR(CheckFormatFor(*split, state->services().cluster_settings));
+  std::vector<kv::Key> keys;
+  for (const ast::ExprList& point : split->points) {
+    CO_ASSIGN_OR_RETURN(keys.emplace_back(), co_await SplitKey(&point, *place, state, catalog));
+  }
+  const kv::Span span = place->span();
+  const std::function<SqlStatus()> go_on = [state] { return state->CheckGoOn(); };
+  if (split->unsplit) {
+    CO_RETURN_IF_ERROR(co_await Unsplit(state->services().db, span, std::move(keys)));
+  } else {
+    const bool records = HasPlacement(state->services().cluster_settings);
+    CO_RETURN_IF_ERROR(co_await SplitAtAll(state->services().db, std::move(keys), records, &go_on));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RunShowRanges(const ast::ShowRangesStatement* show, const StatementCall* call,
+                              SessionState* state, SessionCatalog* catalog) {
+  CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->LoadNames());
+  CO_ASSIGN_OR_RETURN(const kv::Span span, co_await SpanToShow(show, loaded.get(), state));
+  const auto ranges = co_await state->services().db->Ranges(span);
+  if (!ranges.has_value()) co_return FromKvError(ranges.error());
+  std::map<DescriptorId, TablePtr> tables;
+  for (const TablePtr& table : loaded->snapshot->tables) tables[table->id] = table;
+  const NamedTableById find = [&](DescriptorId id) -> std::optional<NamedTable> {
+    const auto it = tables.find(id);
+    if (it == tables.end()) return std::nullopt;
+    const std::optional<std::string> name = loaded->functions->NameOf(TypeId::kRegClass, id);
+    return NamedTable{it->second, name.value_or(it->second->name)};
+  };
+  // NULL where the range goes on beyond what was asked for: its border is a value of another
+  // table's rows, which the user may not be allowed to read.
+  const auto border = [&](const kv::Key& key) {
+    const bool none = key <= span.start || key >= span.end;
+    return none ? Datum::Null() : Datum::String(BorderName(key, find, state->format()));
+  };
+  const std::vector<ResultColumn> columns = RangeColumns();
+  std::vector<Type> types;
+  types.reserve(columns.size());
+  for (const ResultColumn& column : columns) types.push_back(column.type);
+  call->out->OnColumns(columns);
+  Batch batch(types);
+  for (const kv::RangeInfo& range : *ranges) {
+    std::vector<Datum> nodes;
+    nodes.reserve(range.replicas.size());
+    for (const kv::NodeId node : range.replicas) nodes.push_back(Number(node.value()));
+    std::ranges::sort(nodes, {}, &Datum::as_int);
+    batch.AppendRow({Number(range.id.value()), border(range.span.start), border(range.span.end),
+                     Datum::Int(range.bytes),
+                     range.leaseholder.valid() ? Number(range.leaseholder.value()) : Datum::Null(),
+                     Datum::FromArray(ArrayValue::Of(TypeId::kInt4, std::move(nodes)))});
+    if (!batch.full()) continue;
+    if (!co_await call->out->OnRows(batch)) break;
+    batch.Clear();
+  }
+  if (!batch.empty()) co_await call->out->OnRows(batch);
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

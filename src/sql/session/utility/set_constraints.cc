@@ -1,0 +1,86 @@
+// SET CONSTRAINTS: when foreign keys are checked, and constraint triggers fire.
+#include <algorithm>
+
+#include "sql/session/utility/handlers.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// The constraints of that name in the database.
+SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
+                                                    DescriptorId schema, const std::string& name) {
+  std::vector<DescriptorId> found;
+  bool deferrable = true;
+  for (const TablePtr& table : snapshot.tables) {
+    if (table->schema_id != schema) continue;
+    for (const ConstraintDescriptor& constraint : table->constraints) {
+      if (constraint.name != name) continue;
+      deferrable = deferrable && constraint.deferrable;
+      found.push_back(constraint.oid);
+    }
+    for (const TriggerDescriptor& trigger : table->triggers) {
+      if (!trigger.constraint || trigger.name != name) continue;
+      deferrable = deferrable && trigger.deferrable;
+      found.push_back(trigger.oid);
+    }
+  }
+  if (!deferrable) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        "constraint \"" + name + "\" is not deferrable");
+  }
+  return found;
+}
+
+// Returns the constraints of that name in the first schema that has any.
+SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
+                                                    const CatalogScope& scope,
+                                                    const ast::QualifiedName& name) {
+  std::vector<std::string> schemas = {name.schema};
+  if (name.schema.empty()) {
+    schemas = scope.search_path;
+    // Earlier releases also find constraints outside the search path.
+    for (const SchemaDescriptor& schema : snapshot.schemas) schemas.push_back(schema.name);
+  }
+  for (const std::string& schema : schemas) {
+    const auto it = std::ranges::find_if(snapshot.schemas, [&](const SchemaDescriptor& one) {
+      return one.database_id == scope.database_id && one.name == schema;
+    });
+    if (it == snapshot.schemas.end()) {
+      if (!name.schema.empty()) return errors::UndefinedSchema(schema);
+      continue;
+    }
+    ASSIGN_OR_RETURN(std::vector<DescriptorId> found, FindDeferrable(snapshot, it->id, name.name));
+    if (!found.empty()) return found;
+  }
+  return errors::Make(sqlstate::kUndefinedObject,
+                      "constraint \"" + name.name + "\" does not exist");
+}
+
+}  // namespace
+
+Task<SqlStatus> RunSetConstraints(const ast::SetConstraintsStatement* set,
+                                  const StatementCall* call, SessionState* state,
+                                  SessionCatalog* catalog, Committer* committer) {
+  WarnOutsideBlock("SET CONSTRAINTS", *call, state);
+  if (set->names.empty()) {
+    state->txn().deferred().SetAll(set->deferred);
+  } else {
+    CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->Load());
+    for (const ast::QualifiedName& name : set->names) {
+      CO_ASSIGN_OR_RETURN(const std::vector<DescriptorId> found,
+                          FindDeferrable(*loaded->snapshot, state->Scope(), name));
+      for (const DescriptorId constraint : found)
+        state->txn().deferred().Set(constraint, set->deferred);
+    }
+  }
+  if (!set->deferred) {
+    SqlStatus fired = co_await state->routines().FireDeferred(/*at_commit=*/false);
+    CO_RETURN_IF_ERROR(fired);
+    SqlStatus checked = co_await committer->CheckDeferred(state->txn().deferred().Due());
+    CO_RETURN_IF_ERROR(checked);
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,126 @@
+#include "sql/session/utility/source_queries.h"
+
+#include <algorithm>
+
+#include "sql/catalog/stored_query.h"
+#include "sql/exec/row_writer.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// Full rows of the table for those of the query. REQUIRES: so many hidden keys are reserved.
+std::vector<Row> RowsFor(const Batch& batch, const PlannedCopy& target, FunctionHost* session) {
+  const TableDescriptor& table = *target.insert->table;
+  std::vector<Row> rows;
+  for (size_t i = 0; i < batch.rows(); ++i) {
+    Row& row = rows.emplace_back(table.columns.size());
+    Row given = batch.GetRow(i);
+    for (size_t k = 0; k < given.size(); ++k) {
+      row[static_cast<size_t>(target.ordinals[k])] = std::move(given[k]);
+    }
+    for (size_t k = 0; k < row.size(); ++k) {
+      const ColumnDescriptor& column = table.columns[k];
+      if (column.hidden && !column.computed) row[k] = Datum::Int(session->NextRowId());
+    }
+  }
+  return rows;
+}
+
+// What is read once may use parameters and the variables of a function; a view may not.
+bool TakesValues(const ast::Statement& statement) {
+  return statement.kind == ast::StatementKind::kCreateTableAs &&
+         !ast::As<ast::CreateTableAsStatement>(statement).materialized_view;
+}
+
+}  // namespace
+
+Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* call,
+                                                           const ast::Statement* statement) {
+  Source source;
+  if (statement->kind == ast::StatementKind::kExecute) {
+    const auto* execute = &ast::As<ast::ExecuteStatement>(*statement);
+    CO_ASSIGN_OR_RETURN(const PreparedPtr prepared, statements_.Get(execute->name));
+    SqlStatus planned = co_await planner_.EnsurePlan(prepared.get(), /*tells=*/true);
+    CO_RETURN_IF_ERROR(planned);
+    source.plan = prepared->plan;
+    CO_ASSIGN_OR_RETURN(source.parameters, co_await planner_.ArgumentsOf(execute, prepared));
+  } else {
+    const FormatSettings settings = state_.format();
+    PlanOptions options;
+    options.settings = &settings;
+    const PreparedStatement& whole = *call->statement;
+    const bool takes_values = TakesValues(*whole.statement());
+    options.parameters_allowed = takes_values && whole.takes_parameters;
+    if (takes_values) options.variables = whole.variables;
+    options.parameter_types = whole.declared;
+    if (!whole.parameters.empty()) options.parameter_types.clear();
+    for (const Type& type : whole.parameters) options.parameter_types.push_back(type.id);
+    std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+      ASSIGN_OR_RETURN(source.plan, PlanStatement(*statement, options, view));
+      return {};
+    };
+    std::function<bool()> is_told = [] { return true; };
+    SqlStatus bound = co_await catalog_.Bind(std::move(bind), std::move(is_told));
+    CO_RETURN_IF_ERROR(bound);
+    if (takes_values) {
+      source.parameters = whole.ValuesOr(call->parameters);
+    }
+  }
+  if (source.plan->tag != StatementTag::kSelect) {
+    co_return errors::Make(sqlstate::kWrongObjectType, "prepared statement is not a SELECT");
+  }
+  co_return source;
+}
+
+Task<SqlResult<std::vector<ViewDescriptor::Column>>> SourceQueries::Describe(
+    const StatementCall* call, const ast::Statement* statement) {
+  CO_ASSIGN_OR_RETURN(const Source source, co_await Plan(call, statement));
+  std::vector<ViewDescriptor::Column> columns;
+  for (const OutputColumn& column : source.plan->columns) {
+    columns.push_back({column.name, column.type});
+  }
+  co_return columns;
+}
+
+Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
+                                               const ast::Statement* statement,
+                                               DescriptorId table) {
+  CO_ASSIGN_OR_RETURN(Source source, co_await Plan(call, statement));
+  PlannedCopy target;
+  ast::QualifiedName name;
+  name.schema = kByIdSchema;
+  name.name = std::to_string(table);
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    ASSIGN_OR_RETURN(target, PlanCopyFrom(name, {}, /*by_user=*/false, view));
+    return {};
+  };
+  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+  CO_RETURN_IF_ERROR(bound);
+  CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,
+                      co_await queries_.Open(source.plan, std::move(source.parameters)));
+  const FormatSettings settings = state_.format();
+  EvalContext eval = state_.NewEval(&settings);
+  ExecContext context;
+  context.eval = &eval;
+  state_.PrepareExec(&context);
+  RowWriter writer(*target.insert, &context);
+  for (;;) {
+    Batch batch;
+    SqlResult<bool> more = co_await execution->Next(0, &batch);
+    CO_RETURN_IF_ERROR(more);
+    if (!*more) break;
+    SqlStatus reserved = co_await state_.row_ids().Reserve(static_cast<int64_t>(batch.rows()));
+    CO_RETURN_IF_ERROR(reserved);
+    std::vector<Row> rows = RowsFor(batch, target, state_.host());
+    SqlStatus computed = co_await writer.ComputeWithCalls(&rows);
+    CO_RETURN_IF_ERROR(computed);
+    SqlStatus written = co_await writer.Insert(std::move(rows));
+    CO_RETURN_IF_ERROR(written);
+  }
+  SqlStatus flushed = co_await writer.Finish();
+  CO_RETURN_IF_ERROR(flushed);
+  co_return writer.inserted();
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,49 @@
+// Statements that do nothing here, or are refused.
+#include <fmt/format.h>
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "sql/session/utility/handlers.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// DROP .. IF EXISTS of what cannot exist here, as scripts begin with.
+std::vector<SqlError> NoticesOfAbsent(const ast::UnsupportedStatement& drop) {
+  std::string object = drop.feature.substr(std::string_view("DROP ").size());
+  for (char& c : object) c = absl::ascii_tolower(c);
+  if (object == "statistics") object += " object";
+  const bool has_arguments = object == "aggregate" || object == "operator";
+  std::vector<SqlError> notices;
+  for (const std::string& name : drop.absent) {
+    notices.push_back(errors::Make(
+        "00000", has_arguments ? fmt::format("{} {} does not exist, skipping", object, name)
+                               : fmt::format("{} \"{}\" does not exist, skipping", object, name)));
+  }
+  return notices;
+}
+
+}  // namespace
+
+Task<Outcome> RunUnsupported(const ast::UnsupportedStatement* statement, const StatementCall* call,
+                             Notices* notices) {
+  const std::string& feature = statement->feature;
+  if (!statement->absent.empty()) {
+    for (const SqlError& notice : NoticesOfAbsent(*statement))
+      notices->Send(call->out, "NOTICE", notice);
+    call->out->OnComplete(feature);
+    co_return ExecuteOutcome::kComplete;
+  }
+  // These only tune PostgreSQL's storage and planner.
+  if (feature == "CLUSTER" || feature.ends_with(" STATISTICS")) {
+    notices->Send(call->out, "NOTICE", errors::Make("00000", feature + " has no effect in Steno"));
+    call->out->OnComplete(feature.starts_with("COMMENT") ? "COMMENT" : feature);
+    co_return ExecuteOutcome::kComplete;
+  }
+  co_return errors::FeatureNotSupported(feature + " is not supported");
+}
+
+}  // namespace steno::sql

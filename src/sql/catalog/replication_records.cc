@@ -261,11 +261,6 @@ Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid
                                       &ReplicationRecords::origins, /*lock=*/true);
 }
 
-Task<SqlResult<std::optional<Origin>>> ReadOrigin(kv::Txn* txn, DescriptorId oid) {
-  return GetReplicationRecord<Origin>(txn, ReplicationKey("origin", oid),
-                                      &ReplicationRecords::origins, /*lock=*/false);
-}
-
 Task<SqlResult<std::optional<SubscriptionWorker>>> LockWorker(kv::Txn* txn, DescriptorId oid) {
   return GetReplicationRecord<SubscriptionWorker>(txn, ReplicationKey("worker", oid),
                                                   &ReplicationRecords::workers, /*lock=*/true);

@@ -149,7 +149,6 @@ void PutCapture(kv::Txn* txn, DescriptorId database, std::optional<Capture> capt
 
 Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid);
 Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid);
-Task<SqlResult<std::optional<Origin>>> ReadOrigin(kv::Txn* txn, DescriptorId oid);
 Task<SqlResult<std::optional<SubscriptionWorker>>> LockWorker(kv::Txn* txn, DescriptorId oid);
 void PutSubscription(kv::Txn* txn, const Subscription& subscription);
 void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin);

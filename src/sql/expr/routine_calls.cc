@@ -89,10 +89,6 @@ SqlError RoutineAwaited() {
   return errors::Make(kAwaited, "a function has to be called first");
 }
 
-bool IsRoutineAwaited(const SqlError& error) {
-  return error.sqlstate == kAwaited;
-}
-
 const FunctionDef* RoutineFunction(bool strict, bool returns_set) {
   return &AllDefinitions().all[(returns_set ? 2 : 0) + (strict ? 1 : 0)];
 }

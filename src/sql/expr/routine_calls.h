@@ -26,7 +26,6 @@ class RoutineCalls {
 
 // Never reaches a client.
 SqlError RoutineAwaited();
-bool IsRoutineAwaited(const SqlError& error);
 
 // The definition for a function of this kind. All are volatile to the planner, so that they stay
 // where somebody waits for them.

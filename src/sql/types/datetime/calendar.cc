@@ -70,17 +70,8 @@ CivilTime CivilFromTimestamp(int64_t micros) {
   return t;
 }
 
-int64_t TimestampFromCivil(const CivilTime& t) {
-  return DaysFromCivil(t.year, t.month, t.day) * kMicrosPerDay + t.hour * kMicrosPerHour +
-         t.minute * kMicrosPerMinute + t.second * kMicrosPerSecond + t.micros;
-}
-
 absl::Time ToAbslTime(int64_t timestamptz) {
   return absl::FromUnixSeconds(kPostgresEpochUnixSeconds) + absl::Microseconds(timestamptz);
-}
-
-int64_t FromAbslTime(absl::Time time) {
-  return absl::ToUnixMicros(time) - kPostgresEpochUnixSeconds * kMicrosPerSecond;
 }
 
 int32_t ZoneOffsetAt(int64_t timestamptz, const absl::TimeZone& zone) {

@@ -56,7 +56,6 @@ int DaysInMonth(int64_t year, int month);
 bool IsLeapYear(int64_t year);
 // REQUIRES: the timestamp is finite.
 CivilTime CivilFromTimestamp(int64_t micros);
-int64_t TimestampFromCivil(const CivilTime& t);
 
 inline bool IsFiniteDate(int64_t d) {
   return d != kDateNegInfinity && d != kDateInfinity;
@@ -72,8 +71,6 @@ inline bool IsValidTimestamp(int64_t t) {
 }
 
 absl::Time ToAbslTime(int64_t timestamptz);
-// Microseconds since the Postgres epoch.
-int64_t FromAbslTime(absl::Time time);
 
 // Seconds east of UTC that `zone` has at the moment, or at the local time. Local times that a
 // transition skips are read with the offset before it, repeated ones with the offset after it.

@@ -151,10 +151,6 @@ bool DecodeNumericKey(std::string_view* in, Numeric* v) {
   return true;
 }
 
-bool IsSmallNumeric(const Numeric& v) {
-  return A::IsSmall(v);
-}
-
 void WriteSmallNumeric(const Numeric& v, ByteWriter* out) {
   out->Varint(static_cast<uint64_t>(v.scale()));
   out->SignedVarint(A::Small(v));

@@ -20,6 +20,5 @@ void WriteSmallNumeric(const Numeric& v, ByteWriter* out);
 bool ReadSmallNumeric(ByteReader* in, Numeric* v);
 void WriteBigNumeric(const Numeric& v, ByteWriter* out);
 bool ReadBigNumeric(ByteReader* in, Numeric* v);
-bool IsSmallNumeric(const Numeric& v);
 
 }  // namespace steno::sql

@@ -9,6 +9,7 @@
 // nothing and a long one touches its shared counter seldom. The pool counts; it allocates nothing.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 
@@ -25,7 +26,9 @@ class MemoryPool {
   // The same up to overdraft_limit_bytes(), for memory that cannot be spilled. Sorts and joins fill
   // the pool before they spill, and must not make every large value fail meanwhile.
   bool TryOverdraw(int64_t bytes) { return TryTakeWithin(bytes, overdraft_limit_bytes()); }
-  int64_t overdraft_limit_bytes() const { return limit_bytes_ + limit_bytes_ / 2; }
+  int64_t overdraft_limit_bytes() const {
+    return limit_bytes_ + std::min(limit_bytes_ / 2, INT64_MAX - limit_bytes_);
+  }
   void GiveBack(int64_t bytes) { used_bytes_.fetch_sub(bytes, std::memory_order_relaxed); }
   int64_t used_bytes() const { return used_bytes_.load(std::memory_order_relaxed); }
   int64_t limit_bytes() const { return limit_bytes_; }

@@ -11,6 +11,12 @@ namespace {
 
 constexpr int64_t kChunk = MemoryShare::kChunkBytes;
 
+TEST(MemoryPoolTest, APoolWithoutALimitMayBeOverdrawn) {
+  MemoryPool pool(INT64_MAX);
+  EXPECT_TRUE(pool.TryOverdraw(1));
+  pool.GiveBack(1);
+}
+
 TEST(MemoryPool, GivesUpToItsLimit) {
   MemoryPool pool(10);
   EXPECT_TRUE(pool.TryTake(7));

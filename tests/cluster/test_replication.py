@@ -327,6 +327,13 @@ class ReplicationTest(unittest.TestCase):
         for text in ("collation en-US", "may not publish table public.t", "password of role mover"):
             self.assertIn(text, report)
 
+    def test_migrate_does_not_skip_a_restrictive_policy(self) -> None:
+        r.rows(self.pg, """
+            CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+            CREATE POLICY everyone ON t USING (true);
+            CREATE POLICY cheap ON t AS RESTRICTIVE USING (id::money < 2::money)""")
+        self.assertIn("has 0 restrictive policies", self.migrate(1, "--skip-unsupported"))
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

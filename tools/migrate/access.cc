@@ -65,7 +65,12 @@ constexpr char kAllowed[] = R"(
     UNION ALL SELECT name, 'is owned by a superuser'
       FROM o JOIN pg_roles r ON r.oid = owner WHERE rolsuper
     UNION ALL SELECT 'relation ' || oid::regclass::text, 'has no row security' FROM pg_class
-     WHERE relkind IN ('r', 'p') AND NOT relrowsecurity AND relnamespace IN (SELECT oid FROM n))";
+     WHERE relkind IN ('r', 'p') AND NOT relrowsecurity AND relnamespace IN (SELECT oid FROM n)
+    UNION ALL SELECT 'relation ' || c.oid::regclass::text, 'has '
+           || (SELECT count(*) FROM pg_policy WHERE polrelid = c.oid AND NOT polpermissive)
+           || ' restrictive policies' || CASE WHEN relforcerowsecurity THEN ''
+                                              ELSE ' and exempts its owner from row security' END
+      FROM pg_class c WHERE relrowsecurity AND relnamespace IN (SELECT oid FROM n))";
 
 // Only a superuser can read the verifiers. Returns an empty string if there is none to copy.
 absl::StatusOr<std::string> ScramVerifierOf(Database& source, const std::string& role) {

@@ -334,6 +334,15 @@ class ReplicationTest(unittest.TestCase):
             CREATE POLICY cheap ON t AS RESTRICTIVE USING (id::money < 2::money)""")
         self.assertIn("has 0 restrictive policies", self.migrate(1, "--skip-unsupported"))
 
+    def test_migrate_keeps_the_stronger_isolation_level(self) -> None:
+        setting = "default_transaction_isolation"
+        r.rows(self.pg, f"""
+            CREATE TABLE t (id int PRIMARY KEY); ALTER DATABASE {self.name} SET {setting} = 'repeatable read';
+            ALTER ROLE root IN DATABASE {self.name} SET {setting} = 'read committed'""")
+        self.migrate(0)
+        self.migrate(0, "--cutover")
+        self.assertEqual([("repeatable read",)], r.rows(self.steno, f"SHOW {setting}"))
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

@@ -72,6 +72,16 @@ constexpr char kAllowed[] = R"(
                                               ELSE ' and exempts its owner from row security' END
       FROM pg_class c WHERE relrowsecurity AND relnamespace IN (SELECT oid FROM n))";
 
+// The migrating role may have a level of its own, which must not weaken that of the database.
+constexpr char kIsolationLevel[] = R"(
+    SELECT level FROM (
+      SELECT current_setting('default_transaction_isolation')
+      UNION ALL SELECT lower(split_part(setting, '=', 2))
+        FROM pg_db_role_setting, unnest(setconfig) setting
+       WHERE setrole = 0 AND setting LIKE 'default_transaction_isolation=%' AND setdatabase =
+             (SELECT oid FROM pg_database WHERE datname = current_database())) levels(level)
+     ORDER BY level = 'serializable' DESC, level = 'repeatable read' DESC LIMIT 1)";
+
 // Only a superuser can read the verifiers. Returns an empty string if there is none to copy.
 absl::StatusOr<std::string> ScramVerifierOf(Database& source, const std::string& role) {
   ASSIGN_OR_RETURN(const std::string readable,
@@ -120,7 +130,7 @@ absl::Status PlanIsolation(Database& source, Database& target, AccessPlan* plan)
                    "setdatabase = d.oid AND setrole = 0 AND "
                    "setconfig::text LIKE '%default_transaction_isolation=%')"));
   if (database.empty()) return absl::OkStatus();
-  ASSIGN_OR_RETURN(const std::string level, source.Value("SHOW default_transaction_isolation"));
+  ASSIGN_OR_RETURN(const std::string level, source.Value(kIsolationLevel));
   plan->statements.push_back(fmt::format("ALTER DATABASE {} SET default_transaction_isolation = {}",
                                          database, target.Literal(level)));
   return absl::OkStatus();

@@ -343,6 +343,13 @@ class ReplicationTest(unittest.TestCase):
         self.migrate(0, "--cutover")
         self.assertEqual([("repeatable read",)], r.rows(self.steno, f"SHOW {setting}"))
 
+    def test_migrate_check_finds_an_unreadable_sequence(self) -> None:
+        r.rows(self.pg, f"""
+            CREATE ROLE copier LOGIN REPLICATION; GRANT CREATE ON DATABASE {self.name} TO copier;
+            CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t OWNER TO copier; CREATE SEQUENCE tickets""")
+        self.pg = self.pg.replace("root@", "copier@")
+        self.assertIn("may not read sequence public.tickets", self.migrate(1, "--check"))
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

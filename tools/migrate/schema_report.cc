@@ -50,6 +50,10 @@ absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source) {
       UNION ALL SELECT 'role ' || current_user || ' may not publish table ' || name,
              format('GRANT %s TO %I', relowner::regrole, current_user)
         FROM t WHERE NOT pg_has_role(relowner, 'USAGE')
+      UNION ALL SELECT 'role ' || current_user || ' may not read sequence ' || oid::regclass,
+             format('GRANT SELECT ON SEQUENCE %s TO %I', oid::regclass, current_user)
+        FROM pg_class WHERE relkind = 'S' AND relpersistence <> 't'
+         AND NOT has_table_privilege(oid, 'SELECT')
       UNION ALL SELECT 'row security hides rows of table ' || name,
              format('ALTER ROLE %I BYPASSRLS', current_user)
         FROM t WHERE row_security_active(oid)

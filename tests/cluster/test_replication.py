@@ -321,10 +321,12 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_read_all_data")
         r.rows(self.pg, "CREATE DATABASE sorted TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
         self.pg = self.pg.replace(self.name, "sorted")
-        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION feed FOR TABLE t; "
+                        "ALTER DATABASE sorted CONNECTION LIMIT 50")
         self.pg = self.pg.replace("root@", "mover@")
         report = self.migrate(1, "--check")
-        for text in ("collation en-US", "may not publish table public.t", "password of role mover"):
+        for text in ("collation en-US", "may not publish table public.t", "password of role mover",
+                     "publication feed", "connection limit"):
             self.assertIn(text, report)
 
     def test_migrate_does_not_skip_a_restrictive_policy(self) -> None:

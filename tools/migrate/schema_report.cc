@@ -86,7 +86,16 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
                     CASE setrole WHEN 0 THEN 'DATABASE' ELSE 'ROLE ' || setrole::regrole END)
         FROM d, pg_db_role_setting, unnest(setconfig) setting
        WHERE setdatabase IN (0, d.oid)
-         AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%'))");
+         AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
+      UNION ALL SELECT 'the connection limit of the database', 'It is ' || datconnlimit
+        FROM d JOIN pg_database USING (oid) WHERE datconnlimit <> -1
+      UNION ALL SELECT 'publication ' || quote_ident(pubname), 'Create it after the cutover'
+        FROM pg_publication WHERE pubname !~ '^steno_migrate_'
+      UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'
+        FROM d JOIN pg_subscription ON subdbid = d.oid
+      UNION ALL SELECT 'tablespace ' || quote_ident(spcname), 'Steno places data by itself'
+        FROM pg_tablespace WHERE spcname !~ '^pg_'
+         AND oid IN (SELECT reltablespace FROM pg_class))");
 }
 
 std::vector<std::string> SplitScript(std::string_view script) {

@@ -26,8 +26,8 @@ void PrintFindings(std::string_view heading, const std::vector<Finding>& finding
 
 // Returns what has to change at the source before it can publish all its data.
 absl::StatusOr<std::vector<Finding>> FindSourceProblems(Database& source);
-// Returns the settings of the source's database and roles that are not copied, and its collation
-// if that differs from Steno's.
+// Returns the settings of the source's database and roles that are not copied, the objects that
+// DumpSchema leaves out, and the collation if that differs from Steno's.
 absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source);
 
 // Returns the statements of a script, without comments and psql's commands.

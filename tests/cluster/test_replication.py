@@ -352,6 +352,15 @@ class ReplicationTest(unittest.TestCase):
         self.pg = self.pg.replace("root@", "copier@")
         self.assertIn("may not read sequence public.tickets", self.migrate(1, "--check"))
 
+    def test_migrate_notices_changes_in_steno(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, n int CONSTRAINT positive CHECK (n > 0))")
+        self.migrate(0)
+        r.rows(self.steno, "ALTER TABLE t DROP CONSTRAINT positive; GRANT SELECT ON t TO PUBLIC")
+        report = self.migrate(1, "--cutover")
+        for text in ("Steno's schema has changed", "public.t grants SELECT to PUBLIC", "dropped or changed"):
+            self.assertIn(text, report)
+        self.migrate(0, "--cutover", "--accept-schema-changes")
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

@@ -72,6 +72,30 @@ constexpr char kAllowed[] = R"(
                                               ELSE ' and exempts its owner from row security' END
       FROM pg_class c WHERE relrowsecurity AND relnamespace IN (SELECT oid FROM n))";
 
+// A line for each part of the schema. The cutover itself adds the NOT VALID constraints.
+constexpr char kStructure[] = R"(
+    WITH n AS (SELECT oid FROM pg_namespace
+                WHERE nspname !~ '^pg_' AND nspname <> 'information_schema'),
+    c AS (SELECT oid, relkind FROM pg_class WHERE relnamespace IN (SELECT oid FROM n))
+    SELECT concat_ws(' ', 'column', attrelid::regclass, attname, format_type(atttypid, atttypmod),
+                     CASE WHEN attnotnull THEN 'NOT NULL' END, pg_get_expr(adbin, adrelid))
+      FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+     WHERE attrelid IN (SELECT oid FROM c WHERE relkind IN ('r', 'p'))
+       AND attnum > 0 AND NOT attisdropped
+    UNION ALL SELECT pg_get_indexdef(oid) FROM c WHERE relkind IN ('i', 'I')
+    UNION ALL SELECT concat_ws(' ', 'view', oid::regclass, md5(pg_get_viewdef(oid)))
+      FROM c WHERE relkind IN ('v', 'm')
+    UNION ALL SELECT concat_ws(' ', 'constraint', conrelid::regclass, pg_get_constraintdef(oid))
+      FROM pg_constraint WHERE convalidated AND conrelid IN (SELECT oid FROM c)
+    UNION ALL SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled)
+      FROM pg_trigger WHERE NOT tgisinternal AND tgrelid IN (SELECT oid FROM c)
+    UNION ALL SELECT concat_ws(' ', 'policy', schemaname, tablename, policyname, roles, qual,
+                               with_check) FROM pg_policies WHERE schemaname !~ '^pg_'
+    UNION ALL SELECT concat_ws(' ', 'function', oid::regprocedure, md5(pg_get_functiondef(oid)))
+      FROM pg_proc WHERE prokind <> 'a' AND pronamespace IN (SELECT oid FROM n)
+       AND oid NOT IN (SELECT objid FROM pg_depend
+                        WHERE classid = 'pg_proc'::regclass AND deptype = 'e'))";
+
 // The migrating role may have a level of its own, which must not weaken that of the database.
 constexpr char kIsolationLevel[] = R"(
     SELECT level FROM (
@@ -147,6 +171,14 @@ absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target) {
   plan.statements.insert(plan.statements.end(), grants.begin(), grants.end());
   RETURN_IF_ERROR(PlanIsolation(source, target, &plan));
   return plan;
+}
+
+absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
+  ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
+  ASSIGN_OR_RETURN(const Rows allowed, target.Select(kAllowed));
+  lines.reserve(lines.size() + allowed.size());
+  for (const auto& row : allowed) lines.push_back(row[0] + " " + row[1]);
+  return lines;
 }
 
 absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target) {

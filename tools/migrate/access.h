@@ -20,5 +20,8 @@ absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target);
 // Returns what the target allows and the source does not, on the objects that both have. This
 // catches a skipped statement that would have changed an owner or revoked a privilege.
 absl::StatusOr<std::vector<Finding>> FindWidenedAccess(Database& source, Database& target);
+// Returns lines that change if the target's objects or privileges do. Unlike pg_dump, it sees the
+// session's open transaction.
+absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target);
 
 }  // namespace steno::migrate

@@ -5,11 +5,38 @@
 #include <algorithm>
 #include <future>
 #include <set>
+#include <string_view>
 
 #include "base/status_macros.h"
+#include "migrate/access.h"
 #include "migrate/schema_report.h"
 
 namespace steno::migrate {
+namespace {
+
+// Returns whether `parts` of the schema still have the fingerprints that the copy recorded.
+bool IsUnchanged(std::string_view whose, const std::set<std::string>& copied,
+                 const std::vector<std::string>& parts) {
+  if (copied.empty()) {
+    fmt::print("{} schema is not compared, because an earlier release began this migration.\n",
+               whose);
+    return true;
+  }
+  std::set<std::string> gone = copied;
+  std::vector<Finding> changes;
+  for (const std::string& part : parts) {
+    const std::string fingerprint = FingerprintOf(part);
+    gone.erase(fingerprint);
+    if (!copied.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(part)});
+  }
+  if (!gone.empty()) {
+    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
+  }
+  PrintFindings(fmt::format("{} schema has changed since the copy:", whose), changes);
+  return changes.empty();
+}
+
+}  // namespace
 
 absl::Status Cutover::BlockWrites(const shell::ConnectionOptions& from) {
   RETURN_IF_ERROR(locks_.Open(from));
@@ -79,27 +106,6 @@ absl::StatusOr<bool> Cutover::CompareTables() {
   return equal;
 }
 
-// Returns whether the source's schema is still the one that was copied.
-bool Cutover::CompareSchema(const std::vector<std::string>& statements) {
-  const std::set<std::string>& copied = publication_.state().schema;
-  if (copied.empty()) {
-    fmt::print("The schema is not compared, because an earlier release began this migration.\n");
-    return true;
-  }
-  std::set<std::string> gone = copied;
-  std::vector<Finding> changes;
-  for (const std::string& statement : statements) {
-    const std::string fingerprint = FingerprintOf(statement);
-    gone.erase(fingerprint);
-    if (!copied.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(statement)});
-  }
-  if (!gone.empty()) {
-    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
-  }
-  PrintFindings("The source's schema has changed since the copy:", changes);
-  return changes.empty();
-}
-
 absl::Status Cutover::AddDeferred(const std::vector<std::string>& statements) {
   for (const std::string& statement : statements) {
     if (!publication_.state().deferred.contains(FingerprintOf(statement))) continue;
@@ -146,16 +152,18 @@ absl::Status Cutover::RefreshViews() {
 absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
   ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
-  const bool same_schema = CompareSchema(statements);
+  ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
+  const bool same_source = IsUnchanged("The source's", publication_.state().schema, statements);
+  const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);
   if (!same_rows) {
     return absl::FailedPreconditionError(
         "the databases differ, so the subscription stays. Check that writes to the source have "
         "stopped, and that its schema has not changed");
   }
-  if (!same_schema && !options_.accept_schema_changes) {
+  if (!(same_source && same_target) && !options_.accept_schema_changes) {
     return absl::FailedPreconditionError(
-        "the schemas differ, so the subscription stays. Make the same changes in Steno, and run "
-        "the cutover again with --accept-schema-changes");
+        "the schemas differ, so the subscription stays. Make the same changes at both ends, and "
+        "run the cutover again with --accept-schema-changes");
   }
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences());

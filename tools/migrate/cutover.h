@@ -26,7 +26,6 @@ class Cutover {
   absl::Status CheckNoWriter();
   absl::StatusOr<bool> Compare(const std::string& table);
   absl::StatusOr<bool> CompareTables();
-  bool CompareSchema(const std::vector<std::string>& statements);
   absl::Status AddDeferred(const std::vector<std::string>& statements);
   absl::Status CopySequences();
   absl::Status RefreshViews();

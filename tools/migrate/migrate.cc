@@ -162,6 +162,8 @@ class Migration {
     }
     ASSIGN_OR_RETURN(const std::string tables, SharedTables());
     if (options_.check) return target_.Run("ROLLBACK");
+    ASSIGN_OR_RETURN(const auto created, DescribeTarget(target_));
+    for (const std::string& line : created) publication_.state().target.insert(FingerprintOf(line));
     return Subscribe(tables);
   }
 

@@ -27,8 +27,8 @@ std::string MigrationState::Encode() const {
   const char* const name = phase == Phase::kSubscribing ? "subscribing"
                            : phase == Phase::kVerified  ? "verified"
                                                         : "following";
-  return fmt::format("{}\nschema {}\ndeferred {}\n{}{}", name, fmt::join(schema, " "),
-                     fmt::join(deferred, " "), kLeftOutHeading, left_out);
+  return fmt::format("{}\nschema {}\ndeferred {}\ntarget {}\n{}{}", name, fmt::join(schema, " "),
+                     fmt::join(deferred, " "), fmt::join(target, " "), kLeftOutHeading, left_out);
 }
 
 MigrationState MigrationState::Decode(const std::string& comment) {
@@ -43,6 +43,7 @@ MigrationState MigrationState::Decode(const std::string& comment) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipEmpty());
     if (line.starts_with("schema ")) state.schema.insert(words.begin() + 1, words.end());
     if (line.starts_with("deferred ")) state.deferred.insert(words.begin() + 1, words.end());
+    if (line.starts_with("target ")) state.target.insert(words.begin() + 1, words.end());
   }
   return state;
 }

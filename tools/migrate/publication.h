@@ -17,6 +17,8 @@ struct MigrationState {
   std::set<std::string> schema;
   // Fingerprints of the statements that the cutover runs.
   std::set<std::string> deferred;
+  // Fingerprints of DescribeTarget after the copy of the schema. Empty like `schema`.
+  std::set<std::string> target;
   // The tables that the user agreed to leave out, each followed by a newline.
   std::string left_out;
 

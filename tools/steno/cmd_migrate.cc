@@ -26,7 +26,7 @@ void AddMigrateCommand(CLI::App& app, int* exit_code) {
           ->excludes(check);
   command
       ->add_flag("--accept-schema-changes", options->accept_schema_changes,
-                 "Cut over although the source's schema has changed since the copy")
+                 "Cut over although the schema of either end has changed since the copy")
       ->needs(cutover);
   command->footer(
       "Needs pg_dump and an empty target database. It can be interrupted and run again.");

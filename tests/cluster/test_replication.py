@@ -361,6 +361,16 @@ class ReplicationTest(unittest.TestCase):
             self.assertIn(text, report)
         self.migrate(0, "--cutover", "--accept-schema-changes")
 
+    def test_migrate_refreshes_views_in_a_working_order(self) -> None:
+        r.rows(self.pg, """
+            CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (7);
+            CREATE MATERIALIZED VIEW z AS TABLE t;
+            CREATE FUNCTION top() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT max(id) FROM z); END';
+            CREATE MATERIALIZED VIEW a AS SELECT top()""")
+        self.migrate(0)
+        self.migrate(0, "--cutover")
+        self.assertEqual([(7,)], r.rows(self.steno, "TABLE a"))
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

@@ -6,6 +6,7 @@
 #include <future>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "base/status_macros.h"
 #include "migrate/access.h"
@@ -142,9 +143,24 @@ absl::Status Cutover::RefreshViews() {
                    source_.Value("SELECT reset_val FROM pg_settings WHERE name = 'search_path'"));
   RETURN_IF_ERROR(target_.Run("SET row_security = on; SELECT set_config('search_path', " +
                               target_.Literal(path) + ", false)"));
+  std::vector<std::string> pending;
   for (const auto& view : views) {
     if (std::ranges::count(populated, view) == 0) continue;
-    RETURN_IF_ERROR(target_.Run("REFRESH MATERIALIZED VIEW " + view[0]));
+    pending.push_back("REFRESH MATERIALIZED VIEW " + view[0]);
+    // No view may be computed from what an earlier attempt has left in another.
+    RETURN_IF_ERROR(target_.Run(pending.back() + " WITH NO DATA"));
+  }
+  // A view that reads another one through a function fails until that one has its rows.
+  while (!pending.empty()) {
+    std::vector<std::string> failed;
+    absl::Status error;
+    for (const std::string& statement : pending) {
+      const absl::Status refreshed = target_.Run(statement);
+      if (!refreshed.ok()) failed.push_back(statement);
+      error.Update(refreshed);
+    }
+    if (failed.size() == pending.size()) return error;
+    pending = std::move(failed);
   }
   return absl::OkStatus();
 }

@@ -30,6 +30,9 @@ class DiskFullTest(unittest.TestCase):
         self.cluster.sql("INSERT INTO t VALUES (1, 10)")
         self.cluster.sql("CREATE TABLE dropped (a INT); CREATE TABLE emptied (a INT)")
         self.cluster.sql("INSERT INTO emptied VALUES (1)")
+        self.cluster.sql("CREATE PUBLICATION p FOR TABLE t")
+        for slot in ("stalled", "consumed"):
+            self.cluster.sql(f"SELECT pg_create_logical_replication_slot('{slot}', 'pgoutput')")
         self.assertEqual(0, node.stop())
         free_mb = shutil.disk_usage(self.cluster.directory).free >> 20
         node.start(f"--disk-reserve={free_mb - ROOM_MB}")
@@ -45,6 +48,13 @@ class DiskFullTest(unittest.TestCase):
             self.cluster.sql("CREATE TABLE u (id INT PRIMARY KEY)")
         self.assertEqual("53100", raised.exception.state)
         # What gives space back is taken.
+        changes = ("SELECT count(*) FROM pg_logical_slot_get_binary_changes('consumed', NULL, NULL, "
+                   "'proto_version', '1', 'publication_names', 'p')")
+        self.assertNotEqual("0", self.cluster.sql(changes))
+        self.assertEqual("0", self.cluster.sql(changes))
+        self.cluster.sql("SELECT pg_drop_replication_slot('stalled')")
+        self.cluster.sql("ALTER SYSTEM SET steno.slot_retention = '1h'")
+        self.cluster.sql("ALTER SYSTEM SET steno.gc_ttl = '1min'")
         self.cluster.sql("DROP TABLE dropped")
         self.cluster.sql("TRUNCATE emptied")
         self.assertEqual("0", self.cluster.sql("SELECT count(*) FROM emptied"))

@@ -20,7 +20,8 @@ namespace {
 constexpr int64_t kStepsFirst = 16;
 
 // Clearing a span frees space. So do the steps before and after it: the commit of a DROP or
-// TRUNCATE that writes no rows, and the ids that TRUNCATE takes.
+// TRUNCATE that writes no rows, and the ids that TRUNCATE takes. Settings are small, and
+// they decide how long old versions stay: steno.gc_ttl, and the records of replication slots.
 bool FreesSpace(const kv::Request& request) {
   if (std::holds_alternative<kv::ClearSpanRequest>(request)) return true;
   // Others wait for it, and the intents that it settles have their space already.
@@ -34,9 +35,12 @@ bool FreesSpace(const kv::Request& request) {
         commit->writes, [&span](const kv::Write& write) { return span.Contains(write.key); });
   };
   const kv::Span ids = kv::keys::IdCounters();
-  const bool takes_ids = std::ranges::all_of(
-      commit->writes, [&ids](const kv::Write& write) { return ids.Contains(write.key); });
-  return takes_ids || (writes_in(dropped) && !writes_in(rows));
+  const kv::Key any_setting = kv::keys::Setting("");
+  const kv::KeyView settings = kv::keys::IndexPrefixOf(any_setting);
+  const bool is_bookkeeping = std::ranges::all_of(commit->writes, [&](const kv::Write& write) {
+    return ids.Contains(write.key) || write.key.starts_with(settings);
+  });
+  return is_bookkeeping || (writes_in(dropped) && !writes_in(rows));
 }
 
 // A write whose size is bounded, so that it needs only one slice.

@@ -195,6 +195,36 @@ TEST_F(EngineDamage, ACacheMissIsNoReadError) {
   EXPECT_TRUE((*engine)->ReadError().ok()) << (*engine)->ReadError();
 }
 
+// RocksDB opens only 16 table files at its start.
+TEST(EngineCachedOnly, DoesNotEndAtAFileThatIsNotOpenYet) {
+  constexpr int kSmallFiles = 30;
+  const auto key = [](int i) { return EncodeMvccKey(Row(i), hlc::Timestamp(5)); };
+  const fs::path dir = NewEngineDirectory();
+  {
+    const auto engine = Open(dir);
+    ASSERT_TRUE(engine.ok()) << engine.status();
+    for (int i = 0; i < kSmallFiles; ++i) {
+      const std::unique_ptr<SstWriter> sst = (*engine)->NewSst();
+      ASSERT_TRUE(sst->Add(key(i), "value").ok());
+      ASSERT_TRUE((*engine)->Ingest(*sst->Finish()).ok());
+    }
+  }
+  {
+    const auto engine = Open(dir);
+    ASSERT_TRUE(engine.ok()) << engine.status();
+    const CachedOnlyReader cached_only(engine->get());
+    for (int i = 0; i + 1 < kSmallFiles; ++i) {
+      ASSERT_TRUE((*engine)->Get(Cf::kData, key(i)).ok());  // caches the file's only block
+      const auto it = cached_only.NewIterator(Cf::kData, {});
+      it->Seek(key(i));
+      if (it->Valid()) it->Next();
+      EXPECT_TRUE(it->Valid() || it->status() == NotCachedError()) << "after file " << i;
+    }
+    EXPECT_TRUE((*engine)->ReadError().ok()) << (*engine)->ReadError();
+  }
+  fs::remove_all(dir);
+}
+
 TEST(EngineIngest, TakesAnSstNextToACorruptBlockAndReportsTheCorruption) {
   const fs::path dir = NewEngineDirectory();
   {

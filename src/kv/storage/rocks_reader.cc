@@ -2,6 +2,8 @@
 
 #include <rocksdb/iterator.h>
 #include <rocksdb/options.h>
+#include <rocksdb/perf_context.h>
+#include <rocksdb/perf_level.h>
 
 #include <utility>
 
@@ -10,6 +12,18 @@
 
 namespace steno::storage {
 namespace {
+
+// Runs `step`, and returns whether it looked for a table file that RocksDB does not keep open for
+// good. If a cache-only iterator finds such a file closed, it may skip the rest of the level with
+// status OK. No counter moves then; only this timer does, also if the file was open.
+template <typename Step>
+bool LooksUpTableFile(Step step) {
+  const uint64_t before = rocksdb::get_perf_context()->find_table_nanos;
+  rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableTimeExceptForMutex);
+  step();
+  rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
+  return rocksdb::get_perf_context()->find_table_nanos != before;
+}
 
 class RocksIterator final : public Iterator {
  public:
@@ -76,7 +90,11 @@ class RocksIterator final : public Iterator {
   template <typename Step>
   void Watch(Step step) {
     const int64_t unread = unread_on_this_thread;
-    step();
+    if (!options_.cached_only) {
+      step();
+    } else if (LooksUpTableFile(step)) {
+      Fail();
+    }
     if (unread_on_this_thread != unread) Fail();
   }
 

@@ -60,6 +60,12 @@ class EtcdGatewayTest(unittest.TestCase):
         members = self.post("cluster/member/list")["members"]
         self.assertCountEqual([[f"http://127.0.0.1:{port}"] for port in self.ports],
                               [member["clientURLs"] for member in members])
+        self.assertEqual([member["clientURLs"] for member in members],
+                         [member["peerURLs"] for member in members])
+
+    def test_there_are_no_alarms(self):
+        for action in ("GET", 0):
+            self.assertNotIn("alarms", self.post("maintenance/alarm", action=action, memberID="0"))
 
     def test_nested_transactions_are_answered_or_refused_before_they_run(self):
         for depth, status in ((30, 200), (31, 400), (32, 400), (45, 400)):

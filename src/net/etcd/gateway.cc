@@ -18,11 +18,13 @@ using Messages = absl::StatusOr<std::vector<std::string>>;
 // A deeper request is refused before it runs, because its client could not learn the outcome.
 constexpr int kJsonDepthMax = 64;
 
-// Clients may write rangeEnd for range_end. ID and TTL stay.
+// Clients may write rangeEnd for range_end, and memberID for member_id. ID and TTL stay.
 void AppendFieldName(std::string_view quoted, std::string* out) {
   const bool camel_case = absl::ascii_islower(quoted[1]);
+  bool after_capital = false;
   for (const char c : quoted) {
-    if (camel_case && absl::ascii_isupper(c)) out->push_back('_');
+    if (camel_case && absl::ascii_isupper(c) && !after_capital) out->push_back('_');
+    after_capital = absl::ascii_isupper(c);
     out->push_back(camel_case ? absl::ascii_tolower(c) : c);
   }
 }

@@ -106,6 +106,8 @@ Task<absl::Status> ListMembers(const Host* host, Asked<pb::ListMembers> asked, p
     pb::Member* const member = out->add_members();
     member->set_id(node.value());
     member->set_name("n" + std::to_string(node.value()));
+    // Nodes do not speak etcd's peer protocol, but clients expect every member to have such a URL.
+    member->add_peers(url);
     member->add_clients(url);
   }
   co_return absl::OkStatus();

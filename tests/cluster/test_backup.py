@@ -240,6 +240,37 @@ class BackupTest(unittest.TestCase):
                         check=False)
         self.assertIn("no table public.nobody", missing.stderr)
 
+    def test_a_partitioned_table_comes_back(self) -> None:
+        self.cluster.sql("""
+            CREATE TABLE sale (id serial, day date, price int CHECK (price > 0), PRIMARY KEY (id, day))
+                PARTITION BY RANGE (day);
+            CREATE INDEX by_price ON sale (price);
+            CREATE TABLE early PARTITION OF sale FOR VALUES FROM (MINVALUE) TO ('2020-01-01')
+                PARTITION BY HASH (id);
+            CREATE TABLE even PARTITION OF early FOR VALUES WITH (modulus 2, remainder 0);
+            CREATE TABLE odd PARTITION OF early FOR VALUES WITH (modulus 2, remainder 1);
+            CREATE TABLE unused PARTITION OF sale FOR VALUES FROM ('2100-01-01') TO (MAXVALUE);
+            CREATE TABLE rest PARTITION OF sale DEFAULT;
+            INSERT INTO sale (day, price) SELECT date '2019-12-20' + g, g FROM generate_series(1, 20) g;
+            ALTER TABLE sale ADD CONSTRAINT cheap CHECK (price < 5) NOT VALID""")
+        node = self.cluster.nodes[0]
+        steno(node, "backup", f"--to={self.place}")
+        rows = "SELECT replace(tableoid::regclass::text, 'copy_', ''), * FROM {} ORDER BY id"
+        indexes = ("SELECT indexdef FROM pg_indexes WHERE tablename IN (SELECT relid::text FROM "
+                   "pg_partition_tree('sale')) ORDER BY 1")
+        before = self.cluster.sql(rows.format("sale")), self.cluster.sql(indexes)
+        command = ["restore", f"--from={self.place}", "--table=sale"]
+        self.assertIn("with 20 rows", steno(node, *command, "--as=copy").stdout)
+        self.assertEqual(before[0], self.cluster.sql(rows.format("copy")))
+        self.cluster.sql("DROP TABLE sale")
+        self.assertEqual("21", self.cluster.sql(
+            "INSERT INTO copy_rest (day, price) VALUES ('2030-01-01', 1) RETURNING id"))
+        steno(node, *command)
+        self.assertEqual(before, (self.cluster.sql(rows.format("sale")), self.cluster.sql(indexes)))
+        with self.assertRaises(c.SqlError) as error:
+            self.cluster.sql("INSERT INTO sale (day, price) VALUES ('2030-01-01', 7)")
+        self.assertEqual("23514", error.exception.state)
+
     def test_a_table_of_another_database_comes_back(self) -> None:
         """With its keys, types and collations, which are that database's."""
         node = self.cluster.nodes[0]

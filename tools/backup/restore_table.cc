@@ -26,20 +26,57 @@ class TableRestorer {
       if (read) catalog_.emplace_back(version.key, *version.value);
       return absl::OkStatus();
     }
-    if (definition_ == nullptr) RETURN_IF_ERROR(Begin());
-    if (definition_->IsBehind(version.key)) return absl::CancelledError();
-    if (!definition_->IsRow(version.key)) {
-      definition_->TakeSequence(version.key, *version.value);
-      return absl::OkStatus();
-    }
-    ASSIGN_OR_RETURN(const std::string row, definition_->RowOf(version.key, *version.value));
+    if (tables_.empty()) RETURN_IF_ERROR(Begin());
+    if (kv::keys::IndexPrefixOf(version.key) != prefix_) RETURN_IF_ERROR(EnterIndex(version));
+    if (copying_ == nullptr) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const std::string row, copying_->RowOf(version.key, *version.value));
     rows_ += row;
     ++result_.rows;
     return rows_.size() < kCopyChunkBytes ? absl::OkStatus() : SendRows();
   }
 
   absl::StatusOr<RestoredTable> Finish() {
-    if (definition_ == nullptr) RETURN_IF_ERROR(Begin());
+    if (tables_.empty()) RETURN_IF_ERROR(Begin());
+    RETURN_IF_ERROR(EndCopy());
+    result_.name = tables_[0]->name();
+    for (const auto& table : tables_) {
+      for (const std::string& statement : table->After()) RETURN_IF_ERROR(Run(statement));
+      const std::string whose = table == tables_[0] ? "" : "partition " + table->name() + ": ";
+      for (const std::string& remark : table->remarks()) result_.remarks.push_back(whose + remark);
+    }
+    RETURN_IF_ERROR(Run("COMMIT"));
+    return result_;
+  }
+
+ private:
+  absl::Status Begin() {
+    ASSIGN_OR_RETURN(tables_, TableDefinition::Find(catalog_, wanted_, as_));
+    options_.database = tables_[0]->database();
+    const std::string error = connection_.Open(options_);
+    if (!error.empty()) return absl::UnavailableError(error);
+    RETURN_IF_ERROR(Run("BEGIN"));
+    for (const auto& table : tables_) {
+      for (const std::string& statement : table->before()) RETURN_IF_ERROR(Run(statement));
+    }
+    return absl::OkStatus();
+  }
+
+  // `first` is the first key of an index, or the only key of a sequence. Cancelled: see Add.
+  absl::Status EnterIndex(const kv::KeyVersion& first) {
+    RETURN_IF_ERROR(EndCopy());
+    prefix_ = kv::keys::IndexPrefixOf(first.key);
+    bool is_behind = true;
+    for (const auto& table : tables_) {
+      is_behind = is_behind && table->IsBehind(first.key);
+      table->TakeSequence(first.key, *first.value);
+      if (table->IsRow(first.key)) copying_ = table.get();
+    }
+    if (is_behind) return absl::CancelledError();
+    return copying_ == nullptr ? absl::OkStatus() : Run(copying_->Copy(), PGRES_COPY_IN);
+  }
+
+  absl::Status EndCopy() {
+    if (std::exchange(copying_, nullptr) == nullptr) return absl::OkStatus();
     RETURN_IF_ERROR(SendRows());
     PGconn* const conn = connection_.raw();
     if (PQputCopyEnd(conn, nullptr) != 1) return Failed();
@@ -47,22 +84,7 @@ class TableRestorer {
     if (PQresultStatus(copied.get()) != PGRES_COMMAND_OK) return Failed();
     while (shell::Result(PQgetResult(conn)) != nullptr) {
     }
-    for (const std::string& statement : definition_->After()) RETURN_IF_ERROR(Run(statement));
-    RETURN_IF_ERROR(Run("COMMIT"));
-    result_.name = definition_->name();
-    result_.remarks = definition_->remarks();
-    return result_;
-  }
-
- private:
-  absl::Status Begin() {
-    ASSIGN_OR_RETURN(definition_, TableDefinition::Find(catalog_, wanted_, as_));
-    options_.database = definition_->database();
-    const std::string error = connection_.Open(options_);
-    if (!error.empty()) return absl::UnavailableError(error);
-    RETURN_IF_ERROR(Run("BEGIN"));
-    for (const std::string& statement : definition_->before()) RETURN_IF_ERROR(Run(statement));
-    return Run(definition_->Copy(), PGRES_COPY_IN);
+    return absl::OkStatus();
   }
 
   absl::Status Run(const std::string& sql, ExecStatusType expected = PGRES_COMMAND_OK) {
@@ -98,7 +120,9 @@ class TableRestorer {
   shell::ConnectionOptions options_;
   shell::Connection connection_;
   CatalogEntries catalog_;
-  std::unique_ptr<TableDefinition> definition_;  // once the catalog has been read
+  TableDefinition::Tree tables_;              // once the catalog has been read
+  kv::Key prefix_;                            // of the last key
+  const TableDefinition* copying_ = nullptr;  // the table whose COPY is open
   std::string rows_;
   RestoredTable result_;
 };

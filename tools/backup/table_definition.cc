@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/snapshot_of.h"
@@ -113,18 +114,17 @@ class TableDefinition::Names final : public sql::RegNames {
 };
 
 TableDefinition::TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> catalog,
-                                 sql::TablePtr table)
-    : catalog_(std::move(catalog)),
-      table_(std::move(table)),
-      names_(std::make_unique<Names>(catalog_.get(), table_->database_id)) {
+                                 sql::TablePtr table, std::shared_ptr<Names> names)
+    : catalog_(std::move(catalog)), table_(std::move(table)), names_(std::move(names)) {
   format_.reg_names = names_.get();
   format_.own_types = names_.get();
 }
 
 TableDefinition::~TableDefinition() = default;
 
-absl::StatusOr<std::unique_ptr<TableDefinition>> TableDefinition::Find(
-    const CatalogEntries& catalog, std::string_view table, std::string_view as) {
+absl::StatusOr<TableDefinition::Tree> TableDefinition::Find(const CatalogEntries& catalog,
+                                                            std::string_view table,
+                                                            std::string_view as) {
   std::vector<std::string> from = sql::SplitRelationName(table);
   std::vector<std::string> to = sql::SplitRelationName(as.empty() ? table : as);
   const auto is_name = [](const std::vector<std::string>& parts, size_t most) {
@@ -151,18 +151,53 @@ absl::StatusOr<std::unique_ptr<TableDefinition>> TableDefinition::Find(
                        schema->name == from[1] && database != (*snapshot)->databases.end() &&
                        database->name == from[0];
     if (!found) continue;
-    if (one->partitioning.strategy != 0) {
-      return absl::InvalidArgumentError(fmt::format(
-          "{} is partitioned and has no rows of its own: restore each partition", from[2]));
-    }
-    std::unique_ptr<TableDefinition> out(new TableDefinition(*snapshot, one));
-    out->database_ = from[0];
+    Tree tree;
+    tree.push_back(std::unique_ptr<TableDefinition>(new TableDefinition(
+        *snapshot, one, std::make_shared<Names>(snapshot->get(), one->database_id))));
+    tree[0]->database_ = from[0];
     const std::string new_schema = has_schema ? to[to.size() - 2] : from[1];
-    out->Describe(new_schema, to.back(), new_schema != from[1] || to.back() != from[2]);
-    return out;
+    const bool renamed = new_schema != from[1] || to.back() != from[2];
+    tree[0]->Describe(new_schema, to.back(), renamed);
+    RETURN_IF_ERROR(AddPartitions(new_schema, renamed ? to.back() : "", &tree));
+    return tree;
   }
   return absl::NotFoundError(fmt::format(
       "the backup has no table {}.{} in database {} at that time", from[1], from[2], from[0]));
+}
+
+// A partition is created like any table and attached while it is empty, which keeps the order of
+// its columns, and its own defaults, constraints and indexes.
+absl::Status TableDefinition::AddPartitions(const std::string& schema, const std::string& prefix,
+                                            Tree* tree) {
+  for (size_t i = 0; i < tree->size(); ++i) {
+    const TableDefinition& parent = *(*tree)[i];
+    const sql::CatalogSnapshot& catalog = *parent.catalog_;
+    for (const sql::Partition& partition : parent.table_->partitioning.partitions) {
+      const auto table = std::ranges::find(catalog.tables, partition.id,
+                                           [](const sql::TablePtr& t) { return t->id; });
+      const auto own_schema =
+          table == catalog.tables.end()
+              ? catalog.schemas.end()
+              : std::ranges::find(catalog.schemas, (*table)->schema_id, &sql::SchemaDescriptor::id);
+      if (own_schema == catalog.schemas.end()) {
+        return absl::DataLossError("the backup lacks a partition of " + parent.name_);
+      }
+      std::unique_ptr<TableDefinition> child(
+          new TableDefinition(parent.catalog_, *table, parent.names_));
+      child->database_ = parent.database_;
+      child->has_parent_ = true;
+      if (prefix.empty()) {
+        child->Describe(own_schema->name, (*table)->name, /*renamed=*/false);
+      } else {
+        child->Describe(schema, prefix + "_" + (*table)->name, /*renamed=*/true);
+      }
+      child->before_.push_back(
+          fmt::format("ALTER TABLE {} ATTACH PARTITION {} {}", parent.name_, child->name_,
+                      sql::BoundText(*parent.table_, partition, parent.format_)));
+      tree->push_back(std::move(child));
+    }
+  }
+  return absl::OkStatus();
 }
 
 std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) const {
@@ -240,8 +275,15 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     with_constraint.push_back(constraint.index_id);
     const auto text = names_->catalog().ConstraintDefinition(constraint.oid, false);
     // Under a new name the indexes of constraints need new ones too, which the cluster chooses.
-    const std::string name = renamed ? "" : "CONSTRAINT " + QuoteIdentifier(constraint.name) + " ";
+    // But a partition must have its parent's checks under the same names.
+    const bool keeps_name =
+        !renamed || (constraint.kind == sql::ConstraintDescriptor::Kind::kCheck &&
+                     (has_parent_ || table_->is_partitioned()));
+    const std::string name =
+        keeps_name ? "CONSTRAINT " + QuoteIdentifier(constraint.name) + " " : "";
     if (!text.has_value()) continue;
+    // The parent's ALTER TABLE adds it, if it is NOT VALID there.
+    if (has_parent_ && !constraint.validated && constraint.inherited_from != 0) continue;
     if (constraint.validated) {
       parts.push_back(name + *text);
     } else {
@@ -249,8 +291,9 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
       unvalidated_.push_back(fmt::format("ALTER TABLE {} ADD {}{}", name_, name, *text));
     }
   }
-  before_.push_back(
-      fmt::format("CREATE TABLE {} (\n  {}\n)", name_, absl::StrJoin(parts, ",\n  ")));
+  before_.push_back(fmt::format(
+      "CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
+      table_->is_partitioned() ? " PARTITION BY " + sql::PartitionKeyText(*table_) : ""));
   for (const sql::IndexDescriptor& index : table_->indexes) {
     const bool own = table_->IsNamed(index) && !index.primary &&
                      index.state == sql::ElementState::kPublic &&
@@ -286,6 +329,9 @@ void TableDefinition::AddOptions() {
 }
 
 void TableDefinition::AddRemarks() {
+  if (table_->partition_of != 0 && !has_parent_) {
+    remarks_.emplace_back("it was a partition, and is not attached");
+  }
   for (const sql::Publication& publication : sql::PublicationsOf(*catalog_, table_->database_id)) {
     if (std::ranges::count(publication.tables, table_->id, &sql::Publication::Table::table) > 0) {
       remarks_.push_back("it is not added to the publication " + QuoteIdentifier(publication.name));

@@ -28,9 +28,11 @@ class TableDefinition {
  public:
   // `table`: [[DATABASE.]SCHEMA.]TABLE, as SQL reads names. `as`: [SCHEMA.]TABLE, or empty for the
   // same name. NotFound, and InvalidArgument for what is no name, or no table.
-  static absl::StatusOr<std::unique_ptr<TableDefinition>> Find(const CatalogEntries& catalog,
-                                                               std::string_view table,
-                                                               std::string_view as);
+  // Returns the table and all its partitions, each after its parent. If the table gets a new name,
+  // the partitions' names begin with that.
+  using Tree = std::vector<std::unique_ptr<TableDefinition>>;
+  static absl::StatusOr<Tree> Find(const CatalogEntries& catalog, std::string_view table,
+                                   std::string_view as);
   ~TableDefinition();
 
   const std::string& database() const { return database_; }
@@ -61,7 +63,11 @@ class TableDefinition {
     std::string owner;  // ALTER SEQUENCE .. OWNED BY; empty: of an identity column
   };
 
-  TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> catalog, sql::TablePtr table);
+  TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> catalog, sql::TablePtr table,
+                  std::shared_ptr<Names> names);
+  // `tree` holds the described table. `prefix` is empty, or its new name in `schema`.
+  static absl::Status AddPartitions(const std::string& schema, const std::string& prefix,
+                                    Tree* tree);
   void Describe(const std::string& schema, const std::string& new_name, bool renamed);
   void AddSequences(const std::string& schema, const std::string& new_name, bool renamed);
   std::string ColumnText(const sql::ColumnDescriptor& column) const;
@@ -70,7 +76,8 @@ class TableDefinition {
 
   const std::shared_ptr<const sql::CatalogSnapshot> catalog_;
   const sql::TablePtr table_;
-  const std::unique_ptr<Names> names_;
+  const std::shared_ptr<Names> names_;  // shared, since partitions use the sequences of their root
+  bool has_parent_ = false;             // it is attached to a table that is restored with it
   std::string database_;
   std::string name_;
   std::vector<std::string> before_;

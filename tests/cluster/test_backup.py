@@ -271,6 +271,35 @@ class BackupTest(unittest.TestCase):
             self.cluster.sql("INSERT INTO sale (day, price) VALUES ('2030-01-01', 7)")
         self.assertEqual("23514", error.exception.state)
 
+    def test_a_dropped_database_comes_back(self) -> None:
+        node = self.cluster.nodes[0]
+
+        def run(database: str, text: str) -> str:
+            return subprocess.run([c.postgres_program("psql"), "-XqAt", "-c", text,
+                                   node.url.replace("/defaultdb", f"/{database}")],
+                                  stdout=subprocess.PIPE, text=True, timeout=60, check=True).stdout.strip()
+
+        self.cluster.sql("CREATE DATABASE depot")
+        run("depot", """
+            CREATE ROLE clerk; CREATE TYPE state AS ENUM ('new'); CREATE SCHEMA stock;
+            CREATE TABLE stock.item (id serial PRIMARY KEY, s state);
+            INSERT INTO stock.item (s) VALUES ('new');
+            CREATE VIEW items AS TABLE stock.item; GRANT SELECT ON items TO clerk;
+            REVOKE CONNECT ON DATABASE depot FROM PUBLIC; ALTER DATABASE depot SET work_mem = '8MB'""")
+        steno(node, "backup", f"--to={self.place}")
+        command = ["restore", f"--from={self.place}", "--database=depot"]
+        self.assertIn("already exists; --as", steno(node, *command, check=False).stderr)
+        self.assertIn("work_mem=8MB", steno(node, *command, "--as=copy").stderr)
+        self.cluster.sql("DROP DATABASE depot")
+        steno(node, *command)
+        for database in ("copy", "depot"):
+            self.assertEqual("1|new|2|t|f", run(database, """
+                SELECT *, nextval('stock.item_id_seq'), has_table_privilege('clerk', 'items', 'SELECT'),
+                       has_database_privilege('clerk', current_database(), 'CONNECT') FROM items"""))
+        missing = steno(node, "restore", f"--from={self.place}", "--database=nothing", check=False)
+        self.assertIn("no database nothing", missing.stderr)
+        self.assertEqual("", self.cluster.sql("SELECT datname FROM pg_database WHERE datname LIKE 'steno%'"))
+
     def test_a_table_of_another_database_comes_back(self) -> None:
         """With its keys, types and collations, which are that database's."""
         node = self.cluster.nodes[0]

@@ -21,21 +21,18 @@ constexpr size_t kIdBytes = 8;
 // What a relation's keys begin with; none: whatever is below its id.
 using Prefixes = std::optional<std::set<kv::Key, std::less<>>>;
 
-Prefixes PrefixesOf(std::string_view descriptor) {
-  const std::optional<sql::Descriptor> decoded = sql::DecodeDescriptor(descriptor);
-  const auto* const table =
-      decoded.has_value() ? std::get_if<sql::TableDescriptor>(&*decoded) : nullptr;
-  if (table == nullptr) return std::nullopt;
-  Prefixes prefixes = {{kv::keys::IndexPrefix(table->id, 0)}};  // its statistics
-  for (const sql::IndexDescriptor& index : table->indexes) {
-    prefixes->insert(kv::keys::IndexPrefix(table->id, index.id));
+Prefixes PrefixesOf(const sql::TableDescriptor& table) {
+  Prefixes prefixes = {{kv::keys::IndexPrefix(table.id, 0)}};  // its statistics
+  for (const sql::IndexDescriptor& index : table.indexes) {
+    prefixes->insert(kv::keys::IndexPrefix(table.id, index.id));
   }
   return prefixes;
 }
 
 class Restorer {
  public:
-  explicit Restorer(const Target& target) : target_(target) {}
+  Restorer(const Target& target, const std::string& database)
+      : target_(target), database_(database) {}
 
   absl::Status Begin() { return target_(std::string(), /*last=*/false); }
 
@@ -45,10 +42,7 @@ class Restorer {
     if (!version.key.starts_with(kv::keys::kTablePrefix)) {
       // Descriptors stand before the rows.
       const kv::Span descriptors = kv::keys::Descriptors();
-      if (descriptors.Contains(version.key)) {
-        objects_.emplace(version.key.substr(version.key.size() - kIdBytes),
-                         PrefixesOf(*version.value));
-      }
+      if (descriptors.Contains(version.key)) AddObject(version);
       return AddToCatalog(version);
     }
     const kv::KeyView prefix = kv::keys::IndexPrefixOf(version.key);
@@ -62,11 +56,26 @@ class Restorer {
   }
 
   absl::Status Finish() {
+    if (!database_.empty() && !database_id_.has_value()) {
+      return absl::NotFoundError("the backup has no database " + database_ + " at that time");
+    }
     RETURN_IF_ERROR(SendRows());
     return target_(std::move(catalog_), /*last=*/true);
   }
 
  private:
+  // A database has a lower id than its tables, so it comes first.
+  void AddObject(const kv::KeyVersion& version) {
+    const std::optional<sql::Descriptor> decoded = sql::DecodeDescriptor(*version.value);
+    const sql::Descriptor* const descriptor = decoded.has_value() ? &*decoded : nullptr;
+    const auto* const database = std::get_if<sql::DatabaseDescriptor>(descriptor);
+    if (database != nullptr && database->name == database_) database_id_ = database->id;
+    const auto* const table = std::get_if<sql::TableDescriptor>(descriptor);
+    if (table != nullptr && !database_.empty() && database_id_ != table->database_id) return;
+    objects_.emplace(version.key.substr(version.key.size() - kIdBytes),
+                     table == nullptr ? Prefixes() : PrefixesOf(*table));
+  }
+
   // Rows that DROP and TRUNCATE have taken away are there until they are cleared, and in later
   // backups of a chain as long as it lasts.
   bool Lives(kv::KeyView key, kv::KeyView prefix) const {
@@ -88,6 +97,8 @@ class Restorer {
   }
 
   const Target& target_;
+  const std::string& database_;  // empty: all
+  std::optional<sql::DescriptorId> database_id_;
   // Tables that have no descriptor in KV.
   const kv::Span keys_ = kv::keys::TableSpan(sql::KeysTable()->id);
   const kv::Span logs_ = kv::keys::TableSpan(sql::LogTable()->id);
@@ -101,8 +112,9 @@ class Restorer {
 }  // namespace
 
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
-                           const std::function<void(int64_t)>& on_bytes) {
-  Restorer restorer(target);
+                           const std::function<void(int64_t)>& on_bytes,
+                           const std::string& database) {
+  Restorer restorer(target, database);
   RETURN_IF_ERROR(restorer.Begin());
   RETURN_IF_ERROR(ReadChain(
       place, chain, [&](const kv::KeyVersion& version) { return restorer.Add(version); },

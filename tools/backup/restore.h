@@ -15,7 +15,10 @@ namespace steno::backup {
 // restore that was cut off has left.
 using Target = std::function<absl::Status(std::string versions, bool last)>;
 
+// If `database` is not empty, the tables of all other databases stay empty; NotFound if the backup
+// does not have it.
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
-                           const std::function<void(int64_t bytes)>& on_bytes);
+                           const std::function<void(int64_t bytes)>& on_bytes,
+                           const std::string& database = "");
 
 }  // namespace steno::backup

@@ -146,7 +146,8 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
 }
 
 // An isolation level that the user has chosen for the target database stays.
-absl::Status PlanIsolation(Database& source, Database& target, AccessPlan* plan) {
+absl::Status PlanIsolation(Database& source, Database& target,
+                           std::vector<std::string>* statements) {
   ASSIGN_OR_RETURN(
       const std::string database,
       target.Value("SELECT quote_ident(datname) FROM pg_database d WHERE datname = "
@@ -155,21 +156,26 @@ absl::Status PlanIsolation(Database& source, Database& target, AccessPlan* plan)
                    "setconfig::text LIKE '%default_transaction_isolation=%')"));
   if (database.empty()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const std::string level, source.Value(kIsolationLevel));
-  plan->statements.push_back(fmt::format("ALTER DATABASE {} SET default_transaction_isolation = {}",
-                                         database, target.Literal(level)));
+  statements->push_back(fmt::format("ALTER DATABASE {} SET default_transaction_isolation = {}",
+                                    database, target.Literal(level)));
   return absl::OkStatus();
 }
 
 }  // namespace
 
+absl::StatusOr<std::vector<std::string>> PlanDatabase(Database& source, Database& target) {
+  ASSIGN_OR_RETURN(const std::string database, target.Value("SELECT current_database()"));
+  ASSIGN_OR_RETURN(std::vector<std::string> statements,
+                   source.Column(fmt::format(kDatabaseAccess, source.Literal(database))));
+  RETURN_IF_ERROR(PlanIsolation(source, target, &statements));
+  return statements;
+}
+
 absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target) {
   AccessPlan plan;
   RETURN_IF_ERROR(PlanRoles(source, target, &plan));
-  ASSIGN_OR_RETURN(const std::string database, target.Value("SELECT current_database()"));
-  ASSIGN_OR_RETURN(const auto grants,
-                   source.Column(fmt::format(kDatabaseAccess, source.Literal(database))));
-  plan.statements.insert(plan.statements.end(), grants.begin(), grants.end());
-  RETURN_IF_ERROR(PlanIsolation(source, target, &plan));
+  ASSIGN_OR_RETURN(const auto statements, PlanDatabase(source, target));
+  plan.statements.insert(plan.statements.end(), statements.begin(), statements.end());
   return plan;
 }
 

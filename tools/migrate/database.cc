@@ -9,6 +9,28 @@
 #include "base/status_macros.h"
 
 namespace steno::migrate {
+namespace {
+
+using ConnectionValues = std::map<std::string, std::string>;
+
+// Also frees `options`, which may be null.
+void TakeOptions(PQconninfoOption* options, ConnectionValues* values) {
+  for (const PQconninfoOption* one = options; one != nullptr && one->keyword != nullptr; ++one) {
+    if (one->val != nullptr) (*values)[one->keyword] = one->val;
+  }
+  PQconninfoFree(options);
+}
+
+std::string JoinOptions(const ConnectionValues& values) {
+  std::string text;
+  for (const auto& [name, value] : values) {
+    if (value.empty()) continue;
+    text += name + "='" + absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"'", "\\'"}}) + "' ";
+  }
+  return text;
+}
+
+}  // namespace
 
 absl::Status Database::Open(const shell::ConnectionOptions& options) {
   const std::string error = connection_.Open(options);
@@ -70,22 +92,20 @@ absl::StatusOr<TableChecksum> Database::Checksum(const std::string& query) {
 
 std::string Database::ConnectionString(const std::string& url, bool with_password) {
   PGconn* const conn = connection_.raw();
-  std::map<std::string, std::string> values = {{"host", PQhost(conn)},
-                                               {"port", PQport(conn)},
-                                               {"user", PQuser(conn)},
-                                               {"dbname", PQdb(conn)}};
-  PQconninfoOption* const given = PQconninfoParse(url.c_str(), nullptr);
-  for (const PQconninfoOption* one = given; one != nullptr && one->keyword != nullptr; ++one) {
-    if (one->val != nullptr) values[one->keyword] = one->val;
-  }
-  PQconninfoFree(given);
+  ConnectionValues values = {{"host", PQhost(conn)},
+                             {"port", PQport(conn)},
+                             {"user", PQuser(conn)},
+                             {"dbname", PQdb(conn)}};
+  TakeOptions(PQconninfoParse(url.c_str(), nullptr), &values);
   values["password"] = with_password ? password() : "";
-  std::string text;
-  for (const auto& [name, value] : values) {
-    if (value.empty()) continue;
-    text += name + "='" + absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"'", "\\'"}}) + "' ";
-  }
-  return text;
+  return JoinOptions(values);
+}
+
+std::string Database::CurrentConnectionString() {
+  ConnectionValues values;
+  TakeOptions(PQconninfo(connection_.raw()), &values);
+  values.erase("password");
+  return JoinOptions(values);
 }
 
 }  // namespace steno::migrate

@@ -37,6 +37,8 @@ class Database {
 
   // Returns a connection string for `url` that needs nothing from this process's environment.
   std::string ConnectionString(const std::string& url, bool with_password);
+  // Returns all options of this connection but its password, for a program on this machine.
+  std::string CurrentConnectionString();
   std::string password() { return PQpass(connection_.raw()); }
 
  private:

@@ -16,6 +16,7 @@
 #include "shell/copy_data.h"
 #include "steno/command.h"
 #include "steno/duration.h"
+#include "steno/restore_database.h"
 #include "steno/sql_address.h"
 #include "steno/version.h"
 
@@ -32,6 +33,7 @@ struct BackupFlags {
   int64_t keep_ms = -1;  // negative: for ever
   std::string at;
   std::string table;
+  std::string database;
   std::string as;
 };
 
@@ -164,6 +166,19 @@ int RestoreOne(const BackupFlags& flags, backup::Place* place, const backup::Cha
   return 0;
 }
 
+int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const backup::Chain& chain,
+                       shell::CopyProgress* progress) {
+  const DatabaseRestore request{.target = flags.host,
+                                .database = flags.database,
+                                .new_name = flags.as.empty() ? flags.database : flags.as};
+  const auto remarks =
+      RestoreDatabase(place, chain, request, [&](int64_t bytes) { progress->Add(bytes); });
+  if (!remarks.ok()) return Fail("restore", remarks.status());
+  for (const std::string& remark : *remarks) fmt::print(stderr, "steno restore: {}\n", remark);
+  fmt::print("restored database {} as of {}\n", request.new_name, backup::FormatTime(chain.at));
+  return 0;
+}
+
 int Restore(const BackupFlags& flags) {
   constexpr char kCommand[] = "restore";
   std::optional<kv::Timestamp> at;
@@ -188,6 +203,7 @@ int Restore(const BackupFlags& flags) {
   for (const backup::Manifest& manifest : chain->backups) total += BytesOf(manifest);
   shell::CopyProgress progress(total);
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
+  if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
@@ -243,7 +259,8 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
 
   auto from = std::make_shared<BackupFlags>();
   CLI::App* restore = app.add_subcommand(
-      "restore", "Restore a backup into a new cluster, or one table into a running cluster");
+      "restore",
+      "Restore a backup into a new cluster, or one table or database into a running cluster");
   from->host.AddTo(restore);
   AddFlag(restore, "from", from->place, "Backup location: a directory or s3://BUCKET/PREFIX")
       ->required();
@@ -252,10 +269,18 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   auto* table =
       AddFlag(restore, "table", from->table, "Restore only this table; its name must not be in use")
           ->type_name("[[DATABASE.]SCHEMA.]TABLE");
-  AddFlag(restore, "as", from->as, "Restore the table under this name")
-      ->type_name("[SCHEMA.]TABLE")
-      ->needs(table);
+  // No environment variable: one that is meant for another command must not narrow a restore.
+  restore
+      ->add_option(
+          "--database", from->database,
+          "Restore only this database; its name must not be in use. Needs pg_dump and psql")
+      ->excludes(table);
+  AddFlag(restore, "as", from->as, "Restore the table or database under this name")
+      ->type_name("[SCHEMA.]NAME");
   restore->callback([from, exit_code] {
+    if (!from->as.empty() && from->table.empty() && from->database.empty()) {
+      throw CLI::RequiresError("--as", "--table or --database");
+    }
     *exit_code = from->host.Check();
     if (*exit_code == 0) *exit_code = Restore(*from);
   });

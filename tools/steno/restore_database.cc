@@ -1,0 +1,112 @@
+#include "steno/restore_database.h"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
+#include <utility>
+
+#include "backup/restore.h"
+#include "base/status_macros.h"
+#include "migrate/access.h"
+#include "migrate/publication.h"
+#include "net/rpc/rpc.h"
+#include "steno/scratch_node.h"
+#include "steno/sql_address.h"
+
+namespace steno::tool {
+namespace {
+
+constexpr int64_t kScratchCallMsMax = 60'000;
+
+constexpr char kSettingsOfDatabase[] = R"(
+    SELECT format('the setting %s%s is left out', setting,
+                  CASE WHEN setrole <> 0 THEN ' of role ' || setrole::regrole::text END)
+      FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+     WHERE datname = current_database()
+       AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%'))";
+
+absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
+                        migrate::Database* out) {
+  ASSIGN_OR_RETURN(shell::ConnectionOptions options, SqlOf(host, "steno restore"));
+  options.database = database;
+  return out->Open(options);
+}
+
+// Both programs print their own errors.
+absl::Status PipeDump(migrate::Database& from, migrate::Database& to) {
+  // Through the environment, so that the shell does not interpret them.
+  setenv("STENO_RESTORE_FROM", from.CurrentConnectionString().c_str(), 1);
+  setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
+  std::FILE* const dump = popen(R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")", "r");
+  if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
+  std::FILE* const load =
+      popen(R"(psql -X -q -v ON_ERROR_STOP=1 -o /dev/null --dbname="$STENO_RESTORE_TO")", "w");
+  bool copied = load != nullptr;
+  char buffer[1 << 16];
+  while (copied) {
+    const size_t size = std::fread(buffer, 1, sizeof buffer, dump);
+    if (size == 0) break;
+    copied = std::fwrite(buffer, 1, size, load) == size;
+  }
+  const bool loaded = load != nullptr && pclose(load) == 0;
+  const bool dumped = pclose(dump) == 0;
+  if (copied && loaded && dumped) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "the copy has failed. It needs pg_dump and psql in PATH, and the database's roles in the "
+      "cluster");
+}
+
+absl::Status FillDatabase(migrate::Database& from, const HostFlags& target,
+                          const std::string& name) {
+  migrate::Database to;
+  RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
+  // First, so that a role that could not connect to the original never sees the rows.
+  ASSIGN_OR_RETURN(const auto statements, migrate::PlanDatabase(from, to));
+  for (const std::string& statement : statements) RETURN_IF_ERROR(to.Run(statement));
+  return PipeDump(from, to);
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<std::string>> RestoreDatabase(
+    backup::Place* place, const backup::Chain& chain, const DatabaseRestore& request,
+    const std::function<void(int64_t)>& on_bytes) {
+  std::signal(SIGPIPE, SIG_IGN);
+  migrate::Database cluster;
+  RETURN_IF_ERROR(OpenAsRoot(request.target, "", &cluster));
+  const std::string literal = cluster.Literal(request.new_name);
+  ASSIGN_OR_RETURN(const std::string taken,
+                   cluster.Value("SELECT 1 FROM pg_database WHERE datname = " + literal));
+  if (!taken.empty()) {
+    return absl::AlreadyExistsError(
+        fmt::format("database {} already exists; --as gives it another name", literal));
+  }
+  ASSIGN_OR_RETURN(const std::string quoted, cluster.Value("SELECT quote_ident(" + literal + ")"));
+
+  ASSIGN_OR_RETURN(const std::unique_ptr<ScratchNode> scratch, ScratchNode::Start());
+  const HostFlags host = scratch->host();
+  rpc::AdminClient client(host.host, kScratchCallMsMax, host.certificates());
+  RETURN_IF_ERROR(backup::RestoreBackup(
+      place, chain,
+      [&](std::string versions, bool last) { return client.Restore(std::move(versions), last); },
+      on_bytes, request.database));
+  migrate::Database restored;
+  RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
+  ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
+
+  // An interrupted run may have left it.
+  const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
+  RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
+  RETURN_IF_ERROR(cluster.Run("CREATE DATABASE " + temporary));
+  absl::Status status = FillDatabase(restored, request.target, temporary);
+  if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
+  if (status.ok()) return remarks;
+  if (cluster.Run("DROP DATABASE IF EXISTS " + temporary + " WITH (FORCE)").ok()) return status;
+  return absl::Status(status.code(), fmt::format("{}. The incomplete database {} remains",
+                                                 std::string(status.message()), temporary));
+}
+
+}  // namespace steno::tool

@@ -307,6 +307,14 @@ void QueryPrinter::Key(const ExprPtr& e) {
     if (IsConstant(*e) && e->type.id == TypeId::kInt4 && !out_.ends_with("::integer")) {
       out_ += "::integer";
     }
+    // Other plain constants are refused there.
+    if (IsConstant(*e) && e->type.id == TypeId::kBool && !out_.ends_with("::boolean")) {
+      out_ += "::boolean";
+    }
+    if (IsConstant(*e) && e->type.id == TypeId::kNumeric && out_.back() >= '0' &&
+        out_.back() <= '9') {
+      out_ += "::numeric";
+    }
     return;
   }
   // Else they could be taken for CUBE (..) and the like.

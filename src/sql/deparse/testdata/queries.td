@@ -786,3 +786,15 @@ select count(*) filter (where s = 'a') over (partition by b) c from vt
 pretty:
  SELECT count(*) FILTER (WHERE vt.s = 'a'::text) OVER (PARTITION BY vt.b) AS c
    FROM vt
+
+# A constant key keeps its cast, because a plain one cannot be read back.
+views
+select 1 a order by true::bool, 1.5::numeric, '2'::numeric
+select 1 a group by false::bool
+----
+-- select 1 a order by true::bool, 1.5::numeric, '2'::numeric
+ SELECT 1 AS a
+  ORDER BY true::boolean, 1.5::numeric, '2'::numeric
+-- select 1 a group by false::bool
+ SELECT 1 AS a
+  GROUP BY false::boolean

@@ -69,14 +69,13 @@ Task<SqlStatus> CheckOwnsExtension(const ObjectCommand*, CatalogObject object,
 Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects objects,
                                SchemaContext* context) {
   const DescriptorId database = context->scope.database_id;
-  CO_ASSIGN_OR_RETURN(const bool owns_database, co_await MayUsePlace(database, 0, context));
   for (const CatalogObject& object : objects) {
     const Extension* const extension = FindExtension(object.address.id);
     if (extension == kExtensions) co_return Unsupported("DROP EXTENSION " + object.name);
     CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
     std::vector<DependencyEntry> columns = ColumnsUsing(object.name, *catalog, database);
-    // CREATE on the database must not be enough to drop the columns of others.
-    if (command->behavior == ast::DropBehavior::kCascade && !owns_database) {
+    // Not even the database's owner may drop the columns of others: their policies would go too.
+    if (command->behavior == ast::DropBehavior::kCascade) {
       for (const DependencyEntry& column : columns) {
         CO_ASSIGN_OR_RETURN(Relation table, co_await LockRelation(column.dependent, context));
         CO_RETURN_IF_ERROR(

@@ -129,12 +129,6 @@ void TranslateEscape(std::string_view pattern, size_t at, Translated* out) {
     case 'Z':
       out->pattern.append("\\z");
       return;
-    case 'b':
-      out->pattern.append("\\x08");
-      return;
-    case 'B':
-      out->pattern.append("\\\\");
-      return;
     case 'e':
       out->pattern.append("\\x1B");
       return;

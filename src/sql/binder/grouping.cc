@@ -3,9 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/coerce.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
+namespace {
+
+// Whether `e` is the whole row `key` as a record, which TryCoerce makes without a cast node.
+bool IsRecordOf(const Expr& e, const Expr& key) {
+  if (e.kind != ExprKind::kRow || e.type.id != TypeId::kRecord || !IsComposite(key.type.id))
+    return false;
+  Expr typed = e;
+  typed.type = key.type;
+  return Equal(typed, key);
+}
+
+}  // namespace
 
 Grouping::Grouping(BindContext* context, const BoundFrom* from, Pending* pending, bool several_sets)
     : context_(*context),
@@ -146,6 +159,8 @@ SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
     if (Equal(*exprs_[i], *e)) return context_.columns.Ref(groups_[i]);
+    if (IsRecordOf(*e, *exprs_[i]))
+      return CoerceArgument(context_, context_.columns.Ref(groups_[i]), TypeId::kRecord);
   }
   if (e->kind == ExprKind::kColumn) {
     for (const PendingGrouping& call : pending_.groupings) {

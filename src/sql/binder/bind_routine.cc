@@ -15,6 +15,7 @@
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -230,6 +231,18 @@ void DropHidden(std::vector<Candidate>* candidates) {
   *candidates = std::move(kept);
 }
 
+// If their own types select no function, the rows of tables count as records, as in release 0.3.
+OverloadResult ResolveWithRows(std::vector<TypeId>* types,
+                               const std::vector<std::span<const TypeId>>& lists) {
+  const OverloadResult chosen = ResolveOverload(*types, lists);
+  if (chosen.outcome == OverloadOutcome::kFound) return chosen;
+  for (TypeId& type : *types) {
+    if (IsOwnType(type) && RelationOfRowType(static_cast<uint32_t>(type)) != 0)
+      type = IsComposite(type) ? TypeId::kRecord : TypeId::kRecordArray;
+  }
+  return ResolveOverload(*types, lists);
+}
+
 // The schemas that the search path names before pg_catalog.
 std::span<const std::string> SchemasBeforeCatalog(const CatalogScope& scope) {
   const auto catalog = std::ranges::find(scope.search_path, "pg_catalog");
@@ -292,7 +305,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   std::vector<std::span<const TypeId>> lists;
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
-  const OverloadResult chosen = ResolveOverload(types, lists);
+  const OverloadResult chosen = ResolveWithRows(&types, lists);
   if (chosen.outcome == OverloadOutcome::kNone) {
     const RoutineDescriptor* const known = id.oid == 0 ? nullptr : named[0].get();
     return errors::UndefinedFunction(TextOf(call, args, known)).At(call.position);
@@ -414,7 +427,7 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   std::vector<std::span<const TypeId>> lists;
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
-  const OverloadResult chosen = ResolveOverload(types, lists);
+  const OverloadResult chosen = ResolveWithRows(&types, lists);
   if (chosen.outcome == OverloadOutcome::kNone) return built_in;
   if (chosen.outcome == OverloadOutcome::kAmbiguous) {
     return errors::AmbiguousFunction(TextOf(call, args)).At(e.position);

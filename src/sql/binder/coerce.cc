@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/binder/name_log.h"
+#include "sql/catalog/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/coercion.h"
@@ -129,7 +130,10 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
     return ExprPtr(std::move(record));
   }
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
-  if (!cast.has_value() || cast->context > cast_context) return ExprPtr();
+  // Like the record that it was in release 0.3, a table's row converts to any composite type.
+  const bool like_record = IsOwnType(target.id) && IsOwnType(e->type.id) &&
+                           RelationOfRowType(static_cast<uint32_t>(e->type.id)) != 0;
+  if (!cast.has_value() || (cast->context > cast_context && !like_record)) return ExprPtr();
   return MakeCast(context, std::move(e), *cast, target, cast_context, implicit);
 }
 

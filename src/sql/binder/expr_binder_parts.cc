@@ -46,6 +46,7 @@ SqlError CannotSubscript(Type type, int position) {
 // The row that an expression makes, if its fields are known; null: only the value knows them.
 const Expr* RowOf(const Expr& e) {
   if (e.kind == ExprKind::kRow) return &e;
+  if (e.kind == ExprKind::kCast && e.type.id == TypeId::kRecord) return RowOf(*e.args[0]);
   // What an outer join may leave out, and a record variable that is NULL.
   if (e.kind == ExprKind::kCase && e.args.back()->kind == ExprKind::kRow)
     return e.args.back().get();

@@ -225,6 +225,20 @@ SqlResult<std::vector<ViewDescriptor::Column>> ColumnsOf(const LogicalStatement&
   return columns;
 }
 
+// Subqueries do not count, because their columns have fixed names.
+bool IsOperand(const ast::TableRef& table, const ast::TableRef& of) {
+  if (of.kind != ast::TableRefKind::kJoin) return &table == &of;
+  const auto& join = ast::As<ast::Join>(of);
+  return IsOperand(table, *join.left) || IsOperand(table, *join.right);
+}
+
+// Whether USING or NATURAL looks for a column `name` in `table`.
+bool IsJoinedBy(const ast::TableRef& table, const std::string& name, const NameLog& log) {
+  return std::ranges::any_of(log.natural_joins, [&](const NameLog::NaturalJoin& one) {
+    return std::ranges::count(one.columns, name) > 0 && IsOperand(table, *one.join);
+  });
+}
+
 SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions options,
                                      CatalogView* view) {
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(ToSql(query)));
@@ -295,14 +309,14 @@ SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRen
   options.checks_access = false;
   options.names = &log;
   RETURN_IF_ERROR(BindQueryStatement(tree, options, view));
-  const auto is_joined = [&](const std::string& name) {
-    return std::ranges::count(log.join_columns, name) > 0;
-  };
-  if (!is_joined(ColumnName(rename.relation, rename.column)) && !is_joined(rename.new_name))
-    return query;
+  const std::string old_name = ColumnName(rename.relation, rename.column);
+  bool changed = false;
   for (const NameLog::Relation& use : log.relations) {
     const uint32_t last = LastColumnIn(use.ref->name.name);
     if (use.id != IdOf(rename.relation) || (last != 0 && rename.column > last)) continue;
+    if (!IsJoinedBy(*use.ref, old_name, log) && !IsJoinedBy(*use.ref, rename.new_name, log))
+      continue;
+    changed = true;
     ast::Alias& alias = const_cast<ast::TableName*>(use.ref)->alias;
     if (alias.name.empty()) alias.name = NameOf(rename.relation);
     const auto count =
@@ -311,6 +325,7 @@ SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRen
       alias.columns.push_back(ColumnName(rename.relation, use.columns[i]));
     }
   }
+  if (!changed) return query;
   return StoredQueryOf(tree, options, view);
 }
 

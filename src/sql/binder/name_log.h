@@ -82,8 +82,7 @@ struct NameLog {
   std::vector<Relation> relations;
   std::vector<Target> targets;
   std::vector<TargetColumn> target_columns;
-  std::vector<NaturalJoin> natural_joins;
-  std::vector<std::string> join_columns;           // of USING and NATURAL
+  std::vector<NaturalJoin> natural_joins;          // and those with USING
   std::vector<const ast::FunctionCall*> builtins;  // unqualified calls
   std::vector<Routine> routines;
   std::vector<Function> functions;

@@ -31,7 +31,7 @@ class Marker {
   void Run() {
     for (const NameLog::Column& one : log_.columns) MarkColumn(one);
     for (const NameLog::Field& one : log_.fields) {
-      const_cast<ast::Indirection*>(one.ref)->steps[0].field = ColumnMarker(one.column);
+      const_cast<ast::Indirection*>(one.ref)->steps[one.step].field = ColumnMarker(one.column);
     }
     // A member of WITH may have been bound several times.
     std::set<const ast::Select*> marked;
@@ -185,6 +185,7 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
   for (const NameLog::Column& column : log.columns) {
     if (!column.row) add(column.column);
   }
+  for (const NameLog::Field& field : log.fields) add(field.column);
   for (const NameLog::List& list : log.lists) {
     for (const NameLog::Item& item : list.items) {
       for (const ScopeColumn& column : item.star) add(column.source);

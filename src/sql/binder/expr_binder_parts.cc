@@ -105,6 +105,21 @@ SqlResult<Type> TypeOfWholeRow(const BindContext& context,
              : record;
 }
 
+// If `row` has a relation's row type, logs the column that the step selects from it. A stored query
+// then depends on that column alone, and follows it when it is renamed.
+SqlStatus NoteRowTypeField(const BindContext& context, const Expr& row, const ast::Indirection& e,
+                           size_t step) {
+  if (context.names == nullptr || !IsComposite(row.type.id)) return {};
+  const DescriptorId id = RelationOfRowType(static_cast<uint32_t>(row.type.id));
+  if (id == 0) return {};
+  ASSIGN_OR_RETURN(const Relation relation, context.view->FindRelation(id));
+  for (const uint32_t number : ColumnNumbersOf(relation)) {
+    if (ColumnName(relation, number) != e.steps[step].field) continue;
+    context.names->fields.push_back({&e, {id, number, false}, step});
+  }
+  return {};
+}
+
 }  // namespace
 
 void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
@@ -278,9 +293,6 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
       // Nothing has looked up the type of a parameter or a variable yet.
       ASSIGN_OR_RETURN(own, context_.view->FindType(id));
     }
-    // A stored query has the field's name, so the relation must keep it.
-    if (context_.names != nullptr && RelationOfRowType(id) != 0)
-      context_.names->constants.push_back(id);
     if (own == nullptr) return Unsupported("fields of this row value are", position);
     for (size_t i = 0; i < own->fields.size(); ++i) {
       const TypeField& field = own->fields[i];
@@ -377,6 +389,7 @@ SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
                                        steps[i].field)
             .At(e.operand->position);
       }
+      if (!of_table) RETURN_IF_ERROR(NoteRowTypeField(context_, *value, e, i));
       ASSIGN_OR_RETURN(value, std::move(field));
       if (of_table) value = NoteField(e, std::move(value));
       ++i;

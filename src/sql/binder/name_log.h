@@ -43,6 +43,7 @@ struct NameLog {
   struct Field {
     const ast::Indirection* ref;
     StoredColumn column;
+    size_t step = 0;  // that names it
   };
   // An item of a select list: its name, or the columns that a star stands for.
   struct Item {

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sql/binder/coerce.h"
@@ -47,6 +48,7 @@ struct Candidate {
   std::vector<size_t> places;  // of the arguments, in `inputs`
   std::vector<TypeId> types;   // that they are to have
   bool expands = false;        // the last arguments are elements of the last parameter's array
+  int row_distance = 0;        // see AddRowDistances
 };
 
 // Places the arguments by their names and numbers; false: the call does not fit.
@@ -215,10 +217,32 @@ std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
   return candidates;
 }
 
-// Keeps one of the candidates that take the same types: one without VARIADIC or defaults, and then
-// the first schema's.
+// Parameters for the rows of different relations all have the type record. Adds to each candidate
+// how badly the row that is argument `i` fits: 0 for the relation's own row, 1 for a row with the
+// same field names, else 2.
+SqlStatus AddRowDistances(size_t i, TypeId type,
+                          const SqlResult<std::vector<ExprBinder::NamedField>>& fields,
+                          CatalogView* view, std::vector<Candidate>* candidates) {
+  // The fields of some records are not known before the statement runs.
+  if (!fields.has_value()) return IsNeedsLoading(fields.error()) ? fields.error() : SqlStatus();
+  for (Candidate& candidate : *candidates) {
+    const Routine::Parameter& parameter = *candidate.inputs[candidate.places[i]];
+    if (parameter.type.id != TypeId::kRecord || parameter.row_of == 0) continue;
+    if (RelationOfRowType(static_cast<uint32_t>(type)) == parameter.row_of) continue;
+    ASSIGN_OR_RETURN(const Relation relation, view->FindRelation(parameter.row_of));
+    const bool alike = std::ranges::equal(FieldsOf(relation), *fields, {}, &RoutineField::name,
+                                          &ExprBinder::NamedField::name);
+    candidate.row_distance += alike ? 1 : 2;
+  }
+  return {};
+}
+
+// Keeps one of the candidates that take the same types: the one whose rows fit best, then one
+// without VARIADIC or defaults, and then the first schema's.
 void DropHidden(std::vector<Candidate>* candidates) {
-  const auto rank = [](const Candidate& c) { return std::pair(c.expands, c.inputs.size()); };
+  const auto rank = [](const Candidate& c) {
+    return std::tuple(c.row_distance, c.expands, c.inputs.size());
+  };
   std::vector<Candidate> kept;
   for (Candidate& candidate : *candidates) {
     const auto same = std::ranges::find(kept, candidate.types, &Candidate::types);
@@ -299,6 +323,11 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
   if (named.empty()) return ExprPtr();
   std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);
+  for (size_t i = 0; i < args.size() && candidates.size() > 1; ++i) {
+    if (!IsRowType(args[i]->type.id)) continue;
+    RETURN_IF_ERROR(AddRowDistances(i, args[i]->type.id, FieldsOf(args[i], call.position),
+                                    context_.view, &candidates));
+  }
   DropHidden(&candidates);
   std::vector<TypeId> types;
   for (const ExprPtr& arg : args) types.push_back(arg->type.id);

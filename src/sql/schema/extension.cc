@@ -39,11 +39,11 @@ std::vector<DependencyEntry> ColumnsUsing(std::string_view extension,
 // owner.
 Task<SqlStatus> CheckManagesExtension(const Extension* extension, std::string denial,
                                       SchemaContext* context) {
-  const bool is_trusted = extension != kExtensions && extension->name != "pg_stat_statements";
   CO_ASSIGN_OR_RETURN(const bool may_create, co_await MayUsePlace(context->scope.database_id,
                                                                   privilege::kCreate, context));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  if (roles->IsSuperuser(context->scope.user) || (is_trusted && may_create)) co_return SqlStatus();
+  if (roles->IsSuperuser(context->scope.user) || (extension != kExtensions && may_create))
+    co_return SqlStatus();
   co_return errors::InsufficientPrivilege(std::move(denial));
 }
 
@@ -60,8 +60,10 @@ Task<ResolvedObject> ResolveExtension(const ObjectCommand* command, const Object
   co_return std::optional(CatalogObject{{ObjectKind::kExtension, extension->oid}, name});
 }
 
-Task<SqlStatus> CheckOwnsExtension(const ObjectCommand*, CatalogObject object,
+Task<SqlStatus> CheckOwnsExtension(const ObjectCommand* command, CatalogObject object,
                                    SchemaContext* context) {
+  // COMMENT ON EXTENSION changes nothing.
+  if (command->verb == ObjectCommand::Verb::kComment) co_return SqlStatus();
   co_return co_await CheckManagesExtension(FindExtension(object.address.id),
                                            "must be owner of extension " + object.name, context);
 }

@@ -305,10 +305,8 @@ SqlResult<ExprPtr> ChangeTarget::DefaultFor(int ordinal, CatalogView* catalog) c
 
 SqlResult<ExprPtr> ChangeTarget::DefaultForUpdate(int ordinal, CatalogView* catalog) const {
   ColumnDescriptor column = instance.table->columns[static_cast<size_t>(ordinal)];
-  if (!view.has_value()) return DefaultFor(ordinal, catalog);
-  // DEFAULT means the view's default, which is a value like any other for the table.
-  if (column.computed || column.identity == 'a') {
-    return GeneratedAlways(column, "column \"" + column.name + "\" can only be updated to DEFAULT");
+  if (!view.has_value() || column.computed || column.identity == 'a') {
+    return DefaultFor(ordinal, catalog);
   }
   const auto shown = std::ranges::find(view->columns, ordinal, &ViewTarget::Column::ordinal);
   column.identity = 0;

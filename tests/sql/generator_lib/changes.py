@@ -167,10 +167,18 @@ class Changes:
         unique = [column for index in table.indexes if index.unique for column in table.key_columns(index)]
         others = [column for column in table.writable_columns if column not in unique]
         columns = c.some(others if others and c.chance(0.75) else table.writable_columns, 1, 2)
-        values = [clause("DEFAULT") if c.chance(0.06) else self.assigned(column, scope) for column in columns]
+        values = [self._default(table, column) if c.chance(0.06) else self.assigned(column, scope)
+                  for column in columns]
         if c.chance(0.1):
             return clause(f"({', '.join(column.name for column in columns)}) = ROW(", joined(values), ")")
         return listed(clause(f"{column.name} = ", value) for column, value in zip(columns, values))
+
+    def _default(self, table: Relation, column: Column) -> Node:
+        may_be_generated = table.kind == "v" and any(
+            other.family == column.family and not other.writable
+            for base in self._c.schema.tables for other in base.columns)
+        avoided = may_be_generated and not self._c.allows("view-generated-default")
+        return clause("NULL" if avoided else "DEFAULT")
 
     def _keyed_source(self, scope: Scope) -> tuple[Node, Node]:
         """Returns a source with at most one row for each target row, and its join condition."""

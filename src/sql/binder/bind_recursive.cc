@@ -78,6 +78,17 @@ SqlStatus CheckClauses(const ast::Query& query) {
       .At(position);
 }
 
+// Returns whether a column of the first term becomes a record, or an array of records, because the
+// second term has rows of another type.
+bool MakesRecords(const std::vector<Type>& first, const std::vector<Type>& shared) {
+  for (size_t i = 0; i < shared.size(); ++i) {
+    const TypeId type = shared[i].id;
+    if (type != first[i].id && (type == TypeId::kRecord || type == TypeId::kRecordArray))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 SqlResult<BoundQuery> QueryBinder::BindRecursive(const Cte& cte, const ast::Query& query) {
@@ -100,16 +111,17 @@ SqlResult<BoundQuery> QueryBinder::BindRecursive(const Cte& cte, const ast::Quer
   open.recursion = Recursion{.work_table = context_.work_tables++};
   ctes_.push_back(std::move(open));
   ASSIGN_OR_RETURN(const size_t pushed, PushWith(query.with, cte.parent));
-  ASSIGN_OR_RETURN(BoundQuery bound, BindTerms(self, *terms));
+  ASSIGN_OR_RETURN(BoundQuery first, BindBody(*terms->left, cte.parent, Options()));
+  ASSIGN_OR_RETURN(BoundQuery bound, BindTerms(self, *terms, std::move(first)));
   PopWith(pushed + 1);
   return bound;
 }
 
-SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperation& terms) {
+SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperation& terms,
+                                             BoundQuery first) {
   const Scope* parent = ctes_[self].parent;
   const ast::CommonTableExpr& definition = *ctes_[self].definition;
-  // The second term has no say in the first one's types.
-  ASSIGN_OR_RETURN(BoundQuery first, BindBody(*terms.left, parent, Options()));
+  // The second term has no say in the first one's types, except that rows may become records.
   std::vector<Type> types;
   for (ColumnId id : first.plan->columns) types.push_back(context_.columns.Get(id).type);
   ctes_[self].names = first.names;
@@ -138,6 +150,13 @@ SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperatio
   }
   ASSIGN_OR_RETURN(const std::vector<Type> shared,
                    MatchColumns(&context_, terms, &first.plan, &second.plan));
+  if (MakesRecords(types, shared)) {
+    // MatchColumns has converted the first term, so the work table now gets records.
+    if (++bound_again_ > kBoundAgainMax) return errors::StatementTooComplex();
+    ctes_[self].recursion->reference = 0;
+    first.names.resize(names.size());
+    return BindTerms(self, terms, std::move(first));
+  }
   if (context_.log != nullptr) context_.log->types[terms.right.get()] = shared;
   if (!way.empty()) {
     RETURN_IF_ERROR(AddWayColumns(&context_, definition, names, way, recursion.work_table,

@@ -128,7 +128,7 @@ class QueryBinder {
   SqlResult<LogicalPtr> BindAgain(size_t index, int position);
   // bind_recursive.cc
   SqlResult<BoundQuery> BindRecursive(const Cte& cte, const ast::Query& query);
-  SqlResult<BoundQuery> BindTerms(size_t self, const ast::SetOperation& terms);
+  SqlResult<BoundQuery> BindTerms(size_t self, const ast::SetOperation& terms, BoundQuery first);
   SqlResult<BoundFrom> BindReference(Cte* cte, const ast::Alias& alias, int position);
   SqlResult<BoundFrom> BindSubqueryRef(const ast::SubqueryRef& ref, const Scope* outer,
                                        const Scope* lateral);

@@ -9,6 +9,7 @@
 #include "sql/binder/binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
@@ -148,6 +149,22 @@ class Marker {
   const NameLog& log_;
 };
 
+// Like CollectColumns, but skips whole rows that only become text or JSON, because these work with
+// whatever columns their table has. `printed`: `e` is the input of such a conversion.
+void CollectNeeded(const Expr& e, bool printed, std::set<int>* ids) {
+  if (printed && e.kind == ExprKind::kRow && !e.value.is_null()) return;
+  if (e.kind == ExprKind::kColumn) ids->insert(e.index);
+  const TypeId type = e.type.id;
+  const bool converts =
+      e.kind == ExprKind::kCast || (e.kind == ExprKind::kFunction && !IsRoutineCall(e));
+  const bool prints = converts && e.args.size() == 1 &&
+                      (IsStringType(type) || type == TypeId::kJson || type == TypeId::kJsonb);
+  // An outer join wraps the row in a CASE, which may be cast to record.
+  const bool passes = printed && (e.kind == ExprKind::kCase ||
+                                  (e.kind == ExprKind::kCast && type == TypeId::kRecord));
+  for (const ExprPtr& arg : e.args) CollectNeeded(*arg, prints || passes, ids);
+}
+
 // The columns of tables that the expressions of a plan use, but for those that projections only
 // pass on: whoever looks at these has a name for them.
 void CollectUses(const LogicalNode& node, const ColumnTable& columns,
@@ -157,7 +174,7 @@ void CollectUses(const LogicalNode& node, const ColumnTable& columns,
         node.kind == LogicalKind::kProject && e != nullptr && e->kind == ExprKind::kColumn;
     if (e == nullptr || passed_on) return;
     std::set<int> ids;
-    CollectColumns(*e, &ids);
+    CollectNeeded(*e, /*printed=*/false, &ids);
     for (const int id : ids) {
       const ColumnInfo& info = columns.Get(id);
       const auto use = uses->find(info.table_id);

@@ -99,6 +99,18 @@ class Replays:
         self.assertTrue(self.run_sql("ROLLBACK", "SELECT pg_advisory_unlock(31)"))
         self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(31)"))
 
+    def test_a_retry_does_not_take_the_session_lock_of_a_deferred_trigger_twice(self):
+        self.run_sql("CREATE FUNCTION guard() RETURNS trigger LANGUAGE plpgsql AS "
+                     "$$ BEGIN PERFORM pg_advisory_lock(32); RETURN NULL; END $$",
+                     "CREATE CONSTRAINT TRIGGER guard AFTER INSERT ON log INITIALLY DEFERRED "
+                     "FOR EACH ROW EXECUTE FUNCTION guard()",
+                     "BEGIN", "SELECT v < 0 FROM hot", "INSERT INTO log VALUES (1, 'once')")
+        self.other.execute("UPDATE hot SET v = v + 1; SELECT FROM log")
+        with self.assertRaises(errors.SerializationFailure):
+            self.run_sql("COMMIT")
+        self.assertTrue(self.run_sql("SELECT pg_advisory_unlock(32)"))
+        self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(32)"))
+
     def test_a_commit_is_not_replayed_without_its_settings(self):
         self.conn.execute("SET app.tenant = 'before'")
         self.conn.execute("SET app.tenant = 'inside'; BEGIN")

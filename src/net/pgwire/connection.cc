@@ -340,7 +340,9 @@ Task<void> Connection::OnClose(const Close& message) {
 Task<void> Connection::OnSync() {
   skip_to_sync_ = false;
   const sql::SqlStatus status = co_await serving_->Sync();
-  if (!status.has_value()) Fail(status.error());
+  // A statement that is retried for its commit sends its rows only now.
+  const auto error = sink_.TakeError();
+  if (!status.has_value()) Fail(error.value_or(status.error()));
   co_await Ready();
 }
 

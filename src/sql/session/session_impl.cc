@@ -309,7 +309,7 @@ Task<Outcome> SessionImpl::RunPortal(Portal* portal, int64_t max_rows, ResultBuf
                      .parameters = portal->parameters,
                      .out = out,
                      .portal = portal,
-                     .max_rows = max_rows,
+                     .max_rows = returns_rows ? max_rows : 0,
                      .simple = false,
                      .only_queries_follow = out->IsBeforeSync()};
   Outcome outcome = co_await driver_.Run(std::move(call));

@@ -58,6 +58,8 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
   StatementTotals totals;
   call.totals = &totals;
   MarkRestartPoint();
+  // A restart would close the cursor that it reads.
+  if (call.is_cursor()) log_.Reset(LogCoverage::kNothing);
   Step step{.out = call.out, .call = &call};
   if (txn_.state() == Transaction::State::kExplicit && RowOf(call).Has(statement_rule::kCommits)) {
     step.phase = RetryPhase::kCommit;
@@ -66,7 +68,13 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
       step.block = Step::Block{txn_.start_micros(), SaveModes(state_.settings())};
   }
   Outcome outcome = co_await Drive(&step);
-  if (outcome.has_value()) Record(std::move(call));
+  if (outcome.has_value()) {
+    Record(std::move(call));
+  } else if (txn_.state() == Transaction::State::kIdle) {
+    // A failed COMMIT has left the block's advisory locks and its log for a replay.
+    log_.Reset(LogCoverage::kNothing);
+    co_await state_.locks().EndTransaction();
+  }
   co_return outcome;
 }
 
@@ -114,14 +122,16 @@ void TxnDriver::Record(StatementCall call) {
   if (txn_.state() == Transaction::State::kIdle) return DropLog();
   if (!txn_.is_explicit()) {
     // A repeat has no portal that could keep the rows beyond max_rows.
-    const bool is_whole =
-        !call.is_cursor() && (call.max_rows == 0 || !call.statement->returns_rows);
+    const bool is_whole = !call.is_cursor() && call.max_rows == 0;
     return is_whole && !call.out->sent() ? log_.AddUnanswered(std::move(call)) : DropLog();
   }
   const StatementRow row = RowOf(call);
   if (row.Has(statement_rule::kWithoutEffect)) return;
   if (txn_.data_statements() == 0) {
-    const bool began = row.Has(statement_rule::kMayBeginBlock) && txn_.statements() == 1;
+    // A replay of the commit would lack any statement that has come before BEGIN.
+    const bool began = row.Has(statement_rule::kMayBeginBlock) &&
+                       (txn_.statements() == 1 ||
+                        (log_.empty() && log_.coverage() == LogCoverage::kTransaction));
     replays_ = 0;
     return log_.Reset(began ? LogCoverage::kTransaction : LogCoverage::kKvTransaction);
   }
@@ -187,7 +197,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
   for (size_t next = log_.entries().size();;) {
     const bool repeats = next < log_.entries().size();
     const RetryPhase phase = repeats ? RetryPhase::kStatement : step->phase;
-    // What deferred triggers do during a commit does not prevent its retry.
+    // An implicit commit is retried although its deferred triggers have notified or taken a lock.
     const bool was_irreversible = txn_.irreversible();
     const auto commits = txn_.ended().commits;
     if (!repeats) {
@@ -205,7 +215,9 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
                                     txn_.ended().commits == commits;
     RetryFacts facts = FactsOf(conflict ? FailureKind::kConflict : FailureKind::kOther, phase, out);
     facts.statement_results_sent = out != nullptr && out->SentSince(output);
-    if (phase == RetryPhase::kCommit) facts.irreversible = was_irreversible;
+    if (phase == RetryPhase::kCommit && !step->block.has_value()) {
+      facts.irreversible = was_irreversible || state_.locks().changed_session_locks();
+    }
     const RetryDecision decision = DecideRetry(facts);
     SqlStatus restarted = outcome.error();
     if (decision == RetryDecision::kReplay) {

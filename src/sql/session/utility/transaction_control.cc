@@ -51,7 +51,7 @@ Task<SqlStatus> EndBlock(const ast::TransactionStatement* end, const StatementCa
   if (committer == nullptr) {
     co_await txn.Rollback();
   } else {
-    // After a failure the advisory locks stay for a replay, until the message ends.
+    // After a failure the advisory locks stay for a replay: TxnDriver releases them.
     CO_RETURN_IF_ERROR(co_await committer->Commit());
   }
   co_await state->locks().EndTransaction();

@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "coord/range_selector.h"
 #include "coord/round.h"
+#include "kv/api/txn_retries.h"
 
 namespace steno::coord {
 namespace {
@@ -86,11 +87,6 @@ Task<kv::KvResult<Revisions>> ReadRevisions(kv::Txn* txn) {
 }
 
 }  // namespace
-
-bool MayTryAgain(const kv::Error& error) {
-  return error.kind == kv::ErrorKind::kRetry || error.kind == kv::ErrorKind::kDeadlock ||
-         error.kind == kv::ErrorKind::kSnapshotTooOld;
-}
 
 KeysError FromKvError(const kv::Error& error) {
   switch (error.kind) {
@@ -232,7 +228,7 @@ Task<int64_t> Keys::Work(Orders* orders) {
     if (done.has_value()) co_return PauseNs(orders->size(), db_->Now().wall_us() - began_us);
     ForgetKnown();
     // Where nobody waits for his turn, a node that is far from the record loses it again and again.
-    if (MayTryAgain(done.error()) && db_->Now().wall_us() - began_us < kKeysPatienceUs) {
+    if (kv::IsConflict(done.error().kind) && db_->Now().wall_us() - began_us < kKeysPatienceUs) {
       co_await Sleep(std::min(kKeyBackoffNs * (attempt + 1), kBackoffNsMax));
       continue;
     }
@@ -484,7 +480,7 @@ Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
   Wanted wanted;
   wanted.read_only = true;
   Collect(txn, &wanted);
-  for (int attempt = 0;; ++attempt) {
+  for (kv::TxnRetries retries;;) {
     const std::unique_ptr<kv::Txn> reader = db_->Begin({.label = "keys", .read_only = true});
     KeyState state;
     const kv::KvResult<Revisions> revisions = co_await ReadRevisions(reader.get());
@@ -509,7 +505,7 @@ Task<KeysResult<TxnAnswer>> Keys::Read(TxnOp txn) {
       co_return answer;
     }
     const kv::Error& error = revisions.has_value() ? loaded.error() : revisions.error();
-    if (!MayTryAgain(error) || attempt >= kTxnRetriesMax) co_return FromKvError(error);
+    if (!co_await retries.After(error.kind)) co_return FromKvError(error);
   }
 }
 

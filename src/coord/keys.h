@@ -184,8 +184,6 @@ class Keys {
 // --- For who writes keys in a transaction of its own ---
 
 KeysError FromKvError(const kv::Error& error);
-// Whether the transaction that failed so may be run again from its beginning.
-bool MayTryAgain(const kv::Error& error);
 // With the lock, so that nobody else changes keys until the transaction ends; as they are now,
 // whatever it has read before.
 // `version`: when they were written, if it is given.

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "kv/api/txn_retries.h"
 
 namespace steno::coord {
 namespace {
@@ -31,7 +32,6 @@ constexpr size_t kTtlsMax = 1 << 17;
 // More leases are looked through less often.
 constexpr int64_t kFewLeases = 1000;
 constexpr int64_t kLookEveryUs = 3'000'000;
-constexpr int64_t kLeaseBackoffNs = 500'000;
 
 kv::Error CorruptLease() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a damaged record of leases"};
@@ -95,21 +95,16 @@ Task<KeysResult<LeaseRecord>> Leases::Grant(int64_t lease, int64_t ttl_ms) {
     co_return KeysError{Problem::kLeaseTooLong, "a lease lives for 9,000,000,000 s at most"};
   }
   LeaseRecord record{.id = lease, .ttl_ms = std::max(ttl_ms, kTtlMsMin)};
-  for (int attempt = 0;; ++attempt) {
+  for (;;) {
     if (lease == 0) {
       absl::MutexLock lock(&mu_);
       record.id = static_cast<int64_t>(rng_.Next() >> 1) | 1;
     }
-    const kv::KvResult<bool> granted = co_await TryGrant(&record);
-    if (granted.has_value() && *granted) co_return record;
-    if (granted.has_value() && lease != 0) {
-      co_return KeysError{Problem::kLeaseExists, "there is such a lease"};
-    }
-    if (granted.has_value()) continue;
-    if (!MayTryAgain(granted.error()) || attempt >= kTxnRetriesMax) {
-      co_return FromKvError(granted.error());
-    }
-    co_await Sleep(kLeaseBackoffNs * (attempt + 1));
+    const kv::KvResult<bool> granted =
+        co_await kv::RetryTxn<bool>({}, [&] { return TryGrant(&record); });
+    if (!granted.has_value()) co_return FromKvError(granted.error());
+    if (*granted) co_return record;
+    if (lease != 0) co_return KeysError{Problem::kLeaseExists, "there is such a lease"};
   }
 }
 
@@ -160,18 +155,13 @@ Task<int64_t> Leases::RenewAll(Renewals* renewals) {
   const int64_t now_ns = clock_->MonotonicNs();
   rounds_until_ns_ = std::max(rounds_until_ns_, now_ns) + kRoundNs;
   const int64_t pause_ns = rounds_until_ns_ - now_ns > kRoundsAheadNs ? kRoundNs : 0;
-  for (int attempt = 0;; ++attempt) {
-    const kv::KvResult<bool> done = co_await TryRenew(renewals);
-    if (done.has_value()) co_return pause_ns;
-    // A renewal may be made twice.
-    const bool again = MayTryAgain(done.error()) || done.error().kind == kv::ErrorKind::kAmbiguous;
-    if (again && attempt < kTxnRetriesMax) {
-      co_await Sleep(kLeaseBackoffNs * (attempt + 1));
-      continue;
-    }
+  // A renewal may be made twice.
+  const kv::KvResult<bool> done =
+      co_await kv::RetryTxn<bool>({.repeats_ambiguous = true}, [&] { return TryRenew(renewals); });
+  if (!done.has_value()) {
     for (Renewal& renewal : *renewals) renewal.done(FromKvError(done.error()));
-    co_return pause_ns;
   }
+  co_return pause_ns;
 }
 
 void Leases::NoteTtl(const LeaseRecord& lease) {

@@ -9,6 +9,7 @@
 #include "coord/keys_codec.h"
 #include "coord/round.h"
 #include "kv/api/keys.h"
+#include "kv/api/txn_retries.h"
 
 namespace steno::coord {
 namespace {
@@ -160,7 +161,7 @@ Task<KeysResult<MadeChanges>> Keys::CloseUpTo(uint64_t process, uint64_t message
   for (;;) {
     kv::KvResult<MadeChanges> made = co_await TryClose(process, message);
     if (made.has_value()) co_return *std::move(made);
-    if (!MayTryAgain(made.error()) || db_->Now().wall_us() - began_us >= kKeysPatienceUs) {
+    if (!kv::IsConflict(made.error().kind) || db_->Now().wall_us() - began_us >= kKeysPatienceUs) {
       co_return FromKvError(made.error());
     }
     co_await Sleep(kCloseBackoffNs);

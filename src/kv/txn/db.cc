@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/range_ids.h"
+#include "kv/api/txn_retries.h"
 #include "kv/txn/change_reader.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/historical_txn.h"
@@ -81,20 +82,7 @@ std::unique_ptr<kv::Txn> GatewayDb::Begin(kv::TxnOptions options) {
                                        std::move(options));
 }
 
-Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t count) {
-  CHECK(count > 0);
-  const kv::Key key = kv::keys::IdCounter(counter);
-  for (int attempt = 1;; ++attempt) {
-    KvResult<int64_t> first = co_await TryAllocateIds(key, count);
-    if (first.has_value() || attempt > kTxnRetriesMax) co_return first;
-    // Where the outcome is not known, ids may be lost, which is allowed; none is given twice.
-    const kv::ErrorKind kind = first.error().kind;
-    if (kind != kv::ErrorKind::kRetry && kind != kv::ErrorKind::kAmbiguous) co_return first;
-  }
-}
-
-Task<KvResult<int64_t>> GatewayDb::TryAllocateIds(kv::Key key, int64_t count) {
-  const std::unique_ptr<kv::Txn> txn = Begin({.label = "id allocation"});
+static Task<KvResult<int64_t>> AdvanceCounter(kv::Txn* txn, kv::Key key, int64_t count) {
   CO_ASSIGN_OR_RETURN(const kv::GetResult row,
                       co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive}));
   int64_t next = kFirstId;
@@ -111,8 +99,16 @@ Task<KvResult<int64_t>> GatewayDb::TryAllocateIds(kv::Key key, int64_t count) {
   std::string value;
   EncodeInt64(next + count, &value);
   txn->Put(key, std::move(value));
-  CO_RETURN_IF_ERROR(co_await txn->Commit());
   co_return next;
+}
+
+Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t count) {
+  CHECK(count > 0);
+  // After an ambiguous commit ids may be lost, which is allowed; none is returned twice.
+  return kv::RunInTxn<int64_t>(this, {.label = "id allocation"}, {.repeats_ambiguous = true},
+                               [key = kv::keys::IdCounter(counter), count](kv::Txn* txn) {
+                                 return AdvanceCounter(txn, key, count);
+                               });
 }
 
 std::optional<kv::BatchResponse> GatewayDb::Answer(const kv::BatchRequest& request) {

@@ -87,7 +87,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   void OnOwnIntentMet(const kv::IntentMet& met);
   // The reply of the range that holds the request's key.
   Task<kv::KvResult<kv::Reply>> AskRange(kv::Request request);
-  Task<kv::KvResult<int64_t>> TryAllocateIds(kv::Key key, int64_t count);
 
   const kv::NodeId node_;
   hlc::HybridClock* const clock_;

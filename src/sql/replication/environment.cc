@@ -1,13 +1,12 @@
 #include "sql/replication/environment.h"
 
-#include "base/limits.h"
+#include "sql/catalog/sql_retries.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::sql {
 
 Task<SqlStatus> CommitWithRetries(kv::Db* db, TxnStep step) {
-  constexpr int64_t kBackoffNs = 2'000'000;
-  for (int attempt = 1;; ++attempt) {
+  for (kv::TxnRetries retries;;) {
     const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "replication"});
     SqlStatus status = co_await step(txn.get());
     if (status.has_value()) {
@@ -17,11 +16,7 @@ Task<SqlStatus> CommitWithRetries(kv::Db* db, TxnStep step) {
     } else {
       co_await txn->Rollback();
     }
-    const std::string& state = status.error().sqlstate;
-    const bool conflict =
-        state == sqlstate::kSerializationFailure || state == sqlstate::kDeadlockDetected;
-    if (!conflict || attempt == kTxnRetriesMax) co_return status;
-    co_await Sleep(attempt * kBackoffNs);
+    if (!co_await retries.After(RetryKindOf(status.error()))) co_return status;
   }
 }
 

@@ -4,18 +4,11 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "sql/catalog/sql_retries.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
-namespace {
-
-bool IsConflict(const SqlError& error) {
-  return error.sqlstate == sqlstate::kSerializationFailure ||
-         error.sqlstate == sqlstate::kDeadlockDetected;
-}
-
-}  // namespace
 
 Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking locking) {
   CO_RETURN_IF_ERROR(context->check_cancel());
@@ -51,10 +44,12 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
 
 Task<SqlStatus> CommitAtLast(SchemaStep step, std::function<void()> before_again,
                              SchemaContext* context, TableLocking locking) {
-  for (;;) {
+  // A step of an index build can lose to writers many times, and gets smaller each time.
+  constexpr int kStepRetriesMax = 10'000;
+  for (kv::TxnRetries retries({.retries_max = kStepRetriesMax});;) {
     SchemaStep one = step;
     SqlStatus done = co_await CommitStep(std::move(one), context, locking);
-    if (done.has_value() || !IsConflict(done.error())) co_return done;
+    if (done.has_value() || !co_await retries.After(RetryKindOf(done.error()))) co_return done;
     if (before_again) before_again();
   }
 }

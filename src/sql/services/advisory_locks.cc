@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "kv/api/txn_retries.h"
 #include "sql/catalog/catalog.h"
 #include "sql/types/errors.h"
 
@@ -19,9 +20,8 @@ constexpr int64_t kFirstPauseMicros = 2'000;
 constexpr int64_t kPauseMaxMicros = 50'000;
 constexpr int64_t kMembersMax = 100;  // looked at for dead ones
 
-bool MayTryAgain(const kv::Error& error) {
-  return error.kind == kv::ErrorKind::kRetry || error.kind == kv::ErrorKind::kAmbiguous;
-}
+// Each attempt reads the record first, so it notices if an ambiguous one has committed.
+constexpr kv::RetryOptions kLockRetries{.repeats_ambiguous = true};
 
 SqlError LocksLost() {
   return errors::Make(sqlstate::kAdminShutdown,
@@ -91,7 +91,7 @@ Task<kv::KvResult<bool>> AdvisoryLocks::Renew(bool is_new) {
 
 // Before a lock is taken: others must not find this node dead right after.
 Task<SqlStatus> AdvisoryLocks::StayAlive() {
-  for (int attempt = 0;; ++attempt) {
+  for (kv::TxnRetries retries(kLockRetries);;) {
     bool is_new = false;
     {
       absl::MutexLock lock(&mu_);
@@ -102,8 +102,7 @@ Task<SqlStatus> AdvisoryLocks::StayAlive() {
     const auto renewed = co_await Renew(is_new);
     if (renewed.has_value() && !*renewed) {
       Lose();
-    } else if (!renewed.has_value() &&
-               (!MayTryAgain(renewed.error()) || attempt > kTxnRetriesMax)) {
+    } else if (!renewed.has_value() && !co_await retries.After(renewed.error().kind)) {
       co_return FromKvError(renewed.error());
     }
   }
@@ -202,21 +201,14 @@ Task<SqlResult<uint64_t>> AdvisoryLocks::Take(AdvisoryLock lock, int32_t process
     start = !std::exchange(renewing_, true);
   }
   if (start) scope_->Spawn(executor_, RenewWhileHeld());
-  for (int attempt = 0;; ++attempt) {
-    const auto taken = co_await TryTake(hold, member);
-    if (taken.has_value() && *taken) co_return member;
-    // Where nobody knows whether the commit was done, the next attempt finds out.
-    const bool again = !taken.has_value() && MayTryAgain(taken.error()) && attempt < kTxnRetriesMax;
-    if (again) {
-      co_await Sleep(kFirstPauseMicros * 1000);
-      continue;
-    }
-    absl::MutexLock guard(&mu_);
-    held_.erase(hold);
-    if (taken.has_value()) co_return 0;
-    to_release_.insert(hold);
-    co_return FromKvError(taken.error());
-  }
+  const auto taken =
+      co_await kv::RetryTxn<bool>(kLockRetries, [&] { return TryTake(hold, member); });
+  if (taken.has_value() && *taken) co_return member;
+  absl::MutexLock guard(&mu_);
+  held_.erase(hold);
+  if (taken.has_value()) co_return 0;
+  to_release_.insert(hold);
+  co_return FromKvError(taken.error());
 }
 
 // True: it is not held any more.
@@ -241,9 +233,9 @@ Task<bool> AdvisoryLocks::TryRelease(Hold hold) {
 
 Task<void> AdvisoryLocks::Release(AdvisoryLock lock, int32_t process, bool shared) {
   const Hold hold{lock, process, shared};
-  bool released = false;
-  for (int attempt = 0; attempt < kTxnRetriesMax && !released; ++attempt) {
-    if (attempt > 0) co_await Sleep(kFirstPauseMicros * 1000);
+  bool released = co_await TryRelease(hold);
+  // Whatever has failed, others wait for the lock.
+  for (kv::TxnRetries retries; !released && co_await retries.After(kv::ErrorKind::kRetry);) {
     released = co_await TryRelease(hold);
   }
   absl::MutexLock guard(&mu_);

@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "kv/api/keys.h"
+#include "kv/api/txn_retries.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"
 
@@ -76,7 +77,8 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Look(KnownSequence known,
 }
 
 Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known, ChangeFn change) {
-  for (int attempt = 1;; ++attempt) {
+  // After an ambiguous commit values may be lost, which is allowed; none is returned twice.
+  for (kv::TxnRetries retries({.repeats_ambiguous = true});;) {
     const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "sequence"});
     std::optional<kv::Error> failure;
     CO_ASSIGN_OR_RETURN(std::optional<Stored> stored,
@@ -93,11 +95,7 @@ Task<Sequences::Answer<Sequences::Stored>> Sequences::Change(KnownSequence known
       failure = committed.error();
     }
     if (failure->kind == kv::ErrorKind::kGuardFailed) co_return std::optional<Stored>();
-    // Where the outcome is not known, values may be lost, which is allowed;
-    // none is given twice.
-    const bool again =
-        failure->kind == kv::ErrorKind::kRetry || failure->kind == kv::ErrorKind::kAmbiguous;
-    if (!again || attempt > kTxnRetriesMax) co_return FromKvError(*failure);
+    if (!co_await retries.After(failure->kind)) co_return FromKvError(*failure);
   }
 }
 

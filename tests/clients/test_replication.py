@@ -163,6 +163,19 @@ class ReplicationTest(unittest.TestCase):
         self.sql("DELETE FROM t")
         self.assertEqual(b"I", self.next_transaction(cursor)[1].payload[:1])
 
+    def test_a_table_that_is_filled_while_the_first_slot_is_created(self) -> None:
+        writer = psycopg2.connect(self.url)
+        self.addCleanup(writer.close)
+        writer.cursor().execute("CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
+        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
+        writer.cursor().execute("CREATE INDEX ON late (a); INSERT INTO late VALUES (3)")
+        writer.commit()
+        sent = [change["columnvalues"]
+                for data, in self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', NULL, NULL)")
+                for change in json.loads(data)["change"] if change["kind"] == "insert"]
+        self.assertEqual([[1], [2], [3]], sent)
+
     def test_rewrite_without_publishing_truncate(self) -> None:
         self.sql("INSERT INTO t VALUES (1), (2), (3); ALTER PUBLICATION p SET (publish = 'insert, delete')")
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")

@@ -42,12 +42,38 @@ Task<SqlResult<std::vector<DescriptorId>>> CapturedAmong(std::vector<DescriptorI
   co_return captured;
 }
 
-Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, SchemaContext* context) {
+// Whether this transaction has made the table, or emptied it, and has then put rows into it.
+Task<SqlResult<bool>> IsNewAndFilled(const TableDescriptor* table, SchemaContext* context) {
+  for (const IndexDescriptor& index : table->indexes) {
+    const bool is_new = context->changes->private_indexes.contains({table->id, index.id});
+    if (!index.primary || !is_new) continue;
+    kv::ScanOptions options;
+    options.max_rows = 1;
+    for (kv::Span span = kv::keys::IndexSpan(table->id, index.id);;) {
+      const auto page = co_await context->txn->Scan(span, options);
+      if (!page.has_value()) co_return FromKvError(page.error());
+      if (!page->rows.rows.empty()) co_return true;
+      if (!page->resume.has_value()) break;
+      span.start = *page->resume;
+    }
+  }
+  co_return false;
+}
+
+// `publishes`: the statement is what makes the tables streamed, so no stream needs earlier rows.
+Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, bool publishes,
+                                   SchemaContext* context) {
   while (!ids.empty()) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(ids.back(), context));
     ids.pop_back();
     if (IsStreamed(table)) continue;
     for (const Partition& partition : table.partitioning.partitions) ids.push_back(partition.id);
+    if (!publishes) {
+      // A slot may have begun since the rows were written. With a mark, its stream would look for
+      // them in the log. The log's maintenance marks the table after the commit.
+      CO_ASSIGN_OR_RETURN(const bool filled, co_await IsNewAndFilled(&table, context));
+      if (filled) continue;
+    }
     SetStreamed(&table, true);
     PutTable(std::move(table), context);
   }
@@ -78,7 +104,8 @@ Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool all) {
   }
   // A mark reads no rows, and needs no privilege on the table.
   const TableLocking locking = std::exchange(context->locking, TableLocking::kLast);
-  const SqlStatus marked = co_await MarkWithPartitions(std::move(ids), context);
+  const bool publishes = all && capture == Capture::kPublishedTables;
+  const SqlStatus marked = co_await MarkWithPartitions(std::move(ids), publishes, context);
   context->locking = locking;
   co_return marked;
 }

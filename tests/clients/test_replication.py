@@ -176,6 +176,12 @@ class ReplicationTest(unittest.TestCase):
                 for change in json.loads(data)["change"] if change["kind"] == "insert"]
         self.assertEqual([[1], [2], [3]], sent)
 
+    def test_a_message_is_refused_where_it_would_be_lost(self) -> None:
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
+        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
+        with self.assertRaises(psycopg2.errors.ReadOnlySqlTransaction):
+            self.sql("BEGIN AS OF SYSTEM TIME '-1us'; SELECT pg_logical_emit_message(true, 'a', 'b'); COMMIT")
+
     def test_rewrite_without_publishing_truncate(self) -> None:
         self.sql("INSERT INTO t VALUES (1), (2), (3); ALTER PUBLICATION p SET (publish = 'insert, delete')")
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")

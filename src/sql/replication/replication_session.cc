@@ -313,7 +313,12 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const Replicat
   CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(env_.db, database));
   kv::Timestamp position = env_.db->Now();
   if (capture != Capture::kNone && transactional) {
-    host_.log->Append(host_.transaction(), database, entry);
+    kv::Txn* const txn = host_.transaction();
+    host_.log->Append(txn, database, entry);
+    // A transaction that reads the past keeps no writes.
+    if (host_.in_transaction_block() && !txn->HasBufferedWriteIn(LogChunks(database))) {
+      co_return errors::ReadOnlyTransaction("pg_logical_emit_message()");
+    }
   } else if (capture != Capture::kNone) {
     const std::unique_ptr<kv::Txn> txn = env_.db->Begin({.label = "replication"});
     OperationLog log;

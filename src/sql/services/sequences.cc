@@ -396,7 +396,7 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
     case SequenceKind::kAdvisory:
     case SequenceKind::kCoordination:
     case SequenceKind::kExportSnapshot:
-      co_return errors::Internal("a lock is no sequence");
+      co_return errors::FeatureNotSupported("lock and replication functions cannot be called here");
     case SequenceKind::kReadValue:
     case SequenceKind::kReadCalled:
       break;

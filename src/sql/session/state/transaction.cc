@@ -76,7 +76,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     std::unique_ptr<kv::Txn> txn = services_->db->Begin(std::move(options));
     txn = parts_.temporary->Wrap(std::move(txn));
     kv_ = NewKv(std::move(txn));
-    writers_.log().Begin(*kv_);
+    if (!other_time_.is_swapped) writers_.log().Begin(*kv_);
     view_ = kv_->BeginView();
   }
   return kv_.get();

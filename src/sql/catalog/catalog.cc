@@ -5,49 +5,51 @@
 
 #include "auth/verifier.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/past_access.h"
-#include "sql/catalog/publications.h"
-#include "sql/catalog/snapshot_of.h"
 #include "sql/catalog/type_names.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
 
-SqlError Damaged(std::string_view what, uint64_t id) {
-  return errors::DataCorrupted(std::string(what) + " " + std::to_string(id) +
-                               " of the catalog cannot be read");
-}
+using catalog_records::AddComment;
+using catalog_records::AddRoleRecord;
+using catalog_records::CommentKey;
+using catalog_records::Damaged;
+using catalog_records::kDefaultsOf;
+using catalog_records::kPlace;
+using catalog_records::kRelation;
+using catalog_records::kRole;
+using catalog_records::kRolesVersion;
 
-// Kinds of keys::Access; all but the last are read together.
-constexpr char kDefaultsOf = 'd';    // a role
-constexpr char kRolesVersion = 'e';  // 0: changes; 1: additions
-constexpr char kPlace = 'n';
-constexpr char kRole = 'r';
-constexpr char kRelation = 't';
 constexpr size_t kSecretBytes = 32;
 
-SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRoles* stored) {
-  if (kind == kRolesVersion) {
-    if (id == 0) stored->secret = bytes;
-    return {};
+// The keys that Catalog::LoadRoles reads.
+kv::Span RolesSpan() {
+  return {kv::keys::AllAccess().start, kv::keys::Access(kRelation, 0)};
+}
+
+// Returns all pages of the span, and appends their reads to *reads.
+Task<SqlResult<std::vector<kv::ScanReply>>> ScanWhole(kv::Txn* txn, kv::Span span,
+                                                      std::vector<kv::ReadId>* reads) {
+  std::vector<kv::ScanReply> pages;
+  for (;;) {
+    kv::Span page_span = span;
+    auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
+    if (!page.has_value()) co_return FromKvError(page.error());
+    reads->push_back(txn->last_read());
+    pages.push_back(std::move(page->rows));
+    if (!page->resume.has_value()) co_return pages;
+    span.start = *std::move(page->resume);
   }
-  if (kind == kRole) {
-    auto role = DecodeRole(bytes);
-    if (!role.has_value()) return Damaged("role", id);
-    stored->roles.push_back(*std::move(role));
-  } else if (kind == kPlace) {
-    auto place = DecodePlace(bytes);
-    if (!place.has_value()) return Damaged("privileges on", id);
-    stored->places[static_cast<DescriptorId>(id)] = *std::move(place);
-  } else {
-    const auto defaults = DecodeDefaults(bytes);
-    if (!defaults.has_value()) return Damaged("default privileges of role", id);
-    stored->defaults.insert(stored->defaults.end(), defaults->begin(), defaults->end());
-  }
-  return {};
+}
+
+// Takes the scans out of what the transaction's commit validates.
+void Disregard(const std::vector<kv::ReadId>& scans, kv::Txn* txn) {
+  for (const kv::ReadId scan : scans) txn->Use(scan, {.to_end = false, .last = {}, .unused = {}});
 }
 
 }  // namespace
@@ -211,6 +213,14 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
                                kv::keys::Access(kRolesVersion, 1)};
   auto versions = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
   if (!versions.has_value()) co_return FromKvError(versions.error());
+  const kv::ReadId versions_read = txn->last_read();
+  std::vector<kv::ReadId> scans;
+  // What was there holds after an addition, so only a transaction that writes roles fails by one.
+  const auto disregard_additions = [&] {
+    if (txn->HasBufferedWriteIn(RolesSpan())) return;
+    txn->Use(versions_read, {.last = {}, .unused = {kv::keys::Access(kRolesVersion, 1)}});
+    Disregard(scans, txn);
+  };
   StoredRoles stored;
   stored.changed_at = (*versions)[0].version;
   stored.extended_at = (*versions)[1].version;
@@ -222,24 +232,23 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
                         roles_->stored().extended_at == stored.extended_at;
     if (newest) {
       roles_old_ = txn->read_timestamp() < forgotten_at_;
+      disregard_additions();
       co_return roles_;
     }
   }
-  kv::Span span = {kv::keys::AllAccess().start, kv::keys::Access(kRelation, 0)};
-  // Nobody has made a role yet.
-  bool more = (*versions)[0].value.has_value();
-  while (more) {
-    kv::Span page_span = span;
-    auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
-    if (!page.has_value()) co_return FromKvError(page.error());
-    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+  std::vector<kv::ScanReply> pages;
+  // Without a version, nobody has made a role yet.
+  if ((*versions)[0].value.has_value()) {
+    CO_ASSIGN_OR_RETURN(pages, co_await ScanWhole(txn, RolesSpan(), &scans));
+  }
+  disregard_additions();
+  for (const kv::ScanReply& page : pages) {
+    for (size_t i = 0; i < page.rows.size(); ++i) {
       char kind = 0;
       uint64_t id = 0;
-      if (!kv::keys::DecodeAccess(page->rows.key(i), &kind, &id)) co_return Damaged("entry", i);
-      CO_RETURN_IF_ERROR(AddRoleRecord(kind, id, page->rows.value(i), &stored));
+      if (!kv::keys::DecodeAccess(page.key(i), &kind, &id)) co_return Damaged("entry", i);
+      CO_RETURN_IF_ERROR(AddRoleRecord(kind, id, page.value(i), &stored));
     }
-    more = page->resume.has_value();
-    if (more) span.start = *page->resume;
   }
   const kv::Timestamp changed_at = stored.changed_at;
   auto roles = std::make_shared<const Roles>(std::move(stored));
@@ -272,112 +281,27 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::LoadRelation(kv::Txn* txn, Descrip
   co_return loaded;
 }
 
-namespace {
-
-// A part in a key: its kind above its id.
-constexpr int kPartIdBits = 32;
-
-kv::Key CommentKey(const CommentedObject& about) {
-  const uint64_t part = (static_cast<uint64_t>(about.part) << kPartIdBits) | about.part_id;
-  return kv::keys::Comment(about.object, part);
-}
-
-SqlStatus AddComment(kv::KeyView key, std::string_view text, CatalogSnapshot* snapshot) {
-  uint64_t object = 0;
-  uint64_t part = 0;
-  if (!kv::keys::DecodeComment(key, &object, &part)) return Damaged("comment", object);
-  const CommentedObject about = {static_cast<DescriptorId>(object),
-                                 static_cast<CommentedObject::Part>(part >> kPartIdBits),
-                                 static_cast<uint32_t>(part)};
-  snapshot->comments[about] = text;
-  return {};
-}
-
-SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
-                    CatalogSnapshot* snapshot) {
-  char kind = 0;
-  uint64_t id = 0;
-  if (!kv::keys::DecodeAccess(key, &kind, &id)) return Damaged("privileges on", id);
-  if (kind == kPublicationsKind) {
-    std::optional<Publications> publications = DecodePublications(bytes);
-    if (!publications.has_value()) return Damaged("publications of database", id);
-    snapshot->publications[static_cast<DescriptorId>(id)] =
-        std::make_shared<const Publications>(*std::move(publications));
-    return {};
-  }
-  if (kind != kRelation) return AddRoleRecord(kind, id, bytes, roles);
-  auto access = DecodeRelationAccess(bytes);
-  if (!access.has_value()) return Damaged("privileges on", id);
-  snapshot->access[static_cast<DescriptorId>(id)] = *std::move(access);
-  return {};
-}
-
-SqlStatus AddDescriptor(std::string_view bytes, size_t number, CatalogSnapshot* snapshot) {
-  std::optional<Descriptor> descriptor = DecodeDescriptor(bytes);
-  if (!descriptor.has_value()) return Damaged("entry", number);
-  if (auto* schema = std::get_if<SchemaDescriptor>(&*descriptor)) {
-    snapshot->schemas.push_back(std::move(*schema));
-  } else if (auto* database = std::get_if<DatabaseDescriptor>(&*descriptor)) {
-    snapshot->databases.push_back(std::move(*database));
-  } else {
-    const Relation relation = *RelationOf(*std::move(descriptor));
-    if (TablePtr table = AsTable(relation)) snapshot->tables.push_back(std::move(table));
-    if (SequencePtr s = AsSequence(relation)) snapshot->sequences.push_back(std::move(s));
-    if (ViewPtr view = AsView(relation)) snapshot->views.push_back(std::move(view));
-    if (TypePtr type = AsType(relation)) snapshot->types.push_back(std::move(type));
-    if (RoutinePtr r = AsRoutine(relation)) snapshot->routines.push_back(std::move(r));
-  }
-  return {};
-}
-
-}  // namespace
-
-Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(kv::Txn* txn) {
-  auto snapshot = std::make_shared<CatalogSnapshot>();
+Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
+    kv::Txn* txn, Dependence dependence) {
   // They are beside each other.
   const kv::Span access = kv::keys::AllAccess();
   const kv::Span comments = kv::keys::Comments();
   const kv::Span descriptors = kv::keys::Descriptors();
   CHECK(access.end == comments.start && comments.end == descriptors.start);
-  kv::Span span = {access.start, descriptors.end};
-  StoredRoles roles;
-  for (;;) {
-    kv::Span page_span = span;
-    auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
-    if (!page.has_value()) co_return FromKvError(page.error());
-    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-      const kv::KeyView key = page->rows.key(i);
-      const std::string_view value = page->rows.value(i);
-      CO_RETURN_IF_ERROR(access.Contains(key)     ? AddAccess(key, value, &roles, snapshot.get())
-                         : comments.Contains(key) ? AddComment(key, value, snapshot.get())
-                                                  : AddDescriptor(value, i, snapshot.get()));
-    }
-    if (!page->resume.has_value()) break;
-    span.start = *page->resume;
-  }
-  snapshot->roles = std::make_shared<const Roles>(std::move(roles));
-  if (present_ != nullptr) {
-    CO_ASSIGN_OR_RETURN(snapshot->roles, co_await LoadRoles(txn));
-  }
+  std::vector<kv::ReadId> scans;
+  CO_ASSIGN_OR_RETURN(std::vector<kv::ScanReply> pages,
+                      co_await ScanWhole(txn, {access.start, descriptors.end}, &scans));
   CO_ASSIGN_OR_RETURN(InitialSettings settings,
                       co_await LoadInitialSettings(txn, /*to_change=*/false));
-  snapshot->initial_settings = std::make_shared<const InitialSettings>(std::move(settings));
-  co_return std::shared_ptr<const CatalogSnapshot>(std::move(snapshot));
-}
-
-SqlResult<std::shared_ptr<const CatalogSnapshot>> SnapshotOf(
-    const std::vector<std::pair<kv::Key, std::string>>& entries) {
-  auto snapshot = std::make_shared<CatalogSnapshot>();
-  StoredRoles roles;
-  for (size_t i = 0; i < entries.size(); ++i) {
-    const auto& [key, value] = entries[i];
-    RETURN_IF_ERROR(kv::keys::AllAccess().Contains(key)
-                        ? AddAccess(key, value, &roles, snapshot.get())
-                    : kv::keys::Comments().Contains(key) ? AddComment(key, value, snapshot.get())
-                                                         : AddDescriptor(value, i, snapshot.get()));
-  }
-  snapshot->roles = std::make_shared<const Roles>(std::move(roles));
-  return std::shared_ptr<const CatalogSnapshot>(std::move(snapshot));
+  // Only now, so that all pages are of one time even if the transaction has moved between them.
+  if (dependence == Dependence::kNone) Disregard(scans, txn);
+  CO_ASSIGN_OR_RETURN(std::shared_ptr<const CatalogSnapshot> snapshot,
+                      snapshots_.Get(std::move(pages), std::move(settings)));
+  if (present_ == nullptr) co_return snapshot;
+  auto with_present_roles = std::make_shared<CatalogSnapshot>(*snapshot);
+  with_present_roles->memo = nullptr;
+  CO_ASSIGN_OR_RETURN(with_present_roles->roles, co_await LoadRoles(txn));
+  co_return std::shared_ptr<const CatalogSnapshot>(std::move(with_present_roles));
 }
 
 Task<SqlResult<std::optional<NamespaceEntry>>> Catalog::FindEntry(kv::Txn* txn, DescriptorId parent,
@@ -600,7 +524,14 @@ Task<SqlStatus> DeleteComments(kv::Txn* txn, DescriptorId object) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> DependOnAllRoles(kv::Txn* txn) {
+  const auto got = co_await txn->Get(kv::keys::Access(kRolesVersion, 1), kv::GetOptions());
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change) {
+  CO_RETURN_IF_ERROR(co_await DependOnAllRoles(txn));
   // The first change gives the cluster its secret.
   kv::Key key = kv::keys::Access(kRolesVersion, 0);
   auto got = co_await txn->Get(std::move(key), {.lock = kv::LockStrength::kExclusive});

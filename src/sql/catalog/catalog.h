@@ -44,6 +44,7 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/snapshot_cache.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -64,7 +65,10 @@ class Catalog {
   // Reads what the view needs, from the cache where it may, else through `txn`.
   Task<SqlStatus> Load(kv::Txn* txn, CatalogView* view);
   // Everything, through `txn`: for statements whose plan says needs_system_catalog.
-  Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> LoadSnapshot(kv::Txn* txn);
+  // With kNone, later DDL of others does not fail the transaction.
+  enum class Dependence : uint8_t { kAll, kNone };
+  Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> LoadSnapshot(
+      kv::Txn* txn, Dependence dependence = Dependence::kAll);
 
   // Always through `txn`. nullopt: there is none.
   static Task<SqlResult<std::optional<DatabaseDescriptor>>> FindDatabase(kv::Txn* txn,
@@ -90,6 +94,7 @@ class Catalog {
   SqlError WithNames(SqlError error, const kv::Error& failure) ABSL_LOCKS_EXCLUDED(mu_);
 
   // All roles and what goes with them: one read where the cached ones are the newest.
+  // The transaction does not fail by a later RolesChange::kAdds, unless it has written roles.
   Task<SqlResult<RolesPtr>> LoadRoles(kv::Txn* txn) ABSL_LOCKS_EXCLUDED(mu_);
   // As they were read last, and perhaps old; null: they were not read.
   RolesPtr CachedRoles() ABSL_LOCKS_EXCLUDED(mu_);
@@ -128,6 +133,7 @@ class Catalog {
   // (database id, schema, name)
   using NameKey = std::tuple<DescriptorId, std::string, std::string>;
   std::unique_ptr<Catalog> past_roles_;  // with present_: caches the roles of the past
+  SnapshotCache snapshots_;
   absl::Mutex mu_;
   std::map<NameKey, DescriptorId> ids_ ABSL_GUARDED_BY(mu_);
   // The names of schemas, as they were read last.
@@ -163,6 +169,9 @@ enum class RolesChange {
   kAdds,     // what is there already holds as before
   kChanges,  // plans that depend on roles are made anew, on every node
 };
+// Makes the transaction fail by any later change of roles. Called before it reads those that it
+// is going to change.
+Task<SqlStatus> DependOnAllRoles(kv::Txn* txn);
 // Goes with every write of roles, places and default privileges.
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change);
 // Both for the first role that a cluster has, before it serves.

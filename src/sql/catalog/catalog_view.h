@@ -73,8 +73,10 @@ struct CommentedObject {
 
 struct InitialSettings;  // initial_settings.h
 struct Publication;      // publications.h
+class SnapshotMemo;      // snapshot_memo.h
 
 // Every descriptor of the cluster, as of one read: what virtual tables and catalog functions see.
+// Each list is ordered by id.
 struct CatalogSnapshot {
   std::vector<DatabaseDescriptor> databases;
   std::vector<SchemaDescriptor> schemas;  // of all databases; without the virtual ones
@@ -89,6 +91,8 @@ struct CatalogSnapshot {
   std::shared_ptr<const InitialSettings> initial_settings;  // null: there are none
   std::map<DescriptorId, std::shared_ptr<const std::vector<Publication>>>
       publications;  // by database
+  // Null unless sessions share it. A copy that is changed must drop it.
+  std::shared_ptr<SnapshotMemo> memo;
 
   const RelationAccess& AccessOf(DescriptorId relation) const;
 };

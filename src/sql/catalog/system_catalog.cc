@@ -12,6 +12,7 @@
 #include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/routine_text.h"
+#include "sql/catalog/snapshot_index.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -35,43 +36,24 @@ class SnapshotCatalog final : public SystemCatalog {
       : snapshot_(*snapshot),
         database_id_(session->database_id()),
         session_(*session),
-        make_texts_(texts) {
-    for (const TypePtr& type : snapshot_.types) {
-      if (type->database_id != database_id_) continue;
-      types_[type->id] = {SchemaName(snapshot_, type->schema_id), type.get()};
-      if (type->composite) AddRelation(type->id, type->schema_id, type->name);
-    }
-    ForEachTable({snapshot_, *session, database_id_}, [&](const TableDescriptor& table) {
-      AddRelation(table.id, table.schema_id, table.name);
-      for (const IndexDescriptor& index : table.indexes) {
-        if (!IsShown(table, index)) continue;
-        AddRelation(index.oid, table.schema_id, index.name);
-        indexes_[index.oid] = {&table, &index};
-      }
-      for (const ConstraintDescriptor& c : table.constraints) constraints_[c.oid] = {&table, &c};
-    });
-    for (const SequencePtr& sequence : snapshot_.sequences) {
-      if (sequence->database_id != database_id_) continue;
-      AddRelation(sequence->id, sequence->schema_id, sequence->name);
-    }
-    for (const ViewPtr& view : snapshot_.views) {
-      if (view->database_id == database_id_) AddRelation(view->id, view->schema_id, view->name);
-    }
-  }
+        make_texts_(texts),
+        index_(SnapshotIndex::Of(*snapshot, database_id_)) {}
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override {
-    const auto it = types_.find(static_cast<uint32_t>(type));
-    return it == types_.end() || it->second.type->is_domain() ? nullptr : &it->second.type->labels;
+    const auto it = index_->types.find(static_cast<uint32_t>(type));
+    return it == index_->types.end() || it->second.type->is_domain() ? nullptr
+                                                                     : &it->second.type->labels;
   }
   const std::vector<TypeField>* FieldsOf(TypeId type) const override {
-    const auto it = types_.find(static_cast<uint32_t>(EnumOf(type)));
-    return it == types_.end() || !it->second.type->composite ? nullptr : &it->second.type->fields;
+    const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(type)));
+    return it == index_->types.end() || !it->second.type->composite ? nullptr
+                                                                    : &it->second.type->fields;
   }
   std::string OwnTypeName(TypeId type) const override {
     const DescriptorId relation = RelationOfRowType(static_cast<uint32_t>(type));
-    if (relations_.contains(relation)) return RowTypeName(relation);
-    const auto it = types_.find(static_cast<uint32_t>(EnumOf(type)));
-    if (it == types_.end()) return "";
+    if (index_->relations.contains(relation)) return RowTypeName(relation);
+    const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(type)));
+    if (it == index_->types.end()) return "";
     std::string name = QuoteIdentifier(it->second.type->shown_name());
     return IsTypeVisible(it->first) ? name : QuoteIdentifier(it->second.schema) + "." + name;
   }
@@ -79,8 +61,8 @@ class SnapshotCatalog final : public SystemCatalog {
   std::optional<std::string> NameOf(TypeId reg_type, uint32_t oid) const override {
     switch (reg_type) {
       case TypeId::kRegClass: {
-        const auto it = relations_.find(oid);
-        if (it == relations_.end()) return std::nullopt;
+        const auto it = index_->relations.find(oid);
+        if (it == index_->relations.end()) return std::nullopt;
         std::string name = QuoteIdentifier(it->second.name);
         return IsVisible(oid) ? name : QuoteIdentifier(it->second.schema) + "." + name;
       }
@@ -144,7 +126,8 @@ class SnapshotCatalog final : public SystemCatalog {
         const bool array = element.back().ends_with("[]");
         if (array) element.back().resize(element.back().size() - 2);
         const SqlResult<uint32_t> id = RelationOid(element, shown);
-        if (id.has_value() && !indexes_.contains(*id)) return RowTypeOid(*id) + (array ? 1 : 0);
+        if (id.has_value() && !index_->indexes.contains(*id))
+          return RowTypeOid(*id) + (array ? 1 : 0);
         return UnknownType(shown);
       }
       case TypeId::kRegProc:
@@ -165,11 +148,11 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   bool IsVisible(uint32_t relation_oid) const override {
-    const auto it = relations_.find(relation_oid);
-    if (it == relations_.end()) {
+    const auto it = index_->relations.find(relation_oid);
+    if (it == index_->relations.end()) {
       // Composite types have one, too.
-      const auto type = types_.find(relation_oid);
-      return type != types_.end() && type->second.type->composite &&
+      const auto type = index_->types.find(relation_oid);
+      return type != index_->types.end() && type->second.type->composite &&
              IsTypeVisible(static_cast<uint32_t>(type->second.type->type_id()));
     }
     const SqlResult<uint32_t> first = RelationOid({it->second.name}, it->second.name);
@@ -181,23 +164,23 @@ class SnapshotCatalog final : public SystemCatalog {
       return std::ranges::count(session_.search_path(), "public") > 0;
     if (const DescriptorId relation = RelationOfRowType(type_oid)) return IsVisible(relation);
     // An array type is where its elements are.
-    const auto it = types_.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
-    if (it == types_.end()) return !IsOwnType(TypeId{type_oid});
+    const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
+    if (it == index_->types.end()) return !IsOwnType(TypeId{type_oid});
     return OwnTypeOid({it->second.type->name}) == static_cast<uint32_t>(it->second.type->type_id());
   }
 
   std::optional<std::string> IndexDefinition(uint32_t index_oid, int column,
                                              bool pretty) const override {
-    const auto it = indexes_.find(index_oid);
-    if (it == indexes_.end()) return std::nullopt;
+    const auto it = index_->indexes.find(index_oid);
+    if (it == index_->indexes.end()) return std::nullopt;
     return Shown(
         IndexDefinitionOf(snapshot_, *it->second.first, *it->second.second, column, pretty));
   }
 
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
                                                   bool pretty) const override {
-    const auto it = constraints_.find(constraint_oid);
-    if (it == constraints_.end()) return DomainCheck(constraint_oid, pretty);
+    const auto it = index_->constraints.find(constraint_oid);
+    if (it == index_->constraints.end()) return DomainCheck(constraint_oid, pretty);
     return Shown(
         ConstraintDefinitionOf(snapshot_, *it->second.first, *it->second.second, pretty, *this));
   }
@@ -221,9 +204,7 @@ class SnapshotCatalog final : public SystemCatalog {
                           const std::vector<TriggerDescriptor>& triggers) {
       for (const TriggerDescriptor& trigger : triggers) {
         if (trigger.oid != oid) continue;
-        const auto found = relations_.find(IdOf(relation));
-        if (found == relations_.end()) return;  // it is of another database
-        const Relation& table = found->second;
+        const SnapshotIndex::Name& table = index_->relations.at(IdOf(relation));
         std::string name = QuoteIdentifier(table.name);
         if (!pretty || !IsVisible(IdOf(relation))) {
           name.insert(0, QuoteIdentifier(table.schema) + ".");
@@ -235,8 +216,10 @@ class SnapshotCatalog final : public SystemCatalog {
                                   pretty));
       }
     };
-    for (const TablePtr& table : snapshot_.tables) look(table, table->triggers);
-    for (const ViewPtr& view : snapshot_.views) look(view, view->triggers);
+    const auto relation = index_->triggers.find(oid);
+    if (relation == index_->triggers.end()) return out;
+    const TablePtr table = AsTable(relation->second);
+    look(relation->second, table != nullptr ? table->triggers : AsView(relation->second)->triggers);
     return out;
   }
 
@@ -256,7 +239,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   std::optional<std::string> RuleDefinition(uint32_t oid, bool pretty) const override {
-    for (const auto& [id, relation] : relations_) {
+    for (const auto& [id, relation] : index_->relations) {
       const auto query = RuleOid(id) == oid ? ViewDefinition(id, pretty) : std::nullopt;
       const bool bare = pretty && IsVisible(id);
       if (query.has_value()) return RuleText(bare ? "" : relation.schema, relation.name, *query);
@@ -395,10 +378,9 @@ class SnapshotCatalog final : public SystemCatalog {
                                      int column) const override {
     const VirtualTable* const wanted = FindVirtualTable(kPgCatalogId, catalog);
     if (!catalog.empty() && wanted == nullptr) return std::nullopt;
-    for (sql::Comment& comment : CommentsOf(snapshot_)) {
-      const bool found = comment.oid == oid && comment.column == column &&
-                         (catalog.empty() || comment.object_class == wanted->id);
-      if (found) return std::move(comment.text);
+    const auto [first, end] = index_->comments.equal_range({oid, column});
+    for (auto it = first; it != end; ++it) {
+      if (catalog.empty() || it->second.object_class == wanted->id) return it->second.text;
     }
     return std::nullopt;
   }
@@ -413,14 +395,12 @@ class SnapshotCatalog final : public SystemCatalog {
       const std::optional<sql::Relation> relation = FindRelation(oid);
       const bool known = relation.has_value() && ColumnNumberOf(*relation, column) != 0;
       if (known) return std::optional<std::string>();
-      return errors::UndefinedColumnOfRelation(column, relations_.at(oid).name);
+      return errors::UndefinedColumnOfRelation(column, index_->relations.at(oid).name);
     }
-    for (const SequencePtr& sequence : snapshot_.sequences) {
-      if (sequence->owner_table != oid || sequence->owner_column != found->id) continue;
-      return std::optional(QuoteIdentifier(SchemaName(snapshot_, sequence->schema_id)) + "." +
-                           QuoteIdentifier(sequence->name));
-    }
-    return std::optional<std::string>();
+    const auto sequence = index_->serial_sequences.find({oid, found->id});
+    if (sequence == index_->serial_sequences.end()) return std::optional<std::string>();
+    return std::optional(QuoteIdentifier(SchemaName(snapshot_, sequence->second->schema_id)) + "." +
+                         QuoteIdentifier(sequence->second->name));
   }
 
   const RelationFacts* relation_facts() const override {
@@ -479,24 +459,14 @@ class SnapshotCatalog final : public SystemCatalog {
 
   std::optional<sql::Relation> FindRelation(DescriptorId id) const {
     if (const VirtualTable* table = FindVirtualTable(id)) return DescriptorOf(*table);
-    for (const TablePtr& table : snapshot_.tables) {
-      if (table->id == id) return table;
-    }
-    for (const ViewPtr& view : snapshot_.views) {
-      if (view->id == id) return view;
-    }
-    for (const SequencePtr& sequence : snapshot_.sequences) {
-      if (sequence->id == id) return sequence;
-    }
-    return std::nullopt;
+    const auto found = index_->by_id.find(id);
+    return found == index_->by_id.end() ? std::nullopt : std::optional(found->second);
   }
 
   // All functions of the name that the one with the OID has; null: there is none.
   const RoutineDescriptor* FindRoutines(uint32_t oid) const {
-    for (const RoutinePtr& all : snapshot_.routines) {
-      if (all->database_id == database_id_ && all->Find(oid) != nullptr) return all.get();
-    }
-    return nullptr;
+    const auto found = index_->routines.find(oid);
+    return found == index_->routines.end() ? nullptr : found->second;
   }
 
   // "f", "s.f" or "f(integer,text)"; null: there is none.
@@ -561,8 +531,8 @@ class SnapshotCatalog final : public SystemCatalog {
   TypeNamed TypeOf(uint32_t oid) const {
     const TypeId id{oid};
     if (!IsOwnType(id)) return {.known = FindType(id) != nullptr};
-    const auto own = types_.find(static_cast<uint32_t>(EnumOf(id)));
-    return own == types_.end() ? TypeNamed() : TypeNamed{true, own->second.type};
+    const auto own = index_->types.find(static_cast<uint32_t>(EnumOf(id)));
+    return own == index_->types.end() ? TypeNamed() : TypeNamed{true, own->second.type};
   }
   Roles::Held HeldOnType(DescriptorId role, const TypeDescriptor& type) const {
     const Acl acl =
@@ -572,25 +542,16 @@ class SnapshotCatalog final : public SystemCatalog {
 
   // The name of a relation or a domain.
   std::string RowTypeName(DescriptorId id) const {
-    if (types_.contains(id)) return OwnTypeName(TypeId{id});
-    if (types_.contains(StoredDomainOf(id))) return OwnTypeName(TypeId{id}) + "[]";
-    const auto found = relations_.find(id);
-    if (found == relations_.end()) return "record";
+    if (index_->types.contains(id)) return OwnTypeName(TypeId{id});
+    if (index_->types.contains(StoredDomainOf(id))) return OwnTypeName(TypeId{id}) + "[]";
+    const auto found = index_->relations.find(id);
+    if (found == index_->relations.end()) return "record";
     const std::string name = QuoteIdentifier(found->second.name);
     return IsVisible(id) ? name : QuoteIdentifier(found->second.schema) + "." + name;
   }
 
-  struct Relation {
-    std::string schema;
-    std::string name;
-  };
-  struct OwnType {
-    std::string schema;
-    const TypeDescriptor* type = nullptr;
-  };
-
   std::optional<std::string> DomainCheck(uint32_t oid, bool pretty) const {
-    for (const auto& [type, own] : types_) {
+    for (const auto& [type, own] : index_->types) {
       for (const TypeDescriptor::Check& check : own.type->checks) {
         if (check.oid != oid) continue;
         ConstraintDescriptor constraint;
@@ -635,7 +596,7 @@ class SnapshotCatalog final : public SystemCatalog {
       schemas = *search_path_;
     }
     for (const std::string& schema : schemas) {
-      for (const auto& [oid, own] : types_) {
+      for (const auto& [oid, own] : index_->types) {
         if (own.schema != schema) continue;
         if (own.type->name == name) {
           return array ? own.type->array_id() : static_cast<uint32_t>(own.type->type_id());
@@ -644,12 +605,6 @@ class SnapshotCatalog final : public SystemCatalog {
       }
     }
     return 0;
-  }
-
-  void AddRelation(uint32_t oid, DescriptorId schema_id, const std::string& name) {
-    Relation relation{SchemaName(snapshot_, schema_id), name};
-    oids_[{relation.schema, name}] = oid;
-    relations_[oid] = std::move(relation);
   }
 
   SqlResult<uint32_t> RelationOid(const std::vector<std::string>& parts,
@@ -664,8 +619,8 @@ class SnapshotCatalog final : public SystemCatalog {
       schemas.insert(schemas.end(), search_path_->begin(), search_path_->end());
     }
     for (const std::string& schema : schemas) {
-      const auto it = oids_.find({schema, name});
-      if (it != oids_.end()) return it->second;
+      const auto it = index_->oids.find({schema, name});
+      if (it != index_->oids.end()) return it->second;
     }
     return errors::UndefinedTable(text);
   }
@@ -677,11 +632,7 @@ class SnapshotCatalog final : public SystemCatalog {
   mutable std::unique_ptr<QueryTexts> texts_;  // made when a view is looked at
   mutable std::unique_ptr<RelationFacts> facts_;
   mutable std::optional<std::vector<std::string>> search_path_;
-  std::map<uint32_t, Relation> relations_;
-  std::map<uint32_t, OwnType> types_;
-  std::map<std::pair<std::string, std::string>, uint32_t> oids_;
-  std::map<uint32_t, std::pair<const TableDescriptor*, const IndexDescriptor*>> indexes_;
-  std::map<uint32_t, std::pair<const TableDescriptor*, const ConstraintDescriptor*>> constraints_;
+  const std::shared_ptr<const SnapshotIndex> index_;
 };
 
 }  // namespace

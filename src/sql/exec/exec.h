@@ -36,6 +36,7 @@
 
 namespace steno::sql {
 
+class VirtualRows;  // sql/catalog/virtual/virtual_rows.h
 class ChangeQueue;  // change_queue.h
 class CteBuffer;
 class OpenWriters;  // open_writers.h
@@ -76,6 +77,8 @@ struct ExecContext {
   FunctionHost* session = nullptr;
   // For virtual tables; null if the plan reads none.
   const CatalogSnapshot* snapshot = nullptr;
+  // By table. A correlated subquery opens its scans again for each outer row.
+  std::map<DescriptorId, std::shared_ptr<const VirtualRows>> virtual_rows;
   DescriptorId database_id = kDefaultDatabaseId;
   // Fails when the statement is to end: cancelled, timed out. Asked once a batch. May be empty.
   std::function<SqlStatus()> check_cancel;

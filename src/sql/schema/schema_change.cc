@@ -351,12 +351,41 @@ Task<SqlResult<std::string>> RunValidation(const ast::AlterTableStatement* alter
 
 }  // namespace
 
+// Whether it may call ChangeRoles. The owners and privileges of schemas and databases count as roles.
+static bool MayChangeRoles(const ast::Statement& statement) {
+  const auto is_stored_with_roles = [](ast::ObjectType object) {
+    return object == ast::ObjectType::kSchema || object == ast::ObjectType::kDatabase ||
+           object == ast::ObjectType::kRole;
+  };
+  switch (statement.kind) {
+    case Kind::kDrop:
+      return is_stored_with_roles(ast::As<ast::DropStatement>(statement).object);
+    case Kind::kRename:
+      return is_stored_with_roles(ast::As<ast::RenameStatement>(statement).object);
+    case Kind::kAlterOwner:
+      return is_stored_with_roles(ast::As<ast::AlterOwnerStatement>(statement).object);
+    case Kind::kCreateRole:
+    case Kind::kAlterRole:
+    case Kind::kDropRole:
+    case Kind::kGrant:
+    case Kind::kDefaultPrivileges:
+    case Kind::kOwned:
+    case Kind::kCreateDatabase:
+    case Kind::kDropDatabase:
+    case Kind::kCreateSchema:
+      return true;
+    default:
+      return false;
+  }
+}
+
 Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
                                                 SchemaContext* context) {
   context->locking = LockingOf(*statement, *context);
   const bool in_step = OnlyValidates(*statement) && context->alone && context->last &&
                        context->locking != TableLocking::kOnline &&
                        context->txn->buffered_bytes() == 0;
+  if (MayChangeRoles(*statement)) CO_RETURN_IF_ERROR(co_await DependOnAllRoles(context->txn));
   CO_RETURN_IF_ERROR(co_await CheckRequiredPrivileges(statement, context));
   Task<SqlResult<std::string>> work =
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)

@@ -120,9 +120,8 @@ std::string DatabaseName(const CatalogSnapshot& snapshot, DescriptorId id) {
 }
 
 const TableDescriptor* FindTableById(const CatalogSnapshot& snapshot, DescriptorId id) {
-  for (const TablePtr& table : snapshot.tables) {
-    if (table->id == id) return table.get();
-  }
+  const auto table = std::ranges::lower_bound(snapshot.tables, id, {}, &TableDescriptor::id);
+  if (table != snapshot.tables.end() && (*table)->id == id) return table->get();
   const VirtualTable* found = FindVirtualTable(id);
   return found == nullptr ? nullptr : DescriptorOf(*found).get();
 }

@@ -157,12 +157,14 @@ void Transaction::DropKv() {
 
 Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Transaction::LoadSnapshot() {
   SessionTxn* const kv = BeginKvIfNeeded();
+  // A dump's catalog has to fit its rows. A migration has to outlast the DDL of others.
+  const auto dependence = read_only() ? Catalog::Dependence::kAll : Catalog::Dependence::kNone;
   const bool has_temporary = parts_.temporary->is_open();
   if (looks_again() || has_temporary || kv->dead() || kv->buffered_bytes() > 0) {
-    co_return co_await catalog()->LoadSnapshot(kv);
+    co_return co_await catalog()->LoadSnapshot(kv, dependence);
   }
   if (snapshot_ == nullptr || snapshot_at_ != kv->read_timestamp()) {
-    CO_ASSIGN_OR_RETURN(snapshot_, co_await catalog()->LoadSnapshot(kv));
+    CO_ASSIGN_OR_RETURN(snapshot_, co_await catalog()->LoadSnapshot(kv, dependence));
     snapshot_at_ = kv->read_timestamp();
   }
   co_return snapshot_;

@@ -1,0 +1,76 @@
+#include "sql/catalog/catalog_records.h"
+
+#include <string>
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "sql/catalog/publications.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql::catalog_records {
+
+SqlError Damaged(std::string_view what, uint64_t id) {
+  return errors::DataCorrupted(std::string(what) + " " + std::to_string(id) +
+                               " of the catalog cannot be read");
+}
+
+SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRoles* stored) {
+  if (kind == kRolesVersion) {
+    if (id == 0) stored->secret = bytes;
+    return {};
+  }
+  if (kind == kRole) {
+    auto role = DecodeRole(bytes);
+    if (!role.has_value()) return Damaged("role", id);
+    stored->roles.push_back(*std::move(role));
+  } else if (kind == kPlace) {
+    auto place = DecodePlace(bytes);
+    if (!place.has_value()) return Damaged("privileges on", id);
+    stored->places[static_cast<DescriptorId>(id)] = *std::move(place);
+  } else {
+    const auto defaults = DecodeDefaults(bytes);
+    if (!defaults.has_value()) return Damaged("default privileges of role", id);
+    stored->defaults.insert(stored->defaults.end(), defaults->begin(), defaults->end());
+  }
+  return {};
+}
+
+// A part in a key: its kind above its id.
+constexpr int kPartIdBits = 32;
+
+kv::Key CommentKey(const CommentedObject& about) {
+  const uint64_t part = (static_cast<uint64_t>(about.part) << kPartIdBits) | about.part_id;
+  return kv::keys::Comment(about.object, part);
+}
+
+SqlStatus AddComment(kv::KeyView key, std::string_view text, CatalogSnapshot* snapshot) {
+  uint64_t object = 0;
+  uint64_t part = 0;
+  if (!kv::keys::DecodeComment(key, &object, &part)) return Damaged("comment", object);
+  const CommentedObject about = {static_cast<DescriptorId>(object),
+                                 static_cast<CommentedObject::Part>(part >> kPartIdBits),
+                                 static_cast<uint32_t>(part)};
+  snapshot->comments[about] = text;
+  return {};
+}
+
+SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
+                    CatalogSnapshot* snapshot) {
+  char kind = 0;
+  uint64_t id = 0;
+  if (!kv::keys::DecodeAccess(key, &kind, &id)) return Damaged("privileges on", id);
+  if (kind == kPublicationsKind) {
+    std::optional<Publications> publications = DecodePublications(bytes);
+    if (!publications.has_value()) return Damaged("publications of database", id);
+    snapshot->publications[static_cast<DescriptorId>(id)] =
+        std::make_shared<const Publications>(*std::move(publications));
+    return {};
+  }
+  if (kind != kRelation) return AddRoleRecord(kind, id, bytes, roles);
+  auto access = DecodeRelationAccess(bytes);
+  if (!access.has_value()) return Damaged("privileges on", id);
+  snapshot->access[static_cast<DescriptorId>(id)] = *std::move(access);
+  return {};
+}
+
+}  // namespace steno::sql::catalog_records

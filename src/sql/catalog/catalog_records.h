@@ -1,0 +1,28 @@
+// The stored records of roles, privileges and comments. Internal to the module.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "sql/catalog/catalog_view.h"
+
+namespace steno::sql::catalog_records {
+
+// Kinds of keys::Access; all but the last are read together.
+inline constexpr char kDefaultsOf = 'd';    // a role
+inline constexpr char kRolesVersion = 'e';  // 0: changes; 1: additions
+inline constexpr char kPlace = 'n';
+inline constexpr char kRole = 'r';
+inline constexpr char kRelation = 't';
+
+SqlError Damaged(std::string_view what, uint64_t id);
+kv::Key CommentKey(const CommentedObject& about);
+
+// These decode one record into their last argument.
+SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRoles* stored);
+SqlStatus AddComment(kv::KeyView key, std::string_view text, CatalogSnapshot* snapshot);
+// The records of roles go to *roles.
+SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
+                    CatalogSnapshot* snapshot);
+
+}  // namespace steno::sql::catalog_records

@@ -1,0 +1,92 @@
+"""Sessions share decoded catalogs, and catalog queries do not tie a migration to others' DDL."""
+
+from psycopg import errors
+
+from clients import steno_only
+from psycopg3 import Psycopg3Test
+
+LEVELS = "SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"
+COLUMNS = "SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = to_regclass(%s) AND attnum > 0"
+
+
+class CatalogTest(Psycopg3Test):
+    def setUp(self):
+        super().setUp()
+        self.other = self.connect()
+        self.other.execute("CREATE SCHEMA shared")
+        self.addCleanup(self.other.execute, "ROLLBACK; DROP SCHEMA shared CASCADE")
+        self.addCleanup(self.conn.close)
+        for conn in self.conn, self.other:
+            conn.execute("SET search_path = shared")
+
+    def columns(self, table):
+        """As each of the two sessions sees them, asked twice so that a cached answer shows."""
+        return [conn.execute(COLUMNS, [table]).fetchone()[0] for conn in (self.conn, self.other) * 2]
+
+    def test_uncommitted_and_temporary_tables_stay_private(self):
+        self.conn.execute("BEGIN; CREATE TABLE t (a int)")
+        self.assertEqual(["a", None] * 2, self.columns("t"))
+        self.conn.execute("SAVEPOINT s; ALTER TABLE t RENAME a TO b")
+        self.assertEqual(["b", None] * 2, self.columns("t"))
+        self.conn.execute("ROLLBACK TO s; COMMIT")
+        self.assertEqual(["a", "a"] * 2, self.columns("t"))
+        self.conn.execute("CREATE TEMP TABLE own (mine int)")
+        self.other.execute("CREATE TEMP TABLE own (yours int)")
+        self.assertEqual(["mine", "yours"] * 2, self.columns("own"))
+
+    def test_partition_bounds_are_printed_in_each_sessions_time_zone(self):
+        self.conn.execute("SET TIME ZONE 'UTC'; CREATE TABLE p (at timestamptz) PARTITION BY LIST (at);"
+                          "CREATE TABLE p1 PARTITION OF p FOR VALUES IN ('2020-01-01 00:00')")
+        self.other.execute("SET TIME ZONE 'Asia/Tokyo'")
+        bound = "SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE relname = 'p1'"
+        self.assertIn("00:00:00+00", self.one(bound))
+        self.assertIn("09:00:00+09", self.other.execute(bound).fetchone()[0])
+
+    def test_a_lookup_finds_what_a_scan_finds(self):
+        self.conn.execute("CREATE TABLE t (a int PRIMARY KEY, b text DEFAULT 'x')")
+        for table, left, right in (
+                ("pg_class", "oid", "'t'::regclass"), ("pg_class", "relname", "'t'"),
+                ("pg_class", "relname::text", "lower('T')"), ("pg_class", "oid::int8", "'t'::regclass::oid::int8"),
+                ("pg_class", "relname::varchar(1)", "'t'"), ("pg_class", "relname::text", "NULL"),
+                ("pg_attribute", "attnum", "2::int8"), ("pg_attribute", "atttypmod", "-1"),
+                ("pg_attrdef", "oid::int4", "(SELECT max(oid)::int4 FROM pg_attrdef)"),
+                ("pg_type", "oid::regtype", "'int4'::regtype"), ("pg_type", "typname", "NULL::name")):
+            with self.subTest(left=left, right=right):
+                self.assertEqual(self.one(f"SELECT count(*) FILTER (WHERE {left} = {right}) FROM {table}"),
+                                 self.one(f"SELECT count(*) FROM {table} WHERE {left} = {right}"))
+
+    def test_a_migration_outlasts_unrelated_ddl(self):
+        self.other.execute("CREATE ROLE migrator; GRANT ALL ON SCHEMA shared TO migrator; CREATE TABLE log (n int);"
+                           "GRANT ALL ON log TO migrator")
+        self.addCleanup(self.other.execute, "DROP OWNED BY migrator; DROP ROLE migrator")
+        self.conn.execute("SET ROLE migrator")
+        for n, level in enumerate(LEVELS):
+            with self.subTest(level):
+                self.addCleanup(self.other.execute, f"DROP ROLE IF EXISTS newcomer{n}")
+                self.conn.execute(f"BEGIN ISOLATION LEVEL {level}")
+                self.conn.execute(f"CREATE TABLE mine{n} (a int)")
+                self.assertEqual(0, self.one("SELECT count(*) FROM pg_class WHERE relname = 'absent'"))
+                self.conn.execute("INSERT INTO log VALUES (1)")
+                self.other.execute(f"CREATE TABLE theirs{n} (a int)")
+                self.other.execute(f"CREATE ROLE newcomer{n}")
+                # A read of what the migration writes makes it commit after all of this.
+                self.other.execute("SELECT FROM log")
+                self.conn.execute("COMMIT")
+        self.assertEqual(len(LEVELS), self.one("SELECT count(*) FROM log"))
+
+
+@steno_only
+class RoleConflictTest(Psycopg3Test):
+    def test_two_transactions_cannot_create_the_same_role(self):
+        other = self.connect()
+        for n, level in enumerate(LEVELS[:2]):
+            with self.subTest(level):
+                self.addCleanup(other.execute, f"DROP ROLE twin{n}")
+                self.conn.execute(f"BEGIN ISOLATION LEVEL {level}")
+                self.conn.execute("SELECT count(*) FROM pg_roles")
+                other.execute(f"CREATE ROLE twin{n}")
+                with self.assertRaises((errors.SerializationFailure, errors.DuplicateObject)):
+                    self.conn.execute(f"CREATE ROLE twin{n}")
+                    self.conn.execute("COMMIT")
+                self.conn.execute("ROLLBACK")
+                self.assertEqual(1, self.one(f"SELECT count(*) FROM pg_roles WHERE rolname = 'twin{n}'"))

@@ -30,7 +30,9 @@ class DiskFullTest(unittest.TestCase):
         self.cluster.sql("INSERT INTO t VALUES (1, 10)")
         self.cluster.sql("CREATE TABLE dropped (a INT); CREATE TABLE emptied (a INT)")
         self.cluster.sql("INSERT INTO emptied VALUES (1)")
-        self.cluster.sql("CREATE PUBLICATION p FOR TABLE t")
+        # The operation log is then in another range than the catalog.
+        self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (5)")
+        self.cluster.sql("CREATE PUBLICATION p FOR ALL TABLES")
         for slot in ("stalled", "consumed"):
             self.cluster.sql(f"SELECT pg_create_logical_replication_slot('{slot}', 'pgoutput')")
         self.assertEqual(0, node.stop())
@@ -58,6 +60,9 @@ class DiskFullTest(unittest.TestCase):
         self.cluster.sql("DROP TABLE dropped")
         self.cluster.sql("TRUNCATE emptied")
         self.assertEqual("0", self.cluster.sql("SELECT count(*) FROM emptied"))
+        self.cluster.sql("BEGIN; TRUNCATE emptied; TRUNCATE emptied CASCADE; COMMIT")
+        truncations = changes + " WHERE get_byte(data, 0) = ascii('T')"
+        self.assertEqual("3", self.cluster.sql(truncations))
 
         filler.unlink()
         c.wait_until(lambda: self.write_error() == "", NOTICE_TIMEOUT_S, "writes with space again")

@@ -225,6 +225,18 @@ class StreamTest(unittest.TestCase):
         self.sql("UPDATE t SET u = 5 - u")
         self.assertEqual(["t: DELETE: id:1", "t: UPDATE: id:2 u:2", "t: INSERT: id:1 u:3"], self.consume())
 
+    def test_truncate_keeps_its_place(self) -> None:
+        self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")
+        self.create_slot()
+        self.sql("TRUNCATE t")
+        self.sql("TRUNCATE t")
+        self.assertEqual(["t: TRUNCATE: (no-flags)"] * 2, self.consume())
+        self.sql("""BEGIN; TRUNCATE u CASCADE; SAVEPOINT s; TRUNCATE t; ROLLBACK TO s;
+                    ALTER TABLE u RENAME TO v; TRUNCATE v RESTART IDENTITY; INSERT INTO v VALUES (1);
+                    TRUNCATE t; DROP TABLE v; COMMIT""")
+        self.assertEqual(["u: TRUNCATE: cascade", "v: TRUNCATE: restart_seqs", "v: INSERT: id:1",
+                          "t: TRUNCATE: (no-flags)"], self.consume())
+
     def test_commit_below_its_last_snapshot(self) -> None:
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")
         self.create_slot()
@@ -243,9 +255,9 @@ class StreamTest(unittest.TestCase):
         self.create_slot()
         self.sql("ALTER SYSTEM SET steno.slot_retention = '7d'")
         self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.slot_retention")
-        for sql in ["INSERT INTO t VALUES (1, 1)", "INSERT INTO gone VALUES (5)", "DROP TABLE gone",
-                    "ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 2", "ALTER TABLE t DROP w",
-                    "DELETE FROM t"]:
+        for sql in ["INSERT INTO t VALUES (1, 1)", "INSERT INTO gone VALUES (5)", "TRUNCATE gone",
+                    "DROP TABLE gone", "ALTER TABLE t RENAME v TO w", "UPDATE t SET w = 2",
+                    "ALTER TABLE t DROP w", "DELETE FROM t"]:
             self.sql(sql)
         (then,), = self.sql("SELECT now()::text")
         self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
@@ -261,8 +273,8 @@ class StreamTest(unittest.TestCase):
 
         self.sql("CREATE TABLE churn AS SELECT generate_series(1, 200) AS n")
         c.wait_until(is_collected, r.WAIT_S, "the collection of old versions")
-        self.assertEqual(["t: INSERT: id:1 v:1", "gone: INSERT: id:5", "t: UPDATE: id:1 w:2",
-                          "t: DELETE: id:1"],
+        self.assertEqual(["t: INSERT: id:1 v:1", "gone: INSERT: id:5", "gone: TRUNCATE: (no-flags)",
+                          "t: UPDATE: id:1 w:2", "t: DELETE: id:1"],
                          [line for line in self.consume() if not line.startswith("churn")])
 
 

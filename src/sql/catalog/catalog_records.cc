@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/publications.h"
 #include "sql/types/errors.h"
 
@@ -56,6 +57,7 @@ SqlStatus AddComment(kv::KeyView key, std::string_view text, CatalogSnapshot* sn
 
 SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
                     CatalogSnapshot* snapshot) {
+  if (AllLeadingEntries().Contains(key)) return {};
   char kind = 0;
   uint64_t id = 0;
   if (!kv::keys::DecodeAccess(key, &kind, &id)) return Damaged("privileges on", id);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/synchronization/mutex.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
@@ -317,6 +318,13 @@ Task<SqlStatus> ChangeFeed::SendCatalogCommit() {
   const kv::Timestamp commit = resolved_.Next();
   CO_ASSIGN_OR_RETURN(DecodingCatalog next, co_await LoadCatalog(commit));
   const CatalogCommit plan = PlanCatalogCommit(*catalog_.tables, *next.tables);
+  const kv::Span leading = LeadingEntriesOf(options_.database);
+  for (const auto& [key, entries] : next.entries) {
+    if (!leading.Contains(key) || catalog_.entries.contains(key)) continue;
+    LogDecoder decoder = NewDecoder(commit);
+    CO_RETURN_IF_ERROR(decoder.Add(entries));
+    CO_RETURN_IF_ERROR(decoder.Finish());
+  }
   SqlStatus status = co_await SendLogInPages();
   if (status.has_value()) status = co_await SendChangesOf(plan.replaced);
   CO_RETURN_IF_ERROR(status);

@@ -9,6 +9,7 @@
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/changes/log_format.h"
 #include "sql/replication/log_reader.h"
@@ -261,14 +262,15 @@ Task<SqlStatus> EndRoundIn(kv::Txn* txn, const LogRound* round, bool unused) {
     state.reset();
   }
   PutLogState(txn, database, state);
-  std::vector<kv::Key> copies;
+  std::vector<kv::Key> obsolete;
   std::function<void(kv::KeyView, std::string_view)> add =
-      [&copies](kv::KeyView key, std::string_view) { copies.emplace_back(key); };
+      [&obsolete](kv::KeyView key, std::string_view) { obsolete.emplace_back(key); };
   kv::Span span{CatalogUndoPrefix(database, {}),
                 CatalogUndoPrefix(database, state ? state->deleted.Next() : kv::Timestamp::Max())};
-  const auto read = co_await kv::ScanAll(txn, std::move(span), std::move(add));
+  auto read = co_await kv::ScanAll(txn, std::move(span), add);
+  if (read.has_value()) read = co_await kv::ScanAll(txn, LeadingEntriesOf(database), add);
   if (!read.has_value()) co_return FromKvError(read.error());
-  for (kv::Key& key : copies) txn->Delete(std::move(key));
+  for (kv::Key& key : obsolete) txn->Delete(std::move(key));
   co_return SqlStatus();
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/changes/log_format.h"
@@ -80,6 +81,30 @@ Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, bool publishes
   co_return SqlStatus();
 }
 
+// Returns false if `entry` has to go to the operation log.
+bool AppendLeadingEntry(kv::Txn* txn, DescriptorId database, std::string_view entry) {
+  constexpr size_t kLeadingBytesMax = 256 << 10;
+  if (txn->HasBufferedWriteIn(OperationLogs())) return false;
+  kv::Key key = LeadingEntriesKey(database, txn->id());
+  std::string entries;
+  std::string catalog;
+  for (kv::Write& write : txn->BufferedWritesIn(DecodingCatalogSpan())) {
+    std::string value = std::move(write.value).value_or("");
+    if (write.key == key) {
+      entries = std::move(value);
+    } else {
+      AppendLogEntry({.kind = LogEntry::Kind::kCatalog,
+                      .key = std::move(write.key),
+                      .value = std::move(value)},
+                     &catalog);
+    }
+  }
+  entries.append(catalog).append(entry);
+  if (entries.size() > kLeadingBytesMax) return false;
+  txn->Put(std::move(key), std::move(entries));
+  return true;
+}
+
 }  // namespace
 
 Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool all) {
@@ -121,6 +146,7 @@ void LogTruncate(const ast::TruncateStatement& statement,
   if (entry.tables.empty()) return;
   std::string bytes;
   AppendLogEntry(entry, &bytes);
+  if (AppendLeadingEntry(context->txn, context->scope.database_id, bytes)) return;
   context->writers->log().Append(context->txn, context->scope.database_id, bytes);
 }
 

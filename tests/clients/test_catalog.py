@@ -6,7 +6,8 @@ from clients import steno_only
 from psycopg3 import Psycopg3Test
 
 LEVELS = "SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"
-COLUMNS = "SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = to_regclass(%s) AND attnum > 0"
+COLUMNS = ("SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute "
+           "WHERE attrelid = to_regclass(%s) AND attnum > 0")
 
 
 class CatalogTest(Psycopg3Test):
@@ -46,7 +47,8 @@ class CatalogTest(Psycopg3Test):
         self.conn.execute("CREATE TABLE t (a int PRIMARY KEY, b text DEFAULT 'x')")
         for table, left, right in (
                 ("pg_class", "oid", "'t'::regclass"), ("pg_class", "relname", "'t'"),
-                ("pg_class", "relname::text", "lower('T')"), ("pg_class", "oid::int8", "'t'::regclass::oid::int8"),
+                ("pg_class", "relname::text", "lower('T')"),
+                ("pg_class", "oid::int8", "'t'::regclass::oid::int8"),
                 ("pg_class", "relname::varchar(1)", "'t'"), ("pg_class", "relname::text", "NULL"),
                 ("pg_attribute", "attnum", "2::int8"), ("pg_attribute", "atttypmod", "-1"),
                 ("pg_attrdef", "oid::int4", "(SELECT max(oid)::int4 FROM pg_attrdef)"),
@@ -56,8 +58,8 @@ class CatalogTest(Psycopg3Test):
                                  self.one(f"SELECT count(*) FROM {table} WHERE {left} = {right}"))
 
     def test_a_migration_outlasts_unrelated_ddl(self):
-        self.other.execute("CREATE ROLE migrator; GRANT ALL ON SCHEMA shared TO migrator; CREATE TABLE log (n int);"
-                           "GRANT ALL ON log TO migrator")
+        self.other.execute("CREATE ROLE migrator; GRANT ALL ON SCHEMA shared TO migrator;"
+                           "CREATE TABLE log (n int); GRANT ALL ON log TO migrator")
         self.addCleanup(self.other.execute, "DROP OWNED BY migrator; DROP ROLE migrator")
         self.conn.execute("SET ROLE migrator")
         for n, level in enumerate(LEVELS):

@@ -89,8 +89,9 @@ class Replays:
                      "CREATE TRIGGER heat BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION heat()",
                      "BEGIN", "SELECT v < 0 FROM hot")
         self.other.execute("UPDATE hot SET v = v + 1")
-        with self.assertRaises(errors.SerializationFailure), self.conn.cursor().copy("COPY log FROM STDIN") as copy:
-            copy.write_row((1, "first"))
+        with self.assertRaises(errors.SerializationFailure):
+            with self.conn.cursor().copy("COPY log FROM STDIN") as copy:
+                copy.write_row((1, "first"))
 
     def test_a_replay_does_not_take_a_session_lock_twice(self):
         self.run_sql("BEGIN", "SELECT count(*) FROM log", "SELECT pg_advisory_lock(31)")

@@ -171,8 +171,8 @@ class ReplicationTest(unittest.TestCase):
         self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
         writer.cursor().execute("CREATE INDEX ON late (a); INSERT INTO late VALUES (3)")
         writer.commit()
-        sent = [change["columnvalues"]
-                for data, in self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', NULL, NULL)")
+        messages = self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', NULL, NULL)")
+        sent = [change["columnvalues"] for data, in messages
                 for change in json.loads(data)["change"] if change["kind"] == "insert"]
         self.assertEqual([[1], [2], [3]], sent)
 

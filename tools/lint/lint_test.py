@@ -246,7 +246,8 @@ class PythonTest(LintTest):
 class SizesTest(LintTest):
     def test_a_flat_switch_may_be_long(self):
         def function(case):
-            return "int F(int a) {\n  switch (a) {\n" + "".join(f"    case {i}:\n{case}" for i in range(40)) + "  }\n}\n"
+            cases = "".join(f"    case {i}:\n{case}" for i in range(40))
+            return "int F(int a) {\n  switch (a) {\n" + cases + "  }\n}\n"
         self.assertEqual([], self.found(sizes.check, {"src/a.cc": function("      return 1;\n")}))
         (finding,) = self.found(sizes.check, {"src/a.cc": function("      a += 1;\n" * 4)})
         self.assertIn("F has 204 lines", finding)

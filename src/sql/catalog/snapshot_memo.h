@@ -36,8 +36,8 @@ class SnapshotMemo {
   std::map<std::string, std::shared_ptr<const void>> values_ ABSL_GUARDED_BY(mu_);
 };
 
-// Returns what `make` has returned for the key and this snapshot, and calls it if necessary. The key
-// must decide T, and all that `make` depends on beside the snapshot.
+// Returns what `make` has returned for the key and this snapshot, and calls it if necessary.
+// The key must decide T, and all that `make` depends on beside the snapshot.
 template <typename T, typename Make>
 std::shared_ptr<const T> Memoized(const CatalogSnapshot& snapshot, std::string key, Make make) {
   if (snapshot.memo == nullptr) return make();

@@ -351,7 +351,7 @@ Task<SqlResult<std::string>> RunValidation(const ast::AlterTableStatement* alter
 
 }  // namespace
 
-// Whether it may call ChangeRoles. The owners and privileges of schemas and databases count as roles.
+// Whether it may call ChangeRoles. The privileges of schemas and databases are stored with roles.
 static bool MayChangeRoles(const ast::Statement& statement) {
   const auto is_stored_with_roles = [](ast::ObjectType object) {
     return object == ast::ObjectType::kSchema || object == ast::ObjectType::kDatabase ||

@@ -64,8 +64,9 @@ Task<Outcome> TxnDriver::Run(StatementCall call) {
   if (txn_.state() == Transaction::State::kExplicit && RowOf(call).Has(statement_rule::kCommits)) {
     step.phase = RetryPhase::kCommit;
     call.portal = nullptr;  // it ends with the first attempt
-    if (log_.is_answered())
+    if (log_.is_answered()) {
       step.block = Step::Block{txn_.start_micros(), SaveModes(state_.settings())};
+    }
   }
   Outcome outcome = co_await Drive(&step);
   if (outcome.has_value()) {
@@ -129,9 +130,9 @@ void TxnDriver::Record(StatementCall call) {
   if (row.Has(statement_rule::kWithoutEffect)) return;
   if (txn_.data_statements() == 0) {
     // A replay of the commit would lack any statement that has come before BEGIN.
-    const bool began = row.Has(statement_rule::kMayBeginBlock) &&
-                       (txn_.statements() == 1 ||
-                        (log_.empty() && log_.coverage() == LogCoverage::kTransaction));
+    const bool began =
+        row.Has(statement_rule::kMayBeginBlock) &&
+        (txn_.statements() == 1 || (log_.empty() && log_.coverage() == LogCoverage::kTransaction));
     replays_ = 0;
     return log_.Reset(began ? LogCoverage::kTransaction : LogCoverage::kKvTransaction);
   }

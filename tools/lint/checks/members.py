@@ -66,7 +66,8 @@ def _check_class(path: str, line: int, name: str, size: Size, limit: Size) -> It
                             ("data members", size.members, limit.members),
                             ("source files", size.files, limit.files)):
         if has > most:
-            yield Finding(path, line, "members", f"{name} has {has} {what}, {most} at most: split it by responsibility")
+            yield Finding(path, line, "members",
+                          f"{name} has {has} {what}, {most} at most: split it by responsibility")
 
 
 def check(tree: Tree, exceptions: Exceptions, limits: dict[tuple[str, str], Size] = LIMITS) -> list[Finding]:
@@ -87,5 +88,6 @@ def check(tree: Tree, exceptions: Exceptions, limits: dict[tuple[str, str], Size
             too_large = list(_check_class(path, cxx.line_of(code, found.start()), name, size, limit))
             if too_large and not exceptions.allow("class-size", f"{path}:{name}"):
                 findings += too_large
-    return findings + [Finding(path, 1, "members", f"class {name} is not here: update tools/lint/checks/members.py")
+    return findings + [Finding(path, 1, "members",
+                               f"class {name} is not here: update tools/lint/checks/members.py")
                        for path, name in sorted(missing)]

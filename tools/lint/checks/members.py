@@ -34,7 +34,7 @@ _ANGLES = re.compile(r"<[^<>;]*>")
 _PARENTHESES = re.compile(r"\([^()]*\)")
 # The name of a data member ends in an underscore, and a comma or semicolon ends its declarator.
 _MEMBER = re.compile(r"\b([a-z]\w*_)\s*(?:\[[^\]]*\]\s*)*(?:ABSL_\w+[\s@]*)*(?::\s*\d+\s*)?(?:=[^;,]*)?[;,]")
-_METHOD = re.compile(r"(?<![\w~])(?!ABSL_)([A-Za-z]\w*[A-Za-z0-9])@")
+_METHOD = re.compile(r"(?<![\w~])(?!ABSL_)([A-Za-z](?:\w*[A-Za-z0-9])?)@")
 _DEFINITION = re.compile(r"^(?:\S[^\n(]*[ *&])?(\w+)::\w+\(", re.MULTILINE)
 
 

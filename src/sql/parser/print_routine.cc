@@ -108,6 +108,8 @@ void SqlPrinter::Aggregate(const ast::CreateRoutineStatement& n) {
     RoutineType(*n.result);
     AddIf(!n.options.empty(), ", ");
   }
+  // The list must not be empty, and this option adds nothing to the tree.
+  AddIf(!n.result.has_value() && n.options.empty(), "basetype = any");
   Join(n.options, [this](const ast::Option& option) {
     Identifier(option.name);
     AddIf(option.value != ast::Option::Value::kNone, " = ");

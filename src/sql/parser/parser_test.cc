@@ -229,6 +229,17 @@ TEST(Parser, SlicesOfTheText) {
   EXPECT_EQ((*parsed)[1].parameter_count, 2);
 }
 
+// Errors in a block of code point into the statement, unless escapes have shifted its text.
+TEST(Parser, PositionOfTheSource) {
+  const auto position = [](std::string_view sql) {
+    const auto parsed = ParseOne(sql);
+    return parsed.has_value() ? ast::As<ast::DoStatement>(**parsed).source_position : -1;
+  };
+  EXPECT_EQ(position("DO 'x'"), 5);
+  EXPECT_EQ(position("DO $tag$x$tag$"), 9);
+  EXPECT_EQ(position("DO 'it''s'"), 0);
+}
+
 TEST(Parser, BytesThatAreNotUtf8) {
   const auto state = [](std::string_view sql) {
     const auto parsed = Parse(sql);

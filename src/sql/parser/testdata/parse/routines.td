@@ -184,3 +184,533 @@ CALL 1
 42601: syntax error at or near "1"
 CALL 1
      ^
+
+# Parameters: a mode may stand before or after the name, and any word may be a name.
+parse
+CREATE FUNCTION f(IN OUT a int, b OUT int, c IN OUT int, VARIADIC int[], OUT text, d IN int = 1)
+  AS 'x'
+----
+create-routine name=f source='x'
+  parameter mode=in-out name='a' type=integer
+  parameter mode=out name='b' type=integer
+  parameter mode=in-out name='c' type=integer
+  parameter mode=variadic type=integer[]
+  parameter mode=out type=text
+  parameter name='d' type=integer
+    default: literal type=integer text='1'
+
+parse
+CREATE FUNCTION f(out, a out, in in int, out in int, table int, time time, interval day) AS 'x'
+----
+create-routine name=f source='x'
+  parameter type="out"
+  parameter name='a' type="out"
+  parameter name='in' type=integer
+  parameter mode=out name='in' type=integer
+  parameter name='table' type=integer
+  parameter name='time' type=time without time zone
+  parameter type=interval day
+
+parse
+CREATE FUNCTION f(double precision, character varying, a timestamp(3) with time zone, a ARRAY)
+  AS 'x'
+----
+create-routine name=f source='x'
+  parameter type=double precision
+  parameter type=character varying
+  parameter name='a' type=timestamp(3) with time zone
+  parameter type=a[]
+
+parse
+CREATE FUNCTION d.s.select(t.a % type) RETURNS SETOF s.t.a%TYPE AS 'x'
+----
+create-routine name=d.s."select" source='x'
+  parameter type=t.a of-column
+  result type=s.t.a of-column set
+
+parse
+CREATE FUNCTION f(select int) RETURNS TABLE () AS 'x' AS 'y'
+----
+create-routine name=f source='y'
+  parameter name='select' type=integer
+
+parse
+CREATE FUNCTION a.b.c.d() AS 'x'
+----
+42601: syntax error at or near "."
+CREATE FUNCTION a.b.c.d() AS 'x'
+                     ^
+
+parse
+CREATE FUNCTION f RETURNS int
+----
+42601: syntax error at or near "RETURNS"
+CREATE FUNCTION f RETURNS int
+                  ^
+
+parse
+CREATE FUNCTION f(1)
+----
+42601: syntax error at or near "1"
+CREATE FUNCTION f(1)
+                  ^
+
+parse
+CREATE FUNCTION f(a int,)
+----
+42601: syntax error at or near ")"
+CREATE FUNCTION f(a int,)
+                        ^
+
+parse
+CREATE FUNCTION f(a b c)
+----
+42601: syntax error at or near "c"
+CREATE FUNCTION f(a b c)
+                      ^
+
+parse
+CREATE FUNCTION f(a int DEFAULT)
+----
+42601: syntax error at or near ")"
+CREATE FUNCTION f(a int DEFAULT)
+                               ^
+
+parse
+CREATE FUNCTION f(a t%TYPE)
+----
+42601: syntax error at or near ")"
+CREATE FUNCTION f(a t%TYPE)
+                          ^
+
+parse
+CREATE FUNCTION f(a float(99))
+----
+22023: precision for type float must be less than 54 bits
+CREATE FUNCTION f(a float(99))
+                          ^
+
+parse
+CREATE FUNCTION f() RETURNS AS 'x'
+----
+42601: syntax error at or near "AS"
+CREATE FUNCTION f() RETURNS AS 'x'
+                            ^
+
+parse
+CREATE FUNCTION f() RETURNS SETOF AS 'x'
+----
+42601: syntax error at or near "AS"
+CREATE FUNCTION f() RETURNS SETOF AS 'x'
+                                  ^
+
+parse
+CREATE FUNCTION f() RETURNS TABLE (int) AS 'x'
+----
+42601: syntax error at or near "AS"
+CREATE FUNCTION f() RETURNS TABLE (int) AS 'x'
+                                        ^
+
+parse
+CREATE FUNCTION f() RETURNS TABLE (OUT a int) AS 'x'
+----
+42601: syntax error at or near "AS"
+CREATE FUNCTION f() RETURNS TABLE (OUT a int) AS 'x'
+                                              ^
+
+parse
+CREATE FUNCTION f() RETURNS TABLE (a int = 1) AS 'x'
+----
+42601: syntax error at or near "AS"
+CREATE FUNCTION f() RETURNS TABLE (a int = 1) AS 'x'
+                                              ^
+
+parse
+CREATE PROCEDURE p() RETURNS int AS 'x'
+----
+42601: syntax error at or near "RETURNS"
+CREATE PROCEDURE p() RETURNS int AS 'x'
+                     ^
+
+# Options.
+parse
+CREATE FUNCTION f() RETURNS NULL ON NULL INPUT LEAKPROOF EXTERNAL SECURITY INVOKER STABLE COST
+  -1 RESET a
+----
+create-routine name=f
+  option name='strict' value=word text='true'
+  option name='leakproof' value=word text='true'
+  option name='security_definer' value=word text='false'
+  option name='volatility' value=word text='stable'
+  option name='cost' value=word text='-1'
+  option name='set' value=list list=a
+
+parse
+CREATE FUNCTION f() SET TIME ZONE 'UTC' SET a.b = on, -2 SET search_path TO '' SET search_path =
+  "A", 'b c'
+----
+create-routine name=f
+  option name='set' value=list list=timezone."UTC"
+  option name='set' value=list list="a.b"."on, -2"
+  option name='set' value=list list=search_path.""
+  option name='set' value=list list=search_path."""A"", ""b c"""
+
+parse
+CREATE FUNCTION f() CALLED ON NULL
+----
+42601: syntax error at or near "CALLED"
+CREATE FUNCTION f() CALLED ON NULL
+                    ^
+
+parse
+CREATE FUNCTION f() RETURNS NULL ON INPUT
+----
+42601: syntax error at or near "RETURNS"
+CREATE FUNCTION f() RETURNS NULL ON INPUT
+                    ^
+
+parse
+CREATE FUNCTION f() NOT STRICT
+----
+42601: syntax error at or near "NOT"
+CREATE FUNCTION f() NOT STRICT
+                    ^
+
+parse
+CREATE FUNCTION f() EXTERNAL SECURITY OWNER
+----
+42601: syntax error at or near "EXTERNAL"
+CREATE FUNCTION f() EXTERNAL SECURITY OWNER
+                    ^
+
+parse
+CREATE FUNCTION f() COST - x
+----
+42601: syntax error at or near "x"
+CREATE FUNCTION f() COST - x
+                           ^
+
+parse
+CREATE FUNCTION f() SET a 1
+----
+42601: syntax error at or near "1"
+CREATE FUNCTION f() SET a 1
+                          ^
+
+parse
+CREATE FUNCTION f() SET a ZONE 1
+----
+42601: syntax error at or near "ZONE"
+CREATE FUNCTION f() SET a ZONE 1
+                          ^
+
+parse
+CREATE FUNCTION f() SET a TO DEFAULT, b
+----
+42601: syntax error at or near ","
+CREATE FUNCTION f() SET a TO DEFAULT, b
+                                    ^
+
+parse
+CREATE FUNCTION f() SET a FROM b
+----
+42601: syntax error at or near "FROM"
+CREATE FUNCTION f() SET a FROM b
+                          ^
+
+parse
+CREATE FUNCTION f() RESET a.b
+----
+42601: syntax error at or near "."
+CREATE FUNCTION f() RESET a.b
+                           ^
+
+parse
+CREATE FUNCTION f() AS x
+----
+42601: syntax error at or near "x"
+CREATE FUNCTION f() AS x
+                       ^
+
+parse
+CREATE FUNCTION f() AS 'x', y
+----
+42601: syntax error at or near "y"
+CREATE FUNCTION f() AS 'x', y
+                            ^
+
+# Clauses that are not supported.
+parse
+CREATE FUNCTION f() SET a FROM CURRENT AS 'x'
+----
+0A000: SET .. FROM CURRENT is not supported
+
+parse
+CREATE FUNCTION f() AS 'library', 'symbol' LANGUAGE c
+----
+0A000: functions in C are not supported
+
+parse
+CREATE FUNCTION f() WINDOW BEGIN ATOMIC SELECT 1; END;
+----
+0A000: WINDOW, SUPPORT and TRANSFORM are not supported
+
+parse
+CREATE FUNCTION f() RETURNS int SUPPORT s.g AS 'x'
+----
+0A000: WINDOW, SUPPORT and TRANSFORM are not supported
+
+parse
+CREATE FUNCTION f() TRANSFORM FOR TYPE t AS 'x'
+----
+0A000: WINDOW, SUPPORT and TRANSFORM are not supported
+
+# Bodies. A $1 in a definition is not a parameter of the statement.
+parse
+CREATE FUNCTION f(int DEFAULT $2) RETURN $1 + 1
+----
+create-routine name=f body='RETURN $1 + 1'
+  parameter type=integer
+    default: parameter number=2
+
+parse
+CREATE FUNCTION f() RETURN ((SELECT 1) ORDER BY 1)
+----
+create-routine name=f body='RETURN ((SELECT 1) ORDER BY 1)'
+
+parse
+CREATE OR REPLACE PROCEDURE p() BEGIN ATOMIC END; CREATE PROCEDURE q() BEGIN ATOMIC not (
+  parsed; END
+----
+create-routine or-replace procedure name=p body='BEGIN ATOMIC END'
+create-routine procedure name=q body='BEGIN ATOMIC not (
+  parsed; END'
+
+parse
+CREATE FUNCTION f() RETURN
+----
+42601: syntax error at end of input
+CREATE FUNCTION f() RETURN
+                          ^
+
+parse
+CREATE FUNCTION f() RETURN 1 < 2 < 3
+----
+42601: syntax error at or near "<"
+CREATE FUNCTION f() RETURN 1 < 2 < 3
+                                 ^
+
+parse
+CREATE FUNCTION f() RETURN 1 LANGUAGE sql
+----
+42601: syntax error at or near "LANGUAGE"
+CREATE FUNCTION f() RETURN 1 LANGUAGE sql
+                             ^
+
+parse
+CREATE FUNCTION f() BEGIN SELECT 1; END
+----
+42601: syntax error at or near "SELECT"
+CREATE FUNCTION f() BEGIN SELECT 1; END
+                          ^
+
+parse
+CREATE FUNCTION f() BEGIN ATOMIC SELECT CASE WHEN a THEN 1 END;
+----
+42601: syntax error at end of input
+CREATE FUNCTION f() BEGIN ATOMIC SELECT CASE WHEN a THEN 1 END;
+                                                               ^
+
+parse
+CREATE FUNCTION f() BEGIN ATOMIC SELECT 'x
+----
+42601: unterminated quoted string at or near "'x"
+CREATE FUNCTION f() BEGIN ATOMIC SELECT 'x
+                                        ^
+
+parse
+CREATE FUNCTION f() BEGIN ATOMIC END STRICT
+----
+42601: syntax error at or near "STRICT"
+CREATE FUNCTION f() BEGIN ATOMIC END STRICT
+                                     ^
+
+# DROP, ALTER and COMMENT.
+parse
+DROP ROUTINE if, user(table int, OUT b text, VARIADIC c int[]), s.g(*) RESTRICT
+----
+routine op=drop object=routine behavior=restrict
+  routine name=if any
+  routine name="user" argument=integer argument=integer[]
+  routine name=s.g
+
+parse
+ALTER PROCEDURE p OWNER TO CURRENT_USER;
+ALTER AGGREGATE a(*) RENAME TO all;
+ALTER ROUTINE r RESET a ROWS 5
+----
+routine op=owner object=procedure to='current_user'
+  routine name=p any
+routine op=rename object=aggregate to='all'
+  routine name=a
+routine op=alter object=routine
+  routine name=r any
+  option name='set' value=list list=a
+  option name='rows' value=word text='5'
+
+parse
+COMMENT ON AGGREGATE a(int) IS NULL; COMMENT ON PROCEDURE p IS 'x'; COMMENT ON ROUTINE r() IS 'x'
+----
+routine op=comment object=aggregate
+  routine name=a argument=integer
+routine op=comment object=procedure text='x'
+  routine name=p any
+routine op=comment object=routine text='x'
+  routine name=r
+
+parse
+DROP FUNCTION IF EXISTS
+----
+42601: syntax error at end of input
+DROP FUNCTION IF EXISTS
+                       ^
+
+parse
+DROP FUNCTION f(int = 1) CASCADE
+----
+42601: syntax error at or near "CASCADE"
+DROP FUNCTION f(int = 1) CASCADE
+                         ^
+
+parse
+DROP FUNCTION f(t.a%TYPE), g
+----
+42601: syntax error at or near ","
+DROP FUNCTION f(t.a%TYPE), g
+                         ^
+
+parse
+ALTER FUNCTION f(int)
+----
+42601: syntax error at end of input
+ALTER FUNCTION f(int)
+                     ^
+
+parse
+ALTER FUNCTION f RESTRICT
+----
+42601: syntax error at or near "RESTRICT"
+ALTER FUNCTION f RESTRICT
+                 ^
+
+parse
+ALTER FUNCTION f RENAME g
+----
+42601: syntax error at or near "RENAME"
+ALTER FUNCTION f RENAME g
+                 ^
+
+parse
+ALTER FUNCTION f OWNER TO 'ann'
+----
+42601: syntax error at or near "'ann'"
+ALTER FUNCTION f OWNER TO 'ann'
+                          ^
+
+parse
+ALTER FUNCTION f LANGUAGE sql
+----
+42601: syntax error at or near "LANGUAGE"
+ALTER FUNCTION f LANGUAGE sql
+                 ^
+
+parse
+ALTER FUNCTION f SET a FROM CURRENT
+----
+0A000: SET .. FROM CURRENT is not supported
+
+parse
+COMMENT ON FUNCTION f 'x'
+----
+42601: syntax error at or near "'x'"
+COMMENT ON FUNCTION f 'x'
+                      ^
+
+parse
+COMMENT ON FUNCTION f IS 1
+----
+42601: syntax error at or near "1"
+COMMENT ON FUNCTION f IS 1
+                         ^
+
+# DO and CALL.
+parse
+DO 'x' LANGUAGE "A" LANGUAGE 'b'; CALL (p())
+----
+do language='b' source='x'
+call
+  function-call name=p
+
+parse
+DO 'x' 'y'
+----
+42601: syntax error at or near "'y'"
+DO 'x' 'y'
+       ^
+
+parse
+DO LANGUAGE 'x'
+----
+42601: syntax error at end of input
+DO LANGUAGE 'x'
+               ^
+
+parse
+CALL
+----
+42601: syntax error at end of input
+CALL
+    ^
+
+parse
+CALL p
+----
+42601: syntax error at or near "p"
+CALL p
+     ^
+
+parse
+CALL p() + 1
+----
+42601: syntax error at or near "p"
+CALL p() + 1
+     ^
+
+# The keywords of these statements are names everywhere else.
+sql
+SELECT function, old.language, new.trigger AS return, 1 strict, cost(out)::setof FROM routine call
+----
+SELECT function, old.language, new.trigger AS return, 1 AS strict, cost("out")::"setof" FROM routine AS call
+
+sql
+UPDATE procedure input SET statement = 1; SET security.definer TO invoker
+----
+UPDATE procedure AS input SET statement = 1
+SET security.definer TO invoker
+
+sql
+CREATE INDEX ON t (a stable); CREATE EXTENSION aggregate VERSION stable
+----
+CREATE INDEX ON t (a stable)
+CREATE EXTENSION aggregate
+
+sql
+SELECT return((SELECT 1) ORDER BY 1)
+----
+SELECT return((SELECT 1) ORDER BY 1)
+
+sql
+SELECT EXTRACT(old FROM a); SET TIME ZONE new
+----
+SELECT pg_catalog."extract"('old', a)
+SET timezone TO new

@@ -36,7 +36,7 @@ defaultScope
   ;
 
 defaultObject
-  : word=(K_TABLES | K_SEQUENCES | K_FUNCTIONS | IDENT)
+  : word=(K_TABLES | K_SEQUENCES | K_FUNCTIONS | K_ROUTINES | IDENT)
   ;
 
 reassignStatement

@@ -1,25 +1,36 @@
-// CREATE, ALTER, DROP, GRANT, COMMENT. What Steno does not know at all (functions, triggers, ...)
-// never gets here: the parser tells it by its first words.
+// CREATE, ALTER, DROP, GRANT, COMMENT. Statements about unsupported objects (rules, operators, ...)
+// never get here: src/sql/parser/unsupported.cc recognizes them by their first words.
 parser grammar SqlDefinitions;
 
 createStatement
   : K_CREATE
-    ( persistence=persistenceWord? K_TABLE table=createTable
-    | unique=K_UNIQUE? K_INDEX index=createIndex
-    | (K_OR replace=K_REPLACE)? temp=temporary? recursive=K_RECURSIVE? K_VIEW view=createView
-    | K_MATERIALIZED K_VIEW materialized=createMaterializedView
-    | persistence=persistenceWord? K_SEQUENCE sequence=createSequence
-    | K_SCHEMA schema=createSchema
-    | K_EXTENSION extension=createExtension
-    | K_DATABASE database=colId K_WITH? options+=databaseOption*
-    | K_TYPE type=qualifiedName K_AS
-      ( K_ENUM LPAREN labels=stringList? RPAREN
-      | row=LPAREN (fields+=typeField (COMMA fields+=typeField)*)? RPAREN
-      )
-    | K_DOMAIN domain=qualifiedName K_AS? baseType=typeName constraints+=columnConstraint*
-    | role=(K_ROLE | K_USER | K_GROUP) newRole=colId K_WITH? roleOptions+=roleOption*
-    | policy=createPolicy
+    ( object=createObject
+    | (K_OR replace=K_REPLACE?)? language=createLanguage
+    | collation=createCollation
+    | publication=createPublication
+    | subscription=createSubscription
+    | (K_OR replace=K_REPLACE)?
+      (routine=createRoutine | aggregate=createAggregate | trigger=createTrigger)
     )
+  ;
+
+// The objects that CREATE SCHEMA and EXPLAIN can also parse.
+createObject
+  : persistence=persistenceWord? K_TABLE table=createTable
+  | unique=K_UNIQUE? K_INDEX index=createIndex
+  | (K_OR replace=K_REPLACE)? temp=temporary? recursive=K_RECURSIVE? K_VIEW view=createView
+  | K_MATERIALIZED K_VIEW materialized=createMaterializedView
+  | persistence=persistenceWord? K_SEQUENCE sequence=createSequence
+  | K_SCHEMA schema=createSchema
+  | K_EXTENSION extension=createExtension
+  | K_DATABASE database=colId K_WITH? options+=databaseOption*
+  | K_TYPE type=qualifiedName K_AS
+    ( K_ENUM LPAREN labels=stringList? RPAREN
+    | row=LPAREN (fields+=typeField (COMMA fields+=typeField)*)? RPAREN
+    )
+  | K_DOMAIN domain=qualifiedName K_AS? baseType=typeName constraints+=columnConstraint*
+  | role=(K_ROLE | K_USER | K_GROUP) newRole=colId K_WITH? roleOptions+=roleOption*
+  | policy=createPolicy
   ;
 
 typeField
@@ -202,9 +213,9 @@ indexElement
     direction=(K_ASC | K_DESC)? (NULLS_LA nulls=(K_FIRST | K_LAST))?
   ;
 
-// Never a keyword, so that an index element's end is clear.
+// Not a colId, so that an index element's end is clear.
 operatorClass
-  : head=IDENT (DOT rest+=colLabel)*
+  : head=identifier (DOT rest+=colLabel)*
   ;
 
 createView
@@ -240,7 +251,7 @@ signedNumber
 
 createSchema
   : exists=ifNotExists? (name=colId (K_AUTHORIZATION role=roleName)? | K_AUTHORIZATION role=roleName)
-    elements+=createStatement*
+    (K_CREATE elements+=createObject)*
   ;
 
 createExtension
@@ -250,8 +261,17 @@ createExtension
 // Where it would be, and in which version.
 extensionOption
   : K_SCHEMA colId
-  | IDENT (SCONST | IDENT)
+  | identifier (SCONST | identifier)
   | K_CASCADE
+  ;
+
+dropExtension
+  : K_EXTENSION exists=ifExists? names=nameList behavior=dropBehavior?
+  ;
+
+// Older dumps start with CREATE LANGUAGE plpgsql, which creates the extension of that name.
+createLanguage
+  : K_TRUSTED? K_PROCEDURAL? K_LANGUAGE name=colId
   ;
 
 databaseOption
@@ -282,7 +302,8 @@ roleOption
 
 alterStatement
   : K_ALTER
-    ( object=(K_TABLE | K_VIEW | K_INDEX) alter=alterRelation
+    ( enable=enableTrigger
+    | object=(K_TABLE | K_VIEW | K_INDEX) alter=alterRelation
     | K_MATERIALIZED object=K_VIEW alter=alterRelation
     | K_SEQUENCE sequence=alterSequence
     | K_TYPE type=alterType
@@ -297,6 +318,11 @@ alterStatement
     | (K_ROLE | K_USER) everybody=K_ALL (K_IN K_DATABASE database=colId)? change=alterSetting
     | K_SYSTEM system=alterSystem
     | K_DEFAULT defaults=defaultPrivileges
+    | collation=alterCollation
+    | publication=alterPublication
+    | subscription=alterSubscription
+    | trigger=alterTrigger
+    | routine=alterRoutine
     | policy=alterPolicy
     )
   ;
@@ -419,6 +445,37 @@ alterDomain
     )
   ;
 
+createCollation
+  : K_COLLATION exists=ifNotExists? name=objectName
+    (K_FROM from=dottedName | options=definitionList)
+  ;
+
+// REFRESH is unsupported, whatever follows it.
+alterCollation
+  : K_COLLATION name=objectName
+    (change=renameOrOwnerPhrase to=colLabel | setSchemaPhrase to=colLabel | refresh=K_REFRESH .*?)
+  ;
+
+dropCollation
+  : K_COLLATION exists=ifExists? names+=objectName (COMMA names+=objectName)* behavior=dropBehavior?
+  ;
+
+definitionList
+  : LPAREN items+=definitionItem (COMMA items+=definitionItem)* RPAREN
+  ;
+
+definitionItem
+  : name=colLabel (EQ value=plainValue)?
+  ;
+
+renameOrOwnerPhrase
+  : word=(K_RENAME | K_OWNER) K_TO
+  ;
+
+setSchemaPhrase
+  : K_SET K_SCHEMA
+  ;
+
 refreshStatement
   : K_REFRESH K_MATERIALIZED K_VIEW concurrently=K_CONCURRENTLY? name=qualifiedName
     (K_WITH no=K_NO? data=K_DATA)?
@@ -433,20 +490,31 @@ dropStatement
     | database=K_DATABASE exists=ifExists? name=colId (K_WITH? LPAREN force=K_FORCE RPAREN)?
     | role=(K_ROLE | K_USER | K_GROUP) exists=ifExists? roles=roleNames
     | owned=K_OWNED K_BY roles=roleNames behavior=dropBehavior?
+    | extension=dropExtension
+    | collation=dropCollation
+    | publication=dropPublication
+    | subscription=dropSubscription
+    | trigger=dropTrigger
+    | routine=dropRoutine
     | policy=dropPolicy
     )
   ;
 
 grantStatement
   : K_GRANT privileges=privilegeList
-    ( K_ON object=grantObject K_TO roles=granteeList (K_WITH withOption=K_GRANT K_OPTION)?
-    | K_TO roles=granteeList (K_WITH withOption=K_ADMIN K_OPTION)?
-    ) (K_GRANTED K_BY roleName)?
+    ( K_ON code=codeObject K_TO codeRoles=codeGrantees codeOption=grantOptionPhrase?
+      (grantedByPhrase codeGrantee)?
+    | ( K_ON object=grantObject K_TO roles=granteeList (K_WITH withOption=K_GRANT K_OPTION)?
+      | K_TO roles=granteeList (K_WITH withOption=K_ADMIN K_OPTION)?
+      ) (K_GRANTED K_BY roleName)?
+    )
   ;
 
 revokeStatement
   : K_REVOKE (only=(K_GRANT | K_ADMIN) K_OPTION K_FOR)? privileges=privilegeList
-    (K_ON object=grantObject)? K_FROM roles=granteeList (K_GRANTED K_BY roleName)?
+    ( K_ON code=codeObject K_FROM codeRoles=codeGrantees (grantedByPhrase codeGrantee)?
+    | (K_ON object=grantObject)? K_FROM roles=granteeList (K_GRANTED K_BY roleName)?
+    )
     behavior=dropBehavior?
   ;
 
@@ -481,6 +549,10 @@ commentStatement
     | K_MATERIALIZED object=K_VIEW name=qualifiedName
     | object=K_COLUMN name=qualifiedName
     | object=K_CONSTRAINT sub=colId K_ON name=qualifiedName
+    | object=K_COLLATION collation=objectName
+    | object=K_PUBLICATION publication=colLabel
+    | K_TRIGGER trigger=colLabel K_ON table=objectName
+    | kind=routineKind routine=routineRef
     ) K_IS (text=SCONST | K_NULL)
   ;
 

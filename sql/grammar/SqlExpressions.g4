@@ -157,7 +157,8 @@ sqlValue
   ;
 
 extractField
-  : word=(IDENT | K_YEAR | K_MONTH | K_DAY | K_HOUR | K_MINUTE | K_SECOND | SCONST)
+  : identifier
+  | (K_YEAR | K_MONTH | K_DAY | K_HOUR | K_MINUTE | K_SECOND | SCONST)
   ;
 
 caseExpr

@@ -84,7 +84,9 @@ settingValue
 zoneValue
   : text=SCONST
   | number=signedNumber
-  | word=(IDENT | K_LOCAL | K_DEFAULT)
+  | name=identifier
+  | K_LOCAL
+  | K_DEFAULT
   | K_INTERVAL (LPAREN ICONST RPAREN)? interval=SCONST fields=intervalFields?
   ;
 
@@ -157,7 +159,7 @@ explainStatement
 
 explainable
   : data=dataStatement
-  | create=createStatement
+  | K_CREATE create=createObject
   | declare=declareStatement
   | execute=executeStatement
   ;
@@ -174,6 +176,25 @@ vacuumStatement
 
 vacuumTable
   : name=qualifiedName (LPAREN columns=nameList RPAREN)?
+  ;
+
+// The builder checks that the name fits the kind of object.
+reindexStatement
+  : K_REINDEX options=booleanOptions? object=(K_INDEX | K_TABLE | K_SCHEMA | K_DATABASE | K_SYSTEM)
+    concurrently=K_CONCURRENTLY? name=objectName?
+  ;
+
+checkStatement
+  : K_CHECK options=booleanOptions?
+    (K_DATABASE | K_TABLE tables+=objectName (COMMA tables+=objectName)*)
+  ;
+
+booleanOptions
+  : LPAREN items+=booleanOption (COMMA items+=booleanOption)* RPAREN
+  ;
+
+booleanOption
+  : name=colLabel value=plainValue?
   ;
 
 lockStatement

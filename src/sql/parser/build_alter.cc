@@ -38,6 +38,10 @@ ast::ObjectType ObjectOf(const antlr4::Token* token) {
       return ast::ObjectType::kExtension;
     case P::K_TABLESPACE:
       return ast::ObjectType::kTablespace;
+    case P::K_COLLATION:
+      return ast::ObjectType::kCollation;
+    case P::K_PUBLICATION:
+      return ast::ObjectType::kPublication;
     default:
       return ast::ObjectType::kTable;
   }
@@ -89,6 +93,18 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     statement = AlterSystem(c->system);
   } else if (c->defaults != nullptr) {
     statement = DefaultPrivileges(c->defaults);
+  } else if (c->collation != nullptr) {
+    statement = AlterCollation(c->collation);
+  } else if (c->publication != nullptr) {
+    statement = AlterPublication(c->publication);
+  } else if (c->subscription != nullptr) {
+    statement = AlterSubscription(c->subscription);
+  } else if (c->trigger != nullptr) {
+    statement = AlterTrigger(c->trigger);
+  } else if (c->enable != nullptr) {
+    statement = EnableTrigger(c->enable);
+  } else if (c->routine != nullptr) {
+    statement = AlterRoutine(c->routine);
   } else if (c->policy != nullptr) {
     statement = AlterPolicy(c->policy);
   } else if (c->change != nullptr) {
@@ -440,6 +456,22 @@ ast::StatementPtr TreeBuilder::AlterDomain(P::AlterDomainContext* c) {
   return node;
 }
 
+ast::StatementPtr TreeBuilder::AlterCollation(P::AlterCollationContext* c) {
+  const ast::ObjectType object = ast::ObjectType::kCollation;
+  if (c->refresh != nullptr) {
+    Fail(errors::FeatureNotSupported("this form of ALTER COLLATION is not supported"));
+  }
+  if (c->change == nullptr) {
+    auto node = MakeNode<ast::SetSchemaStatement>(0);
+    node->object = object;
+    node->name = Qualified(c->name);
+    node->schema = OptionalWord(c->to);
+    return node;
+  }
+  if (Is(c->change->word, P::K_RENAME)) return Rename(object, Qualified(c->name), Word(c->to));
+  return Owner(object, Qualified(c->name), Word(c->to));
+}
+
 ast::StatementPtr TreeBuilder::Refresh(P::RefreshStatementContext* c) {
   auto node = MakeNode<ast::RefreshStatement>(Pos(c));
   node->concurrently = c->concurrently != nullptr;
@@ -469,6 +501,12 @@ ast::StatementPtr TreeBuilder::Drop(P::DropStatementContext* c) {
     return node;
   }
   if (c->policy != nullptr) return DropPolicy(c->policy);
+  if (c->extension != nullptr) return DropExtension(c->extension, Pos(c));
+  if (c->collation != nullptr) return DropCollation(c->collation, Pos(c));
+  if (c->publication != nullptr) return DropPublication(c->publication, Pos(c));
+  if (c->subscription != nullptr) return DropSubscription(c->subscription, Pos(c));
+  if (c->trigger != nullptr) return DropTrigger(c->trigger, Pos(c));
+  if (c->routine != nullptr) return DropRoutine(c->routine, Pos(c));
   auto node = MakeNode<ast::DropStatement>(Pos(c));
   node->object = ObjectOf(c->object);
   if (tokens_[c->start->getTokenIndex() + 1].type == P::K_MATERIALIZED) {
@@ -478,6 +516,26 @@ ast::StatementPtr TreeBuilder::Drop(P::DropStatementContext* c) {
   node->concurrently = c->concurrently != nullptr;
   node->if_exists = c->exists != nullptr;
   node->names = QualifiedList(c->names);
+  node->behavior = Behavior(c->behavior);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::DropExtension(P::DropExtensionContext* c, int position) {
+  auto node = MakeNode<ast::DropStatement>(position);
+  node->object = ast::ObjectType::kExtension;
+  node->if_exists = c->exists != nullptr;
+  for (auto* name : c->names->items) node->names.push_back(Plain(Word(name), Pos(name)));
+  if (Behavior(c->behavior) == ast::DropBehavior::kCascade) {
+    node->behavior = ast::DropBehavior::kCascade;
+  }
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::DropCollation(P::DropCollationContext* c, int position) {
+  auto node = MakeNode<ast::DropStatement>(position);
+  node->object = ast::ObjectType::kCollation;
+  node->if_exists = c->exists != nullptr;
+  for (auto* name : c->names) node->names.push_back(Qualified(name));
   node->behavior = Behavior(c->behavior);
   return node;
 }
@@ -516,9 +574,10 @@ ast::Names TreeBuilder::Grantees(P::GranteeListContext* c) {
 ast::StatementPtr TreeBuilder::Grant(P::GrantStatementContext* c) {
   auto node = MakeNode<ast::GrantStatement>(Pos(c));
   node->privileges = Privileges(c->privileges);
+  node->with_option = c->withOption != nullptr || c->codeOption != nullptr;
+  if (c->code != nullptr) return GrantOnCode(std::move(node), c->privileges, c->code, c->codeRoles);
   if (c->object != nullptr) GrantObject(c->object, node.get());
   node->roles = Grantees(c->roles);
-  node->with_option = c->withOption != nullptr;
   return node;
 }
 
@@ -527,13 +586,23 @@ ast::StatementPtr TreeBuilder::Revoke(P::RevokeStatementContext* c) {
   node->revoke = true;
   node->option_only = c->only != nullptr;
   node->privileges = Privileges(c->privileges);
+  node->behavior = Behavior(c->behavior);
+  if (c->code != nullptr) {
+    if (Is(c->only, P::K_ADMIN)) {
+      // ADMIN OPTION is about roles, so ADMIN counts as a privilege here.
+      if (c->code->routines != nullptr) FailRoutinePrivilege(c->only);
+      FailNear(LexemeAfter(c->only));
+    }
+    return GrantOnCode(std::move(node), c->privileges, c->code, c->codeRoles);
+  }
   if (c->object != nullptr) GrantObject(c->object, node.get());
   node->roles = Grantees(c->roles);
-  node->behavior = Behavior(c->behavior);
   return node;
 }
 
 ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
+  if (c->trigger != nullptr) return CommentOnTrigger(c);
+  if (c->routine != nullptr) return CommentOnRoutine(c);
   auto node = MakeNode<ast::CommentStatement>(Pos(c));
   node->object = ObjectOf(c->object);
   if (node->object == ast::ObjectType::kView &&
@@ -551,6 +620,10 @@ ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
       parts.pop_back();
     }
     node->name = Qualified(std::move(parts), Pos(c->name));
+  } else if (c->collation != nullptr) {
+    node->name = Qualified(c->collation);
+  } else if (c->publication != nullptr) {
+    node->name.name = Word(c->publication);
   } else {
     node->name = Qualified(c->name);
     node->sub_name = OptionalWord(c->sub);

@@ -5,6 +5,37 @@
 namespace steno::sql {
 
 ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
+  const bool or_replace = c->replace != nullptr;
+  ast::StatementPtr statement;
+  if (c->object != nullptr) {
+    statement = CreateObject(c->object);
+  } else if (c->collation != nullptr) {
+    statement = CreateCollation(c->collation);
+  } else if (c->publication != nullptr) {
+    statement = CreatePublication(c->publication);
+  } else if (c->subscription != nullptr) {
+    statement = CreateSubscription(c->subscription);
+  } else if (c->trigger != nullptr) {
+    statement = CreateTrigger(c->trigger, or_replace);
+  } else if (c->routine != nullptr) {
+    statement = CreateRoutine(c->routine, or_replace);
+  } else if (c->aggregate != nullptr) {
+    statement = CreateAggregate(c->aggregate, or_replace);
+  } else {
+    statement = CreateLanguage(c->language, or_replace);
+  }
+  statement->position = Pos(c);
+  return statement;
+}
+
+ast::StatementPtr TreeBuilder::CreateLanguage(P::CreateLanguageContext* c, bool or_replace) {
+  auto node = MakeNode<ast::CreateExtensionStatement>(0);
+  node->if_not_exists = or_replace;
+  node->name = Word(c->name);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
   ast::Persistence persistence = ast::Persistence::kPermanent;
   if (c->persistence != nullptr) {
     persistence = c->persistence->unlogged != nullptr ? ast::Persistence::kUnlogged
@@ -36,7 +67,7 @@ ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
     node->if_not_exists = c->schema->exists != nullptr;
     node->name = OptionalWord(c->schema->name);
     if (c->schema->role != nullptr) node->authorization = Role(c->schema->role);
-    for (auto* element : c->schema->elements) node->elements.push_back(Create(element));
+    for (auto* element : c->schema->elements) node->elements.push_back(CreateObject(element));
     statement = std::move(node);
   } else if (c->database != nullptr) {
     statement = CreateDatabase(c);
@@ -56,16 +87,25 @@ ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
   } else {
     statement = CreateRole(c);
   }
-  statement->position = Pos(c);
+  statement->position = tokens_[c->start->getTokenIndex() - 1].position;  // of CREATE
   return statement;
 }
 
-ast::StatementPtr TreeBuilder::CreateDomain(P::CreateStatementContext* c) {
+ast::StatementPtr TreeBuilder::CreateDomain(P::CreateObjectContext* c) {
   auto node = MakeNode<ast::CreateDomainStatement>(0);
   node->name = Qualified(c->domain);
   node->definition.name = "value";
   node->definition.type = Type(c->baseType);
   ColumnConstraints(c->constraints, &node->definition);
+  return node;
+}
+
+ast::StatementPtr TreeBuilder::CreateCollation(P::CreateCollationContext* c) {
+  auto node = MakeNode<ast::CreateCollationStatement>(0);
+  node->if_not_exists = c->exists != nullptr;
+  node->name = Qualified(c->name);
+  if (c->from != nullptr) node->from = Labels(c->from->parts);
+  node->options = Definitions(c->options);
   return node;
 }
 
@@ -78,7 +118,7 @@ ast::ColumnDef TreeBuilder::Field(P::TypeFieldContext* c) {
   return field;
 }
 
-ast::StatementPtr TreeBuilder::CreateComposite(P::CreateStatementContext* c) {
+ast::StatementPtr TreeBuilder::CreateComposite(P::CreateObjectContext* c) {
   auto node = MakeNode<ast::CreateCompositeStatement>(0);
   node->name = Qualified(c->type);
   for (auto* field : c->fields) node->fields.push_back(Field(field));
@@ -104,7 +144,7 @@ ast::StatementPtr TreeBuilder::CreateIndex(P::CreateIndexContext* c, bool unique
   return node;
 }
 
-ast::StatementPtr TreeBuilder::CreateView(P::CreateStatementContext* c) {
+ast::StatementPtr TreeBuilder::CreateView(P::CreateObjectContext* c) {
   using Check = ast::CreateViewStatement::Check;
   P::CreateViewContext* view = c->view;
   auto node = MakeNode<ast::CreateViewStatement>(0);
@@ -190,7 +230,7 @@ ast::SequenceOptions TreeBuilder::Sequence(const std::vector<P::SequenceOptionCo
   return sequence;
 }
 
-ast::StatementPtr TreeBuilder::CreateDatabase(P::CreateStatementContext* c) {
+ast::StatementPtr TreeBuilder::CreateDatabase(P::CreateObjectContext* c) {
   using Value = ast::Option::Value;
   auto node = MakeNode<ast::CreateDatabaseStatement>(0);
   node->name = Word(c->database);
@@ -218,7 +258,7 @@ ast::StatementPtr TreeBuilder::CreateDatabase(P::CreateStatementContext* c) {
   return node;
 }
 
-ast::StatementPtr TreeBuilder::CreateRole(P::CreateStatementContext* c) {
+ast::StatementPtr TreeBuilder::CreateRole(P::CreateObjectContext* c) {
   auto node = MakeNode<ast::CreateRoleStatement>(0);
   node->user = Is(c->role, P::K_USER);
   node->name = Word(c->newRole);

@@ -113,7 +113,7 @@ ast::StatementPtr TreeBuilder::Explain(P::ExplainStatementContext* c) {
   } else if (c->body->execute != nullptr) {
     node->statement = Execute(c->body->execute);
   } else {
-    node->statement = Create(c->body->create);
+    node->statement = CreateObject(c->body->create);
     if (node->statement->kind != ast::StatementKind::kCreateTableAs) FailAfter(c->body);
   }
   return node;

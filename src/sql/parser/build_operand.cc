@@ -70,6 +70,13 @@ ast::ExprPtr TreeBuilder::Param(const antlr4::Token* token) {
   return node;
 }
 
+ast::ExprPtr TreeBuilder::StoredExpr(P::ExprContext* c) {
+  const int count = parameter_count_;
+  ast::ExprPtr expr = Expr(c);
+  parameter_count_ = count;
+  return expr;
+}
+
 // (x), the row (x, y), or () which GROUP BY alone knows.
 ast::ExprPtr TreeBuilder::Parenthesized(P::OperandContext* c) {
   if (c->items == nullptr) {
@@ -319,7 +326,7 @@ ast::ExprPtr TreeBuilder::SpecialFunction(P::SpecialExprContext* c) {
       name = "extract";
       auto field = MakeNode<ast::Literal>(Pos(c->field));
       field->type = ast::Literal::Type::kString;
-      field->text = Word(c->field);
+      field->text = Text(c->field->start);
       AddArgument(node.get(), std::move(field));
       add(c->arg);
       break;

@@ -17,6 +17,8 @@ ast::StatementPtr TreeBuilder::Statement(P::StatementContext* c) {
   if (c->comment != nullptr) return Comment(c->comment);
   if (c->refresh != nullptr) return Refresh(c->refresh);
   if (c->reassign != nullptr) return Reassign(c->reassign);
+  if (c->block != nullptr) return Do(c->block);
+  if (c->call != nullptr) return CallProcedure(c->call);
   return Session(c);
 }
 
@@ -50,6 +52,8 @@ ast::StatementPtr TreeBuilder::Session(P::StatementContext* c) {
   }
   if (c->explain != nullptr) return Explain(c->explain);
   if (c->vacuum != nullptr) return Vacuum(c->vacuum);
+  if (c->reindex != nullptr) return Reindex(c->reindex);
+  if (c->check != nullptr) return CheckTables(c->check);
   if (c->lock != nullptr) return Lock(c->lock);
   return Notify(c->notify);
 }
@@ -261,8 +265,8 @@ void TreeBuilder::Zone(P::ZoneValueContext* c, ast::SetStatement* set) {
     type.names = {"interval"};
     if (c->fields != nullptr) IntervalFields(c->fields, &type);
     set->values.push_back({Type::kInterval, Text(c->interval), std::move(type.interval_fields)});
-  } else if (Is(c->word, P::IDENT)) {
-    set->values.push_back({Type::kWord, Text(c->word), ""});
+  } else if (c->name != nullptr) {
+    set->values.push_back({Type::kWord, Word(c->name), ""});
   } else {
     set->to_default = true;  // LOCAL and DEFAULT
   }

@@ -362,7 +362,7 @@ ast::IndexElement TreeBuilder::Element(P::IndexElementContext* c) {
   }
   if (c->collation != nullptr) element.collation = NameParts(c->collation);
   if (c->opclass != nullptr) {
-    element.operator_class.push_back(Text(c->opclass->head));
+    element.operator_class.push_back(Word(c->opclass->head));
     for (auto* part : c->opclass->rest) element.operator_class.push_back(Word(part));
   }
   if (c->direction != nullptr) {

@@ -10,7 +10,6 @@
 #include "SqlParser.h"
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "atn/ParserATNSimulator.h"
 #include "base/allocation_meter.h"
 #include "base/limits.h"
@@ -20,7 +19,6 @@
 #include "sql/parser/keywords.h"
 #include "sql/parser/lexer.h"
 #include "sql/parser/parse_valid.h"
-#include "sql/parser/routine_statements.h"
 #include "sql/parser/token_pass.h"
 #include "sql/parser/tree_builder.h"
 #include "sql/parser/unsupported.h"
@@ -45,13 +43,20 @@ class StopAtError final : public antlr4::DefaultErrorStrategy {
   size_t error_index() const { return error_index_; }
 
   void reportError(antlr4::Parser* parser, const antlr4::RecognitionException& e) override {
-    Stop(e.getOffendingToken());
+    Stop(parser, e.getOffendingToken());
   }
-  antlr4::Token* recoverInline(antlr4::Parser* parser) override { Stop(parser->getCurrentToken()); }
+  antlr4::Token* recoverInline(antlr4::Parser* parser) override {
+    Stop(parser, parser->getCurrentToken());
+  }
   void sync(antlr4::Parser* parser) override {}
 
  private:
-  [[noreturn]] void Stop(const antlr4::Token* token) {
+  [[noreturn]] void Stop(antlr4::Parser* parser, const antlr4::Token* token) {
+    // An incomplete phrase is reported at its first word: see sql/grammar/SqlParser.g4.
+    for (antlr4::tree::ParseTree* at = parser->getContext(); at != nullptr; at = at->parent) {
+      const auto* rule = static_cast<const antlr4::ParserRuleContext*>(at);
+      if (parser->getRuleNames()[rule->getRuleIndex()].ends_with("Phrase")) token = rule->start;
+    }
     error_index_ = token->getTokenIndex();
     throw antlr4::ParseCancellationException();
   }
@@ -89,10 +94,7 @@ class Machine {
 
   static Machine& OfThisThread() {
     static thread_local Machine machine;
-    if (!machine.busy_) return machine;
-    // Parts of statements that are read by hand are parsed by themselves.
-    static thread_local Machine inner;
-    return inner;
+    return machine;
   }
 
   // `sql` has passed CheckText for all of them.
@@ -106,8 +108,6 @@ class Machine {
  private:
   // Whatever there was to parse, a thread keeps little of it.
   void Release();
-
-  SqlResult<ParsedStatement> ParseByHand(std::string_view sql, std::span<const Lexeme> tokens);
 
   // Cuts the text into tokens_.
   std::optional<SqlError> Tokenize(std::string_view sql);
@@ -125,7 +125,6 @@ class Machine {
 
   LexResult lex_;
   std::vector<Lexeme> statement_;
-  bool busy_ = false;
   AntlrTokenStream stream_;
   SqlParser parser_;
   std::shared_ptr<StopAtError> strategy_;
@@ -151,10 +150,9 @@ std::optional<SqlError> Machine::Tokenize(std::string_view sql) {
 }
 
 SqlError Machine::ErrorAt(std::string_view sql, const Lexeme& token) const {
-  // The lexer's own error ends the tokens.
-  if (lex_.error.has_value() && token.type == SqlParser::INVALID && token.begin == token.end) {
-    return *lex_.error;
-  }
+  // The lexer's own error ends the tokens with two empty ones, INVALID and EOF. A rule that skips
+  // tokens gets as far as the second.
+  if (lex_.error.has_value() && token.begin == token.end) return *lex_.error;
   return errors::SyntaxErrorNear(sql.substr(token.begin, token.end - token.begin), token.position);
 }
 
@@ -225,77 +223,8 @@ static const Lexeme* UnknownWord(std::string_view sql, std::span<const Lexeme> t
   return absl::EqualsIgnoreCase(text, defines ? "policy" : "reassign") ? nullptr : &word;
 }
 
-SqlResult<ParsedStatement> Machine::ParseByHand(std::string_view sql,
-                                                std::span<const Lexeme> tokens) {
-  ParsedStatement parsed;
-  SqlResult<ast::StatementPtr> statement = ParseRoutineStatement(sql, tokens);
-  if (!statement.has_value()) {
-    const bool broken = lex_.error.has_value() && tokens.size() > 1 &&
-                        tokens[tokens.size() - 2].type == SqlParser::INVALID &&
-                        statement.error().position >= tokens[tokens.size() - 2].position;
-    return broken ? *lex_.error : std::move(statement).error();
-  }
-  parsed.statement = *std::move(statement);
-  if (parsed.statement->kind != ast::StatementKind::kCall) return parsed;
-  for (const Lexeme& token : tokens) {
-    int number = 0;
-    const bool counts = token.type == SqlParser::PARAM && absl::SimpleAtoi(token.value, &number);
-    if (counts) parsed.parameter_count = std::max(parsed.parameter_count, number);
-  }
-  return parsed;
-}
-
-// DROP EXTENSION, which the grammar does not have. Null: it is another statement, or is not whole.
-ast::StatementPtr ReadDropExtension(std::span<const Lexeme> tokens) {
-  using P = SqlParser;
-  const auto is = [&](size_t i, int type) { return i < tokens.size() && tokens[i].type == type; };
-  if (!is(0, P::K_DROP) || !is(1, P::K_EXTENSION)) return nullptr;
-  auto drop = std::make_unique<ast::DropStatement>();
-  drop->object = ast::ObjectType::kExtension;
-  drop->if_exists = is(2, P::K_IF) && is(3, P::K_EXISTS);
-  size_t next = drop->if_exists ? 4 : 2;
-  for (bool more = true; more; next += more ? 1 : 0) {
-    if (!is(next, P::IDENT)) return nullptr;
-    ast::QualifiedName& name = drop->names.emplace_back();
-    name.name = tokens[next].value;
-    name.position = tokens[next].position;
-    more = is(++next, P::COMMA);
-  }
-  if (is(next, P::K_CASCADE)) drop->behavior = ast::DropBehavior::kCascade;
-  if (is(next, P::K_CASCADE) || is(next, P::K_RESTRICT)) ++next;
-  if (is(next, P::SEMI)) ++next;
-  return next + 1 == tokens.size() ? std::move(drop) : nullptr;
-}
-
-// CREATE LANGUAGE plpgsql, as older dumps and scripts begin. It is an extension by now, and this
-// makes it. Null: as above, or it names the language's functions.
-ast::StatementPtr ReadCreateLanguage(std::span<const Lexeme> tokens) {
-  using P = SqlParser;
-  size_t next = 0;
-  const auto takes = [&](int type, std::string_view word) {
-    const bool found = next < tokens.size() && tokens[next].type == type && !tokens[next].quoted &&
-                       (word.empty() || tokens[next].value == word);
-    if (found) ++next;
-    return found;
-  };
-  if (!takes(P::K_CREATE, "")) return nullptr;
-  const bool replaces = takes(P::K_OR, "") && takes(P::K_REPLACE, "");
-  (void)takes(P::IDENT, "trusted");
-  (void)takes(P::IDENT, "procedural");
-  if (!takes(P::IDENT, "language")) return nullptr;
-  const size_t name = next++;
-  if (name >= tokens.size() || tokens[name].type != P::IDENT) return nullptr;
-  (void)takes(P::SEMI, "");
-  if (next + 1 != tokens.size()) return nullptr;
-  auto create = std::make_unique<ast::CreateExtensionStatement>();
-  create->name = tokens[name].value;
-  create->if_not_exists = replaces;
-  return create;
-}
-
 // `tokens` is the statement with its semicolon and an EOF.
 SqlResult<ParsedStatement> Machine::ParseStatement(std::string_view sql, std::span<Lexeme> tokens) {
-  if (IsRoutineStatement(tokens)) return ParseByHand(sql, tokens);
   ParsedStatement parsed;
   const auto refuse = [&](UnsupportedWords words) {
     auto node = std::make_unique<ast::UnsupportedStatement>();
@@ -304,9 +233,6 @@ SqlResult<ParsedStatement> Machine::ParseStatement(std::string_view sql, std::sp
     node->position = tokens.front().position;
     parsed.statement = std::move(node);
   };
-  parsed.statement = ReadDropExtension(tokens);
-  if (parsed.statement == nullptr) parsed.statement = ReadCreateLanguage(tokens);
-  if (parsed.statement != nullptr) return parsed;
   if (auto words = FindUnsupported(tokens); words.has_value()) {
     refuse(*std::move(words));
     return parsed;
@@ -332,11 +258,7 @@ SqlResult<ParsedStatement> Machine::ParseStatement(std::string_view sql, std::sp
 
 SqlResult<std::vector<ParsedStatement>> Machine::ParseAll(std::string_view sql,
                                                           ParseAdmission admit) {
-  busy_ = true;
-  const absl::Cleanup release = [this] {
-    Release();
-    busy_ = false;
-  };
+  const absl::Cleanup release = [this] { Release(); };
   if (auto error = Tokenize(sql); error.has_value()) return *std::move(error);
   const auto words = static_cast<int64_t>(lex_.tokens.size());
   RETURN_IF_ERROR(admit(words * kTreeBytesPerToken + static_cast<int64_t>(sql.size())));

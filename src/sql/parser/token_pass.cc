@@ -12,6 +12,11 @@ namespace {
 
 using P = grammar::SqlParser;
 
+// The index of the word after CREATE [OR REPLACE].
+size_t CreatedObjectAt(std::span<const Lexeme> tokens) {
+  return tokens.size() > 1 && tokens[1].type == P::K_OR ? 3 : 1;
+}
+
 class TokenPass {
  public:
   explicit TokenPass(std::span<Lexeme> tokens) : tokens_(tokens) {}
@@ -32,6 +37,8 @@ class TokenPass {
         MarkAsOf();
       } else if (token.type == P::K_ALL) {
         MarkUnsplitAll();
+      } else if (token.type == P::K_AGGREGATE) {
+        MarkVerbatimOptions();
       } else if (token.type == P::K_SIMILAR || (token.type == P::K_ESCAPE && AwaitsEscape())) {
         MarkSimilar(token);
       } else {
@@ -116,8 +123,9 @@ class TokenPass {
   }
 
   static bool MayNameFunction(int type) {
-    return type == P::IDENT || (type > P::LPAREN_SELECT && type < P::K_ALL &&
-                                type != P::EXISTS_CALL && type != P::K_LATERAL);
+    return type == P::IDENT ||
+           (type > P::LPAREN_SELECT && type < P::K_ALL && type != P::EXISTS_CALL &&
+            type != P::K_LATERAL && type != P::K_RETURN);
   }
 
   // Is the name that ends at `index` the one of INSERT INTO name?
@@ -175,6 +183,17 @@ class TokenPass {
     size_t first = at_;
     while (first > 0 && tokens_[first - 1].type != P::SEMI) --first;
     if (tokens_[first].type == P::K_ALTER) tokens_[at_ - 1].type = P::UNSPLIT;
+  }
+
+  // The options of CREATE AGGREGATE whose values are kept as text.
+  void MarkVerbatimOptions() {
+    if (TypeAt(0) != P::K_CREATE || at_ != CreatedObjectAt(tokens_)) return;
+    for (size_t i = at_ + 1; i < tokens_.size(); ++i) {
+      Lexeme& name = tokens_[i];
+      const bool starts_item = TypeAt(i - 1) == P::LPAREN || TypeAt(i - 1) == P::COMMA;
+      if (!starts_item || name.type != P::IDENT || TypeAt(i + 1) != P::EQ) continue;
+      if (name.value == "mstype" || name.value == "sortop") name.type = P::VERBATIM_OPTION;
+    }
   }
 
   int Rename(int type) const;
@@ -273,6 +292,22 @@ int TokenPass::Rename(int type) const {
 }
 
 }  // namespace
+
+size_t EndOfStatement(std::span<const Lexeme> tokens) {
+  const size_t object = CreatedObjectAt(tokens);
+  const bool may_have_body =
+      tokens[0].type == P::K_CREATE && object < tokens.size() &&
+      (tokens[object].type == P::K_FUNCTION || tokens[object].type == P::K_PROCEDURE);
+  int depth = 0;
+  for (size_t i = 0;; ++i) {
+    const int type = tokens[i].type;
+    if (type == static_cast<int>(P::EOF) || (type == P::SEMI && depth == 0)) return i;
+    if (!may_have_body) continue;
+    if (type == P::K_BEGIN && tokens[i + 1].type == P::K_ATOMIC) ++depth;
+    if (depth > 0 && type == P::K_CASE) ++depth;
+    if (depth > 0 && type == P::K_END) --depth;
+  }
+}
 
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens) {
   return TokenPass(tokens).Run();

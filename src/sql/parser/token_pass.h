@@ -12,6 +12,10 @@
 
 namespace steno::sql {
 
+// Returns the index of the semicolon or EOF that ends the first statement of `tokens`. Semicolons
+// inside BEGIN ATOMIC .. END do not count. REQUIRES: the last token is EOF.
+size_t EndOfStatement(std::span<const Lexeme> tokens);
+
 // Renames the tokens of one statement (with its semicolon, EOF or INVALID last). 54001 if
 // parentheses, brackets, CASEs and joins that wait for their ON nest deeper than kNestingMax.
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens);

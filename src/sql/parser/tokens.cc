@@ -1,9 +1,11 @@
 #include "sql/parser/tokens.h"
 
+#include <span>
+
 #include "SqlParser.h"
 #include "base/limits.h"
 #include "base/utf8.h"
-#include "sql/parser/routine_statements.h"
+#include "sql/parser/lexer.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -33,8 +35,6 @@ Token::Kind KindOf(const Lexeme& lexeme) {
   return word ? Token::Kind::kWord : Token::Kind::kSymbol;
 }
 
-}  // namespace
-
 std::vector<Token> TokensOf(std::string_view text, std::span<const Lexeme> lexemes) {
   std::vector<Token> tokens;
   for (const Lexeme& lexeme : lexemes) {
@@ -54,6 +54,8 @@ std::vector<Token> TokensOf(std::string_view text, std::span<const Lexeme> lexem
   end.position = lexemes.back().position;
   return tokens;
 }
+
+}  // namespace
 
 SqlResult<std::vector<Token>> Tokenize(std::string_view text) {
   if (text.size() > static_cast<size_t>(kStatementBytesMax)) {

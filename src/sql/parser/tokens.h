@@ -1,6 +1,5 @@
-// The tokens of a text, for who reads them by hand: statements that define functions and triggers,
-// and the language of functions (sql/plpgsql). Expressions, types and statements in between are
-// pieces of the text, for the parsers of parser.h.
+// The tokens of a text, for the PL/pgSQL parser (sql/plpgsql). It passes the expressions, types and
+// statements between them, as pieces of the text, to the functions of parser.h.
 //
 // Pure. Thread-compatible.
 #pragma once

@@ -31,11 +31,27 @@ void TreeBuilder::FailNear(std::string message, const Lexeme& token) {
 }
 
 const Lexeme& TreeBuilder::LexemeAfter(const antlr4::ParserRuleContext* c) const {
-  return tokens_[std::min(c->stop->getTokenIndex() + 1, tokens_.size() - 1)];
+  return LexemeAfter(c->stop);
+}
+
+const Lexeme& TreeBuilder::LexemeAfter(const antlr4::Token* token) const {
+  return tokens_[std::min(token->getTokenIndex() + 1, tokens_.size() - 1)];
 }
 
 void TreeBuilder::FailAfter(const antlr4::ParserRuleContext* c) {
   FailNear(LexemeAfter(c));
+}
+
+void TreeBuilder::ExpectNameAfter(const antlr4::Token* keyword, size_t type,
+                                  const antlr4::ParserRuleContext* name) {
+  if (keyword == nullptr && Is(name->start, type)) FailNear(LexemeAfter(name->start));
+}
+
+std::string_view TreeBuilder::Written(const antlr4::ParserRuleContext* c) const {
+  // A rule that matched no token stops before its start.
+  if (c->stop->getTokenIndex() < c->start->getTokenIndex()) return {};
+  const size_t begin = Lex(c->start).begin;
+  return sql_.substr(begin, Lex(c->stop).end - begin);
 }
 
 // An integer that must fit int4, as it is a syntax error elsewhere.
@@ -47,6 +63,10 @@ int TreeBuilder::Integer(const antlr4::Token* token) {
 
 std::string TreeBuilder::Number(P::SignedNumberContext* c) {
   return Is(c->sign, P::MINUS) ? "-" + Text(c->number) : Text(c->number);
+}
+
+std::string TreeBuilder::ValueText(P::PlainValueContext* c) {
+  return c->minus != nullptr ? "-" + Text(c->stop) : Text(c->stop);
 }
 
 ast::Names TreeBuilder::NameParts(P::AnyNameContext* c) {
@@ -76,6 +96,10 @@ ast::QualifiedName TreeBuilder::Qualified(P::QualifiedNameContext* c) {
   return Qualified(std::move(parts), Pos(c));
 }
 
+ast::QualifiedName TreeBuilder::Qualified(P::ObjectNameContext* c) {
+  return Qualified(Labels(c->parts), Pos(c));
+}
+
 std::vector<ast::QualifiedName> TreeBuilder::QualifiedList(P::QualifiedNamesContext* c) {
   std::vector<ast::QualifiedName> names;
   for (auto* item : c->items) names.push_back(Qualified(item));
@@ -86,6 +110,13 @@ ast::Names TreeBuilder::NameList(P::NameListContext* c) {
   ast::Names names;
   if (c == nullptr) return names;
   for (auto* item : c->items) names.push_back(Word(item));
+  return names;
+}
+
+ast::Names TreeBuilder::Labels(const std::vector<P::ColLabelContext*>& words) {
+  ast::Names names;
+  names.reserve(words.size());
+  for (auto* word : words) names.push_back(Word(word));
   return names;
 }
 
@@ -140,6 +171,20 @@ std::vector<ast::Option> TreeBuilder::Storage(P::StorageListContext* c) {
     ast::Option option = MakeOption(item->name.front()->word, item->value);
     if (item->name.size() > 1) option.name += "." + Word(item->name.back());
     options.push_back(std::move(option));
+  }
+  return options;
+}
+
+std::vector<ast::Option> TreeBuilder::Definitions(P::DefinitionListContext* c) {
+  std::vector<ast::Option> options;
+  if (c == nullptr) return options;
+  for (auto* item : c->items) {
+    ast::Option& option = options.emplace_back();
+    option.name = Word(item->name);
+    option.position = Pos(item);
+    if (item->value == nullptr) continue;
+    option.value = ast::Option::Value::kString;
+    option.text = ValueText(item->value);
   }
   return options;
 }

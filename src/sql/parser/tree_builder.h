@@ -6,6 +6,7 @@
 // counted on the way down against kExpressionDepthMax. Used once, for one statement.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -78,22 +79,35 @@ class TreeBuilder {
   // At the token behind the rule's last.
   void FailAfter(const antlr4::ParserRuleContext* c);
   const Lexeme& LexemeAfter(const antlr4::ParserRuleContext* c) const;
+  const Lexeme& LexemeAfter(const antlr4::Token* token) const;
+  // The grammar reads an optional keyword as the name if no name follows it. Fails in that case:
+  // if `keyword` is null and `name` starts with a token of its `type`.
+  void ExpectNameAfter(const antlr4::Token* keyword, size_t type,
+                       const antlr4::ParserRuleContext* name);
+  // The rule's text as it is written.
+  std::string_view Written(const antlr4::ParserRuleContext* c) const;
   int Integer(const antlr4::Token* token);
   std::string Number(P::SignedNumberContext* c);
+  static std::string ValueText(P::PlainValueContext* c);
 
   ast::Names NameParts(P::AnyNameContext* c);
   ast::QualifiedName Qualified(P::QualifiedNameContext* c);
+  ast::QualifiedName Qualified(P::ObjectNameContext* c);
   ast::QualifiedName Qualified(ast::Names parts, int position);
   std::vector<ast::QualifiedName> QualifiedList(P::QualifiedNamesContext* c);
   ast::Names NameList(P::NameListContext* c);
+  static ast::Names Labels(const std::vector<P::ColLabelContext*>& words);
   std::string Role(P::RoleNameContext* c);
   ast::Names Roles(P::RoleNamesContext* c);
   ast::Option MakeOption(const antlr4::Token* name, P::OptionValueContext* value);
   std::vector<ast::Option> Options(P::OptionListContext* c);
   std::vector<ast::Option> Storage(P::StorageListContext* c);
+  static std::vector<ast::Option> Definitions(P::DefinitionListContext* c);
   static ast::DropBehavior Behavior(P::DropBehaviorContext* c);
 
   // --- Expressions (build_expression.cc, build_operand.cc, build_type.cc) ---
+  // An expression that a definition stores. Its $n are not parameters of the statement.
+  ast::ExprPtr StoredExpr(P::ExprContext* c);
   ast::ExprPtr Restricted(P::RestrictedExprContext* c);
   ast::ExprList Exprs(P::ExprListContext* c);
   ast::ExprPtr Operand(P::OperandContext* c);
@@ -175,6 +189,8 @@ class TreeBuilder {
 
   // --- Definitions (build_create.cc, build_table.cc, build_alter.cc) ---
   ast::StatementPtr Create(P::CreateStatementContext* c);
+  ast::StatementPtr CreateObject(P::CreateObjectContext* c);
+  ast::StatementPtr CreateLanguage(P::CreateLanguageContext* c, bool or_replace);
   ast::StatementPtr CreateTable(P::CreateTableContext* c, ast::Persistence persistence);
   std::unique_ptr<ast::CreateTableAsStatement> CreateAs(P::CreateAsSourceContext* c);
   void TableTail(P::TableTailContext* c, ast::CreateTableStatement* table);
@@ -193,12 +209,13 @@ class TreeBuilder {
   ast::IndexElement Element(P::IndexElementContext* c);
   ast::SequenceOptions Sequence(const std::vector<P::SequenceOptionContext*>& options);
   ast::StatementPtr CreateIndex(P::CreateIndexContext* c, bool unique);
-  ast::StatementPtr CreateView(P::CreateStatementContext* c);
+  ast::StatementPtr CreateView(P::CreateObjectContext* c);
   ast::StatementPtr CreateMaterialized(P::CreateMaterializedViewContext* c);
-  ast::StatementPtr CreateDatabase(P::CreateStatementContext* c);
-  ast::StatementPtr CreateRole(P::CreateStatementContext* c);
-  ast::StatementPtr CreateDomain(P::CreateStatementContext* c);
-  ast::StatementPtr CreateComposite(P::CreateStatementContext* c);
+  ast::StatementPtr CreateDatabase(P::CreateObjectContext* c);
+  ast::StatementPtr CreateRole(P::CreateObjectContext* c);
+  ast::StatementPtr CreateDomain(P::CreateObjectContext* c);
+  ast::StatementPtr CreateCollation(P::CreateCollationContext* c);
+  ast::StatementPtr CreateComposite(P::CreateObjectContext* c);
   ast::ColumnDef Field(P::TypeFieldContext* c);
   ast::StatementPtr AlterDomain(P::AlterDomainContext* c);
   ast::Option RoleOption(P::RoleOptionContext* c);
@@ -213,8 +230,11 @@ class TreeBuilder {
                       ast::AlterTableAction* action);
   ast::StatementPtr AlterSequence(P::AlterSequenceContext* c);
   ast::StatementPtr AlterType(P::AlterTypeContext* c);
+  ast::StatementPtr AlterCollation(P::AlterCollationContext* c);
   ast::AlterTableAction FieldAction(P::FieldActionContext* c);
   ast::StatementPtr Drop(P::DropStatementContext* c);
+  ast::StatementPtr DropExtension(P::DropExtensionContext* c, int position);
+  ast::StatementPtr DropCollation(P::DropCollationContext* c, int position);
   ast::StatementPtr Grant(P::GrantStatementContext* c);
   ast::StatementPtr Revoke(P::RevokeStatementContext* c);
   void GrantObject(P::GrantObjectContext* c, ast::GrantStatement* grant);
@@ -233,6 +253,63 @@ class TreeBuilder {
   ast::StatementPtr DropPolicy(P::DropPolicyContext* c);
   void PolicyRows(P::PolicyRowsContext* c, ast::PolicyStatement* policy);
   ast::StatementPtr Refresh(P::RefreshStatementContext* c);
+
+  // --- REINDEX and CHECK (build_reindex.cc) ---
+  ast::StatementPtr Reindex(P::ReindexStatementContext* c);
+  ast::StatementPtr CheckTables(P::CheckStatementContext* c);
+  // Sets the flags that `c` names, if it is not null. Fails for an option that is not in `known`.
+  void BooleanOptions(P::BooleanOptionsContext* c, std::string_view verb,
+                      const std::map<std::string, bool*>& known);
+
+  // --- Publications and subscriptions (build_replication.cc) ---
+  ast::StatementPtr CreatePublication(P::CreatePublicationContext* c);
+  ast::StatementPtr AlterPublication(P::AlterPublicationContext* c);
+  static ast::StatementPtr DropPublication(P::DropPublicationContext* c, int position);
+  void PublishedObjects(P::PublishedObjectsContext* c, ast::PublicationStatement* publication);
+  ast::PublicationTable PublishedTable(P::PublishedTableContext* c);
+  static ast::StatementPtr CreateSubscription(P::CreateSubscriptionContext* c);
+  static ast::StatementPtr AlterSubscription(P::AlterSubscriptionContext* c);
+  static ast::StatementPtr DropSubscription(P::DropSubscriptionContext* c, int position);
+
+  // --- Triggers (build_trigger.cc) ---
+  ast::StatementPtr CreateTrigger(P::CreateTriggerContext* c, bool or_replace);
+  void TriggerEvent(P::TriggerEventContext* c, ast::TriggerStatement* trigger);
+  void TransitionTable(P::TransitionTableContext* c, ast::TriggerStatement* trigger);
+  ast::StatementPtr AlterTrigger(P::AlterTriggerContext* c);
+  ast::StatementPtr EnableTrigger(P::EnableTriggerContext* c);
+  ast::StatementPtr DropTrigger(P::DropTriggerContext* c, int position);
+  ast::StatementPtr CommentOnTrigger(P::CommentStatementContext* c);
+
+  // --- Routines, DO and CALL (build_routine.cc, build_aggregate.cc) ---
+  ast::StatementPtr CreateRoutine(P::CreateRoutineContext* c, bool or_replace);
+  ast::RoutineType RoutineType(P::RoutineTypeContext* c);
+  ast::RoutineParameter RoutineParameter(P::RoutineParameterContext* c);
+  std::vector<ast::RoutineParameter> ArgumentList(P::ArgumentListContext* c);
+  void RoutineResult(P::RoutineResultContext* c, ast::CreateRoutineStatement* routine);
+  void RoutineClause(P::RoutineClauseContext* c, ast::CreateRoutineStatement* routine);
+  ast::Option RoutineOption(P::RoutineOptionContext* c);
+  ast::Names RoutineSetting(P::RoutineSettingContext* c);
+  // The position of a string's first character, or 0 if the string is written with escapes.
+  int SourcePosition(const antlr4::Token* token) const;
+  ast::RoutineRef RoutineRef(P::RoutineRefContext* c);
+  ast::StatementPtr AlterRoutine(P::AlterRoutineContext* c);
+  ast::StatementPtr DropRoutine(P::DropRoutineContext* c, int position);
+  ast::StatementPtr CommentOnRoutine(P::CommentStatementContext* c);
+  // Completes a GRANT or REVOKE whose privileges and options are already in `grant`.
+  ast::StatementPtr GrantOnCode(std::unique_ptr<ast::GrantStatement> grant,
+                                P::PrivilegeListContext* privileges, P::CodeObjectContext* object,
+                                P::CodeGranteesContext* roles);
+  void CheckCodePrivileges(P::PrivilegeListContext* c, bool on_routines);
+  void FailRoutinePrivilege(const antlr4::Token* word);
+  ast::StatementPtr Do(P::DoStatementContext* c);
+  ast::StatementPtr CallProcedure(P::CallStatementContext* c);
+
+  ast::StatementPtr CreateAggregate(P::CreateAggregateContext* c, bool or_replace);
+  void AggregateOption(P::AggregateOptionContext* c, ast::CreateRoutineStatement* aggregate);
+  // The option's value, read as one kind of value. `first` is its first token.
+  ast::RoutineType AggregateType(P::AggregateOptionContext* c, const antlr4::Token* first);
+  ast::Names AggregateFunction(P::AggregateOptionContext* c, const antlr4::Token* first);
+  std::string AggregateValue(P::AggregateOptionContext* c, const antlr4::Token* first);
 
   // --- Sessions (build_session.cc, build_cursor.cc) ---
   ast::StatementPtr Transaction(P::TransactionStatementContext* c);

@@ -20,6 +20,12 @@ constexpr std::string_view kObjects[] = {
     "assertion",     "large object"};
 // clang-format on
 
+// Objects among them that the grammar can create, alter and drop, but not replace.
+constexpr std::string_view kDefinable[] = {"collation", "publication", "subscription"};
+
+// Objects among them that the grammar has COMMENT ON for.
+constexpr std::string_view kCommentable[] = {"extension", "tablespace", "collation", "publication"};
+
 // Objects among them that nobody has any of.
 constexpr std::string_view kAbsent[] = {"event trigger", "operator",   "foreign table",
                                         "server",        "conversion", "statistics"};
@@ -75,14 +81,14 @@ class Finder {
     const std::string_view verb = Word(0);
     if (Contains(kStatements, verb)) return UnsupportedWords{UpperCase(verb)};
     if (verb == "comment" && Word(1) == "on" && Contains(kObjects, Word(2))) {
-      return Word(2) == "extension" || Word(2) == "tablespace"
+      return Contains(kCommentable, Word(2))
                  ? std::nullopt
                  : std::optional(UnsupportedWords{"COMMENT ON " + UpperCase(Word(2))});
     }
     if (verb != "create" && verb != "alter" && verb != "drop") return std::nullopt;
     if (verb == "create" && Word(1) == "extension") return std::nullopt;
-    size_t at = 1;
-    while (Contains(kPrefixes, Word(at))) ++at;
+    if (Contains(kDefinable, Word(1)) || IsPartlySupported()) return std::nullopt;
+    const size_t at = ObjectAt();
     const std::string_view object = Word(at);
     const std::string both = std::string(object) + " " + std::string(Word(at + 1));
     std::string name;
@@ -101,6 +107,7 @@ class Finder {
   }
 
   std::optional<std::string> FindClause() const {
+    if (IsPartlySupported()) return UpperCase(Word(0)) + " " + UpperCase(Word(ObjectAt()));
     if (IsTypedTable()) return "a typed table (OF type)";
     for (const Clause& clause : kClauses) {
       if (!clause.verb.empty() && Word(0) != clause.verb) continue;
@@ -127,6 +134,19 @@ class Finder {
     const Lexeme& token = tokens_[index];
     const bool word = token.type == P::IDENT || token.type > P::LPAREN_SELECT;
     return word && !token.quoted ? std::string_view(token.value) : std::string_view();
+  }
+
+  // The index of the word that names the kind of object after CREATE, ALTER or DROP.
+  size_t ObjectAt() const {
+    size_t at = 1;
+    while (Contains(kPrefixes, Word(at))) ++at;
+    return at;
+  }
+
+  // Statements of which the grammar has the plain form. Any other form is unsupported.
+  bool IsPartlySupported() const {
+    return (Word(0) == "create" && Word(ObjectAt()) == "language") ||
+           (Word(0) == "drop" && Word(1) == "extension");
   }
 
   // CREATE TABLE t OF type, ALTER TABLE t OF type, ALTER TABLE t NOT OF.

@@ -144,3 +144,9 @@ GRANT USAGE ON LANGUAGE a.b TO c
 42601: syntax error at or near "."
 GRANT USAGE ON LANGUAGE a.b TO c
                          ^
+
+# A table may be named function.
+sql
+GRANT SELECT ON function TO a
+----
+GRANT select ON TABLE function TO a

@@ -146,7 +146,7 @@ CREATE FUNCTION f(a int RETURNS int
 parse
 CREATE FUNCTION f(a int DEFAULT 1 +) RETURNS int AS 'x'
 ----
-42601: syntax error at end of input
+42601: syntax error at or near ")"
 CREATE FUNCTION f(a int DEFAULT 1 +) RETURNS int AS 'x'
                                    ^
 

@@ -23,6 +23,7 @@ SqlError CannotBeRun(const Portal& portal) {
 
 Batch LastRow(const Batch& batch) {
   std::vector<Type> types;
+  types.reserve(batch.columns());
   for (size_t c = 0; c < batch.columns(); ++c) types.push_back(batch.column(c).type());
   Batch last(types);
   Row row;

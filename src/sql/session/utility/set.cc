@@ -108,6 +108,7 @@ SqlResult<std::string> TextOfSetting(const ast::SetStatement& set, const Setting
   }
   if (!TakesList(lower)) return TextOf(set.values[0]);
   std::vector<std::string> names;
+  names.reserve(set.values.size());
   for (const Value& value : set.values) names.push_back(value.text);
   // A list in one string is the list: SET search_path = 'a, b' is one name in PostgreSQL, though.
   if (lower == "datestyle" && names.size() == 1) return names[0];

@@ -18,6 +18,7 @@ std::vector<SqlError> NoticesOfAbsent(const ast::UnsupportedStatement& drop) {
   if (object == "statistics") object += " object";
   const bool has_arguments = object == "aggregate" || object == "operator";
   std::vector<SqlError> notices;
+  notices.reserve(drop.absent.size());
   for (const std::string& name : drop.absent) {
     notices.push_back(errors::Make(
         "00000", has_arguments ? fmt::format("{} {} does not exist, skipping", object, name)

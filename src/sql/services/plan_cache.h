@@ -12,10 +12,12 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
+#include "sql/catalog/named_type.h"
 #include "sql/optimizer/planner.h"
 #include "sql/parser/parser.h"
 #include "sql/services/for_values.h"
@@ -31,6 +33,7 @@ class PlanCache {
     std::shared_ptr<const ParsedStatement> parsed;  // null: it has come once
     PlanPtr plan;
     std::shared_ptr<const QuickPoint> quick;  // PreparedStatement::quick
+    std::vector<NamedType> types;             // PreparedStatement::types
     uint64_t stats_epoch = 0;                 // of the statistics that the plan rests on
     ForValues for_values;
     StatementCountsPtr counts;  // null: its runs were not counted yet

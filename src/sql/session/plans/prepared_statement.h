@@ -9,6 +9,7 @@
 
 #include "base/memory_pool.h"
 #include "sql/binder/variables.h"
+#include "sql/catalog/named_type.h"
 #include "sql/expr/function_host.h"
 #include "sql/optimizer/planner.h"
 #include "sql/parser/parser.h"
@@ -46,6 +47,7 @@ struct PreparedStatement {
   bool takes_parameters = true;  // false: from Query(), which has no place for their values
   PlanPtr plan;
   std::shared_ptr<const QuickPoint> quick;  // what the plan comes to; null: no such thing
+  std::vector<NamedType> types;             // the user-defined types that the plan uses
   uint64_t plan_epoch = 0;
   DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
   kv::Timestamp planned_as_of;         // Transaction::as_of

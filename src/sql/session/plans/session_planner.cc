@@ -63,7 +63,10 @@ bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
 }
 
 Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool tells) {
-  if (HasPlan(*statement)) co_return SqlStatus();
+  if (HasPlan(*statement)) {
+    state_.types().Restore(statement->types);
+    co_return SqlStatus();
+  }
   const bool fresh = txn_.has_kv() && txn_.changes().changed;
   statement->plan = nullptr;
   statement->quick = nullptr;
@@ -83,6 +86,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   statement->returns_rows = (*plan)->returns_rows && IsPlanned(*statement->statement());
   statement->columns = statement->returns_rows ? std::move(columns) : std::vector<ResultColumn>();
   statement->plan = *std::move(plan);
+  statement->types = state_.types().UsedBy(statement->plan->dependencies);
   if (statement->takes_parameters && IsPlanned(*statement->statement())) {
     statement->quick = QuickPoint::Of(*statement->plan);
   }
@@ -246,6 +250,7 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
   if (entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
     statement->plan = std::move(entry->plan);
     statement->quick = std::move(entry->quick);
+    statement->types = std::move(entry->types);
     statement->plan_epoch = settings_.plan_epoch();
     statement->planned_for = settings_.user().id;
     statement->stats_epoch = entry->stats_epoch;
@@ -270,6 +275,7 @@ void SessionPlanner::KeepCached(const PreparedStatement& statement) {
     entry.parsed = statement.shared;
     entry.plan = statement.plan;
     entry.quick = statement.quick;
+    entry.types = statement.types;
     entry.stats_epoch = statement.stats_epoch;
     entry.for_values = statement.for_values;
   }

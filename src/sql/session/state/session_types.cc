@@ -13,7 +13,7 @@ SessionTypes::Following::~Following() {
 }
 
 // The schema is left out where the name is found without it, or was never asked for.
-SessionTypes::Known SessionTypes::FromView(const CatalogView& view, TypePtr type) {
+NamedType SessionTypes::FromView(const CatalogView& view, TypePtr type) {
   std::string name = QuoteIdentifier(type->shown_name());
   const std::string schema = view.SchemaName(type->schema_id);
   const bool visible = schema.empty() || std::ranges::count(view.scope().search_path, schema) > 0;
@@ -21,13 +21,13 @@ SessionTypes::Known SessionTypes::FromView(const CatalogView& view, TypePtr type
   return {std::move(type), std::move(name)};
 }
 
-SessionTypes::Known SessionTypes::Find(TypeId type) const {
+NamedType SessionTypes::Find(TypeId type) const {
   const auto id = static_cast<DescriptorId>(EnumOf(type));
   if (view_ != nullptr) {
     if (TypePtr loaded = (*view_)->KnownType(id)) return FromView(**view_, std::move(loaded));
   }
   const auto it = known_.find(id);
-  return it == known_.end() ? Known() : it->second;
+  return it == known_.end() ? NamedType() : it->second;
 }
 
 const std::vector<EnumLabel>* SessionTypes::LabelsOf(TypeId type) const {
@@ -48,6 +48,19 @@ std::string SessionTypes::OwnTypeName(TypeId type) const {
 bool SessionTypes::IsSettled(TypeId type, const EnumLabel& label) const {
   return new_labels_ == nullptr ||
          !new_labels_->contains({static_cast<DescriptorId>(type), label.place});
+}
+
+std::vector<NamedType> SessionTypes::UsedBy(const std::vector<Dependency>& dependencies) const {
+  std::vector<NamedType> used;
+  for (const Dependency& dependency : dependencies) {
+    const auto found = known_.find(dependency.id);
+    if (found != known_.end()) used.push_back(found->second);
+  }
+  return used;
+}
+
+void SessionTypes::Restore(const std::vector<NamedType>& types) {
+  for (const NamedType& named : types) known_[named.type->id] = named;
 }
 
 SqlError SessionTypes::WithNames(SqlError error) const {

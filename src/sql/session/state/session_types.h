@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/named_type.h"
 #include "sql/types/own_types.h"
 #include "sql/types/sql_error.h"
 
@@ -30,6 +31,12 @@ class SessionTypes final : public OwnTypes {
 
   // `error` with the names of types and labels.
   SqlError WithNames(SqlError error) const;
+
+  // Returns the types among the dependencies of a plan that has just been made.
+  std::vector<NamedType> UsedBy(const std::vector<Dependency>& dependencies) const;
+  // Makes them current before that plan runs again. Another session may have made the plan, or
+  // this one may have seen other versions since, in the past or in a transaction that rolled back.
+  void Restore(const std::vector<NamedType>& types);
 
   // For as long as it lives, what *view has loaded comes first; then it is kept. `view` may come to
   // point to another one meanwhile.
@@ -49,15 +56,11 @@ class SessionTypes final : public OwnTypes {
   void set_new_labels(const Labels* labels) { new_labels_ = labels; }
 
  private:
-  struct Known {
-    TypePtr type;
-    std::string name;  // as it prints
-  };
-  static Known FromView(const CatalogView& view, TypePtr type);
+  static NamedType FromView(const CatalogView& view, TypePtr type);
   // Without a type: it is not known.
-  Known Find(TypeId type) const;
+  NamedType Find(TypeId type) const;
 
-  std::map<DescriptorId, Known> known_;
+  std::map<DescriptorId, NamedType> known_;
   CatalogView* const* view_ = nullptr;
   const Labels* new_labels_ = nullptr;
 };

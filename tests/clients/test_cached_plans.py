@@ -1,4 +1,4 @@
-"""A plan that is used again, or by another session, prints user-defined types as they are now."""
+"""Values print with their present names in a new session, and with a plan that is used again."""
 
 import psycopg
 
@@ -53,3 +53,22 @@ class CachedPlansTest(Psycopg3Test):
         self.assertEqual("happy", self.one("SELECT m FROM cached"))
         self.conn.execute("ROLLBACK")
         self.assertEqual("glad", self.one("EXECUTE moods"))
+
+    def test_regclass_in_a_session_that_has_not_read_the_catalog(self):
+        self.create("named", "r regclass")
+        self.conn.execute("INSERT INTO named VALUES ('named')")
+        expected = {
+            "named": "(named)",
+            "ROW(r, 1)::text": "(named,1)",
+            "to_json(named)::text": '{"r":"named"}',
+            "to_json(r)::text": '"named"',
+            "ARRAY[r]::text": "{named}",
+            "format('%s', r)": "named",
+            "json_agg(r)::text": '["named"]',
+            "json_agg(r) OVER ()::text": '["named"]',
+            "(SELECT concat(r) FROM named)": "named",
+        }
+        for expression, value in expected.items():
+            with self.connect() as session:
+                found = session.execute(f"SELECT {expression} FROM named").fetchall()
+                self.assertEqual([(value,)], found, expression)

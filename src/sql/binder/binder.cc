@@ -7,6 +7,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/limit_errors.h"
+#include "sql/binder/object_names.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/variables.h"
@@ -82,7 +83,6 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   for (size_t i = 0; i < names.size(); ++i) {
     const ColumnInfo& info = context.columns.Get(root->columns[i]);
     out.output.push_back({names[i], info.type, info.table_id, info.column_number});
-    if (IsReg(info.type.id)) context.needs_system_catalog = true;  // shown as a name
   }
   out.root = std::move(root);
   out.init_plans = std::move(context.init_plans);
@@ -96,6 +96,7 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   out.cacheable = context.cacheable;
   if (!out.ctes.empty()) PlaceCtes(&out);
   RETURN_IF_ERROR(CheckHeights(out));
+  out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out);
   return out;
 }
 

@@ -28,7 +28,7 @@ struct Portal {
   // WITH HOLD: it outlives the transaction that commits it, and then needs none.
   bool hold = false;
   bool held = false;
-  bool holding = false;  // held, if the commit that is under way succeeds
+  bool holding = false;  // held, if the commit in progress succeeds
   PlanPtr plan;          // once it has begun
   Batch current;         // of a cursor: the row that it is on; empty: none
   // SCROLL: the rows that were read so far, and where the cursor is among them.

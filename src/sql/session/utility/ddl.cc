@@ -210,7 +210,7 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
     SqlStatus given = co_await SendTexts(call, std::move(context.result_rows));
     CO_RETURN_IF_ERROR(given);
   }
-  // Plans of this transaction are made anew from now on.
+  // This transaction plans its statements again from now on.
   statements->InvalidatePlans();
   call->out->OnComplete(*tag);
   co_return ExecuteOutcome::kComplete;

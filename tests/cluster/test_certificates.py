@@ -8,6 +8,7 @@ import re
 import shutil
 import socket
 import ssl
+import statistics
 import struct
 import subprocess
 import time
@@ -16,7 +17,7 @@ import unittest
 import cluster as c
 from secure_cluster import SecureCluster, SecureNode, make_certificates, steno
 
-IDLE = 500
+IDLE = 180
 # Memory of each idle client; a build with a sanitizer takes more for everything.
 IDLE_BYTES_MAX = (256 if "ASAN_OPTIONS" in os.environ else 64) << 10
 
@@ -169,17 +170,19 @@ class CertificatesTest(unittest.TestCase):
 
         def resident() -> int:
             status = pathlib.Path(f"/proc/{node.pid}/status").read_text()
-            found = re.search(r"VmRSS:\s+(\d+) kB", status)
+            found = re.search(r"RssAnon:\s+(\d+) kB", status)
             assert found is not None
             return int(found.group(1)) << 10
 
         connect(node, context).close()
-        before = resident()
-        clients = [connect(node, context) for _ in range(IDLE)]
-        grown = resident() - before
-        for client in clients:
-            client.close()
-        self.assertLess(grown, IDLE * IDLE_BYTES_MAX)
+        # A young node also grows by its background work, so one batch can be off by a quarter.
+        grown = []
+        for _ in range(5):
+            before = resident()
+            for _ in range(IDLE):
+                self.addCleanup(connect(node, context).close)
+            grown.append(resident() - before)
+        self.assertLess(statistics.median(grown), IDLE * IDLE_BYTES_MAX, grown)
 
     def test_every_version_and_cipher_carries_much(self) -> None:
         self.cluster.start()

@@ -67,29 +67,54 @@ function(steno_module)
   endif()
 endfunction()
 
-# steno_sources(TARGET SOURCE...) adds sources to a target as a unity build: STENO_UNITY_SIZE files
-# form one translation unit, so they share parsed headers and template instantiations. Therefore
-# names in anonymous namespaces must be unique within a directory.
+# Adds SOURCE... to TARGET as one translation unit, or as several if they are too many. A list is cut
+# in its middle half, before the name with the lowest hash. A new file therefore rarely moves a cut,
+# and the other units stay in the cache.
+function(steno_unity_units target)
+  list(LENGTH ARGN count)
+  math(EXPR limit "${STENO_UNITY_SIZE} * 3 / 2")
+  if(count LESS_EQUAL limit)
+    list(GET ARGN 0 first)
+    string(MD5 hash ${first})
+    string(SUBSTRING ${hash} 0 7 hash)
+    math(EXPR unit "0x${hash}")
+    list(JOIN ARGN "\"\n#include \"" includes)
+    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_unity_${unit}.cc)
+    file(CONFIGURE OUTPUT ${file} CONTENT "#include \"${includes}\"\n")
+    target_sources(${target} PRIVATE ${file})
+    return()
+  endif()
+  math(EXPR from "(${count} + 3) / 4")
+  math(EXPR to "${count} - ${from}")
+  set(lowest "g")
+  foreach(index RANGE ${from} ${to})
+    list(GET ARGN ${index} path)
+    string(MD5 hash ${path})
+    if(hash STRLESS lowest)
+      set(lowest ${hash})
+      set(cut ${index})
+    endif()
+  endforeach()
+  list(SUBLIST ARGN 0 ${cut} before)
+  list(SUBLIST ARGN ${cut} -1 after)
+  steno_unity_units(${target} ${before})
+  steno_unity_units(${target} ${after})
+endfunction()
+
+# steno_sources(TARGET SOURCE...) adds sources to a target as a unity build: about STENO_UNITY_SIZE
+# files form one translation unit, so they share parsed headers and template instantiations.
+# Therefore names in anonymous namespaces must be unique within a directory.
 #
 # CMake's UNITY_BUILD is not used because it includes the sources by absolute path, which would keep
 # two checkouts from sharing ccache entries.
 function(steno_sources target)
-  list(LENGTH ARGN count)
-  math(EXPR units "(${count} + ${STENO_UNITY_SIZE} - 1) / ${STENO_UNITY_SIZE}")
-  set(index 0)
+  set(paths)
   foreach(source ${ARGN})
-    math(EXPR unit "${index} * ${units} / ${count}")
-    math(EXPR index "${index} + 1")
     file(RELATIVE_PATH path ${CMAKE_SOURCE_DIR} ${source})
-    string(APPEND includes_${unit} "#include \"${path}\"\n")
+    list(APPEND paths ${path})
   endforeach()
+  steno_unity_units(${target} ${paths})
   target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR})
-  math(EXPR last "${units} - 1")
-  foreach(unit RANGE ${last})
-    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_unity_${unit}.cc)
-    file(CONFIGURE OUTPUT ${file} CONTENT "${includes_${unit}}")
-    target_sources(${target} PRIVATE ${file})
-  endforeach()
 
   # Not built by default. It gives each source its own entry in compile_commands.json, which
   # clang-tidy, clangd and the pre-commit check need.

@@ -224,7 +224,7 @@ bool DecodeMessage(ByteReader* in, Message* out) {
   uint8_t version;
   uint8_t flags;
   if (!in->U8(&version) || version != kMessageVersion ||
-      !ReadEnum(in, MessageType::kPreVote, MessageType::kReadIndexResp, &out->type) ||
+      !ReadEnum(in, MessageType::kPreVote, MessageType::kTimeoutNow, &out->type) ||
       out->type == MessageType::kSnapshotStatus || !in->U8(&flags) ||
       flags > (kReject | kTransfer | kHasSnapshot)) {
     return false;

@@ -46,8 +46,6 @@ struct Config {
   uint64_t uncommitted_bytes_max = kRaftUncommittedBytesMax;
   // Committed entries in one Ready.
   uint64_t committed_bytes_max = 4 * kRaftMessageBytesMax;
-  // Reads that wait for a quorum; beyond, ReadIndex refuses.
-  int pending_reads_max = 4096;
   // A learner may become a voter if it misses at most so many committed entries.
   uint64_t promotion_lag_max = 64;
 };

@@ -145,8 +145,6 @@ void Core::BecomeFollower(uint64_t new_term, ReplicaId leader) {
   role_ = Role::kFollower;
   leader_ = leader;
   transferee_ = ReplicaId{};
-  reads_.Clear();
-  reads_before_commit_.clear();
   uncommitted_.clear();
   uncommitted_bytes_ = 0;
   flush_owed_ = false;

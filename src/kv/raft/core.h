@@ -81,7 +81,6 @@
 #include "kv/raft/config.h"
 #include "kv/raft/log.h"
 #include "kv/raft/log_storage.h"
-#include "kv/raft/read_queue.h"
 #include "kv/raft/ready.h"
 #include "kv/raft/requests.h"
 #include "kv/raft/tracker/tracker.h"
@@ -125,10 +124,6 @@ class Core {
   void TellCommitted();
   // The commit index must not be lost any more as it is: the next Ready has it to be persisted.
   void PersistCommit() { commit_must_persist_ = true; }
-  // Asks for an index such that a state applied up to it holds every write acknowledged before this
-  // call. Comes back as a ReadState with `context`, or never if leadership changes or a message is
-  // lost: ask again after a while.
-  ReadIndexResult ReadIndex(uint64_t context, int64_t now_ns);
   // Raises lease_until to `value` (lower ones change nothing). False unless leader.
   bool ExtendLeaseUntil(uint64_t value, int64_t now_ns);
 
@@ -273,11 +268,6 @@ class Core {
   void SendSnapshot(ReplicaId to, tracker::Progress* progress);
   void SendHeartbeats();
 
-  // core_reads.cc
-  void QueueRead(const PendingRead& read);
-  void QueueReadsBeforeCommit();
-  void ReleaseReads();
-
   // core_conf.cc
   bool CaughtUp(const ConfChange& change) const;
   void MaybeLeaveJoint();
@@ -320,8 +310,6 @@ class Core {
   bool lease_forfeited_ = false;
   uint64_t inherited_lease_until_ = 0;
   uint64_t quorum_lease_until_ = 0;
-  ReadQueue reads_;
-  std::vector<PendingRead> reads_before_commit_;  // until an entry of the term is committed
   bool flush_owed_ = false;
   bool gathers_ = false;
   bool heartbeats_owed_ = false;
@@ -337,7 +325,6 @@ class Core {
 
   std::vector<Message> messages_;
   std::vector<Message> messages_after_persist_;
-  std::vector<ReadState> read_states_;
 };
 
 }  // namespace steno::raft

@@ -84,7 +84,6 @@ void Core::OnConfSwitched() {
   // Smaller quorums may already be complete.
   MaybeCommit();
   UpdateQuorumLeaseUntil();
-  ReleaseReads();
 }
 
 void Core::MaybeLeaveJoint() {

@@ -64,7 +64,6 @@ void Core::HandleHeartbeat(const Message& m, bool lease_until_raised) {
   CommitTo(std::min(m.commit, log_.LastIndex()));
   Message response = Outgoing(MessageType::kHeartbeatResp, m.from);
   response.sent_at_ns = m.sent_at_ns;
-  response.context = m.context;
   response.lease_until = persisted_lease_until_;
   // The lease does not wait for a disk that stalls; what must be on it is told when it is.
   if (lease_until_raised) {

@@ -66,14 +66,12 @@ void Core::HandleAppendResponse(const Message& m, tracker::Progress* progress) {
 }
 
 void Core::HandleHeartbeatResponse(const Message& m, tracker::Progress* progress) {
-  progress->acked_read = std::max(progress->acked_read, m.context);
   progress->Unpause();
   // What is missing may be on its way or lost; an append, empty if need be, finds out.
   if (progress->match() < log_.LastIndex()) {
     progress->append_owed = true;
     flush_owed_ = true;
   }
-  ReleaseReads();
 }
 
 void Core::HandleSnapshotStatus(const Message& m) {
@@ -86,7 +84,6 @@ void Core::HandleSnapshotStatus(const Message& m) {
 void Core::MaybeCommit() {
   const uint64_t index = tracker_.CommittedIndex();
   if (index <= commit() || log_.Term(index) != term()) return;
-  const bool first_of_term = !OwnTermCommitted();
   CommitTo(index);
   while (!uncommitted_.empty() && uncommitted_.front().index <= index) {
     uncommitted_bytes_ -= uncommitted_.front().bytes;
@@ -96,7 +93,6 @@ void Core::MaybeCommit() {
     for (auto& [id, progress] : tracker_.all()) progress.append_owed = true;
     flush_owed_ = true;
   }
-  if (first_of_term) QueueReadsBeforeCommit();
 }
 
 void Core::UpdateQuorumLeaseUntil() {

@@ -8,7 +8,7 @@ namespace steno::raft {
 bool Core::IsSettled() const {
   const bool transfers = leading() && (transferee_.valid() || lease_forfeited_);
   return !transfers && !conf().joint() && applied_ == last_index() && persists_.empty() &&
-         reads_.size() == 0 && !HasReady();
+         !HasReady();
 }
 
 bool Core::FollowQuiescent(ReplicaId leader, uint64_t leader_term, uint64_t index) {

@@ -21,8 +21,7 @@ bool Core::HardStateMustPersist() const {
 
 bool Core::HasReady() const {
   return (!gathers_ && (flush_owed_ || log_.HasUnwritten())) || heartbeats_owed_ ||
-         !messages_.empty() || !messages_after_persist_.empty() || !read_states_.empty() ||
-         HardStateMustPersist() ||
+         !messages_.empty() || !messages_after_persist_.empty() || HardStateMustPersist() ||
          SoftState{.role = role_, .leader = leader_, .term = term()} != soft_state_handed_ ||
          (!applying() && handed_out_ < CommittedHere());
 }
@@ -34,7 +33,6 @@ Ready Core::TakeReady() {
   TakePersist(&ready);
   ready.messages = std::exchange(messages_, {});
   ready.messages_after_persist = std::exchange(messages_after_persist_, {});
-  ready.read_states = std::exchange(read_states_, {});
   if (!applying() && handed_out_ < CommittedHere()) {
     ready.committed =
         log_.Entries(handed_out_ + 1, CommittedHere() + 1, config_.committed_bytes_max);

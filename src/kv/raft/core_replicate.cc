@@ -76,7 +76,6 @@ void Core::SendSnapshot(ReplicaId to, tracker::Progress* progress) {
 
 void Core::SendHeartbeats() {
   heartbeats_owed_ = false;
-  const uint64_t round = reads_.OpenRound();
   for (const auto& [id, progress] : tracker_.all()) {
     if (id == config_.id) continue;
     Message m = Outgoing(MessageType::kHeartbeat, id);
@@ -84,7 +83,6 @@ void Core::SendHeartbeats() {
     m.commit = std::min(progress.match(), commit());
     m.sent_at_ns = now_ns_;
     m.lease_until = hard_state_.lease_until;
-    m.context = round;
     Send(std::move(m));
   }
 }

@@ -38,11 +38,9 @@ void Core::Step(Message m, int64_t now_ns) {
     case MessageType::kHeartbeat:
     case MessageType::kSnapshot:
     case MessageType::kTimeoutNow:
-    case MessageType::kReadIndexResp:
       return StepFollower(std::move(m));
     case MessageType::kAppendResp:
     case MessageType::kHeartbeatResp:
-    case MessageType::kReadIndex:
       return StepLeader(m);
     case MessageType::kSnapshotStatus:
       break;
@@ -74,10 +72,6 @@ bool Core::StepTerm(const Message& m) {
 }
 
 void Core::StepFollower(Message m) {
-  if (m.type == MessageType::kReadIndexResp) {
-    read_states_.push_back({.context = m.context, .index = m.index});
-    return;
-  }
   const uint64_t lease_until_before = hard_state_.lease_until;
   FollowLeader(m);
   if (m.type == MessageType::kAppend) {
@@ -95,10 +89,6 @@ void Core::StepLeader(const Message& m) {
   tracker::Progress* progress = tracker_.Find(m.from);
   if (!leading() || progress == nullptr) return;
   progress->recent_active = true;
-  if (m.type == MessageType::kReadIndex) {
-    QueueRead({.from = m.from, .context = m.context});
-    return;
-  }
   progress->acked_sent_at_ns = std::max(progress->acked_sent_at_ns, m.sent_at_ns);
   progress->lease_until = std::max(progress->lease_until, m.lease_until);
   UpdateQuorumLeaseUntil();

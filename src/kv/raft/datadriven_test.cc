@@ -15,7 +15,7 @@
 //   wait MS                     passes time without a tick
 //   timeout N TICKS             pins the election timeout
 //   elect N                     campaigns and stabilizes, and prints nothing
-//   campaign N | propose N DATA... | read N CONTEXT | transfer from= to= | lease-until N V
+//   campaign N | propose N DATA... | transfer from= to= | lease-until N V
 //   serve N V                   answers a read at the time V
 //   conf N v4 l5 r1 | leave [explicit]     v: voter, l: learner, r: remove
 //   deliver [to=] [from=] [type=] [count=] [drop] [dup] [newest]     what is in the network now
@@ -247,13 +247,6 @@ class RaftRunner : public datadriven::Runner {
     if (result != TransferResult::kStarted) Print(from, Text(result));
   }
 
-  void Read(const Command& c) {
-    const ReplicaId id = IdAt(c, 0);
-    const ReadIndexResult result = cluster_->Read(id, Number(c, c.Word(1)));
-    if (result == ReadIndexResult::kNoLeader) Print(id, "no leader");
-    if (result == ReadIndexResult::kOverloaded) Print(id, "overloaded");
-  }
-
   void LeaseUntil(const Command& c) {
     const ReplicaId id = IdAt(c, 0);
     if (!cluster_->ExtendLeaseUntil(id, Number(c, c.Word(1)))) Print(id, "not leader");
@@ -415,23 +408,38 @@ class RaftRunner : public datadriven::Runner {
 };
 
 const std::map<std::string, RaftRunner::Handler>& RaftRunner::commands() {
-  static const auto* const kCommands = new std::map<std::string, Handler>{
-      {"nodes", &RaftRunner::Nodes},       {"append", &RaftRunner::Append},
-      {"add", &RaftRunner::Add},           {"tick", &RaftRunner::Tick},
-      {"run", &RaftRunner::RunTicks},      {"wait", &RaftRunner::Wait},
-      {"timeout", &RaftRunner::Timeout},   {"elect", &RaftRunner::Elect},
-      {"campaign", &RaftRunner::Campaign}, {"propose", &RaftRunner::Propose},
-      {"conf", &RaftRunner::Conf},         {"transfer", &RaftRunner::Transfer},
-      {"read", &RaftRunner::Read},         {"lease-until", &RaftRunner::LeaseUntil},
-      {"deliver", &RaftRunner::Deliver},   {"stabilize", &RaftRunner::Stabilize},
-      {"cut", &RaftRunner::Cut},           {"partition", &RaftRunner::Partition},
-      {"heal", &RaftRunner::Heal},         {"async", &RaftRunner::Async},
-      {"sync", &RaftRunner::Sync},         {"persist", &RaftRunner::Persist},
-      {"apply", &RaftRunner::Apply},       {"crash", &RaftRunner::Crash},
-      {"restart", &RaftRunner::Restart},   {"compact", &RaftRunner::Compact},
-      {"state", &RaftRunner::State},       {"log", &RaftRunner::Log},
-      {"progress", &RaftRunner::Progress}, {"lease", &RaftRunner::Lease},
-      {"network", &RaftRunner::Network},   {"serve", &RaftRunner::Serve}};
+  static const auto* const kCommands =
+      new std::map<std::string, Handler>{{"nodes", &RaftRunner::Nodes},
+                                         {"append", &RaftRunner::Append},
+                                         {"add", &RaftRunner::Add},
+                                         {"tick", &RaftRunner::Tick},
+                                         {"run", &RaftRunner::RunTicks},
+                                         {"wait", &RaftRunner::Wait},
+                                         {"timeout", &RaftRunner::Timeout},
+                                         {"elect", &RaftRunner::Elect},
+                                         {"campaign", &RaftRunner::Campaign},
+                                         {"propose", &RaftRunner::Propose},
+                                         {"conf", &RaftRunner::Conf},
+                                         {"transfer", &RaftRunner::Transfer},
+                                         {"lease-until", &RaftRunner::LeaseUntil},
+                                         {"deliver", &RaftRunner::Deliver},
+                                         {"stabilize", &RaftRunner::Stabilize},
+                                         {"cut", &RaftRunner::Cut},
+                                         {"partition", &RaftRunner::Partition},
+                                         {"heal", &RaftRunner::Heal},
+                                         {"async", &RaftRunner::Async},
+                                         {"sync", &RaftRunner::Sync},
+                                         {"persist", &RaftRunner::Persist},
+                                         {"apply", &RaftRunner::Apply},
+                                         {"crash", &RaftRunner::Crash},
+                                         {"restart", &RaftRunner::Restart},
+                                         {"compact", &RaftRunner::Compact},
+                                         {"state", &RaftRunner::State},
+                                         {"log", &RaftRunner::Log},
+                                         {"progress", &RaftRunner::Progress},
+                                         {"lease", &RaftRunner::Lease},
+                                         {"network", &RaftRunner::Network},
+                                         {"serve", &RaftRunner::Serve}};
   return *kCommands;
 }
 

@@ -31,7 +31,6 @@ struct Sometimes {
   int snapshots = 0;
   int conf_changes = 0;
   int joint = 0;
-  int reads = 0;
   int transfers = 0;
   int crashes = 0;
   int leases = 0;
@@ -153,7 +152,6 @@ class History {
     sometimes_->snapshots += line.find("installed") != std::string::npos;
     sometimes_->conf_changes += line.find(": conf") != std::string::npos;
     sometimes_->joint += line.find("&&") != std::string::npos;
-    sometimes_->reads += line.find(": read") != std::string::npos;
   }
 
   ReplicaId AnyReplica() {
@@ -219,11 +217,9 @@ class History {
     // Most requests find the leader, some ask who is not, or no longer knows that it is not.
     if (leader.valid() && rng_.Chance(2, 3)) id = leader;
     if (!Works(id)) return;
-    const uint64_t what = rng_.Below(10);
+    const uint64_t what = rng_.Below(8);
     if (what < 6) {
       cluster_.Propose(id, "p" + std::to_string(++requests_));
-    } else if (what < 8) {
-      cluster_.Read(id, ++requests_);
     } else {
       // Far ahead, as the shell does, so that what is served is less.
       requests_ += 5;
@@ -393,15 +389,15 @@ TEST(RaftRandom, SafeUnderFaultsAndLiveAfterwards) {
   }
   if (first == last) return;
   fmt::print(
-      "applied={} leaders={} snapshots={} conf={} joint={} reads={} transfers={} crashes={} "
+      "applied={} leaders={} snapshots={} conf={} joint={} transfers={} crashes={} "
       "leases={} served={} handed_over={}\n",
       sometimes.applied, sometimes.leaders, sometimes.snapshots, sometimes.conf_changes,
-      sometimes.joint, sometimes.reads, sometimes.transfers, sometimes.crashes, sometimes.leases,
-      sometimes.served, sometimes.handed_over);
+      sometimes.joint, sometimes.transfers, sometimes.crashes, sometimes.leases, sometimes.served,
+      sometimes.handed_over);
   for (const int count :
        {sometimes.applied, sometimes.leaders, sometimes.snapshots, sometimes.conf_changes,
-        sometimes.joint, sometimes.reads, sometimes.transfers, sometimes.crashes, sometimes.leases,
-        sometimes.served, sometimes.handed_over}) {
+        sometimes.joint, sometimes.transfers, sometimes.crashes, sometimes.leases, sometimes.served,
+        sometimes.handed_over}) {
     EXPECT_GT(count, 20);
   }
 }

@@ -35,12 +35,6 @@ struct SoftState {
   friend bool operator==(const SoftState&, const SoftState&) = default;
 };
 
-// A read may be served once the state is applied up to `index`.
-struct ReadState {
-  uint64_t context = 0;
-  uint64_t index = 0;
-};
-
 struct Ready {
   // Names what is to persist here; 0 if nothing.
   uint64_t persist_id = 0;
@@ -50,7 +44,6 @@ struct Ready {
   std::vector<Message> messages;
   std::vector<Message> messages_after_persist;
   std::vector<Entry> committed;
-  std::vector<ReadState> read_states;
   std::optional<SoftState> soft_state;  // if changed
 };
 

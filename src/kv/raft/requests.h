@@ -34,6 +34,5 @@ using ProposeConfChangeResult = std::variant<Proposed, NotLeader, ConfChangeRefu
 
 // kNotVoter: `to` is no other voter. kAlreadySent: TimeoutNow went to an earlier target.
 enum class TransferResult { kStarted, kNotLeader, kNotVoter, kAlreadySent };
-enum class ReadIndexResult { kAccepted, kNoLeader, kOverloaded };
 
 }  // namespace steno::raft

@@ -76,8 +76,6 @@ enum class MessageType : uint8_t {
   // Local, never on the wire: the stream to `from` ended; `reject` if it failed.
   kSnapshotStatus = 10,
   kTimeoutNow = 11,
-  kReadIndex = 12,
-  kReadIndexResp = 13,
 };
 
 // What only the leader of a term sends.
@@ -93,7 +91,7 @@ struct Message {
   uint64_t term = 0;
 
   // Append: the entry before `entries`. Votes: the candidate's last entry. AppendResp: the last
-  // index that matches, or the refused one. ReadIndexResp: the read index.
+  // index that matches, or the refused one.
   uint64_t index = 0;
   // Term of `index`. AppendResp with reject: term of `reject_hint`.
   uint64_t log_term = 0;
@@ -114,8 +112,7 @@ struct Message {
   // Requests of a leader: for how long the receiver is to elect nobody else. 0 where it does not
   // say, as the first program did not: kLeaseNsMax.
   int64_t lease_ns = 0;
-  // Heartbeats: the round of reads, echoed. ReadIndex(Resp): the asker's context. TimeoutNow: for
-  // the caller's use.
+  // TimeoutNow: for the caller's use.
   uint64_t context = 0;
   std::optional<SnapshotMeta> snapshot;
 };

@@ -103,11 +103,6 @@ TransferResult Cluster::Transfer(ReplicaId from, ReplicaId to) {
   return result;
 }
 
-ReadIndexResult Cluster::Read(ReplicaId id, uint64_t context) {
-  invariants_.OnReadAsked(context);
-  return node(id).ReadIndex(context, NowNs(id));
-}
-
 bool Cluster::ExtendLeaseUntil(ReplicaId id, uint64_t value) {
   const bool extended = node(id).ExtendLeaseUntil(value, NowNs(id));
   Check();
@@ -136,10 +131,6 @@ bool Cluster::Take(ReplicaId id) {
   }
   if (!ready.entries.empty()) {
     invariants_.OnEntries(*replica.node->TermAt(ready.entries.front().index - 1), ready.entries);
-  }
-  for (const ReadState& read : ready.read_states) {
-    invariants_.OnReadState(read);
-    TraceLine(fmt::format("{}: read {} at {}", id.value(), read.context, read.index));
   }
   SendAll(id, std::exchange(ready.messages, {}));
   if (!ready.committed.empty()) replica.batches.push_back(std::exchange(ready.committed, {}));

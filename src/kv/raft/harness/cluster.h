@@ -54,8 +54,6 @@ class Cluster {
   ProposeResult Propose(ReplicaId id, std::string data);
   ProposeConfChangeResult ProposeConfChange(ReplicaId id, const ConfChange& change);
   TransferResult Transfer(ReplicaId from, ReplicaId to);
-  // REQUIRES: a context not used before.
-  ReadIndexResult Read(ReplicaId id, uint64_t context);
   bool ExtendLeaseUntil(ReplicaId id, uint64_t value);
   // Serves a read at `at`; false where the replica may not.
   bool Serve(ReplicaId id, uint64_t at);

@@ -44,16 +44,6 @@ void Invariants::OnApplied(ReplicaId id, uint64_t applied_before,
   }
 }
 
-void Invariants::OnReadAsked(uint64_t context) {
-  reads_[context] = committed();
-}
-
-void Invariants::OnReadState(const ReadState& read) {
-  const auto asked = reads_.find(read.context);
-  CHECK(asked != reads_.end()) << "nobody asked for read " << read.context;
-  CHECK_GE(read.index, asked->second) << "stale read " << read.context;
-}
-
 void Invariants::OnRestart(ReplicaId id, const HardState& durable) {
   // The commit index may fall back; nothing else that was durable is checked here, because what a
   // replica had in memory only may go.

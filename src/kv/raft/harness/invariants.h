@@ -10,7 +10,6 @@
 //                          earlier leader was told that a quorum has
 //   Hand-over              a leader's ServedUntil() is at or above all that earlier leaders served,
 //                          then and later
-//   Reads                  a read sees all that was committed when it was asked for
 //
 // A violation is a CHECK failure. Thread-compatible.
 #pragma once
@@ -36,8 +35,6 @@ class Invariants {
   void OnEntries(uint64_t before_term, const std::vector<Entry>& entries);
   void OnSent(const Message& message);
   void OnApplied(ReplicaId id, uint64_t applied_before, const std::vector<Entry>& entries);
-  void OnReadAsked(uint64_t context);
-  void OnReadState(const ReadState& read);
   void OnRestart(ReplicaId id, const HardState& durable);
   // `leader` served a read at `at`.
   void OnServed(const Core& leader, uint64_t at);
@@ -79,7 +76,6 @@ class Invariants {
   std::map<uint64_t, Leader> leaders_;                         // by term
   std::map<std::pair<ReplicaId, uint64_t>, ReplicaId> votes_;  // by (voter, term)
   std::map<ReplicaId, HardState> last_;
-  std::map<uint64_t, uint64_t> reads_;  // context → what was committed
 };
 
 }  // namespace steno::raft::harness

@@ -42,11 +42,6 @@ TEST(RaftInvariantsDeathTest, AppliedButNotCommitted) {
   EXPECT_DEATH(invariants.OnApplied(kA, 0, {At(1, 1, "x")}), "no leader committed");
 }
 
-TEST(RaftInvariantsDeathTest, AReadNobodyAskedFor) {
-  Invariants invariants;
-  EXPECT_DEATH(invariants.OnReadState({.context = 7, .index = 1}), "nobody asked");
-}
-
 class RunningGroup {
  public:
   RunningGroup() : cluster_(GroupConfig(), Rng(1)) {
@@ -86,15 +81,6 @@ TEST(RaftInvariantsDeathTest, TwoLeasesAndTwoLeaders) {
   EXPECT_DEATH(invariants.AfterStep({{.node = &a, .now_ns = now_ns},
                                      {.node = &other.cluster().node(kA), .now_ns = now_ns}}),
                "two leases");
-}
-
-TEST(RaftInvariantsDeathTest, AStaleRead) {
-  RunningGroup group;
-  Invariants invariants;
-  invariants.AfterStep({{.node = &group.cluster().node(kA), .now_ns = 0}});
-  ASSERT_GT(invariants.committed(), 0u);
-  invariants.OnReadAsked(5);
-  EXPECT_DEATH(invariants.OnReadState({.context = 5, .index = 0}), "stale read");
 }
 
 }  // namespace

@@ -40,8 +40,7 @@ std::string Body(const Message& m) {
              Optional("lease-until", m.lease_until);
     case MessageType::kHeartbeat:
     case MessageType::kHeartbeatResp:
-      return Optional("commit", m.commit) + Optional("round", m.context) +
-             Optional("lease-until", m.lease_until);
+      return Optional("commit", m.commit) + Optional("lease-until", m.lease_until);
     case MessageType::kSnapshot:
       return fmt::format(" at={}@{} conf={}", m.snapshot->index, m.snapshot->term,
                          raft::ToString(m.snapshot->conf));
@@ -49,10 +48,6 @@ std::string Body(const Message& m) {
       return m.reject ? " failed" : " done";
     case MessageType::kTimeoutNow:
       return "";
-    case MessageType::kReadIndex:
-      return Optional("context", m.context);
-    case MessageType::kReadIndexResp:
-      return fmt::format(" context={} index={}", m.context, m.index);
   }
   CHECK(false) << "unknown message type";
   return {};
@@ -95,9 +90,8 @@ std::string ToString(Role role) {
 
 std::string ToString(MessageType type) {
   static constexpr const char* kNames[] = {
-      "",           "PreVote",      "PreVoteResp",   "Vote",     "VoteResp",       "Append",
-      "AppendResp", "Heartbeat",    "HeartbeatResp", "Snapshot", "SnapshotStatus", "TimeoutNow",
-      "ReadIndex",  "ReadIndexResp"};
+      "",           "PreVote",   "PreVoteResp",   "Vote",     "VoteResp",       "Append",
+      "AppendResp", "Heartbeat", "HeartbeatResp", "Snapshot", "SnapshotStatus", "TimeoutNow"};
   return kNames[static_cast<int>(type)];
 }
 

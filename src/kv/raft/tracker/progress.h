@@ -11,7 +11,7 @@
 // Invariants (CheckInvariants):
 //   P1  match < next.
 //   P2  Probe: nothing in flight in the window; Snapshot: pending_snapshot > 0.
-//   P3  match, acked_sent_at_ns, lease_until and acked_read only grow within a term.
+//   P3  match, acked_sent_at_ns and lease_until only grow within a term.
 // Thread-compatible.
 #pragma once
 
@@ -68,8 +68,6 @@ class Progress {
   int64_t acked_sent_at_ns = 0;
   // The highest lease_until that the follower has persisted.
   uint64_t lease_until = 0;
-  // The newest round of reads that the follower has confirmed.
-  uint64_t acked_read = 0;
 
  private:
   ProgressState state_ = ProgressState::kProbe;

@@ -5,10 +5,10 @@
 #include <iterator>
 #include <utility>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
 #include "coord/range_selector.h"
 #include "coord/round.h"
+#include "kv/api/limits.h"
 #include "kv/api/txn_retries.h"
 
 namespace steno::coord {

@@ -4,7 +4,6 @@
 #include <limits>
 #include <utility>
 
-#include "base/limits.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/txn_retries.h"

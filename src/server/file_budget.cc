@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "absl/strings/str_cat.h"
+#include "net/tcp/limits.h"
 
 namespace steno::server {
 

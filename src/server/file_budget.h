@@ -8,8 +8,8 @@
 #include <cstdint>
 
 #include "absl/status/statusor.h"
-#include "base/limits.h"
 #include "kv/storage/rocks_engine.h"
+#include "net/tcp/limits.h"
 
 namespace steno::server {
 

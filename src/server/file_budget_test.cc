@@ -6,6 +6,8 @@
 
 #include <string>
 
+#include "net/tcp/limits.h"
+
 namespace steno::server {
 namespace {
 

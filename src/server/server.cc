@@ -18,6 +18,7 @@
 #include "net/etcd/server.h"
 #include "net/pgclient/connector.h"
 #include "net/tcp/address.h"
+#include "net/tcp/limits.h"
 #include "net/tls/credentials.h"
 #include "runtime/event.h"
 #include "server/advertise.h"

@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/api/request_info.h"
 #include "server/compound_requests.h"
 #include "sql/exec/scan_program.h"

@@ -5,7 +5,7 @@ import unittest
 
 import cluster as c
 
-# A request looks for a leaseholder for 8 s (base/limits.h); the rest is connecting and rounding up.
+# A request looks for a leaseholder for 8 s (kv/api/limits.h); the rest is connecting and rounding up.
 ERROR_TIMEOUT_S = 20
 RECOVERY_TIMEOUT_S = 20
 

@@ -18,7 +18,7 @@
 #define STENO_LARGE_FRAMES 0
 #endif
 
-// The stack of each thread. Statements are recursed into as deep as base/limits.h allows, which
+// The stack of each thread. Statements are recursed into as deep as kNestingMax allows, which
 // takes up to 8 MiB, and several times as much under a sanitizer. What a thread gets by default
 // depends on the shell: 2 MiB where `ulimit -s` is unlimited. Only what is used takes memory.
 static constexpr size_t kThreadStackBytes = size_t{STENO_LARGE_FRAMES ? 64 : 16} << 20;

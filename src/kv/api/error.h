@@ -42,7 +42,7 @@ enum class ErrorKind {
   // No space for writes on the leaseholder's disk. Nothing of the operation took effect. SQL:
   // 53100.
   kDiskFull,
-  // A limit of base/limits.h. SQL: 54000.
+  // A limit of kv/api/limits.h. SQL: 54000.
   kTooLarge,
   // The caller gave up (statement timeout, cancel). SQL: 57014.
   kCancelled,

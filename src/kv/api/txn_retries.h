@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/api/txn.h"
 
 namespace steno::kv {

@@ -6,6 +6,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "kv/api/limits.h"
 #include "kv/concurrency/latch_manager.h"
 #include "kv/concurrency/lock_table.h"
 #include "kv/concurrency/timestamp_cache.h"

@@ -57,7 +57,7 @@
 #include <string>
 #include <vector>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/api/lock_claim.h"
 #include "kv/concurrency/request.h"
 

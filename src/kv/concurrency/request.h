@@ -81,7 +81,7 @@ struct Wait {};
 
 // This replica does not hold the lease any more: ask the new leaseholder.
 struct LeaseLost {};
-// A limit of base/limits.h; nothing was done.
+// A limit of kv/api/limits.h; nothing was done.
 struct Overloaded {
   std::string reason;
 };

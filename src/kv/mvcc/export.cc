@@ -1,8 +1,8 @@
 #include <optional>
 #include <string>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/limits.h"
 #include "kv/api/versions.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/mvcc/version_cursor.h"

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/limits.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/mvcc/version_cursor.h"
 #include "kv/mvcc/version_value.h"

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "base/limits.h"
+#include "kv/raft/limits.h"
 #include "kv/raft/quorum/replica_id.h"
 #include "kv/raft/types.h"
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/api/messages.h"
 #include "kv/mvcc/deadline.h"
 

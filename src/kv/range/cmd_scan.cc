@@ -1,6 +1,6 @@
 // Scan: one page of a span at the read timestamp.
-#include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/limits.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/eval.h"
 

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/mvcc/mvcc.h"
 
 namespace steno::range {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
+#include "kv/api/limits.h"
 #include "kv/mvcc/version_value.h"
 #include "kv/storage/mvcc_key.h"
 

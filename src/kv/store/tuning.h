@@ -4,8 +4,8 @@
 
 #include <cstdint>
 
-#include "base/limits.h"
 #include "kv/mvcc/garbage_estimate.h"
+#include "kv/raft/limits.h"
 #include "kv/range/eval.h"
 #include "kv/range/replica_parts.h"
 

@@ -5,10 +5,10 @@
 #include <utility>
 #include <variant>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/clock_round.h"
 #include "kv/txn/errors.h"

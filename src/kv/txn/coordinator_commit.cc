@@ -5,10 +5,10 @@
 #include <variant>
 #include <vector>
 
-#include "base/limits.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/api/request_info.h"
 #include "kv/txn/backup_fence.h"
 #include "kv/txn/coordinator.h"

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/encoding.h"
-#include "base/limits.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/txn/coordinator.h"

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 
 namespace steno::txn {
 

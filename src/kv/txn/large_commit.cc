@@ -13,8 +13,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/limits.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/open_commits.h"
 #include "kv/txn/ranged_commit.h"

@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "base/limits.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/txn/overflow_test_util.h"
 #include "kv/txn/store_gateways_test_util.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
 #include "kv/api/cluster_features.h"
+#include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/coordinator.h"
 

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 
 namespace steno::txn {
 

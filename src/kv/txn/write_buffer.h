@@ -26,7 +26,7 @@
 #include <vector>
 
 #include "absl/container/btree_map.h"
-#include "base/limits.h"
+#include "kv/api/limits.h"
 #include "kv/api/messages.h"
 #include "kv/api/txn.h"
 #include "kv/txn/overflow.h"

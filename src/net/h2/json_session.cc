@@ -7,6 +7,8 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 
+#include "net/tcp/limits.h"
+
 namespace steno::h2 {
 namespace {
 

@@ -23,6 +23,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "net/tcp/limits.h"
 #include "net/tls/credentials.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"

@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
+#include "net/tcp/limits.h"
 
 namespace steno::h2 {
 namespace {

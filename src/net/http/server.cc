@@ -17,6 +17,7 @@
 #include "base/status_macros.h"
 #include "net/tcp/address.h"
 #include "net/tcp/deadline.h"
+#include "net/tcp/limits.h"
 #include "net/tcp/socket.h"
 #include "net/tls/stream.h"
 #include "runtime/task.h"

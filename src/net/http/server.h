@@ -26,8 +26,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "base/limits.h"
 #include "base/metrics.h"
+#include "net/tcp/limits.h"
 #include "net/tls/credentials.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"

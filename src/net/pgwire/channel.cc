@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "base/limits.h"
+#include "net/tcp/limits.h"
 
 namespace steno::pgwire {
 namespace {

@@ -22,10 +22,10 @@
 #include <string_view>
 #include <variant>
 
-#include "base/limits.h"
 #include "base/metrics.h"
 #include "net/pgwire/backend.h"
 #include "net/pgwire/frontend.h"
+#include "net/tcp/limits.h"
 #include "net/tcp/socket.h"
 #include "net/tls/stream.h"
 #include "runtime/task.h"

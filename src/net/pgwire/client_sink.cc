@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "base/limits.h"
+#include "net/tcp/limits.h"
 #include "sql/types/errors.h"
 
 namespace steno::pgwire {

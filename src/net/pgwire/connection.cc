@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/limits.h"
 #include "base/log.h"
 #include "net/pgwire/idle_watch.h"
+#include "net/tcp/limits.h"
 #include "sql/types/errors.h"
 
 namespace steno::pgwire {

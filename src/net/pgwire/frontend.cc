@@ -6,7 +6,7 @@
 #include <limits>
 #include <string>
 
-#include "base/limits.h"
+#include "net/tcp/limits.h"
 
 namespace steno::pgwire {
 namespace {

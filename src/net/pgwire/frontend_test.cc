@@ -12,9 +12,9 @@
 #include <sstream>
 #include <string>
 
-#include "base/limits.h"
 #include "base/rng.h"
 #include "net/pgwire/wire_notation.h"
+#include "net/tcp/limits.h"
 #include "testing/datadriven.h"
 
 namespace steno::pgwire {

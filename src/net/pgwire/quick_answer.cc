@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "net/pgwire/connection.h"
+#include "net/tcp/limits.h"
 
 namespace steno::pgwire {
 namespace {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "net/tcp/limits.h"
 #include "net/tls/wire.h"
 #include "net/tls/x509.h"
 

@@ -10,11 +10,11 @@
 #include <string_view>
 #include <utility>
 
-#include "base/limits.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/parser/table_names.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

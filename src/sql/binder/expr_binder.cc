@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "base/limits.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
@@ -21,6 +20,7 @@
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/limits.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/values.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/limits.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "base/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {
@@ -12,7 +12,7 @@ constexpr std::string_view kSignature("PGCOPY\n\377\r\n\0", 11);
 constexpr size_t kHeaderBytes = 19;  // with the flags and the extension's length
 constexpr uint32_t kCriticalFlags = 0xFFFF'0000;
 constexpr size_t kBinaryCompactBytes = 1 << 20;
-constexpr size_t kBinaryRowBytesMax = kMessageBytesMax;  // as of a line of text
+constexpr size_t kBinaryRowBytesMax = kStatementBytesMax;  // as of a line of text
 
 SqlError BadBinaryFormat(std::string message) {
   return errors::Make(sqlstate::kBadCopyFileFormat, std::move(message));

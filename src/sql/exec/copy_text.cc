@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {
 
 constexpr size_t kCompactBytes = 1 << 16;
 // A line comes in any number of messages; it may be no longer than one.
-constexpr size_t kLineBytesMax = kMessageBytesMax;
+constexpr size_t kLineBytesMax = kStatementBytesMax;
 
 // In place of a byte: that of a message to come, or none.
 constexpr int kUnknown = -1;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/inverted_index.h"
 #include "sql/exec/operators.h"

@@ -8,11 +8,13 @@
 #include <optional>
 #include <utility>
 
+#include "kv/api/limits.h"
 #include "sql/exec/join_table.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/plan/scan_spans.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <cstdint>
 
-#include "base/limits.h"
 #include "base/memory_pool.h"
 #include "sql/types/batch.h"
+#include "sql/types/limits.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {

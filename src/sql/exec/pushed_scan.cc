@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/expr_codec.h"

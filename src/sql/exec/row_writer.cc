@@ -6,7 +6,6 @@
 #include <unordered_set>
 #include <utility>
 
-#include "base/limits.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"

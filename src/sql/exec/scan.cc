@@ -14,6 +14,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
@@ -25,6 +26,7 @@
 #include "sql/plan/read_ordinals.h"
 #include "sql/plan/scan_spans.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "kv/api/limits.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/group_table.h"
 #include "sql/exec/operators.h"

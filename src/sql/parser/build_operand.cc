@@ -1,8 +1,8 @@
 // Builds operands: constants, names, calls, and what SQL writes with words.
 #include "absl/strings/numbers.h"
-#include "base/limits.h"
 #include "sql/parser/tree_builder.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

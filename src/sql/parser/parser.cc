@@ -12,7 +12,6 @@
 #include "absl/strings/match.h"
 #include "atn/ParserATNSimulator.h"
 #include "base/allocation_meter.h"
-#include "base/limits.h"
 #include "base/status_macros.h"
 #include "base/utf8.h"
 #include "sql/parser/antlr_tokens.h"
@@ -23,6 +22,7 @@
 #include "sql/parser/tree_builder.h"
 #include "sql/parser/unsupported.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

@@ -16,11 +16,11 @@
 #include <thread>
 #include <vector>
 
-#include "base/limits.h"
 #include "base/rng.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/debug/debug_string.h"
 #include "sql/parser/lexer.h"
+#include "sql/types/limits.h"
 #include "testing/datadriven.h"
 
 namespace steno::sql {

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "SqlParser.h"
-#include "base/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

@@ -3,10 +3,10 @@
 #include <span>
 
 #include "SqlParser.h"
-#include "base/limits.h"
 #include "base/utf8.h"
 #include "sql/parser/lexer.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

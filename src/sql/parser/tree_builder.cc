@@ -1,8 +1,8 @@
 #include "sql/parser/tree_builder.h"
 
 #include "absl/strings/numbers.h"
-#include "base/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql::plpgsql {

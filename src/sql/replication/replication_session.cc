@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
 #include "sql/exec/memory_account.h"

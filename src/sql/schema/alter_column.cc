@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
@@ -18,6 +17,7 @@
 #include "sql/schema/publications.h"
 #include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

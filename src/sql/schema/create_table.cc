@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/schema/foreign_key.h"
 #include "sql/schema/partitions.h"
@@ -11,6 +10,7 @@
 #include "sql/schema/sequence.h"
 #include "sql/schema/table_like.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

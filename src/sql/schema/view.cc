@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <set>
 
-#include "base/limits.h"
 #include "sql/binder/define_view.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/view_target.h"
@@ -16,6 +15,7 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/streaming.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {

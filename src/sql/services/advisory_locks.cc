@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/txn_retries.h"

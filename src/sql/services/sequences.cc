@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/limits.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "kv/api/txn_retries.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"

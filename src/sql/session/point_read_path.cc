@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/limits.h"
 #include "sql/exec/quick_point.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/bind_parameters.h"
@@ -170,7 +169,8 @@ bool PointReadPath::Answer(const PreparedPtr& statement, bool simple, QuickAnswe
   if (!found.has_value()) return false;
   answer->has_row = *found;
   if (*found && !point.Decode(read_.key, read_.value, &answer->row)) return false;
-  const bool large = read_.value.capacity() > static_cast<size_t>(kIdleBufferBytesMax);
+  constexpr size_t kIdleValueBytesMax = 16 << 10;
+  const bool large = read_.value.capacity() > kIdleValueBytesMax;
   if (large) std::string().swap(read_.value);
   answer->columns = statement->columns;
   StatementTotals totals;

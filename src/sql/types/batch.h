@@ -12,8 +12,8 @@
 
 #include "absl/container/inlined_vector.h"
 #include "base/check.h"
-#include "base/limits.h"
 #include "sql/types/datum.h"
+#include "sql/types/limits.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {

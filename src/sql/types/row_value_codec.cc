@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "base/limits.h"
+#include "sql/types/limits.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/numeric/numeric_key.h"
 #include "sql/types/row_codec.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
+#include "kv/api/limits.h"
 
 namespace steno::sql {
 namespace {

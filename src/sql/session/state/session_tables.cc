@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
-#include "base/limits.h"
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
+#include "kv/api/limits.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/services/cluster_format.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "base/limits.h"
 #include "base/utf8.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/limits.h"
 #include "sql/types/text/text_util.h"
 
 namespace steno::sql {

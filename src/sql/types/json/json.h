@@ -2,7 +2,7 @@
 //
 // Datums hold json as its text, unchanged, and jsonb as the text that PostgreSQL prints: members in
 // order of key length, then bytes, the last of equal keys kept, one blank behind ':' and ',',
-// numbers as numeric prints them. Nesting is bounded by kNestingMax of base/limits.h (54001).
+// numbers as numeric prints them. Nesting is bounded by kNestingMax (54001).
 #pragma once
 
 #include <string>

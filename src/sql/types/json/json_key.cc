@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 #include "base/encoding.h"
-#include "base/limits.h"
+#include "sql/types/limits.h"
 #include "sql/types/numeric/numeric_key.h"
 
 namespace steno::sql {

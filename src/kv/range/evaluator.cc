@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/api/operation_log_keys.h"
 #include "kv/api/request_info.h"
 #include "kv/range/key_bounds.h"
 
@@ -19,13 +20,27 @@ namespace {
 // Keys before the first look at the clock. Few, because they may be slow.
 constexpr int64_t kStepsFirst = 16;
 
-// Clearing a span frees space. So do the steps before and after it: the commit of a DROP or
-// TRUNCATE that writes no rows, and the ids that TRUNCATE takes. Settings are small, and
-// they decide how long old versions stay: steno.gc_ttl, and the records of replication slots.
+// TRUNCATE takes ids. Settings are small, and they decide how long old versions stay: steno.gc_ttl,
+// and the records of replication slots. So does the maintenance of an operation log.
+bool IsBookkeeping(const std::vector<kv::Write>& writes) {
+  const kv::Span ids = kv::keys::IdCounters();
+  const kv::Key any_setting = kv::keys::Setting("");
+  const kv::KeyView settings = kv::keys::IndexPrefixOf(any_setting);
+  return std::ranges::all_of(writes, [&](const kv::Write& write) {
+    return ids.Contains(write.key) || write.key.starts_with(settings) ||
+           kv::IsLogMaintenance(write);
+  });
+}
+
+// Clearing a span frees space. So does the step before it: the commit of a DROP or TRUNCATE that
+// writes no rows.
 bool FreesSpace(const kv::Request& request) {
   if (std::holds_alternative<kv::ClearSpanRequest>(request)) return true;
   // Others wait for it, and the intents that it settles have their space already.
   if (kv::InfoOf(request).settles) return true;
+  if (const auto* stage = std::get_if<kv::StageRequest>(&request)) {
+    return !stage->writes.empty() && IsBookkeeping(stage->writes);
+  }
   const auto* commit = std::get_if<kv::CommitRequest>(&request);
   if (commit == nullptr) return false;
   const kv::Span dropped = kv::keys::DroppedSpans();
@@ -34,13 +49,7 @@ bool FreesSpace(const kv::Request& request) {
     return std::ranges::any_of(
         commit->writes, [&span](const kv::Write& write) { return span.Contains(write.key); });
   };
-  const kv::Span ids = kv::keys::IdCounters();
-  const kv::Key any_setting = kv::keys::Setting("");
-  const kv::KeyView settings = kv::keys::IndexPrefixOf(any_setting);
-  const bool is_bookkeeping = std::ranges::all_of(commit->writes, [&](const kv::Write& write) {
-    return ids.Contains(write.key) || write.key.starts_with(settings);
-  });
-  return is_bookkeeping || (writes_in(dropped) && !writes_in(rows));
+  return IsBookkeeping(commit->writes) || (writes_in(dropped) && !writes_in(rows));
 }
 
 // A write whose size is bounded, so that it needs only one slice.

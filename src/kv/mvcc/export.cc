@@ -12,7 +12,7 @@ namespace steno::mvcc {
 namespace {
 
 // Limits for one key in a page. A single version is never too much.
-constexpr size_t kKeyHistoryBytesMax = 32 << 20;
+constexpr int64_t kKeyHistoryPagesMax = 32;
 constexpr int64_t kKeyVersionsMax = 100'000;
 
 kv::KeyVersion VersionAt(const VersionCursor& cursor) {
@@ -30,9 +30,10 @@ absl::StatusOr<bool> ExportKey(const ExportOptions& options, VersionCursor* curs
   // From the beginning, only what is seen in the end counts.
   const bool whole = options.after.empty();
   const size_t size_before = out->size();
+  const auto bytes_max = static_cast<size_t>(kKeyHistoryPagesMax * options.max_bytes);
   for (int64_t count = 0; cursor->OnVersion() && cursor->ts() > options.after;
        cursor->NextVersion(), ++count) {
-    if (count == kKeyVersionsMax || out->size() - size_before > kKeyHistoryBytesMax) {
+    if (count == kKeyVersionsMax || out->size() - size_before > bytes_max) {
       out->resize(size_before);
       return false;
     }

@@ -49,6 +49,7 @@ EvalResult EvalExport(const kv::ExportRequest& request, const EvalContext& conte
                                   {.after = request.after,
                                    .upto = txn.read_ts,
                                    .with_previous = request.with_previous,
+                                   .max_bytes = context.sizes.page_bytes,
                                    .deadline = context.deadline.Plus(PageGraceNsOf(txn))},
                                   context));
   // Every release reads this refusal, and does not retry it.

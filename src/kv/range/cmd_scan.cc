@@ -30,7 +30,7 @@ EvalResult EvalScan(const kv::ScanRequest& request, const EvalContext& context) 
   options.deadline = context.deadline.Plus(PageGraceNsOf(txn));
   options.reverse = request.reverse;
   options.max_rows = Limit(request.max_rows, context.sizes.scan_rows);
-  options.max_bytes = Limit(request.max_bytes, kScanPageBytes);
+  options.max_bytes = Limit(request.max_bytes, context.sizes.page_bytes);
   ASSIGN_OR_RETURN(mvcc::ScanResult read,
                    context.cache->scans().Scan(*context.reader, request.span, options));
   if (auto* uncertain = std::get_if<kv::ReadUncertain>(&read)) {

@@ -128,6 +128,10 @@ bool Messenger::IsBanned(kv::NodeId peer) const {
   return std::ranges::find(banned_, peer) != banned_.end();
 }
 
+bool Messenger::IsReply(std::string_view frame) {
+  return frame.size() > 1 && static_cast<uint8_t>(frame[1]) == kResponse;
+}
+
 bool Messenger::ReadsBundles(kv::NodeId peer) const {
   absl::MutexLock lock(&mu_);
   const auto it = peers_.find(peer);

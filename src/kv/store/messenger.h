@@ -137,6 +137,9 @@ class Messenger {
   static constexpr int64_t kSilenceNs = 3'000'000'000;
   static constexpr int64_t kAliveNs = 3'500'000'000;
 
+  // Whether the frame answers a request.
+  static bool IsReply(std::string_view frame);
+
   // All pointers outlive the messenger. `rng` makes call ids of different lives of a node differ,
   // so that a late answer to an earlier process is no answer to this one, and names this life.
   Messenger(kv::NodeId self, kv::Transport* transport, Executor* executor, hlc::HybridClock* clock,

@@ -8,11 +8,6 @@
 
 namespace steno::txn {
 
-bool GuardHolds::HasSettled(const Hold& hold, int64_t wall_us, int64_t now_ns) {
-  if (hold.relied_on.empty()) return now_ns - hold.relied_since_ns >= kSettledUs * 1000;
-  return hold.relied_on.wall_us() + kSettledUs <= wall_us;
-}
-
 void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, KnownGuards* known) {
   if (guards->empty() || router_->ranges().has_one()) return;
   // What was changed before the transaction began may stand as little above its time.
@@ -20,6 +15,7 @@ void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, Kno
   const int64_t now_ns = clock_->clock().MonotonicNs();
   const int64_t wall_us = clock_->clock().WallUs();
   std::vector<kv::Guard> wanted;
+  std::vector<kv::Guard> absent;
   {
     absl::MutexLock lock(&mu_);
     if (holds_.size() > kKeysMax) holds_.clear();
@@ -29,17 +25,13 @@ void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, Kno
         others.push_back(std::move(guard));
         continue;
       }
-      const auto [it, is_new] = holds_.try_emplace(guard.key);
-      Hold& hold = it->second;
-      if (is_new || hold.relied_on != guard.version) {
-        hold.relied_on = guard.version;
-        hold.relied_since_ns = now_ns;
-      }
+      Hold& hold = holds_[guard.key];
       const bool holds = hold.version == guard.version && needed <= hold.until;
       const bool lasts = holds && needed.Plus(kAheadUs) <= hold.until;
-      if (!lasts && now_ns >= hold.ask_again_ns && HasSettled(hold, wall_us, now_ns)) {
+      const bool settled = guard.version.empty() || guard.version.wall_us() + kSettledUs <= wall_us;
+      if (!lasts && now_ns >= hold.ask_again_ns && settled) {
         hold.ask_again_ns = now_ns + kAskNs;
-        wanted.push_back(guard);
+        (guard.version.empty() ? absent : wanted).push_back(guard);
       }
       // Whoever reads from before the version has to move above it first, as the range will say.
       if (holds && guard.version <= read_ts) {
@@ -51,6 +43,7 @@ void GuardHolds::Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, Kno
     *guards = std::move(others);
   }
   if (!wanted.empty()) scope_->Spawn(executor_, Ask(std::move(wanted)));
+  if (!absent.empty()) scope_->Spawn(executor_, Ask(std::move(absent)));
 }
 
 Task<void> GuardHolds::Ask(std::vector<kv::Guard> guards) {

@@ -5,9 +5,8 @@
 //                                 └─ others ─────────► go with the read, as always
 //                                          └─► asked for in the background, for those who come next
 //
-// Nothing is asked for that may be about to change: neither what was changed a moment ago, nor a
-// name that was not looked for in vain for as long, which somebody is about to create. One of them
-// would have the range refuse all that it is asked for with it.
+// The range refuses a whole request if one of its keys was changed a moment ago. So recent versions
+// are left out, and absent keys, which may have just been deleted, get a request of their own.
 //
 // Only where there are several ranges: with one, guards cost nothing. Thread-safe.
 #pragma once
@@ -80,11 +79,7 @@ class GuardHolds {
     kv::Timestamp version;
     kv::Timestamp until;
     int64_t ask_again_ns = 0;
-    // Since when nobody here has relied on another version, or on the key's presence.
-    kv::Timestamp relied_on;
-    int64_t relied_since_ns = 0;
   };
-  static bool HasSettled(const Hold& hold, int64_t wall_us, int64_t now_ns);
   Task<void> Ask(std::vector<kv::Guard> guards);
 
   Router* const router_;

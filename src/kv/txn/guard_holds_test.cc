@@ -276,8 +276,8 @@ TEST(GuardHolds, EndBeforeAChangeIsAcknowledged) {
   }
 }
 
-// As by DROP TABLE IF EXISTS before a CREATE TABLE.
-TEST(GuardHolds, LetANameBeTakenAtOnceThatWasLookedForInVain) {
+// Plans rely on the absence of names that come earlier in the search path.
+TEST(GuardHolds, LetANameBeTakenThatOthersRelyOnBeingAbsent) {
   StoreGateways all(kv::keys::TableSpan(52).start);
   Change change;
   int used = 0;
@@ -287,7 +287,7 @@ TEST(GuardHolds, LetANameBeTakenAtOnceThatWasLookedForInVain) {
   all.time().RunUntil(5'000, [&change] { return change.acknowledged; });
   EXPECT_TRUE(change.acknowledged);
   EXPECT_GT(used, 100);
-  EXPECT_LE(change.took_ms, 100);
+  EXPECT_LE(change.took_ms, 1'500);
 }
 
 // Migrations change a schema again and again, and use it in between.

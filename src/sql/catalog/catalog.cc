@@ -9,6 +9,7 @@
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/past_access.h"
+#include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
 #include "sql/types/errors.h"
 
@@ -66,6 +67,7 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
       continue;
     }
     CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadByName(txn, &view->scope(), name));
+    if (changed || name.first == kTemporarySchema) loaded.absent.clear();
     const bool settled = loaded.relation.has_value() && !loaded.version.empty() && !changed;
     if (settled) {
       const kv::Timestamp as_of = txn->read_timestamp();
@@ -118,13 +120,18 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
     if (!schema.has_value()) {
       CatalogView::Loaded missing;
       missing.schema_missing = true;
+      missing.absent = kv::keys::Namespace(scope->database_id, name.first);
       co_return missing;
     }
     schema_id = schema->id;
   }
   CO_ASSIGN_OR_RETURN(std::optional<NamespaceEntry> entry,
                       co_await FindEntry(txn, schema_id, name.second, false));
-  if (!entry.has_value()) co_return CatalogView::Loaded();
+  if (!entry.has_value()) {
+    CatalogView::Loaded missing;
+    missing.absent = kv::keys::Namespace(schema_id, name.second);
+    co_return missing;
+  }
   if (entry->kind == NamespaceEntry::Kind::kIndex) {
     CatalogView::Loaded index;
     index.is_index = true;

@@ -97,6 +97,7 @@ void CatalogView::BeginAttempt() {
   for (const auto& [at, past] : past_) past->BeginAttempt();
   used_.clear();
   used_cached_.clear();
+  absent_.clear();
   needed_names_.clear();
   needed_ids_.clear();
   need_snapshot_ = false;
@@ -257,9 +258,12 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
 const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::string_view name) {
   RelationName key{schema, name};
   const auto it = by_name_.find(key);
-  if (it != by_name_.end()) return &it->second;
-  needed_names_.insert(std::move(key));
-  return nullptr;
+  if (it == by_name_.end()) {
+    needed_names_.insert(std::move(key));
+    return nullptr;
+  }
+  if (!it->second.absent.empty()) absent_.insert(it->second.absent);
+  return &it->second;
 }
 
 SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_view name) {

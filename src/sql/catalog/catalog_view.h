@@ -162,6 +162,9 @@ class CatalogView {
   std::vector<Dependency> dependencies() const;
   // The dependencies that came out of a cache, and may be old.
   std::vector<Dependency> cached_dependencies() const;
+  // The keys of the names that were looked for in vain since BeginAttempt. If one of them is
+  // created, it may hide what was found later in the search path.
+  std::vector<kv::Key> absent_names() const { return {absent_.begin(), absent_.end()}; }
 
   // Asks loaders to leave caches alone. REQUIRES: nothing is loaded yet.
   void ReadAnew() { reads_anew_ = true; }
@@ -176,6 +179,8 @@ class CatalogView {
     kv::Timestamp version;
     bool cached = false;
     std::shared_ptr<const RelationAccess> access;  // null: the default
+    kv::Key absent =
+        {};  // of the missing name or schema, unless the transaction may have dropped it
   };
   const std::set<RelationName>& needed_names() const { return needed_names_; }
   const std::set<DescriptorId>& needed_ids() const { return needed_ids_; }
@@ -215,6 +220,7 @@ class CatalogView {
   std::shared_ptr<const CatalogSnapshot> snapshot_;
   std::map<DescriptorId, Dependency> used_;
   std::set<DescriptorId> used_cached_;
+  std::set<kv::Key> absent_;
   bool reads_anew_ = false;
   std::set<RelationName> needed_names_;
   std::set<DescriptorId> needed_ids_;

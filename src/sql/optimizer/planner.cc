@@ -83,6 +83,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
                             std::to_string(builder.lost_column()));
   }
   planned->dependencies = view->dependencies();
+  planned->absent_names = view->absent_names();
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;
   MarkReadColumns(planned->root.get());

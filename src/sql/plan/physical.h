@@ -547,7 +547,8 @@ struct PlannedStatement {
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
   // Folded in values that depend on the session or the moment of planning; must not be kept.
   bool cacheable = true;
-  std::vector<Dependency> dependencies;
+  std::vector<Dependency> dependencies;  // ordered by id
+  std::vector<kv::Key> absent_names;     // see CatalogView::absent_names
 };
 
 }  // namespace steno::sql

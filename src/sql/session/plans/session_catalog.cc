@@ -80,6 +80,11 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
                                                : dependency.kind == Dependency::Kind::kOther);
     kv->AddGuard({GuardedKey(dependency.id), dependency.version, for_statement});
   }
+  // A statement without dependencies need not reach any range.
+  if (plan == nullptr || dependencies.empty()) return;
+  for (const kv::Key& name : plan->absent_names) {
+    txn_.BeginKvIfNeeded()->AddGuard({name, kv::Timestamp(), txn_.looks_again()});
+  }
 }
 
 Task<bool> SessionCatalog::IsOutdated(const PlannedStatement* plan) {

@@ -455,6 +455,21 @@ void Catalog::Forget(DescriptorId id) {
   std::erase_if(ids_, [&](const auto& item) { return item.second == id; });
 }
 
+void Catalog::ForgetKeys(const std::set<kv::Key>& keys, kv::Timestamp now) {
+  const auto is_changed = [&keys](const auto& item) {
+    return keys.contains(GuardedKey(item.first));
+  };
+  const auto first_of_roles = keys.lower_bound(RolesSpan().start);
+  absl::MutexLock lock(&mu_);
+  forgotten_at_ = std::max(forgotten_at_, now);
+  if (first_of_roles != keys.end() && RolesSpan().Contains(*first_of_roles)) roles_old_ = true;
+  std::erase_if(schema_names_, is_changed);
+  if (std::erase_if(relations_, is_changed) == 0) return;
+  for (auto it = ids_.begin(); it != ids_.end();) {
+    it = relations_.contains(it->second) ? std::next(it) : ids_.erase(it);
+  }
+}
+
 void Catalog::ForgetAll(kv::Timestamp now) {
   absl::MutexLock lock(&mu_);
   forgotten_at_ = std::max(forgotten_at_, now);

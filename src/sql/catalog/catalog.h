@@ -34,6 +34,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -101,6 +102,8 @@ class Catalog {
 
   // The descriptor turned out to be old.
   void Forget(DescriptorId id) ABSL_LOCKS_EXCLUDED(mu_);
+  // Forgets what is stored under these keys. `now` is as for ForgetAll.
+  void ForgetKeys(const std::set<kv::Key>& keys, kv::Timestamp now) ABSL_LOCKS_EXCLUDED(mu_);
   // What older transactions than `now` read is not kept any more either.
   void ForgetAll(kv::Timestamp now) ABSL_LOCKS_EXCLUDED(mu_);
 

@@ -1,9 +1,22 @@
 #include "sql/services/plan_cache.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/catalog.h"
+
 namespace steno::sql {
+namespace {
+
+bool DependsOn(const PlannedStatement& plan, const std::set<kv::Key>& keys) {
+  const auto has = [&keys](const kv::Key& key) { return keys.contains(key); };
+  return std::ranges::any_of(plan.absent_names, has) ||
+         std::ranges::any_of(plan.dependencies,
+                             [&has](const Dependency& used) { return has(GuardedKey(used.id)); });
+}
+
+}  // namespace
 
 std::optional<PlanCache::Entry> PlanCache::Find(const std::string& text) {
   absl::MutexLock lock(&mu_);
@@ -33,12 +46,14 @@ void PlanCache::KeepCounts(const std::string& text, StatementCountsPtr counts) {
   if (it != by_text_.end()) it->second->second.counts = std::move(counts);
 }
 
-void PlanCache::ForgetPlans() {
+void PlanCache::ForgetPlans(const std::set<kv::Key>* changed) {
   std::vector<PlanPtr> old;  // destroyed unlocked
   absl::MutexLock lock(&mu_);
   for (auto& [text, entry] : entries_) {
     entry.refused = false;  // perhaps for want of a table that is there now
-    if (entry.plan != nullptr) old.push_back(std::exchange(entry.plan, nullptr));
+    if (entry.plan == nullptr || (changed != nullptr && !DependsOn(*entry.plan, *changed)))
+      continue;
+    old.push_back(std::exchange(entry.plan, nullptr));
   }
 }
 

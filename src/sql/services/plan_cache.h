@@ -10,6 +10,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,9 +46,9 @@ class PlanCache {
   std::optional<Entry> Find(const std::string& text) ABSL_LOCKS_EXCLUDED(mu_);
   void Keep(const std::string& text, Entry entry) ABSL_LOCKS_EXCLUDED(mu_);
   void KeepCounts(const std::string& text, StatementCountsPtr counts) ABSL_LOCKS_EXCLUDED(mu_);
-  // The catalog has changed. A change writes perhaps without reading, and would only find out when
-  // it commits, each time again.
-  void ForgetPlans() ABSL_LOCKS_EXCLUDED(mu_);
+  // Drops the plans that depend on these keys of the catalog; null: all plans. A statement that
+  // writes without reading would otherwise notice a change only when it commits, each time again.
+  void ForgetPlans(const std::set<kv::Key>* changed) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
   // Texts have a few kilobytes at most, their trees and plans some tens. Those that were not asked

@@ -1,5 +1,6 @@
 #include "sql/session/state/transaction.h"
 
+#include <set>
 #include <utility>
 
 #include "kv/api/keys.h"
@@ -23,15 +24,23 @@ bool NeedsPresent(bool is_stale, kv::ErrorKind kind) {
   return is_stale && (kind == kv::ErrorKind::kReadOnly || kind == kv::ErrorKind::kHistoryGone);
 }
 
-void ForgetCatalog(const SessionServices& services) {
-  services.catalog->ForgetAll(services.db->Now());
-  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans();
+std::set<kv::Key> CatalogKeysWrittenBy(const kv::Txn& txn) {
+  std::set<kv::Key> keys;
+  for (kv::Write& write : txn.BufferedWritesIn(CatalogSpan())) keys.insert(std::move(write.key));
+  return keys;
+}
+
+// Spares this node's statements the failed schema version check by which other nodes find out.
+void ForgetChanged(const std::set<kv::Key>& keys, const SessionServices& services) {
+  services.catalog->ForgetKeys(keys, services.db->Now());
+  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(&keys);
 }
 
 // A cached descriptor was stale, and so are the plans that were made from it.
 void ForgetIfOld(kv::ErrorKind kind, const SessionServices& services, Settings* settings) {
   if (!IsOldCatalog(kind)) return;
-  ForgetCatalog(services);
+  services.catalog->ForgetAll(services.db->Now());
+  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(nullptr);
   settings->ForgetPlans();
 }
 
@@ -295,9 +304,10 @@ Task<SqlStatus> Transaction::Commit() {
     co_return ready;
   }
   services_->dropped_rows->Record(changes_.dropped, kv_.get());
+  const auto changed = changes_.changed ? CatalogKeysWrittenBy(*kv_) : std::set<kv::Key>();
   kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
   has_failed_since_commit_ = !committed.has_value();
-  if (changes_.changed) ForgetCatalog(*services_);
+  if (changes_.changed) ForgetChanged(changed, *services_);
   if (committed.has_value()) {
     settings_->Commit();
     ++ended_.commits;

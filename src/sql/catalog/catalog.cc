@@ -53,6 +53,40 @@ void Disregard(const std::vector<kv::ReadId>& scans, kv::Txn* txn) {
   for (const kv::ReadId scan : scans) txn->Use(scan, {.to_end = false, .last = {}, .unused = {}});
 }
 
+SqlResult<CatalogView::Loaded> DecodeRelation(DescriptorId id, const kv::GetResult& stored,
+                                              const kv::GetResult& privileges) {
+  CatalogView::Loaded loaded;
+  if (!stored.value.has_value()) return loaded;
+  std::optional<Descriptor> descriptor = DecodeDescriptor(*stored.value);
+  if (!descriptor.has_value()) return Damaged("descriptor", id);
+  loaded.relation = RelationOf(*std::move(descriptor));
+  if (!loaded.relation.has_value()) return Damaged("relation", id);
+  loaded.version = stored.version;
+  if (privileges.value.has_value()) {
+    auto access = DecodeRelationAccess(*privileges.value);
+    if (!access.has_value()) return Damaged("privileges on", id);
+    loaded.access = std::make_shared<const RelationAccess>(*std::move(access));
+  }
+  return loaded;
+}
+
+Task<SqlResult<std::vector<CatalogView::Loaded>>> ReadRelations(kv::Txn* txn,
+                                                                std::vector<DescriptorId> ids) {
+  std::vector<kv::Key> keys;
+  for (const DescriptorId id : ids) {
+    keys.push_back(kv::keys::Descriptor(id));
+    keys.push_back(kv::keys::Access(kRelation, id));
+  }
+  const auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
+  if (!read.has_value()) co_return FromKvError(read.error());
+  std::vector<CatalogView::Loaded> all;
+  for (size_t i = 0; i < ids.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(all.emplace_back(),
+                        DecodeRelation(ids[i], (*read)[2 * i], (*read)[(2 * i) + 1]));
+  }
+  co_return all;
+}
+
 }  // namespace
 
 Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
@@ -75,21 +109,17 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     }
     view->Provide(name, std::move(loaded));
   }
-  const std::set<DescriptorId> ids = view->needed_ids();
-  for (DescriptorId id : ids) {
+  std::vector<DescriptorId> uncached;
+  for (const DescriptorId id : view->needed_ids()) {
     std::optional<Entry> cached;
     if (!fresh) cached = Cached(id);
     if (cached.has_value()) {
       view->Provide(id, FromCache(*std::move(cached)));
-      continue;
+    } else {
+      uncached.push_back(id);
     }
-    CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadById(txn, id));
-    if (loaded.relation.has_value() && !loaded.version.empty() && !changed) {
-      absl::MutexLock lock(&mu_);
-      Keep({*loaded.relation, loaded.version, loaded.access}, txn->read_timestamp());
-    }
-    view->Provide(id, std::move(loaded));
   }
+  CO_RETURN_IF_ERROR(co_await LoadIds(txn, std::move(uncached), view));
   if (view->needs_roles()) {
     RolesPtr roles;
     if (!fresh) {
@@ -108,6 +138,33 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     view->ProvideSnapshot(std::move(snapshot));
   }
   co_return SqlStatus();
+}
+
+Task<SqlStatus> Catalog::LoadIds(kv::Txn* txn, std::vector<DescriptorId> ids, CatalogView* view) {
+  std::vector<DescriptorId> stored;
+  for (const DescriptorId id : ids) {
+    if (present_ == nullptr && RelationOfRowType(id) == 0) {
+      stored.push_back(id);
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(CatalogView::Loaded derived, co_await ReadById(txn, id));
+    KeepRead(derived, *txn);
+    view->Provide(id, std::move(derived));
+  }
+  if (stored.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(std::vector<CatalogView::Loaded> all, co_await ReadRelations(txn, stored));
+  for (size_t i = 0; i < stored.size(); ++i) {
+    KeepRead(all[i], *txn);
+    view->Provide(stored[i], std::move(all[i]));
+  }
+  co_return SqlStatus();
+}
+
+void Catalog::KeepRead(const CatalogView::Loaded& loaded, const kv::Txn& txn) {
+  if (!loaded.relation.has_value() || loaded.version.empty()) return;
+  if (txn.HasBufferedWriteIn(CatalogSpan())) return;
+  absl::MutexLock lock(&mu_);
+  Keep({*loaded.relation, loaded.version, loaded.access}, txn.read_timestamp());
 }
 
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const CatalogScope* scope,
@@ -194,23 +251,10 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadLastVersion(DescriptorId id, k
 }
 
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadStored(kv::Txn* txn, DescriptorId id) {
-  std::vector<kv::Key> keys = {kv::keys::Descriptor(id), kv::keys::Access(kRelation, id)};
-  auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
-  if (!read.has_value()) co_return FromKvError(read.error());
-  const kv::GetResult& got = (*read)[0];
-  if (!got.value.has_value()) co_return CatalogView::Loaded();
-  std::optional<Descriptor> descriptor = DecodeDescriptor(*got.value);
-  if (!descriptor.has_value()) co_return Damaged("descriptor", id);
-  CatalogView::Loaded loaded;
-  loaded.relation = RelationOf(*std::move(descriptor));
-  if (!loaded.relation.has_value()) co_return Damaged("relation", id);
-  loaded.version = got.version;
-  if ((*read)[1].value.has_value()) {
-    auto access = DecodeRelationAccess(*(*read)[1].value);
-    if (!access.has_value()) co_return Damaged("privileges on", id);
-    loaded.access = std::make_shared<const RelationAccess>(*std::move(access));
-  }
-  co_return loaded;
+  std::vector<DescriptorId> ids = {id};
+  CO_ASSIGN_OR_RETURN(std::vector<CatalogView::Loaded> all,
+                      co_await ReadRelations(txn, std::move(ids)));
+  co_return std::move(all[0]);
 }
 
 Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
@@ -281,10 +325,7 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::LoadRelation(kv::Txn* txn, Descrip
   if (!changed) cached = Cached(id);
   if (cached.has_value()) co_return FromCache(*std::move(cached));
   CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadById(txn, id));
-  if (loaded.relation.has_value() && !loaded.version.empty() && !changed) {
-    absl::MutexLock lock(&mu_);
-    Keep({*loaded.relation, loaded.version, loaded.access}, txn->read_timestamp());
-  }
+  KeepRead(loaded, *txn);
   co_return loaded;
 }
 

@@ -126,6 +126,10 @@ class Catalog {
                                                   CatalogView::RelationName name);
   Task<SqlResult<CatalogView::Loaded>> ReadById(kv::Txn* txn, DescriptorId id);
   static Task<SqlResult<CatalogView::Loaded>> ReadStored(kv::Txn* txn, DescriptorId id);
+  // Reads the relations in one round trip, caches them and provides them to the view.
+  Task<SqlStatus> LoadIds(kv::Txn* txn, std::vector<DescriptorId> ids, CatalogView* view);
+  // Caches what `txn` has read, unless that may be its own change.
+  void KeepRead(const CatalogView::Loaded& loaded, const kv::Txn& txn) ABSL_LOCKS_EXCLUDED(mu_);
   // Reads the present version of a relation that existed at `since`. If it has been dropped, reads
   // its last one, and sets *last_roles to the roles of that time.
   Task<SqlResult<CatalogView::Loaded>> ReadLastVersion(DescriptorId id, kv::Timestamp since,

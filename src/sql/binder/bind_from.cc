@@ -180,7 +180,9 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     HideNewColumns(name, &shown.scope);
     return shown;
   }
-  ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, only));
+  ASSIGN_OR_RETURN(const TablePtr table,
+                   WithPartitions(AsTable(*found), context_.view,
+                                  only ? Partitions::kNone : Partitions::kPrunable));
   RETURN_IF_ERROR(CheckReadable(*table));
   if (table->is_virtual) context_.needs_system_catalog = true;
   context_.server_topics |= ServerTopicsOf(table->id);

@@ -27,8 +27,8 @@ SqlResult<ExprList> PartitionKeyOver(const TableDescriptor& parent, const TableD
 
 class PartitionTreeMaker {
  public:
-  PartitionTreeMaker(const TableDescriptor& table, CatalogView* view)
-      : root_(std::make_shared<TableDescriptor>(table)), view_(view) {}
+  PartitionTreeMaker(const TableDescriptor& table, CatalogView* view, bool prunable)
+      : root_(std::make_shared<TableDescriptor>(table)), view_(view), prunable_(prunable) {}
 
   SqlResult<TablePtr> Make(TablePtr table) {
     std::map<uint32_t, uint32_t> indexes;
@@ -64,7 +64,8 @@ class PartitionTreeMaker {
     }
     ASSIGN_OR_RETURN(nodes_[place].key, PartitionKeyOver(*table, *root_, view_));
     for (const Partition& partition : table->partitioning.partitions) {
-      SqlResult<TablePtr> child = view_->FindTable(partition.id);
+      SqlResult<TablePtr> child =
+          prunable_ ? view_->FindPrunable(partition.id) : view_->FindTable(partition.id);
       if (!child.has_value() && IsNeedsLoading(child.error())) {
         missing_ = true;
         continue;
@@ -97,6 +98,7 @@ class PartitionTreeMaker {
 
   std::shared_ptr<TableDescriptor> root_;
   CatalogView* const view_;
+  const bool prunable_;
   std::vector<PartitionTree::Node> nodes_;
   std::vector<PartitionTree::Leaf> leaves_;
   int row_id_ = -1;
@@ -105,14 +107,14 @@ class PartitionTreeMaker {
 
 }  // namespace
 
-SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view, bool only) {
+SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view, Partitions which) {
   if (!table->is_partitioned()) return table;
-  if (only) {
+  if (which == Partitions::kNone) {
     auto alone = std::make_shared<TableDescriptor>(*table);
     alone->partitioning.partitions.clear();
     table = std::move(alone);
   }
-  return PartitionTreeMaker(*table, view).Make(table);
+  return PartitionTreeMaker(*table, view, which == Partitions::kPrunable).Make(table);
 }
 
 SqlResult<std::vector<TablePtr>> AncestorsOf(const TableDescriptor& table, CatalogView* view) {

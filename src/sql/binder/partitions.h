@@ -8,9 +8,15 @@
 
 namespace steno::sql {
 
-// Returns the root of a PartitionTree if the table is partitioned, else the table itself. `only`:
-// without its partitions, and so without rows.
-SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view, bool only = false);
+enum class Partitions : uint8_t {
+  kAll,
+  kPrunable,  // all, for a table that only scans and changes of a plan use
+  kNone,      // ONLY: without its partitions, and so without rows
+};
+
+// Returns the root of a PartitionTree if the table is partitioned, else the table itself.
+SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view,
+                                   Partitions which = Partitions::kAll);
 
 // The partitioned tables above the table, its parent first.
 SqlResult<std::vector<TablePtr>> AncestorsOf(const TableDescriptor& table, CatalogView* view);

@@ -377,6 +377,14 @@ SqlResult<TablePtr> CatalogView::FindTable(DescriptorId id) {
   return table;
 }
 
+SqlResult<TablePtr> CatalogView::FindPrunable(DescriptorId id) {
+  const auto earlier = used_.find(id);
+  const bool has_other_use = earlier != used_.end() && !earlier->second.prunable;
+  ASSIGN_OR_RETURN(TablePtr table, FindTable(id));
+  used_.at(id).prunable = !has_other_use && !table->is_partitioned();
+  return table;
+}
+
 SqlResult<Relation> CatalogView::FindRelation(DescriptorId id) {
   if (const VirtualTable* found = FindVirtualTable(id)) return Relation(DescriptorOf(*found));
   if (std::optional<Relation> found = FindStenoRelation(id)) return *std::move(found);

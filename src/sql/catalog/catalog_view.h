@@ -51,6 +51,8 @@ struct Dependency {
   DescriptorId id = 0;
   kv::Timestamp version;  // zero: the transaction's own change
   Kind kind = Kind::kOther;
+  // A partition that matters only to executions that read or write it (plan/partition_pruning.h).
+  bool prunable = false;
   friend bool operator==(const Dependency&, const Dependency&) = default;
 };
 
@@ -124,6 +126,8 @@ class CatalogView {
                                 std::string_view name);
   // By id, for foreign keys.
   SqlResult<TablePtr> FindTable(DescriptorId id);
+  // The same for a partition of a table that the statement names; see Dependency::prunable.
+  SqlResult<TablePtr> FindPrunable(DescriptorId id);
   // By id, for stored queries.
   SqlResult<Relation> FindRelation(DescriptorId id);
   // The type that users made under the name; null: there is none.

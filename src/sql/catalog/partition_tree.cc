@@ -29,7 +29,10 @@ void PartitionTree::Leaf::ToRoot(std::span<const Datum> row, Row* root_row) cons
 
 PartitionTree::PartitionTree(std::vector<Node> nodes, std::vector<Leaf> leaves, size_t tableoid)
     : nodes_(std::move(nodes)), leaves_(std::move(leaves)), tableoid_(tableoid) {
-  for (const Leaf& leaf : leaves_) by_id_.emplace(leaf.table->id, leaf.number);
+  for (const Leaf& leaf : leaves_) {
+    by_id_.emplace(leaf.table->id, leaf.number);
+    if (!leaf.table->triggers.empty()) leaves_have_triggers_ = true;
+  }
 }
 
 const PartitionTree::Leaf* PartitionTree::FindLeaf(DescriptorId id) const {

@@ -41,6 +41,7 @@ class PartitionTree {
   const std::vector<Node>& nodes() const { return nodes_; }
   const std::vector<Leaf>& leaves() const { return leaves_; }
   size_t tableoid() const { return tableoid_; }
+  bool leaves_have_triggers() const { return leaves_have_triggers_; }
 
   // Both return null if there is none.
   const Leaf* FindLeaf(DescriptorId id) const;
@@ -53,6 +54,7 @@ class PartitionTree {
   const std::vector<Leaf> leaves_;
   const size_t tableoid_;
   std::map<DescriptorId, size_t> by_id_;
+  bool leaves_have_triggers_ = false;
 };
 
 SqlResult<Row> EvaluateKey(const ExprList& key, std::span<const Datum> row, EvalContext& eval);

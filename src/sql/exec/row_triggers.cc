@@ -15,7 +15,7 @@ namespace {
 
 // Returns whether a partition has a row trigger that the event may fire. `before`: only such.
 bool PartitionsFire(const TableDescriptor& table, char event, bool before, bool replica) {
-  if (table.tree == nullptr) return false;
+  if (table.tree == nullptr || !table.tree->leaves_have_triggers()) return false;
   const auto fires = [&](const TriggerDescriptor& trigger) {
     const auto on = [&](char one) { return FiresOn(trigger, one, replica); };
     return trigger.each_row && (!before || trigger.timing == 'b') &&

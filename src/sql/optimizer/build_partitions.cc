@@ -95,8 +95,9 @@ BuiltNode PhysicalBuilder::BuildLeaf(const LogicalScan& node, size_t leaf_number
 }
 
 BuiltNode PhysicalBuilder::BuildPartitions(const LogicalScan& node, size_t place,
-                                           const Demand& demand) {
+                                           const Demand& demand, PartitionChoice* choice) {
   const PartitionTree::Node& level = node.table->tree->nodes()[place];
+  choice->table = level.table;
   if (!level.table->is_partitioned()) return BuildLeaf(node, level.leaf, demand);
   auto out = std::make_unique<AppendNode>();
   out->selector = SelectorFor(node, place);
@@ -108,13 +109,17 @@ BuiltNode PhysicalBuilder::BuildPartitions(const LogicalScan& node, size_t place
       out->selector.reset();
     }
   }
+  choice->selector = out->selector;
+  const bool is_single = out->selector == nullptr && std::ranges::count(wanted, true) == 1;
   // Groups that stand together in each partition would not in all of them.
   const Demand below = demand.use == OrderUse::kGroup ? Demand() : demand;
   size_t ordered = below.order.size();
   for (size_t i = 0; i < wanted.size(); ++i) {
     if (!wanted[i]) continue;
-    BuiltNode built = BuildPartitions(node, level.children[i], below);
-    if (std::ranges::count(wanted, true) == 1 && out->selector == nullptr) return built;
+    PartitionChoice& child = choice->children.emplace_back();
+    child.place = i;
+    BuiltNode built = BuildPartitions(node, level.children[i], below, &child);
+    if (is_single) return built;
     ordered = std::min(ordered, built.ordered);
     out->rows += built.node->rows;
     out->partitions.push_back(i);

@@ -162,7 +162,12 @@ void PhysicalBuilder::ResolveRanges(std::vector<KeyRange>* ranges) const {
 }
 
 BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& demand) {
-  if (node.table->tree != nullptr) return BuildPartitions(node, 0, demand);
+  if (node.table->tree != nullptr) {
+    PartitionChoice choice;
+    BuiltNode appended = BuildPartitions(node, 0, demand, &choice);
+    partition_scans_.push_back(std::move(choice));
+    return appended;
+  }
   if (node.table->is_virtual) return BuildVirtualScan(node);
   IndexRequest request = RequestFor(node);
   for (const LogicalSortKey& key : demand.order) {

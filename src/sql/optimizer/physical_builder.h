@@ -19,6 +19,7 @@
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/index_selection.h"
 #include "sql/plan/logical.h"
+#include "sql/plan/partition_pruning.h"
 #include "sql/plan/physical.h"
 
 namespace steno::sql {
@@ -51,6 +52,8 @@ class PhysicalBuilder {
                   const StatsSource* stats, KnownValues* values, const IndexedColumns* indexed);
 
   PlannedStatement Build();
+  // What the plan's scans of partitioned tables may read; also those of discarded alternatives.
+  std::vector<PartitionChoice> TakePartitionScans() { return std::move(partition_scans_); }
   // A column that the plan refers to and nothing gives: a bug of the binder or a rule; -1: none.
   ColumnId lost_column() const { return lost_column_; }
 
@@ -99,7 +102,8 @@ class PhysicalBuilder {
   void ResolveRanges(std::vector<KeyRange>* ranges) const;
 
   // build_partitions.cc. `place`: of a node in the PartitionTree of the scan's table.
-  BuiltNode BuildPartitions(const LogicalScan& node, size_t place, const Demand& demand);
+  BuiltNode BuildPartitions(const LogicalScan& node, size_t place, const Demand& demand,
+                            PartitionChoice* choice);
   BuiltNode BuildLeaf(const LogicalScan& node, size_t leaf, const Demand& demand);
   // AppendNode::selector; null if the conditions say nothing of the key.
   std::unique_ptr<ScanNode> SelectorFor(const LogicalScan& node, size_t place);
@@ -175,6 +179,7 @@ class PhysicalBuilder {
   const IndexedColumns& indexed_;
   std::map<DescriptorId, StatsPtr> known_stats_;
   PlannedStatement out_;
+  std::vector<PartitionChoice> partition_scans_;
   Environment environment_;
   mutable ColumnId lost_column_ = -1;
   bool qualify_ = false;  // several tables: EXPLAIN names columns with them

@@ -84,6 +84,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   }
   planned->dependencies = view->dependencies();
   planned->absent_names = view->absent_names();
+  planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;
   MarkReadColumns(planned->root.get());

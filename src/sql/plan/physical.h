@@ -31,8 +31,9 @@
 
 namespace steno::sql {
 
-struct ForeignKeys;  // foreign_keys.h
-class RowReader;     // sql/catalog/table_codec.h
+struct ForeignKeys;      // foreign_keys.h
+class PartitionPruning;  // partition_pruning.h
+class RowReader;         // sql/catalog/table_codec.h
 
 enum class PhysicalKind {
   kValues,
@@ -394,7 +395,7 @@ struct AppendNode final : PhysicalNodeOf<PhysicalKind::kAppend> {
   std::string alias;
   std::vector<std::string> labels;           // of the output columns, for EXPLAIN
   std::vector<size_t> partitions;            // of each input: its place in Partitioning::partitions
-  std::unique_ptr<const ScanNode> selector;  // null: all inputs are read
+  std::shared_ptr<const ScanNode> selector;  // null: all inputs are read
   std::vector<SortKey> keys;                 // all inputs have this order, and are merged in it
 };
 
@@ -547,8 +548,9 @@ struct PlannedStatement {
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
   // Folded in values that depend on the session or the moment of planning; must not be kept.
   bool cacheable = true;
-  std::vector<Dependency> dependencies;  // ordered by id
-  std::vector<kv::Key> absent_names;     // see CatalogView::absent_names
+  std::vector<Dependency> dependencies;             // ordered by id
+  std::shared_ptr<const PartitionPruning> pruning;  // null: each execution needs all of them
+  std::vector<kv::Key> absent_names;                // see CatalogView::absent_names
 };
 
 }  // namespace steno::sql

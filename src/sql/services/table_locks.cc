@@ -90,8 +90,8 @@ kv::Key TableLockKey(DescriptorId table) {
 }
 
 LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table) {
-  const auto used = std::ranges::find(plan.dependencies, table, &Dependency::id);
-  if (used == plan.dependencies.end()) return LockStrength::kNone;
+  const auto used = std::ranges::lower_bound(plan.dependencies, table, {}, &Dependency::id);
+  if (used == plan.dependencies.end() || used->id != table) return LockStrength::kNone;
   if (plan.read_only) return LockStrength::kTableAccessShare;
   if (AnyChange(plan, [table](const auto& change) { return WritesTo(change, table); })) {
     return LockStrength::kTableRowExclusive;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/deparse/view_texts.h"
+#include "sql/plan/partition_pruning.h"
 #include "sql/session/plans/system_time.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
@@ -85,6 +86,18 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
   for (const kv::Key& name : plan->absent_names) {
     txn_.BeginKvIfNeeded()->AddGuard({name, kv::Timestamp(), txn_.looks_again()});
   }
+}
+
+void SessionCatalog::AddGuards(const PlannedStatement& plan, const std::vector<Datum>& parameters) {
+  if (plan.pruning == nullptr) return AddGuards(plan.dependencies, &plan);
+  EvalContext eval = state_.NewEval();
+  eval.parameters = parameters;
+  const SqlResult<std::vector<Dependency>> pruned = [&] {
+    const EvaluationScope evaluation;
+    return plan.pruning->DependenciesOf(eval);
+  }();
+  // The execution reports the error, if it gets to that expression.
+  AddGuards(pruned.has_value() ? *pruned : plan.dependencies, &plan);
 }
 
 Task<bool> SessionCatalog::IsOutdated(const PlannedStatement* plan) {

@@ -165,7 +165,7 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   SqlStatus free = co_await state_.tables().Use(plan);
   CO_RETURN_IF_ERROR(free);
   // After the wait, which may be for a schema change, and before any read, which proves them.
-  catalog_.AddGuards(plan->dependencies, plan.get());
+  catalog_.AddGuards(*plan, parameters);
   const bool may_have_waited = kv->costs().requests != requests;
   if (may_have_waited && co_await catalog_.IsOutdated(plan.get()))
     co_return FromKvError(*kv->error());

@@ -25,32 +25,35 @@ SqlResult<bool> IsInBounds(std::span<const PartitionCheck> bounds, std::span<con
 
 PartitionWriter::PartitionWriter(const PartitionTree* tree, const RowRules* rules,
                                  const ForeignKeys* keys, ExecContext* context)
-    : tree_(*tree), rules_(*rules), context_(*context) {
-  for (const PartitionTree::Leaf& leaf : tree_.leaves()) {
-    writers_.push_back(std::make_unique<RowWriter>(
-        leaf.table, &rules->leaves[leaf.number],
-        keys == nullptr ? nullptr : keys->leaves[leaf.number], context));
-    writers_.back()->LeaveInsertsUnlogged();
-  }
-}
+    : tree_(*tree), rules_(*rules), keys_(keys), context_(*context) {}
 
 PartitionWriter::~PartitionWriter() = default;
 
+RowWriter& PartitionWriter::WriterOf(size_t leaf) {
+  std::unique_ptr<RowWriter>& writer = writers_[leaf];
+  if (writer != nullptr) return *writer;
+  writer = std::make_unique<RowWriter>(tree_.leaves()[leaf].table, &rules_.leaves[leaf],
+                                       keys_ == nullptr ? nullptr : keys_->leaves[leaf], &context_);
+  writer->LeaveInsertsUnlogged();
+  if (upserts_) writer->ReadOwnRows();
+  return *writer;
+}
+
+void PartitionWriter::OpenAllLeaves() {
+  for (const PartitionTree::Leaf& leaf : tree_.leaves()) WriterOf(leaf.number);
+}
+
 void PartitionWriter::ReadOwnRows() {
   upserts_ = true;
-  for (const auto& writer : writers_) writer->ReadOwnRows();
+  for (const auto& [leaf, writer] : writers_) writer->ReadOwnRows();
 }
 
-bool PartitionWriter::calls() const {
-  return std::ranges::any_of(writers_, [](const auto& writer) { return writer->calls(); });
-}
-
-SqlStatus PartitionWriter::Compute(Row* row) const {
+SqlStatus PartitionWriter::Compute(Row* row) {
   const SqlResult<const PartitionTree::Leaf*> leaf = tree_.Route(*row, *context_.eval);
   (*row)[tree_.tableoid()] = leaf.has_value() ? Datum::Int((*leaf)->table->id) : Datum::Null();
   if (!leaf.has_value() || rules_.leaves[(*leaf)->number].computed.empty()) return {};
   Row own = (*leaf)->FromRoot(*row);
-  RETURN_IF_ERROR(writers_[(*leaf)->number]->Compute(&own));
+  RETURN_IF_ERROR(WriterOf((*leaf)->number).Compute(&own));
   (*leaf)->ToRoot(own, row);
   return {};
 }
@@ -79,7 +82,7 @@ Task<SqlStatus> PartitionWriter::Complete(size_t leaf, std::vector<Row>* rows) {
     row[key] = Datum::Int(context_.eval->session->NextRowId());
   }
   if (rules_.leaves[leaf].indexed.empty()) co_return SqlStatus();
-  co_return co_await writers_[leaf]->ComputeWithCalls(rows);
+  co_return co_await WriterOf(leaf).ComputeWithCalls(rows);
 }
 
 Task<SqlResult<PartitionWriter::Shares>> PartitionWriter::SharesOf(std::span<const Row> rows) {
@@ -124,8 +127,8 @@ Task<SqlStatus> PartitionWriter::Insert(std::span<const Row> rows) {
   CO_ASSIGN_OR_RETURN(Shares shares, co_await SharesOf(rows));
   for (auto& [leaf, share] : shares) {
     std::vector<Row> own =
-        IsStreamed(writers_[leaf]->table()) ? share.rows : std::exchange(share.rows, {});
-    SqlStatus written = co_await writers_[leaf]->Insert(std::move(own));
+        IsStreamed(WriterOf(leaf).table()) ? share.rows : std::exchange(share.rows, {});
+    SqlStatus written = co_await WriterOf(leaf).Insert(std::move(own));
     CO_RETURN_IF_ERROR(written);
   }
   LogInserts(shares, nullptr);
@@ -138,7 +141,7 @@ Task<SqlStatus> PartitionWriter::TakeUnlessConflict(std::span<const Row> rows,
   CO_ASSIGN_OR_RETURN(const Shares shares, co_await SharesOf(rows));
   free->assign(rows.size(), false);
   for (const auto& [leaf, share] : shares) {
-    RowWriter& writer = *writers_[leaf];
+    RowWriter& writer = WriterOf(leaf);
     const std::vector<uint32_t> ids = IndexesOf(leaf, arbiters);
     std::vector<bool> taken;
     SqlStatus done = co_await (writes ? writer.InsertUnlessConflict(share.rows, ids, &taken)
@@ -155,10 +158,10 @@ Task<SqlResult<std::optional<Row>>> PartitionWriter::FindExisting(
   CO_ASSIGN_OR_RETURN(const Shares shares, co_await SharesOf(std::span(&row, 1)));
   const size_t leaf = shares.begin()->first;
   const std::vector<Row>& own = shares.begin()->second.rows;
-  SqlStatus checked = co_await writers_[leaf]->CheckRows(own, 'a');
+  SqlStatus checked = co_await WriterOf(leaf).CheckRows(own, 'a');
   CO_RETURN_IF_ERROR(checked);
   const std::vector<uint32_t> ids = IndexesOf(leaf, index_ids);
-  CO_ASSIGN_OR_RETURN(std::optional<Row> found, co_await writers_[leaf]->FindExisting(own[0], ids));
+  CO_ASSIGN_OR_RETURN(std::optional<Row> found, co_await WriterOf(leaf).FindExisting(own[0], ids));
   if (!found.has_value()) co_return found;
   Row existing(row.size());
   existing[tree_.tableoid()] = row[tree_.tableoid()];
@@ -176,7 +179,7 @@ Task<SqlResult<bool>> PartitionWriter::NeedsTakenKey(std::span<const Row> old_ro
       before.push_back(tree_.leaves()[leaf].FromRoot(old_rows[share.places[i]]));
     }
     CO_ASSIGN_OR_RETURN(const bool needs,
-                        co_await writers_[leaf]->NeedsTakenKey(before, share.rows));
+                        co_await WriterOf(leaf).NeedsTakenKey(before, share.rows));
     if (needs) co_return true;
   }
   co_return false;
@@ -207,13 +210,13 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
   }
   // Rows leave first and arrive last, so that rows can exchange keys.
   for (const auto& [leaf, changed] : leaving) {
-    SqlStatus removed = co_await writers_[leaf]->MoveOut(changed.before, changed.after);
+    SqlStatus removed = co_await WriterOf(leaf).MoveOut(changed.before, changed.after);
     CO_RETURN_IF_ERROR(removed);
   }
   for (auto& [leaf, changed] : staying) {
     SqlStatus done = co_await Complete(leaf, &changed.after);
     CO_RETURN_IF_ERROR(done);
-    done = co_await writers_[leaf]->Update(changed.before, std::move(changed.after));
+    done = co_await WriterOf(leaf).Update(changed.before, std::move(changed.after));
     CO_RETURN_IF_ERROR(done);
   }
   co_return co_await Insert(arriving);
@@ -227,7 +230,7 @@ Task<SqlStatus> PartitionWriter::Delete(std::span<const Row> rows) {
     ++written_[{leaf.number, 'd'}];
   }
   for (const auto& [leaf, own] : by_leaf) {
-    SqlStatus removed = co_await writers_[leaf]->Delete(own);
+    SqlStatus removed = co_await WriterOf(leaf).Delete(own);
     CO_RETURN_IF_ERROR(removed);
   }
   co_return SqlStatus();
@@ -235,15 +238,15 @@ Task<SqlStatus> PartitionWriter::Delete(std::span<const Row> rows) {
 
 Task<SqlStatus> PartitionWriter::Finish() {
   // A foreign key of one partition may refer to rows of another.
-  for (const auto& writer : writers_) {
+  for (const auto& [leaf, writer] : writers_) {
     if (writer->inserted() == 0) continue;
     SqlStatus sent = co_await writer->EndBulk();
     CO_RETURN_IF_ERROR(sent);
   }
-  for (size_t leaf = 0; leaf < writers_.size(); ++leaf) {
-    SqlStatus finished = co_await writers_[leaf]->Finish();
+  for (const auto& [leaf, writer] : writers_) {
+    SqlStatus finished = co_await writer->Finish();
     CO_RETURN_IF_ERROR(finished);
-    if (writers_[leaf]->inserted() > 0) written_[{leaf, 'i'}] = writers_[leaf]->inserted();
+    if (writer->inserted() > 0) written_[{leaf, 'i'}] = writer->inserted();
   }
   if (!context_.note_partition_rows) co_return SqlStatus();
   for (const auto& [what, rows] : written_) {

@@ -27,10 +27,12 @@ class PartitionWriter {
                   ExecContext* context);
   ~PartitionWriter();
 
+  // Leaves get their writers with their first row. A statement that reads rows before it changes
+  // them calls this first, so that it learns of the changes that its triggers make.
+  void OpenAllLeaves();
   void ReadOwnRows();
-  bool calls() const;
   // Also names the row's partition in it. That there is none is an error only once it is written.
-  SqlStatus Compute(Row* row) const;
+  SqlStatus Compute(Row* row);
   SqlStatus CheckHasPartition(const Row& row) const;
 
   Task<SqlStatus> Insert(std::span<const Row> rows);
@@ -51,6 +53,7 @@ class PartitionWriter {
   };
   using Shares = std::map<size_t, Share>;  // by the leaf's number
 
+  RowWriter& WriterOf(size_t leaf);
   // The new rows, complete for their leaves.
   Task<SqlResult<Shares>> SharesOf(std::span<const Row> rows);
   // `inserted` is by place; null: all rows were.
@@ -60,9 +63,10 @@ class PartitionWriter {
 
   const PartitionTree& tree_;
   const RowRules& rules_;
+  const ForeignKeys* const keys_;
   ExecContext& context_;
-  std::vector<std::unique_ptr<RowWriter>> writers_;
-  std::map<std::pair<size_t, char>, int64_t> written_;  // rows by leaf and event
+  std::map<size_t, std::unique_ptr<RowWriter>> writers_;  // by the leaf's number
+  std::map<std::pair<size_t, char>, int64_t> written_;    // rows by leaf and event
   bool upserts_ = false;
 };
 

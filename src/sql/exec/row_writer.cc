@@ -33,9 +33,10 @@ bool IsOpen(const IndexDescriptor& index) {
 bool Call(const RowRules& rules) {
   const auto calls = [](const Assignment& a) { return CallsRoutines(*a.value); };
   return std::ranges::any_of(rules.computed, calls) || std::ranges::any_of(rules.indexed, calls) ||
-         std::ranges::any_of(rules.checks, [](const CheckConstraint& check) {
-           return CallsRoutines(*check.predicate);
-         });
+         std::ranges::any_of(
+             rules.checks,
+             [](const CheckConstraint& check) { return CallsRoutines(*check.predicate); }) ||
+         std::ranges::any_of(rules.leaves, Call);
 }
 
 bool HasVolatileCheck(const RowRules& rules) {
@@ -56,7 +57,7 @@ SqlError AlreadyModified(bool deletes) {
 }  // namespace
 
 RowWriter::RowWriter(const InsertNode& node, ExecContext* context)
-    : RowWriter(node.table, &node.rules, node.foreign_keys, context) {
+    : RowWriter(node.table, &node.rules, node.foreign_keys, context, /*reads_first=*/false) {
   if (node.on_conflict.action != InsertNode::OnConflict::Action::kNone) ReadOwnRows();
 }
 
@@ -66,7 +67,7 @@ void RowWriter::ReadOwnRows() {
 }
 
 RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
-                     ExecContext* context)
+                     ExecContext* context, bool reads_first)
     : table_(std::move(table)),
       rules_(rules),
       context_(context),
@@ -75,9 +76,10 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
                                                 table_->tree.get(), rules, keys.get(), context)),
       references_(context->replica ? nullptr : std::move(keys), context),
       exclusions_(table_, rules, context),
-      calls_(context->routines != nullptr &&
-             (Call(*rules) || (partitions_ != nullptr && partitions_->calls()))),
-      registration_(context->writers, table_->id, [this] { return EndBulk(); }) {}
+      calls_(context->routines != nullptr && Call(*rules)),
+      registration_(context->writers, table_->id, [this] { return EndBulk(); }) {
+  if (reads_first && partitions_ != nullptr) partitions_->OpenAllLeaves();
+}
 
 namespace {
 

@@ -43,7 +43,7 @@ class RowWriter {
   RowWriter(const InsertNode& node, ExecContext* context);
   // For UPDATE and DELETE: without a node of INSERT. `keys` may be null.
   RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
-            ExecContext* context);
+            ExecContext* context, bool reads_first = true);
 
   // For ON CONFLICT, which looks for the rows that it has written.
   void ReadOwnRows();

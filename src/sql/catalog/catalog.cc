@@ -33,6 +33,14 @@ kv::Span RolesSpan() {
   return {kv::keys::AllAccess().start, kv::keys::Access(kRelation, 0)};
 }
 
+// Roles themselves or their default privileges; not the privileges on a schema or database.
+bool HasWrittenRoles(const kv::Txn& txn) {
+  const auto has_written = [&txn](char kind) {
+    return txn.HasBufferedWriteIn({kv::keys::Access(kind, 0), kv::keys::Access(kind, UINT64_MAX)});
+  };
+  return has_written(kRole) || has_written(kDefaultsOf);
+}
+
 // Returns all pages of the span, and appends their reads to *reads.
 Task<SqlResult<std::vector<kv::ScanReply>>> ScanWhole(kv::Txn* txn, kv::Span span,
                                                       std::vector<kv::ReadId>* reads) {
@@ -268,7 +276,7 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
   std::vector<kv::ReadId> scans;
   // What was there holds after an addition, so only a transaction that writes roles fails by one.
   const auto disregard_additions = [&] {
-    if (txn->HasBufferedWriteIn(RolesSpan())) return;
+    if (HasWrittenRoles(*txn)) return;
     txn->Use(versions_read, {.last = {}, .unused = {kv::keys::Access(kRolesVersion, 1)}});
     Disregard(scans, txn);
   };
@@ -341,8 +349,12 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
                       co_await ScanWhole(txn, {access.start, descriptors.end}, &scans));
   CO_ASSIGN_OR_RETURN(InitialSettings settings,
                       co_await LoadInitialSettings(txn, /*to_change=*/false));
+  const kv::ReadId settings_read = txn->last_read();
   // Only now, so that all pages are of one time even if the transaction has moved between them.
-  if (dependence == Dependence::kNone) Disregard(scans, txn);
+  if (dependence == Dependence::kNone) {
+    Disregard(scans, txn);
+    txn->Use(settings_read, {.last = {}, .unused = {InitialSettingsKey()}});
+  }
   CO_ASSIGN_OR_RETURN(std::shared_ptr<const CatalogSnapshot> snapshot,
                       snapshots_.Get(std::move(pages), std::move(settings)));
   if (present_ == nullptr) co_return snapshot;
@@ -593,17 +605,44 @@ Task<SqlStatus> DependOnAllRoles(kv::Txn* txn) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> DependOnPlace(kv::Txn* txn, DescriptorId place) {
+  const auto got = co_await txn->Get(kv::keys::Access(kPlace, place), kv::GetOptions());
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> DependOnRoles(kv::Txn* txn, std::set<DescriptorId> roles) {
+  // Predefined roles cannot be dropped, and need not be stored.
+  const std::vector<DescriptorId> ids(roles.lower_bound(kFirstUserId), roles.lower_bound(kNoRole));
+  if (ids.empty()) co_return SqlStatus();
+  std::vector<kv::Key> keys;
+  keys.reserve(ids.size());
+  for (const DescriptorId id : ids) keys.push_back(kv::keys::Access(kRole, id));
+  const auto got = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
+  if (!got.has_value()) co_return FromKvError(got.error());
+  for (size_t i = 0; i < ids.size(); ++i) {
+    if ((*got)[i].value.has_value()) continue;
+    co_return errors::Make(sqlstate::kUndefinedObject,
+                           "role " + std::to_string(ids[i]) + " was concurrently dropped");
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change) {
-  CO_RETURN_IF_ERROR(co_await DependOnAllRoles(txn));
+  kv::GetOptions options;
+  if (change != RolesChange::kAddsToPlace) {
+    CO_RETURN_IF_ERROR(co_await DependOnAllRoles(txn));
+    options.lock = kv::LockStrength::kExclusive;
+  }
   // The first change gives the cluster its secret.
   kv::Key key = kv::keys::Access(kRolesVersion, 0);
-  auto got = co_await txn->Get(std::move(key), {.lock = kv::LockStrength::kExclusive});
+  auto got = co_await txn->Get(std::move(key), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   if (change == RolesChange::kChanges || !got->value.has_value()) {
     txn->Put(kv::keys::Access(kRolesVersion, 0),
              got->value.value_or(auth::RandomBytes(kSecretBytes)));
   }
-  if (change == RolesChange::kAdds) txn->Put(kv::keys::Access(kRolesVersion, 1), "");
+  if (change != RolesChange::kChanges) txn->Put(kv::keys::Access(kRolesVersion, 1), "");
   co_return SqlStatus();
 }
 

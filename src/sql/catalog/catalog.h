@@ -173,12 +173,19 @@ Task<SqlStatus> DeleteComments(kv::Txn* txn, DescriptorId object);
 
 // --- Who may do what: see access.h ---
 enum class RolesChange {
-  kAdds,     // what is there already holds as before
+  kAdds,  // what is there already holds as before
+  // The same for one schema or database, which is new or has been passed to DependOnPlace. It does
+  // not conflict with other changes of roles.
+  kAddsToPlace,
   kChanges,  // plans that depend on roles are made anew, on every node
 };
 // Makes the transaction fail by any later change of roles. Called before it reads those that it
 // is going to change.
 Task<SqlStatus> DependOnAllRoles(kv::Txn* txn);
+// The same for the privileges on one schema or database.
+Task<SqlStatus> DependOnPlace(kv::Txn* txn, DescriptorId place);
+// Makes the transaction fail if one of the roles is dropped before it commits. 42704 if one is gone.
+Task<SqlStatus> DependOnRoles(kv::Txn* txn, std::set<DescriptorId> roles);
 // Goes with every write of roles, places and default privileges.
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change);
 // Both for the first role that a cluster has, before it serves.

@@ -10,10 +10,6 @@ namespace {
 
 constexpr uint8_t kVersion = 1;
 
-kv::Key RecordKey() {
-  return kv::keys::Setting("steno.initial_settings");
-}
-
 }  // namespace
 
 InitialSettings::Values InitialSettings::For(DescriptorId role, DescriptorId database) const {
@@ -62,13 +58,20 @@ std::optional<InitialSettings> InitialSettings::Decode(std::string_view bytes) {
   return settings;
 }
 
+kv::Key InitialSettingsKey() {
+  return kv::keys::Setting("steno.initial_settings");
+}
+
 Task<SqlResult<InitialSettings>> LoadInitialSettings(kv::Txn* txn, bool to_change) {
   kv::GetOptions options;
   if (to_change) options.lock = kv::LockStrength::kExclusive;
-  const auto got = co_await txn->Get(RecordKey(), options);
+  // MultiGet, so that the caller can take the read back with Txn::Use.
+  std::vector<kv::Key> keys = {InitialSettingsKey()};
+  const auto got = co_await txn->MultiGet(std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
-  if (!got->value.has_value()) co_return InitialSettings();
-  std::optional<InitialSettings> settings = InitialSettings::Decode(*got->value);
+  const std::optional<std::string>& record = got->front().value;
+  if (!record.has_value()) co_return InitialSettings();
+  std::optional<InitialSettings> settings = InitialSettings::Decode(*record);
   if (!settings.has_value()) {
     co_return errors::DataCorrupted("the settings of roles and databases cannot be read");
   }
@@ -76,8 +79,8 @@ Task<SqlResult<InitialSettings>> LoadInitialSettings(kv::Txn* txn, bool to_chang
 }
 
 void PutInitialSettings(kv::Txn* txn, const InitialSettings& settings) {
-  if (settings.all.empty()) return txn->Delete(RecordKey());
-  txn->Put(RecordKey(), settings.Encode());
+  if (settings.all.empty()) return txn->Delete(InitialSettingsKey());
+  txn->Put(InitialSettingsKey(), settings.Encode());
 }
 
 Task<SqlStatus> DropInitialSettings(kv::Txn* txn, DescriptorId of) {

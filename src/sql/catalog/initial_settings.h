@@ -35,6 +35,7 @@ struct InitialSettings {
   static std::optional<InitialSettings> Decode(std::string_view bytes);
 };
 
+kv::Key InitialSettingsKey();
 // `to_change`: locks them.
 Task<SqlResult<InitialSettings>> LoadInitialSettings(kv::Txn* txn, bool to_change);
 void PutInitialSettings(kv::Txn* txn, const InitialSettings& settings);

@@ -230,6 +230,9 @@ Task<SqlStatus> GrantOnRelation(const Change* change, Relation relation, SchemaC
 // `kind`: "schema".
 Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId database,
                              std::string kind, std::string name, SchemaContext* context) {
+  // What is changed has to be read after this, or the commit would not validate it.
+  CO_RETURN_IF_ERROR(co_await DependOnPlace(context->txn, id));
+  context->roles = nullptr;
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   const DescriptorId user = context->scope.user;
   PlaceAccess place = roles->PlaceOf(id);
@@ -248,7 +251,8 @@ Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId
   place.database = database;
   PutPlace(context->txn, id, place);
   const bool revokes = change->statement->revoke;
-  co_return co_await ChangeRoles(revokes ? RolesChange::kChanges : RolesChange::kAdds, context);
+  co_return co_await ChangeRoles(revokes ? RolesChange::kChanges : RolesChange::kAddsToPlace,
+                                 context);
 }
 
 Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement* grant,

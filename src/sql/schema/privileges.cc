@@ -44,10 +44,14 @@ Task<SqlStatus> ChangeRoles(RolesChange change, SchemaContext* context) {
 SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
                                  const SchemaContext& context) {
   if (name == "current_user" || name == "current_role") return context.scope.user;
-  if (name == "session_user") return context.session_user;
-  const RoleDescriptor* const role = roles.Find(std::string_view(name));
-  if (role == nullptr) return errors::UndefinedRole(name);
-  return role->id;
+  DescriptorId id = context.session_user;
+  if (name != "session_user") {
+    const RoleDescriptor* const role = roles.Find(std::string_view(name));
+    if (role == nullptr) return errors::UndefinedRole(name);
+    id = role->id;
+  }
+  context.named_roles.insert(id);
+  return id;
 }
 
 SqlResult<std::vector<DescriptorId>> FindRoles(const Roles& roles, const ast::Names& names,

@@ -407,17 +407,23 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   }
   const SqlStatus unowned = co_await CheckOwnsNoReplication(catalog.get(), &role, context);
   CO_RETURN_IF_ERROR(unowned);
+  // It has no privileges of its own any more. Nodes of release 0.3 do not call DependOnRoles.
+  bool changes_plans = !context->has_format_7 || role.superuser || role.bypasses_rows ||
+                       role.creates_roles || role.creates_databases || !role.member_of.empty();
   for (const auto& [other, descriptor] : roles.all()) {
     RoleDescriptor member = descriptor;
     const size_t gone = std::erase_if(
         member.member_of, [&](const Membership& membership) { return membership.role == id; });
-    if (gone > 0) PutRole(context->txn, member);
+    if (gone == 0) continue;
+    PutRole(context->txn, member);
+    changes_plans = true;
   }
   DeleteRole(context->txn, id);
   PutComment(context->txn, {id}, std::nullopt);
   SqlStatus forgotten = co_await DropInitialSettings(context->txn, id);
   CO_RETURN_IF_ERROR(forgotten);
-  co_return co_await ChangeRoles(RolesChange::kChanges, context);
+  co_return co_await ChangeRoles(changes_plans ? RolesChange::kChanges : RolesChange::kAdds,
+                                 context);
 }
 
 Task<ResolvedObject> ResolveRole(const ObjectCommand* command, const ObjectRef* ref,

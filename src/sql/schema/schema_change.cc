@@ -351,7 +351,8 @@ Task<SqlResult<std::string>> RunValidation(const ast::AlterTableStatement* alter
 
 }  // namespace
 
-// Whether it may call ChangeRoles. The privileges of schemas and databases are stored with roles.
+// Whether it may call ChangeRoles, other than for one schema or database whose privileges it has
+// read by DependOnPlace. Those privileges are stored with roles.
 static bool MayChangeRoles(const ast::Statement& statement) {
   const auto is_stored_with_roles = [](ast::ObjectType object) {
     return object == ast::ObjectType::kSchema || object == ast::ObjectType::kDatabase ||
@@ -364,15 +365,15 @@ static bool MayChangeRoles(const ast::Statement& statement) {
       return is_stored_with_roles(ast::As<ast::RenameStatement>(statement).object);
     case Kind::kAlterOwner:
       return is_stored_with_roles(ast::As<ast::AlterOwnerStatement>(statement).object);
+    case Kind::kGrant:
+      return !ast::As<ast::GrantStatement>(statement).object.has_value();
     case Kind::kCreateRole:
     case Kind::kAlterRole:
     case Kind::kDropRole:
-    case Kind::kGrant:
     case Kind::kDefaultPrivileges:
     case Kind::kOwned:
     case Kind::kCreateDatabase:
     case Kind::kDropDatabase:
-    case Kind::kCreateSchema:
       return true;
     default:
       return false;
@@ -391,6 +392,10 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
               : RunHandler(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
+  if (!MayChangeRoles(*statement) && context->txn->HasBufferedWriteIn(CatalogSpan())) {
+    context->named_roles.insert(context->scope.user);
+    CO_RETURN_IF_ERROR(co_await DependOnRoles(context->txn, context->named_roles));
+  }
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context, statement->kind == Kind::kPublication));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));

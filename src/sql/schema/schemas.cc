@@ -179,7 +179,7 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
       roles->AclOfNew(owner, AllSchemasOf(schema.database_id), ObjectClass::kSchema);
   if (owner != kRootRoleId || schema.name == "public" || acl.has_value()) {
     PutPlace(context->txn, schema.id, {.database = schema.database_id, .owner = owner, .acl = acl});
-    SqlStatus noted = co_await ChangeRoles(RolesChange::kAdds, context);
+    SqlStatus noted = co_await ChangeRoles(RolesChange::kAddsToPlace, context);
     CO_RETURN_IF_ERROR(noted);
   }
   CO_ASSIGN_OR_RETURN(const auto elements, ElementsInOrder(*create, schema.name));

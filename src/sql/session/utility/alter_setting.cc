@@ -76,6 +76,8 @@ Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const S
   Whom whom;
   if (!alter->role.empty()) {
     CO_ASSIGN_OR_RETURN(whom.role, FindNamed(*roles, alter->role, state->settings()));
+    std::set<DescriptorId> named = {whom.role};
+    CO_RETURN_IF_ERROR(co_await DependOnRoles(txn, std::move(named)));
   }
   if (!alter->database.empty()) {
     std::string name = alter->database;

@@ -359,7 +359,7 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
                       snapshots_.Get(std::move(pages), std::move(settings)));
   if (present_ == nullptr) co_return snapshot;
   auto with_present_roles = std::make_shared<CatalogSnapshot>(*snapshot);
-  with_present_roles->memo = nullptr;
+  with_present_roles->memos.clear();
   CO_ASSIGN_OR_RETURN(with_present_roles->roles, co_await LoadRoles(txn));
   co_return std::shared_ptr<const CatalogSnapshot>(std::move(with_present_roles));
 }

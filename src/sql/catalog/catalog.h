@@ -55,7 +55,8 @@ SqlError FromKvError(const kv::Error& error);
 
 class Catalog {
  public:
-  Catalog() = default;
+  // Cached catalogs count against `memory`, which outlives it; null: there is no limit.
+  explicit Catalog(MemoryPool* memory = nullptr) : snapshots_(memory) {}
   // A cache for the transactions of one time in the past. Roles, owners, privileges, policies and
   // SECURITY DEFINER functions are read from `present`, or for a dropped relation from its last
   // version. Those of the past are in RelationAccess::past.
@@ -140,7 +141,7 @@ class Catalog {
   // (database id, schema, name)
   using NameKey = std::tuple<DescriptorId, std::string, std::string>;
   std::unique_ptr<Catalog> past_roles_;  // with present_: caches the roles of the past
-  SnapshotCache snapshots_;
+  SnapshotCache snapshots_{nullptr};
   absl::Mutex mu_;
   std::map<NameKey, DescriptorId> ids_ ABSL_GUARDED_BY(mu_);
   // The names of schemas, as they were read last.

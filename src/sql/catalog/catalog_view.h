@@ -93,8 +93,8 @@ struct CatalogSnapshot {
   std::shared_ptr<const InitialSettings> initial_settings;  // null: there are none
   std::map<DescriptorId, std::shared_ptr<const std::vector<Publication>>>
       publications;  // by database
-  // Null unless sessions share it. A copy that is changed must drop it.
-  std::shared_ptr<SnapshotMemo> memo;
+  // By database; empty unless sessions share the snapshot. A copy that is changed must drop them.
+  std::map<DescriptorId, std::shared_ptr<SnapshotMemo>> memos;
 
   const RelationAccess& AccessOf(DescriptorId relation) const;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/initial_settings.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/snapshot_memo.h"
 #include "sql/catalog/snapshot_of.h"
 
@@ -17,11 +19,14 @@ namespace {
 
 // The committed catalog, and those of an older transaction and of one with DDL of its own.
 constexpr size_t kSnapshotsKept = 3;
+// The memory of a record and its decoded form, for each stored byte.
+constexpr int64_t kDecodedSizeFactor = 8;
 
 struct CatalogRecord {
   kv::KeyView key;
   std::string_view value;
   std::optional<Relation> relation = std::nullopt;  // once a relation's descriptor is decoded
+  bool unchanged = false;                           // since the snapshot that this one follows
 
   bool operator==(const CatalogRecord& other) const {
     return key == other.key && value == other.value;
@@ -70,14 +75,72 @@ SqlResult<std::shared_ptr<CatalogSnapshot>> DecodeRecords(std::vector<CatalogRec
   return snapshot;
 }
 
-// Both are in key order.
-void TakeUnchanged(const std::vector<CatalogRecord>& before, std::vector<CatalogRecord>* records) {
-  auto old = before.begin();
-  for (CatalogRecord& record : *records) {
-    while (old != before.end() && old->key < record.key) ++old;
-    if (old != before.end() && *old == record) record.relation = old->relation;
+// Both are in key order. Returns the records of `before` that have been changed or deleted.
+std::vector<const CatalogRecord*> TakeUnchanged(const std::vector<CatalogRecord>& before,
+                                                std::vector<CatalogRecord>* records) {
+  std::vector<const CatalogRecord*> gone;
+  auto record = records->begin();
+  for (const CatalogRecord& old : before) {
+    while (record != records->end() && record->key < old.key) ++record;
+    if (record != records->end() && *record == old) {
+      record->relation = old.relation;
+      record->unchanged = true;
+    } else {
+      gone.push_back(&old);
+    }
   }
+  return gone;
 }
+
+// Which databases some changed records concern.
+class ChangedDatabases {
+ public:
+  // `record` is one of `all`. `is_old`: it has been changed or deleted since.
+  void Add(const CatalogRecord& record, const std::vector<CatalogRecord>& all, bool is_old) {
+    char kind = 0;
+    uint64_t id = 0;
+    uint64_t part = 0;
+    if (AllLeadingEntries().Contains(record.key)) return;
+    if (kv::keys::DecodeAccess(record.key, &kind, &id)) {
+      // What is shared prints the names of roles, and nothing else of them.
+      const bool is_new_role = kind == catalog_records::kRole && !is_old;
+      if (is_new_role || kind == catalog_records::kRolesVersion) return;
+      AddOwnerOf(kv::keys::Descriptor(id), all);
+    } else if (kv::keys::DecodeComment(record.key, &id, &part)) {
+      // The comment on a database or a role is visible in all databases.
+      AddOwnerOf(kv::keys::Descriptor(id), all, /*database_is_shared=*/true);
+    } else {
+      AddOwnerOf(record.key, all);
+    }
+  }
+
+  bool Has(DescriptorId database) const { return all_ || some_.contains(database); }
+
+ private:
+  void AddOwnerOf(kv::KeyView descriptor_key, const std::vector<CatalogRecord>& all,
+                  bool database_is_shared = false) {
+    const auto found = std::ranges::lower_bound(all, descriptor_key, {}, &CatalogRecord::key);
+    std::optional<Descriptor> descriptor;
+    if (found != all.end() && found->key == descriptor_key) {
+      if (found->relation.has_value()) {
+        some_.insert(
+            std::visit([](const auto& one) { return one->database_id; }, *found->relation));
+        return;
+      }
+      descriptor = DecodeDescriptor(found->value);
+    }
+    if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
+      some_.insert(std::get<SchemaDescriptor>(*descriptor).database_id);
+    } else if (descriptor.has_value() && !database_is_shared) {
+      some_.insert(IdOf(*descriptor));
+    } else {
+      all_ = true;
+    }
+  }
+
+  std::set<DescriptorId> some_;
+  bool all_ = false;
+};
 
 }  // namespace
 
@@ -85,7 +148,43 @@ struct SnapshotCache::Entry {
   std::vector<kv::ScanReply> pages;
   std::vector<CatalogRecord> records;  // point into `pages`
   std::shared_ptr<const CatalogSnapshot> snapshot;
+  std::unique_ptr<CacheBudget::Charge> charge;
+
+  // Makes the snapshot from the records. `before` may be null.
+  SqlStatus Decode(const Entry* before, InitialSettings settings, const CacheBudget& budget);
+  int64_t bytes() const;
 };
+
+SqlStatus SnapshotCache::Entry::Decode(const Entry* before, InitialSettings settings,
+                                       const CacheBudget& budget) {
+  ChangedDatabases changed;
+  if (before != nullptr) {
+    for (const CatalogRecord* const old : TakeUnchanged(before->records, &records)) {
+      changed.Add(*old, before->records, /*is_old=*/true);
+    }
+  }
+  ASSIGN_OR_RETURN(std::shared_ptr<CatalogSnapshot> decoded, DecodeRecords(&records));
+  decoded->initial_settings = std::make_shared<const InitialSettings>(std::move(settings));
+  if (before != nullptr) {
+    for (const CatalogRecord& record : records) {
+      if (!record.unchanged) changed.Add(record, records, /*is_old=*/false);
+    }
+  }
+  for (const DatabaseDescriptor& database : decoded->databases) {
+    const bool shares = before != nullptr && !changed.Has(database.id) &&
+                        before->snapshot->memos.contains(database.id);
+    decoded->memos[database.id] =
+        shares ? before->snapshot->memos.at(database.id) : std::make_shared<SnapshotMemo>(budget);
+  }
+  snapshot = std::move(decoded);
+  return {};
+}
+
+int64_t SnapshotCache::Entry::bytes() const {
+  size_t stored = 0;
+  for (const CatalogRecord& record : records) stored += record.key.size() + record.value.size();
+  return static_cast<int64_t>(stored) * kDecodedSizeFactor;
+}
 
 SqlResult<std::shared_ptr<const CatalogSnapshot>> SnapshotCache::Get(
     std::vector<kv::ScanReply> pages, InitialSettings settings) {
@@ -104,19 +203,28 @@ SqlResult<std::shared_ptr<const CatalogSnapshot>> SnapshotCache::Get(
     return entry->records == read->records &&
            entry->snapshot->initial_settings->Encode() == settings.Encode();
   });
-  if (same == recent.end()) {
-    if (!recent.empty()) TakeUnchanged(recent[0]->records, &read->records);
-    ASSIGN_OR_RETURN(std::shared_ptr<CatalogSnapshot> snapshot, DecodeRecords(&read->records));
-    snapshot->initial_settings = std::make_shared<const InitialSettings>(std::move(settings));
-    snapshot->memo = std::make_shared<SnapshotMemo>();
-    read->snapshot = std::move(snapshot);
+  const bool is_new = same == recent.end();
+  const std::shared_ptr<const Entry> found = is_new ? read : *same;
+  if (is_new) {
+    const Entry* const latest = recent.empty() ? nullptr : recent[0].get();
+    RETURN_IF_ERROR(read->Decode(latest, std::move(settings), budget_));
+    if (budget_.is_half_used()) {
+      // Older catalogs make room. `recent` frees them after the lock is released.
+      absl::MutexLock lock(&mu_);
+      recent_.clear();
+    }
+    recent.clear();
+    read->charge = budget_.TryCharge(read->bytes());
+    if (read->charge == nullptr) return read->snapshot;
   }
-  const std::shared_ptr<const Entry> found = same == recent.end() ? std::move(read) : *same;
-  // `recent` keeps an evicted entry until the lock is released.
+  std::shared_ptr<const Entry> evicted;  // freed after the lock is released
   absl::MutexLock lock(&mu_);
   std::erase(recent_, found);
   recent_.insert(recent_.begin(), found);
-  if (recent_.size() > kSnapshotsKept) recent_.pop_back();
+  if (recent_.size() > kSnapshotsKept) {
+    evicted = std::move(recent_.back());
+    recent_.pop_back();
+  }
   return found->snapshot;
 }
 

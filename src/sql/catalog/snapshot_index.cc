@@ -17,20 +17,21 @@ class SnapshotIndexBuilder {
       if (type->composite) AddName(type->id, type->schema_id, type->name);
     }
     for (const TablePtr& table : snapshot_.tables) {
+      if (table->database_id != database_) continue;
       index_.by_id.emplace(table->id, table);
-      if (table->database_id == database_) AddTable(table);
+      AddTable(table);
     }
     for (const VirtualTable* table : AllVirtualTables()) AddTable(DescriptorOf(*table));
     for (const SequencePtr& sequence : snapshot_.sequences) {
-      index_.by_id.emplace(sequence->id, sequence);
       if (sequence->database_id != database_) continue;
+      index_.by_id.emplace(sequence->id, sequence);
       AddName(sequence->id, sequence->schema_id, sequence->name);
       index_.serial_sequences.emplace(std::pair(sequence->owner_table, sequence->owner_column),
                                       sequence.get());
     }
     for (const ViewPtr& view : snapshot_.views) {
-      index_.by_id.emplace(view->id, view);
       if (view->database_id != database_) continue;
+      index_.by_id.emplace(view->id, view);
       AddName(view->id, view->schema_id, view->name);
       for (const TriggerDescriptor& trigger : view->triggers)
         index_.triggers.emplace(trigger.oid, view);
@@ -72,9 +73,17 @@ class SnapshotIndexBuilder {
 
 }  // namespace
 
+int64_t SnapshotIndex::bytes() const {
+  constexpr size_t kEntryBytes = 144;  // a map's node with two short strings
+  const size_t entries = relations.size() + oids.size() + by_id.size() + types.size() +
+                         indexes.size() + constraints.size() + triggers.size() + routines.size() +
+                         serial_sequences.size() + comments.size();
+  return static_cast<int64_t>(entries * kEntryBytes);
+}
+
 std::shared_ptr<const SnapshotIndex> SnapshotIndex::Of(const CatalogSnapshot& snapshot,
                                                        DescriptorId database) {
-  return Memoized<SnapshotIndex>(snapshot, "index " + std::to_string(database), [&] {
+  return Memoized<SnapshotIndex>(snapshot, database, "index", [&] {
     auto index = std::make_shared<SnapshotIndex>();
     SnapshotIndexBuilder(snapshot, database, index.get()).Build();
     return index;

@@ -1,5 +1,6 @@
 // SnapshotIndex: one database's objects in a CatalogSnapshot by OID and by name, for the functions
-// that look them up for each row. It points into the snapshot. Constant once it is built.
+// that look them up for each row. It points into descriptors, which later snapshots share while they
+// share the index. Constant once it is built.
 #pragma once
 
 #include <cstdint>
@@ -25,10 +26,11 @@ struct SnapshotIndex {
   // Sessions that share the snapshot share the result.
   static std::shared_ptr<const SnapshotIndex> Of(const CatalogSnapshot& snapshot,
                                                  DescriptorId database);
+  int64_t bytes() const;  // an estimate
 
   std::map<uint32_t, Name> relations;                            // all that pg_class has
   std::map<std::pair<std::string, std::string>, uint32_t> oids;  // of these, by schema and name
-  std::map<uint32_t, Relation> by_id;  // tables, views and sequences, of all databases
+  std::map<uint32_t, Relation> by_id;                            // tables, views and sequences
   std::map<uint32_t, OwnType> types;
   std::map<uint32_t, std::pair<const TableDescriptor*, const IndexDescriptor*>> indexes;
   std::map<uint32_t, std::pair<const TableDescriptor*, const ConstraintDescriptor*>> constraints;

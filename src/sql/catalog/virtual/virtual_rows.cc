@@ -38,8 +38,8 @@ std::shared_ptr<const VirtualRows> VirtualRows::Of(const VirtualTable& table,
   if (!IsSharedBetweenSessions(table)) return fill();
   const std::string zone =
       table.name == "pg_class" ? context.session.setting("timezone").value_or("") : "";
-  return Memoized<VirtualRows>(
-      context.snapshot, fmt::format("rows {} {} {}", context.database_id, table.name, zone), fill);
+  return Memoized<VirtualRows>(context.snapshot, context.database_id,
+                               fmt::format("rows {} {}", table.name, zone), fill);
 }
 
 VirtualRows::VirtualRows(const VirtualTable& table, std::vector<Row> rows) : size_(rows.size()) {
@@ -49,6 +49,14 @@ VirtualRows::VirtualRows(const VirtualTable& table, std::vector<Row> rows) : siz
     for (size_t i = 0; i < columns_.size(); ++i) columns_[i].Append(std::move(row[i]));
     Row().swap(row);
   }
+}
+
+int64_t VirtualRows::bytes() const {
+  size_t bytes = 0;
+  for (const Column& column : columns_) {
+    for (size_t row = 0; row < size_; ++row) bytes += sizeof(Datum) + column.Get(row).HeapBytes();
+  }
+  return static_cast<int64_t>(bytes);
 }
 
 bool VirtualRows::CanLookUp(TypeId column, TypeId value) {

@@ -24,6 +24,7 @@ class VirtualRows {
   VirtualRows(const VirtualTable& table, std::vector<Row> rows);
 
   size_t size() const { return size_; }
+  int64_t bytes() const;
   const Datum& Get(size_t column, size_t row) const { return columns_[column].Get(row); }
 
   // Whether a value of one of these types equals one of the other only if their Datums are equal.

@@ -1,5 +1,7 @@
 """Sessions share decoded catalogs, and catalog queries do not tie a migration to others' DDL."""
 
+import contextlib
+
 from psycopg import errors
 
 from clients import steno_only
@@ -60,7 +62,8 @@ class CatalogTest(Psycopg3Test):
     def test_a_migration_outlasts_unrelated_ddl(self):
         self.other.execute("CREATE ROLE migrator; GRANT ALL ON SCHEMA shared TO migrator;"
                            "CREATE TABLE log (n int); GRANT ALL ON log TO migrator")
-        self.addCleanup(self.other.execute, "DROP OWNED BY migrator; DROP ROLE migrator")
+        self.other.execute(f"CREATE ROLE bystander; GRANT CREATE ON DATABASE {self.conn.info.dbname} TO migrator")
+        self.addCleanup(self.other.execute, "DROP OWNED BY migrator, bystander; DROP ROLE migrator, bystander")
         self.conn.execute("SET ROLE migrator")
         for n, level in enumerate(LEVELS):
             with self.subTest(level):
@@ -69,16 +72,63 @@ class CatalogTest(Psycopg3Test):
                 self.conn.execute(f"CREATE TABLE mine{n} (a int)")
                 self.assertEqual(0, self.one("SELECT count(*) FROM pg_class WHERE relname = 'absent'"))
                 self.conn.execute("INSERT INTO log VALUES (1)")
+                self.conn.execute(f"GRANT SELECT ON mine{n} TO bystander")
+                self.conn.execute(f"CREATE SCHEMA mine{n}; GRANT USAGE ON SCHEMA mine{n} TO bystander")
                 self.other.execute(f"CREATE TABLE theirs{n} (a int)")
+                self.other.execute(f"CREATE SCHEMA theirs{n} AUTHORIZATION bystander")
                 self.other.execute(f"CREATE ROLE newcomer{n}")
+                self.other.execute(f"ALTER ROLE newcomer{n} SET work_mem = '8MB'")
+                self.other.execute(f"DROP ROLE newcomer{n}")
                 # A read of what the migration writes makes it commit after all of this.
                 self.other.execute("SELECT FROM log")
                 self.conn.execute("COMMIT")
         self.assertEqual(len(LEVELS), self.one("SELECT count(*) FROM log"))
 
+    def test_a_change_outlasts_ddl_on_another_partition(self):
+        self.conn.execute("CREATE TABLE p (k int PRIMARY KEY) PARTITION BY LIST (k);"
+                          "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
+                          "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2)")
+        self.conn.execute("INSERT INTO p VALUES (1); DELETE FROM p")
+        self.conn.execute("BEGIN")
+        self.conn.execute("INSERT INTO p VALUES (%s)", [1])
+        self.conn.execute("SELECT pg_advisory_xact_lock(1)")  # rules out a replay
+        self.other.execute("GRANT SELECT ON p2 TO PUBLIC")
+        self.conn.execute("COMMIT")
+        self.assertEqual(1, self.one("SELECT count(*) FROM p1"))
+
 
 @steno_only
 class RoleConflictTest(Psycopg3Test):
+    def test_a_grant_and_the_drop_of_its_grantee_do_not_both_commit(self):
+        other = self.connect()
+        other.execute("CREATE TABLE granted (a int)")
+        self.addCleanup(other.execute, "DROP TABLE granted")
+        for level in LEVELS:
+            with self.subTest(level):
+                other.execute("CREATE ROLE leaver")
+                self.conn.execute(f"BEGIN ISOLATION LEVEL {level}")
+                self.conn.execute("GRANT SELECT ON granted TO leaver")
+                other.execute("DROP ROLE leaver")
+                with self.assertRaises((errors.SerializationFailure, errors.UndefinedObject)):
+                    self.conn.execute("COMMIT")
+                self.conn.execute("ROLLBACK")
+
+    def test_concurrent_grants_on_one_schema_are_not_lost(self):
+        other = self.connect()
+        other.execute("CREATE ROLE first_one; CREATE ROLE second_one")
+        self.addCleanup(other.execute, "DROP ROLE first_one, second_one")
+        for level in LEVELS:
+            with self.subTest(level):
+                other.execute("CREATE SCHEMA contested")
+                self.conn.execute(f"BEGIN ISOLATION LEVEL {level}")
+                self.conn.execute("GRANT USAGE ON SCHEMA contested TO first_one")
+                other.execute("GRANT USAGE ON SCHEMA contested TO second_one")
+                with contextlib.suppress(errors.SerializationFailure):
+                    self.conn.execute("COMMIT")
+                kept = self.one("SELECT has_schema_privilege('second_one', 'contested', 'USAGE')")
+                other.execute("DROP SCHEMA contested")
+                self.assertTrue(kept)
+
     def test_two_transactions_cannot_create_the_same_role(self):
         other = self.connect()
         for n, level in enumerate(LEVELS[:2]):

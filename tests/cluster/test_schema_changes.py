@@ -43,6 +43,47 @@ class SchemaChangesTest(unittest.TestCase):
         self.assertEqual("1", self.changes.sql("SELECT count(*) FROM swapped_old"))
         self.assertEqual("2", self.changes.sql("SELECT count(*) FROM swapped"))
 
+    def test_a_new_table_hides_one_later_in_the_search_path(self):
+        self.changes.sql("CREATE SCHEMA early; CREATE TABLE hidden (id INT PRIMARY KEY, v TEXT);"
+                         "INSERT INTO hidden VALUES (1, 'public')")
+        with c.Client(self.uses) as client:
+            client.run("SET search_path = missing, early, public")
+            for schema, before in ("early", "public"), ("missing", "early"):
+                for _ in range(4):  # to reach the plan cache
+                    self.assertEqual(before, client.run("SELECT v FROM hidden WHERE id = 1"))
+                    self.assertEqual(before, client.run("SELECT max(v) FROM hidden"))
+                self.changes.sql(f"CREATE SCHEMA IF NOT EXISTS {schema};"
+                                 f"CREATE TABLE {schema}.hidden (id INT PRIMARY KEY, v TEXT);"
+                                 f"INSERT INTO {schema}.hidden VALUES (1, '{schema}')")
+                self.assertEqual(schema, client.run("SELECT v FROM hidden WHERE id = 1"))
+                self.assertEqual(schema, client.run("SELECT max(v) FROM hidden"))
+
+    def test_cached_plans_notice_a_change_of_one_partition(self):
+        self.changes.sql("CREATE TABLE parted (k INT PRIMARY KEY, v INT) PARTITION BY RANGE (k);" + "".join(
+            f"CREATE TABLE parted{n} PARTITION OF parted FOR VALUES FROM ({n}00) TO ({n + 1}00);"
+            for n in range(1, 6)))
+        with c.Client(self.uses) as client:
+            def warm_up():
+                for k in range(100, 104):
+                    client.run(f"INSERT INTO parted VALUES ({k}, 1)")
+                    client.run(f"SELECT v FROM parted WHERE k = {k}")
+                    client.run(f"UPDATE parted SET v = 2 WHERE k = {k}")
+                    client.run(f"UPDATE parted SET k = 150 WHERE k = {k}")
+                    client.run("DELETE FROM parted WHERE k = 150")
+
+            self.changes.sql("INSERT INTO parted VALUES (199, 1), (300, 1), (400, 1)")
+            for n, change, statement in (
+                    (2, "CREATE INDEX ON parted2 (v)", "INSERT INTO parted VALUES (200, 7)"),
+                    (3, "CREATE INDEX ON parted3 (v)", "UPDATE parted SET v = 7 WHERE k = 300"),
+                    (5, "CREATE INDEX ON parted5 (v)", "UPDATE parted SET k = 500 WHERE k = 199")):
+                warm_up()
+                self.changes.sql(change)
+                client.run(statement)
+                self.assertEqual("1", self.changes.sql(f"SELECT count(*) FROM parted{n} WHERE v IN (1, 7)"))
+            warm_up()
+            self.changes.sql("TRUNCATE parted4")
+            self.assertEqual("", client.run("SELECT v FROM parted WHERE k = 400"))
+
     def test_a_table_that_gave_its_name_up(self):
         self.changes.sql("CREATE TABLE renamed (id INT PRIMARY KEY)")
         self.uses.sql("INSERT INTO renamed VALUES (1), (2)")

@@ -28,7 +28,12 @@ assignment
   ;
 
 returningList
-  : items+=selectItem (COMMA items+=selectItem)*
+  : (K_WITH LPAREN names+=returningName (COMMA names+=returningName)* RPAREN)?
+    items+=selectItem (COMMA items+=selectItem)*
+  ;
+
+returningName
+  : row=(K_OLD | K_NEW) K_AS name=colId
   ;
 
 updateStatement

@@ -108,7 +108,7 @@ partitionBound
   ;
 
 columnDef
-  : name=colId type=typeName (K_STORAGE storage=colId)? (K_COMPRESSION compression=colId)?
+  : name=colId type=typeName (K_STORAGE (storage=colId | K_DEFAULT))? (K_COMPRESSION compression=colId)?
     constraints+=columnConstraint*
   ;
 
@@ -129,7 +129,7 @@ columnConstraintBody
   | kind=K_REFERENCES refs=references
   | kind=K_GENERATED (always=K_ALWAYS | K_BY K_DEFAULT) K_AS
     ( identity=K_IDENTITY (LPAREN sequence+=sequenceOption* RPAREN)?
-    | LPAREN check=expr RPAREN K_STORED)
+    | LPAREN check=expr RPAREN (stored=K_STORED | virtualWord=IDENT)?)
   ;
 
 // INCLUDE is only a table constraint's; the builder looks after that.
@@ -166,6 +166,7 @@ tableConstraint
 
 tableConstraintBody
   : kind=K_CHECK LPAREN check=expr RPAREN
+  | kind=K_NOT K_NULL column=colId
   | kind=K_UNIQUE nulls=nullsDistinct? (LPAREN columns=nameList RPAREN include=includeClause?
       index=constraintIndex | K_USING K_INDEX existing=colId)
   | kind=K_PRIMARY K_KEY (LPAREN columns=nameList RPAREN include=includeClause?
@@ -309,7 +310,8 @@ alterStatement
     | K_TYPE type=alterType
     | K_DOMAIN domain=alterDomain
     | holder=(K_SCHEMA | K_DATABASE) name=colId (rename=K_RENAME K_TO newName=colId
-        | owner=K_OWNER K_TO role=roleName | change=alterSetting)
+        | owner=K_OWNER K_TO role=roleName | change=alterSetting
+        | K_WITH? databaseOptions+=databaseOption+)
     | user=(K_ROLE | K_USER | K_GROUP) role=roleName
       ( rename=K_RENAME K_TO newName=colId | K_WITH? roleOptions+=roleOption+
       | membership=(K_ADD | K_DROP) K_USER members=roleNames
@@ -385,12 +387,13 @@ alterColumn
   | K_SET kind=K_NOT K_NULL
   | drop=K_DROP kind=K_NOT K_NULL
   | drop=K_DROP kind=K_EXPRESSION exists=ifExists?
+  | K_SET kind=K_EXPRESSION K_AS LPAREN value=expr RPAREN
   | drop=K_DROP kind=K_IDENTITY exists=ifExists?
   | K_ADD kind=K_GENERATED (always=K_ALWAYS | K_BY K_DEFAULT) K_AS K_IDENTITY
     (LPAREN sequence+=sequenceOption* RPAREN)?
   | identity+=identityChange+
-  | K_SET kind=K_STATISTICS number=signedNumber
-  | K_SET kind=K_STORAGE word=colId
+  | K_SET kind=K_STATISTICS (number=signedNumber | K_DEFAULT)
+  | K_SET kind=K_STORAGE (word=colId | K_DEFAULT)
   | K_SET kind=K_COMPRESSION word=colId
   | kind=(K_SET | K_RESET) storageList
   ;

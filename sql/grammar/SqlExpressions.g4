@@ -33,11 +33,12 @@ exprTail
   | op=K_IS neg=K_NOT?
     ( test=(K_NULL | K_TRUE | K_FALSE | K_UNKNOWN)
     | test=K_DISTINCT K_FROM term=exprTerm
+    | json=jsonTest
     )
   | op=(K_ISNULL | K_NOTNULL)
   | op=TYPECAST castType=typeName
   | op=K_COLLATE collation=anyName
-  | op=AT_LA K_TIME K_ZONE term=exprTerm
+  | op=AT_LA (K_TIME K_ZONE term=exprTerm | K_LOCAL)
   ;
 
 quantified
@@ -146,6 +147,7 @@ specialExpr
   | fn=TRIM_CALL LPAREN side=(K_BOTH | K_LEADING | K_TRAILING)?
     (K_FROM items=exprList | items=exprList (K_FROM tail=exprList)?) RPAREN
   | value=sqlValue
+  | json=jsonCall
   | constType=keywordType text=SCONST fields=intervalFields?
   ;
 

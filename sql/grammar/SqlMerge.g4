@@ -5,10 +5,11 @@ parser grammar SqlMerge;
 mergeStatement
   : MERGE_INTO K_INTO table=relationExpr alias=updateAlias?
     K_USING source=tableRef K_ON condition=expr whens+=mergeWhen+
+    (K_RETURNING returning=returningList)?
   ;
 
 mergeWhen
-  : K_WHEN neg=K_NOT? matched=IDENT (K_AND condition=expr)? K_THEN
+  : K_WHEN neg=K_NOT? matched=IDENT (K_BY side=IDENT)? (K_AND condition=expr)? K_THEN
     ( upd=K_UPDATE K_SET sets+=assignment (COMMA sets+=assignment)*
     | del=K_DELETE
     | ins=mergeInsert

@@ -1,4 +1,4 @@
-// SQL as PostgreSQL 15 writes it: the parser's entry points and the kinds of words.
+// SQL as PostgreSQL 18 writes it: the parser's entry points and the kinds of words.
 //
 // There is no lexer grammar: src/sql/parser/lexer.cc makes the tokens, and token_pass.cc then
 // settles by the neighbouring tokens what one token of lookahead cannot: LPAREN_SELECT opens a
@@ -12,7 +12,7 @@
 parser grammar SqlParser;
 
 import SqlExpressions, SqlQueries, SqlChanges, SqlMerge, SqlDefinitions, SqlAccess, SqlSessions,
-  SqlReplication, SqlRoutines, SqlTriggers;
+  SqlReplication, SqlRoutines, SqlTriggers, SqlJson;
 
 tokens {
   IDENT, SCONST, ICONST, FCONST, BCONST, XCONST, PARAM, OP, LPAREN, RPAREN, LBRACKET, RBRACKET,
@@ -21,7 +21,10 @@ tokens {
   CURRENT_LA, NOT_DEFERRABLE, ROWS_FROM, SPLIT_AT, UNSPLIT, AS_OF, SIMILAR_PATTERN,
   SIMILAR_ESCAPE, VERBATIM_OPTION, LPAREN_SELECT, COALESCE_CALL, EXISTS_CALL, EXTRACT_CALL,
   GREATEST_CALL, GROUPING_CALL, LEAST_CALL, MERGE_INTO, NULLIF_CALL, OPERATOR_CALL, OVERLAY_CALL,
-  POSITION_CALL, ROW_CALL, SUBSTRING_CALL, TRIM_CALL, K_ABORT, K_ABSOLUTE, K_ACCESS, K_ACTION,
+  POSITION_CALL, ROW_CALL, SUBSTRING_CALL, TRIM_CALL, JSON_CALL, JSON_TABLE_CALL, JSON_FORMAT,
+  JSON_PASSING, JSON_COLUMNS, JSON_NESTED, JSON_PATH, JSON_WRAPPER, JSON_QUOTES, JSON_UNIQUE,
+  JSON_KEYS, JSON_KIND, IS_JSON,
+  K_ABORT, K_ABSOLUTE, K_ACCESS, K_ACTION,
   K_ADD, K_ADMIN, K_AFTER, K_AGGREGATE, K_ALTER, K_ALWAYS, K_ASENSITIVE, K_ATOMIC, K_ATTACH,
   K_BACKWARD, K_BEFORE, K_BEGIN, K_BY, K_CACHE, K_CALL, K_CALLED, K_CASCADE, K_CASCADED,
   K_CATALOG, K_CHAIN, K_CHARACTERISTICS, K_CHECKPOINT, K_CLOSE, K_CLUSTER, K_COMMENT, K_COMMIT,

@@ -154,6 +154,7 @@ tableSource
   | rows=ROWS_FROM K_FROM LPAREN members+=rowsFromItem (COMMA members+=rowsFromItem)* RPAREN
     (WITH_LA ordinality=K_ORDINALITY)? alias=aliasClause?
   | sub=subquery alias=aliasClause?
+  | json=jsonTable alias=aliasClause?
   ;
 
 // Functions whose names are no plain identifiers.

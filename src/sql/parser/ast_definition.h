@@ -74,7 +74,7 @@ struct Constraint {
     kUnique,      // the same, nulls_not_distinct
     kForeignKey,  // columns (of a table's), references
     kIdentity,    // identity_always, sequence
-    kGenerated,   // expr; GENERATED ALWAYS AS (expr) STORED
+    kGenerated,   // expr, is_virtual; GENERATED ALWAYS AS (expr)
     kExclude,     // exclusion, operators
   };
   Type type = Type::kNotNull;
@@ -89,6 +89,7 @@ struct Constraint {
   std::string tablespace;
   References references;
   bool identity_always = false;
+  bool is_virtual = false;
   SequenceOptions sequence;
   // The index that the constraint rests on, without its table; and an operator for each element.
   std::shared_ptr<const CreateIndexStatement> exclusion;
@@ -229,6 +230,7 @@ struct CreateCollationStatement final : StatementNode<StatementKind::kCreateColl
 };
 
 struct CreateDatabaseStatement final : StatementNode<StatementKind::kCreateDatabase> {
+  bool alters = false;  // ALTER DATABASE name WITH options
   std::string name;
   std::vector<Option> options;
 };
@@ -267,6 +269,7 @@ struct AlterTableAction {
     kDropDefault,         // name
     kSetNotNull,          // name
     kDropNotNull,         // name
+    kSetExpression,       // name, expr
     kDropExpression,      // name, if_exists
     kAddIdentity,         // name, constraint
     kDropIdentity,        // name, if_exists

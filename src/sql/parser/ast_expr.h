@@ -1,9 +1,11 @@
 // Expressions of the syntax tree. See ast.h.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/check.h"
@@ -142,11 +144,21 @@ struct NotExpr final : ExprNode<ExprKind::kNot> {
   ExprPtr operand;
 };
 
-// x IS [NOT] NULL, TRUE, FALSE, UNKNOWN.
+// x IS [NOT] NULL, TRUE, FALSE, UNKNOWN, JSON.
 struct IsTest final : ExprNode<ExprKind::kIsTest> {
-  enum class Test { kNull, kTrue, kFalse, kUnknown };
+  enum class Test : uint8_t {
+    kNull,
+    kTrue,
+    kFalse,
+    kUnknown,
+    kJson,
+    kJsonArray,
+    kJsonObject,
+    kJsonScalar
+  };
   Test test = Test::kNull;
   bool negated = false;
+  bool unique_keys = false;
   ExprPtr operand;
 };
 
@@ -256,10 +268,66 @@ struct WindowSpec {
   int position = 0;
 };
 
+// ON EMPTY or ON ERROR.
+struct JsonBehavior {
+  enum class Type : uint8_t {
+    kNone,
+    kError,
+    kNull,
+    kTrue,
+    kFalse,
+    kUnknown,
+    kEmptyArray,
+    kEmptyObject,
+    kDefault
+  };
+  Type type = Type::kNone;
+  ExprPtr value;  // kDefault
+  int position = 0;
+};
+
+inline std::string_view WordsOf(JsonBehavior::Type behavior) {
+  constexpr std::string_view kWords[] = {
+      "", "ERROR", "NULL", "TRUE", "FALSE", "UNKNOWN", "EMPTY ARRAY", "EMPTY OBJECT", "DEFAULT"};
+  return kWords[static_cast<size_t>(behavior)];
+}
+
+// FORMAT JSON [ENCODING UTF8].
+enum class JsonFormat { kNone, kJson, kJsonUtf8 };
+
+// The clauses of an SQL/JSON function, or a column of JSON_TABLE.
+struct JsonClauses {
+  enum class Nulls { kDefault, kNull, kAbsent };
+  enum class Wrapper : uint8_t { kDefault, kNone, kConditional, kUnconditional };
+  enum class Quotes { kDefault, kKeep, kOmit };
+  enum class Column { kNone, kValue, kExists, kOrdinality, kNested };
+  struct Variable {
+    std::string name;
+    ExprPtr value;
+    JsonFormat format = JsonFormat::kNone;
+  };
+  std::vector<Variable> passing;
+  TypeName type;  // RETURNING, or the column's; without names if none is written
+  JsonFormat format = JsonFormat::kNone;  // of `type`
+  Nulls nulls = Nulls::kDefault;
+  bool unique_keys = false;
+  Wrapper wrapper = Wrapper::kDefault;
+  Quotes quotes = Quotes::kDefault;
+  JsonBehavior on_empty;
+  JsonBehavior on_error;
+  // JSON_TABLE and its columns.
+  Column column = Column::kNone;
+  std::string name;  // of the column, or of the path
+  ExprPtr path;      // of a column: a string; null if none is written
+  std::vector<JsonClauses> columns;
+  int position = 0;
+};
+
 struct FunctionCall final : ExprNode<ExprKind::kFunctionCall> {
   struct Argument {
     std::string name;  // name => value, else empty
     ExprPtr value;
+    JsonFormat format = JsonFormat::kNone;
   };
   Names name;
   std::vector<Argument> args;
@@ -270,6 +338,8 @@ struct FunctionCall final : ExprNode<ExprKind::kFunctionCall> {
   bool within_group = false;  // order_by came from WITHIN GROUP (...)
   ExprPtr filter;
   std::unique_ptr<WindowSpec> over;
+  // Set if it is written in the syntax of SQL/JSON. Keys and values alternate in `args`.
+  std::unique_ptr<JsonClauses> json;
 };
 
 // CURRENT_TIMESTAMP and the other functions that are written without parentheses.

@@ -44,7 +44,7 @@ void Fields(const NotExpr& n, V&& v) {
 }
 template <typename V>
 void Fields(const IsTest& n, V&& v) {
-  v("test", n.test), v("negated", n.negated), v("", n.operand);
+  v("test", n.test), v("negated", n.negated), v("unique-keys", n.unique_keys), v("", n.operand);
 }
 template <typename V>
 void Fields(const IsDistinct& n, V&& v) {
@@ -102,14 +102,30 @@ void Fields(const WindowSpec& n, V&& v) {
   v("order", n.order_by), v("frame", n.frame);
 }
 template <typename V>
+void Fields(const JsonBehavior& n, V&& v) {
+  v("type", n.type), v("", n.value);
+}
+template <typename V>
+void Fields(const JsonClauses::Variable& n, V&& v) {
+  v("name", n.name), v("format", n.format), v("", n.value);
+}
+template <typename V>
+void Fields(const JsonClauses& n, V&& v) {
+  v("column", n.column), v("name", n.name), v("returning", n.type), v("format", n.format);
+  v("nulls", n.nulls), v("unique-keys", n.unique_keys), v("wrapper", n.wrapper);
+  v("quotes", n.quotes), v("path", n.path), v("passing", n.passing), v("column", n.columns);
+  if (n.on_empty.type != JsonBehavior::Type::kNone) v("on-empty", n.on_empty);
+  if (n.on_error.type != JsonBehavior::Type::kNone) v("on-error", n.on_error);
+}
+template <typename V>
 void Fields(const FunctionCall::Argument& n, V&& v) {
-  v("name", n.name), v("", n.value);
+  v("name", n.name), v("format", n.format), v("", n.value);
 }
 template <typename V>
 void Fields(const FunctionCall& n, V&& v) {
   v("name", n.name), v("star", n.star), v("distinct", n.distinct), v("variadic", n.variadic);
   v("within-group", n.within_group), v("arg", n.args), v("order", n.order_by);
-  v("filter", n.filter), v("over", n.over);
+  v("filter", n.filter), v("over", n.over), v("json", n.json);
 }
 template <typename V>
 void Fields(const SqlValue& n, V&& v) {

@@ -62,6 +62,7 @@ struct TableName final : TableRefNode<TableRefKind::kTable> {
 
 struct SubqueryRef final : TableRefNode<TableRefKind::kSubquery> {
   bool lateral = false;
+  bool one_column = false;  // it is the argument of JSON_ARRAY, so more are an error
   std::unique_ptr<Query> query;
   SubqueryRef();
   ~SubqueryRef() override;

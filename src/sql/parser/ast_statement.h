@@ -152,6 +152,12 @@ struct OnConflict {
   int position = 0;
 };
 
+// RETURNING WITH (OLD AS old_row, NEW AS new_row). Empty where no name is written.
+struct ReturningNames {
+  std::string old_row;
+  std::string new_row;
+};
+
 struct InsertStatement final : StatementNode<StatementKind::kInsert> {
   enum class Overriding { kNone, kSystemValue, kUserValue };
   std::optional<WithClause> with;
@@ -162,6 +168,7 @@ struct InsertStatement final : StatementNode<StatementKind::kInsert> {
   QueryPtr source;  // null: DEFAULT VALUES
   std::optional<OnConflict> on_conflict;
   std::vector<SelectItem> returning;
+  ReturningNames returning_names;
 };
 
 struct UpdateStatement final : StatementNode<StatementKind::kUpdate> {
@@ -173,6 +180,7 @@ struct UpdateStatement final : StatementNode<StatementKind::kUpdate> {
   std::vector<TableRefPtr> from;
   ExprPtr where;  // may be a CurrentOf
   std::vector<SelectItem> returning;
+  ReturningNames returning_names;
 };
 
 struct DeleteStatement final : StatementNode<StatementKind::kDelete> {
@@ -183,12 +191,14 @@ struct DeleteStatement final : StatementNode<StatementKind::kDelete> {
   std::vector<TableRefPtr> from;  // after USING
   ExprPtr where;                  // may be a CurrentOf
   std::vector<SelectItem> returning;
+  ReturningNames returning_names;
 };
 
-// WHEN [NOT] MATCHED [AND condition] THEN action.
+// WHEN [NOT] MATCHED [BY SOURCE] [AND condition] THEN action.
 struct MergeWhen {
   enum class Action { kNothing, kUpdate, kDelete, kInsert };
-  bool matched = true;
+  bool matched = true;     // there is a row of the target
+  bool by_source = false;  // no row of the source matches it
   ExprPtr condition;
   Action action = Action::kNothing;
   std::vector<Assignment> set;              // kUpdate
@@ -204,6 +214,8 @@ struct MergeStatement final : StatementNode<StatementKind::kMerge> {
   std::vector<TableRefPtr> source;  // one: after USING
   ExprPtr on;
   std::vector<MergeWhen> whens;
+  std::vector<SelectItem> returning;
+  ReturningNames returning_names;
 };
 
 // COPY table [(columns)] FROM / TO, COPY (query) TO. Options of the old syntax arrive under the

@@ -32,30 +32,39 @@ void Fields(const OnConflict& n, V&& v) {
   v("arbiter-where", n.arbiter_where), v("set", n.set), v("where", n.where);
 }
 template <typename V>
+void Fields(const ReturningNames& n, V&& v) {
+  v("old", n.old_row), v("new", n.new_row);
+}
+template <typename V>
 void Fields(const InsertStatement& n, V&& v) {
   v("table", n.table), v("alias", n.alias), v("overriding", n.overriding), v("with", n.with);
   v("column", n.columns), v("source", n.source), v("conflict", n.on_conflict);
   v("returning", n.returning);
+  Fields(n.returning_names, v);
 }
 template <typename V>
 void Fields(const UpdateStatement& n, V&& v) {
   v("table", n.table), v("only", n.only), v("alias", n.alias), v("with", n.with);
   v("set", n.set), v("from", n.from), v("where", n.where), v("returning", n.returning);
+  Fields(n.returning_names, v);
 }
 template <typename V>
 void Fields(const DeleteStatement& n, V&& v) {
   v("table", n.table), v("only", n.only), v("alias", n.alias), v("with", n.with);
   v("from", n.from), v("where", n.where), v("returning", n.returning);
+  Fields(n.returning_names, v);
 }
 template <typename V>
 void Fields(const MergeWhen& n, V&& v) {
-  v("matched", n.matched), v("action", n.action), v("condition", n.condition), v("set", n.set);
+  v("matched", n.matched), v("by-source", n.by_source), v("action", n.action),
+      v("condition", n.condition), v("set", n.set);
   v("insert", n.insert);
 }
 template <typename V>
 void Fields(const MergeStatement& n, V&& v) {
   v("table", n.table), v("only", n.only), v("alias", n.alias), v("with", n.with);
-  v("source", n.source), v("on", n.on), v("when", n.whens);
+  v("source", n.source), v("on", n.on), v("when", n.whens), v("returning", n.returning);
+  Fields(n.returning_names, v);
 }
 template <typename V>
 void Fields(const CopyStatement& n, V&& v) {
@@ -93,6 +102,7 @@ void Fields(const Constraint& n, V&& v) {
   v("type", n.type), v("name", n.name), v("columns", n.columns), v("include", n.include);
   v("no-inherit", n.no_inherit), v("nulls-not-distinct", n.nulls_not_distinct);
   v("using-index", n.using_index), v("tablespace", n.tablespace), v("always", n.identity_always);
+  v("virtual", n.is_virtual);
   Fields(n.attributes, v);
   if (n.type == Constraint::Type::kForeignKey) v("references", n.references);
   if (n.type == Constraint::Type::kIdentity) v("sequence", n.sequence);
@@ -194,7 +204,7 @@ void Fields(const CreateCollationStatement& n, V&& v) {
 }
 template <typename V>
 void Fields(const CreateDatabaseStatement& n, V&& v) {
-  v("name", n.name), v("option", n.options);
+  v("alters", n.alters), v("name", n.name), v("option", n.options);
 }
 template <typename V>
 void Fields(const CreateCompositeStatement& n, V&& v) {

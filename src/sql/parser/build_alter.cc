@@ -89,6 +89,9 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     statement = AlterType(c->type);
   } else if (c->domain != nullptr) {
     statement = AlterDomain(c->domain);
+  } else if (!c->databaseOptions.empty()) {
+    if (Is(c->holder, P::K_SCHEMA)) FailAfter(c->name);
+    statement = Database(c->name, c->databaseOptions, /*alters=*/true);
   } else if (c->system != nullptr) {
     statement = AlterSystem(c->system);
   } else if (c->defaults != nullptr) {
@@ -240,6 +243,10 @@ void TreeBuilder::AddAction(P::AlterActionContext* c, ast::AlterTableAction* act
   if (c->constraint != nullptr) {
     action->type = ast::AlterTableAction::Type::kAddConstraint;
     action->constraint = TableConstraint(c->constraint);
+    if (action->constraint.type == ast::Constraint::Type::kNotNull) {
+      action->type = ast::AlterTableAction::Type::kSetNotNull;
+      action->name = std::exchange(action->constraint, {}).columns[0];
+    }
   } else {
     action->type = ast::AlterTableAction::Type::kAddColumn;
     action->column = Column(c->column);
@@ -269,7 +276,8 @@ void TreeBuilder::ColumnAction(P::AlterColumnContext* c, ast::AlterTableAction* 
       action->type = drop ? Type::kDropNotNull : Type::kSetNotNull;
       break;
     case P::K_EXPRESSION:
-      action->type = Type::kDropExpression;
+      action->type = drop ? Type::kDropExpression : Type::kSetExpression;
+      if (!drop) action->expr = Expr(c->value);
       break;
     case P::K_IDENTITY:
       action->type = Type::kDropIdentity;
@@ -282,11 +290,11 @@ void TreeBuilder::ColumnAction(P::AlterColumnContext* c, ast::AlterTableAction* 
       break;
     case P::K_STATISTICS:
       action->type = Type::kSetStatistics;
-      action->text = Number(c->number);
+      action->text = c->number == nullptr ? "-1" : Number(c->number);
       break;
     case P::K_STORAGE:
       action->type = Type::kSetStorage;
-      action->text = Word(c->word);
+      action->text = c->word == nullptr ? "default" : Word(c->word);
       break;
     default:
       action->type = Type::kStorageHint;
@@ -443,6 +451,7 @@ ast::StatementPtr TreeBuilder::AlterDomain(P::AlterDomainContext* c) {
   if (c->constraint != nullptr) {
     action.type = Type::kAddConstraint;
     action.constraint = TableConstraint(c->constraint);
+    if (action.constraint.type == ast::Constraint::Type::kNotNull) FailAfter(c->constraint);
   } else if (Is(c->change, P::K_VALIDATE)) {
     action.type = Type::kValidateConstraint;
   } else if (Is(c->kind, P::K_CONSTRAINT)) {

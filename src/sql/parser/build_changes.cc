@@ -21,7 +21,7 @@ ast::StatementPtr TreeBuilder::Insert(P::InsertStatementContext* c) {
     FailNear(c->defaults);
   }
   if (c->conflict != nullptr) node->on_conflict = Conflict(c->conflict);
-  node->returning = Returning(c->returning);
+  node->returning = Returning(c->returning, &node->returning_names);
   return node;
 }
 
@@ -61,9 +61,19 @@ ast::Assignment TreeBuilder::Assign(P::AssignmentContext* c) {
   return assignment;
 }
 
-std::vector<ast::SelectItem> TreeBuilder::Returning(P::ReturningListContext* c) {
+std::vector<ast::SelectItem> TreeBuilder::Returning(P::ReturningListContext* c,
+                                                    ast::ReturningNames* names) {
   std::vector<ast::SelectItem> items;
   if (c == nullptr) return items;
+  for (auto* one : c->names) {
+    const bool old = Is(one->row, P::K_OLD);
+    std::string& name = old ? names->old_row : names->new_row;
+    if (!name.empty()) {
+      Fail(errors::SyntaxError(
+          std::string(old ? "OLD" : "NEW") + " cannot be specified multiple times", Pos(one)));
+    }
+    name = Word(one->name);
+  }
   for (auto* item : c->items) items.push_back(Item(item));
   return items;
 }
@@ -83,7 +93,7 @@ ast::StatementPtr TreeBuilder::Update(P::UpdateStatementContext* c) {
   for (auto* set : c->sets) node->set.push_back(Assign(set));
   node->from = From(c->from);
   node->where = Where(c->where);
-  node->returning = Returning(c->returning);
+  node->returning = Returning(c->returning, &node->returning_names);
   return node;
 }
 
@@ -93,7 +103,7 @@ ast::StatementPtr TreeBuilder::Delete(P::DeleteStatementContext* c) {
   if (c->alias != nullptr) node->alias = Word(c->alias->name);
   node->from = From(c->from);
   node->where = Where(c->where);
-  node->returning = Returning(c->returning);
+  node->returning = Returning(c->returning, &node->returning_names);
   return node;
 }
 

@@ -70,7 +70,7 @@ ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
     for (auto* element : c->schema->elements) node->elements.push_back(CreateObject(element));
     statement = std::move(node);
   } else if (c->database != nullptr) {
-    statement = CreateDatabase(c);
+    statement = Database(c->database, c->options, /*alters=*/false);
   } else if (c->domain != nullptr) {
     statement = CreateDomain(c);
   } else if (c->row != nullptr) {
@@ -230,11 +230,14 @@ ast::SequenceOptions TreeBuilder::Sequence(const std::vector<P::SequenceOptionCo
   return sequence;
 }
 
-ast::StatementPtr TreeBuilder::CreateDatabase(P::CreateObjectContext* c) {
+ast::StatementPtr TreeBuilder::Database(P::ColIdContext* name,
+                                        const std::vector<P::DatabaseOptionContext*>& options,
+                                        bool alters) {
   using Value = ast::Option::Value;
   auto node = MakeNode<ast::CreateDatabaseStatement>(0);
-  node->name = Word(c->database);
-  for (auto* item : c->options) {
+  node->alters = alters;
+  node->name = Word(name);
+  for (auto* item : options) {
     ast::Option option;
     option.position = Pos(item);
     option.name = item->name != nullptr ? Text(item->name) : "connection_limit";

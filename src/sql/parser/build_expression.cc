@@ -186,6 +186,7 @@ ast::ExprPtr OperatorParser::Is(ast::ExprPtr left, const TailView& tail) {
   auto node = MakeNode<ast::IsTest>(Pos(tail));
   node->operand = std::move(left);
   node->negated = tail.neg != nullptr || TreeBuilder::Is(tail.op, P::K_NOTNULL);
+  if (tail.json != nullptr) builder_.JsonTest(tail.json, node.get());
   if (tail.test != nullptr) {
     switch (tail.test->getType()) {
       case P::K_TRUE:
@@ -308,7 +309,7 @@ ast::ExprPtr OperatorParser::Overlaps(ast::ExprPtr left, const TailView& tail) {
 ast::ExprPtr OperatorParser::AtTimeZone(ast::ExprPtr left, const TailView& tail) {
   auto node = MakeNode<ast::FunctionCall>(Pos(tail));
   node->name = {"pg_catalog", "timezone"};
-  node->args.push_back({"", Right(tail, kAt + 1)});
+  if (tail.has_term) node->args.push_back({"", Right(tail, kAt + 1)});  // else AT LOCAL
   node->args.push_back({"", std::move(left)});
   return node;
 }

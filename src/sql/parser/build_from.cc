@@ -1,6 +1,9 @@
 // Builds what stands in FROM: tables, joins, sub-selects, functions, and their aliases.
+#include <algorithm>
+
 #include "sql/parser/tree_builder.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 
@@ -51,18 +54,24 @@ ast::TableRefPtr TreeBuilder::JoinTables(ast::TableRefPtr left, P::JoinTailConte
   return node;
 }
 
-// A sub-select is nothing without its name.
+// A subquery without an alias gets the one that PostgreSQL shows in views.
 ast::TableRefPtr TreeBuilder::Aliased(P::TablePrimaryContext* c) {
   ast::TableRefPtr table = Primary(c);
-  if (table->kind != ast::TableRefKind::kSubquery || !table->alias.name.empty()) return table;
-  const auto& subquery = ast::As<ast::SubqueryRef>(*table);
-  const bool values = subquery.query->body->kind == ast::QueryBodyKind::kValues;
-  Fail(errors::SyntaxError(
-           values ? "VALUES in FROM must have an alias" : "subquery in FROM must have an alias",
-           table->position)
-           .WithHint(values ? "For example, FROM (VALUES ...) [AS] foo."
-                            : "For example, FROM (SELECT ...) [AS] foo."));
+  if (table->kind == ast::TableRefKind::kSubquery && table->alias.name.empty()) {
+    table->alias.name = NewSubqueryName();
+  }
   return table;
+}
+
+// Returns a name that the statement does not contain.
+std::string TreeBuilder::NewSubqueryName() {
+  for (;;) {
+    const int number = unnamed_subqueries_++;
+    std::string name = "unnamed_subquery";
+    if (number > 0) name += "_" + std::to_string(number);
+    if (number >= kNestingMax) Fail(errors::StatementTooComplex());
+    if (error_.has_value() || std::ranges::count(tokens_, name, &Lexeme::value) == 0) return name;
+  }
 }
 
 ast::TableRefPtr TreeBuilder::Primary(P::TablePrimaryContext* c) {
@@ -103,6 +112,12 @@ ast::TableRefPtr TreeBuilder::Source(P::TableSourceContext* c, bool lateral) {
     auto node = MakeNode<ast::SubqueryRef>(Pos(c));
     node->lateral = lateral;
     node->query = Query(c->sub->body);
+    if (c->alias != nullptr) node->alias = Alias(c->alias, &columns);
+    if (!columns.empty()) FailNear(c->alias->start);
+    return node;
+  }
+  if (c->json != nullptr) {
+    ast::TableRefPtr node = JsonTable(c->json);
     if (c->alias != nullptr) node->alias = Alias(c->alias, &columns);
     if (!columns.empty()) FailNear(c->alias->start);
     return node;

@@ -29,7 +29,12 @@ ast::MergeWhen TreeBuilder::When(P::MergeWhenContext* c) {
   ast::MergeWhen when;
   when.position = Pos(c);
   Expect(c->matched, "matched");
-  when.matched = c->neg == nullptr;
+  if (c->side != nullptr) {
+    if (c->neg == nullptr) FailNear(LexemeAfter(c->matched));
+    when.by_source = Text(c->side) == "source";
+    Expect(c->side, when.by_source ? "source" : "target");
+  }
+  when.matched = c->neg == nullptr || when.by_source;
   if (c->condition != nullptr) when.condition = Expr(c->condition);
   // Only what is there can be changed, and only what is not can be added.
   const antlr4::Token* const misplaced = c->ins != nullptr   ? c->ins->start
@@ -55,6 +60,7 @@ ast::StatementPtr TreeBuilder::Merge(P::MergeStatementContext* c) {
   node->source.push_back(Table(c->source));
   node->on = Expr(c->condition);
   for (auto* when : c->whens) node->whens.push_back(When(when));
+  node->returning = Returning(c->returning, &node->returning_names);
   return node;
 }
 

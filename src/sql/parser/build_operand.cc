@@ -228,17 +228,17 @@ std::unique_ptr<ast::FunctionCall> TreeBuilder::Call(ast::Names name, P::CallSuf
     node->within_group = true;
   }
   if (c->filter != nullptr) node->filter = Expr(c->filter);
-  if (c->over != nullptr) {
-    node->over = std::make_unique<ast::WindowSpec>();
-    if (c->over->spec != nullptr) {
-      *node->over = Window(c->over->spec);
-    } else {
-      node->over->reference = Word(c->over->name);
-      node->over->plain = true;
-      node->over->position = Pos(c->over);
-    }
-  }
+  node->over = Over(c->over);
   return node;
+}
+
+std::unique_ptr<ast::WindowSpec> TreeBuilder::Over(P::OverClauseContext* c) {
+  if (c == nullptr) return nullptr;
+  if (c->spec != nullptr) return std::make_unique<ast::WindowSpec>(Window(c->spec));
+  auto over = MakeNode<ast::WindowSpec>(Pos(c));
+  over->reference = Word(c->name);
+  over->plain = true;
+  return over;
 }
 
 ast::ExprPtr TreeBuilder::Subquery(P::SubqueryContext* c, ast::SubqueryExpr::Type type) {
@@ -251,6 +251,7 @@ ast::ExprPtr TreeBuilder::Subquery(P::SubqueryContext* c, ast::SubqueryExpr::Typ
 ast::ExprPtr TreeBuilder::Special(P::SpecialExprContext* c) {
   if (c->cases != nullptr) return Case(c->cases);
   if (c->value != nullptr) return SqlValue(c->value);
+  if (c->json != nullptr) return JsonCall(c->json);
   if (c->constType != nullptr) {
     auto node = MakeNode<ast::TypeCast>(Pos(c));
     node->operand = Constant(c->text);

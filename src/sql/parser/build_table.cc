@@ -65,6 +65,7 @@ ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persis
       node->columns.push_back(std::move(column));
     }
   }
+  MoveNotNullToColumns(node.get());
   return node;
 }
 
@@ -181,6 +182,8 @@ ast::Constraint TreeBuilder::ColumnConstraint(P::ColumnConstraintBodyContext* c)
       constraint.sequence = Sequence(c->sequence);
       if (c->check != nullptr) {
         constraint.expr = Expr(c->check);
+        constraint.is_virtual = c->stored == nullptr;
+        if (c->virtualWord != nullptr) Expect(c->virtualWord, "virtual");
         if (c->always == nullptr) {
           Fail(errors::SyntaxError("for a generated column, GENERATED ALWAYS must be specified",
                                    Pos(c)));
@@ -206,6 +209,9 @@ ast::Constraint TreeBuilder::TableConstraint(P::TableConstraintContext* c) {
     case P::K_CHECK:
       constraint.type = Type::kCheck;
       break;
+    case P::K_NOT:
+      constraint.columns = {Word(body->column)};
+      break;
     case P::K_UNIQUE:
       constraint.type = Type::kUnique;
       constraint.nulls_not_distinct = body->nulls != nullptr && body->nulls->neg != nullptr;
@@ -223,7 +229,31 @@ ast::Constraint TreeBuilder::TableConstraint(P::TableConstraintContext* c) {
       break;
   }
   for (auto* attribute : c->attributes) Attribute(attribute, &constraint);
+  if (constraint.type == Type::kNotNull && !c->attributes.empty()) {
+    Fail(errors::FeatureNotSupported("attributes of a NOT NULL constraint are not supported")
+             .At(Pos(c->attributes[0])));
+  }
   return constraint;
+}
+
+// The table constraint NOT NULL c means the same as that of the column.
+void TreeBuilder::MoveNotNullToColumns(ast::CreateTableStatement* table) {
+  for (ast::Constraint& constraint : std::exchange(table->constraints, {})) {
+    if (constraint.type != ast::Constraint::Type::kNotNull) {
+      table->constraints.push_back(std::move(constraint));
+      continue;
+    }
+    const std::string name = std::exchange(constraint.columns, {})[0];
+    auto column = std::ranges::find(table->columns, name, &ast::ColumnDef::name);
+    if (column == table->columns.end()) {
+      if (!table->partition_of.has_value()) {
+        return Fail(errors::UndefinedColumnOfRelation(name, table->name.name));
+      }
+      column = table->columns.emplace(column);
+      column->name = name;
+    }
+    column->constraints.push_back(std::move(constraint));
+  }
 }
 
 void TreeBuilder::Exclusion(P::TableConstraintBodyContext* c, ast::Constraint* constraint) {

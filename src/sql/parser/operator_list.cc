@@ -66,6 +66,7 @@ TailView ViewTail(P::ExprTailContext* c) {
   view.items = c->items;
   view.cast_type = c->castType;
   view.collation = c->collation;
+  view.json = c->json;
   view.has_term = c->term != nullptr;
   if (view.has_term) view.term = ViewTerm(c->term);
   view.level = LevelOf(c->op);

@@ -32,6 +32,7 @@ struct TailView {
   grammar::SqlParser::ExprListContext* items = nullptr;
   grammar::SqlParser::TypeNameContext* cast_type = nullptr;
   grammar::SqlParser::AnyNameContext* collation = nullptr;
+  grammar::SqlParser::JsonTestContext* json = nullptr;
   bool has_term = false;
   TermView term;
   precedence::Level level = precedence::kAny;

@@ -15,6 +15,7 @@
 #include "base/status_macros.h"
 #include "base/utf8.h"
 #include "sql/parser/antlr_tokens.h"
+#include "sql/parser/json_tokens.h"
 #include "sql/parser/keywords.h"
 #include "sql/parser/lexer.h"
 #include "sql/parser/parse_valid.h"
@@ -186,7 +187,8 @@ SqlResult<Context*> Machine::Parse(std::string_view sql, std::span<Lexeme> token
   // Where no query may stand, the parenthesis was a plain one, and where only a query may, it was
   // to open one: the error is inside.
   for (int i = 0; i < kParenthesisRetriesMax; ++i) {
-    if (!FlipParenthesis(tokens, strategy_->error_index())) break;
+    const size_t at = strategy_->error_index();
+    if (!FlipParenthesis(tokens, at) && !UnmarkWord(tokens, at)) break;
     if (Context* tree = TryBothModes<Context>(rule); tree != nullptr) return tree;
     furthest = std::max(furthest, strategy_->error_index());
   }

@@ -79,6 +79,7 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
     case Type::kDropDefault:
     case Type::kSetNotNull:
     case Type::kDropNotNull:
+    case Type::kSetExpression:
     case Type::kDropExpression:
     case Type::kAddIdentity:
     case Type::kDropIdentity:
@@ -117,6 +118,9 @@ void SqlPrinter::ColumnAction(const ast::AlterTableAction& action) {
     case Kind::kDropNotNull:
       out_ += " DROP NOT NULL";
       return;
+    case Kind::kSetExpression:
+      OptionalExpr(" SET EXPRESSION AS (", action.expr);
+      return Add(")");
     case Kind::kDropExpression:
       return Add(" DROP EXPRESSION", exists);
     case Kind::kDropIdentity:

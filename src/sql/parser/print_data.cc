@@ -11,9 +11,20 @@ void SqlPrinter::Target(const ast::TargetColumn& column) {
   for (const ast::Indirection::Step& step : column.steps) Step(step);
 }
 
-void SqlPrinter::Returning(const std::vector<ast::SelectItem>& items) {
+void SqlPrinter::Returning(const std::vector<ast::SelectItem>& items,
+                           const ast::ReturningNames& names) {
   if (items.empty()) return;
   out_ += " RETURNING ";
+  if (!names.old_row.empty()) {
+    out_ += "WITH (OLD AS ";
+    Identifier(names.old_row);
+    out_ += names.new_row.empty() ? ") " : ", ";
+  }
+  if (!names.new_row.empty()) {
+    out_ += names.old_row.empty() ? "WITH (NEW AS " : "NEW AS ";
+    Identifier(names.new_row);
+    out_ += ") ";
+  }
   Items(items);
 }
 
@@ -86,7 +97,7 @@ void SqlPrinter::Node(const ast::InsertStatement& n) {
   }
   Values(n);
   if (n.on_conflict.has_value()) Conflict(*n.on_conflict);
-  Returning(n.returning);
+  Returning(n.returning, n.returning_names);
 }
 
 void SqlPrinter::Node(const ast::UpdateStatement& n) {
@@ -97,7 +108,7 @@ void SqlPrinter::Node(const ast::UpdateStatement& n) {
   Set(n.set);
   Tables(" FROM ", n.from);
   OptionalExpr(" WHERE ", n.where);
-  Returning(n.returning);
+  Returning(n.returning, n.returning_names);
 }
 
 void SqlPrinter::Node(const ast::DeleteStatement& n) {
@@ -107,7 +118,7 @@ void SqlPrinter::Node(const ast::DeleteStatement& n) {
   Alias({n.alias, {}});
   Tables(" USING ", n.from);
   OptionalExpr(" WHERE ", n.where);
-  Returning(n.returning);
+  Returning(n.returning, n.returning_names);
 }
 
 void SqlPrinter::Action(const ast::MergeWhen& when) {
@@ -136,11 +147,13 @@ void SqlPrinter::Node(const ast::MergeStatement& n) {
   Tables(" USING ", n.source);
   OptionalExpr(" ON ", n.on);
   for (const ast::MergeWhen& when : n.whens) {
-    out_ += when.matched ? " WHEN MATCHED" : " WHEN NOT MATCHED";
+    out_ += when.matched && !when.by_source ? " WHEN MATCHED" : " WHEN NOT MATCHED";
+    AddIf(when.by_source, " BY SOURCE");
     OptionalExpr(" AND ", when.condition);
     out_ += " THEN ";
     Action(when);
   }
+  Returning(n.returning, n.returning_names);
 }
 
 void SqlPrinter::Option(const ast::Option& option, std::string_view equals) {

@@ -127,7 +127,7 @@ void SqlPrinter::Constraint(const ast::Constraint& constraint, bool of_column) {
     case Type::kGenerated:
       out_ += "GENERATED ALWAYS AS (";
       Expr(*constraint.expr);
-      out_ += ") STORED";
+      out_ += constraint.is_virtual ? ") VIRTUAL" : ") STORED";
       break;
     case Type::kExclude:
       Exclusion(constraint);
@@ -422,8 +422,9 @@ void SqlPrinter::Node(const ast::CreateSchemaStatement& n) {
 }
 
 void SqlPrinter::Node(const ast::CreateDatabaseStatement& n) {
-  out_ += "CREATE DATABASE ";
+  out_ += n.alters ? "ALTER DATABASE " : "CREATE DATABASE ";
   Identifier(n.name);
+  AddIf(n.alters, " WITH");
   for (const ast::Option& option : n.options) {
     out_ += ' ';
     if (option.name == "connection_limit") {

@@ -231,9 +231,11 @@ void SqlPrinter::Node(const ast::NotExpr& n) {
 }
 
 void SqlPrinter::Node(const ast::IsTest& n) {
-  static constexpr std::string_view kTests[] = {"NULL", "TRUE", "FALSE", "UNKNOWN"};
+  static constexpr std::string_view kTests[] = {"NULL", "TRUE",       "FALSE",       "UNKNOWN",
+                                                "JSON", "JSON ARRAY", "JSON OBJECT", "JSON SCALAR"};
   Expr(*n.operand, kIs + 1);
   Add(n.negated ? " IS NOT " : " IS ", kTests[static_cast<int>(n.test)]);
+  AddIf(n.unique_keys, " WITH UNIQUE KEYS");
 }
 
 void SqlPrinter::Node(const ast::IsDistinct& n) {
@@ -336,19 +338,25 @@ void SqlPrinter::Node(const ast::FunctionCall& n) {
   AddIf(n.distinct, "DISTINCT ");
   AddIf(n.star, "*");
   size_t at = 0;
-  Join(n.args, [&](const ast::FunctionCall::Argument& arg) {
+  const auto argument = [&](const ast::FunctionCall::Argument& arg) {
     AddIf(++at == n.args.size() && n.variadic, "VARIADIC ");
     if (!arg.name.empty()) {
       Identifier(arg.name);
       out_ += " => ";
     }
     Expr(*arg.value);
-  });
+  };
+  if (n.json != nullptr) {
+    JsonArguments(n);
+  } else {
+    Join(n.args, argument);
+  }
   if (n.within_group) out_ += ") WITHIN GROUP (";
   if (!n.order_by.empty()) {
     AddIf(!n.within_group, " ");
     OrderBy(n.order_by);
   }
+  if (n.json != nullptr) JsonClauses(*n.json, n.name.back());
   out_ += ')';
   if (n.filter != nullptr) {
     OptionalExpr(" FILTER (WHERE ", n.filter);

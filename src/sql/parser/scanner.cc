@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "SqlParser.h"
+#include "absl/strings/ascii.h"
 #include "base/utf8.h"
 #include "sql/parser/keywords.h"
 #include "sql/types/errors.h"
@@ -244,20 +245,56 @@ void Scanner::QuotedIdentifier(bool unicode) {
   result_.tokens.back().value = std::move(value);
 }
 
+// One underscore may stand before each digit but the first.
+void Scanner::SkipDigits() {
+  if (!IsDigit(Peek())) return;
+  while (IsDigit(Peek()) || (Peek() == '_' && IsDigit(Peek(1)))) ++at_;
+}
+
+// 0x1F, 0o17 and 0b11. The token has the decimal digits.
+void Scanner::PrefixedNumber(int base, std::string_view name) {
+  constexpr size_t kDigitsMax = 4096;
+  const auto value_of = [](char c) { return IsDigit(c) ? c - '0' : (c | 0x20) - 'a' + 10; };
+  const auto is_digit = [&](char c) { return absl::ascii_isxdigit(c) && value_of(c) < base; };
+  at_ += 2;
+  std::string digits;  // the lowest first
+  while (digits.size() < kDigitsMax && (is_digit(Peek()) || (Peek() == '_' && is_digit(Peek(1))))) {
+    if (Peek() == '_') ++at_;
+    int carry = value_of(text_[at_++]);
+    for (char& digit : digits) {
+      carry += (digit - '0') * base;
+      digit = static_cast<char>('0' + carry % 10);
+      carry /= 10;
+    }
+    for (; carry > 0 || digits.empty(); carry /= 10) digits += static_cast<char>('0' + carry % 10);
+  }
+  if (digits.size() >= kDigitsMax) return Fail(errors::ProgramLimitExceeded("integer is too long"));
+  if (IsIdentifierPart(Peek())) {
+    while (IsIdentifierPart(Peek())) ++at_;
+    return FailNear("trailing junk after numeric literal");
+  }
+  if (digits.empty()) return FailNear("invalid " + std::string(name) + " integer");
+  Emit(SqlParser::ICONST).value.assign(digits.rbegin(), digits.rend());
+}
+
 void Scanner::Number() {
+  const char prefix = Peek() == '0' ? absl::ascii_tolower(Peek(1)) : '\0';
+  if (prefix == 'x') return PrefixedNumber(16, "hexadecimal");
+  if (prefix == 'o') return PrefixedNumber(8, "octal");
+  if (prefix == 'b') return PrefixedNumber(2, "binary");
   bool integer = true;
-  while (IsDigit(Peek())) ++at_;
+  SkipDigits();
   if (Peek() == '.' && Peek(1) != '.') {
     integer = false;
     ++at_;
-    while (IsDigit(Peek())) ++at_;
+    SkipDigits();
   }
   if ((Peek() | 0x20) == 'e') {
     const size_t sign = Peek(1) == '+' || Peek(1) == '-' ? 1 : 0;
     if (IsDigit(Peek(1 + sign))) {
       integer = false;
       at_ += 1 + sign;
-      while (IsDigit(Peek())) ++at_;
+      SkipDigits();
     } else if (sign == 1) {
       at_ += 2;
       return FailNear("trailing junk after numeric literal");
@@ -267,7 +304,9 @@ void Scanner::Number() {
     while (IsIdentifierPart(Peek())) ++at_;
     return FailNear("trailing junk after numeric literal");
   }
-  Emit(integer ? SqlParser::ICONST : SqlParser::FCONST).value = text_.substr(begin_, at_ - begin_);
+  std::string& digits = Emit(integer ? SqlParser::ICONST : SqlParser::FCONST).value;
+  digits = text_.substr(begin_, at_ - begin_);
+  std::erase(digits, '_');
 }
 
 void Scanner::Operator() {

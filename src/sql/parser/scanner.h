@@ -72,6 +72,8 @@ class Scanner {
   void Word();
   void QuotedIdentifier(bool unicode);
   void Number();
+  void PrefixedNumber(int base, std::string_view name);
+  void SkipDigits();
   void Operator();
   void Dollar();
   void PlainString(int type, std::string_view unterminated);

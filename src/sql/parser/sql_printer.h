@@ -90,6 +90,13 @@ class SqlPrinter {
   void Window(const ast::WindowSpec& spec);
   void Bound(const ast::FrameBound& bound);
 
+  // --- SQL/JSON (print_json.cc) ---
+  void JsonArguments(const ast::FunctionCall& n);
+  void JsonClauses(const ast::JsonClauses& n, std::string_view function);
+  void JsonColumns(const std::vector<ast::JsonClauses>& columns);
+  void JsonFormat(ast::JsonFormat format);
+  void JsonBehavior(const ast::JsonBehavior& behavior, std::string_view event);
+
   // --- Queries (print_query.cc) ---
   void Node(const ast::TableName& n);
   void Node(const ast::SubqueryRef& n);
@@ -121,7 +128,7 @@ class SqlPrinter {
   void Values(const ast::InsertStatement& n);  // and the columns that they are for
   void Set(const std::vector<ast::Assignment>& set);
   void Conflict(const ast::OnConflict& conflict);
-  void Returning(const std::vector<ast::SelectItem>& items);
+  void Returning(const std::vector<ast::SelectItem>& items, const ast::ReturningNames& names);
   void Option(const ast::Option& option, std::string_view equals);
   void Options(std::string_view prefix, const std::vector<ast::Option>& options,
                std::string_view equals = " ");

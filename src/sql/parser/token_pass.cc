@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "SqlParser.h"
+#include "sql/parser/json_tokens.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -219,6 +220,7 @@ int TokenPass::Rename(int type) const {
     case P::K_WITH:
       return next == P::K_TIME || next == P::K_ORDINALITY ? P::WITH_LA : type;
     case P::AT_LA:
+      if (next == P::K_LOCAL && at_ > 0 && EndsOperand(tokens_.first(at_))) return type;
       return next == P::K_TIME && Next(2) == P::K_ZONE ? type : P::IDENT;
     case P::MERGE_INTO:
       return next == P::K_INTO ? type : P::IDENT;
@@ -310,6 +312,7 @@ size_t EndOfStatement(std::span<const Lexeme> tokens) {
 }
 
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens) {
+  MarkJsonTokens(tokens);
   return TokenPass(tokens).Run();
 }
 

@@ -131,6 +131,7 @@ class TreeBuilder {
   std::vector<ast::SortItem> OrderBy(P::OrderByContext* c);
   ast::SortItem Sort(P::SortItemContext* c);
   ast::WindowSpec Window(P::WindowSpecContext* c);
+  std::unique_ptr<ast::WindowSpec> Over(P::OverClauseContext* c);
   ast::WindowFrame Frame(P::FrameClauseContext* c);
   ast::FrameBound Bound(P::FrameBoundContext* c);
 
@@ -139,6 +140,21 @@ class TreeBuilder {
   ast::TypeName KeywordType(P::KeywordTypeContext* c);
   std::vector<int> Modifiers(P::ExprListContext* c);
   void IntervalFields(P::IntervalFieldsContext* c, ast::TypeName* type);
+
+  // --- SQL/JSON (build_json.cc) ---
+  ast::ExprPtr JsonCall(P::JsonCallContext* c);
+  ast::ExprPtr JsonArrayQuery(P::JsonCallContext* c);
+  ast::TableRefPtr JsonTable(P::JsonTableContext* c);
+  std::vector<ast::JsonClauses> JsonColumns(P::JsonColumnsContext* c);
+  void JsonTest(P::JsonTestContext* c, ast::IsTest* test);
+  ast::FunctionCall::Argument JsonArgument(P::JsonValueContext* c);
+  ast::JsonFormat JsonFormat(P::JsonFormatContext* c);
+  void JsonPassing(P::JsonPassingContext* c, ast::JsonClauses* out);
+  ast::JsonBehavior JsonBehavior(P::JsonBehaviorContext* c);
+  // `allowed` has a letter for each clause that may stand here, in their order.
+  void JsonClauses(const std::vector<P::JsonClauseContext*>& clauses, std::string_view allowed,
+                   ast::JsonClauses* out);
+  void JsonClause(P::JsonClauseContext* c, ast::JsonClauses* out);
 
   // --- Queries (build_query.cc, build_from.cc) ---
   ast::QueryPtr Query(P::QueryContext* c);
@@ -160,6 +176,7 @@ class TreeBuilder {
   ast::TableRefPtr JoinTables(ast::TableRefPtr left, P::JoinTailContext* c);
   ast::TableRefPtr Primary(P::TablePrimaryContext* c);
   ast::TableRefPtr Aliased(P::TablePrimaryContext* c);
+  std::string NewSubqueryName();
   void CheckClauses(P::QueryExprContext* c);
   ast::TableRefPtr Source(P::TableSourceContext* c, bool lateral);
   ast::FunctionRef::Member TableFunction(P::TableFunctionContext* c);
@@ -179,7 +196,7 @@ class TreeBuilder {
   ast::TargetColumn Target(P::TargetColumnContext* c);
   ast::Assignment Assign(P::AssignmentContext* c);
   ast::ExprPtr Where(P::WhereOrCurrentContext* c);
-  std::vector<ast::SelectItem> Returning(P::ReturningListContext* c);
+  std::vector<ast::SelectItem> Returning(P::ReturningListContext* c, ast::ReturningNames* names);
   ast::Option OldCopyOption(P::CopyOptionContext* c);
 
   // --- MERGE (build_merge.cc) ---
@@ -199,6 +216,7 @@ class TreeBuilder {
                          ast::ColumnDef* column);
   ast::Constraint ColumnConstraint(P::ColumnConstraintBodyContext* c);
   ast::Constraint TableConstraint(P::TableConstraintContext* c);
+  void MoveNotNullToColumns(ast::CreateTableStatement* table);
   void Exclusion(P::TableConstraintBodyContext* c, ast::Constraint* constraint);
   void Attribute(P::ConstraintAttributeContext* c, ast::ConstraintAttributes* attributes);
   void Attribute(P::TableConstraintAttributeContext* c, ast::Constraint* constraint);
@@ -211,7 +229,8 @@ class TreeBuilder {
   ast::StatementPtr CreateIndex(P::CreateIndexContext* c, bool unique);
   ast::StatementPtr CreateView(P::CreateObjectContext* c);
   ast::StatementPtr CreateMaterialized(P::CreateMaterializedViewContext* c);
-  ast::StatementPtr CreateDatabase(P::CreateObjectContext* c);
+  ast::StatementPtr Database(P::ColIdContext* name,
+                             const std::vector<P::DatabaseOptionContext*>& options, bool alters);
   ast::StatementPtr CreateRole(P::CreateObjectContext* c);
   ast::StatementPtr CreateDomain(P::CreateObjectContext* c);
   ast::StatementPtr CreateCollation(P::CreateCollationContext* c);
@@ -340,6 +359,7 @@ class TreeBuilder {
   std::optional<SqlError> error_;
   size_t depth_ = 0;
   int parameter_count_ = 0;
+  int unnamed_subqueries_ = 0;
 };
 
 // A new node with its position.

@@ -51,6 +51,21 @@ constexpr Clause kClauses[] = {
     {"alter", "sequence", {"set", "unlogged"}, "ALTER SEQUENCE SET UNLOGGED"},
     {"comment", "on", {"on", "domain"}, "COMMENT ON CONSTRAINT of a domain"},
     {"", "", {"on", "large", "object"}, "a privilege on a large object"},
+    {"", "", {"without", "overlaps"}, "WITHOUT OVERLAPS"},
+    {"create", "", {"not", "enforced"}, "NOT ENFORCED"},
+    {"alter", "", {"not", "enforced"}, "NOT ENFORCED"},
+    {"create", "", {"enforced"}, "ENFORCED"},
+    {"alter", "", {"enforced"}, "ENFORCED"},
+    {"alter", "table", {"set", "access", "method"}, "ALTER TABLE SET ACCESS METHOD"},
+    {"alter", "domain", {"add", "not", "null"}, "ALTER DOMAIN ADD NOT NULL"},
+    {"vacuum", "", {"only"}, "VACUUM ONLY"},
+    {"analyze", "", {"only"}, "ANALYZE ONLY"},
+    {"grant", "", {"with", "inherit"}, "WITH INHERIT in a grant of a role"},
+    {"grant", "", {"with", "set"}, "WITH SET in a grant of a role"},
+    {"grant", "", {"with", "admin", "true"}, "WITH ADMIN TRUE in a grant of a role"},
+    {"grant", "", {"with", "admin", "false"}, "WITH ADMIN FALSE in a grant of a role"},
+    {"revoke", "inherit", {"option", "for"}, "REVOKE INHERIT OPTION"},
+    {"revoke", "set", {"option", "for"}, "REVOKE SET OPTION"},
     {"", "", {"collation", "for"}, "COLLATION FOR"},
     {"", "", {"is", "normalized"}, "IS NORMALIZED"},
     {"", "", {"not", "normalized"}, "IS NORMALIZED"},
@@ -109,6 +124,7 @@ class Finder {
   std::optional<std::string> FindClause() const {
     if (IsPartlySupported()) return UpperCase(Word(0)) + " " + UpperCase(Word(ObjectAt()));
     if (IsTypedTable()) return "a typed table (OF type)";
+    if (HasPeriodKey()) return "a foreign key with PERIOD";
     for (const Clause& clause : kClauses) {
       if (!clause.verb.empty() && Word(0) != clause.verb) continue;
       if (!clause.object.empty() && Word(1) != clause.object) continue;
@@ -159,6 +175,14 @@ class Finder {
     return false;
   }
 
+  // FOREIGN KEY (a, PERIOD b) REFERENCES.
+  bool HasPeriodKey() const {
+    for (size_t at = 1; at < tokens_.size(); ++at) {
+      if (Word(at) == "period" && Word(at + 3) == "references") return true;
+    }
+    return false;
+  }
+
   // a and b(c) of "IF EXISTS a, b(c)" where the words at `index` say so.
   std::vector<std::string> NamesIfExist(size_t index) const {
     if (Word(index) != "if" || Word(index + 1) != "exists") return {};
@@ -194,7 +218,8 @@ class Finder {
       return Word(at + 1) != "enum" && tokens_[at + 1].type != P::LPAREN;
     }
     if (verb != "alter" || object != "database") return false;
-    constexpr std::string_view kKnown[] = {"", "rename", "owner", "set", "reset"};
+    constexpr std::string_view kKnown[] = {"",      "rename", "owner",       "set",
+                                           "reset", "with",   "is_template", "allow_connections"};
     return !Contains(kKnown, Word(at + 2));
   }
 

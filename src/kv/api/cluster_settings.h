@@ -122,11 +122,20 @@ inline constexpr ClusterSetting kSlotRetention = {
     .highest = 2'592'000'000,
     .description = "How far a replication slot may lag before it is marked as lost."};
 
+inline constexpr ClusterSetting kPostgresVersion = {
+    .index = 10,
+    .name = "steno.postgres_version",
+    .unit = "",
+    .default_value = 15,
+    .lowest = 15,
+    .highest = 18,
+    .description = "The major version of PostgreSQL that new sessions report."};
+
 inline constexpr std::array kClusterSettings = {
-    &kGcTtl,        &kLogMinDuration, &kRangeMaxSize,
-    &kFormat,       &kReplaceAfter,   &kMergeAfter,
-    &kSnapshotRate, &kAuditInterval,  &kClosedTimestampLag,
-    &kSlotRetention};
+    &kGcTtl,         &kLogMinDuration, &kRangeMaxSize,
+    &kFormat,        &kReplaceAfter,   &kMergeAfter,
+    &kSnapshotRate,  &kAuditInterval,  &kClosedTimestampLag,
+    &kSlotRetention, &kPostgresVersion};
 
 class ClusterSettings {
  public:

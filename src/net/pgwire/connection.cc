@@ -40,7 +40,15 @@ SqlError AdminShutdown() {
   return Make(sqlstate::kAdminShutdown, "terminating connection due to administrator command");
 }
 
-SqlError IdleTooLong(sql::TransactionStatus status) {
+SqlError TransactionTooLong() {
+  return Make("25P04", "terminating connection due to transaction timeout");
+}
+
+SqlError IdleTooLong(const sql::Session& session) {
+  const sql::TransactionStatus status = session.status();
+  if (status != sql::TransactionStatus::kIdle && session.transaction_timed_out()) {
+    return TransactionTooLong();
+  }
   return status == sql::TransactionStatus::kIdle
              ? Make("57P05", "terminating connection due to idle-session timeout")
              : Make("25P03", "terminating connection due to idle-in-transaction timeout");
@@ -119,6 +127,7 @@ Task<void> Connection::Serve() {
   Received received;
   while (!channel_.broken()) {
     if (terminated_.load()) co_return Fatal(AdminShutdown());
+    if (cut_short_) co_return Fatal(TransactionTooLong());
     if (!channel_.TryNext(&received) && !co_await WaitForMessage(&received)) co_return;
     const bool skipped = skip_to_sync_;
     was_ready_ = std::exchange(ready_, false);
@@ -151,7 +160,7 @@ Task<bool> Connection::WaitForMessage(Received* received) {
     activity_.fetch_add(1);
     if (!open) {
       if (watch.Stop()) {
-        Fatal(IdleTooLong(serving_->status()));
+        Fatal(IdleTooLong(*serving_));
       } else if (draining_.load()) {
         Fatal(AdminShutdown());
       }
@@ -162,7 +171,7 @@ Task<bool> Connection::WaitForMessage(Received* received) {
     busy_since_ns_ = counters_.clock->MonotonicNs();
     co_return true;
   }
-  Fatal(IdleTooLong(serving_->status()));
+  Fatal(IdleTooLong(*serving_));
   co_return false;
 }
 
@@ -377,8 +386,9 @@ bool Connection::TellNotifications() {
 // What TerminateByAdmin has ended fails as cancelled, or for want of its client's data. Other
 // errors, such as that of a commit whose outcome is not known, are the client's to know.
 void Connection::Fail(const SqlError& error) {
-  cut_short_ = terminated_.load() && (error.sqlstate == sqlstate::kQueryCanceled ||
-                                      error.sqlstate == sqlstate::kConnectionFailure);
+  const bool canceled = error.sqlstate == sqlstate::kQueryCanceled;
+  cut_short_ = terminated_.load() ? canceled || error.sqlstate == sqlstate::kConnectionFailure
+                                  : canceled && serving_->transaction_timed_out();
   if (cut_short_) return;
   counters_.errors->Increment();
   const std::string_view code = error.sqlstate;

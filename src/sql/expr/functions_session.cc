@@ -25,9 +25,9 @@ using enum TypeId;
 constexpr Volatility kSessionStable = Volatility::kStable;
 
 // Drivers read the version out of this text, so it begins as PostgreSQL's does.
-Datum Version(CallFrame&) {
-  return Datum::String("PostgreSQL 15.15 (Steno " STENO_VERSION
-                       ") on x86_64-linux, compiled by clang, 64-bit");
+Datum Version(CallFrame& f) {
+  return Datum::String("PostgreSQL " + f.context.session->setting("server_version").value_or("") +
+                       " (Steno " STENO_VERSION ") on x86_64-linux, compiled by clang, 64-bit");
 }
 Datum CurrentDatabase(CallFrame& f) {
   return Datum::String(f.context.session->database());

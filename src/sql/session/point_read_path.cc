@@ -143,7 +143,7 @@ Task<bool> PointReadPath::FetchRow() {
   read_.fetched_by = statement->quick;
   state_.interrupt().Arm();
   state_.activity().Begin(statement->source, read_.asked_micros);
-  state_.deadline().Start(state_.settings().timeouts().statement_ms);
+  state_.StartDeadline();
   const auto value = std::make_shared<std::string>();
   bool abandoned = false;
   const kv::KvResult<std::optional<bool>> found = co_await RaceInterrupt<std::optional<bool>>(

@@ -121,6 +121,9 @@ class Session {
   virtual TransactionStatus status() const = 0;
   // How long the client may be silent after ReadyForQuery before it is disconnected; 0: for ever.
   virtual int64_t idle_timeout_ms() const = 0;
+  // Whether transaction_timeout has ended the wait or the statement that has just timed out. The
+  // client is then disconnected.
+  virtual bool transaction_timed_out() const { return false; }
 
   // The reported settings (application_name, TimeZone, ...) that have changed since the last call,
   // or since the session was opened: ParameterStatus messages, to go before ReadyForQuery.

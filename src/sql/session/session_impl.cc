@@ -171,7 +171,7 @@ Task<SqlStatus> SessionImpl::Parse(std::string name, std::string sql,
   state_.interrupt().Arm();
   const auto source = std::make_shared<const std::string>(std::move(sql));
   const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
-  state_.deadline().Start(state_.settings().timeouts().statement_ms);
+  state_.StartDeadline();
   SqlStatus status = co_await Prepare(name, source, std::move(parameter_types));
   if (!status.has_value()) {
     if (name.empty()) statements_.Erase(name);
@@ -370,7 +370,7 @@ void SessionImpl::ClosePortal(const std::string& portal) {
 // --- Both protocols ---
 
 void SessionImpl::StartStatementTimeout() {
-  state_.deadline().Start(state_.settings().timeouts().statement_ms);
+  state_.StartDeadline();
   const Interrupt::Reason reason = point_reads_.TakeInterrupt();
   if (reason != Interrupt::Reason::kNone) state_.interrupt().Repeat(reason);
 }
@@ -398,8 +398,12 @@ void SessionImpl::FailTransaction() {
 
 int64_t SessionImpl::idle_timeout_ms() const {
   const Timeouts& timeouts = state_.settings().timeouts();
-  return status() == TransactionStatus::kIdle ? timeouts.idle_session_ms
-                                              : timeouts.idle_in_transaction_session_ms;
+  if (status() == TransactionStatus::kIdle) return timeouts.idle_session_ms;
+  return state_.WithinTransactionTimeout(timeouts.idle_in_transaction_session_ms);
+}
+
+bool SessionImpl::transaction_timed_out() const {
+  return state_.TransactionTimedOut();
 }
 
 TransactionStatus SessionImpl::status() const {

@@ -58,6 +58,7 @@ class SessionImpl final : public Session {
   void FailTransaction() override;
   TransactionStatus status() const override;
   int64_t idle_timeout_ms() const override;
+  bool transaction_timed_out() const override;
   std::vector<std::pair<std::string, std::string>> TakeChangedSettings() override;
   std::vector<Notification> TakeNotifications() override {
     return state_.coordination().TakeNotifications();

@@ -34,7 +34,8 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "statement_timeout",
                                                    "TimeZone",
                                                    "transaction_isolation",
-                                                   "transaction_read_only"};
+                                                   "transaction_read_only",
+                                                   "transaction_timeout"};
 
 // Features that Steno does not have, so that "off" and 0 are what it does.
 constexpr std::string_view kAbsentFeatures[] = {"enable_async_append",

@@ -46,7 +46,7 @@ SqlError Invalid(std::string_view name, std::string_view value) {
 }
 
 bool IsOfTransaction(std::string_view name) {
-  return name.starts_with("transaction_");
+  return name.starts_with("transaction_") && name != "transaction_timeout";
 }
 
 SqlResult<std::string> CheckEncoding(std::string_view value) {
@@ -159,12 +159,18 @@ bool IsIdentity(std::string_view name) {
 int64_t* TimeoutOf(std::string_view name, Timeouts* timeouts) {
   if (name == "statement_timeout") return &timeouts->statement_ms;
   if (name == "lock_timeout") return &timeouts->lock_ms;
+  if (name == "transaction_timeout") return &timeouts->transaction_ms;
   if (name == "idle_session_timeout") return &timeouts->idle_session_ms;
   if (name == "idle_in_transaction_session_timeout") {
     return &timeouts->idle_in_transaction_session_ms;
   }
   return nullptr;
 }
+
+// The minor release that is reported for each major version from 15 on.
+constexpr int kMinorVersions[] = {15, 11, 7, 1};
+static_assert(std::ssize(kMinorVersions) ==
+              kv::kPostgresVersion.highest - kv::kPostgresVersion.lowest + 1);
 
 SqlStatus CheckChangeable(const SettingDefinition& setting) {
   using Context = SettingDefinition::Context;
@@ -201,6 +207,11 @@ Settings::Settings(std::string user, const kv::ClusterSettings* cluster)
   startup_["session_authorization"] = login_name_;
   roles_[login_name_] = {};
   for (const char* name : {"TimeZone", "role"}) Apply(name);
+  // Clients choose their queries by the version once, so a session keeps the one that it began with.
+  if (cluster != nullptr) {
+    SetInitial(std::string(kv::kPostgresVersion.name),
+               std::to_string(cluster->Get(kv::kPostgresVersion)));
+  }
 }
 
 void Settings::SetLogin(Role login, FindRole find) {
@@ -469,6 +480,12 @@ void Settings::Apply(const std::string& name) {
     const SettingDefinition* const setting = FindSettingDefinition(name);
     const bool is_own = value != &setting->default_value;
     own_log_min_duration_ms_ = is_own ? std::optional(std::atoll(value->c_str())) : std::nullopt;
+  } else if (name == kv::kPostgresVersion.name) {
+    const int major = std::atoi(value->c_str());
+    const int minor = kMinorVersions[major - kv::kPostgresVersion.lowest];
+    startup_["server_version"] = fmt::format("{}.{}", major, minor);
+    startup_["server_version_num"] = std::to_string(major * 10000 + minor);
+    reported_changed_ = true;
   } else if (name == "session_replication_role") {
     replica_ = *value == "replica";
   } else if (name == "steno.max_staleness") {

@@ -35,6 +35,7 @@ struct Timeouts {
   int64_t lock_ms = 0;
   int64_t idle_in_transaction_session_ms = 0;
   int64_t idle_session_ms = 0;
+  int64_t transaction_ms = 0;
 };
 
 class Settings {

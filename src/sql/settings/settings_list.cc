@@ -306,6 +306,7 @@ stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
 steno.fence|string||user||||
 steno.listen_from|string||user||||
 steno.max_staleness|integer|ms|user|0|0|86400000|
+steno.postgres_version|integer||user|15|15|18|
 steno.pushdown|enum||user|auto|||off,auto,on
 steno.strict|bool||user|off|||
 superuser_reserved_connections|integer||postmaster|3|0|262143|

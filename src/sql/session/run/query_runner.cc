@@ -124,7 +124,8 @@ bool IsUpdateOnly(const PlannedStatement& plan) {
 bool ArePatient(const Timeouts& timeouts) {
   constexpr int64_t kTimeoutMsMin = 2000;
   const auto is_long = [](int64_t ms) { return ms == 0 || ms >= kTimeoutMsMin; };
-  return is_long(timeouts.statement_ms) && is_long(timeouts.lock_ms);
+  return is_long(timeouts.statement_ms) && is_long(timeouts.lock_ms) &&
+         timeouts.transaction_ms == 0;
 }
 
 // Any other error would tell the client that nothing was written.

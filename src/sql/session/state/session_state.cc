@@ -122,6 +122,32 @@ SessionState::~SessionState() {
   services_.activities->Remove(options_.process_id);
 }
 
+int64_t SessionState::TransactionEnd() const {
+  const int64_t timeout_ms = settings_.timeouts().transaction_ms;
+  if (timeout_ms == 0) return 0;
+  return (txn_.state() == Transaction::State::kIdle ? Now() : txn_.start_micros()) +
+         timeout_ms * 1000;
+}
+
+void SessionState::StartDeadline() {
+  last_transaction_end_ = TransactionEnd();
+  deadline_.Start(WithinTransactionTimeout(settings_.timeouts().statement_ms));
+}
+
+int64_t SessionState::WithinTransactionTimeout(int64_t limit_ms) const {
+  const int64_t end = TransactionEnd();
+  if (end == 0) return limit_ms;
+  const int64_t left_ms = std::max<int64_t>(end - Now(), 0) / 1000 + 1;
+  return limit_ms == 0 ? left_ms : std::min(limit_ms, left_ms);
+}
+
+bool SessionState::TransactionTimedOut() const {
+  // A failed statement may have ended its transaction, and undone a SET LOCAL of the timeout.
+  const bool open = txn_.state() == Transaction::State::kExplicit;
+  const int64_t end = open ? TransactionEnd() : last_transaction_end_;
+  return end != 0 && Now() >= end;
+}
+
 int64_t SessionState::Now() const {
   return services_.db->Now().wall_us() - kPostgresEpochUs;
 }

@@ -50,6 +50,11 @@ class SessionState {
   Interrupt& interrupt() { return *interrupt_; }
   // statement_timeout. A retry does not restart it.
   Deadline& deadline() { return deadline_; }
+  // Starts it for a statement, by statement_timeout and transaction_timeout.
+  void StartDeadline();
+  // Returns the limit, or what is left of transaction_timeout if that is less. 0 is no limit.
+  int64_t WithinTransactionTimeout(int64_t limit_ms) const;
+  bool TransactionTimedOut() const;
   Settings& settings() { return settings_; }
   const Settings& settings() const { return settings_; }
   SessionTypes& types() { return types_; }
@@ -108,6 +113,9 @@ class SessionState {
   SqlError ErrorForClient(SqlError error) const;
 
  private:
+  // When transaction_timeout ends the transaction, or one that begins now; 0: never.
+  int64_t TransactionEnd() const;
+
   SqlStatus CheckTransactionSetting(std::string_view name, std::string_view value) const;
   void NoteLockWait(bool waits);
 
@@ -118,6 +126,7 @@ class SessionState {
   const std::shared_ptr<Interrupt> interrupt_;
   Deadline deadline_;
   Deadline lock_deadline_;
+  int64_t last_transaction_end_ = 0;  // TransactionEnd() when the last statement began
   Settings settings_;
   SessionTypes types_;
   TemporaryStore temporary_;

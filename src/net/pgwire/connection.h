@@ -210,7 +210,7 @@ class Connection {
 
   sql::QuickAnswer answer_;  // kept for its memory
   bool skip_to_sync_ = false;
-  bool cut_short_ = false;  // by TerminateByAdmin, which is all that its client is told
+  bool cut_short_ = false;  // by TerminateByAdmin or transaction_timeout, which Serve reports
   bool ready_ = true;       // ReadyForQuery is the last that the client was told
   bool was_ready_ = true;   // before the message that is being dispatched
   const ResultFormats text_formats_;

@@ -89,6 +89,7 @@ struct BindContext {
   bool calls_procedure = false;        // the next call that is bound is CALL's
   bool may_inline = true;              // the bodies of SQL functions
   std::vector<SubqueryPlace> places;   // the innermost one last
+  ColumnId merge_action = -1;          // set within RETURNING of a MERGE
   // What is bound is to be stored: functions that users made are called, not inlined, and printed
   // by their ids.
   bool stored = false;

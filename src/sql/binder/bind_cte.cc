@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "sql/binder/change_binder.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
 #include "sql/parser/table_names.h"
@@ -61,7 +62,7 @@ const Scope& Below() {
   return *scope;
 }
 
-// INSERT, UPDATE or DELETE in WITH; without RETURNING it has no columns.
+// A change in WITH; without RETURNING it has no columns.
 SqlResult<BoundQuery> BindChange(BindContext* context, QueryBinder* queries,
                                  const ast::Statement& statement) {
   const auto bind = [&](const auto& change, auto* binder) -> SqlResult<BoundQuery> {
@@ -77,6 +78,9 @@ SqlResult<BoundQuery> BindChange(BindContext* context, QueryBinder* queries,
       return bind(ast::As<ast::InsertStatement>(statement), &BindInsert);
     case ast::StatementKind::kUpdate:
       return bind(ast::As<ast::UpdateStatement>(statement), &BindUpdate);
+    case ast::StatementKind::kMerge:
+      RETURN_IF_ERROR(CheckNewSyntax(context->view, "MERGE in WITH"));
+      return bind(ast::As<ast::MergeStatement>(statement), &BindMerge);
     default:
       return bind(ast::As<ast::DeleteStatement>(statement), &BindDelete);
   }
@@ -140,10 +144,6 @@ SqlResult<size_t> QueryBinder::PushWith(const std::optional<ast::WithClause>& wi
   if (!with.has_value()) return 0;
   std::set<std::string_view> names;
   for (const ast::CommonTableExpr& definition : with->ctes) {
-    if (definition.statement->kind == ast::StatementKind::kMerge) {
-      return errors::FeatureNotSupported("MERGE not supported in WITH query")
-          .At(definition.position);
-    }
     if (Changes(definition) && parent != nullptr) {
       return errors::FeatureNotSupported(
                  "WITH clause containing a data-modifying statement must be at the top level")

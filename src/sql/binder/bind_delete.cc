@@ -20,9 +20,12 @@ SqlResult<BoundChange> BindDelete(BindContext* context, QueryBinder* queries,
   ASSIGN_OR_RETURN(node->rules, IndexRulesOf(*node->table, context->view));
   ASSIGN_OR_RETURN(node->foreign_keys,
                    ForeignKeysOf(context->view, node->table, {.deletes = true}));
+  RETURN_IF_ERROR(target.AddRowVersions(context, statement.returning, statement.returning_names,
+                                        {node->old_columns, {}}, &from.scope));
   BoundChange out;
   RETURN_IF_ERROR(BindReturning(context, queries, statement.returning, from.scope, &node->returning,
                                 node.get(), &out));
+  target.ResolveComputed(&node->returning);
   if (!target.IsRead(*context)) {
     RETURN_IF_ERROR(target.DropReadPolicies(context, 'd', from.plan.get()));
   }

@@ -287,6 +287,9 @@ SqlResult<BoundFrom> QueryBinder::BindSubqueryRef(const ast::SubqueryRef& ref, c
   around.set_unseen(lateral);
   ASSIGN_OR_RETURN(BoundQuery query,
                    BindQuery(*ref.query, ref.lateral ? lateral : &around, std::move(options)));
+  if (ref.one_column && query.names.size() != 1) {
+    return errors::SyntaxError("subquery must return only one column", ref.position);
+  }
   return Derived(std::move(query), ref.alias.name, ref.alias.columns, ref.position);
 }
 

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/binder/bind_json.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
@@ -103,6 +104,7 @@ class FromCalls {
       return AddPopulated(ast::As<ast::FunctionCall>(member), name, std::move(columns));
     }
     ASSIGN_OR_RETURN(ExprPtr call, binder_.BindTyped(member));
+    if (IsJsonTable(member)) columns = ColumnsOfJsonTable(*pending_.sets.back().call);
     return Add(std::move(call), name, std::move(columns));
   }
 

@@ -40,13 +40,18 @@ class InsertBinder {
     BoundChange out;
     Scope scope;
     target_.AddToScope(&context_, node_->row_columns, &scope);
+    ChangeTarget::RowVersions versions{{}, node_->row_columns};
     if (statement_.on_conflict.has_value() && statement_.on_conflict->update) {
       const ColumnId updated =
           context_.columns.Add({.name = "updated", .table = {}, .type = Type{TypeId::kBool}});
-      // Behind the row: whether it was there before.
+      // Behind the row: whether it was there before, and as what.
       node_->row_columns.push_back(updated);
       scope.SetUpdated(updated);
+      versions.old_row = AddRowColumns(&context_, *table_, node_->alias);
+      std::ranges::copy(versions.old_row, std::back_inserter(node_->row_columns));
     }
+    RETURN_IF_ERROR(target_.AddRowVersions(&context_, statement_.returning,
+                                           statement_.returning_names, versions, &scope));
     RETURN_IF_ERROR(BindReturning(&context_, &queries_, statement_.returning, scope,
                                   &node_->returning, node_.get(), &out));
     target_.ResolveComputed(&node_->returning);

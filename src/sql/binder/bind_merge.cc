@@ -8,6 +8,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/foreign_keys.h"
+#include "sql/binder/new_syntax.h"
 
 namespace steno::sql {
 namespace {
@@ -35,13 +36,17 @@ class MergeBinder {
     ForEachExpr(*node_, [&](ExprPtr& e) { exprs.push_back(e); });
     RETURN_IF_ERROR(queries_.Attach(&pending_, &input, exprs));
     ASSIGN_OR_RETURN(node_->rules, RulesOf(target_, context_.view));
+    BoundChange out;
+    if (!statement_.returning.empty()) RETURN_IF_ERROR(BindReturned(&out));
     for (const char rows : AskedRows()) {
-      RETURN_IF_ERROR(AddPolicyChecks(&context_, target_.user, rows, /*reads=*/rows == 'w', *table,
-                                      &node_->rules.checks));
+      const bool reads = rows == 'w' || (rows == 'a' && out.has_returning);
+      RETURN_IF_ERROR(
+          AddPolicyChecks(&context_, target_.user, rows, reads, *table, &node_->rules.checks));
     }
     ASSIGN_OR_RETURN(node_->foreign_keys, ForeignKeysOf(context_.view, table, change_));
     node_->inputs.push_back(std::move(input));
-    return BoundChange{.root = std::move(node_), .names = {}};
+    out.root = std::move(node_);
+    return out;
   }
 
  private:
@@ -65,13 +70,13 @@ class MergeBinder {
 
   // Behind a WHEN without a condition no other of its kind is ever asked.
   SqlStatus CheckOrder() const {
-    bool ended[2] = {false, false};
+    std::set<std::pair<bool, bool>> ended;
     for (const ast::MergeWhen& when : statement_.whens) {
-      if (ended[when.matched ? 1 : 0]) {
+      if (ended.contains({when.matched, when.by_source})) {
         return errors::SyntaxError(
             "unreachable WHEN clause specified after unconditional WHEN clause", 0);
       }
-      ended[when.matched ? 1 : 0] = when.condition == nullptr;
+      if (when.condition == nullptr) ended.emplace(when.matched, when.by_source);
     }
     return {};
   }
@@ -97,18 +102,63 @@ class MergeBinder {
     }
     const bool adds = std::ranges::any_of(statement_.whens,
                                           [](const ast::MergeWhen& when) { return !when.matched; });
-    return CombineSides(adds ? JoinType::kLeft : JoinType::kInner, std::move(source.plan),
-                        std::move(target_.from.plan), std::move(condition), statement_.position);
+    JoinType type = adds ? JoinType::kLeft : JoinType::kInner;
+    if (std::ranges::any_of(statement_.whens, &ast::MergeWhen::by_source)) {
+      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "NOT MATCHED BY SOURCE"));
+      type = adds ? JoinType::kFull : JoinType::kRight;
+      source.plan = WithPresence(std::move(source.plan));
+    }
+    return CombineSides(type, std::move(source.plan), std::move(target_.from.plan),
+                        std::move(condition), statement_.position);
+  }
+
+  LogicalPtr WithPresence(LogicalPtr source) {
+    auto project = std::make_unique<LogicalProject>();
+    project->columns = source->columns;
+    for (const ColumnId id : source->columns) project->exprs.push_back(context_.columns.Ref(id));
+    has_source_ =
+        context_.columns.Add({.name = "present", .table = {}, .type = Type{TypeId::kBool}});
+    project->columns.push_back(has_source_);
+    project->exprs.push_back(MakeBool(true));
+    project->inputs.push_back(std::move(source));
+    return project;
+  }
+
+  SqlStatus BindReturned(BoundChange* out) {
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "RETURNING of MERGE"));
+    std::vector<ColumnId>& ids = node_->row_columns;
+    ids = AddRowColumns(&context_, *node_->table, node_->alias);
+    const ChangeTarget::RowVersions versions{node_->old_columns,
+                                             AddRowColumns(&context_, *node_->table, node_->alias)};
+    Scope scope;
+    RETURN_IF_ERROR(scope.Append(source_));
+    target_.AddToScope(&context_, ids, &scope);
+    RETURN_IF_ERROR(target_.AddRowVersions(&context_, statement_.returning,
+                                           statement_.returning_names, versions, &scope));
+    ids.insert(ids.end(), versions.new_row.begin(), versions.new_row.end());
+    ids.push_back(
+        context_.columns.Add({.name = "merge_action", .table = {}, .type = Type{TypeId::kText}}));
+    context_.merge_action = ids.back();
+    const SqlStatus bound = BindReturning(&context_, &queries_, statement_.returning, scope,
+                                          &node_->returning, node_.get(), out);
+    context_.merge_action = -1;
+    out->has_returning = true;
+    return bound;
   }
 
   SqlStatus BindWhen(const ast::MergeWhen& when) {
-    const Scope& scope = when.matched ? both_ : source_;
+    const Scope& scope = when.by_source ? unseen_ : when.matched ? both_ : source_;
     LogicalMerge::When out;
     out.matched = when.matched;
     if (when.condition != nullptr) {
       ExprBinder binder(&context_, &scope, &queries_, &pending_,
                         {.construct = "MERGE WHEN conditions"});
       ASSIGN_OR_RETURN(out.condition, binder.BindBool(*when.condition, "WHEN"));
+    }
+    if (when.matched && has_source_ >= 0) {
+      ExprList conditions = {MakeIsNull(context_.columns.Ref(has_source_), !when.by_source)};
+      if (out.condition != nullptr) conditions.push_back(std::move(out.condition));
+      out.condition = MakeAnd(std::move(conditions));
     }
     switch (when.action) {
       case Action::kNothing:
@@ -153,6 +203,7 @@ class MergeBinder {
   Scope unseen_;  // the target, for who may not see it
   Scope both_;
   Pending pending_;
+  ColumnId has_source_ = -1;  // NULL for a row of the target that no row of the source matches
   TableChange change_;
   std::unique_ptr<LogicalMerge> node_;
 };

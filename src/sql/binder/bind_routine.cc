@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/binder/bind_json.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
@@ -387,6 +388,14 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
 
 // --- Aggregates ---
 
+SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e) {
+  if (context_.view == nullptr) return false;
+  const RoutineCallText call = TextOfCall(e);
+  StoredRoutine id;
+  ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
+  return !CandidatesFor(call, e.args.size(), named, id.oid).empty();
+}
+
 SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   const bool built_in = !FindFunctions(name).empty() || !FindAggregates(name).empty() ||
@@ -436,8 +445,11 @@ SqlResult<ExprList> FoldArguments(BindContext& context, const Routine::Aggregate
 }  // namespace
 
 SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall& e,
-                                                         const ExprList& args, int direct,
+                                                         ExprList* arguments, int direct,
                                                          std::shared_ptr<Expr>* fold) {
+  ASSIGN_OR_RETURN(const bool json, IsSqlJson(e));
+  if (json) return JsonBinder(&context_, this).Aggregate(e, arguments);
+  const ExprList& args = *arguments;
   std::vector<TypeId> types;
   for (const ExprPtr& arg : args) types.push_back(arg->type.id);
   const RoutineCallText call = TextOfCall(e);

@@ -40,6 +40,8 @@ SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
   for (const ScopeColumn& c : from.scope.columns()) {
     if (c.table != node->alias) scope.Add(c);
   }
+  RETURN_IF_ERROR(target.AddRowVersions(context, statement.returning, statement.returning_names,
+                                        {node->old_columns, node->row_columns}, &scope));
   BoundChange out;
   RETURN_IF_ERROR(BindReturning(context, queries, statement.returning, scope, &node->returning,
                                 node.get(), &out));

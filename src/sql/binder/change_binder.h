@@ -58,6 +58,14 @@ struct ChangeTarget {
   // `alias`: empty for that of the target.
   void AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
                   const std::string& alias = {});
+  // The rows before and after the change, by ordinal; empty if there never is one.
+  struct RowVersions {
+    std::vector<ColumnId> old_row;
+    std::vector<ColumnId> new_row;
+  };
+  // Adds `old` and `new` to the scope of RETURNING if its items name them (returning_versions.cc).
+  SqlStatus AddRowVersions(BindContext* context, const std::vector<ast::SelectItem>& items,
+                           const ast::ReturningNames& names, const RowVersions& rows, Scope* scope);
   // Notes that naming one of `ids`, by ordinal, needs SELECT on that column of the table.
   void NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const;
   // Whether what is bound so far names a column of the table: only then the policies for SELECT
@@ -84,6 +92,9 @@ struct ChangeTarget {
  private:
   // The numbers that these columns of the table have in the relation that the statement names.
   std::set<uint32_t> NumbersOf(const std::set<int>& ordinals) const;
+
+  SqlStatus AddRowVersion(BindContext* context, std::vector<ColumnId> ids, const std::string& alias,
+                          Scope* scope);
 
   // Columns of the view that are expressions, as AddToScope has called them.
   std::map<ColumnId, ExprPtr> computed_;

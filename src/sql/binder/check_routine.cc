@@ -156,7 +156,9 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
 bool IsBindable(const ast::Statement& statement) {
   using Kind = ast::StatementKind;
   return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
-         statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete;
+         statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete ||
+         (statement.kind == Kind::kMerge &&
+          !ast::As<ast::MergeStatement>(statement).returning.empty());
 }
 
 // Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.

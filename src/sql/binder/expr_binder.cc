@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "sql/binder/bind_json.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
@@ -320,6 +321,7 @@ SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindIsTest(const ast::IsTest& e) {
   using Test = ast::IsTest::Test;
+  if (e.test >= Test::kJson) return JsonBinder(&context_, this).Test(e);
   if (e.test == Test::kNull) {
     ASSIGN_OR_RETURN(ExprPtr operand, Bind(*e.operand));
     ASSIGN_OR_RETURN(operand, LeaveOpen(context_, std::move(operand)));

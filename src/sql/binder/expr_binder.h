@@ -224,6 +224,9 @@ class ExprBinder {
   SqlStatus CheckArgumentNames(const ast::FunctionCall& e) const;
   SqlResult<ExprList> PlaceNamed(const ast::FunctionCall& e, const std::string& name,
                                  const ExprList& args) const;
+  // bind_json.cc. Whether the call means a function of SQL/JSON, and no user-defined one.
+  SqlResult<bool> IsSqlJson(const ast::FunctionCall& e);
+  SqlResult<ExprPtr> BindSqlJson(const ast::FunctionCall& e);
   // expr_binder_windows.cc
   SqlResult<ExprPtr> BindWindowCall(const ast::FunctionCall& e, const std::string& name);
   SqlStatus CheckWindowCall(const ast::FunctionCall& e, const std::string& name) const;
@@ -243,11 +246,14 @@ class ExprBinder {
   SqlResult<ExprPtr> ChooseFunction(const ast::FunctionCall& e, const std::string& name,
                                     ExprList args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
+  // Whether a user-defined function has the name and takes so many arguments.
+  SqlResult<bool> NamesRoutine(const ast::FunctionCall& e);
   // Whether the call can only mean an aggregate that users made.
   SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);
   // A built-in aggregate, or else one that users made. For that one the plan only collects the
   // arguments, and *fold gets the call that computes it, with a null as its last argument.
-  SqlResult<ResolvedAggregate> ChooseAggregate(const ast::FunctionCall& e, const ExprList& args,
+  // Those of SQL/JSON add their clauses to *arguments.
+  SqlResult<ResolvedAggregate> ChooseAggregate(const ast::FunctionCall& e, ExprList* arguments,
                                                int direct, std::shared_ptr<Expr>* fold);
   // What stands for the aggregate whose result the plan has in the column.
   ExprPtr AggregateValue(ColumnId column, const std::shared_ptr<Expr>& fold);

@@ -7,6 +7,7 @@
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/sort_direction.h"
@@ -187,6 +188,14 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     return BindFunction(e, e.name[0] + "." + name);
   }
   if (std::exchange(context_.calls_procedure, false)) return BindProcedure(e);
+  ASSIGN_OR_RETURN(const bool json, IsSqlJson(e));
+  if (json) return BindSqlJson(e);
+  if (context_.merge_action >= 0 && e.name == ast::Names{"merge_action"} && e.args.empty()) {
+    return context_.columns.Ref(context_.merge_action);
+  }
+  if (name == "timezone" && e.name.size() == 2 && e.name[0] == "pg_catalog" && e.args.size() == 1) {
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "AT LOCAL"));
+  }
   ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
   if (own_aggregate) return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
   if (e.name.size() == 2 && e.name[0] != "pg_catalog") {
@@ -298,7 +307,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   }
   std::shared_ptr<Expr> fold;
   ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
-                   ChooseAggregate(e, args, e.within_group ? direct : -1, &fold));
+                   ChooseAggregate(e, &args, e.within_group ? direct : -1, &fold));
   if (resolved.aggregate->hypothetical) RETURN_IF_ERROR(UnifyPairs(context_, &args));
   PendingAggregate pending;
   pending.position = e.position;

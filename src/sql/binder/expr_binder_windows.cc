@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/bind_json.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
@@ -168,8 +169,8 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
     window.call.function = resolved.function;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
-  } else if (own_aggregate || !FindAggregates(name).empty()) {
-    ASSIGN_OR_RETURN(const ResolvedAggregate resolved, ChooseAggregate(e, args, -1, &fold));
+  } else if (own_aggregate || !FindAggregates(name).empty() || MayBeSqlJson(e)) {
+    ASSIGN_OR_RETURN(const ResolvedAggregate resolved, ChooseAggregate(e, &args, -1, &fold));
     window.call.call.aggregate = resolved.aggregate;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;

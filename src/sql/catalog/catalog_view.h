@@ -39,6 +39,8 @@ struct CatalogScope {
   // Evaluates the argument of AS OF SYSTEM TIME. If empty, the clause is not allowed.
   std::function<SqlResult<kv::Timestamp>(const ast::Expr&)> resolve_time = nullptr;
   kv::Timestamp now = {};  // for CatalogView::Present
+  // False while DDL binds what a node of release 0.3 may have to read: see binder/new_syntax.h.
+  bool allows_new_syntax = true;
 };
 
 // In place of a descriptor's id: what the roles may do (roles.h), and who they are.

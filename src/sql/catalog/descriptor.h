@@ -62,6 +62,8 @@ struct ColumnDescriptor {
   std::string default_expr;
   // GENERATED ALWAYS AS (default_expr) STORED: over the table's other columns.
   bool computed = false;
+  // Declared VIRTUAL. Its expression is immutable, so it is computed and stored like the others.
+  bool is_virtual = false;
   ElementState state = ElementState::kPublic;
   // GENERATED .. AS IDENTITY: 'a' for ALWAYS, 'd' for BY DEFAULT, as pg_attribute.attidentity; else
   // 0. Its values come from the sequence.
@@ -461,6 +463,8 @@ struct DatabaseDescriptor {
   DescriptorId id = 0;
   std::string name;
   DescriptorId owner = kRootRoleId;
+  bool is_template = false;  // whoever may create databases may copy it
+  bool allows_connections = true;
   friend bool operator==(const DatabaseDescriptor&, const DatabaseDescriptor&) = default;
 };
 

@@ -23,6 +23,8 @@
 namespace steno::sql {
 namespace {
 
+constexpr uint8_t kVirtualColumn = 2;
+
 // The first byte of every descriptor: the version of the format, then the kind.
 constexpr uint8_t kNewestVersion = 7;
 constexpr uint8_t kOldestVersion = 1;
@@ -107,7 +109,7 @@ void WriteColumn(RecordWriter& w, uint8_t version, const ColumnDescriptor& c) {
   if (version < 2) return;
   w.U8(static_cast<uint8_t>(c.identity));
   w.Varint(c.identity_sequence);
-  if (version >= 3) w.Bool(c.computed);
+  if (version >= 3) w.U8(!c.computed ? 0 : c.is_virtual ? kVirtualColumn : 1);
   if (version >= 4) w.Varint(c.domain);
   if (version < 6) return;
   w.Varint(c.collation);
@@ -357,7 +359,9 @@ class Reader : public RecordReader {
     if (version_ < 2) return c;
     c.identity = static_cast<char>(U8());
     c.identity_sequence = Id();
-    if (version_ >= 3) c.computed = Bool();
+    const uint8_t generated = version_ >= 3 ? U8() : 0;
+    c.computed = generated != 0;
+    c.is_virtual = generated == kVirtualColumn;
     if (version_ >= 4) c.domain = Id();
     if (version_ < 6) return c;
     c.collation = Id();

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <utility>
 
+#include "sql/binder/bind_json.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/parser/ast_print.h"
@@ -157,7 +158,9 @@ void QueryPrinter::Function(const ast::FunctionRef& ref) {
   }
   if (!single) out_ += ')';
   if (ref.ordinality) out_ += " WITH ORDINALITY";
-  Alias(ref, /*always=*/true, /*columns=*/true, single && !typed.empty());
+  // JSON_TABLE names its columns itself.
+  const bool columns = !IsJsonTable(*ref.members[0].call) || !ref.alias.columns.empty();
+  Alias(ref, /*always=*/true, columns, single && !typed.empty());
 }
 
 void QueryPrinter::Join(const ast::Join& join) {

@@ -5,6 +5,7 @@
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
+#include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
 #include "sql/types/own_types.h"
 
@@ -134,19 +135,21 @@ void QueryPrinter::Subquery(const Part& part) {
 void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const AggregateCall& bound = *part.call;
   const auto own = log_.aggregates.find(&call);
-  Add(own != log_.aggregates.end() ? own->second : QuoteIdentifier(call.name.back()), "(",
-      call.distinct ? "DISTINCT " : "", call.star ? "*" : "");
-  const size_t args = call.within_group ? bound.direct_args() : bound.args.size();
-  for (size_t i = 0; i < args; ++i) {
-    if (i > 0) out_ += ", ";
-    Print(*bound.args[i], true);
-  }
+  const bool json = IsJsonAggregate(bound.aggregate);
+  const bool pairs = bound.aggregate == JsonAggregate(/*object=*/true);
+  Add(json                           ? std::string(bound.aggregate->name)
+      : own != log_.aggregates.end() ? own->second
+                                     : QuoteIdentifier(call.name.back()),
+      "(", call.distinct ? "DISTINCT " : "", call.star ? "*" : "");
+  const size_t args = call.within_group ? bound.direct_args() : bound.args.size() - (json ? 2 : 0);
+  PrintArguments(bound.args, args, pairs);
   if (call.within_group) out_ += ") WITHIN GROUP (";
   for (size_t i = 0; i < call.order_by.size(); ++i) {
     Add(i > 0 ? ", " : call.within_group ? "ORDER BY " : " ORDER BY ");
     Key(bound.order_by[i].expr);
     Direction(call.order_by[i]);
   }
+  if (json) JsonConstructorClauses(bound.args, pairs, bound.args[args]->type);
   if (bound.filter != nullptr) {
     out_ += ") FILTER (WHERE ";
     Print(*bound.filter, false);

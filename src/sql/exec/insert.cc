@@ -271,7 +271,7 @@ class InsertCursor : public Cursor {
 
   Task<SqlStatus> InsertProposed(Row proposed) {
     touched_.insert(PrimaryKeyOf(*node_.table, proposed));
-    CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*updated=*/false));
+    CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*old_row=*/nullptr));
     std::vector<Row> rows(1, std::move(proposed));
     if (settled_) co_return KeepRows(std::move(rows), &kept_);
     CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
@@ -317,7 +317,7 @@ class InsertCursor : public Cursor {
     CO_RETURN_IF_ERROR(update_triggers_.Note(&old_row, rows.data()));
     touched_.insert(PrimaryKeyOf(*node_.table, rows[0]));
     ++updated_;
-    CO_RETURN_IF_ERROR(ReturnUpserted(rows[0], /*updated=*/true));
+    CO_RETURN_IF_ERROR(ReturnUpserted(rows[0], &old_row));
     if (settled_) {
       CO_RETURN_IF_ERROR(KeepRows({old_row}, &met_));
       CO_RETURN_IF_ERROR(KeepRows(std::move(rows), &changed_));
@@ -341,11 +341,13 @@ class InsertCursor : public Cursor {
     return {};
   }
 
-  // RETURNING of DO UPDATE is over the row and over this, too.
-  SqlStatus ReturnUpserted(const Row& row, bool updated) {
+  // RETURNING of DO UPDATE is over the row, whether it was updated, and the old row or NULLs.
+  SqlStatus ReturnUpserted(const Row& row, const Row* old_row) {
     if (!returning_.wanted()) return {};
     Row returned = row;
-    returned.push_back(Datum::Bool(updated));
+    returned.push_back(Datum::Bool(old_row != nullptr));
+    if (old_row != nullptr) returned.insert(returned.end(), old_row->begin(), old_row->end());
+    returned.resize(2 * row.size() + 1);
     return ReturnOne(returned);
   }
 

@@ -8,6 +8,7 @@
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
+#include "sql/exec/returning_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/types/errors.h"
@@ -26,7 +27,8 @@ class MergeCursor : public Cursor {
         width_(node.table->columns.size()),
         key_(static_cast<size_t>(RowKeyOrdinals(*node.table)[0])),
         writer_(node.table, &node.rules, node.foreign_keys, context),
-        pending_(&writer_, context) {
+        pending_(&writer_, context),
+        returning_(node, context) {
     std::vector<int> assigned;
     for (const MergeNode::When& when : node.whens) {
       if (when.action != Action::kUpdate) continue;
@@ -49,12 +51,9 @@ class MergeCursor : public Cursor {
     conditions_ = Awaited::By(conditions);
   }
 
-  Task<SqlResult<bool>> Next(Batch*) override {
-    if (done_) co_return false;
-    done_ = true;
-    SqlStatus status = co_await Run();
-    CO_RETURN_IF_ERROR(status);
-    co_return false;
+  Task<SqlResult<bool>> Next(Batch* out) override {
+    if (!std::exchange(done_, true)) CO_RETURN_IF_ERROR(co_await Run());
+    co_return co_await returning_.Next(out);
   }
   int64_t affected_rows() const override { return affected_; }
 
@@ -203,6 +202,7 @@ class MergeCursor : public Cursor {
     }
     RowTriggers* const triggers = triggers_.at(EventOf(when.action)).get();
     for (size_t i = 0; i < rows.size(); ++i) {
+      const Row input = returning_.wanted() ? rows[i] : Row();
       rows[i].resize(width_);
       Row* const old_row = when.action == Action::kInsert ? nullptr : &rows[i];
       Row* const new_row = when.action == Action::kDelete ? nullptr : &written[i];
@@ -213,9 +213,21 @@ class MergeCursor : public Cursor {
         CO_RETURN_IF_ERROR(computed);
       }
       CO_RETURN_IF_ERROR(triggers->Note(old_row, new_row));
+      if (returning_.wanted()) CO_RETURN_IF_ERROR(Return(input, old_row, new_row));
       CO_RETURN_IF_ERROR(AddPending(old_row, new_row));
     }
     co_return SqlStatus();
+  }
+
+  SqlStatus Return(const Row& input, const Row* old_row, const Row* new_row) {
+    Row row = new_row != nullptr ? *new_row : *old_row;
+    if (new_row != nullptr) row.insert(row.end(), new_row->begin(), new_row->end());
+    row.resize(2 * width_);
+    row.push_back(Datum::String(old_row == nullptr   ? "INSERT"
+                                : new_row == nullptr ? "DELETE"
+                                                     : "UPDATE"));
+    row.insert(row.end(), input.begin(), input.end());
+    return returning_.Add(std::move(row));
   }
 
   // Moves from the rows. Either may be null.
@@ -256,6 +268,7 @@ class MergeCursor : public Cursor {
   const size_t key_;    // a column of the table that is NULL only where no row matched
   RowWriter writer_;
   PendingRows pending_;
+  ReturningRows returning_;
   std::map<char, std::unique_ptr<RowTriggers>> triggers_;  // by event
   std::vector<Awaited> awaited_;                           // by the values of each WHEN
   Awaited conditions_;                                     // by the conditions of all

@@ -9,6 +9,7 @@
 #include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/extension_types.h"
@@ -133,6 +134,7 @@ void ExprPrinter::Break(std::string_view words, int before, int after, int more)
 ExprPrinter::Shape ExprPrinter::ShapeOf(const Expr& e) const {
   if (IsPart(e)) return ShapeOfPart(e);
   if (OnlyChangesRules(e)) return ShapeOf(*e.args[0]);
+  if (JsonConstructOf(e) == JsonConstruct::kTest) return Shape::kTest;
   if (IsCollate(e)) return Shape::kOther;
   switch (e.kind) {
     case ExprKind::kFunction:
@@ -336,6 +338,7 @@ void ExprPrinter::Routine(const Expr& e) {
 }
 
 void ExprPrinter::Function(const Expr& e) {
+  if (SqlJson(e)) return;
   if (TakesVariadicArray(*e.function)) {
     Expr call = e;
     call.name = e.function->name;
@@ -373,6 +376,10 @@ bool ExprPrinter::SqlSyntax(const Expr& e) {
     write(" FROM ", 2);
     if (e.args.size() > 3) write(" FOR ", 3);
     out_ += ')';
+  } else if (name == "timezone" && e.args.size() == 1) {
+    out_ += '(';
+    PrintIn(e, *e.args[0], false);
+    out_ += " AT LOCAL)";
   } else if (name == "timezone") {
     out_ += '(';
     PrintIn(e, *e.args[1], false);

@@ -74,6 +74,10 @@ class ExprPrinter {
     if (!style_.pretty) out_ += ')';
   }
 
+  // print_sql_json.cc. Prints the first `count` arguments; `pairs`: as keys and values.
+  void PrintArguments(const ExprList& args, size_t count, bool pairs);
+  void JsonConstructorClauses(const ExprList& args, bool pairs, Type result);
+
   const PrintStyle style_;
   std::string out_;
   int level_ = 0;
@@ -96,6 +100,14 @@ class ExprPrinter {
   void Subscripts(const Expr& e);
   void CompareRows(const Expr& e);
   void Call(std::string_view name, const Expr& e);
+  // print_sql_json.cc. Returns false if the call is none of SQL/JSON.
+  bool SqlJson(const Expr& e);
+  void JsonInput(const Expr& e, size_t step);
+  void JsonPathArgument(const Expr& path);
+  void JsonStepClauses(const Expr& e, size_t step);
+  void JsonColumn(const Expr& e, size_t step);
+  // Returns the step after the path's end.
+  size_t JsonColumns(const Expr& e, size_t step);
 };
 
 // Whether PostgreSQL calls a function for the cast, and does not only take the value for another

@@ -57,20 +57,6 @@ Datum Build(CallFrame& f, std::string text) {
   return Datum::String(text);
 }
 
-// A scalar as the key of a member: its JSON, always in quotes.
-SqlStatus AppendKey(Type type, const Datum& value, const FormatSettings& settings,
-                    std::string* out) {
-  std::string json;
-  SqlStatus status = AppendAsJson(type, value, settings, &json);
-  if (!status.has_value()) return status;
-  if (type.id == kJson || type.id == kJsonb || json.front() == '[' || json.front() == '{') {
-    return errors::InvalidParameterValue("key value must be scalar, not array, composite, or json");
-  }
-  const std::string_view quote = json.front() == '"' ? "" : "\"";
-  out->append(quote).append(json).append(quote);
-  return {};
-}
-
 template <bool kIsJsonb>
 Datum BuildObject(CallFrame& f) {
   if (f.size % 2 != 0) {
@@ -89,7 +75,7 @@ Datum BuildObject(CallFrame& f) {
                          .WithHint("Object keys should be text."));
     }
     if (i > 0) out += ", ";
-    SqlStatus status = AppendKey(f.arg_type(i), f.arg(i), *f.context.settings, &out);
+    SqlStatus status = AppendJsonKey(f.arg_type(i), f.arg(i), *f.context.settings, &out);
     out += " : ";
     if (status.has_value()) {
       status = AppendAsJson(f.arg_type(i + 1), f.arg(i + 1), *f.context.settings, &out);

@@ -67,7 +67,12 @@ BuiltNode PhysicalBuilder::BuildInsert(const LogicalInsert& node) {
 
 BuiltNode PhysicalBuilder::BuildUpdate(const LogicalUpdate& node) {
   BuiltNode input = BuildNode(*node.inputs[0]);
-  const std::vector<ColumnId> arranged = RowFirst(node.old_columns, input.layout);
+  std::vector<ColumnId> arranged = RowFirst(node.old_columns, input.layout);
+  // The new row takes the place of the old one, so RETURNING old needs copies.
+  std::set<ColumnId> returned;
+  for (const ExprPtr& e : node.returning) CollectColumns(*e, &returned);
+  std::ranges::copy_if(node.old_columns, std::back_inserter(arranged),
+                       [&](ColumnId id) { return returned.contains(id); });
   input = Arrange(std::move(input), arranged);
   auto out = std::make_unique<UpdateNode>();
   out->table = node.table;
@@ -110,9 +115,9 @@ BuiltNode PhysicalBuilder::BuildMerge(const LogicalMerge& node) {
   }
   out->rules = node.rules;
   out->foreign_keys = node.foreign_keys;
-  out->rows = input.node->rows;
-  out->inputs.push_back(std::move(input.node));
-  return {std::move(out), node.columns};
+  std::vector<ColumnId> returning_from = node.row_columns;
+  returning_from.insert(returning_from.end(), arranged.begin(), arranged.end());
+  return FinishChange(node, returning_from, std::move(input.node), std::move(out));
 }
 
 }  // namespace steno::sql

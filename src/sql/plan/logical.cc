@@ -99,8 +99,10 @@ void CollectMade(const LogicalNode& node, std::set<ColumnId>* made) {
     case LogicalKind::kSort:
     case LogicalKind::kLimit:
     case LogicalKind::kLock:
-    case LogicalKind::kMerge:
       return;
+    case LogicalKind::kMerge:
+      add(As<LogicalMerge>(node).row_columns);
+      return add(node.columns);
   }
 }
 
@@ -170,7 +172,7 @@ void ForEachExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn) {
         VisitOptional(when.condition, fn);
         for (LogicalAssignment& a : when.values) fn(a.value);
       }
-      return;
+      return VisitList(As<LogicalMerge>(node).returning, fn);
     case LogicalKind::kCteScan:
     case LogicalKind::kDistinct:
     case LogicalKind::kSort:
@@ -233,6 +235,7 @@ void RenameColumns(LogicalNode* root, const std::function<ColumnId(ColumnId)>& f
       break;
     case LogicalKind::kMerge:
       list(As<LogicalMerge>(*root).old_columns);
+      list(As<LogicalMerge>(*root).row_columns);
       break;
     default:
       break;

@@ -291,6 +291,8 @@ struct LogicalMerge final : LogicalNodeOf<LogicalKind::kMerge> {
   std::vector<When> whens;
   RowRules rules;  // over ordinals
   std::shared_ptr<const ForeignKeys> foreign_keys;
+  std::vector<ColumnId> row_columns;  // what `returning` sees before the input: see MergeNode
+  ExprList returning;
 };
 
 struct LogicalInitPlan {

@@ -502,6 +502,9 @@ struct MergeNode final : PhysicalNodeOf<PhysicalKind::kMerge> {
   std::vector<When> whens;
   RowRules rules;
   std::shared_ptr<const ForeignKeys> foreign_keys;
+  // Over the row that was written or deleted, the new row or NULLs, the action's name, the input.
+  ExprList returning;
+  bool has_returning = false;
 };
 
 // --- Statements ---

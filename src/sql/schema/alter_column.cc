@@ -332,7 +332,7 @@ SqlStatus DropExpression(const AlterAction& action, TableDescriptor* table,
                         column.name, table->name)),
         action.if_exists, context);
   }
-  column.computed = false;
+  column.computed = column.is_virtual = false;
   column.default_expr.clear();
   return {};
 }

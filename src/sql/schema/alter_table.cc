@@ -163,6 +163,7 @@ Pass PassOf(const AlterAction& action) {
     case Type::kDropExpression:
       return Pass::kDrop;
     case Type::kAlterType:
+    case Type::kSetExpression:
       return Pass::kTypes;
     case Type::kAddColumn:
       return Pass::kAddColumns;
@@ -178,10 +179,10 @@ Pass PassOf(const AlterAction& action) {
   }
 }
 
-// Runs the actions, which are all of kAlterType or a single other one.
+// Runs the actions, which are all of Pass::kTypes or a single other one.
 Task<SqlStatus> RunStep(std::vector<const AlterAction*> step, TableDescriptor* table,
                         SchemaContext* context) {
-  if (step[0]->type == AlterAction::Type::kAlterType) return ChangeTypes(step, table, context);
+  if (PassOf(*step[0]) == Pass::kTypes) return ChangeTypes(step, table, context);
   return RunAction(step[0], table, context);
 }
 

@@ -64,6 +64,7 @@ class TypeChange {
       return errors::FeatureNotSupported(
           fmt::format("cannot alter type of column \"{}\" twice", column.name));
     }
+    if (action.type == AlterAction::Type::kSetExpression) return SetExpression(action, ordinal);
     ast::ColumnDef definition;
     definition.name = column.name;
     RETURN_IF_ERROR(CheckDefinition(definition));
@@ -171,6 +172,21 @@ class TypeChange {
   bool Changes(uint32_t column_id) const { return std::ranges::count(column_ids_, column_id) > 0; }
   bool ChangesAny(const std::vector<uint32_t>& ids) const {
     return std::ranges::any_of(ids, [&](uint32_t id) { return Changes(id); });
+  }
+
+  SqlStatus SetExpression(const AlterAction& action, int ordinal) {
+    ColumnDescriptor& column = table_.columns[static_cast<size_t>(ordinal)];
+    if (!column.computed) {
+      return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                          fmt::format("column \"{}\" of relation \"{}\" is not a generated column",
+                                      column.name, table_.name));
+    }
+    ASSIGN_OR_RETURN(ExprPtr value,
+                     BindComputation(*action.expr, Computation::kColumn, before_,
+                                     *context_.eval->settings, &column, context_.view));
+    column_ids_.push_back(column.id);
+    conversions_.push_back({ordinal, std::move(value)});
+    return {};
   }
 
   SqlStatus CheckGenerated() const {
@@ -327,6 +343,7 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     std::function<SqlStatus()> bind = [&] { return change.Add(*action); };
     SqlStatus bound = co_await BindNames(std::move(bind), context);
     CO_RETURN_IF_ERROR(bound);
+    if (action->type == AlterAction::Type::kSetExpression) continue;
     AskedTypes types;
     AddOwnType(table->FindColumn(action->name)->type, table->FindColumn(action->name)->domain,
                &types);

@@ -147,6 +147,7 @@ bool IsRequired(DescriptorId id) {
 
 Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* create,
                                             SchemaContext* context) {
+  if (create->alters) co_return Unsupported("ALTER DATABASE with options");
   if (!context->alone) co_return errors::ActiveTransaction("CREATE DATABASE");
   CO_ASSIGN_OR_RETURN(DatabaseOptions options, ReadOptions(*create));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));

@@ -396,10 +396,10 @@ Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
   const bool adds_key = type == Type::kAddConstraint &&
                         (action->constraint.type == ast::Constraint::Type::kPrimaryKey ||
                          action->constraint.type == ast::Constraint::Type::kUnique);
-  const bool needs_all = type == Type::kAddColumn || type == Type::kDropColumn ||
-                         type == Type::kAlterType || type == Type::kDropNotNull ||
-                         type == Type::kDropConstraint || type == Type::kDropExpression ||
-                         (type == Type::kAddConstraint && !adds_key);
+  const bool needs_all =
+      type == Type::kAddColumn || type == Type::kDropColumn || type == Type::kAlterType ||
+      type == Type::kSetExpression || type == Type::kDropNotNull || type == Type::kDropConstraint ||
+      type == Type::kDropExpression || (type == Type::kAddConstraint && !adds_key);
   if (only && has_partitions && needs_all) {
     co_return errors::Make(sqlstate::kInvalidTableDefinition,
                            "cannot change only the partitioned table when partitions exist")

@@ -131,6 +131,7 @@ SqlStatus CopyColumns(const Pattern& pattern, TableDescriptor* table) {
     column.identity = 0;
     column.identity_sequence = 0;
     column.computed = from.computed && pattern.Includes("generated");
+    column.is_virtual = column.computed && from.is_virtual;
     const bool has_default = from.computed ? column.computed : pattern.Includes("defaults");
     if (!has_default) column.default_expr.clear();
     table->columns.push_back(std::move(column));

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/binder/computed.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
 #include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
@@ -147,6 +148,8 @@ SqlStatus BindGenerated(const ast::ColumnDef& definition, TableDescriptor* table
   for (const Constraint& constraint : definition.constraints) {
     if (constraint.type != Constraint::Type::kGenerated) continue;
     const auto ordinal = static_cast<size_t>(table->OrdinalOf(std::string_view(definition.name)));
+    if (constraint.is_virtual) RETURN_IF_ERROR(CheckNewSyntax(context.view, "a virtual column"));
+    table->columns[ordinal].is_virtual = constraint.is_virtual;
     RETURN_IF_ERROR(BindComputation(*constraint.expr, Computation::kColumn, *table,
                                     *context.eval->settings, &table->columns[ordinal],
                                     context.view));

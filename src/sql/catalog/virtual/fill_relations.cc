@@ -244,7 +244,9 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Char("attstorage", info == nullptr ? 'x' : info->storage)
       .Bool("attnotnull", column.not_null && !in_index)
       .Bool("atthasdef", !column.default_expr.empty() && !in_index)
-      .Text("attgenerated", column.computed && !in_index ? "s" : "")
+      .Text("attgenerated", !column.computed || in_index ? ""
+                            : column.is_virtual          ? "v"
+                                                         : "s")
       .Set("attidentity", Datum::String(std::string_view(&column.identity, identity ? 1 : 0)))
       .Bool("attislocal", !inherited)
       .Int("attinhcount", inherited ? 1 : 0)

@@ -195,7 +195,11 @@ Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,
   CO_ASSIGN_OR_RETURN(context.has_format_6,
                       co_await ReadHasFormat(services.db, services.cluster_settings,
                                              kv::ClusterFormat::kPlacement));
-  CatalogView view(state->Scope());
+  CO_ASSIGN_OR_RETURN(context.has_format_7,
+                      co_await ReadHasFormat(services.db, services.cluster_settings,
+                                             kv::ClusterFormat::kBoundRoutines));
+  context.scope.allows_new_syntax = context.has_format_7 || MakesTemporary(*statement);
+  CatalogView view(context.scope);
   view.ReadAnew();
   context.view = &view;
   const SessionTypes::Following following(&state->types(), &context.view);

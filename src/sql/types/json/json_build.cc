@@ -141,6 +141,20 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
   return TextIn(type, value.source, settings);
 }
 
+SqlStatus AppendJsonKey(Type type, const Datum& value, const FormatSettings& settings,
+                        std::string* out) {
+  std::string json;
+  SqlStatus status = AppendAsJson(type, value, settings, &json);
+  if (!status.has_value()) return status;
+  if (type.id == TypeId::kJson || type.id == TypeId::kJsonb || json.front() == '[' ||
+      json.front() == '{') {
+    return errors::InvalidParameterValue("key value must be scalar, not array, composite, or json");
+  }
+  const std::string_view quote = json.front() == '"' ? "" : "\"";
+  out->append(quote).append(json).append(quote);
+  return {};
+}
+
 SqlStatus AppendAsJson(Type type, const Datum& value, const FormatSettings& settings,
                        std::string* out) {
   if (value.is_null()) {

@@ -15,6 +15,10 @@ namespace steno::sql {
 SqlStatus AppendAsJson(Type type, const Datum& value, const FormatSettings& settings,
                        std::string* out);
 
+// Appends a scalar as the key of a member: its JSON, always in quotes. 22023 for other values.
+SqlStatus AppendJsonKey(Type type, const Datum& value, const FormatSettings& settings,
+                        std::string* out);
+
 // The other way: what jsonb_to_record() makes of a member. null is NULL; arrays come from JSON's
 // own, all else from the text.
 struct JsonValue;

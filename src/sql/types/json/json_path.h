@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -82,5 +83,21 @@ SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const 
 // The truth that it finds. NULL for null, and where it finds no single one and is silent.
 SqlResult<Datum> JsonPathMatch(const Datum& document, const Datum& path, const Datum& variables,
                                bool silent, const FormatSettings* zone);
+
+// An item that a path has found.
+struct JsonPathItem {
+  Datum json;                          // as jsonb
+  TypeId datetime = TypeId::kInvalid;  // set if the string stands for a date or a time
+};
+struct JsonPathResult {
+  std::vector<JsonPathItem> items;  // those before the error, if there is one
+  SqlStatus status;                 // an error that ON ERROR handles
+  bool strict = false;
+};
+// For the functions of SQL/JSON. `datetimes` names the variables whose strings are dates or times.
+SqlResult<JsonPathResult> JsonPathFind(const Datum& document, const Datum& path,
+                                       const Datum& variables,
+                                       std::span<const std::string> datetimes,
+                                       const FormatSettings& settings);
 
 }  // namespace steno::sql

@@ -70,6 +70,11 @@ class Evaluator {
   }
   // Whether the error is one that silence does not hide.
   bool fatal() const { return fatal_.has_value(); }
+  void SetDatetime(const JsonValue* item, const TemplateValue& value) { datetimes_[item] = value; }
+  TypeId DatetimeTypeOf(const JsonValue& item) const {
+    const TemplateValue* const value = DatetimeOf(item);
+    return value == nullptr ? TypeId::kInvalid : value->type;
+  }
 
  private:
   bool lax() const { return !path_.strict; }
@@ -518,7 +523,8 @@ struct Search {
 };
 
 SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
-                                       const Datum& variables, const FormatSettings* zone) {
+                                       const Datum& variables, const FormatSettings* zone,
+                                       std::span<const std::string> datetimes = {}) {
   auto search = std::make_unique<Search>();
   ASSIGN_OR_RETURN(search->path, ParseJsonPath(path.as_string()));
   ASSIGN_OR_RETURN(search->document, ParseJson(document.as_string()));
@@ -529,6 +535,12 @@ SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
   }
   search->evaluator =
       std::make_unique<Evaluator>(search->path, search->document, search->variables, zone);
+  for (const std::string& name : datetimes) {
+    const JsonValue* const item = search->variables.Find(name);
+    // Infinite values stay strings.
+    const SqlResult<TemplateValue> value = ReadIsoDatetime(item->string);
+    if (value.has_value()) search->evaluator->SetDatetime(item, *value);
+  }
   search->status = search->evaluator->Run(&search->found);
   search->fatal = search->evaluator->fatal();
   return search;
@@ -548,6 +560,22 @@ SqlResult<std::vector<Datum>> JsonPathQuery(const Datum& document, const Datum& 
     out.push_back(Datum::String(text));
   }
   return out;
+}
+
+SqlResult<JsonPathResult> JsonPathFind(const Datum& document, const Datum& path,
+                                       const Datum& variables,
+                                       std::span<const std::string> datetimes,
+                                       const FormatSettings& settings) {
+  ASSIGN_OR_RETURN(const std::unique_ptr<Search> search,
+                   Run(document, path, variables, &settings, datetimes));
+  if (search->fatal) return search->status.error();
+  JsonPathResult result{.items = {}, .status = search->status, .strict = search->path.strict};
+  for (const JsonValue* item : search->found) {
+    std::string text;
+    AppendJsonb(*item, &text);
+    result.items.push_back({Datum::String(text), search->evaluator->DatetimeTypeOf(*item)});
+  }
+  return result;
 }
 
 SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const Datum& variables,

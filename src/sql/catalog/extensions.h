@@ -29,6 +29,7 @@ inline constexpr Extension kExtensions[] = {
     {"pg_stat_statements", 13905, "1.10",
      "track planning and execution statistics of all SQL statements executed"},
     {"pg_trgm", 13906, "1.6", "text similarity measurement and index searching based on trigrams"},
+    {"pgaudit", 13920, "1.7", "audit log of statements and objects"},
     {"pgcrypto", 13903, "1.3", "cryptographic functions"},
     {"unaccent", 13907, "1.1", "text search dictionary that removes accents"},
     {"uuid-ossp", 13904, "1.1", "generate universally unique identifiers (UUIDs)"},

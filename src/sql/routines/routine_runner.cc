@@ -170,6 +170,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
   const Routine& routine = compiled->routine;
+  if (auditor_.enabled() && compiled->all != nullptr) {
+    CO_RETURN_IF_ERROR(co_await auditor_.RecordCall(compiled->all, routine.oid));
+  }
   // A volatile function sees the rows that its caller has changed so far.
   OpenWriters& writers = state_.txn().writers();
   const bool is_volatile = routine.volatility == 'v';

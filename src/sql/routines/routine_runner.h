@@ -22,6 +22,7 @@
 #include "sql/routines/function_variables.h"
 #include "sql/routines/helper_calls.h"
 #include "sql/session/plans/session_planner.h"
+#include "sql/session/run/auditor.h"
 #include "sql/session/run/committer.h"
 #include "sql/session/run/statement_call.h"
 
@@ -57,12 +58,13 @@ class RoutineRunner final : public SessionRoutines {
  public:
   // All outlive it.
   RoutineRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
-                Committer* committer, NestedRunner* statements)
+                Committer* committer, NestedRunner* statements, Auditor* auditor)
       : state_(*state),
         catalog_(*catalog),
         planner_(*planner),
         committer_(*committer),
-        statements_(*statements) {}
+        statements_(*statements),
+        auditor_(*auditor) {}
 
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
   Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
@@ -137,6 +139,7 @@ class RoutineRunner final : public SessionRoutines {
   SessionPlanner& planner_;
   Committer& committer_;
   NestedRunner& statements_;
+  Auditor& auditor_;
   // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
   // the function that calls it, if that has its own.
   using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::vector<std::string>>;

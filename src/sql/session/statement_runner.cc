@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "absl/cleanup/cleanup.h"
 #include "sql/schema/schema_change.h"
 #include "sql/session/run/statement_scope.h"
 #include "sql/types/errors.h"
@@ -34,9 +35,16 @@ SqlStatus StatementRunner::CheckRules(const StatementRow& row, const StatementCa
 }
 
 Task<Outcome> StatementRunner::Dispatch(StatementRow row, const StatementCall* call) {
+  if (auditor_.enabled()) return AuditAndDispatch(row, call);
   // Queries have no rule to check, and save a coroutine.
   if (row.Has(statement_rule::kReplayable)) return row.handler(call, &parts_, row.tag);
   return CheckAndDispatch(row, call);
+}
+
+Task<Outcome> StatementRunner::AuditAndDispatch(StatementRow row, const StatementCall* call) {
+  const absl::Cleanup end = [this] { auditor_.End(); };
+  CO_RETURN_IF_ERROR(co_await auditor_.Begin(call, row.tag));
+  co_return co_await CheckAndDispatch(row, call);
 }
 
 Task<Outcome> StatementRunner::CheckAndDispatch(StatementRow row, const StatementCall* call) {

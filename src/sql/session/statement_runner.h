@@ -13,7 +13,8 @@ class StatementRunner final : public NestedRunner {
       : parts_(std::move(parts)),
         state_(*std::get<SessionState*>(parts_)),
         txn_(state_.txn()),
-        monitor_(*monitor) {}
+        monitor_(*monitor),
+        auditor_(*std::get<Auditor*>(parts_)) {}
 
   // Runs a statement of the client once, and fills its totals. If it fails, the transaction stays
   // as it is, for TxnDriver to decide.
@@ -25,12 +26,14 @@ class StatementRunner final : public NestedRunner {
  private:
   SqlStatus CheckRules(const StatementRow& row, const StatementCall& call) const;
   Task<Outcome> Dispatch(StatementRow row, const StatementCall* call);
+  Task<Outcome> AuditAndDispatch(StatementRow row, const StatementCall* call);
   Task<Outcome> CheckAndDispatch(StatementRow row, const StatementCall* call);
 
   const SessionParts parts_;
   SessionState& state_;
   Transaction& txn_;
   StatementMonitor& monitor_;
+  Auditor& auditor_;
 };
 
 }  // namespace steno::sql

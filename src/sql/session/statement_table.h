@@ -16,7 +16,7 @@ using SessionParts =
     std::tuple<const SessionServices*, SessionState*, Transaction*, Settings*, Identity*, Notices*,
                SessionLocks*, SessionCoordination*, SessionTables*, PreparedStatements*, Portals*,
                SessionCatalog*, SessionPlanner*, ServerInspector*, QueryRunner*, Committer*,
-               RoutineRunner*, SourceQueries*>;
+               RoutineRunner*, SourceQueries*, Auditor*>;
 
 namespace statement_rule {
 enum : uint16_t {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "sql/settings/audit_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
@@ -98,7 +99,7 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
     return NoEffect(name);
   }
   if (setting == nullptr || setting->cluster != nullptr || setting->name.starts_with("steno.") ||
-      std::ranges::count(kEffectiveSettings, setting->name) > 0) {
+      IsAuditSetting(setting->name) || std::ranges::count(kEffectiveSettings, setting->name) > 0) {
     return std::nullopt;
   }
   const SqlResult<std::string> canonical = CanonicalSetting(*setting, value);

@@ -45,6 +45,10 @@ SqlError Invalid(std::string_view name, std::string_view value) {
       fmt::format("invalid value for parameter \"{}\": \"{}\"", name, value));
 }
 
+SqlError NotForThisRole(const std::string& name) {
+  return errors::InsufficientPrivilege("permission denied to set parameter \"" + name + "\"");
+}
+
 bool IsOfTransaction(std::string_view name) {
   return name.starts_with("transaction_") && name != "transaction_timeout";
 }
@@ -122,6 +126,10 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
   }
   if (name == "default_text_search_config" && !SearchConfigOf(value).has_value()) {
     return Invalid(name, value);
+  }
+  if (name == "pgaudit.log" && !ParseAuditClasses(value).has_value()) {
+    return Invalid(name, value)
+        .WithHint("List classes out of read, write, function, role, ddl, misc, misc_set and all.");
   }
   if (name == "steno.fence") RETURN_IF_ERROR(ParseFences(value));
   if (name == "steno.listen_from" && !value.empty()) {
@@ -276,8 +284,7 @@ SqlResult<std::pair<std::string, std::string>> Settings::Canonical(std::string_v
   }
   RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
   if (setting->context == SettingDefinition::Context::kSuperuser && !user().superuser) {
-    return errors::InsufficientPrivilege("permission denied to set parameter \"" + setting->name +
-                                         "\"");
+    return NotForThisRole(setting->name);
   }
   ASSIGN_OR_RETURN(std::string kept, CanonicalSetting(*setting, value));
   if (setting->name == "DateStyle") {
@@ -339,6 +346,7 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   }
   RETURN_IF_ERROR(CheckChangeable(*setting));
   RETURN_IF_ERROR(CheckMayChangeRole(setting->name));
+  RETURN_IF_ERROR(CheckMayReset(setting->name));
   if (local) {
     const auto startup = startup_.find(setting->name);
     return Set(name, startup == startup_.end() ? setting->default_value : startup->second, true);
@@ -350,13 +358,17 @@ SqlStatus Settings::Reset(std::string_view name, bool local) {
   return {};
 }
 
+SqlStatus Settings::CheckMayReset(const std::string& name) const {
+  return IsAuditSetting(name) && !user().superuser ? NotForThisRole(name) : SqlStatus();
+}
+
 void Settings::ResetAll() {
   std::vector<std::string> names;
   for (const auto& [name, value] : session_) names.push_back(name);
   for (const auto& [name, value] : local_) names.push_back(name);
   for (const std::string& name : names) {
     // DISCARD and RESET ALL leave the transaction's settings and the user's identity alone.
-    if (IsOfTransaction(name) || IsIdentity(name)) continue;
+    if (IsOfTransaction(name) || IsIdentity(name) || !CheckMayReset(name).has_value()) continue;
     Put(true, name, std::nullopt);
     Put(false, name, std::nullopt);
     Apply(name);
@@ -496,6 +508,8 @@ void Settings::Apply(const std::string& name) {
     strict_ = *value == "on";
   } else if (name == "client_min_messages") {
     min_messages_ = *value;
+  } else if (IsAuditSetting(name)) {
+    audit_.Apply(name, *value);
   }
 }
 

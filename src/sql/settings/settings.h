@@ -22,6 +22,7 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/function_host.h"
+#include "sql/settings/audit_settings.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
 
@@ -71,6 +72,8 @@ class Settings {
   // As Set at startup: what RESET goes back to.
   SqlStatus SetStartup(std::string_view name, std::string_view value);
   SqlStatus Reset(std::string_view name, bool local = false);
+  // 42501 if the canonical name is that of an audit setting and the user is no superuser.
+  SqlStatus CheckMayReset(const std::string& name) const;
   void ResetAll();
   // Whether SET LOCAL, or the SET clause of a function, decides its value now.
   bool IsLocal(const std::string& name) const { return local_.contains(name); }
@@ -119,6 +122,7 @@ class Settings {
   const std::string& pushdown() const { return pushdown_; }
   // steno.strict.
   bool strict() const { return strict_; }
+  const AuditSettings& audit() const { return audit_; }
   // Grows when something changes that plans depend on.
   uint64_t plan_epoch() const { return plan_epoch_; }
   // The session's plans are made anew before they are used again.
@@ -172,6 +176,7 @@ class Settings {
 
   FormatSettings format_;
   Timeouts timeouts_;
+  AuditSettings audit_;
   std::optional<int64_t> own_log_min_duration_ms_;  // none: the cluster's
   bool default_read_only_ = false;
   bool read_only_ = false;

@@ -242,6 +242,17 @@ parallel_leader_participation|bool||user|on|||
 parallel_setup_cost|real||user|1000|0|1.79769e+308|
 parallel_tuple_cost|real||user|0.1|0|1.79769e+308|
 password_encryption|enum||user|scram-sha-256|||md5,scram-sha-256
+pgaudit.log|string||superuser|none|||
+pgaudit.log_catalog|bool||superuser|on|||
+pgaudit.log_client|bool||superuser|off|||
+pgaudit.log_level|enum||superuser|log|||debug5,debug4,debug3,debug2,debug1,info,notice,warning,log
+pgaudit.log_parameter|bool||superuser|off|||
+pgaudit.log_parameter_max_size|integer||superuser|0|0|1073741823|
+pgaudit.log_relation|bool||superuser|off|||
+pgaudit.log_rows|bool||superuser|off|||
+pgaudit.log_statement|bool||superuser|on|||
+pgaudit.log_statement_once|bool||superuser|off|||
+pgaudit.role|string||superuser||||
 plan_cache_mode|enum||user|auto|||auto,force_generic_plan,force_custom_plan
 port|integer||postmaster|5433|1|65535|
 post_auth_delay|integer|s|backend|0|0|2147|

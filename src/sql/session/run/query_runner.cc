@@ -174,6 +174,7 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
     SqlStatus readable = co_await txn_.writers().Publish(plan->dependencies);
     CO_RETURN_IF_ERROR(readable);
   }
+  if (auditor_.enabled()) CO_RETURN_IF_ERROR(co_await auditor_.RecordPlan(plan.get(), &parameters));
   LoadedCatalogPtr catalog;
   if (plan->needs_system_catalog) {
     CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
@@ -229,6 +230,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   for (;;) {
     if (call->max_rows > 0 && given == call->max_rows) {
       call->portal->rows += given;
+      auditor_.NoteRows(given);
       co_return ExecuteOutcome::kSuspended;
     }
     Batch batch;
@@ -266,6 +268,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   const bool counts_changes =
       plan.tag != StatementTag::kSelect && (!plan.returns_rows || TableChangedBy(plan) != nullptr);
   const int64_t rows = counts_changes ? execution->affected_rows() : given;
+  auditor_.NoteRows(rows);
   const std::string tag = TagOf(*call->statement, plan, rows);
   if (call->totals != nullptr) {
     call->totals->rows = rows;

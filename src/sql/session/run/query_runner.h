@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/session/plans/session_planner.h"
+#include "sql/session/run/auditor.h"
 #include "sql/session/run/statement_call.h"
 #include "sql/session/run/statement_monitor.h"
 #include "sql/session/state/server_inspector.h"
@@ -17,7 +18,8 @@ class QueryRunner {
  public:
   // All outlive it.
   QueryRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
-              Portals* portals, ServerInspector* inspector, StatementMonitor* monitor)
+              Portals* portals, ServerInspector* inspector, StatementMonitor* monitor,
+              Auditor* auditor)
       : state_(*state),
         services_(state->services()),
         txn_(state->txn()),
@@ -25,7 +27,8 @@ class QueryRunner {
         planner_(*planner),
         portals_(*portals),
         inspector_(*inspector),
-        monitor_(*monitor) {}
+        monitor_(*monitor),
+        auditor_(*auditor) {}
 
   // Sends the rows, and the tag unless the portal is suspended.
   Task<Outcome> Run(const StatementCall* call) {
@@ -61,6 +64,7 @@ class QueryRunner {
   Portals& portals_;
   ServerInspector& inspector_;
   StatementMonitor& monitor_;
+  Auditor& auditor_;
 };
 
 }  // namespace steno::sql

@@ -42,8 +42,11 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
   if (change.kind == ast::StatementKind::kReset) {
     const std::string& name = ast::As<ast::ResetStatement>(change).name;
     if (name.empty()) {
-      values->clear();
+      std::erase_if(*values, [&](const auto& one) {
+        return state->settings().CheckMayReset(one.first).has_value();
+      });
     } else {
+      RETURN_IF_ERROR(state->settings().CheckMayReset(CanonicalSettingName(name)));
       values->erase(CanonicalSettingName(name));
     }
     return {};
@@ -55,6 +58,7 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
                                        "\"");
   }
   if (set.to_default) {
+    RETURN_IF_ERROR(state->settings().CheckMayReset(name));
     values->erase(name);
     return {};
   }

@@ -30,7 +30,7 @@ SqlError NotOfTheCluster(const std::string& name) {
   }
   return errors::FeatureNotSupported("ALTER SYSTEM does not change parameter \"" + name + "\"")
       .WithHint("It changes what holds for the whole cluster: " + names +
-                ". For other parameters use SET, or the connection's options.");
+                ". For other parameters use ALTER ROLE ALL SET, SET, or the connection's options.");
 }
 
 SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter) {

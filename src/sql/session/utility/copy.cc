@@ -49,7 +49,7 @@ Task<SqlResult<PlanPtr>> PlanCopyTo(const ast::CopyStatement* copy, DescriptorId
 
 Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
                         SessionState* state, SessionCatalog* catalog, Portals* portals,
-                        QueryRunner* queries) {
+                        QueryRunner* queries, Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
   CopySource source;
   CO_ASSIGN_OR_RETURN(const PlanPtr plan,
@@ -63,12 +63,14 @@ Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* cal
   source.next = [&](Batch* batch) { return execution->Next(0, batch); };
   CO_ASSIGN_OR_RETURN(const int64_t rows, co_await CopyOut(std::move(source), std::move(format),
                                                            call->out, &state->activity()));
+  auditor->NoteRows(rows);
   call->out->OnComplete(fmt::format("COPY {}", rows));
   co_return ExecuteOutcome::kComplete;
 }
 
 Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* call,
-                          SessionState* state, SessionCatalog* catalog, Portals* portals) {
+                          SessionState* state, SessionCatalog* catalog, Portals* portals,
+                          Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
   PlannedCopy plan;
   ExprPtr condition;
@@ -86,6 +88,7 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
   // It may have waited for a schema change.
   if (waited) CO_RETURN_IF_ERROR(co_await catalog->Bind(bind, is_told));
   catalog->AddGuards(plan.dependencies);
+  if (auditor->enabled()) CO_RETURN_IF_ERROR(co_await auditor->RecordCopyFrom(plan.insert->table));
   std::vector<std::string> names;
   std::vector<Type> types;
   for (const int ordinal : plan.ordinals) {
@@ -107,6 +110,7 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
   CO_ASSIGN_OR_RETURN(const int64_t rows,
                       co_await CopyIn(&plan, std::move(format), std::move(condition), &context,
                                       call->out, &state->activity()));
+  auditor->NoteRows(rows);
   if (const TablePtr& table = plan.insert->table; !IsTemporary(table->id)) {
     state->services().statistics->NoteChanges(table, Statistics::Change::kInsert, rows);
   }

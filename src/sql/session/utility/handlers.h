@@ -23,9 +23,10 @@ Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const Statement
                            SessionPlanner* planner, Portals* portals, QueryRunner* queries);
 Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* call,
                         SessionState* state, SessionCatalog* catalog, Portals* portals,
-                        QueryRunner* queries);
+                        QueryRunner* queries, Auditor* auditor);
 Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* call,
-                          SessionState* state, SessionCatalog* catalog, Portals* portals);
+                          SessionState* state, SessionCatalog* catalog, Portals* portals,
+                          Auditor* auditor);
 
 // --- Routines ---
 Task<SqlStatus> RunDo(const ast::DoStatement* block, const StatementCall* call, Settings* settings,

@@ -1,0 +1,109 @@
+#include "sql/audit/entry.h"
+
+#include <fmt/format.h>
+
+#include "absl/strings/ascii.h"
+#include "sql/parser/tokens.h"
+
+namespace steno::sql {
+namespace {
+
+std::string_view NameOfClass(AuditClass audit_class) {
+  switch (audit_class) {
+    case AuditClass::kRead:
+      return "READ";
+    case AuditClass::kWrite:
+      return "WRITE";
+    case AuditClass::kFunction:
+      return "FUNCTION";
+    case AuditClass::kRole:
+      return "ROLE";
+    case AuditClass::kDdl:
+      return "DDL";
+    case AuditClass::kMisc:
+    case AuditClass::kMiscSet:
+      break;
+  }
+  return "MISC";
+}
+
+std::string CsvField(std::string_view text) {
+  if (text.find_first_of(",\"\n\r") == std::string_view::npos) return std::string(text);
+  std::string quoted = "\"";
+  for (const char c : text) quoted.append(c == '"' ? 2 : 1, c);
+  return quoted + '"';
+}
+
+std::string ParameterField(const AuditedStatement& statement, const AuditSettings& settings) {
+  if (!settings.log_parameter) return "<not logged>";
+  if (statement.parameters.empty()) return "<none>";
+  const auto bytes_max = static_cast<size_t>(settings.log_parameter_max_size);
+  std::string list;
+  for (const std::optional<std::string>& value : statement.parameters) {
+    if (value.has_value()) {
+      list +=
+          bytes_max > 0 && value->size() > bytes_max ? "<long param suppressed>" : CsvField(*value);
+    }
+    list += ',';
+  }
+  list.pop_back();
+  return CsvField(list);
+}
+
+}  // namespace
+
+std::string FormatAuditEntry(const AuditEntry& entry, const AuditedStatement& statement,
+                             const AuditSettings& settings, bool repeated) {
+  std::string line =
+      fmt::format("AUDIT: {},{},{},{},{},{},{},", entry.of_object ? "OBJECT" : "SESSION",
+                  statement.id, statement.sub_id, NameOfClass(entry.audit_class), entry.command,
+                  entry.object_type, CsvField(entry.object_name));
+  if (!settings.log_statement) {
+    line += "<not logged>,<not logged>";
+  } else if (repeated && settings.log_statement_once) {
+    line += "<previously logged>,<previously logged>";
+  } else {
+    line += CsvField(statement.text) + ',' + ParameterField(statement, settings);
+  }
+  if (settings.log_rows) line += fmt::format(",{}", statement.rows);
+  return line;
+}
+
+bool MayHoldSecret(std::string_view sql) {
+  const std::string text = absl::AsciiStrToLower(std::string(sql));
+  const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };
+  return has("password") || has("crypt") || (has("subscription") && has("connection"));
+}
+
+std::string WithoutStrings(std::string_view sql) {
+  const SqlResult<std::vector<Token>> tokens = Tokenize(sql);
+  if (!tokens.has_value()) return kRedacted;
+  std::string text;
+  size_t end = 0;
+  for (const Token& token : *tokens) {
+    if (token.kind == Token::Kind::kEnd) break;
+    if (!text.empty() && token.begin > end) text += ' ';
+    text += token.kind == Token::Kind::kString ? kRedacted
+                                               : sql.substr(token.begin, token.end - token.begin);
+    end = token.end;
+  }
+  return text;
+}
+
+std::string OnOneLine(std::string_view text) {
+  std::string line;
+  for (const char c : text) {
+    if (c == '\\') {
+      line += "\\\\";
+    } else if (c == '\n') {
+      line += "\\n";
+    } else if (absl::ascii_iscntrl(static_cast<unsigned char>(c))) {
+      line += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
+    } else {
+      line += c;
+    }
+  }
+  return line;
+}
+
+}  // namespace steno::sql

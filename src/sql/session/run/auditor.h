@@ -1,0 +1,79 @@
+// Auditor: writes a session's statements to the audit log, as the pgaudit.* settings select them.
+//
+//   StatementRunner ──► Begin .. End     each statement, also within functions
+//   QueryRunner ──────► RecordPlan       the relations of whatever plan the statement opens
+//   RoutineRunner ────► RecordCall       functions and triggers
+//
+// An entry is written before its statement has any effect, so that failing or disconnecting does
+// not hide it. Only pgaudit.log_rows delays entries until End. Thread-compatible.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/audit/classify.h"
+#include "sql/audit/relations.h"
+#include "sql/session/plans/session_catalog.h"
+#include "sql/session/run/statement_call.h"
+
+namespace steno::sql {
+
+class Auditor {
+ public:
+  // All outlive it.
+  Auditor(SessionState* state, SessionCatalog* catalog, const PreparedStatements* statements)
+      : state_(*state), catalog_(*catalog), statements_(*statements) {}
+
+  // If it is false, callers skip the methods below.
+  bool enabled() const { return state_.settings().audit().enabled(); }
+
+  // `tag`: of the statement's row in the statement table. End follows even if it fails.
+  Task<SqlStatus> Begin(const StatementCall* call, std::string_view tag);
+  void End();
+
+  Task<SqlStatus> RecordPlan(const PlannedStatement* plan, const std::vector<Datum>* parameters);
+  Task<SqlStatus> RecordCopyFrom(TablePtr table);
+  // Once for each function and statement.
+  Task<SqlStatus> RecordCall(RoutinePtr routines, DescriptorId oid);
+  void NoteRows(int64_t rows) {
+    if (!frames_.empty()) frames_.back().statement.rows = rows;
+  }
+
+ private:
+  // A statement that is running.
+  struct Frame {
+    AuditSettings settings;  // as of its start, so that it cannot turn its own entries off
+    AuditEntry own;          // by its syntax
+    AuditedStatement statement;
+    PreparedPtr executed;       // what its EXECUTE names
+    bool has_secret = false;    // also if a statement around it has
+    bool has_literals = false;  // its plan has parameters in place of the constants of its text
+    bool awaits_plan = false;   // `own` is written only if it fails before it has a plan
+    bool has_plan = false;
+    bool has_written = false;  // for pgaudit.log_statement_once
+    std::set<DescriptorId> called;
+    std::vector<AuditEntry> added;  // so that a retry of the statement repeats none
+    std::vector<AuditEntry> delayed;
+  };
+
+  Task<SqlStatus> RecordDdl(const ast::Statement* tree);
+  // `whole`: the entry of the statement, unless each relation gets one.
+  Task<SqlStatus> RecordRelations(AuditEntry whole, std::vector<AuditedRelation> uses,
+                                  std::vector<Dependency> dependencies);
+  Task<SqlResult<std::string>> FullName(DescriptorId schema, std::string name);
+  void SetParameters(const std::vector<Type>& types, const std::vector<Datum>& values);
+  void Add(AuditEntry entry);
+  void Write(const AuditEntry& entry, Frame* frame);
+
+  SessionState& state_;
+  SessionCatalog& catalog_;
+  const PreparedStatements& statements_;
+  std::vector<Frame> frames_;  // the innermost last
+  int64_t last_id_ = 0;
+  int64_t last_sub_id_ = 0;  // 0: the client's current statement has no entry yet
+};
+
+}  // namespace steno::sql

@@ -196,6 +196,7 @@ int Importer::Propose() {
     if (proposal_.questions.empty()) break;
     if (const int code = Decide(proposal_.questions); code != 0) return code;
   }
+  for (const std::string& remark : proposal_.remarks) Remark(remark);
   if (!options_.append) std::fputs(CreateStatements(proposal_).c_str(), stdout);
   std::fflush(stdout);
   return 0;
@@ -313,6 +314,8 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
   } else if (flag == "dates" && (value == "day-first" || value == "month-first")) {
     proposal.dates =
         value == "day-first" ? tabular::DateOrder::kDayFirst : tabular::DateOrder::kMonthFirst;
+  } else if (flag == "header" && (value == "on" || value == "off")) {
+    options->source.has_names = value == "on";
   } else if (flag == "total" && (value == "on" || value == "off")) {
     options->has_total = value == "on";
   } else {
@@ -322,6 +325,7 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
 }
 
 int RunImport(ImportOptions options) {
+  options.source.skips_errors = options.proposal.skips_errors = !options.skip_errors.empty();
   return Importer(std::move(options)).Run();
 }
 

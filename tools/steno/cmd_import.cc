@@ -55,6 +55,11 @@ void AddFileFlags(CLI::App* command, ImportFlags* flags) {
   command->add_option("--header", flags->header, "Whether the file has a header row")
       ->check(CLI::IsMember({"on", "off"}));
   command
+      ->add_option("--header-line", flags->options.source.header_line,
+                   "The line with the header; the lines above it are skipped")
+      ->check(CLI::PositiveNumber)
+      ->excludes("--header");
+  command
       ->add_option("--decimal", flags->decimal,
                    "Decimal separator, for ambiguous numbers such as 1,234")
       ->check(CLI::IsMember({"point", "comma"}));
@@ -78,14 +83,15 @@ void AddTableFlags(CLI::App* command, ImportFlags* flags) {
   command->add_flag("--dry-run", flags->options.dry_run,
                     "Print the table definition and any invalid rows, and change nothing");
   command->add_option("--skip-errors", flags->options.skip_errors,
-                      "Load the valid rows, and write the invalid ones to this file");
+                      "Give each column the type of most of its values, load the valid rows, and "
+                      "write the invalid ones to this file");
 }
 
 import::ImportOptions OptionsOf(const ImportFlags& flags) {
   import::ImportOptions options = flags.options;
   options.connection.url = shell::UrlOrDefault(options.connection.url);
   if (!flags.separator.empty()) options.source.separator = SeparatorOf(flags.separator);
-  if (!flags.header.empty()) options.source.has_names = flags.header == "on";
+  if (!flags.header.empty()) SetAnswer("header", flags.header, &options);
   if (!flags.decimal.empty()) SetAnswer("decimal", flags.decimal, &options);
   if (!flags.dates.empty()) SetAnswer("dates", flags.dates, &options);
   if (!flags.total.empty()) SetAnswer("total", flags.total, &options);

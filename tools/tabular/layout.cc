@@ -3,11 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
+#include <span>
 
 #include "tabular/column_facts.h"
+#include "tabular/header_evidence.h"
 #include "tabular/moment.h"
 #include "tabular/number.h"
 
@@ -116,15 +117,6 @@ bool NamesWhatFollows(const std::vector<Row>& rows, size_t at, size_t width) {
       [](const Row& row) { return std::any_of(row.fields.begin(), row.fields.end(), &IsTyped); });
 }
 
-bool IsYear(const Field& field) {
-  constexpr int kFirstYear = 1900;
-  constexpr int kLastYear = 2100;
-  int year = 0;
-  const char* const end = field.text.data() + field.text.size();
-  return std::from_chars(field.text.data(), end, year).ptr == end && year >= kFirstYear &&
-         year <= kLastYear;
-}
-
 // Returns true if the row is a header by contrast with the rows below it: a column has a word above
 // numbers or dates, or several have years above other values. Such a header may repeat a name.
 bool ContrastsWithRowsBelow(const std::vector<Row>& rows, size_t at) {
@@ -162,6 +154,52 @@ size_t FindNames(const std::vector<Row>& rows, size_t width) {
     const bool is_header =
         filled == width && ContrastsWithRowsBelow(rows, i) && !NamesWhatFollows(rows, i + 1, width);
     return is_header ? i : rows.size();
+  }
+  return rows.size();
+}
+
+// A row that FindNames has skipped as a title is the header if the one that it has found is data.
+size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* layout) {
+  if (names == 0) return names;
+  const Row& above = rows[names - 1];
+  const bool may_be_header = above.fields.size() == layout->width && CountFilled(above) > 1 &&
+                             above.line + 1 == rows[names].line &&
+                             JudgeHeader(std::span(rows).subspan(names)) == HeaderVerdict::kData;
+  if (!may_be_header) return names;
+  if (OnlyFirstStandsOut(std::span(rows).subspan(names - 1))) return names - 1;
+  layout->remarks.push_back(
+      fmt::format("line {0} may be the header instead of line {1}; --header-line={0} reads it so",
+                  above.line, rows[names].line));
+  return names;
+}
+
+// Looks for a header that FindNames cannot recognize: the first row that is mostly filled, or the
+// sparse one above it. Returns the end of `rows` if there is none.
+size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& options,
+                           Layout* layout) {
+  const auto is_usual = [&](const Row& row) { return row.fields.size() == layout->width; };
+  const auto full = std::ranges::find_if(
+      rows, [&](const Row& row) { return is_usual(row) && CountFilled(row) * 2 >= layout->width; });
+  if (full == rows.end()) return rows.size();
+  const auto at = static_cast<size_t>(full - rows.begin());
+  const auto judge = [&](size_t i) { return JudgeHeader(std::span(rows).subspan(i)); };
+  const HeaderVerdict verdict = judge(at);
+  if (verdict == HeaderVerdict::kNames) return at;
+  if (at > 0 && is_usual(rows[at - 1]) && CountFilled(rows[at - 1]) > 1 &&
+      verdict == HeaderVerdict::kData && judge(at - 1) == HeaderVerdict::kNames) {
+    return at - 1;
+  }
+  if (verdict == HeaderVerdict::kData) return rows.size();
+  if (options.has_names.has_value()) return at;
+  if (verdict == HeaderVerdict::kAmbiguous && !options.skips_errors) {
+    const std::string excerpt = Excerpt(full->source);
+    layout->question = {.flag = "header",
+                        .example = excerpt.substr(1, excerpt.size() - 2),
+                        .place = fmt::format("line {}", full->line),
+                        .answers = {{"on", "the names of the columns"}, {"off", "a row of data"}}};
+  } else {
+    layout->remarks.push_back(fmt::format(
+        "line {} is read as data, but may be a header; --header=on reads it so", full->line));
   }
   return rows.size();
 }
@@ -212,7 +250,8 @@ std::optional<size_t> FindRaggedHeader(const std::vector<Row>& rows, size_t firs
 }
 
 // Returns the index of the table's first row, which may be its header.
-size_t FindTable(const std::vector<Row>& rows, std::optional<bool> has_names, Layout* layout) {
+size_t FindTable(const std::vector<Row>& rows, const LayoutOptions& options, Layout* layout) {
+  const std::optional<bool> has_names = options.has_names;
   layout->width = UsualWidth(rows);
   const auto is_usual = [&](const Row& row) { return row.fields.size() == layout->width; };
   const auto first = static_cast<size_t>(std::ranges::find_if(rows, is_usual) - rows.begin());
@@ -229,7 +268,9 @@ size_t FindTable(const std::vector<Row>& rows, std::optional<bool> has_names, La
       layout->has_names = true;
       return *header;
     }
-    const size_t names = FindNames(rows, layout->width);
+    size_t names = FindNames(rows, layout->width);
+    names = names < rows.size() ? PreferSparseHeader(rows, names, layout)
+                                : FindNamesByEvidence(rows, options, layout);
     layout->has_names = names < rows.size() || has_names.has_value();
     if (names < rows.size()) return names;
     if (layout->has_names) return first;
@@ -240,7 +281,7 @@ size_t FindTable(const std::vector<Row>& rows, std::optional<bool> has_names, La
 }
 
 // Spreadsheets save empty columns behind a table. They say nothing about its header.
-size_t FindTableBeforeEmptyColumns(std::vector<Row> rows, std::optional<bool> has_names,
+size_t FindTableBeforeEmptyColumns(std::vector<Row> rows, const LayoutOptions& options,
                                    Layout* layout) {
   const size_t width = UsualWidth(rows);
   size_t used = std::min<size_t>(width, 1);
@@ -249,19 +290,30 @@ size_t FindTableBeforeEmptyColumns(std::vector<Row> rows, std::optional<bool> ha
       if (!row.fields[i].text.empty()) used = i + 1;
     }
   }
-  if (used + 1 >= width) return FindTable(rows, has_names, layout);
+  if (used + 1 >= width) return FindTable(rows, options, layout);
   for (Row& row : rows) {
     if (row.fields.size() == width) row.fields.resize(used);
   }
-  const size_t begin = FindTable(rows, has_names, layout);
+  const size_t begin = FindTable(rows, options, layout);
   if (layout->width == used) layout->width = width;
   return begin;
 }
 
+// Returns the index of the row that begins in `line`, or the end of `rows`.
+size_t TakeHeaderAt(const std::vector<Row>& rows, int64_t line, Layout* layout) {
+  const auto header = std::ranges::find(rows, line, &Row::line);
+  if (header != rows.end()) {
+    layout->has_names = true;
+    layout->width = header->fields.size();
+  }
+  return static_cast<size_t>(header - rows.begin());
+}
+
 }  // namespace
 
-Layout FindLayout(std::string_view text, std::optional<char> separator,
-                  std::optional<bool> has_names, bool verbatim) {
+Layout FindLayout(std::string_view text, const LayoutOptions& options) {
+  std::optional<char> separator = options.separator;
+  const bool verbatim = options.verbatim;
   Layout layout;
   const std::optional<char> told = SeparatorLine(text);
   if (!separator.has_value()) separator = told;
@@ -274,7 +326,10 @@ Layout FindLayout(std::string_view text, std::optional<char> separator,
     layout.skipped = 1;
   }
   if (rows.empty()) return layout;
-  const size_t begin = FindTableBeforeEmptyColumns(rows, has_names, &layout);
+  const size_t begin = options.header_line > 0
+                           ? TakeHeaderAt(rows, options.header_line, &layout)
+                           : FindTableBeforeEmptyColumns(rows, options, &layout);
+  if (begin == rows.size()) return layout;
   for (size_t i = 0; i < begin; ++i) {
     layout.remarks.push_back(
         fmt::format("line {} is skipped as a title: {}", rows[i].line, Excerpt(rows[i].source)));

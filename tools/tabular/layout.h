@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tabular/question.h"
 #include "tabular/separated_reader.h"
 
 namespace steno::tabular {
@@ -22,10 +23,19 @@ struct Layout {
   int64_t first_line = 0;          // of the table
   // For the user: which lines are skipped, and whether short rows are padded.
   std::vector<std::string> remarks;
+  std::optional<Question> question;  // set if the first row may be names or data
 };
 
-// Looks at the first rows. `separator` and `has_names` are what is known already.
-Layout FindLayout(std::string_view text, std::optional<char> separator,
-                  std::optional<bool> has_names, bool verbatim);
+// What the user has said; the rest is detected.
+struct LayoutOptions {
+  std::optional<char> separator;
+  std::optional<bool> has_names;
+  int64_t header_line = 0;    // 0: not known
+  bool verbatim = false;      // see Dialect
+  bool skips_errors = false;  // a first row that does not fit is set aside, so nothing is asked
+};
+
+// Looks at the first rows. If none of them begins in `header_line`, the layout has no names.
+Layout FindLayout(std::string_view text, const LayoutOptions& options);
 
 }  // namespace steno::tabular

@@ -19,7 +19,8 @@ using sql::TypeId;
 class Proposer {
  public:
   Proposer(const Survey& survey, const ProposalOptions& options)
-      : dates_told_(options.dates.has_value()),
+      : skips_errors_(options.skips_errors),
+        dates_told_(options.dates.has_value()),
         dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns),
         decimal_(Way::kPointNumber, Way::kCommaNumber, DecimalTold(options), survey.columns) {}
 
@@ -36,6 +37,7 @@ class Proposer {
   }
   void SetType(const ColumnFacts& facts, Column* column);
   std::vector<Question> TakeQuestions() { return std::move(questions_); }
+  std::vector<std::string> TakeRemarks() { return std::move(remarks_); }
 
  private:
   static std::optional<Way> DatesTold(const ProposalOptions& options) {
@@ -53,11 +55,29 @@ class Proposer {
     }
   }
 
+  bool KeepsAsText(const ColumnFacts& facts, Way one, Way other, std::string_view noun,
+                   const Column& column);
+
+  const bool skips_errors_;
   const bool dates_told_;
   const WayChooser dates_;
   const WayChooser decimal_;
   std::vector<Question> questions_;
+  std::vector<std::string> remarks_;
 };
+
+// Returns true, with a remark, if some value can be read in neither way and must not be lost.
+bool Proposer::KeepsAsText(const ColumnFacts& facts, Way one, Way other, std::string_view noun,
+                           const Column& column) {
+  if (skips_errors_ || facts.All(one) || facts.All(other)) return false;
+  const Way likelier = facts.readable(one) >= facts.readable(other) ? one : other;
+  const Example& example = facts.against(likelier)[0];
+  remarks_.push_back(
+      fmt::format("line {}, column \"{}\": {} is not a {} like most values, so the column is text; "
+                  "--skip-errors=FILE sets such rows aside instead",
+                  example.line, column.called, Excerpt(example.text), noun));
+  return true;
+}
 
 void Proposer::SetType(const ColumnFacts& facts, Column* column) {
   const auto nearly = [&](Way one, Way other) {
@@ -74,6 +94,7 @@ void Proposer::SetType(const ColumnFacts& facts, Column* column) {
              (facts.has_versions() && !dates_told_)) {
     type = TypeId::kText;
   } else if (nearly(Way::kDayFirst, Way::kMonthFirst)) {
+    if (KeepsAsText(facts, Way::kDayFirst, Way::kMonthFirst, "date", *column)) return;
     // Some with a zone and some without are not points on one line.
     if (facts.has_zones() && !facts.all_have_zones()) return;
     type = facts.has_zones()   ? TypeId::kTimestampTz
@@ -81,8 +102,10 @@ void Proposer::SetType(const ColumnFacts& facts, Column* column) {
                                : TypeId::kDate;
     SetDates(facts, column);
   } else if (facts.NearlyAll(Way::kTime)) {
+    if (KeepsAsText(facts, Way::kTime, Way::kTime, "time", *column)) return;
     type = TypeId::kTime;
   } else if (nearly(Way::kPointNumber, Way::kCommaNumber) && !facts.has_other_units()) {
+    if (KeepsAsText(facts, Way::kPointNumber, Way::kCommaNumber, "number", *column)) return;
     SetDecimal(facts, column);
     const Way way = column->decimal == '.' ? Way::kPointNumber : Way::kCommaNumber;
     type = facts.all_whole(way) ? TypeId::kInt8 : TypeId::kNumeric;
@@ -149,6 +172,7 @@ std::string ProposeTable(const Survey& survey, const ProposalOptions& options, P
     if (!texts.contains(&column)) proposer.SetType(survey.columns[column.field], &column);
   }
   proposal->questions = proposer.TakeQuestions();
+  proposal->remarks = proposer.TakeRemarks();
   proposal->key.clear();
   if (options.key.has_value()) {
     for (const std::string& name : *options.key) {

@@ -1,8 +1,7 @@
 // The table that a file's rows suggest, or how they fit into one that is there.
 //
-// A column gets the narrowest type that all of its values can be read as without loss. Where most
-// can, but not all, it gets that type as well, and the others are bad rows: a word among a thousand
-// numbers is a mistake more often than not. Which of two ways its dates and numbers are to be read,
+// A column gets the narrowest type that all of its values can be read as without loss. If most can,
+// but not all, it is text, unless the user has asked to set invalid rows aside. Which of two ways its dates and numbers are to be read,
 // other columns may tell; where nothing does, it is a question.
 #pragma once
 
@@ -40,7 +39,8 @@ struct Proposal {
   std::string table;
   std::vector<Column> columns;
   std::vector<std::string> key;
-  std::vector<Question> questions;  // to be answered first
+  std::vector<Question> questions;        // to be answered first
+  std::vector<std::string> remarks = {};  // why columns are text although most values are not
 };
 
 // What the user has said, and need not be found.
@@ -49,6 +49,7 @@ struct ProposalOptions {
   std::optional<DateOrder> dates;
   std::vector<std::string> text;                // columns that are text, whatever they look like
   std::optional<std::vector<std::string>> key;  // empty: none
+  bool skips_errors = false;  // the type of most values wins, and the other rows are invalid
 };
 
 // Fills in all but the name of the table. The error, or empty.

@@ -97,7 +97,12 @@ std::string Source::Open(std::string_view bytes, const SourceOptions& options) {
   member_ = options.member;
   if (is_json_) return {};
   if (!member_.empty()) return "--member applies only to JSON";
-  layout_ = FindLayout(text_, options.separator, options.has_names, options.verbatim);
+  layout_ = FindLayout(text_, options);
+  if (options.header_line > 0 && !layout_.has_names) {
+    return fmt::format("--header-line: none of the first rows begins in line {}",
+                       options.header_line);
+  }
+  question_ = layout_.question;
   return {};
 }
 

@@ -21,12 +21,9 @@
 namespace steno::tabular {
 
 // What is known of the file; the rest is found.
-struct SourceOptions {
+struct SourceOptions : LayoutOptions {
   std::string encoding;  // as iconv names it
-  std::optional<char> separator;
-  std::optional<bool> has_names;
-  bool verbatim = false;  // see Dialect
-  std::string member;     // see JsonReader
+  std::string member;    // see JsonReader
 };
 
 class Source {
@@ -36,7 +33,7 @@ class Source {
 
   // `bytes` outlives it. The error, or empty.
   std::string Open(std::string_view bytes, const SourceOptions& options);
-  // Set if the encoding is open; then there are no rows yet.
+  // Set if the encoding or the header is ambiguous; then there are no rows yet.
   const std::optional<Question>& question() const { return question_; }
 
   // The row that begins in this line is no data: readers go past it.

@@ -2,6 +2,7 @@
 //   import [as=ENCODING] [mark] [crlf] [encoding=E] [separator=S] [header=on|off]
 //          [decimal=point|comma] [dates=day-first|month-first] [key=(a, b)] [text=(a, b)]
 //          [total=on|off] [into=(name:oid, ...)] [verbatim] [member=NAME] [remarks]
+//          [header_line=N] [skip_errors]
 //     The input is a file: stored in ENCODING, with a byte-order mark, with CRLF. Prints how it is
 //     read, the questions, or the table, COPY's data and the rows that are refused; with
 //     `remarks` also what is skipped and rewritten.
@@ -63,6 +64,7 @@ ProposalOptions ProposalOptionsOf(const datadriven::Command& command) {
   if (command.Has("decimal")) options.decimal = DecimalOf(command);
   if (command.Has("dates")) options.dates = DatesOf(command);
   if (command.Has("key")) options.key = command.ListArg("key");
+  options.skips_errors = command.Flag("skip_errors");
   options.text = command.ListArg("text");
   return options;
 }
@@ -97,6 +99,8 @@ std::string Import(const datadriven::Command& command) {
   options.encoding = command.Arg("encoding", "");
   if (command.Has("separator")) options.separator = command.Arg("separator")[0];
   if (command.Has("header")) options.has_names = command.Arg("header") == "on";
+  options.header_line = std::stoi(command.Arg("header_line", "0"));
+  options.skips_errors = command.Flag("skip_errors");
   options.verbatim = command.Flag("verbatim");
   options.member = command.Arg("member", "");
   const bool remarks = command.Flag("remarks");
@@ -139,7 +143,7 @@ std::string Import(const datadriven::Command& command) {
                                           out += fmt::format("line {}: {}\n", row.line, why);
                                         }},
                                    &lines, &rewrites);
-  for (const auto& said : {source.Remarks(), rewrites.Describe()}) {
+  for (const auto& said : {source.Remarks(), proposal.remarks, rewrites.Describe()}) {
     if (remarks && !said.empty()) out += fmt::format("{}\n", fmt::join(said, "\n"));
   }
   return end.empty() ? out : out + "error: " + end + "\n";

@@ -20,7 +20,7 @@ COMMENT ON COLUMN t.price IS 'in EUR';
 2024-02-02	7	3
 
 # A word among numbers is a bad row where the row has data, too.
-import
+import skip_errors
 name,price
 Ada,free
 Bob,12

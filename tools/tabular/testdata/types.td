@@ -48,7 +48,7 @@ a	12	12.50
 b	3	7
 
 # A column of words among which there are numbers is text; a word among numbers is a bad row.
-import
+import skip_errors
 a,b
 1,1
 x,2
@@ -129,3 +129,23 @@ id,name
 ----
 UTF-8, ',', names in line 1
 error: --key=nobody: there is no such column; there are id, name
+
+# A column gets a type that fits all its values, however few are different.
+import remarks
+district,since,opens
+1,2024-01-31,09:30
+2,2024-02-01,09:45
+At-Large,unknown,closed
+4,2024-02-03,10:00
+5,2024-02-04,10:15
+----
+
+# No question is asked about a column that is text anyway.
+import
+name,due
+a,03/04/2024
+b,04/04/2024
+c,never
+d,05/04/2024
+e,06/04/2024
+----

@@ -1,0 +1,177 @@
+#include "tabular/header_evidence.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "tabular/column_facts.h"
+#include "tabular/moment.h"
+#include "tabular/number.h"
+
+namespace steno::tabular {
+namespace {
+
+enum class Look { kMissing, kNumber, kMoment, kMeasure, kWord };
+
+Look LookOf(const Field& field) {
+  const std::string_view text = TrimValue(field.text);
+  if (text.empty() || MeansMissing(text)) return Look::kMissing;
+  if (ReadNumber(text, '.').has_value() || ReadNumber(text, ',').has_value()) return Look::kNumber;
+  if (ReadMoment(text, DateOrder::kDayFirst).has_value() ||
+      ReadMoment(text, DateOrder::kMonthFirst).has_value()) {
+    return Look::kMoment;
+  }
+  return SplitUnit(text).has_value() ? Look::kMeasure : Look::kWord;
+}
+
+std::optional<int> IntegerIn(const Field& field) {
+  int value = 0;
+  const char* const end = field.text.data() + field.text.size();
+  const auto [stop, error] = std::from_chars(field.text.data(), end, value);
+  return error == std::errc() && stop == end ? std::optional(value) : std::nullopt;
+}
+
+// The values of one column below a row, without the missing ones.
+class ValuesBelow {
+ public:
+  ValuesBelow(std::span<const Row> rows, size_t column) {
+    for (const Row& row : rows.subspan(1)) {
+      if (row.fields.size() != rows[0].fields.size()) continue;
+      const Look look = LookOf(row.fields[column]);
+      if (look == Look::kMissing) continue;
+      fields_.push_back(&row.fields[column]);
+      looks_.push_back(look);
+    }
+  }
+
+  size_t size() const { return fields_.size(); }
+  size_t Count(Look look) const { return static_cast<size_t>(std::ranges::count(looks_, look)); }
+  bool Mostly(Look look) const { return size() > 0 && Count(look) * 5 >= size() * 4; }
+  template <typename Predicate>
+  size_t CountIf(Predicate holds) const {
+    return static_cast<size_t>(
+        std::ranges::count_if(fields_, [&](const Field* field) { return holds(*field); }));
+  }
+  bool HasIntegers() const {
+    return CountIf([](const Field& field) { return IntegerIn(field).has_value(); }) > 0;
+  }
+
+ private:
+  std::vector<const Field*> fields_;
+  std::vector<Look> looks_;
+};
+
+enum class Vote { kNone, kValue, kLikeName, kName };
+
+// Whether the field and a neighbour count up by one, as numbered columns do.
+bool CountsUp(const std::vector<Field>& fields, size_t at) {
+  const auto follows = [&](size_t second) {
+    if (second == 0 || second >= fields.size()) return false;
+    const std::optional<int> a = IntegerIn(fields[second - 1]);
+    const std::optional<int> b = IntegerIn(fields[second]);
+    return a.has_value() && b.has_value() && int64_t{*a} + 1 == *b;
+  };
+  return follows(at) || follows(at + 1);
+}
+
+Vote VoteOfNumber(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
+  if (!IsYear(fields[at])) return CountsUp(fields, at) ? Vote::kNone : Vote::kValue;
+  const size_t years = below.CountIf(&IsYear);
+  const bool stands_out = years == 0 || (CountsUp(fields, at) && years * 5 < below.size());
+  return stands_out ? Vote::kLikeName : Vote::kValue;
+}
+
+Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
+  const Field& field = fields[at];
+  const Look look = LookOf(field);
+  if (look == Look::kMissing || below.size() == 0) return Vote::kNone;
+  if (look == Look::kNumber && below.Mostly(Look::kNumber)) return VoteOfNumber(fields, at, below);
+  const bool recurs = below.CountIf([&](const Field& one) { return one.text == field.text; }) > 0;
+  if (recurs || (look != Look::kWord && below.Count(look) > 0)) return Vote::kValue;
+  const bool above_typed =
+      below.Mostly(Look::kNumber) || below.Mostly(Look::kMoment) || below.Mostly(Look::kMeasure);
+  if (look == Look::kWord) return above_typed ? Vote::kName : Vote::kNone;
+  if (look != Look::kMeasure || !above_typed) return Vote::kLikeName;
+  // 12A may be a house number among others, but 24h is none of a column of fractions.
+  const bool has_letter = SplitUnit(TrimValue(field.text))->unit.size() == 1;
+  return has_letter && below.HasIntegers() ? Vote::kLikeName : Vote::kName;
+}
+
+// Whether the field would be the only thing that keeps its column from having a type.
+bool SpoilsType(const Field& field, const ValuesBelow& below) {
+  const size_t typed = std::max(below.Count(Look::kNumber), below.Count(Look::kMoment));
+  const auto is_code = [](const Field& one) { return IsCode(TrimValue(one.text)); };
+  return LookOf(field) == Look::kWord && typed * 5 >= (below.size() + 1) * 4 && !is_code(field) &&
+         below.CountIf(is_code) == 0;
+}
+
+// Whether the row is "0,1,2" or ",0,1,2", as data frames name their columns, and unlike the others.
+bool NumbersTheColumns(std::span<const Row> rows) {
+  constexpr size_t kColumnsMin = 3;
+  const std::vector<Field>& fields = rows[0].fields;
+  if (fields.size() < kColumnsMin || rows.size() < 2) return false;
+  const size_t first = fields[0].text.empty() ? 1 : 0;
+  for (size_t i = first; i < fields.size(); ++i) {
+    if (IntegerIn(fields[i]) != static_cast<int>(i - first)) return false;
+    if (first == 0 && ValuesBelow(rows, i).HasIntegers()) return false;
+  }
+  return first == 0 || std::ranges::none_of(rows.subspan(1), [](const Row& row) {
+           return row.fields.empty() || row.fields[0].text.empty();
+         });
+}
+
+bool AreWrittenAlike(const Field& a, const Field& b) {
+  const auto is_capital = [](const Field& field) {
+    return absl::ascii_isupper(static_cast<unsigned char>(field.text[0]));
+  };
+  return LookOf(a) == LookOf(b) && is_capital(a) == is_capital(b);
+}
+
+}  // namespace
+
+bool IsYear(const Field& field) {
+  constexpr int kFirstYear = 1900;
+  constexpr int kLastYear = 2100;
+  const int year = IntegerIn(field).value_or(0);
+  return year >= kFirstYear && year <= kLastYear;
+}
+
+HeaderVerdict JudgeHeader(std::span<const Row> rows) {
+  if (NumbersTheColumns(rows)) return HeaderVerdict::kNames;
+  const std::vector<Field>& fields = rows[0].fields;
+  int for_names = 0;
+  bool has_value = false;
+  bool spoils_type = false;
+  for (size_t i = 0; i < fields.size(); ++i) {
+    const ValuesBelow below(rows, i);
+    const Vote vote = VoteOf(fields, i, below);
+    for_names += vote == Vote::kName ? 2 : vote == Vote::kLikeName ? 1 : 0;
+    has_value = has_value || vote == Vote::kValue;
+    spoils_type = spoils_type || (vote == Vote::kName && SpoilsType(fields[i], below));
+  }
+  if (for_names >= 2 && !has_value) return HeaderVerdict::kNames;
+  if (spoils_type) return HeaderVerdict::kAmbiguous;
+  const bool may_be_names = for_names >= 2 || (for_names == 1 && !has_value);
+  return may_be_names ? HeaderVerdict::kProbablyData : HeaderVerdict::kData;
+}
+
+bool OnlyFirstStandsOut(std::span<const Row> rows) {
+  if (rows.size() < 3) return false;
+  bool stands_out = false;
+  for (size_t i = 0; i < rows[0].fields.size(); ++i) {
+    const ValuesBelow below(rows.subspan(1), i);
+    const auto alike = [&](const Field& field) {
+      return below.CountIf([&](const Field& one) { return AreWrittenAlike(field, one); });
+    };
+    if (below.size() == 0) continue;
+    const Field& first = rows[0].fields[i];
+    const Field& second = rows[1].fields[i];
+    if (LookOf(second) != Look::kMissing && alike(second) * 2 <= below.size()) return false;
+    stands_out = stands_out || (LookOf(first) != Look::kMissing && alike(first) == 0);
+  }
+  return stands_out;
+}
+
+}  // namespace steno::tabular

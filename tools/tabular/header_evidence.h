@@ -1,0 +1,28 @@
+// Whether a row names the columns, judged by how each of its fields compares with the values below
+// it. This decides if the row cannot be recognized by itself: a name looks like a number or a date,
+// or several are missing.
+#pragma once
+
+#include <span>
+
+#include "tabular/row.h"
+
+namespace steno::tabular {
+
+enum class HeaderVerdict {
+  kData,
+  kProbablyData,  // something speaks for names, but the row fits the columns
+  kAmbiguous,     // some fields look like values, and others do not fit their column's type
+  kNames,
+};
+
+// Judges the first of `rows`. Rows of another width are ignored.
+HeaderVerdict JudgeHeader(std::span<const Row> rows);
+
+// Returns true if the second of `rows` is written like all below it, and the first is not.
+bool OnlyFirstStandsOut(std::span<const Row> rows);
+
+// Whether it is a number from 1900 to 2100.
+bool IsYear(const Field& field);
+
+}  // namespace steno::tabular

@@ -114,7 +114,8 @@ absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::st
   absl::StatusOr<Manifest> manifest = text.ok() ? Manifest::Decode(*text) : text.status();
   if (manifest.ok()) return *std::move(manifest);
   const absl::Status& status = manifest.status();
-  std::string why = fmt::format("{}: {}", name, std::string(status.message()));
+  std::string why(status.message());
+  if (!why.starts_with(name)) why = fmt::format("{}: {}", name, why);
   if (!IsLost(status)) return absl::Status(status.code(), why);
   damaged->push_back(std::move(why));
   return std::nullopt;

@@ -8,10 +8,12 @@
 #include <vector>
 
 #include "backup/chain.h"
+#include "backup/encryption.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
 #include "backup/retention.h"
 #include "backup/take.h"
+#include "base/status_macros.h"
 #include "net/rpc/rpc.h"
 #include "shell/copy_data.h"
 #include "steno/command.h"
@@ -28,6 +30,7 @@ constexpr int64_t kBackupCallMsMax = 60'000;
 struct BackupFlags {
   HostFlags host;
   std::string place;
+  std::string key_file;
   bool incremental = false;
   int workers = 4;
   int64_t keep_ms = -1;  // negative: for ever
@@ -40,6 +43,24 @@ struct BackupFlags {
 int Fail(std::string_view what, const absl::Status& status) {
   std::fputs(fmt::format("steno {}: {}\n", what, std::string(status.message())).c_str(), stderr);
   return kExitFailed;
+}
+
+absl::StatusOr<std::unique_ptr<backup::Place>> OpenBackups(const BackupFlags& flags, bool create) {
+  std::optional<backup::EncryptionKey> key;
+  if (!flags.key_file.empty()) {
+    ASSIGN_OR_RETURN(key, backup::ReadKeyFile(flags.key_file));
+  }
+  ASSIGN_OR_RETURN(auto place, backup::OpenPlace(flags.place, create));
+  return backup::WithKey(std::move(place), std::move(key));
+}
+
+void AddKeyFlag(CLI::App* command, BackupFlags* flags) {
+  AddFlag(command, "encryption-key-file", flags->key_file,
+          "File with the key that the backups are encrypted with, from `openssl rand -hex 32`")
+      ->type_name("FILE")
+      // A script's unset variable must not turn encryption off.
+      ->check(
+          [](const std::string& path) -> std::string { return path.empty() ? "is empty" : ""; });
 }
 
 int64_t BytesOf(const backup::Manifest& manifest) {
@@ -74,7 +95,7 @@ int Take(const BackupFlags& flags) {
   if (report->cluster_id.empty()) {
     return Fail(kCommand, absl::UnavailableError(report->not_serving));
   }
-  const auto place = backup::OpenPlace(flags.place);
+  const auto place = OpenBackups(flags, /*create=*/true);
   if (!place.ok()) return Fail(kCommand, place.status());
   std::optional<shell::CopyProgress> progress(std::in_place, 0);
   std::vector<backup::Manifest> base;
@@ -105,7 +126,7 @@ int Take(const BackupFlags& flags) {
 }
 
 int List(const BackupFlags& flags) {
-  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
+  const auto place = OpenBackups(flags, /*create=*/false);
   if (!place.ok()) return Fail("backup ls", place.status());
   int code = 0;
   const auto finished = ReadFinished("backup ls", place->get(), &code);
@@ -126,7 +147,7 @@ int List(const BackupFlags& flags) {
 }
 
 int Verify(const BackupFlags& flags) {
-  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
+  const auto place = OpenBackups(flags, /*create=*/false);
   if (!place.ok()) return Fail("backup verify", place.status());
   int code = 0;
   const auto finished = ReadFinished("backup verify", place->get(), &code);
@@ -187,7 +208,7 @@ int Restore(const BackupFlags& flags) {
     if (!parsed.ok()) return Fail(kCommand, parsed.status());
     at = *parsed;
   }
-  const auto place = backup::OpenPlace(flags.place, /*create=*/false);
+  const auto place = OpenBackups(flags, /*create=*/false);
   if (!place.ok()) return Fail(kCommand, place.status());
   int damage = 0;
   const auto finished = ReadFinished(kCommand, place->get(), &damage);
@@ -225,6 +246,7 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   auto* to =
       AddFlag(backup, "to", flags->place,
               "Destination: a directory or s3://BUCKET/PREFIX, which may hold earlier backups");
+  AddKeyFlag(backup, flags.get());
   AddSwitch(backup, "incremental", flags->incremental,
             "Back up only the changes since the latest backup, for point-in-time recovery. Takes a "
             "full backup if the latest one is older than steno.gc_ttl");
@@ -242,11 +264,16 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   const auto add_for_place = [&](const char* name, const char* help,
                                  int (*run)(const BackupFlags&)) {
     CLI::App* command = backup->add_subcommand(name, help);
+    // Flags of its own: CLI11 applies environment variables to all subcommands.
+    auto own = std::make_shared<BackupFlags>();
+    AddKeyFlag(command, own.get());
     command
-        ->add_option("directory", flags->place,
-                     "Backup location: a directory or s3://BUCKET/PREFIX")
+        ->add_option("directory", own->place, "Backup location: a directory or s3://BUCKET/PREFIX")
         ->required();
-    command->callback([flags, exit_code, run] { *exit_code = run(*flags); });
+    command->callback([flags, own, exit_code, run] {
+      if (own->key_file.empty()) own->key_file = flags->key_file;
+      *exit_code = run(*own);
+    });
   };
   add_for_place("ls", "List the backups and the times that can be restored", List);
   add_for_place("verify", "Read all backups and check that each can be restored", Verify);
@@ -264,8 +291,10 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   from->host.AddTo(restore);
   AddFlag(restore, "from", from->place, "Backup location: a directory or s3://BUCKET/PREFIX")
       ->required();
+  AddKeyFlag(restore, from.get());
   AddFlag(restore, "at", from->at,
-          "Point in time to restore, such as \"2001-02-03 04:05:06Z\" (default: the latest)");
+          "Point in time to restore, such as \"2001-02-03 04:05:06 UTC\" or -5min (default: the "
+          "latest)");
   auto* table =
       AddFlag(restore, "table", from->table, "Restore only this table; its name must not be in use")
           ->type_name("[[DATABASE.]SCHEMA.]TABLE");

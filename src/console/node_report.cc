@@ -261,6 +261,7 @@ void AddNodeTables(const std::vector<NodeReport>& nodes, int64_t now_s, monitor:
           "steno_ranges_led", "steno_process_resident_bytes", "steno_disk_free_bytes"}) {
       row.push_back(node.answers ? fmt::format("{:.0f}", node.Get(metric)) : "");
     }
+    row.push_back(node.inter_node_address);
     (*tables)["nodes"].push_back(std::move(row));
   }
   for (const Problem& problem : FindProblems(nodes, now_s)) {

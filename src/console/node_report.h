@@ -15,6 +15,7 @@ namespace steno::console {
 struct NodeReport {
   uint32_t node = 0;
   std::string address = {};  // for SQL clients
+  std::string inter_node_address = {};
   std::string locality = {};
   bool answers = false;
   std::string not_serving = {};  // why; empty: it serves

@@ -13,6 +13,7 @@
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "server/file_budget.h"
+#include "server/key_naming.h"
 #include "server/membership.h"
 #include "server/monitor_service.h"
 #include "server/node_operations.h"
@@ -80,6 +81,9 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   handlers.recover = [this](rpc::RecoverStep step, auto done) {
     HandleRecover(std::move(step), std::move(done));
   };
+  handlers.name_keys = [this](std::vector<kv::Key> keys, auto done) {
+    HandleNameKeys(std::move(keys), std::move(done));
+  };
   handlers.export_page = [this](rpc::ExportQuery query, auto done) {
     HandleExport(std::move(query), std::move(done));
   };
@@ -94,6 +98,12 @@ namespace {
 Task<void> ExportPage(BackupService* backups, rpc::ExportQuery query,
                       rpc::AdminHandlers::Done<rpc::ExportAnswer> done) {
   done(co_await backups->Export(std::move(query)));
+}
+
+Task<void> NameKeys(const storage::Reader* store, std::vector<kv::Key> keys,
+                    rpc::AdminHandlers::Done<std::vector<std::string>> done) {
+  done(NameKeysLocally(*store, keys));
+  co_return;
 }
 
 Task<void> RestoreVersions(BackupService* backups, std::string versions, bool last,
@@ -118,6 +128,13 @@ void Server::Impl::HandleRestore(std::string versions, bool last,
   done = monitor_->TrackRestore(versions.size(), last, std::move(done));
   tasks_.Spawn(executor_.get(),
                RestoreVersions(&node_->backups(), std::move(versions), last, std::move(done)));
+}
+
+void Server::Impl::HandleNameKeys(std::vector<kv::Key> keys,
+                                  rpc::AdminHandlers::Done<std::vector<std::string>> done) {
+  absl::MutexLock lock(&mu_);
+  if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+  tasks_.Spawn(executor_.get(), NameKeys(store_.engine.get(), std::move(keys), std::move(done)));
 }
 
 void Server::Impl::HandleJoin(rpc::AdminHandlers::Done<rpc::Identity> done) {
@@ -268,7 +285,9 @@ Task<std::vector<console::NodeReport>> Server::Impl::AskNodes() {
     const auto record = records.find(kv::NodeId(report.node));
     if (record != records.end()) report.locality = record->second.locality;
     const auto address = known.find(kv::NodeId(report.node));
-    if (address != known.end()) report.address = address->second.sql;
+    if (address == known.end()) continue;
+    report.address = address->second.sql;
+    report.inter_node_address = address->second.rpc;
   }
   std::ranges::sort(reports, {}, &console::NodeReport::node);
   co_return reports;

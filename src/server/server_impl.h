@@ -101,6 +101,8 @@ class Server::Impl {
   absl::Status StartEtcd() ABSL_LOCKS_EXCLUDED(mu_);
   void HandleJoin(rpc::AdminHandlers::Done<rpc::Identity> done);
   void HandleDecommission(kv::NodeId node, bool cancel, std::function<void(absl::Status)> done);
+  void HandleNameKeys(std::vector<kv::Key> keys,
+                      rpc::AdminHandlers::Done<std::vector<std::string>> done);
   void HandleRecover(rpc::RecoverStep step, std::function<void(absl::Status)> done);
   void HandleExport(rpc::ExportQuery query, rpc::AdminHandlers::Done<rpc::ExportAnswer> done)
       ABSL_LOCKS_EXCLUDED(mu_);

@@ -102,13 +102,6 @@ std::vector<kv::Span> SpansWithoutReplica(const std::vector<NodeView>& nodes) {
 
 }  // namespace
 
-std::string DescribeKeys(const kv::Span& span) {
-  return fmt::format(
-      "{} to {}",
-      span.start == kv::keys::kGlobalMin ? "the start" : kv::keys::PrettyKey(span.start),
-      span.end == kv::keys::kGlobalMax ? "the end" : kv::keys::PrettyKey(span.end));
-}
-
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,
                                        const rpc::Certificates& certificates) {
   const auto first = rpc::AdminClient(host, kTimeoutMs, certificates).Status();
@@ -175,7 +168,7 @@ std::vector<std::string> ClusterView::Problems() const {
   });
   if (!is_initialized) return out;
   for (const kv::Span& span : SpansWithoutReplica(nodes)) {
-    out.push_back(absl::StrCat("keys ", DescribeKeys(span), ": no running node has a replica"));
+    out.push_back(absl::StrCat("keys ", keys.Describe(span), ": no running node has a replica"));
   }
   return out;
 }

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "net/rpc/rpc.h"
+#include "steno/key_names.h"
 
 namespace steno::tool {
 
@@ -22,6 +23,7 @@ struct NodeView {
 
 struct ClusterView {
   std::vector<NodeView> nodes;  // by number
+  KeyNames keys = {};           // knows no table unless the caller fills it
 
   // What the leaseholder of each range says; without one a range has a report of another node.
   std::map<uint64_t, rpc::RangeReport> Ranges() const;
@@ -36,9 +38,6 @@ struct ClusterView {
   // Why `leaving` cannot be decommissioned together; empty if they can.
   std::string WhyNotDecommission(std::set<kv::NodeId> leaving) const;
 };
-
-// "/table/52 to the end"
-std::string DescribeKeys(const kv::Span& span);
 
 // Asks the node at `host` who there is, and then everybody.
 absl::StatusOr<ClusterView> AskCluster(const std::string& host,

@@ -7,10 +7,12 @@
 #include <utility>
 #include <vector>
 
+#include "absl/time/clock.h"
 #include "backup/chain.h"
 #include "backup/encryption.h"
 #include "backup/restore.h"
 #include "backup/restore_table.h"
+#include "backup/restore_time.h"
 #include "backup/retention.h"
 #include "backup/take.h"
 #include "base/status_macros.h"
@@ -204,7 +206,7 @@ int Restore(const BackupFlags& flags) {
   constexpr char kCommand[] = "restore";
   std::optional<kv::Timestamp> at;
   if (!flags.at.empty()) {
-    const auto parsed = backup::ParseTime(flags.at);
+    const auto parsed = backup::ParseRestoreTime(flags.at, absl::Now());
     if (!parsed.ok()) return Fail(kCommand, parsed.status());
     at = *parsed;
   }
@@ -280,7 +282,7 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
   backup->callback([flags, exit_code, backup, to] {
     if (!backup->get_subcommands().empty()) return;
     if (to->count() == 0 && flags->place.empty()) throw CLI::RequiredError("--to");
-    *exit_code = flags->host.Check();
+    *exit_code = flags->host.Resolve();
     if (*exit_code == 0) *exit_code = Take(*flags);
   });
 
@@ -310,7 +312,7 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
     if (!from->as.empty() && from->table.empty() && from->database.empty()) {
       throw CLI::RequiresError("--as", "--table or --database");
     }
-    *exit_code = from->host.Check();
+    *exit_code = from->host.Resolve();
     if (*exit_code == 0) *exit_code = Restore(*from);
   });
 }

@@ -71,7 +71,7 @@ void AddClusterCommand(CLI::App& app, int* exit_code) {
                               "cluster cannot be downgraded afterwards");
   flags->AddTo(finalize);
   finalize->callback([flags, exit_code] {
-    *exit_code = flags->Check();
+    *exit_code = flags->Resolve();
     if (*exit_code == 0) *exit_code = Finalize(*flags);
   });
 }

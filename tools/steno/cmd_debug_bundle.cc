@@ -16,7 +16,8 @@ namespace steno::tool {
 namespace {
 
 struct BundleFlags {
-  HostFlags node{.host = "127.0.0.1:8080"};
+  HostFlags node;
+  std::string http;
   std::string output = "steno-debug.tar.gz";
 };
 
@@ -65,7 +66,14 @@ absl::StatusOr<std::string> DownloadBundle(const HostFlags& node) {
 }
 
 absl::Status SaveBundle(const BundleFlags& flags) {
-  ASSIGN_OR_RETURN(const std::string tar, DownloadBundle(flags.node));
+  HostFlags node = flags.node;
+  if (flags.http.empty()) {
+    constexpr int64_t kStatusMsMax = 5000;
+    ASSIGN_OR_RETURN(const rpc::StatusReport report,
+                     rpc::AdminClient(node.host, kStatusMsMax, node.certificates()).Status());
+    node.host = report.self.http;
+  }
+  ASSIGN_OR_RETURN(const std::string tar, DownloadBundle(node));
   gzFile file = gzopen(flags.output.c_str(), "wb");
   const bool written = file != nullptr && gzfwrite(tar.data(), 1, tar.size(), file) == tar.size();
   if (gzclose(file) != Z_OK || !written)
@@ -81,16 +89,17 @@ void AddDebugBundleCommand(CLI::App& debug, int* exit_code) {
                                            "Save the logs, settings, metrics history and range "
                                            "states of all nodes, without users' values");
   auto flags = std::make_shared<BundleFlags>();
-  command->add_option("--http", flags->node.host, "HTTP address of any node, HOST:PORT")
-      ->capture_default_str();
-  AddFlag(command, "certs-dir", flags->node.certs_dir,
-          "Directory with ca.crt and root's client certificate")
-      ->type_name("DIR");
-  AddSwitch(command, "insecure", flags->node.insecure,
-            "Connect without TLS, to a node started with --insecure");
+  flags->node.AddTo(command);
+  command->add_option("--http", flags->http,
+                      "HTTP address of any node, HOST:PORT, instead of --host (default: "
+                      "127.0.0.1:8080 if no address is given)");
   command->add_option("-o,--output", flags->output, "Archive to write")->capture_default_str();
-  command->callback([flags, exit_code] {
-    *exit_code = flags->node.Check();
+  command->callback([flags, exit_code, command] {
+    const bool names_node =
+        command->count("--host") + command->count("--port") + command->count("--url") > 0;
+    if (flags->http.empty() && !names_node) flags->http = "127.0.0.1:8080";
+    if (!flags->http.empty()) flags->node.host = flags->http;
+    *exit_code = flags->http.empty() ? flags->node.Resolve() : flags->node.Check();
     if (*exit_code != 0) return;
     const absl::Status status = SaveBundle(*flags);
     if (status.ok()) return;

@@ -151,7 +151,7 @@ void AddInitCommand(CLI::App& app, int* exit_code) {
   AddFlag(command, "wait", flags->wait_s, "How long to wait for the nodes to start, in seconds")
       ->check(CLI::Range(0, 86'400));
   command->callback([flags, exit_code] {
-    *exit_code = flags->host.Check();
+    *exit_code = flags->host.Resolve();
     if (*exit_code == 0) *exit_code = Init(*flags);
   });
 }

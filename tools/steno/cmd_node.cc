@@ -64,7 +64,7 @@ void PrintSummary(const rpc::StatusReport& report, bool is_leaving) {
   std::puts(line.c_str());
 }
 
-void PrintReplicas(const rpc::StatusReport& report, size_t max) {
+void PrintReplicas(const rpc::StatusReport& report, const KeyNames& keys, size_t max) {
   for (const rpc::RangeReport& range :
        std::span(report.ranges).first(std::min(max, report.ranges.size()))) {
     std::printf(
@@ -74,7 +74,7 @@ void PrintReplicas(const rpc::StatusReport& report, size_t max) {
         static_cast<unsigned long long>(range.term), static_cast<unsigned long long>(range.commit),
         static_cast<unsigned long long>(range.applied),
         static_cast<unsigned long long>(range.log_bytes >> 10), range.leader_node.value());
-    std::printf("    %s\n", range.descriptor.c_str());
+    std::printf("    %s\n", keys.Describe(range).c_str());
     if (range.serves) {
       std::printf("    %u of %u replicas are up to date\n", range.voters_current,
                   range.voters_wanted);
@@ -97,8 +97,9 @@ void WarnOfOpenPorts(const ClusterView& cluster) {
 }
 
 int Status(const HostFlags& flags, bool lists_ranges) {
-  const auto cluster = AskCluster(flags.host, flags.certificates());
+  auto cluster = AskCluster(flags.host, flags.certificates());
   if (!cluster.ok()) return Fail(flags, cluster.status());
+  cluster->keys = KeyNames::Ask(*cluster, flags.certificates());
   size_t replicas = 0;
   for (const NodeView& node : cluster->nodes)
     replicas += node.report.ok() ? node.report->ranges.size() : 0;
@@ -110,7 +111,7 @@ int Status(const HostFlags& flags, bool lists_ranges) {
   for (const NodeView& node : cluster->nodes) {
     if (node.report.ok()) {
       PrintSummary(*node.report, leaving.contains(node.node));
-      PrintReplicas(*node.report, listed);
+      PrintReplicas(*node.report, cluster->keys, listed);
     } else if (!node.successor.valid()) {
       std::printf("node %u  NO ANSWER at %s: %s\n", node.node.value(), node.address.c_str(),
                   std::string(node.report.status().message()).c_str());
@@ -134,7 +135,7 @@ void AddNodeCommand(CLI::App& app, int* exit_code) {
     auto flags = std::make_shared<HostFlags>();
     flags->AddTo(command);
     command->callback([flags, exit_code, run = std::move(run)] {
-      *exit_code = flags->Check();
+      *exit_code = flags->Resolve();
       if (*exit_code == 0) *exit_code = run(*flags);
     });
     return command;

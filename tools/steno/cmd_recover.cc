@@ -27,6 +27,7 @@ struct Survivors {
   std::set<kv::NodeId> lost;
   std::vector<cluster::SurvivingReplica> replicas;
   bool is_applying = false;
+  KeyNames keys;
 
   std::vector<cluster::RecoveredRange> Plan() const {
     std::set<kv::NodeId> nodes;
@@ -57,6 +58,7 @@ absl::Status AddReplicas(kv::NodeId node, const rpc::StatusReport& report, Survi
 absl::StatusOr<Survivors> AskSurvivors(const HostFlags& flags) {
   ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(flags.host, flags.certificates()));
   Survivors survivors;
+  survivors.keys = KeyNames::Ask(cluster, flags.certificates());
   for (const NodeView& node : cluster.nodes) {
     survivors.lost.insert(node.node);
     if (!node.report.ok()) continue;
@@ -79,16 +81,15 @@ void PrintPlan(const Survivors& survivors, const std::vector<cluster::RecoveredR
   for (const auto& [descriptor, source] : plan) {
     if (source == nullptr) {
       fmt::print("keys {}: no replica has survived; ALL OF THEIR DATA IS LOST\n",
-                 DescribeKeys(descriptor.span));
+                 survivors.keys.Describe(descriptor.span));
       continue;
     }
     fmt::print(
         "range {}, keys {}: continues from node {}, whose log ends at entry {} ({} not known "
         "to be committed); any later writes are lost\n",
-        source->descriptor.id.value(), DescribeKeys(descriptor.span), source->node.value(),
-        source->last_index, source->last_index - source->commit);
+        source->descriptor.id.value(), survivors.keys.Describe(descriptor.span),
+        source->node.value(), source->last_index, source->last_index - source->commit);
   }
-  fmt::print("In /table/N, N is the table's OID: SELECT N::regclass shows its name.\n");
 }
 
 absl::Status RunStep(const HostFlags& flags, const std::string& address,
@@ -163,7 +164,7 @@ void AddDebugRecoverCommand(CLI::App& debug, int* exit_code) {
   command->add_flag("--apply", *applies,
                     "Make the changes, which may lose data; otherwise they are only shown");
   command->callback([flags, applies, exit_code] {
-    *exit_code = flags->Check();
+    *exit_code = flags->Resolve();
     if (*exit_code != 0) return;
     const absl::Status status = Recover(*flags, *applies);
     if (status.ok()) return;

@@ -1,5 +1,6 @@
 #include "steno/command.h"
 
+#include <algorithm>
 #include <cctype>
 #include <cstdio>
 #include <ctime>
@@ -10,6 +11,8 @@
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "net/tls/inspect.h"
+#include "steno/other_port.h"
+#include "steno/sql_address.h"
 
 namespace steno::tool {
 
@@ -22,7 +25,15 @@ std::string EnvironmentName(const std::string& flag) {
 }
 
 void HostFlags::AddTo(CLI::App* command) {
-  AddFlag(command, "host", host, "Inter-node (--listen) address of any node, HOST:PORT");
+  AddFlag(command, "host", host, "HOST or HOST:PORT of any node, with its inter-node or SQL port");
+  command
+      ->add_option("-p,--port", port, "Inter-node or SQL port of the node; replaces that of --host")
+      ->check(CLI::Range(1, 65535));
+  command
+      ->add_option("--url", url,
+                   "postgresql://USER@HOST:PORT/DATABASE of any node, instead of --host and --port")
+      ->check(CheckUrl, "URL")
+      ->excludes("--port");
   AddFlag(command, "certs-dir", certs_dir, "Directory with ca.crt and root's client certificate")
       ->type_name("DIR");
   AddSwitch(command, "insecure", insecure,
@@ -34,6 +45,40 @@ rpc::Certificates HostFlags::certificates() const {
   tls::Files files = tls::FilesOfClient(certs_dir, rpc::kAdministrator);
   if (!std::filesystem::exists(files.certificate)) files = tls::FilesOfNode(certs_dir);
   return {std::move(files.authorities), std::move(files.certificate), std::move(files.key)};
+}
+
+int HostFlags::Resolve() {
+  constexpr char kDefaultPort[] = "26257";
+  HostAndPort parts = SplitHost(host);
+  if (!port.empty()) parts.port = port;
+  if (parts.port.empty()) parts.port = kDefaultPort;
+  const bool is_ipv6 = std::ranges::count(parts.host, ':') > 1;
+  if (is_ipv6 || parts.host.find(':') == std::string::npos) {
+    host = (is_ipv6 ? "[" + parts.host + "]" : parts.host) + ":" + parts.port;
+  }
+  if (const int code = Check(); code != 0) return code;
+  shell::ConnectionOptions sql;
+  sql.url = url;
+  sql.certs_dir = certs_dir;
+  sql.program = "steno";
+  if (url.empty()) {
+    // If neither answers, the command itself reports it, or waits for the node.
+    if (parts.port == kDefaultPort || ProbeNode(host, certificates()).has_value() ||
+        !SpeaksSql(parts.host, parts.port)) {
+      return 0;
+    }
+    sql.url = shell::kDefaultUrl;
+    sql.host = parts.host;
+    sql.port = parts.port;
+  }
+  const absl::StatusOr<std::string> address = AskNodeAddress(sql);
+  if (!address.ok()) {
+    std::fprintf(stderr, "steno: %s\nThe inter-node address, --host=HOST:%s, works without SQL.\n",
+                 std::string(address.status().message()).c_str(), kDefaultPort);
+    return kExitFailed;
+  }
+  host = *address;
+  return 0;
 }
 
 int HostFlags::Check() const {

@@ -18,12 +18,17 @@ inline constexpr int kExitUsage = 2;
 inline constexpr int kExitNotHeld = 75;
 inline constexpr int kExitNoCommand = 127;
 
-// --host, and --certs-dir or --insecure, for commands that talk to a node.
+// The connection flags of commands that administer a node. sql_address.h has the same for SQL.
 struct HostFlags {
   std::string host = "127.0.0.1:26257";
   std::string certs_dir;
   bool insecure = false;
+  std::string port = {};
+  std::string url = {};
   void AddTo(CLI::App* command);
+  // Makes `host` the node's inter-node address, whichever of its addresses the flags name. Returns
+  // 0, or an exit code after saying why.
+  int Resolve();
   // 0, or kExitUsage after saying why (no address, neither certificates nor --insecure).
   int Check() const;
   // Files of root, or else of the node whose directory it is; empty with --insecure.

@@ -9,6 +9,15 @@
 
 namespace steno::tool {
 
+struct HostAndPort {
+  std::string host;  // without brackets
+  std::string port;  // empty if the text has none
+};
+// Splits HOST:PORT and [IPV6]:PORT. Any other text is a host, as libpq takes it.
+HostAndPort SplitHost(const std::string& text);
+// A validator for --url.
+std::string CheckUrl(const std::string& url);
+
 // --url, and --host, --port, --user and --database, which replace its parts. `connection` outlives
 // the command.
 void AddSqlAddress(CLI::App* command, shell::ConnectionOptions* connection);

@@ -125,6 +125,17 @@ absl::Status AdminClient::Recover(const RecoverStep& step) {
   return Explain(rep_->stub->Recover(&context, request, &response));
 }
 
+absl::StatusOr<std::vector<std::string>> AdminClient::NameKeys(const std::vector<kv::Key>& keys) {
+  grpc::ClientContext context;
+  rep_->SetDeadline(&context);
+  v1::NameKeysRequest request;
+  for (const kv::Key& key : keys) request.add_keys(key);
+  v1::NameKeysResponse response;
+  const grpc::Status status = rep_->stub->NameKeys(&context, request, &response);
+  if (!status.ok()) return Explain(status);
+  return std::vector<std::string>(response.names().begin(), response.names().end());
+}
+
 absl::StatusOr<ExportAnswer> AdminClient::Export(const ExportQuery& query) {
   grpc::ClientContext context;
   rep_->SetDeadline(&context);

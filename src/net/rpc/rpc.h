@@ -167,6 +167,7 @@ struct AdminHandlers {
   std::function<void(Done<StatusReport>)> status;
   std::function<void(kv::NodeId, bool cancel, std::function<void(absl::Status)>)> decommission;
   std::function<void(RecoverStep, std::function<void(absl::Status)>)> recover;
+  std::function<void(std::vector<kv::Key>, Done<std::vector<std::string>>)> name_keys;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
   // `last`: the versions are those of the catalog and the settings.
   std::function<void(std::string versions, bool last, std::function<void(absl::Status)>)> restore;
@@ -234,6 +235,7 @@ class AdminClient {
   absl::StatusOr<StatusReport> Status();
   absl::Status Decommission(kv::NodeId node, bool cancel = false);
   absl::Status Recover(const RecoverStep& step);
+  absl::StatusOr<std::vector<std::string>> NameKeys(const std::vector<kv::Key>& keys);
   absl::StatusOr<ExportAnswer> Export(const ExportQuery& query);
   absl::Status Restore(std::string versions, bool last);
 

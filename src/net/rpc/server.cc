@@ -239,6 +239,19 @@ class AdminService : public v1::Admin::CallbackService {
                       [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });
     return reactor;
   }
+  grpc::ServerUnaryReactor* NameKeys(grpc::CallbackServerContext* context,
+                                     const v1::NameKeysRequest* request,
+                                     v1::NameKeysResponse* response) override {
+    if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
+    grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
+    handlers_.name_keys({request->keys().begin(), request->keys().end()},
+                        [=](absl::StatusOr<std::vector<std::string>> names) {
+                          if (names.ok())
+                            response->mutable_names()->Add(names->begin(), names->end());
+                          reactor->Finish(ToGrpc(names.status()));
+                        });
+    return reactor;
+  }
   grpc::ServerUnaryReactor* Export(grpc::CallbackServerContext* context,
                                    const v1::ExportRequest* request,
                                    v1::ExportResponse* response) override {

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "kv/api/operation_log_keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/temporary.h"
 
@@ -29,6 +30,7 @@ inline void SetStreamed(TableDescriptor* table, bool streamed) {
 
 // The operation logs follow all tables, with the database in the place of the index.
 inline constexpr DescriptorId kOperationLogId = kTemporaryIdsEnd;
+static_assert(kOperationLogId == kv::kOperationLogTable);
 
 inline kv::Span OperationLogs() {
   return kv::keys::TableSpan(kOperationLogId);

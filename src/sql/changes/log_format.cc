@@ -67,16 +67,16 @@ SqlStatus LogParser::Finish() const {
 }
 
 kv::Key LogChunkPrefix(DescriptorId database, kv::Timestamp time, const kv::TxnId& transaction) {
-  kv::Key key = TimedLogKey(database, 'o', time);
+  kv::Key key = TimedLogKey(database, kv::kLogChunkTag, time);
   EncodeUint64(transaction.high, &key);
   EncodeUint64(transaction.low, &key);
   return key;
 }
 
 kv::Span LogChunks(DescriptorId database, kv::Timestamp upto) {
-  return {LogKey(database, 'o'), upto == kv::Timestamp::Max()
-                                     ? LogKey(database, 'o' + 1)
-                                     : TimedLogKey(database, 'o', upto.Next())};
+  return {LogKey(database, kv::kLogChunkTag),
+          upto == kv::Timestamp::Max() ? LogKey(database, kv::kLogChunkTag + 1)
+                                       : TimedLogKey(database, kv::kLogChunkTag, upto.Next())};
 }
 
 kv::Key CatalogUndoPrefix(DescriptorId database, kv::Timestamp commit) {

@@ -250,6 +250,16 @@ Task<SqlStatus> DeleteReleasedChunks(const LogRound* round) {
   co_return SqlStatus();
 }
 
+Task<SqlStatus> DeleteSpanIn(kv::Txn* txn, kv::Span span) {
+  std::vector<kv::Key> keys;
+  std::function<void(kv::KeyView, std::string_view)> add =
+      [&keys](kv::KeyView key, std::string_view) { keys.emplace_back(key); };
+  const auto read = co_await kv::ScanAll(txn, std::move(span), std::move(add));
+  if (!read.has_value()) co_return FromKvError(read.error());
+  for (kv::Key& key : keys) txn->Delete(std::move(key));
+  co_return SqlStatus();
+}
+
 // `unused`: the round has found neither slots nor marks.
 Task<SqlStatus> EndRoundIn(kv::Txn* txn, const LogRound* round, bool unused) {
   const DescriptorId database = round->database;
@@ -262,16 +272,30 @@ Task<SqlStatus> EndRoundIn(kv::Txn* txn, const LogRound* round, bool unused) {
     state.reset();
   }
   PutLogState(txn, database, state);
-  std::vector<kv::Key> obsolete;
-  std::function<void(kv::KeyView, std::string_view)> add =
-      [&obsolete](kv::KeyView key, std::string_view) { obsolete.emplace_back(key); };
   kv::Span span{CatalogUndoPrefix(database, {}),
                 CatalogUndoPrefix(database, state ? state->deleted.Next() : kv::Timestamp::Max())};
-  auto read = co_await kv::ScanAll(txn, std::move(span), add);
-  if (read.has_value()) read = co_await kv::ScanAll(txn, LeadingEntriesOf(database), add);
-  if (!read.has_value()) co_return FromKvError(read.error());
-  for (kv::Key& key : obsolete) txn->Delete(std::move(key));
-  co_return SqlStatus();
+  co_return co_await DeleteSpanIn(txn, std::move(span));
+}
+
+// Corrects the marks, and deletes the leading entries. Returns whether it has found needless marks.
+Task<SqlResult<bool>> MaintainCatalog(const LogRound* round) {
+  const ReplicationEnv& env = round->env;
+  const DescriptorId database = round->database;
+  MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true, Capture::kNone, ""};
+  CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
+  CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
+  // A slot needs row versions up to the last mark. The next round extends this if it has to.
+  const kv::Timestamp marked = env.db->Now().Plus(all_marked ? 1 : 3 * MaintenanceEveryUs(env));
+  for (const Slot& slot : round->slots) {
+    const bool lacked_marks = !tables.unmarked.empty() && slot.capture() == change.capture;
+    if (slot.logged_from != 0 && !lacked_marks) continue;
+    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(env.db, slot, marked.raw()));
+  }
+  change.streamed = false;
+  CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.needless));
+  TxnStep step = [database](kv::Txn* txn) { return DeleteSpanIn(txn, LeadingEntriesOf(database)); };
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(step)));
+  co_return !tables.needless.empty();
 }
 
 Task<SqlStatus> MaintainLog(ReplicationEnv env, DescriptorId database) {
@@ -279,22 +303,14 @@ Task<SqlStatus> MaintainLog(ReplicationEnv env, DescriptorId database) {
   TxnStep begin = [&round](kv::Txn* txn) { return BeginRoundIn(txn, &round); };
   CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(begin)));
   if (!round.is_due) co_return SqlStatus();
-  MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true, Capture::kNone, ""};
-  CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
-  CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
-  // A slot needs row versions up to the last mark. The next round extends this if it has to.
-  const kv::Timestamp marked = env.db->Now().Plus(all_marked ? 1 : 3 * MaintenanceEveryUs(env));
-  for (const Slot& slot : round.slots) {
-    const bool lacked_marks = !tables.unmarked.empty() && slot.capture() == change.capture;
-    if (slot.logged_from != 0 && !lacked_marks) continue;
-    CO_RETURN_IF_ERROR(co_await NoteSlotIsLogged(env.db, slot, marked.raw()));
-  }
-  change.streamed = false;
-  CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.needless));
+  // A full disk refuses writes to the catalog, and that is when the log must shrink.
+  const SqlResult<bool> had_marks = co_await MaintainCatalog(&round);
   CO_RETURN_IF_ERROR(co_await DeleteReleasedChunks(&round));
-  const bool unused = round.slots.empty() && tables.needless.empty();
+  const bool unused = round.slots.empty() && had_marks.has_value() && !*had_marks;
   TxnStep end = [&round, unused](kv::Txn* txn) { return EndRoundIn(txn, &round, unused); };
-  co_return co_await CommitWithRetries(env.db, std::move(end));
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(end)));
+  CO_RETURN_IF_ERROR(had_marks);
+  co_return SqlStatus();
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/streaming.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -361,11 +362,13 @@ Task<SqlResult<std::string>> RunPublication(const ast::PublicationStatement* sta
   const DescriptorId database = context->scope.database_id;
   CO_ASSIGN_OR_RETURN(Publications all,
                       co_await ReadPublications(database, /*lock=*/true, context->txn));
+  const Publications before = all;
   for (const std::string& name : statement->names) {
     const SqlStatus changed = co_await ChangePublication(statement, name, &all, context);
     CO_RETURN_IF_ERROR(changed);
   }
   if (context->has_format_6) PutPublications(database, all, context);
+  CO_RETURN_IF_ERROR(co_await MarkPublishedTables(&before, context));
   co_return SchemaStatementTag(*statement);
 }
 

@@ -397,7 +397,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
     CO_RETURN_IF_ERROR(co_await DependOnRoles(context->txn, context->named_roles));
   }
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
-  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context, statement->kind == Kind::kPublication));
+  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
   if (context->has_format_6) co_return tag;
   for (const auto& [id, relation] : context->relations) {

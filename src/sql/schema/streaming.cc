@@ -24,23 +24,16 @@ Task<SqlResult<TablePtr>> ReadTableIfAny(DescriptorId id, SchemaContext* context
   co_return relation.has_value() ? AsTable(*relation) : nullptr;
 }
 
-// Returns those of `written` that a slot can stream.
-Task<SqlResult<std::vector<DescriptorId>>> CapturedAmong(std::vector<DescriptorId> written,
-                                                         Capture capture, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(
-      const Publications publications,
-      co_await ReadPublications(context->scope.database_id, /*lock=*/false, context->txn));
-  std::vector<DescriptorId> captured;
-  for (const DescriptorId id : written) {
-    for (DescriptorId at = id; at != 0;) {
-      CO_ASSIGN_OR_RETURN(const TablePtr table, co_await ReadTableIfAny(at, context));
-      if (table == nullptr) break;
-      const bool found = capture == Capture::kAllTables || IsInAnyOf(publications, *table);
-      if (found) captured.push_back(id);
-      at = found ? 0 : table->partition_of;
-    }
+// Whether a slot can stream the table under these publications.
+Task<SqlResult<bool>> IsCaptured(DescriptorId id, Capture capture, const Publications* publications,
+                                 SchemaContext* context) {
+  while (id != 0) {
+    CO_ASSIGN_OR_RETURN(const TablePtr table, co_await ReadTableIfAny(id, context));
+    if (table == nullptr) break;
+    if (capture == Capture::kAllTables || IsInAnyOf(*publications, *table)) co_return true;
+    id = table->partition_of;
   }
-  co_return captured;
+  co_return false;
 }
 
 // Whether this transaction has made the table, or emptied it, and has then put rows into it.
@@ -61,24 +54,38 @@ Task<SqlResult<bool>> IsNewAndFilled(const TableDescriptor* table, SchemaContext
   co_return false;
 }
 
-// `publishes`: the statement is what makes the tables streamed, so no stream needs earlier rows.
-Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, bool publishes,
-                                   SchemaContext* context) {
+// Whether a stream may need rows that the transaction has not logged, because its slot began after
+// they were written. It would not look for them if the table had a mark, so the log's maintenance
+// sets that after the commit. `before`: the earlier publications, or null if they are the same.
+Task<SqlResult<bool>> OwesRows(const TableDescriptor* table, Capture capture,
+                               const Publications* before, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const bool filled, co_await IsNewAndFilled(table, context));
+  if (!filled || before == nullptr) co_return filled;
+  co_return co_await IsCaptured(table->id, capture, before, context);
+}
+
+Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const Publications* before,
+                         SchemaContext* context) {
   while (!ids.empty()) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(ids.back(), context));
     ids.pop_back();
     if (IsStreamed(table)) continue;
     for (const Partition& partition : table.partitioning.partitions) ids.push_back(partition.id);
-    if (!publishes) {
-      // A slot may have begun since the rows were written. With a mark, its stream would look for
-      // them in the log. The log's maintenance marks the table after the commit.
-      CO_ASSIGN_OR_RETURN(const bool filled, co_await IsNewAndFilled(&table, context));
-      if (filled) continue;
-    }
+    CO_ASSIGN_OR_RETURN(const bool owes, co_await OwesRows(&table, capture, before, context));
+    if (owes) continue;
     SetStreamed(&table, true);
     PutTable(std::move(table), context);
   }
   co_return SqlStatus();
+}
+
+Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, Capture capture,
+                                   const Publications* before, SchemaContext* context) {
+  // A mark reads no rows, and needs no privilege on the table.
+  const TableLocking locking = std::exchange(context->locking, TableLocking::kLast);
+  const SqlStatus marked = co_await MarkEach(std::move(ids), capture, before, context);
+  context->locking = locking;
+  co_return marked;
 }
 
 // Returns false if `entry` has to go to the operation log.
@@ -107,7 +114,7 @@ bool AppendLeadingEntry(kv::Txn* txn, DescriptorId database, std::string_view en
 
 }  // namespace
 
-Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool all) {
+Task<SqlStatus> MarkStreamedTables(SchemaContext* context) {
   if (context->writers != nullptr) context->writers->log().NoteSchemaChange();
   const DescriptorId database = context->scope.database_id;
   std::vector<DescriptorId> ids;
@@ -118,21 +125,26 @@ Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool all) {
       ids.push_back(id);
     }
   }
-  if (ids.empty() && !all) co_return SqlStatus();
+  if (ids.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(context->db, database));
   if (capture == Capture::kNone) co_return SqlStatus();
-  if (all) {
-    CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));
-    ids = MismarkedTables(*snapshot, database, capture).unmarked;
-  } else {
-    CO_ASSIGN_OR_RETURN(ids, co_await CapturedAmong(ids, capture, context));
+  CO_ASSIGN_OR_RETURN(const Publications publications,
+                      co_await ReadPublications(database, /*lock=*/false, context->txn));
+  std::vector<DescriptorId> captured;
+  for (const DescriptorId id : ids) {
+    CO_ASSIGN_OR_RETURN(const bool found, co_await IsCaptured(id, capture, &publications, context));
+    if (found) captured.push_back(id);
   }
-  // A mark reads no rows, and needs no privilege on the table.
-  const TableLocking locking = std::exchange(context->locking, TableLocking::kLast);
-  const bool publishes = all && capture == Capture::kPublishedTables;
-  const SqlStatus marked = co_await MarkWithPartitions(std::move(ids), publishes, context);
-  context->locking = locking;
-  co_return marked;
+  co_return co_await MarkWithPartitions(std::move(captured), capture, nullptr, context);
+}
+
+Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context) {
+  const DescriptorId database = context->scope.database_id;
+  CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(context->db, database));
+  if (capture == Capture::kNone) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));
+  Mismarked tables = MismarkedTables(*snapshot, database, capture);
+  co_return co_await MarkWithPartitions(std::move(tables.unmarked), capture, before, context);
 }
 
 void LogTruncate(const ast::TruncateStatement& statement,

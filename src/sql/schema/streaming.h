@@ -3,14 +3,16 @@
 
 #include <vector>
 
+#include "sql/catalog/publications.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {
 
 // Called after a statement has written descriptors, and before it writes rows: marks the tables
-// that a slot can stream now. With `all` it examines the whole database, and otherwise the tables
-// that the statement has written. Marks are removed only in replication/log_maintenance.h.
-Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool all = false);
+// among them that a slot can stream now. Marks are removed only in replication/log_maintenance.h.
+Task<SqlStatus> MarkStreamedTables(SchemaContext* context);
+// The same for the whole database, after a statement has changed its publications from `before`.
+Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context);
 
 void LogTruncate(const ast::TruncateStatement& statement,
                  const std::vector<TableDescriptor>& tables, SchemaContext* context);

@@ -8,6 +8,7 @@
 #include "sql/catalog/publications.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/changes/log_format.h"
+#include "sql/types/sqlstate.h"
 
 namespace steno::sql {
 namespace {
@@ -48,6 +49,13 @@ Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
   // One span takes a request for each range instead of one for each table.
   std::vector<kv::Span> tables(
       1, {kv::keys::TableSpan(*ids.begin()).start, kv::keys::TableSpan(*ids.rbegin()).end});
+  const SqlStatus at_once = co_await ClosePast(env.db, tables);
+  if (at_once.has_value() || at_once.error().sqlstate != sqlstate::kCannotConnectNow) {
+    co_return at_once;
+  }
+  // The unavailable range may be that of a dropped table, or of another database.
+  tables.clear();
+  for (const DescriptorId id : ids) tables.push_back(kv::keys::TableSpan(id));
   co_return co_await ClosePast(env.db, std::move(tables));
 }
 

@@ -8,7 +8,6 @@
 #include "absl/synchronization/mutex.h"
 #include "base/log.h"
 #include "kv/api/history_epoch.h"
-#include "kv/api/keys.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
@@ -176,9 +175,7 @@ Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction
     CO_RETURN_IF_ERROR(co_await pause(kRetryUs));
   }
   const uint64_t start = env.db->Now().Next().raw();
-  std::vector<kv::Span> all = {CatalogSpan(),
-                               {kv::keys::TableSpan(kFirstUserId).start, kv::keys::kGlobalMax}};
-  CO_RETURN_IF_ERROR(co_await ClosePast(env.db, std::move(all)));
+  CO_RETURN_IF_ERROR(co_await ClosePastOfDatabase(env, slot().database));
   {
     absl::MutexLock lock(&state_->mu);
     Slot& own = state_->slot;

@@ -72,6 +72,12 @@ Task<SqlStatus> LockRowsOf(Relation relation, SchemaContext* context) {
 Task<SqlStatus> LockChangedTables(SchemaContext* context) {
   for (const DescriptorId id : std::exchange(context->met_tables, {})) {
     if (!context->txn->HasBufferedWriteIn(kv::Span::Point(kv::keys::Descriptor(id)))) continue;
+    CO_ASSIGN_OR_RETURN(const auto descriptor,
+                        co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/false));
+    // A table must be dropped even if its range is lost. It has no writers to wait for then.
+    if (!descriptor.has_value()) {
+      if (co_await context->locker->IsUnavailable(id)) continue;
+    }
     CO_RETURN_IF_ERROR(co_await context->locker->LockYielding(context->txn, id));
   }
   co_return SqlStatus();

@@ -20,6 +20,8 @@ class TableLocker {
   // For changes that PostgreSQL makes without blocking writers: while a long transaction is in the
   // way, it leaves the queue again and again to let others pass. `txn` may be a step's.
   virtual Task<SqlStatus> LockYielding(kv::Txn* txn, DescriptorId table) = 0;
+  // Whether the range that holds the table's lock does not answer. It takes a timeout to find out.
+  virtual Task<bool> IsUnavailable(DescriptorId table) = 0;
   // The transaction of a step (own_transaction.h) has ended.
   virtual void EndStep() = 0;
 };

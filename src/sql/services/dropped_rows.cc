@@ -86,29 +86,30 @@ Task<void> WaitForNextBackup(kv::Db* db, kv::Timestamp dropped) {
   }
 }
 
-// Whether all are cleared. Best effort: who finds a record tries again.
-Task<bool> ClearSpans(kv::Db* db, std::vector<kv::Span> spans) {
-  co_await WaitForBackup(db);
-  const std::unique_ptr<kv::Txn> txn = Begin(db);
-  for (kv::Span& span : spans) {
-    const auto cleared = co_await txn->ClearSpan(std::move(span));
-    if (!cleared.has_value()) {
+// Returns the starts of the spans that it has cleared. A span whose range is lost must not keep the
+// others from being cleared.
+Task<std::vector<kv::Key>> ClearSpans(kv::Db* db, std::vector<kv::Span> spans) {
+  std::vector<kv::Key> starts;
+  for (const kv::Span& span : spans) {
+    co_await WaitForBackup(db);
+    const std::unique_ptr<kv::Txn> txn = Begin(db);
+    const auto cleared = co_await txn->ClearSpan(span);
+    co_await txn->Rollback();
+    if (cleared.has_value()) {
+      starts.push_back(span.start);
+    } else {
       LOG_INFO("sql: dropped rows stay for now error={}", cleared.error().message);
-      co_return false;
     }
   }
-  co_await txn->Rollback();
-  co_return true;
+  co_return starts;
 }
 
-// Clears the spans, then deletes their records.
+// Clears the spans, then deletes their records. Whoever finds a record that is left tries again.
 Task<void> ClearRecorded(kv::Db* db, std::vector<kv::Span> spans) {
-  std::vector<kv::Key> records;
-  for (const kv::Span& span : spans) records.push_back(kv::keys::DroppedSpan(span.start));
-  const bool cleared = co_await ClearSpans(db, std::move(spans));
-  if (!cleared) co_return;
+  const std::vector<kv::Key> cleared = co_await ClearSpans(db, std::move(spans));
+  if (cleared.empty()) co_return;
   const std::unique_ptr<kv::Txn> txn = Begin(db);
-  for (kv::Key& record : records) txn->Delete(std::move(record));
+  for (const kv::Key& start : cleared) txn->Delete(kv::keys::DroppedSpan(start));
   // Where it fails the record is found again.
   (void)co_await txn->Commit();
 }

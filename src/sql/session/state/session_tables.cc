@@ -280,6 +280,14 @@ Task<SqlStatus> SessionTables::LockYielding(kv::Txn* txn, DescriptorId table) {
   co_return SqlStatus();
 }
 
+// In a transaction of its own, because the failure ends the one that meets it.
+Task<bool> SessionTables::IsUnavailable(DescriptorId table) {
+  const std::unique_ptr<kv::Txn> txn = services_.db->Begin({.label = "drop", .read_only = true});
+  const auto got = co_await txn->Get(TableLockKey(table), {});
+  co_await txn->Rollback();
+  co_return !got.has_value() && got.error().kind == kv::ErrorKind::kUnavailable;
+}
+
 void SessionTables::EndStep() {
   services_.table_locks->EndClaims(uses_->process(), uses_->Save().modes);
 }

@@ -34,6 +34,7 @@ class SessionTables final : public TableLocker {
 
   Task<SqlStatus> LockNow(DescriptorId table) override;
   Task<SqlStatus> LockYielding(kv::Txn* txn, DescriptorId table) override;
+  Task<bool> IsUnavailable(DescriptorId table) override;
   void EndStep() override;
 
   // A statement that updates or deletes too many rows to lock each of them, or to get through

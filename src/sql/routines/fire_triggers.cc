@@ -203,6 +203,8 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
 Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
                                              const std::vector<Row>* old_rows,
                                              const std::vector<Row>* new_rows) {
+  const bool applies = state_.options().subscription == SubscriptionWork::kApply && !is_running();
+  if (applies && change.event != 't') co_return SqlStatus();
   for (const TriggerDescriptor& trigger : change.table->triggers) {
     if (!IsFired(trigger, change, timing, /*each_row=*/false, state_.settings())) continue;
     TransitionTables tables;

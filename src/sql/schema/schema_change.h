@@ -24,6 +24,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/subscription_work.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/expr/eval.h"
@@ -73,8 +74,7 @@ struct SchemaContext {
   // Whether the cluster format allows descriptors that release 0.2 cannot read.
   bool has_format_6 = true;
   bool has_format_7 = true;
-  // The session applies a subscription, so TRUNCATE ignores foreign keys, as its DELETEs do.
-  bool applies_subscription = false;
+  SubscriptionWork subscription = SubscriptionWork::kNone;
   EvalContext* eval = nullptr;
   SequenceSource* sequences = nullptr;  // for defaults of rows that are there
   RoutineHost* routines = nullptr;      // likewise, and for all else that is computed of rows

@@ -53,6 +53,7 @@ Task<SqlStatus> AddWithPartitions(TableDescriptor table, std::set<DescriptorId>*
 
 Task<SqlStatus> FireTruncateTriggers(const std::vector<TableDescriptor>* tables, char timing,
                                      SchemaContext* context) {
+  if (context->subscription == SubscriptionWork::kCopy) co_return SqlStatus();
   for (const TableDescriptor& table : *tables) {
     if (std::ranges::none_of(table.triggers, &TriggerDescriptor::truncates)) continue;
     ChangedRows change = {std::make_shared<const TableDescriptor>(table), 't', nullptr};
@@ -80,7 +81,7 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
     SqlStatus added = co_await AddWithPartitions(*std::move(table), &known, &tables, context);
     CO_RETURN_IF_ERROR(added);
   }
-  for (size_t i = 0; i < tables.size() && !context->applies_subscription; ++i) {
+  for (size_t i = 0; i < tables.size() && context->subscription == SubscriptionWork::kNone; ++i) {
     CO_ASSIGN_OR_RETURN(const auto children, co_await TablesReferringTo(tables[i], context));
     for (const DescriptorId id : children) {
       if (known.contains(id)) continue;
@@ -129,7 +130,7 @@ Task<SqlResult<std::string>> Truncate(const ast::TruncateStatement* truncate,
                       co_await TablesToTruncate(truncate, context));
   SqlStatus fired = co_await FireTruncateTriggers(&tables, 'b', context);
   CO_RETURN_IF_ERROR(fired);
-  LogTruncate(*truncate, tables, context);
+  if (context->subscription != SubscriptionWork::kCopy) LogTruncate(*truncate, tables, context);
   for (const TableDescriptor& listed : tables) {
     // A trigger may have altered it.
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(listed.id, context));

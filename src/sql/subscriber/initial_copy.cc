@@ -112,7 +112,7 @@ class InitialCopy {
   }
 
   Task<void> RunLane(Promise<bool> ended) {
-    auto session = co_await job_.OpenSession(job_.processes->Take());
+    auto session = co_await job_.OpenSession(job_.processes->Take(), SubscriptionWork::kCopy);
     SqlStatus status;
     if (session.has_value()) {
       status = co_await CopyGroups(session->get());

@@ -92,7 +92,7 @@ Task<SqlResult<std::unique_ptr<SourceConnection>>> SubscriptionJob::Connect(
 }
 
 Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
-    std::shared_ptr<const int32_t> id) {
+    std::shared_ptr<const int32_t> id, SubscriptionWork work) {
   if (id == nullptr) co_return errors::Make(sqlstate::kTooManyConnections, "too many workers");
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await CurrentRoles(env));
   CO_ASSIGN_OR_RETURN(const auto database,
@@ -103,7 +103,7 @@ Task<SqlResult<std::unique_ptr<LocalSession>>> SubscriptionJob::OpenSession(
   options.user = roles->NameOf(subscription.owner);
   options.database = database->name;
   options.process_id = *id;
-  options.applies_subscription = true;
+  options.subscription = work;
   options.terminate = [this] { Stop(); };
   options.settings = {{"application_name", "subscription " + subscription.name}};
   CO_ASSIGN_OR_RETURN(auto session, co_await sessions->Open(std::move(options)));

@@ -73,7 +73,8 @@ class SubscriptionJob {
   Task<SqlResult<std::unique_ptr<SourceConnection>>> Connect(
       bool replication, std::function<SqlStatus()> check_cancel) const;
   // The result has to be closed.
-  Task<SqlResult<std::unique_ptr<LocalSession>>> OpenSession(std::shared_ptr<const int32_t> id);
+  Task<SqlResult<std::unique_ptr<LocalSession>>> OpenSession(std::shared_ptr<const int32_t> id,
+                                                             SubscriptionWork work);
   // 42P01 if the table has been dropped.
   Task<SqlResult<LocalTable>> FindTable(Subscription::Table entry) const;
   // Returns the call of steno.advance_subscription().

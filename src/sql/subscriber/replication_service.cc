@@ -72,7 +72,8 @@ Task<void> RenewWorkerLease(std::weak_ptr<SubscriptionJob> running) {
 Task<SqlStatus> CopyAndApply(SubscriptionJob* job, bool* copying) {
   CO_ASSIGN_OR_RETURN(auto tables, co_await CopyPendingTables(job));
   *copying = false;
-  CO_ASSIGN_OR_RETURN(const auto session, co_await job->OpenSession(job->process));
+  CO_ASSIGN_OR_RETURN(const auto session,
+                      co_await job->OpenSession(job->process, SubscriptionWork::kApply));
   const SqlStatus status = co_await ApplyStream(job, std::move(tables), session.get());
   co_await session->Close();
   co_return status;

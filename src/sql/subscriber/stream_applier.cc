@@ -255,8 +255,9 @@ class StreamApplier {
                                             " without the values that the publisher left out");
     }
     SqlStatus status;
-    // After a row has failed, each is inserted alone, so that the error names its key.
-    const bool alone = failed_on_row_ && commit_lsn_ <= failed_at_;
+    // After a row has failed, each is inserted alone, so that the error names its key. A row's
+    // AFTER triggers must not see the next row.
+    const bool alone = (failed_on_row_ && commit_lsn_ <= failed_at_) || table->has_triggers();
     if (table != inserts_into_ || inserts_.size() == kInsertRowsMax || alone)
       status = co_await FlushInserts();
     inserts_into_ = table;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_join.h"
+#include "sql/exec/routines.h"
 #include "sql/expr/function.h"
 #include "sql/replication/source.h"
 #include "sql/types/errors.h"
@@ -49,11 +50,15 @@ SqlResult<TargetTable> TargetTable::Make(const RemoteRelation& remote, const Loc
   TargetTable table;
   table.name_ = target.name;
   table.key_is_unique_ = !remote.full_identity || by_primary;
+  table.has_triggers_ = std::ranges::any_of(local.triggers, [](const TriggerDescriptor& trigger) {
+    return std::ranges::any_of(std::string_view("iud"), [&](char event) {
+      return FiresOn(trigger, event, /*replica=*/true);
+    });
+  });
   for (const RemoteRelation::Column& column : remote.columns) {
     const ColumnDescriptor& own = *local.FindColumn(column.name);
     const TypeId type = IsTrueArray(own.type.id) ? ElementOf(own.type.id) : own.type.id;
     table.columns_.push_back({.name = QuotedName(column.name),
-                              .in_old_row = column.is_key,
                               .is_key = by_primary ? in_primary(column.name) : column.is_key,
                               .fixed = own.identity == 'a',
                               .as_text = IsComposite(type) || EqualityOf(type) == nullptr});
@@ -122,12 +127,18 @@ SqlResult<BoundStatement> TargetTable::Delete(const RemoteRow& old_row) const {
 
 SqlResult<BoundStatement> TargetTable::Update(const RemoteRow& old_row,
                                               const RemoteRow& new_row) const {
+  // Assigning a key costs more, so one that stays is left out unless the difference would show.
+  const auto is_kept_key = [&](size_t i) { return columns_[i].is_key && old_row[i] == new_row[i]; };
+  bool skips_keys = false;
+  for (size_t i = 0; i < columns_.size() && !has_triggers_; ++i) {
+    skips_keys = skips_keys || !(new_row[i].unchanged || columns_[i].fixed || is_kept_key(i));
+  }
   BoundStatement update;
   std::string assignments;
   std::string guards;
   for (size_t i = 0; i < columns_.size(); ++i) {
     const Column& column = columns_[i];
-    if (new_row[i].unchanged || (column.in_old_row && old_row[i] == new_row[i])) continue;
+    if (new_row[i].unchanged || (is_kept_key(i) && (skips_keys || column.fixed))) continue;
     const std::string equation = column.name + " = " + AddParameter(new_row[i], &update);
     if (column.fixed) {
       guards += " AND " + equation;

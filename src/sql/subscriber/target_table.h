@@ -33,6 +33,7 @@ class TargetTable {
 
   const std::string& name() const { return name_; }
   size_t width() const { return columns_.size(); }
+  bool has_triggers() const { return has_triggers_; }
   // True if the publisher sends a GENERATED ALWAYS identity column, which UPDATE cannot assign.
   bool has_fixed_column() const;
 
@@ -49,11 +50,10 @@ class TargetTable {
 
  private:
   struct Column {
-    std::string name;         // quoted
-    bool in_old_row = false;  // the publisher sends its old value
-    bool is_key = false;      // it is used to find the row
-    bool fixed = false;       // UPDATE cannot assign it
-    bool as_text = false;     // its type has no equality
+    std::string name;      // quoted
+    bool is_key = false;   // it is used to find the row
+    bool fixed = false;    // UPDATE cannot assign it
+    bool as_text = false;  // its type has no equality
   };
   SqlStatus AddCondition(const RemoteRow& old_row, BoundStatement* statement) const;
 
@@ -61,6 +61,7 @@ class TargetTable {
   std::vector<Column> columns_;
   std::vector<std::string> local_columns_;  // quoted; those that the publisher does not have
   bool key_is_unique_ = true;
+  bool has_triggers_ = false;
 };
 
 }  // namespace steno::sql

@@ -6,6 +6,8 @@
 #include <map>
 #include <string>
 
+#include "sql/catalog/subscription_work.h"
+
 namespace steno::sql {
 
 // How a connection is encrypted; without a version it is not.
@@ -25,8 +27,8 @@ struct SessionOptions {
   uint32_t cancel_key = 0;     // likewise
   std::string client_address;  // with the port
   Encryption encryption;
-  bool replication = false;           // replication=database: Query also takes replication commands
-  bool applies_subscription = false;  // see SchemaContext
+  bool replication = false;  // replication=database: Query also takes replication commands
+  SubscriptionWork subscription = SubscriptionWork::kNone;
   // Tells the client 57P01 and disconnects it. Thread-safe; not called once the session is gone.
   std::function<void()> terminate = [] {};
   // There is something for TakeNotifications. Likewise.

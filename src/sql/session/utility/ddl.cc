@@ -124,9 +124,9 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
     const StatsPtr stats = state->services().statistics->Find(table);
     return stats == nullptr ? 0 : static_cast<int64_t>(stats->rows);
   };
-  context->applies_subscription = state->options().applies_subscription;
+  if (!state->routines().is_running()) context->subscription = state->options().subscription;
   // A subscription defers all checks. Those from before a TRUNCATE read the table's old indexes.
-  if (!context->applies_subscription) {
+  if (state->options().subscription == SubscriptionWork::kNone) {
     context->has_deferred_checks = [txn](DescriptorId id) { return txn->deferred().Concern(id); };
   }
   context->notice = [state, call](std::string_view severity, const SqlError& notice) {

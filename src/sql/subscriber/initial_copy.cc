@@ -55,6 +55,44 @@ struct PendingTable {
   LocalTable local;
 };
 
+std::string SourceNameOf(const Subscription::Table& entry) {
+  return QuotedName(entry.schema) + "." + QuotedName(entry.name);
+}
+
+// A table that PostgreSQL has rewritten since the snapshot looks empty in it, and no change in the
+// stream says so. The snapshot's pg_class then disagrees with the functions that see the present.
+// REQUIRES: the source's transaction has read the table, and so holds its locks.
+Task<SqlStatus> CheckSourceUnchanged(const Subscription::Table* entry, bool partitioned,
+                                     SourceConnection* source) {
+  const std::string table = QuotedText(SourceNameOf(*entry)) + "::regclass";
+  std::string query = fmt::format(
+      "SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid IN ({}) "
+      "AND "
+      "(relkind = 'r' AND relfilenode <> pg_relation_filenode(c.oid) OR "
+      "c.oid = {} AND (nspname <> {} OR relname <> {}))",
+      partitioned ? "SELECT relid FROM pg_partition_tree(" + table + ")" : table, table,
+      QuotedText(entry->schema), QuotedText(entry->name));
+  CO_ASSIGN_OR_RETURN(const SourceRows changed, co_await source->Query(std::move(query)));
+  if (changed.empty()) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kSerializationFailure,
+                         "the publisher has rewritten or renamed the table since the copy began");
+}
+
+// The copy names its table, and another one may have taken the name. REQUIRES: it has written.
+Task<SqlStatus> CheckTargetUnchanged(const LocalTable* local, LocalSession* session) {
+  std::string query =
+      fmt::format("SELECT WHERE {}::regclass::oid = {}", QuotedText(local->name), local->table->id);
+  CO_ASSIGN_OR_RETURN(const int64_t same, co_await session->Run(std::move(query)));
+  if (same == 1) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kSerializationFailure,
+                         "the table was renamed or replaced since the copy began");
+}
+
+struct SourceCopy {
+  std::string columns;  // quoted, and separated by commas
+  bool partitioned = false;
+};
+
 class InitialCopy {
  public:
   explicit InitialCopy(SubscriptionJob* job) : job_(*job) {}
@@ -148,10 +186,10 @@ class InitialCopy {
     co_return SqlStatus();
   }
 
-  // Starts the publisher's COPY of the published columns and rows, and returns the column list.
-  Task<SqlResult<std::string>> BeginSourceCopy(const PendingTable* table, bool has_filters,
-                                               SourceConnection* source) {
-    const std::string name = QuotedName(table->entry.schema) + "." + QuotedName(table->entry.name);
+  // Starts the publisher's COPY of the published columns and rows.
+  Task<SqlResult<SourceCopy>> BeginSourceCopy(const PendingTable* table, bool has_filters,
+                                              SourceConnection* source) {
+    const std::string name = SourceNameOf(table->entry);
     const std::string published = fmt::format(
         "FROM pg_publication_tables WHERE pubname IN ({}) AND schemaname = {} AND tablename = {}",
         QuotedTexts(job_.subscription.publications), QuotedText(table->entry.schema),
@@ -181,28 +219,39 @@ class InitialCopy {
     }
     std::string condition = filters.empty() ? "true" : "false";
     for (const auto& filter : filters) condition += " OR " + filter.at(0).value_or("true");
+    const bool partitioned = columns[0].at(1) == "p";
     query = fmt::format("COPY (SELECT {} FROM {}{} WHERE {}) TO STDOUT", list,
-                        columns[0].at(1) == "p" ? "" : "ONLY ", name, condition);
+                        partitioned ? "" : "ONLY ", name, condition);
     const auto begun = co_await source->Query(std::move(query));
     CO_RETURN_IF_ERROR(begun);
-    co_return list;
+    co_return SourceCopy{std::move(list), partitioned};
+  }
+
+  Task<SqlStatus> CommitTable(const PendingTable* table, bool partitioned, SourceConnection* source,
+                              LocalSession* session) {
+    CO_RETURN_IF_ERROR(co_await CheckSourceUnchanged(&table->entry, partitioned, source));
+    CO_RETURN_IF_ERROR(co_await CheckTargetUnchanged(&table->local, session));
+    CO_RETURN_IF_ERROR(
+        co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_)));
+    CO_RETURN_IF_ERROR(co_await session->Run(std::string("COMMIT")));
+    co_return SqlStatus();
   }
 
   Task<SqlStatus> CopyTable(const PendingTable* table, bool has_filters, SourceConnection* source,
                             LocalSession* session) {
     const std::string& name = table->local.name;
-    CO_ASSIGN_OR_RETURN(const std::string columns,
+    CO_ASSIGN_OR_RETURN(const SourceCopy copy,
                         co_await BeginSourceCopy(table, has_filters, source));
     SqlResult<int64_t> rows = co_await session->Run("BEGIN; SELECT FROM " + name + " LIMIT 1");
     // A table that its transaction has truncated is loaded in bulk, at any size.
     if (rows.has_value() && *rows == 0) rows = co_await session->Run("TRUNCATE " + name);
     CO_RETURN_IF_ERROR(rows);
     CopyPipe pipe(source, &job_);
-    rows = co_await session->Run("COPY " + name + " (" + columns + ") FROM STDIN", &pipe);
+    rows = co_await session->Run("COPY " + name + " (" + copy.columns + ") FROM STDIN", &pipe);
     if (rows.has_value()) {
-      rows = co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_));
+      const SqlStatus committed = co_await CommitTable(table, copy.partitioned, source, session);
+      if (!committed.has_value()) rows = committed.error();
     }
-    if (rows.has_value()) rows = co_await session->Run(std::string("COMMIT"));
     job_.UpdateStatus([&](SubscriptionWorker& status) {
       if (!rows.has_value()) status.copied_rows -= pipe.copied_rows;
     });

@@ -26,6 +26,9 @@ kv::Span SlotConsumerSpan() {
 kv::Key SlotConsumerKey(const std::string& name) {
   return kv::keys::Setting("replication.slot/" + name);
 }
+kv::Key SubscriptionEpochKey(DescriptorId oid) {
+  return kv::keys::Setting("replication.subscription/" + std::to_string(oid));
+}
 kv::Span CaptureSpan() {
   return {kv::keys::Setting("capture/"), kv::keys::Setting("capture0")};
 }
@@ -110,6 +113,8 @@ SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* recor
     records->subscriptions.push_back(ReadSubscriptionFields(r, oid));
   } else if (kind == 'o') {
     records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
+  } else if (kind == 'e') {
+    records->epochs[oid] = kv::Timestamp(ReadPosition(r));
   } else if (kind != 'n') {
     r.Require(kind == 'w');
     records->workers[oid] = {ReadUseLease(r), ReadPosition(r), ReadPosition(r),
@@ -305,10 +310,17 @@ void PutWorker(kv::Txn* txn, DescriptorId oid, const SubscriptionWorker& worker)
   txn->Put(ReplicationKey("worker", oid), w.Take());
 }
 
+void PutSubscriptionEpoch(kv::Txn* txn, DescriptorId oid, kv::Timestamp epoch) {
+  RecordWriter w = BeginReplicationRecord('e', oid);
+  WritePositions(w, {epoch.raw()});
+  txn->Put(SubscriptionEpochKey(oid), w.Take());
+}
+
 void DeleteSubscription(kv::Txn* txn, const Subscription& subscription) {
   for (const std::string_view kind : {"subscription", "origin", "worker"}) {
     txn->Delete(ReplicationKey(kind, subscription.oid));
   }
+  txn->Delete(SubscriptionEpochKey(subscription.oid));
   DeleteSubscriptionName(txn, subscription);
 }
 

@@ -6,7 +6,8 @@
 //   origin/OID         its Origin: written in the same transaction as the rows that it applies
 //   worker/OID         its SubscriptionWorker: the node that runs it, and statistics
 //
-// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer.
+// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer, and
+// "replication.subscription/OID" the history epoch in which a subscription was created, if any.
 //
 // A backup does not restore any of it: the other ends have moved on since. It does restore
 // "capture/DATABASE", which exists while the database has streamed tables or an operation log.
@@ -126,6 +127,7 @@ struct ReplicationRecords {
   std::vector<Subscription> subscriptions;
   std::map<DescriptorId, Origin> origins;
   std::map<DescriptorId, SubscriptionWorker> workers;
+  std::map<DescriptorId, kv::Timestamp> epochs;  // of subscriptions (kv/api/history_epoch.h)
 };
 
 kv::Span ReplicationSpan();
@@ -153,6 +155,7 @@ Task<SqlResult<std::optional<SubscriptionWorker>>> LockWorker(kv::Txn* txn, Desc
 void PutSubscription(kv::Txn* txn, const Subscription& subscription);
 void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin);
 void PutWorker(kv::Txn* txn, DescriptorId oid, const SubscriptionWorker& worker);
+void PutSubscriptionEpoch(kv::Txn* txn, DescriptorId oid, kv::Timestamp epoch);
 // Deletes all its records.
 void DeleteSubscription(kv::Txn* txn, const Subscription& subscription);
 

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "absl/strings/ascii.h"
+#include "kv/api/history_epoch.h"
 #include "sql/replication/source.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
@@ -195,6 +196,9 @@ class SubscriptionChange {
       co_return errors::ActiveTransaction("CREATE SUBSCRIPTION ... WITH (create_slot = true)");
     }
     CO_ASSIGN_OR_RETURN(subscription_.oid, co_await AllocateDescriptorIds(context_.db, 1));
+    const auto epoch = co_await kv::ReadHistoryEpoch(context_.txn);
+    if (!epoch.has_value()) co_return FromKvError(epoch.error());
+    if (!epoch->empty()) PutSubscriptionEpoch(context_.txn, subscription_.oid, *epoch);
     if (!connects) co_return SqlStatus();
     const SqlStatus refreshed = co_await Refresh(Switch("copy_data", true));
     if (!refreshed.has_value() || !creates_slot) co_return refreshed;

@@ -1,6 +1,7 @@
 #include "sql/subscriber/job.h"
 
 #include "absl/strings/numbers.h"
+#include "kv/api/history_epoch.h"
 #include "sql/activity/process_id.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/types/errors.h"
@@ -73,6 +74,21 @@ Task<SqlResult<int64_t>> LocalSession::Run(BoundStatement statement) {
 
 SqlStatus SubscriptionJob::CheckStop() const {
   return stopped_ ? errors::QueryCanceled() : SqlStatus();
+}
+
+Task<SqlStatus> SubscriptionJob::CheckCurrent() {
+  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "subscription", .read_only = true});
+  auto records = co_await LoadReplicationRecords(txn.get());
+  const auto epoch = co_await kv::ReadHistoryEpoch(txn.get());
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(records);
+  if (!epoch.has_value()) co_return FromKvError(epoch.error());
+  if (records->origins[subscription.oid].generation != origin.generation) Stop();
+  if (stopped() || records->epochs[subscription.oid] >= *epoch) co_return CheckStop();
+  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                         "steno debug recover may have discarded changes that the subscription had "
+                         "applied, and the publisher does not send them again")
+      .WithHint("Drop the subscription, empty its tables, and create it again.");
 }
 
 SubscriptionWorker SubscriptionJob::status() const {

@@ -65,6 +65,9 @@ class SubscriptionJob {
   bool stopped() const { return stopped_; }
   // 57014 once it is stopped.
   SqlStatus CheckStop() const;
+  // Stops the job if the subscription has been changed, and returns CheckStop(). 55000 if the
+  // cluster was recovered after the subscription's creation.
+  Task<SqlStatus> CheckCurrent();
 
   SubscriptionWorker status() const;
   void UpdateStatus(const std::function<void(SubscriptionWorker&)>& update);

@@ -70,6 +70,7 @@ Task<void> RenewWorkerLease(std::weak_ptr<SubscriptionJob> running) {
 
 // Ends only with an error.
 Task<SqlStatus> CopyAndApply(SubscriptionJob* job, bool* copying) {
+  CO_RETURN_IF_ERROR(co_await job->CheckCurrent());
   CO_ASSIGN_OR_RETURN(auto tables, co_await CopyPendingTables(job));
   *copying = false;
   CO_ASSIGN_OR_RETURN(const auto session,

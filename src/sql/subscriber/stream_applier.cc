@@ -105,7 +105,14 @@ class StreamApplier {
       confirmed_ = complete_;
       reply_due_ = reply_due_ || now_us - replied_us_ > kBatchUsMax;
     }
-    co_return reply_due_ || now_us - replied_us_ > kStatusEveryUs ? Reply(now_us) : status;
+    if (!reply_due_ && now_us - replied_us_ <= kStatusEveryUs) co_return status;
+    // What lies beyond the last commit was skipped under this job's tables and publications, and a
+    // refresh may have added some since. A commit makes that check itself.
+    if (confirmed_ > applied_ || now_us - checked_us_ > kStatusEveryUs) {
+      CO_RETURN_IF_ERROR(co_await job_.CheckCurrent());
+      checked_us_ = now_us;
+    }
+    co_return Reply(now_us);
   }
 
   SqlStatus Reply(int64_t now_us) {
@@ -310,6 +317,7 @@ class StreamApplier {
   int64_t heard_us_ = 0;
   int64_t replied_us_ = 0;
   int64_t warned_us_ = 0;
+  int64_t checked_us_ = 0;
 };
 
 }  // namespace

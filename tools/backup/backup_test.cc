@@ -590,6 +590,17 @@ TEST_F(BackupTest, DoesWithoutADamagedManifest) {
   for (const int64_t at : {52, 60, 70}) EXPECT_EQ(*Restore(at), cluster_.StateAt(at)) << at;
 }
 
+TEST_F(BackupTest, NoticesThatTheNewestManifestIsGone) {
+  ASSERT_TRUE(Take(50, false).ok());
+  const std::string name = Take(60, true)->Name() + "/" + kManifest;
+  ASSERT_TRUE(place_->Remove(name).ok());
+  EXPECT_EQ(*Restore(50), cluster_.StateAt(50));
+  EXPECT_EQ(std::exchange(damaged_, {}), std::vector<std::string>{name + " is missing"});
+  ASSERT_TRUE(Take(70, true).ok());
+  EXPECT_EQ(*Restore(60), cluster_.StateAt(60));
+  EXPECT_TRUE(damaged_.empty());
+}
+
 TEST(Manifest, ReadsWhatItWrites) {
   const Manifest manifest{.cluster = "c",
                           .program = "1.2",

@@ -125,6 +125,12 @@ absl::StatusOr<std::vector<Manifest>> ReadManifests(Place* place, bool finished,
                                                     std::vector<std::string>* damaged) {
   const std::string wanted = std::string("/") + (finished ? kManifest : kUnfinishedManifest);
   ASSIGN_OR_RETURN(const std::vector<std::string> names, place->List());
+  // Older manifests expire. If a later backup needs one of them, its chain shows that.
+  for (auto name = names.rbegin(); finished && name != names.rend(); ++name) {
+    if (name->ends_with(wanted)) break;
+    if (!name->ends_with(std::string("/") + kFinished)) continue;
+    damaged->push_back(name->substr(0, name->find('/')) + wanted + " is missing");
+  }
   std::vector<Manifest> manifests;
   for (const std::string& name : names) {
     if (!name.ends_with(wanted)) continue;

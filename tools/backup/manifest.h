@@ -4,6 +4,7 @@
 //     data-000001-RUN ..            versions by key (data_file.h), all files together in order
 //     UNFINISHED                    the manifest while it is written; says where to go on
 //     MANIFEST                      comes last: without it there is no backup
+//     FINISHED                      follows MANIFEST, so that the loss of that is noticed
 //     BASE                          of an incremental backup: the name of its chain's full backup
 //     DISCARDED                     an unfinished backup that is being removed
 //
@@ -58,6 +59,7 @@ struct Manifest {
 
 inline constexpr char kManifest[] = "MANIFEST";
 inline constexpr char kUnfinishedManifest[] = "UNFINISHED";
+inline constexpr char kFinished[] = "FINISHED";
 inline constexpr char kBase[] = "BASE";
 inline constexpr char kDiscarded[] = "DISCARDED";
 
@@ -71,7 +73,7 @@ absl::StatusOr<std::optional<Manifest>> ReadManifest(Place* place, const std::st
 std::string NameOfTime(kv::Timestamp time);
 
 // All finished backups, the oldest first, or all that are not finished. Those whose manifests are
-// damaged are left out, and `damaged` says why of each.
+// damaged are left out, and `damaged` says why of each. So it does if the newest ones are gone.
 absl::StatusOr<std::vector<Manifest>> ReadManifests(Place* place, bool finished,
                                                     std::vector<std::string>* damaged);
 

@@ -171,6 +171,8 @@ class Taker {
       if (created.ok()) Warn(place_->Remove(path));
       return complete;
     }
+    const absl::Status noted = place_->Write(Path(manifest_, kFinished), "finished\n");
+    if (!noted.ok()) events_.on_remark("warning: " + std::string(noted.message()));
     // Files that it does not list may be those of a run that goes on. The next run removes them.
     Warn(place_->Remove(Path(manifest_, kUnfinishedManifest)));
     return absl::OkStatus();

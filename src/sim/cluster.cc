@@ -12,6 +12,8 @@
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
 #include "server/membership.h"
+#include "sql/replication/source.h"
+#include "sql/types/errors.h"
 
 namespace steno::sim {
 namespace {
@@ -24,6 +26,32 @@ constexpr kv::RangeId kRange(1);
 constexpr int64_t kEngineCacheBytes = 1 << 20;
 // Proposals of one moment meet.
 constexpr int64_t kPutOffNs = 100'000;
+constexpr int64_t kDiskBytes = int64_t{100} << 30;
+constexpr int64_t kDiskReserveBytes = int64_t{1} << 30;
+
+int64_t FreeBytesAt(DiskLevel level) {
+  switch (level) {
+    case DiskLevel::kRoomy:
+      return kDiskBytes / 2;
+    case DiskLevel::kShort:
+      return 2 * kDiskReserveBytes;
+    case DiskLevel::kFull:
+      return kDiskReserveBytes / 4 * 3;
+    case DiskLevel::kExhausted:
+      break;
+  }
+  return 0;
+}
+
+class NoPublishers final : public sql::SourceConnector {
+ public:
+  sql::SqlStatus Validate(const std::string&) const override { return {}; }
+  Task<sql::SqlResult<std::unique_ptr<sql::SourceConnection>>> Connect(
+      sql::SourceOptions) override {
+    co_return sql::errors::Make(sql::sqlstate::kConnectionFailure,
+                                "the simulated network has no publisher");
+  }
+};
 
 }  // namespace
 
@@ -152,6 +180,12 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
     scheduler_->After(0, kWorld, [this, n] { Lose(n); });
   };
   seams.spill = &life->spill;
+  if (options_.disks_fill) {
+    seams.free_bytes = [this, n] { return FreeBytesAt(machines_[n]->disk_level); };
+    seams.disk_bytes = [] { return kDiskBytes; };
+  }
+  static auto& publishers = *new NoPublishers;
+  if (options_.runs_all_jobs) seams.sources = &publishers;
   return seams;
 }
 
@@ -201,6 +235,7 @@ void SimCluster::Restart(int n) {
       .id = id(n),
       .tuning = options_.tuning,
       .thresholds = options_.thresholds,
+      .reserve_bytes = options_.disks_fill ? kDiskReserveBytes : 0,
       .dropped_rows = options_.dropped_rows,
       .replace_after_ns = options_.replace_after_ns,
       .locality = options_.zones == 0 ? "" : fmt::format("zone={}", zone(n)),
@@ -214,6 +249,7 @@ void SimCluster::Restart(int n) {
   life->clients = std::make_unique<TaskScope>();
   machine.life = std::move(life);
   machine.life->node->Start({});
+  if (options_.runs_all_jobs) machine.life->node->backups().Watch();
   Gossip(n, 0);
   WatchDisk(n, number);
 }

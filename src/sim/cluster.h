@@ -64,9 +64,13 @@ struct ClusterOptions {
   int64_t replace_after_ns = 0;
   uint64_t segment_bytes = 16 << 10;
   int64_t drift_ppm_max = 200;
-  sql::DroppedRowsOptions dropped_rows;
+  sql::DroppedRowsOptions dropped_rows = {};
   // Short, so that what workloads read is collected meanwhile wherever nothing keeps it.
   int64_t gc_ttl_ms = 500;
+  // Nodes watch their disks' free space, which SetDiskLevel changes.
+  bool disks_fill = false;
+  // Nodes also run the jobs that only a server starts: those of replication and of backups.
+  bool runs_all_jobs = false;
   // Prints what clients say in SQL, and what they are told.
   bool print_sql = false;
 };
@@ -74,6 +78,13 @@ struct ClusterOptions {
 enum class CrashKind {
   kProcess,   // every write arrived
   kPowerCut,  // unsynced bytes are lost, kept or torn
+};
+
+enum class DiskLevel {
+  kRoomy,
+  kShort,      // dropped rows are cleared early, and replicas move away
+  kFull,       // below the reserve: only writes that free space are taken
+  kExhausted,  // no appends either
 };
 
 // How often what happened, for "sometimes" claims.
@@ -135,6 +146,8 @@ class SimCluster {
   void FailDisk(int n, bool sync, uint64_t nth);
   // See storage::Engine::MayStall. It ends with the node's life.
   void SimulateBacklog(int n, bool backlog);
+  // It lasts through restarts. Nodes notice it only with options().disks_fill.
+  void SetDiskLevel(int n, DiskLevel level) { machines_[n]->disk_level = level; }
   SimClock& clock(int n) { return machines_[n]->clock; }
   DiskSpeed& disk_speed(int n) { return machines_[n]->disk_speed; }
   static kv::NodeId id(int n) { return kv::NodeId(static_cast<uint32_t>(n) + 1); }
@@ -184,6 +197,7 @@ class SimCluster {
     storage::MemoryDisk disk;
     storage::MemFileSystem files;
     DiskSpeed disk_speed;
+    DiskLevel disk_level = DiskLevel::kRoomy;
     uint64_t lives = 0;
     bool lost = false;
     std::set<kv::NodeId> peer_file;

@@ -13,12 +13,15 @@
 #include "kv/cluster/placement.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/txn/range_directory.h"
+#include "sim/operator.h"
 #include "sim/workload.h"
 
 namespace steno::sim {
 namespace {
 
 constexpr uint64_t kProbeTable = 199;
+constexpr uint64_t kGarbageTable = 198;
+constexpr int kGarbageVersions = 50;
 // Who connects here is no client of a workload.
 constexpr int kOperator = -1;
 constexpr int64_t kPollNs = 50 * kNsPerMs;
@@ -34,6 +37,14 @@ Task<bool> WriteOnce(kv::Db* db, int n) {
   txn->Put(WorkloadKey(kProbeTable, n), "converged");
   const auto committed = co_await txn->Commit();
   co_return committed.has_value();
+}
+
+Task<bool> MakeGarbage(kv::Db* db) {
+  for (int i = 0; i < kGarbageVersions; ++i) {
+    if (!co_await WriteRows(db, kGarbageTable, 1, [](int) { return std::string("garbage"); }))
+      co_return false;
+  }
+  co_return true;
 }
 
 Task<bool> NothingDropped(kv::Db* db) {
@@ -289,6 +300,31 @@ std::vector<std::string> Convergence::WaitForMap() {
   if (RunUntilTrue(first(), right, scheduler_->now_ns() + kRecoveryNs)) return {};
   return {fmt::format("the map of ranges is not as they are {} s after all faults were over:{}",
                       kRecoveryNs / kNsPerSecond, DescribeReplicas())};
+}
+
+std::vector<std::string> Convergence::CheckBackgroundJobs() {
+  // A job that sleeps in a transaction shows only after a while.
+  constexpr int64_t kWatchNs = 6 * kNsPerSecond;
+  const int64_t age_max_us = (cluster_->options().closed_lag_ms + 3'000) * 1'000;
+  auto write = [](Gateway gateway) { return MakeGarbage(gateway.db); };
+  if (!RunUntilTrue(first(), write, scheduler_->now_ns() + kRecoveryNs)) {
+    return {"a row cannot be overwritten after all faults were over"};
+  }
+  for (const int64_t begin_ns = scheduler_->now_ns();
+       scheduler_->now_ns() < begin_ns + kRecoveryNs;) {
+    scheduler_->RunUntil(scheduler_->now_ns() + kNsPerSecond);
+    int64_t versions = 0;
+    for (const int n : cluster_->members()) {
+      if (!cluster_->running(n)) continue;
+      versions =
+          std::max(versions, CountVersions(cluster_->engine(n), WorkloadSpan(kGarbageTable)));
+      const int64_t age_us = cluster_->node(n).store().ClosedAgeUs();
+      if (age_us <= age_max_us) continue;
+      return {fmt::format("the closed timestamp of n{} is {} ms old", n + 1, age_us / 1'000)};
+    }
+    if (versions < kGarbageVersions && scheduler_->now_ns() >= begin_ns + kWatchNs) return {};
+  }
+  return {"old versions are not collected:" + DescribeReplicas()};
 }
 
 std::vector<std::string> Convergence::FindDifferences() {

@@ -49,6 +49,9 @@ class Convergence {
   // All replicas of a range hold the same bytes, every key is in one range, and no store holds
   // anything outside its replicas; else what is wrong.
   std::vector<std::string> CompareReplicas();
+  // With no client left, the closed timestamp and garbage collection follow the clock; else what
+  // does not.
+  std::vector<std::string> CheckBackgroundJobs();
 
  private:
   // The replicas of each range, by machine.

@@ -33,9 +33,9 @@ Task<void> TrySplitAt(kv::Db* db, kv::Key key) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",    "pause",  "partition",    "oneway", "weather", "skew",   "jump",  "slowdisk",
-      "diskfail", "strobe", "stalldisk",    "cancel", "swizzle", "spread", "drain", "split",
-      "lose",     "join",   "decommission", "zone",   "merge",   "corrupt"};
+      "crash",    "pause",  "partition",    "oneway", "weather", "skew",    "jump",    "slowdisk",
+      "diskfail", "strobe", "stalldisk",    "cancel", "swizzle", "spread",  "drain",   "split",
+      "lose",     "join",   "decommission", "zone",   "merge",   "corrupt", "fulldisk"};
   return names;
 }
 
@@ -90,6 +90,7 @@ void Nemesis::StopAll() {
   network_->SetWeather({});
   for (int n = 0; n < cluster_->size(); ++n) {
     SetDiskSpeed(n, DiskSpeed{});
+    cluster_->SetDiskLevel(n, DiskLevel::kRoomy);
     // What hangs still would hang on: the machine is started again.
     if (stalled_.contains(n) && cluster_->running(n)) cluster_->Crash(n, CrashKind::kPowerCut);
     // One that is about to end leaves all leading to others.
@@ -167,6 +168,8 @@ void Nemesis::Strike() {
       return StrikeLose();
     case Fault::kZone:
       return StrikeZone();
+    case Fault::kFullDisk:
+      return StrikeFullDisk();
     case Fault::kJoin:
     case Fault::kDecommission:
     case Fault::kMerge:
@@ -359,6 +362,23 @@ void Nemesis::StrikeZone() {
   for (const int n : nodes) {
     if (for_good) cluster_->Lose(n);
     if (cluster_->running(n)) CrashForAWhile(n, CrashKind::kPowerCut);
+  }
+}
+
+void Nemesis::StrikeFullDisk() {
+  static constexpr std::pair<DiskLevel, std::string_view> kLevels[] = {
+      {DiskLevel::kShort, "short"},
+      {DiskLevel::kFull, "full"},
+      {DiskLevel::kExhausted, "exhausted"}};
+  const auto [level, word] = kLevels[rng_.Below(std::size(kLevels))];
+  const bool all = rng_.Chance(1, 3);
+  const int victim = Victim();
+  Begin(Fault::kFullDisk,
+        fmt::format("disk of {} is {}", all ? "all" : fmt::format("n{}", victim + 1), word));
+  for (int n = 0; n < cluster_->size(); ++n) {
+    if (n != victim && !all) continue;
+    cluster_->SetDiskLevel(n, level);
+    Later(DurationNs(500, 9'000), [this, n] { cluster_->SetDiskLevel(n, DiskLevel::kRoomy); });
   }
 }
 

@@ -45,6 +45,7 @@ enum class Fault {
   kZone,          // all nodes of a zone crash for a while, or are lost for good
   kMerge,         // a boundary is unsplit, so that its ranges merge
   kCorrupt,       // one replica gets a version that the others lack
+  kFullDisk,      // a disk, now and then all of them, is short of space or full
 };
 
 // "crash", "pause", ... in the order of the enumeration.
@@ -95,6 +96,7 @@ class Nemesis {
   void StrikeSplit();
   void StrikeLose();
   void StrikeZone();
+  void StrikeFullDisk();
   void StrikeOperation(Fault fault);
   bool Drains(int n) const;
   // Until then.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "kv/store/messenger.h"
+
 namespace steno::sim {
 namespace {
 
@@ -54,6 +56,10 @@ bool SimNetwork::Send(const Stream& stream, ProcessId process, std::string frame
   if (!scheduler_->alive(process)) return true;
   scheduler_->Trace(frame);
   if (!ends_.contains(to)) return false;
+  if (std::ssize(frame) > reply_bytes_max_ && store::Messenger::IsReply(frame)) {
+    on_refused_("a reply of " + std::to_string(frame.size()) + " bytes does not fit into a frame");
+    return false;
+  }
   if (rng_.Chance(weather_.loss, kPerMille)) {
     ++counters_.lost;
     if (rng_.Chance(1, 10)) TellLost(from, to);

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -19,7 +20,9 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "kv/api/limits.h"
 #include "kv/api/transport.h"
+#include "net/link/frame.h"
 #include "sim/scheduler.h"
 
 namespace steno::sim {
@@ -44,6 +47,9 @@ struct NetworkCounters {
   uint64_t held = 0;
 };
 
+// A link's largest frame, in pages of a scan.
+inline constexpr int64_t kPagesPerFrame = link::kFrameBytesMax / kScanPageBytes;
+
 class SimNetwork {
  public:
   SimNetwork(SimScheduler* scheduler, Rng rng) : scheduler_(scheduler), rng_(rng) {}
@@ -54,6 +60,12 @@ class SimNetwork {
   void Detach(kv::NodeId node);
 
   void SetWeather(const NetworkWeather& weather) { weather_ = weather; }
+  // A larger reply is refused, as by a link, and reported to `on_refused`. Other frames are as
+  // large as their writes, which workloads do not scale down.
+  void LimitReplies(int64_t bytes_max, std::function<void(std::string)> on_refused) {
+    reply_bytes_max_ = bytes_max;
+    on_refused_ = std::move(on_refused);
+  }
   // Frames from `from` to `to` are lost from now on, those under way too.
   void Cut(kv::NodeId from, kv::NodeId to) { cut_[{from, to}] = true; }
   void Mend(kv::NodeId from, kv::NodeId to) { cut_.erase({from, to}); }
@@ -94,6 +106,8 @@ class SimNetwork {
   SimScheduler* const scheduler_;
   Rng rng_;
   NetworkWeather weather_;
+  int64_t reply_bytes_max_ = INT64_MAX;
+  std::function<void(std::string)> on_refused_;
   std::map<kv::NodeId, std::shared_ptr<Attached>> ends_;
   std::map<std::pair<kv::NodeId, kv::NodeId>, bool> cut_;
   std::set<kv::NodeId> clogged_;

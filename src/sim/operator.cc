@@ -42,6 +42,15 @@ std::vector<kv::Key> RowsOf(const storage::Engine& engine) {
   return rows;
 }
 
+int64_t CountVersions(const storage::Engine& engine, const kv::Span& span) {
+  const std::string lower = storage::MvccBound(span.start);
+  const std::string upper = storage::MvccBound(span.end);
+  const auto it = engine.NewIterator(storage::Cf::kData, {.lower = lower, .upper = upper});
+  int64_t count = 0;
+  for (it->Seek(lower); it->Valid(); it->Next()) ++count;
+  return count;
+}
+
 int Operator::AnyRunning() {
   const auto n = static_cast<int>(rng_.Below(static_cast<uint64_t>(cluster_->size())));
   return cluster_->running(n) ? n : -1;

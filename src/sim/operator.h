@@ -13,6 +13,8 @@ namespace steno::sim {
 
 // Keys of tables that have a version in the engine.
 std::vector<kv::Key> RowsOf(const storage::Engine& engine);
+// Returns how many versions, deletions included, the engine holds in the span.
+int64_t CountVersions(const storage::Engine& engine, const kv::Span& span);
 
 class Operator {
  public:

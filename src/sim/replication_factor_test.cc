@@ -3,9 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "kv/api/keys.h"
@@ -73,27 +71,6 @@ class MixedFactors : public ThreeNodesTest, public testing::WithParamInterface<i
     EXPECT_EQ(Sql(survivor, "SELECT count(*) FROM weak"), rows);
     for (int n = 0; n < cluster_.size(); ++n) EXPECT_EQ(cluster_.node(n).UnavailableRanges(), 0);
   }
-
-  static Task<void> Ask(SqlConnection* sql, std::string text, std::shared_ptr<std::string> result) {
-    const SqlAnswer answer = co_await sql->Run(std::move(text));
-    if (!answer.has_value()) {
-      *result = answer.error().message;
-    } else {
-      *result = answer->rows.empty() ? answer->tag : answer->rows[0][0].value_or("NULL");
-    }
-  }
-  // The result is the first value, the tag or the error; empty while the statement runs.
-  std::shared_ptr<std::string> Start(int n, std::string text) {
-    auto result = std::make_shared<std::string>();
-    cluster_.SpawnClient(n, Ask(cluster_.gateway(n, 1).sql, std::move(text), result));
-    return result;
-  }
-  std::string Sql(int n, std::string text) {
-    const auto result = Start(n, std::move(text));
-    while (result->empty()) scheduler_.RunNext();
-    return *result;
-  }
-  void Wait(int64_t ns) { scheduler_.RunUntil(scheduler_.now_ns() + ns); }
 };
 
 TEST_P(MixedFactors, ThreeReplicasBesideOne) {
@@ -105,6 +82,25 @@ TEST_P(MixedFactors, FiveReplicasBesideThree) {
   ASSERT_NO_FATAL_FAILURE(CreateTables(3, 5));
   const std::vector<int> nodes = NodesOf("weak");
   ExpectStrongTableSurvives({nodes[0], nodes[1]});
+}
+
+using LostRange = MixedFactors;
+
+TEST_F(LostRange, DoesNotKeepItsTableFromBeingDropped) {
+  // A new slot then has tables on both sides of the lost range.
+  Sql(0, "CREATE TABLE earlier (id int)");
+  ASSERT_NO_FATAL_FAILURE(CreateTables(1, 3));
+  ASSERT_EQ(Sql(0, "INSERT INTO weak VALUES (1); INSERT INTO strong VALUES (1)"), "INSERT 0 1");
+  const int lost = NodesOf("weak")[0];
+  const int survivor = lost == 0 ? 1 : 0;
+  cluster_.Lose(lost);
+  EXPECT_EQ(Sql(survivor, "DROP TABLE weak"), "DROP TABLE");
+  EXPECT_EQ(
+      Sql(survivor, "SELECT slot_name FROM pg_create_logical_replication_slot('s', 'wal2json')"),
+      "s");
+  EXPECT_EQ(Sql(survivor, "CREATE TABLE weak (id int); INSERT INTO weak VALUES (2)"), "INSERT 0 1");
+  EXPECT_EQ(Sql(survivor, "SELECT count(*) FROM pg_logical_slot_get_changes('s', NULL, NULL)"),
+            "1");
 }
 
 INSTANTIATE_TEST_SUITE_P(Delays, MixedFactors, testing::Values(2, 4, 6, 8, 12));

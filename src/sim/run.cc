@@ -39,11 +39,17 @@ struct Drawn {
   int clients = 0;
   int64_t think_max_ms = 0;
   int borders = 0;  // between rows, when the faults begin
+  int64_t reply_bytes_max = INT64_MAX;
   ClusterOptions cluster;
 };
 
 bool Chosen(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
+}
+
+bool Streams(const Drawn& drawn) {
+  return std::ranges::any_of(
+      drawn.workloads, [](const std::string& name) { return name.starts_with("sql_stream"); });
 }
 
 // The workloads have a few dozen rows. Each threshold is shrunk to that size in half of the runs,
@@ -77,12 +83,12 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
   cluster.tuning.quiesce_after_ns =
       rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
   const bool all_faults = Chosen(options.faults, "all");
-  // An upgraded cluster that is not finalized has no planner.
-  if (all_faults && rng->Chance(1, 8)) {
+  // An upgraded cluster that is not finalized has no planner, and no slots.
+  if (all_faults && rng->Chance(1, 8) && !Streams(*drawn)) {
     cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
     return;
   }
-  for (auto i = static_cast<size_t>(Fault::kJoin); i < FaultNames().size(); ++i) {
+  for (auto i = static_cast<size_t>(Fault::kJoin); i <= static_cast<size_t>(Fault::kCorrupt); ++i) {
     const bool lucky = rng->Chance(1, i == static_cast<size_t>(Fault::kCorrupt) ? 8 : 3);
     if (!(all_faults ? lucky : Chosen(options.faults, FaultNames()[i]))) continue;
     drawn->faults.insert(static_cast<Fault>(i));
@@ -99,7 +105,26 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
   if (has(Fault::kCorrupt)) cluster.audit_interval_ms = rng->Between(2, 10) * 1'000;
 }
 
-Drawn Draw(const SimOptions& options, Rng rng) {
+// The seed's remainder decides these, so that the seeds that tests pin keep their runs.
+void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
+  constexpr uint64_t kKinds = 7;
+  ClusterOptions& cluster = drawn->cluster;
+  const std::string& full_disk = FaultNames()[static_cast<size_t>(Fault::kFullDisk)];
+  cluster.disks_fill =
+      Chosen(options.faults, "all") ? seed % kKinds == 3 : Chosen(options.faults, full_disk);
+  if (cluster.disks_fill) {
+    drawn->faults.insert(Fault::kFullDisk);
+    drawn->fault_names.push_back(full_disk);
+  }
+  cluster.runs_all_jobs = seed % kKinds == 4 || Streams(*drawn);
+  if (seed % kKinds != 1) return;
+  // A frame must hold the largest row.
+  cluster.tuning.sizes.page_bytes =
+      Streams(*drawn) ? rng->Between(1'024, 4'096) : rng->Between(64, 512);
+  drawn->reply_bytes_max = kPagesPerFrame * cluster.tuning.sizes.page_bytes;
+}
+
+Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   Drawn drawn;
   const bool all_workloads = Chosen(options.workloads, "all");
   for (const std::string& name : WorkloadNames()) {
@@ -146,7 +171,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
   drawn.cluster.replace_after_ns = rng.Between(4, 10) * kNsPerSecond;
   ShrinkThresholds(&rng, &drawn.cluster);
   DrawPlacement(options, &rng, &drawn);
-  drawn.cluster.mixes_factors = options.seed % 5 == 4;
+  drawn.cluster.mixes_factors = seed % 5 == 4;
   if (rng.Chance(1, 6)) drawn.cluster.tuning.prefetch = range::PrefetchMode::kAlways;
   if (rng.Chance(2, 3)) {
     drawn.cluster.tuning.read_lease_quiet_ns = rng.Between(0, 20) * kNsPerMs;
@@ -159,6 +184,7 @@ Drawn Draw(const SimOptions& options, Rng rng) {
     drawn.cluster.thresholds.load_commit_bytes = rng.Between(1, 400);
     drawn.cluster.thresholds.load_range_bytes = rng.Between(200, 1'000);
   }
+  DrawLimitsAndJobs(options, seed, &rng, &drawn);
   return drawn;
 }
 
@@ -187,6 +213,8 @@ class Run {
         clients_(&scheduler_, &cluster_,
                  {.clients = drawn.clients, .ops = options.ops, .think_max_ms = drawn.think_max_ms},
                  rng.Fork()) {
+    network_.LimitReplies(drawn.reply_bytes_max,
+                          [this](std::string what) { Violation(std::move(what)); });
     for (const std::string& name : drawn.workloads) {
       workloads_.push_back(
           MakeWorkload(name, drawn.keys, [this](std::string what) { Violation(std::move(what)); }));
@@ -304,6 +332,8 @@ class Run {
     for (std::string& what : convergence.WaitForMap()) Violation(std::move(what));
     for (std::string& what : convergence.WaitForCommits()) Violation(std::move(what));
     for (std::string& what : convergence.CompareReplicas()) Violation(std::move(what));
+    if (!drawn_.cluster.runs_all_jobs) return;
+    for (std::string& what : convergence.CheckBackgroundJobs()) Violation(std::move(what));
   }
 
   void AddNetworkCounters(Counters* counters) const {
@@ -360,7 +390,7 @@ SimReport RunSeed(const SimOptions& options, uint64_t seed) {
   MemoryPool unlimited(INT64_MAX / 4);
   const AllocationMeter meter(&unlimited, [] { return int64_t{0}; });
   Rng rng(seed);
-  const Drawn drawn = Draw(options, rng.Fork());
+  const Drawn drawn = Draw(options, seed, rng.Fork());
   if (options.print) {
     std::printf("seed %llu: workloads %s, %d keys, %d clients, think up to %lld ms, faults %s\n",
                 static_cast<unsigned long long>(seed), absl::StrJoin(drawn.workloads, ",").c_str(),

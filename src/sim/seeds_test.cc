@@ -191,6 +191,13 @@ TEST(SimSeeds, StreamsKeepACopy) {
   EXPECT_GE(counted["sql_stream: maintained"], 5U);
 }
 
+TEST(SimSeeds, FullDisks) {
+  Counters counted;
+  EXPECT_EQ(
+      RunSeeds(16001, 6, {"fulldisk", "crash", "split"}, {"sql_bank", "sql_stream"}, &counted), 0);
+  EXPECT_GE(counted["sqlstate 53100"], 10U);
+}
+
 TEST(SimSeeds, AuditsReplaceACorruptReplica) {
   Counters counted;
   EXPECT_EQ(RunSeeds(12001, 6, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);

@@ -12,12 +12,13 @@ namespace steno::sim {
 namespace {
 
 // What faults and conflicts may do to any statement; all but 40003 without effect.
-constexpr std::array<std::string_view, 5> kExpected = {
+constexpr std::array<std::string_view, 6> kExpected = {
     sql::sqlstate::kSerializationFailure,
     sql::sqlstate::kDeadlockDetected,
     sql::sqlstate::kStatementCompletionUnknown,
     sql::sqlstate::kCannotConnectNow,
     sql::sqlstate::kQueryCanceled,
+    sql::sqlstate::kDiskFull,
 };
 
 }  // namespace

@@ -15,7 +15,10 @@ namespace steno::sim {
 
 class ThreeNodesTest : public testing::Test {
  protected:
-  ThreeNodesTest() {
+  ThreeNodesTest() : ThreeNodesTest({.tuning = {}, .segment_bytes = 1 << 20}) {}
+  explicit ThreeNodesTest(const ClusterOptions& options)
+      : cluster_(&scheduler_, &network_, options, Rng(2),
+                 [](const std::string& what) { ADD_FAILURE() << what; }) {
     InitLog({.level = LogLevel::kOff});
     cluster_.Start();
     Convergence convergence(&scheduler_, &cluster_);
@@ -43,13 +46,30 @@ class ThreeNodesTest : public testing::Test {
     while (!*done) scheduler_.RunNext();
   }
 
+  static Task<void> Ask(SqlConnection* sql, std::string text, std::shared_ptr<std::string> result) {
+    const SqlAnswer answer = co_await sql->Run(std::move(text));
+    if (!answer.has_value()) {
+      *result = answer.error().message;
+    } else {
+      *result = answer->rows.empty() ? answer->tag : answer->rows[0][0].value_or("NULL");
+    }
+  }
+  // The result is the first value, the tag or the error; empty while the statement runs.
+  std::shared_ptr<std::string> Start(int n, std::string text) {
+    auto result = std::make_shared<std::string>();
+    cluster_.SpawnClient(n, Ask(cluster_.gateway(n, 1).sql, std::move(text), result));
+    return result;
+  }
+  std::string Sql(int n, std::string text) {
+    const auto result = Start(n, std::move(text));
+    while (result->empty()) scheduler_.RunNext();
+    return *result;
+  }
+  void Wait(int64_t ns) { scheduler_.RunUntil(scheduler_.now_ns() + ns); }
+
   SimScheduler scheduler_;
   SimNetwork network_{&scheduler_, Rng(1)};
-  SimCluster cluster_{&scheduler_,
-                      &network_,
-                      {.tuning = {}, .segment_bytes = 1 << 20},
-                      Rng(2),
-                      [](const std::string& what) { ADD_FAILURE() << what; }};
+  SimCluster cluster_;
 };
 
 }  // namespace steno::sim

@@ -48,6 +48,12 @@ bool Writes(char action) {
   return action == 'c' || action == 'n' || action == 'd';
 }
 
+bool MaySkipInserts(const PartitionTree::Leaf& leaf) {
+  return std::ranges::any_of(leaf.table->triggers, [](const TriggerDescriptor& trigger) {
+    return trigger.inserts && trigger.each_row && trigger.timing == 'b';
+  });
+}
+
 class Gatherer {
  public:
   explicit Gatherer(CatalogView* view) : view_(*view) {}
@@ -246,10 +252,12 @@ SqlResult<std::shared_ptr<const ForeignKeys>> ForeignKeysOf(CatalogView* view,
                                                             const TableChange& change) {
   if (table->tree != nullptr) {
     auto keys = std::make_shared<ForeignKeys>();
+    const bool may_lose_rows =
+        !change.assigned.empty() && std::ranges::any_of(table->tree->leaves(), MaySkipInserts);
     for (const PartitionTree::Leaf& leaf : table->tree->leaves()) {
-      // An update may move rows into the leaf.
+      // An update may move rows into the leaf, and deletes those that a trigger skips on arrival.
       TableChange of_leaf{.inserts = change.inserts || !change.assigned.empty(),
-                          .deletes = change.deletes};
+                          .deletes = change.deletes || may_lose_rows};
       for (const int ordinal : change.assigned) of_leaf.assigned.insert(leaf.OrdinalOf(ordinal));
       ASSIGN_OR_RETURN(keys->leaves.emplace_back(), ForeignKeysOf(view, leaf.table, of_leaf));
     }

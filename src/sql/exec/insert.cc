@@ -24,10 +24,10 @@ class InsertCursor : public Cursor {
         input_(OpenNode(*node.inputs[0], context)),
         writer_(node, context),
         returning_(node, context),
-        triggers_(node.table, 'i', {}, context),
+        triggers_(node.table, 'i', {}, context, &due_),
         update_triggers_(node.table, 'u',
                          WithGenerated(OrdinalsOf(node.on_conflict.assignments), node.rules),
-                         context) {
+                         context, &due_) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
@@ -111,9 +111,9 @@ class InsertCursor : public Cursor {
     SqlStatus finished;
     if (!triggers_.is_view()) finished = co_await writer_.Finish();
     CO_RETURN_IF_ERROR(finished);
-    finished = co_await triggers_.Finish();
+    finished = co_await update_triggers_.Finish();
     CO_RETURN_IF_ERROR(finished);
-    co_return co_await update_triggers_.Finish();
+    co_return co_await triggers_.Finish();
   }
 
   // For when all parts of the statement have read; what is returned is wanted now.
@@ -152,12 +152,12 @@ class InsertCursor : public Cursor {
       if (free[i]) added.push_back(std::move(rows[i]));
     }
     CO_RETURN_IF_ERROR(Return(added));
+    CO_RETURN_IF_ERROR(triggers_.NoteInserted(added));
     co_return KeepRows(std::move(added), &kept_);
   }
 
   Task<SqlStatus> WriteSettled() {
     if (!kept_.empty()) {
-      CO_RETURN_IF_ERROR(triggers_.NoteInserted(kept_));
       SqlStatus written = co_await writer_.Insert(std::move(kept_));
       CO_RETURN_IF_ERROR(written);
     }
@@ -273,8 +273,8 @@ class InsertCursor : public Cursor {
     touched_.insert(PrimaryKeyOf(*node_.table, proposed));
     CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*old_row=*/nullptr));
     std::vector<Row> rows(1, std::move(proposed));
-    if (settled_) co_return KeepRows(std::move(rows), &kept_);
     CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
+    if (settled_) co_return KeepRows(std::move(rows), &kept_);
     co_return co_await writer_.Insert(std::move(rows));
   }
 
@@ -361,6 +361,7 @@ class InsertCursor : public Cursor {
   const CursorPtr input_;
   RowWriter writer_;
   ReturningRows returning_;
+  RowTriggers::DueRows due_;
   RowTriggers triggers_;
   RowTriggers update_triggers_;  // of ON CONFLICT DO UPDATE
   int64_t through_view_ = 0;     // rows that INSTEAD OF triggers have taken

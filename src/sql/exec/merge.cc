@@ -1,5 +1,6 @@
 // Merge: changes, removes and adds rows of a table, as each row of the input decides. All of it is
 // read before the first row is written.
+#include <algorithm>
 #include <map>
 #include <set>
 #include <span>
@@ -36,8 +37,8 @@ class MergeCursor : public Cursor {
     }
     assigned = WithGenerated(std::move(assigned), node.rules);
     for (const char event : {'i', 'u', 'd'}) {
-      triggers_[event] = std::make_unique<RowTriggers>(node.table, event, assigned, context);
-      one_by_one_ = one_by_one_ || triggers_[event]->fires_before();
+      triggers_[event] = std::make_unique<RowTriggers>(node.table, event, assigned, context, &due_);
+      one_by_one_ = one_by_one_ || !triggers_[event]->idle();
     }
     ExprList conditions;
     for (const MergeNode::When& when : node.whens) {
@@ -66,9 +67,9 @@ class MergeCursor : public Cursor {
   }
 
   Task<SqlStatus> Begin() {
-    for (const MergeNode::When& when : node_.whens) {
-      if (when.action == Action::kNothing) continue;
-      SqlStatus begun = co_await triggers_.at(EventOf(when.action))->Begin();
+    for (const Action action : {Action::kInsert, Action::kUpdate, Action::kDelete}) {
+      if (std::ranges::count(node_.whens, action, &MergeNode::When::action) == 0) continue;
+      SqlStatus begun = co_await triggers_.at(EventOf(action))->Begin();
       CO_RETURN_IF_ERROR(begun);
     }
     co_return SqlStatus();
@@ -77,7 +78,7 @@ class MergeCursor : public Cursor {
   Task<SqlStatus> Finish() {
     SqlStatus finished = co_await writer_.Finish();
     CO_RETURN_IF_ERROR(finished);
-    for (const char event : {'u', 'd', 'i'}) {
+    for (const char event : {'d', 'u', 'i'}) {
       finished = co_await triggers_.at(event)->Finish();
       CO_RETURN_IF_ERROR(finished);
     }
@@ -207,7 +208,7 @@ class MergeCursor : public Cursor {
       Row* const old_row = when.action == Action::kInsert ? nullptr : &rows[i];
       Row* const new_row = when.action == Action::kDelete ? nullptr : &written[i];
       if (triggers->fires_before()) {
-        CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(old_row, new_row));
+        CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(old_row, new_row, &pending_));
         if (!wanted) continue;
         SqlStatus computed = co_await writer_.ComputeWithCalls(&written);
         CO_RETURN_IF_ERROR(computed);
@@ -269,6 +270,7 @@ class MergeCursor : public Cursor {
   RowWriter writer_;
   PendingRows pending_;
   ReturningRows returning_;
+  RowTriggers::DueRows due_;
   std::map<char, std::unique_ptr<RowTriggers>> triggers_;  // by event
   std::vector<Awaited> awaited_;                           // by the values of each WHEN
   Awaited conditions_;                                     // by the conditions of all

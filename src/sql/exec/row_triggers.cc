@@ -7,6 +7,7 @@
 
 #include "sql/catalog/partition_tree.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/pending_rows.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -59,7 +60,7 @@ std::vector<int> WithGenerated(std::vector<int> assigned, const RowRules& rules)
 }
 
 RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
-                         ExecContext* context)
+                         ExecContext* context, DueRows* due)
     : table_(std::move(table)),
       event_(event),
       assigned_(event == 'u' ? UpdatedColumns(*table_, std::move(assigned)) : std::move(assigned)),
@@ -71,8 +72,8 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
                                     return FiresOn(trigger, event, context->replica);
                                   }))),
       fires_before_(!idle_ && (Has('b', true) || Has('i', true) ||
-                               PartitionsFire(*table_, event, /*before=*/true, context->replica))) {
-}
+                               PartitionsFire(*table_, event, /*before=*/true, context->replica))),
+      due_(due != nullptr ? *due : own_due_) {}
 
 RowTriggers& RowTriggers::OfLeaf(size_t leaf_number, char event) {
   std::unique_ptr<RowTriggers>& triggers = leaves_[{leaf_number, event}];
@@ -81,7 +82,8 @@ RowTriggers& RowTriggers::OfLeaf(size_t leaf_number, char event) {
   std::vector<int> assigned;
   assigned.reserve(assigned_.size());
   for (const int ordinal : assigned_) assigned.push_back(leaf.OrdinalOf(ordinal));
-  triggers = std::make_unique<RowTriggers>(leaf.table, event, std::move(assigned), &context_);
+  triggers =
+      std::make_unique<RowTriggers>(leaf.table, event, std::move(assigned), &context_, &due_);
   return *triggers;
 }
 
@@ -100,7 +102,8 @@ Task<SqlResult<bool>> RowTriggers::BeforeInLeaf(size_t leaf_number, char event, 
 }
 
 // A row that no partition takes fires nothing more: writing it fails.
-Task<SqlResult<bool>> RowTriggers::BeforeInPartitions(const Row* old_row, Row* new_row) {
+Task<SqlResult<bool>> RowTriggers::BeforeInPartitions(const Row* old_row, Row* new_row,
+                                                      PendingRows* pending) {
   const PartitionTree& tree = *table_->tree;
   const PartitionTree::Leaf* const from = old_row == nullptr ? nullptr : tree.LeafNamedBy(*old_row);
   SqlResult<bool> wanted = true;
@@ -111,6 +114,12 @@ Task<SqlResult<bool>> RowTriggers::BeforeInPartitions(const Row* old_row, Row* n
   if (from != nullptr) wanted = co_await BeforeInLeaf(from->number, 'd', old_row, nullptr);
   if (!wanted.has_value() || !*wanted) co_return wanted;
   wanted = co_await BeforeInLeaf((*to)->number, 'i', nullptr, new_row);
+  if (wanted.has_value() && !*wanted && from != nullptr && pending != nullptr) {
+    Row removed(old_row->begin(), old_row->begin() + std::ssize(table_->columns));
+    CO_RETURN_IF_ERROR(context_.memory.Charge(BytesOf(removed)));
+    CO_RETURN_IF_ERROR(Note(&removed, nullptr));
+    pending->Delete(std::move(removed));
+  }
   if (!wanted.has_value() || !*wanted) co_return wanted;
   const auto now = tree.Route(*new_row, *context_.eval);
   if (now.has_value() && *now == *to) co_return true;
@@ -155,16 +164,19 @@ Task<SqlStatus> RowTriggers::Begin() {
   co_return co_await context_.routines->FireStatement(Change(), 'b', nullptr, nullptr);
 }
 
-Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row) {
+Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row, PendingRows* pending) {
   if (!fires_before()) co_return true;
   CO_RETURN_IF_ERROR(CheckCancel(context_));
-  if (table_->tree != nullptr) co_return co_await BeforeInPartitions(old_row, new_row);
+  if (table_->tree != nullptr) co_return co_await BeforeInPartitions(old_row, new_row, pending);
   co_return co_await context_.routines->FireBefore(Change(), old_row, new_row);
 }
 
 SqlStatus RowTriggers::Note(const Row* old_row, const Row* new_row) {
   if (!idle_ && table_->tree != nullptr) RETURN_IF_ERROR(NoteInPartitions(old_row, new_row));
   if (idle_ || !SeesWritten()) return {};
+  if (table_->tree == nullptr && Has('a', true)) {
+    due_.emplace_back(this, std::max(old_rows_.size(), new_rows_.size()));
+  }
   for (const auto& [row, rows] : {std::pair(old_row, &old_rows_), std::pair(new_row, &new_rows_)}) {
     if (row == nullptr) continue;
     RETURN_IF_ERROR(context_.memory.Charge(BytesOf(*row)));
@@ -180,18 +192,14 @@ SqlStatus RowTriggers::NoteInserted(const std::vector<Row>& rows) {
 }
 
 Task<SqlStatus> RowTriggers::FireAfterRows() {
-  for (const auto& [which, triggers] : std::exchange(leaves_, {})) {
-    SqlStatus fired = co_await triggers->FireAfterRows();
-    CO_RETURN_IF_ERROR(fired);
-  }
-  if (table_->tree != nullptr || !Has('a', true)) co_return SqlStatus();
-  for (size_t i = 0; i < std::max(old_rows_.size(), new_rows_.size()); ++i) {
+  for (const auto& [of, i] : std::exchange(due_, {})) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
-    const Row* const old_row = i < old_rows_.size() ? &old_rows_[i] : nullptr;
-    const Row* const new_row = i < new_rows_.size() ? &new_rows_[i] : nullptr;
-    SqlStatus fired = co_await context_.routines->FireAfter(Change(), old_row, new_row);
+    const Row* const old_row = i < of->old_rows_.size() ? &of->old_rows_[i] : nullptr;
+    const Row* const new_row = i < of->new_rows_.size() ? &of->new_rows_[i] : nullptr;
+    SqlStatus fired = co_await context_.routines->FireAfter(of->Change(), old_row, new_row);
     CO_RETURN_IF_ERROR(fired);
   }
+  leaves_.clear();
   co_return SqlStatus();
 }
 

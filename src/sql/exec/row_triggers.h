@@ -16,11 +16,14 @@
 
 #include <map>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "sql/exec/routines.h"
 
 namespace steno::sql {
+
+class PendingRows;  // pending_rows.h
 
 // What the RowTriggers of one statement share for a table and event.
 struct TriggeredChange {
@@ -32,8 +35,13 @@ struct TriggeredChange {
 
 class RowTriggers {
  public:
-  // `event` and `assigned` as of ChangedRows. `context` outlives it.
-  RowTriggers(TablePtr table, char event, std::vector<int> assigned, ExecContext* context);
+  // The rows whose AFTER triggers are due, in the order in which they were written.
+  using DueRows = std::vector<std::pair<RowTriggers*, size_t>>;
+
+  // `event` and `assigned` as of ChangedRows. A statement with several events passes the same `due`
+  // for all of them. The pointers outlive it.
+  RowTriggers(TablePtr table, char event, std::vector<int> assigned, ExecContext* context,
+              DueRows* due = nullptr);
   RowTriggers(const RowTriggers&) = delete;
 
   bool idle() const { return idle_; }
@@ -42,8 +50,9 @@ class RowTriggers {
   Task<SqlStatus> Begin();
   // Returns whether there are BEFORE ROW or INSTEAD OF triggers.
   bool fires_before() const { return fires_before_; }
-  // Returns whether the row may be written. Either row may be null.
-  Task<SqlResult<bool>> Before(const Row* old_row, Row* new_row);
+  // Returns whether the row may be written. Either row may be null. If an update moves the row to a
+  // partition whose trigger skips it, the old row is passed to `pending` for deletion.
+  Task<SqlResult<bool>> Before(const Row* old_row, Row* new_row, PendingRows* pending = nullptr);
   // Remembers a row that is written. 53200.
   SqlStatus Note(const Row* old_row, const Row* new_row);
   SqlStatus NoteInserted(const std::vector<Row>& rows);
@@ -58,7 +67,7 @@ class RowTriggers {
   // For a partitioned table; see PartitionTree::Leaf::number.
   RowTriggers& OfLeaf(size_t leaf, char event);
   Task<SqlResult<bool>> BeforeInLeaf(size_t leaf, char event, const Row* old_row, Row* new_row);
-  Task<SqlResult<bool>> BeforeInPartitions(const Row* old_row, Row* new_row);
+  Task<SqlResult<bool>> BeforeInPartitions(const Row* old_row, Row* new_row, PendingRows* pending);
   SqlStatus NoteInPartitions(const Row* old_row, const Row* new_row);
 
   const TablePtr table_;
@@ -67,6 +76,8 @@ class RowTriggers {
   ExecContext& context_;
   const bool idle_;
   const bool fires_before_;
+  DueRows own_due_;
+  DueRows& due_;
   std::map<std::pair<size_t, char>, std::unique_ptr<RowTriggers>> leaves_;  // by leaf and event
   std::shared_ptr<TriggeredChange> shared_;  // between Begin and Finish
   std::vector<Row> old_rows_;

@@ -53,7 +53,7 @@ class ChangeCursor : public Cursor {
 
   // Fires the BEFORE triggers. Returns false if they skip the row.
   Task<SqlResult<bool>> Fire(const Row* old_row, Row* new_row) {
-    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(old_row, new_row));
+    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(old_row, new_row, &pending_));
     if (!wanted && !table_.is_view && context_->changes != nullptr) {
       context_->changes->Release(KeyOf(*old_row));
     }

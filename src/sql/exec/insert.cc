@@ -10,7 +10,6 @@
 #include "sql/exec/returning_rows.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
-#include "sql/expr/function.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -32,15 +31,7 @@ class InsertCursor : public Cursor {
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
     awaited_.routines = awaited_.routines || writer_.calls();
-    // RETURNING must see the sequences and settings as its own row has left them.
-    const auto reads_session = [](const Expr& e) {
-      if (e.kind != ExprKind::kFunction) return false;
-      const std::string_view name = e.function->name;
-      return name == "currval" || name == "lastval" || name == "current_setting";
-    };
-    if (std::ranges::any_of(node.returning,
-                            [&](const ExprPtr& e) { return AnyNode(*e, reads_session); }))
-      input_->Want(1);
+    if (returning_.reads_session()) input_->Want(1);
   }
 
   Task<SqlResult<bool>> Next(Batch* out) override {

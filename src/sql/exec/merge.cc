@@ -29,7 +29,8 @@ class MergeCursor : public Cursor {
         key_(static_cast<size_t>(RowKeyOrdinals(*node.table)[0])),
         writer_(node.table, &node.rules, node.foreign_keys, context),
         pending_(&writer_, context),
-        returning_(node, context) {
+        returning_(node, context),
+        one_by_one_(returning_.reads_session()) {
     std::vector<int> assigned;
     for (const MergeNode::When& when : node.whens) {
       if (when.action != Action::kUpdate) continue;
@@ -113,6 +114,7 @@ class MergeCursor : public Cursor {
       std::vector<Row> one(1, std::move(row));
       SqlStatus kept = co_await Keep(number, std::move(one));
       CO_RETURN_IF_ERROR(kept);
+      CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
     ChangeQueue::Step write = [this] { return pending_.Write(); };
     ChangeQueue::Step finish = [this] { return Finish(); };
@@ -275,7 +277,7 @@ class MergeCursor : public Cursor {
   std::vector<Awaited> awaited_;                           // by the values of each WHEN
   Awaited conditions_;                                     // by the conditions of all
   std::set<kv::Key> seen_;                                 // of rows that are changed or removed
-  bool one_by_one_ = false;                                // triggers or functions run for the rows
+  bool one_by_one_;                                        // triggers or functions run for the rows
   bool done_ = false;
   int64_t affected_ = 0;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/expr/function.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {
@@ -13,17 +14,47 @@ SqlStatus ReturningRows::Add(Row row) {
   return {};
 }
 
+bool ReturningRows::ReadsSession(const ExprList& exprs) {
+  const auto reads = [](const Expr& e) {
+    if (e.kind != ExprKind::kFunction) return false;
+    const std::string_view name = e.function->name;
+    return name == "currval" || name == "lastval" || name == "current_setting";
+  };
+  return std::ranges::any_of(exprs, [&](const ExprPtr& e) { return AnyNode(*e, reads); });
+}
+
+SqlResult<Row> ReturningRows::ComputeRow(const Row& row) const {
+  Row computed;
+  for (const ExprPtr& expr : exprs_) {
+    ASSIGN_OR_RETURN(computed.emplace_back(), EvaluateOn(*expr, row, *context_.eval));
+  }
+  return computed;
+}
+
+Task<SqlStatus> ReturningRows::ComputeIfReadsSession() {
+  for (; reads_session_ && computed_ < rows_.size(); ++computed_) {
+    Row result;
+    std::function<SqlStatus()> compute = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(result, ComputeRow(rows_[computed_]));
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await ComputeAwaited(&context_, awaited_, 1, std::move(compute)));
+    CO_RETURN_IF_ERROR(charges_.Add(BytesOf(result)));
+    charges_.GiveBack(BytesOf(rows_[computed_]));
+    rows_[computed_] = std::move(result);
+  }
+  co_return SqlStatus();
+}
+
 SqlResult<size_t> ReturningRows::Compute(size_t most, Batch* out) const {
   *out = Batch(types_);
   int64_t bytes = 0;
   size_t at = next_;
   while (out->rows() < most && bytes < kComputedBytesPerBatch) {
-    const Row& row = rows_[at++];
-    Row computed;
-    for (const ExprPtr& expr : exprs_) {
-      ASSIGN_OR_RETURN(computed.emplace_back(), EvaluateOn(*expr, row, *context_.eval));
-      bytes += HeapBytesOf(computed.back());
-    }
+    ASSIGN_OR_RETURN(Row computed,
+                     at < computed_ ? SqlResult<Row>(rows_[at]) : ComputeRow(rows_[at]));
+    ++at;
+    for (const Datum& value : computed) bytes += HeapBytesOf(value);
     out->AppendRow(std::move(computed));
   }
   return at;
@@ -52,7 +83,7 @@ Task<SqlResult<bool>> ReturningRows::Next(Batch* out) {
   }
   if (empty()) {
     rows_.clear();
-    next_ = 0;
+    next_ = computed_ = 0;
   }
   co_return true;
 }

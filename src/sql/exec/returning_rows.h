@@ -18,30 +18,39 @@ class ReturningRows {
       : exprs_(node.returning),
         types_(node.types),
         wanted_(node.has_returning),
+        reads_session_(ReadsSession(node.returning)),
         awaited_(Awaited::By(node.returning)),
         context_(*context),
         charges_(context) {}
 
   // Whether there is a RETURNING.
   bool wanted() const { return wanted_; }
+  // Whether it reads sequences or settings, which it must see as its own row has left them.
+  bool reads_session() const { return reads_session_; }
   bool empty() const { return next_ == rows_.size(); }
   // REQUIRES: wanted(). `row`: what the expressions are over. 53200 beyond the limit.
   SqlStatus Add(Row row);
+  // If reads_session(), computes the rows that were added, and keeps the results for Next.
+  Task<SqlStatus> ComputeIfReadsSession();
   // Computes some of the rows into `out`; false where none are kept.
   Task<SqlResult<bool>> Next(Batch* out);
 
  private:
+  static bool ReadsSession(const ExprList& exprs);
+  SqlResult<Row> ComputeRow(const Row& row) const;
   // Computes up to `most` rows; gives where the first one begins that was not.
   SqlResult<size_t> Compute(size_t most, Batch* out) const;
 
   const ExprList& exprs_;
   const std::vector<Type>& types_;
   const bool wanted_;
+  const bool reads_session_;
   const Awaited awaited_;
   ExecContext& context_;
   Charges charges_;
   std::vector<Row> rows_;
   size_t next_ = 0;
+  size_t computed_ = 0;  // so many of rows_ have been replaced by their results
 };
 
 }  // namespace steno::sql

@@ -102,7 +102,7 @@ class ChangeCursor : public Cursor {
   Task<SqlStatus> Run() {
     SqlStatus status = co_await triggers_.Begin();
     CO_RETURN_IF_ERROR(status);
-    const bool one_by_one = CallsFunctions();
+    const bool one_by_one = CallsFunctions() || returning_.reads_session();
     std::vector<Row> gathered;
     for (Batch batch;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
@@ -126,6 +126,7 @@ class ChangeCursor : public Cursor {
       one.push_back(std::move(row));
       status = co_await Apply(std::move(one));
       CO_RETURN_IF_ERROR(status);
+      CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
     if (table_.is_view) co_return co_await triggers_.Finish();
     ChangeQueue::Step write = [this] { return pending_.Write(); };

@@ -28,6 +28,9 @@ class ChangeQueue {
  public:
   using Step = std::function<Task<SqlStatus>()>;
 
+  // `tracks_keys`: a part has to find its conflicts before anything is written.
+  explicit ChangeQueue(bool tracks_keys) : tracks_keys_(tracks_keys) {}
+
   // Both run once, by Run; what they use outlives it.
   void Add(Step write, Step finish) {
     writes_.push_back(std::move(write));
@@ -48,6 +51,14 @@ class ChangeQueue {
   bool has_overruled() const { return !overruled_.empty(); }
   bool IsOverruled(const kv::Key& row) const { return overruled_.contains(row); }
 
+  // The unique keys that parts have decided to take or to free, which ON CONFLICT must respect.
+  bool tracks_keys() const { return tracks_keys_; }
+  void SetTaken(const kv::Key& key, bool taken) { taken_[key] = taken; }
+  bool IsTaken(const kv::Key& key, bool is_stored) const {
+    const auto found = taken_.find(key);
+    return found == taken_.end() ? is_stored : found->second;
+  }
+
   Task<SqlStatus> Run() {
     for (std::vector<Step>* steps : {&writes_, &finishes_}) {
       for (const Step& step : *steps) {
@@ -60,6 +71,8 @@ class ChangeQueue {
   }
 
  private:
+  const bool tracks_keys_;
+  std::map<kv::Key, bool> taken_;
   std::vector<Step> writes_;
   std::vector<Step> finishes_;
   std::map<kv::Key, Change> claims_;
@@ -72,6 +85,8 @@ Task<SqlStatus> WriteOrQueue(ChangeQueue::Step write, ChangeQueue::Step finish,
 
 // Whether the statement changes something in WITH.
 bool HasChangesInWith(const PlannedStatement& plan);
+// Returns null unless it does.
+std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan);
 
 // The statement's root, behind whose last row the parts that nobody has read to their end run, and
 // all changes are written. REQUIRES: context->changes is `queue`.

@@ -151,10 +151,25 @@ class WithChangesCursor : public Cursor {
   CursorPtr root_;
 };
 
+bool ReturnsAfterConflicts(const PhysicalNode& node) {
+  if (node.kind != PhysicalKind::kInsert) return false;
+  const auto& insert = As<InsertNode>(node);
+  return insert.has_returning && insert.on_conflict.action != InsertNode::OnConflict::Action::kNone;
+}
+
 }  // namespace
 
 bool HasChangesInWith(const PlannedStatement& plan) {
   return std::ranges::any_of(plan.ctes, [](const CtePlan& cte) { return cte.changes; });
+}
+
+std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan) {
+  if (!HasChangesInWith(plan)) return nullptr;
+  const auto in_cte = [](const CtePlan& cte) {
+    return cte.changes && ReturnsAfterConflicts(*cte.plan);
+  };
+  return std::make_unique<ChangeQueue>(ReturnsAfterConflicts(*plan.root) ||
+                                       std::ranges::any_of(plan.ctes, in_cte));
 }
 
 CursorPtr MakeWithChanges(const PlannedStatement& plan, std::unique_ptr<ChangeQueue> queue,

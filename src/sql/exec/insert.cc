@@ -116,6 +116,7 @@ class InsertCursor : public Cursor {
         co_return co_await Settle(std::move(rows));
       }
       CO_RETURN_IF_ERROR(Return(rows));
+      CO_RETURN_IF_ERROR(co_await writer_.Announce(rows, /*taken=*/true));
     }
     co_return KeepRows(std::move(rows), &kept_);
   }
@@ -215,13 +216,8 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlStatus> UpsertAll(std::vector<Row> rows) {
-    // Keys can be computed only of rows that satisfy NOT NULL. Others fail in their turn.
-    const auto lacks_value = [this](const Row& row) {
-      for (size_t i = 0; i < row.size(); ++i) {
-        if (row[i].is_null() && node_.table->columns[i].not_null) return true;
-      }
-      return false;
-    };
+    // Such rows fail in their turn.
+    const auto lacks_value = [this](const Row& row) { return !writer_.HasRequiredValues(row); };
     const std::span<const Row> valid(rows.begin(), std::ranges::find_if(rows, lacks_value));
     CO_RETURN_IF_ERROR(co_await writer_.LockForUpsert(valid, node_.on_conflict.index_ids));
     for (Row& row : rows) CO_RETURN_IF_ERROR(co_await Upsert(std::move(row)));

@@ -116,6 +116,7 @@ class MergeCursor : public Cursor {
       CO_RETURN_IF_ERROR(kept);
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
+    if (context_->changes != nullptr) CO_RETURN_IF_ERROR(co_await pending_.Announce());
     ChangeQueue::Step write = [this] { return pending_.Write(); };
     ChangeQueue::Step finish = [this] { return Finish(); };
     co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);
@@ -210,7 +211,8 @@ class MergeCursor : public Cursor {
       Row* const old_row = when.action == Action::kInsert ? nullptr : &rows[i];
       Row* const new_row = when.action == Action::kDelete ? nullptr : &written[i];
       if (triggers->fires_before()) {
-        CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(old_row, new_row, &pending_));
+        CO_ASSIGN_OR_RETURN(const bool wanted,
+                            co_await triggers->Before(old_row, new_row, &pending_));
         if (!wanted) continue;
         SqlStatus computed = co_await writer_.ComputeWithCalls(&written);
         CO_RETURN_IF_ERROR(computed);

@@ -153,6 +153,14 @@ Task<SqlStatus> PartitionWriter::TakeUnlessConflict(std::span<const Row> rows,
   co_return SqlStatus();
 }
 
+Task<SqlStatus> PartitionWriter::Announce(std::span<const Row> rows, bool taken) {
+  CO_ASSIGN_OR_RETURN(const Shares shares, co_await SharesOf(rows));
+  for (const auto& [leaf, share] : shares) {
+    CO_RETURN_IF_ERROR(co_await WriterOf(leaf).Announce(share.rows, taken));
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlResult<std::optional<Row>>> PartitionWriter::FindExisting(
     const Row& row, std::span<const uint32_t> index_ids) {
   CO_ASSIGN_OR_RETURN(const Shares shares, co_await SharesOf(std::span(&row, 1)));

@@ -38,6 +38,7 @@ class PartitionWriter {
   Task<SqlStatus> Insert(std::span<const Row> rows);
   Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
                                      bool writes, std::vector<bool>* free);
+  Task<SqlStatus> Announce(std::span<const Row> rows, bool taken);
   Task<SqlResult<std::optional<Row>>> FindExisting(const Row& row,
                                                    std::span<const uint32_t> index_ids);
   Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);

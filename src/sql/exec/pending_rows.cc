@@ -32,6 +32,13 @@ void PendingRows::DropOverruled() {
   }
 }
 
+Task<SqlStatus> PendingRows::Announce() {
+  CO_RETURN_IF_ERROR(co_await writer_.Announce(removed_, /*taken=*/false));
+  CO_RETURN_IF_ERROR(co_await writer_.Announce(old_rows_, /*taken=*/false));
+  CO_RETURN_IF_ERROR(co_await writer_.Announce(new_rows_, /*taken=*/true));
+  co_return co_await writer_.Announce(added_, /*taken=*/true);
+}
+
 Task<SqlStatus> PendingRows::Write() {
   if (context_.changes != nullptr && context_.changes->has_overruled()) DropOverruled();
   // Taken out first: a constraint that calls a function flushes this buffer again.

@@ -27,6 +27,8 @@ class PendingRows {
   }
   void Delete(Row row) { removed_.push_back(std::move(row)); }
 
+  // RowWriter::Announce for all rows.
+  Task<SqlStatus> Announce();
   Task<SqlStatus> Write();
 
  private:

@@ -10,6 +10,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/inverted_index.h"
+#include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/row_log.h"
@@ -317,6 +318,24 @@ Task<SqlStatus> RowWriter::FindUnlessConflict(std::span<const Row> rows,
   co_return co_await TakeUnlessConflict(rows, arbiters, /*writes=*/false, free);
 }
 
+bool RowWriter::HasRequiredValues(const Row& row) const {
+  for (size_t i = 0; i < table_->columns.size(); ++i) {
+    if (row[i].is_null() && table_->columns[i].not_null) return false;
+  }
+  return true;
+}
+
+Task<SqlStatus> RowWriter::Announce(std::span<const Row> rows, bool taken) {
+  if (context_->changes == nullptr || !context_->changes->tracks_keys()) co_return SqlStatus();
+  if (partitions_ != nullptr) co_return co_await partitions_->Announce(rows, taken);
+  CO_ASSIGN_OR_RETURN(std::vector<Row> indexed, co_await WithIndexed(rows));
+  std::erase_if(indexed, [this](const Row& row) { return !HasRequiredValues(row); });
+  for (const UniqueEntry& entry : UniqueEntriesOf(indexed)) {
+    context_->changes->SetTaken(entry.key, taken);
+  }
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
                                               std::span<const uint32_t> arbiters, bool writes,
                                               std::vector<bool>* inserted) {
@@ -341,8 +360,9 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     const UniqueEntry* other_met = nullptr;
     for (; end < entries.size() && entries[end].row == i; ++end) {
       const UniqueEntry& entry = entries[end];
-      const bool planned = !planned_.empty() && planned_.contains(entry.key);
-      if (!(*exist)[end] && !planned && !taken.contains(entry.key)) continue;
+      const bool exists =
+          writes ? (*exist)[end] : context_->changes->IsTaken(entry.key, (*exist)[end]);
+      if (!exists && !taken.contains(entry.key)) continue;
       const bool arbitrates =
           arbiters.empty() || std::ranges::find(arbiters, entry.index->id) != arbiters.end();
       if (arbitrates) {
@@ -363,7 +383,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     }
     for (size_t k = begin; k < end; ++k) taken.insert(entries[k].key);
     if (!writes) {
-      for (size_t k = begin; k < end; ++k) planned_.insert(entries[k].key);
+      for (size_t k = begin; k < end; ++k) context_->changes->SetTaken(entries[k].key, true);
       continue;
     }
     PutRow(rows[i]);

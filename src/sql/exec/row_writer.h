@@ -71,9 +71,13 @@ class RowWriter {
   // unique keys where empty), in their order; sets which. 23502, 23514, 23505 under other keys.
   Task<SqlStatus> InsertUnlessConflict(std::span<const Row> rows, std::vector<uint32_t> arbiters,
                                        std::vector<bool>* inserted);
-  // Which of the rows that would insert, where each is written later: those of earlier calls count.
+  // Which of the rows that would insert, where each is written later: those of earlier calls count,
+  // and so do those of Announce. REQUIRES: the statement has a ChangeQueue.
   Task<SqlStatus> FindUnlessConflict(std::span<const Row> rows, std::vector<uint32_t> arbiters,
                                      std::vector<bool>* free);
+  // Tells the statement's ChangeQueue that the rows are going to take their unique keys, or to free
+  // them.
+  Task<SqlStatus> Announce(std::span<const Row> rows, bool taken);
   // The stored row that `row` meets under a unique key of one of the indexes (by id), locked; none
   // where it meets no row there.
   Task<SqlResult<std::optional<Row>>> FindExisting(const Row& row,
@@ -95,6 +99,9 @@ class RowWriter {
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask
   // for. 23503.
   Task<SqlStatus> Finish();
+
+  // Whether the row satisfies NOT NULL. Keys can be computed only of such rows.
+  bool HasRequiredValues(const Row& row) const;
 
   const TableDescriptor& table() const { return *table_; }
   int64_t inserted() const { return inserted_; }
@@ -149,8 +156,7 @@ class RowWriter {
   bool assumes_unique_ = false;
   bool logs_inserts_ = true;
   int64_t inserted_ = 0;
-  std::set<kv::Key> planned_;       // unique keys of rows that FindUnlessConflict has let through
-  std::optional<BulkWriter> bulk_;  // once something was written so
+  std::optional<BulkWriter> bulk_;     // once something was written so
   std::optional<SqlStatus> bulk_end_;  // the outcome of EndBulk
   OpenWriters::Writer registration_;
 };

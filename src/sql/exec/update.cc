@@ -129,6 +129,7 @@ class ChangeCursor : public Cursor {
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
     }
     if (table_.is_view) co_return co_await triggers_.Finish();
+    if (context_->changes != nullptr) CO_RETURN_IF_ERROR(co_await pending_.Announce());
     ChangeQueue::Step write = [this] { return pending_.Write(); };
     ChangeQueue::Step finish = [this] { return Finish(); };
     co_return co_await WriteOrQueue(std::move(write), std::move(finish), context_);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/branch_guard.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/grouping.h"
@@ -154,7 +155,7 @@ class SelectBinder {
     if (select_.where == nullptr) return {};
     ExprBinder binder = MakeBinder("WHERE", false, false);
     ASSIGN_OR_RETURN(ExprPtr where, binder.BindBool(*select_.where, "WHERE"));
-    RETURN_IF_ERROR(queries_.Attach(&pending_, &from_.plan, {where}));
+    RETURN_IF_ERROR(queries_.AttachWithConditions(&pending_, &from_.plan, {&where}));
     from_.plan = FilterOf(std::move(from_.plan), std::move(where));
     return {};
   }
@@ -412,7 +413,7 @@ class SelectBinder {
     RETURN_IF_ERROR(queries_.Attach(&pending_, &from_.plan, below));
     plan_ = grouping.Build(std::move(from_.plan), pending_);
     if (having_ != nullptr) {
-      RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, {having_}));
+      RETURN_IF_ERROR(queries_.AttachWithConditions(&pending_, &plan_, {&having_}));
       plan_ = FilterOf(std::move(plan_), having_);
     }
     return {};
@@ -490,15 +491,28 @@ class SelectBinder {
            std::ranges::none_of(order_by_, is_key) && std::ranges::none_of(distinct_on_, is_key);
   }
 
-  // The select list, then what ORDER BY, DISTINCT ON and FOR need beyond it.
-  SqlStatus AddProjection() {
-    ExprList all = items_;
-    for (const auto* list : {&distinct_on_, &order_by_}) {
-      for (const SortRequest& key : *list) {
-        if (key.expr != nullptr) all.push_back(key.expr);
+  SqlStatus AttachForProjection() {
+    if (pending_.subqueries.empty()) return {};
+    std::vector<ExprPtr*> slots;
+    bool calls_after_sort = false;
+    for (size_t i = 0; i < items_.size(); ++i) {
+      slots.push_back(&items_[i]);
+      calls_after_sort |= IsPostponed(i) && AnyNode(*items_[i], IsVolatileCall);
+    }
+    for (auto* list : {&distinct_on_, &order_by_}) {
+      for (SortRequest& key : *list) {
+        if (key.expr != nullptr) slots.push_back(&key.expr);
       }
     }
-    RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, all));
+    if (!calls_after_sort) return queries_.AttachWithConditions(&pending_, &plan_, slots);
+    ExprList all(slots.size());
+    std::ranges::transform(slots, all.begin(), [](const ExprPtr* slot) { return *slot; });
+    return queries_.Attach(&pending_, &plan_, all);
+  }
+
+  // The select list, then what ORDER BY, DISTINCT ON and FOR need beyond it.
+  SqlStatus AddProjection() {
+    RETURN_IF_ERROR(AttachForProjection());
     const std::set<ColumnId> available(plan_->columns.begin(), plan_->columns.end());
     auto project = std::make_unique<LogicalProject>();
     const auto add = [&](const ExprPtr& e, const std::string& name) {

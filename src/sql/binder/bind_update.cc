@@ -22,9 +22,10 @@ SqlResult<BoundChange> BindUpdate(BindContext* context, QueryBinder* queries,
   Pending pending;
   ExprBinder binder(context, &from.scope, queries, &pending, {.construct = "UPDATE"});
   ASSIGN_OR_RETURN(node->assignments, BindAssignments(context, &binder, statement.set, target));
-  ExprList values;
-  for (const LogicalAssignment& a : node->assignments) values.push_back(a.value);
-  RETURN_IF_ERROR(queries->Attach(&pending, &from.plan, values));
+  std::vector<ExprPtr*> values;
+  values.reserve(node->assignments.size());
+  for (LogicalAssignment& a : node->assignments) values.push_back(&a.value);
+  RETURN_IF_ERROR(queries->AttachWithConditions(&pending, &from.plan, values));
   ASSIGN_OR_RETURN(node->rules, RulesOf(target, context->view));
   TableChange change;
   for (const LogicalAssignment& a : node->assignments) change.assigned.insert(a.ordinal);

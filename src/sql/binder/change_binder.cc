@@ -381,7 +381,7 @@ SqlStatus BindWhere(BindContext* context, QueryBinder* queries, const ast::ExprP
   Pending pending;
   ExprBinder binder(context, &from->scope, queries, &pending, {.construct = "WHERE"});
   ASSIGN_OR_RETURN(ExprPtr condition, binder.BindBool(*where, "WHERE"));
-  RETURN_IF_ERROR(queries->Attach(&pending, &from->plan, {condition}));
+  RETURN_IF_ERROR(queries->AttachWithConditions(&pending, &from->plan, {&condition}));
   auto filter = std::make_unique<LogicalFilter>();
   filter->columns = from->plan->columns;
   filter->predicate = std::move(condition);
@@ -469,7 +469,10 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
     RenameColumns(subquery.plan.get(), rename);
   }
   LogicalPtr plan = std::move(scan);
-  RETURN_IF_ERROR(queries->Attach(&query.pending, &plan, query.exprs));
+  std::vector<ExprPtr*> slots;
+  slots.reserve(query.exprs.size());
+  for (ExprPtr& e : query.exprs) slots.push_back(&e);
+  RETURN_IF_ERROR(queries->AttachWithConditions(&query.pending, &plan, slots));
   auto project = std::make_unique<LogicalProject>();
   project->columns = query.columns;
   project->exprs = std::move(query.exprs);

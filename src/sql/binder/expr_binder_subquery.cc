@@ -2,11 +2,11 @@
 #include <array>
 #include <utility>
 
+#include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
 #include "sql/expr/function.h"
-#include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"
 #include "sql/types/compare.h"
 
@@ -33,13 +33,10 @@ ApplyNode::Mode ModeOf(SubqueryType type) {
 }
 
 bool HasEffects(const LogicalNode& node) {
-  const auto changes = [](const Expr& e) {
-    if (IsRoutineCall(e)) return e.negated;
-    return e.kind == ExprKind::kFunction && e.function->volatility == Volatility::kVolatile;
-  };
   bool found = false;
-  ForEachExpr(node,
-              [&](const ExprPtr& e) { found = found || (e != nullptr && AnyNode(*e, changes)); });
+  ForEachExpr(node, [&](const ExprPtr& e) {
+    found = found || (e != nullptr && AnyNode(*e, IsVolatileCall));
+  });
   return found ||
          std::ranges::any_of(node.inputs, [](const LogicalPtr& in) { return HasEffects(*in); });
 }

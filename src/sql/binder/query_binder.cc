@@ -23,11 +23,29 @@ bool NamesOutput(const ast::ColumnRef& e) {
   return e.names.size() == 1 || (e.names.size() == 2 && e.names[0] == "*VALUES*");
 }
 
+// Returns `e` with `value` in the place of the node `part`. Subtrees without it are shared.
+ExprPtr Substitute(const ExprPtr& e, const Expr& part, const ExprPtr& value) {
+  if (e.get() == &part) return value;
+  for (size_t i = 0; i < e->args.size(); ++i) {
+    ExprPtr arg = Substitute(e->args[i], part, value);
+    if (arg == e->args[i]) continue;
+    auto changed = std::make_shared<Expr>(*e);
+    changed->args[i] = std::move(arg);
+    return changed;
+  }
+  return e;
+}
+
 }  // namespace
 
 SqlResult<BoundQuery> QueryBinder::BindQuery(const ast::Query& query, const Scope* parent,
                                              Options options) {
-  return BindAsOf(*query.body, &context_, [&] { return BindClauses(query, parent, options); });
+  const ColumnId outer =
+      std::exchange(first_column_, static_cast<ColumnId>(context_.columns.size()));
+  SqlResult<BoundQuery> bound =
+      BindAsOf(*query.body, &context_, [&] { return BindClauses(query, parent, options); });
+  first_column_ = outer;
+  return bound;
 }
 
 SqlResult<BoundQuery> QueryBinder::BindClauses(const ast::Query& query, const Scope* parent,
@@ -212,26 +230,61 @@ SqlStatus QueryBinder::AddLimit(const ast::Query& query, LogicalPtr* plan) {
 
 SqlStatus QueryBinder::Attach(Pending* pending, LogicalPtr* plan, const ExprList& exprs) {
   if (pending->subqueries.empty()) return {};
+  ExprList copy = exprs;
+  return AttachAll(pending, plan, &copy, /*may_rewrite=*/false);
+}
+
+SqlStatus QueryBinder::AttachWithConditions(Pending* pending, LogicalPtr* plan,
+                                            const std::vector<ExprPtr*>& slots) {
+  if (pending->subqueries.empty()) return {};
+  ExprList exprs;
+  exprs.reserve(slots.size());
+  for (const ExprPtr* const slot : slots) exprs.push_back(*slot);
+  RETURN_IF_ERROR(AttachAll(pending, plan, &exprs, /*may_rewrite=*/context_.log == nullptr));
+  for (size_t i = 0; i < slots.size(); ++i) *slots[i] = std::move(exprs[i]);
+  return {};
+}
+
+SqlStatus QueryBinder::AttachAll(Pending* pending, LogicalPtr* plan, ExprList* exprs,
+                                 bool may_rewrite) {
   std::set<int> used;
-  for (const ExprPtr& e : exprs) CollectColumns(*e, &used);
+  for (const ExprPtr& e : *exprs) CollectColumns(*e, &used);
+  const auto is_input = [plan](ColumnId id) {
+    return std::ranges::count((*plan)->columns, id) > 0;
+  };
+  const IsAvailable is_available = [&](ColumnId id) { return id < first_column_ || is_input(id); };
   int height = TreeHeight(**plan);
   int joins = 0;
-  for (int id : used) {
-    auto node = pending->subqueries.extract(id);
-    if (node.empty()) continue;
-    height = std::max(height, TreeHeight(*node.mapped().plan)) + 1;
+  const auto add = [&](ColumnId id, PendingSubquery subquery, bool correlated) -> SqlStatus {
+    height = std::max(height, TreeHeight(*subquery.plan)) + 1;
     RETURN_IF_ERROR(CheckJoin(context_, (*plan)->columns.size() + 1, ++joins, height));
     auto apply = std::make_unique<LogicalApply>();
-    apply->mode = node.mapped().mode;
-    apply->condition = GuardOf(id, exprs, (*plan)->columns);
-    const std::set<ColumnId> outer = FreeColumns(*node.mapped().plan);
-    apply->correlated = std::ranges::any_of(
-        (*plan)->columns, [&](ColumnId column) { return outer.contains(column); });
+    apply->mode = subquery.mode;
+    apply->condition = GuardOf(id, *exprs, is_available);
+    apply->correlated = correlated;
     apply->columns = (*plan)->columns;
     apply->columns.push_back(id);
     apply->inputs.push_back(std::move(*plan));
-    apply->inputs.push_back(std::move(node.mapped().plan));
+    apply->inputs.push_back(std::move(subquery.plan));
     *plan = std::move(apply);
+    return {};
+  };
+  for (const int id : used) {
+    auto node = pending->subqueries.extract(id);
+    if (node.empty()) continue;
+    const ExprList conditions =
+        may_rewrite ? VolatileConditionsBefore(id, *exprs, is_available) : ExprList();
+    for (const ExprPtr& condition : conditions) {
+      const ColumnInfo info{.name = "(SubPlan)", .type = condition->type};
+      auto values = std::make_unique<LogicalValues>();
+      values->columns.push_back(context_.columns.Add(info));
+      values->rows.push_back({condition});
+      const ColumnId column = context_.columns.Add(info);
+      for (ExprPtr& e : *exprs) e = Substitute(e, *condition, context_.columns.Ref(column));
+      RETURN_IF_ERROR(add(column, {std::move(values)}, /*correlated=*/true));
+    }
+    const bool correlated = std::ranges::any_of(FreeColumns(*node.mapped().plan), is_input);
+    RETURN_IF_ERROR(add(id, std::move(node.mapped()), correlated));
   }
   return {};
 }

@@ -73,8 +73,13 @@ class QueryBinder {
                                     const Scope* parent);
   // Wraps `*plan` in an Apply for every pending subquery that `exprs` use.
   SqlStatus Attach(Pending* pending, LogicalPtr* plan, const ExprList& exprs);
+  // The same, but first computes the volatile conditions that guard a subquery as columns, and
+  // changes the expressions to read these.
+  SqlStatus AttachWithConditions(Pending* pending, LogicalPtr* plan,
+                                 const std::vector<ExprPtr*>& slots);
 
  private:
+  SqlStatus AttachAll(Pending* pending, LogicalPtr* plan, ExprList* exprs, bool may_rewrite);
   SqlStatus AttachToSides(Pending* pending, const ExprPtr& condition, LogicalPtr* left,
                           LogicalPtr* right);
   SqlResult<LogicalPtr> JoinSides(JoinType type, LogicalPtr left, LogicalPtr right,
@@ -144,6 +149,8 @@ class QueryBinder {
   // What applies to members of the FROM that is being bound.
   std::vector<ast::LockingClause> from_locking_;
   std::vector<Cte> ctes_;
+  // Columns with lower ids belong to the queries around the one that is being bound.
+  ColumnId first_column_ = 0;
   // Correlated members of WITH are bound anew so often at most; chains of them would grow without
   // bound.
   static constexpr int kBoundAgainMax = 100;

@@ -11,6 +11,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/type_names.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/ast_print.h"
@@ -182,6 +183,13 @@ SqlResult<std::string> BindPolicy(const ast::Expr& expr, const ast::QualifiedNam
     }
     return error;
   }
+  // Only the form of a query follows a field when the column behind it is renamed.
+  const auto is_column_of_row = [](const Expr& e) {
+    return e.kind == ExprKind::kField && IsComposite(e.args[0]->type.id) &&
+           RelationOfRowType(static_cast<uint32_t>(e.args[0]->type.id)) != 0;
+  };
+  if (AnyNode(**bound, is_column_of_row))
+    return DefinePolicyQuery(expr, name, table, settings, view);
   const ExprPtr marked = Rewrite(*bound, [&](const ExprPtr& node) -> ExprPtr {
     if (node->kind != ExprKind::kColumn) return nullptr;
     auto column = std::make_shared<Expr>(*node);

@@ -13,6 +13,7 @@
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/variables.h"
+#include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
@@ -209,6 +210,29 @@ SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view
   const SqlStatus checked = CheckSqlBody(stored, name, settings, view);
   if (!checked.has_value() && IsNeedsLoading(checked.error())) return checked.error();
   return checked.has_value() ? stored.source : routine.source;
+}
+
+SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
+                                             const ColumnRename& rename,
+                                             const FormatSettings& settings, CatalogView* view) {
+  if (!routine.standard_body || !MayJoinByName(routine.source)) return routine.source;
+  Routine plain = routine;
+  plain.source = WithoutOwnAliases(routine.source);
+  // A body that was stored as it was written is resolved at each call.
+  if (PolicyQueryOf(routine.source).uses.empty()) return routine.source;
+  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(plain, name, settings, view));
+  bool changed = false;
+  for (const ParsedStatement& one : body.statements) {
+    if (!IsBindable(*one.statement)) continue;
+    NameLog log;
+    BindOptions options = body.options;
+    options.names = &log;
+    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+    changed = AliasJoinColumns(log, rename) || changed;
+  }
+  if (!changed) return routine.source;
+  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
+  return marked.value_or(routine.source);
 }
 
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,

@@ -11,6 +11,8 @@
 
 namespace steno::sql {
 
+struct ColumnRename;  // define_view.h
+
 // The statements of a function in SQL: names, types, and what the last one gives. 42P13.
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view);
@@ -19,6 +21,10 @@ SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
 // has a construct that views cannot have either. REQUIRES: CheckSqlBody has accepted it.
 SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
                                         const FormatSettings& settings, CatalogView* view);
+// KeepJoinColumns (define_view.h) for such a body. Returns the source to store.
+SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
+                                             const ColumnRename& rename,
+                                             const FormatSettings& settings, CatalogView* view);
 
 // The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
 // for the names of their columns (stored_query.h). 42P17 for rows that its events do not have.

@@ -75,8 +75,9 @@ class Marker {
       if (one.alias->empty())
         *const_cast<std::string*>(one.alias) = ToMarker({Kind::kOwnName, one.id});
       auto* const name = const_cast<ast::QualifiedName*>(one.name);
+      const uint32_t last = name->schema == kByIdSchema ? LastColumnIn(name->name) : 0;
       *name = {};
-      name->name = ToMarker({Kind::kRelation, one.id, one.last_column});
+      name->name = ToMarker({Kind::kRelation, one.id, last != 0 ? last : one.last_column});
     }
     for (const NameLog::TargetColumn& one : log_.target_columns) {
       const_cast<ast::TargetColumn*>(one.ref)->name = ColumnMarker(one.column);
@@ -311,22 +312,13 @@ SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& 
   return out;
 }
 
-SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
-                                       const FormatSettings& settings, CatalogView* view) {
+bool MayJoinByName(std::string_view stored) {
   // Release 0.3 stored NATURAL as it was written.
-  if (query.text.find(" USING (") == std::string::npos &&
-      query.text.find("NATURAL ") == std::string::npos)
-    return query;
-  ASSIGN_OR_RETURN(const std::string text,
-                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-  const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
-  NameLog log;
-  BindOptions options;
-  options.settings = &settings;
-  options.checks_access = false;
-  options.names = &log;
-  RETURN_IF_ERROR(BindQueryStatement(tree, options, view));
+  return stored.find(" USING (") != std::string_view::npos ||
+         stored.find("NATURAL ") != std::string_view::npos;
+}
+
+bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename) {
   const std::string old_name = ColumnName(rename.relation, rename.column);
   bool changed = false;
   for (const NameLog::Relation& use : log.relations) {
@@ -343,7 +335,23 @@ SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRen
       alias.columns.push_back(ColumnName(rename.relation, use.columns[i]));
     }
   }
-  if (!changed) return query;
+  return changed;
+}
+
+SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
+                                       const FormatSettings& settings, CatalogView* view) {
+  if (!MayJoinByName(query.text)) return query;
+  ASSIGN_OR_RETURN(const std::string text,
+                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  NameLog log;
+  BindOptions options;
+  options.settings = &settings;
+  options.checks_access = false;
+  options.names = &log;
+  RETURN_IF_ERROR(BindQueryStatement(tree, options, view));
+  if (!AliasJoinColumns(log, rename)) return query;
   return StoredQueryOf(tree, options, view);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
@@ -32,6 +33,11 @@ SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRen
                                        const FormatSettings& settings, CatalogView* view);
 
 struct NameLog;  // name_log.h
+// Adds these aliases to the tree that the log is of. Returns whether it needs any. REQUIRES: as
+// PutMarkers.
+bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename);
+// Returns false if the stored text has no join by USING or NATURAL.
+bool MayJoinByName(std::string_view stored);
 // Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
 // the tree itself, so that it may be changed.
 void PutMarkers(const NameLog& log);

@@ -1,12 +1,10 @@
 // ALTER .. RENAME: of a relation or a type, of an index, or of a column or constraint.
 #include <algorithm>
-#include <set>
 
 #include "sql/binder/computed.h"
-#include "sql/binder/define_view.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/dependencies.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/joins_by_name.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
@@ -39,43 +37,6 @@ NamespaceEntry::Kind EntryKindOf(const Relation& relation) {
   if (AsTable(relation) != nullptr) return Kind::kTable;
   if (AsSequence(relation) != nullptr) return Kind::kSequence;
   return AsView(relation) != nullptr ? Kind::kView : Kind::kType;
-}
-
-// A view names the columns of USING as they were called when it was defined. Where the new name of
-// a column would change what they mean, the view gets an alias that keeps the old one.
-Task<SqlStatus> KeepNameInViews(Relation relation, const ast::RenameStatement* rename,
-                                SchemaContext* context) {
-  const uint32_t column = ColumnNumberOf(relation, rename->sub_name);
-  if (column == 0) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, IdOf(relation)));
-  std::set<DescriptorId> views;
-  for (const DependencyEntry& entry : entries) {
-    if (entry.kind == DependencyKind::kView) views.insert(entry.dependent);
-  }
-  for (const DescriptorId id : views) {
-    CO_ASSIGN_OR_RETURN(const Relation dependent, co_await LockRelation(id, context));
-    const ViewPtr view = AsView(dependent);
-    const StoredQuery before = view != nullptr ? view->query : AsTable(dependent)->query;
-    StoredQuery query;
-    std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-      const CatalogView::ActingAs unchecked(context->view, kRootRoleId);
-      ASSIGN_OR_RETURN(query, KeepJoinColumns(before, {relation, column, rename->new_name},
-                                              *context->eval->settings, context->view));
-      return {};
-    };
-    CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
-    if (query == before) continue;
-    if (view != nullptr) {
-      ViewDescriptor changed = *view;
-      changed.query = std::move(query);
-      PutChanged(std::make_shared<const ViewDescriptor>(std::move(changed)), context);
-    } else {
-      TableDescriptor changed = *AsTable(dependent);
-      changed.query = std::move(query);
-      PutTable(std::move(changed), context);
-    }
-  }
-  co_return SqlStatus();
 }
 
 SqlStatus RenameColumnOfView(const ast::RenameStatement& rename, ViewDescriptor* view) {
@@ -123,7 +84,7 @@ Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDes
   const PartitionChange rename_in = [&](const TableDescriptor*,
                                         TableDescriptor* one) -> Task<SqlStatus> {
     const TablePtr before = std::make_shared<const TableDescriptor>(*one);
-    CO_RETURN_IF_ERROR(co_await KeepNameInViews(before, rename, context));
+    CO_RETURN_IF_ERROR(co_await KeepJoinsByName(before, rename, context));
     std::function<SqlStatus()> change = [&] {
       *one = *before;
       return RenameColumn(*rename, one, context->view);
@@ -223,7 +184,7 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
   }
   CO_RETURN_IF_ERROR(CheckKind(*rename, *relation));
   if (const ViewPtr found = AsView(*relation); found != nullptr && column) {
-    CO_RETURN_IF_ERROR(co_await KeepNameInViews(*relation, rename, context));
+    CO_RETURN_IF_ERROR(co_await KeepJoinsByName(*relation, rename, context));
     ViewDescriptor view = *found;
     CO_RETURN_IF_ERROR(RenameColumnOfView(*rename, &view));
     PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);

@@ -5,6 +5,5 @@ Remove an entry, and the Context.allows() calls that name it, together with its 
 
 AVOIDED: dict[str, str] = {
     "empty-jsonb-array": "'[]'::jsonb sorts above scalars; PostgreSQL sorts it below them",
-    "rename-join-column": "renaming a column of a USING or NATURAL join breaks a RETURN body (42703)",
     "view-generated-default": "UPDATE of a view accepts DEFAULT for a generated column; PostgreSQL fails",
 }

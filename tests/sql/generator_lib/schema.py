@@ -2,7 +2,6 @@
 
 import dataclasses
 import json
-import re
 from typing import Any
 
 from . import datatypes
@@ -36,8 +35,7 @@ SELECT (SELECT json_agg(json_build_object(
     (SELECT json_agg(format_type(t, NULL) ORDER BY n) FROM unnest(proargtypes) WITH ORDINALITY u(t, n)))
     ORDER BY oid) FROM pg_proc
   WHERE oid IN (SELECT objid FROM pg_depend
-                WHERE refobjid = 'public'::regnamespace AND refclassid = 'pg_namespace'::regclass)),
- (SELECT string_agg(pg_get_function_sqlbody(oid), ' ') FROM pg_proc WHERE oid >= 16384)"""
+                WHERE refobjid = 'public'::regnamespace AND refclassid = 'pg_namespace'::regclass))"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -106,7 +104,6 @@ class Routine:
 class Schema:
     relations: list[Relation] = dataclasses.field(default_factory=list)
     routines: list[Routine] = dataclasses.field(default_factory=list)
-    join_columns: frozenset[str] = frozenset()  # in the USING and NATURAL joins of function bodies
 
     @property
     def tables(self) -> list[Relation]:
@@ -150,11 +147,10 @@ def _relation(row: dict[str, Any]) -> Relation:
                     row["bound"] or "")
 
 
-def parse(relations: str | None, routines: str | None, definitions: str | None) -> Schema:
+def parse(relations: str | None, routines: str | None) -> Schema:
     """Builds the schema from the columns of CATALOG_QUERY."""
     return Schema(
         [relation for relation in map(_relation, json.loads(relations or "[]")) if relation.columns],
         [Routine(name, kind, volatility, returns_set, datatypes.family_of(result),
                  [family for family in map(datatypes.family_of, parameters or []) if family])
-         for name, kind, volatility, returns_set, result, parameters in json.loads(routines or "[]")],
-        frozenset(", ".join(re.findall(r"USING \((.*?)\)", definitions or "")).split(", ")))
+         for name, kind, volatility, returns_set, result, parameters in json.loads(routines or "[]")])

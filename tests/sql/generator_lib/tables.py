@@ -190,8 +190,6 @@ def _alter_column(c: Context, table: Relation) -> Node:
     forms = [clause(head, "SET DEFAULT ", Changes(c).value(column)), clause(head, "DROP DEFAULT"),
              clause(head, c.pick(["SET NOT NULL", "DROP NOT NULL"])),
              clause(f"RENAME COLUMN {column.name} TO {c.pick(COLUMN_NAMES)}")]
-    if column.name in c.schema.join_columns and not c.allows("rename-join-column"):
-        forms[-1] = forms[0]
     if column.declared in _WIDER:
         forms += [clause(head, f"TYPE {_WIDER[column.declared]}")] * 2
     if len(table.columns) > 3:

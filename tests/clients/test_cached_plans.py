@@ -72,3 +72,26 @@ class CachedPlansTest(Psycopg3Test):
             with self.connect() as session:
                 found = session.execute(f"SELECT {expression} FROM named").fetchall()
                 self.assertEqual([(value,)], found, expression)
+
+    def test_regclass_in_composites_and_variables_of_a_new_session(self):
+        self.conn.execute("CREATE TYPE link AS (target regclass)")
+        self.addCleanup(self.conn.execute, "DROP TYPE link CASCADE")
+        self.create("linked", "r regclass, l link, said text")
+        self.conn.execute("""CREATE FUNCTION say() RETURNS trigger LANGUAGE plpgsql
+                             AS 'BEGIN NEW.said := NEW; RETURN NEW; END'""")
+        self.addCleanup(self.conn.execute, "DROP FUNCTION say CASCADE")
+        with self.connect() as session:
+            session.execute("INSERT INTO linked (l) VALUES ('(linked)')")
+        self.conn.execute("UPDATE linked SET r = 'linked'")
+        with self.connect() as session, session.cursor().copy("COPY linked (r, l) TO STDOUT") as copy:
+            self.assertEqual([("linked", "(linked)")], list(copy.rows()))
+        self.conn.execute("CREATE TRIGGER say BEFORE UPDATE ON linked FOR EACH ROW EXECUTE FUNCTION say()")
+        expected = {
+            "SELECT l FROM linked": "(linked)",
+            "SELECT ARRAY[l]::text FROM linked": "{(linked)}",
+            "SELECT to_json(l)::text FROM linked": '{"target":"linked"}',
+            "UPDATE linked SET said = NULL RETURNING said": '(linked,"(linked)",)',
+        }
+        for statement, value in expected.items():
+            with self.connect() as session:
+                self.assertEqual([(value,)], session.execute(statement).fetchall(), statement)

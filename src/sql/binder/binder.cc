@@ -96,7 +96,14 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   out.cacheable = context.cacheable;
   if (!out.ctes.empty()) PlaceCtes(&out);
   RETURN_IF_ERROR(CheckHeights(out));
-  out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out);
+  const OwnTypes* const own = context.settings->own_types;
+  out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out, own);
+  for (const auto& [oid, result] : context.routine_results) {
+    // The type of a call that returns a record does not show its fields.
+    for (const RoutineField& field : result.fields) {
+      out.needs_system_catalog |= result.is_row && HoldsObjectIds(field.type.id, own);
+    }
+  }
   return out;
 }
 

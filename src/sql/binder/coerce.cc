@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/binder/name_log.h"
+#include "sql/binder/object_names.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
@@ -15,21 +16,22 @@ namespace steno::sql {
 namespace {
 
 // What casts to and from names of catalog objects look up when they run.
-bool UsesCatalog(TypeId from, TypeId to) {
-  return IsReg(to) ? IsStringType(from) || from == TypeId::kUnknown
-                   : IsReg(from) && IsStringType(to);
+bool UsesCatalog(TypeId from, TypeId to, const OwnTypes* own) {
+  return HoldsObjectIds(to, own) ? IsStringType(from) || from == TypeId::kUnknown
+                                 : IsReg(from) && IsStringType(to);
 }
 
 ExprPtr MakeCast(BindContext& context, ExprPtr e, const Cast& cast, Type target,
                  CastContext cast_context, bool implicit) {
   // Also a number that is shown as a name.
-  if (UsesCatalog(e->type.id, target.id) || IsReg(target.id)) context.needs_system_catalog = true;
+  const bool uses_catalog = UsesCatalog(e->type.id, target.id, context.settings->own_types);
+  if (uses_catalog || IsReg(target.id)) context.needs_system_catalog = true;
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kCast;
   out->type = target;
   out->position = e->position;
   out->cast = cast;
-  if (UsesCatalog(e->type.id, target.id)) out->cast.stable = true;
+  if (uses_catalog) out->cast.stable = true;
   out->cast_context = cast_context;
   out->implicit = implicit;
   out->args.push_back(std::move(e));
@@ -57,7 +59,10 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   if (e->value.is_null()) return ExprPtr(std::move(constant));
   const bool number = !e->value.as_string().empty() &&
                       e->value.as_string().find_first_not_of("0123456789") == std::string::npos;
-  if (IsReg(target.id) && !number) {
+  const bool has_names =
+      IsReg(target.id) ? !number
+                       : !context.stored && HoldsObjectIds(target.id, context.settings->own_types);
+  if (has_names) {
     // Names of objects are looked up when the statement runs.
     constant->type = Type{TypeId::kText};
     const std::optional<Cast> cast = FindCast(TypeId::kText, target.id);
@@ -219,7 +224,7 @@ SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_vi
 bool UsesSystemCatalog(const Expr& e) {
   return AnyNode(e, [](const Expr& n) {
     if (n.kind == ExprKind::kFunction) return n.function->needs_catalog;
-    return n.kind == ExprKind::kCast && UsesCatalog(n.args[0]->type.id, n.type.id);
+    return n.kind == ExprKind::kCast && UsesCatalog(n.args[0]->type.id, n.type.id, nullptr);
   });
 }
 

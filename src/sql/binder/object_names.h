@@ -2,11 +2,16 @@
 #pragma once
 
 #include "sql/plan/logical.h"
+#include "sql/types/own_types.h"
 
 namespace steno::sql {
 
 // Returns true if the statement may convert such a value to text: in its result, in a row, or as
 // the argument of a function such as to_json(). Comparing or copying one does not count.
-bool PrintsObjectNames(const LogicalStatement& statement);
+// `own` may be null.
+bool PrintsObjectNames(const LogicalStatement& statement, const OwnTypes* own);
+
+// Whether the type is regclass or one of its kin, or an array or composite type that has one.
+bool HoldsObjectIds(TypeId type, const OwnTypes* own);
 
 }  // namespace steno::sql

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "sql/binder/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/optimizer/side_effects.h"
 #include "sql/parser/parser.h"
@@ -38,8 +40,13 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
         .WithHint("Try the COPY (SELECT ...) TO variant.");
   }
   ASSIGN_OR_RETURN(std::vector<int> ordinals, ColumnsOfCopy(*table, copy.columns));
-  if (view->scope().user == kRootRoleId) return PlanTableScan(table, std::move(ordinals));
-  // A query minds privileges and policies.
+  const bool prints_names =
+      std::ranges::any_of(table->columns, [&](const ColumnDescriptor& column) {
+        return HoldsObjectIds(column.type.id, options.settings->own_types);
+      });
+  if (view->scope().user == kRootRoleId && !prints_names)
+    return PlanTableScan(table, std::move(ordinals));
+  // A query minds privileges and policies, and loads the names of objects.
   std::string text;
   for (const int ordinal : ordinals) {
     text += (text.empty() ? "SELECT " : ", ") +

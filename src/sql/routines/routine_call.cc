@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
+#include "sql/binder/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
@@ -129,6 +130,13 @@ int OnlyVariable(const plpgsql::Function& function, const Sql& sql) {
     name += static_cast<char>(upper ? c | 0x20 : c);
   }
   return function.Find(sql.scope, name);
+}
+
+// Whether printing the variable takes the names of the catalog.
+bool HasObjectIds(const Slot& slot, const OwnTypes* own) {
+  const auto holds = [own](const Type& type) { return HoldsObjectIds(type.id, own); };
+  if (!slot.is_row) return holds(slot.type);
+  return slot.shape != nullptr && std::ranges::any_of(slot.shape->types, holds);
 }
 
 constexpr std::string_view kSelect = "SELECT ";
@@ -336,7 +344,13 @@ Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vecto
 
 Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
-    co_return frame->slots[static_cast<size_t>(variable)].Whole();
+    const Slot& slot = frame->slots[static_cast<size_t>(variable)];
+    if (HasObjectIds(slot, &state_.types())) {
+      state_.txn().BeginKvIfNeeded();
+      state_.txn().UseView();
+      CO_RETURN_IF_ERROR(co_await catalog_.LoadNames());
+    }
+    co_return slot.Whole();
   }
   const auto shift = static_cast<int>(kSelect.size());
   SqlResult<Piece*> piece = Prepare(*sql);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/object_names.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/plan/partition_pruning.h"
 #include "sql/session/plans/system_time.h"
@@ -144,7 +145,7 @@ Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::LoadNames() {
 
 Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {
   const bool named = std::ranges::any_of(
-      types, [](const Type& type) { return IsReg(type.id) || IsReg(ElementOf(type.id)); });
+      types, [this](const Type& type) { return HoldsObjectIds(type.id, &state_.types()); });
   if (named) CO_RETURN_IF_ERROR(co_await LoadNames());
   co_return SqlStatus();
 }

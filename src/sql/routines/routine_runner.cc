@@ -326,9 +326,14 @@ Task<SqlResult<std::vector<Row>>> RoutineRunner::CallRows(const Expr* call, std:
 
 Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
                                      std::function<Task<SqlStatus>()> work) {
-  if (owner == state_.settings().user().id) co_return co_await work();
+  const Settings& settings = state_.settings();
+  const bool is_maintenance = purpose == Purpose::kMaintenance;
+  // After SET ROLE to the owner, the owner's code could still return to the role that logged in.
+  if (owner == settings.user().id && (!is_maintenance || settings.is_login_role())) {
+    co_return co_await work();
+  }
   CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));
-  actor.restricted = purpose == Purpose::kMaintenance;
+  actor.restricted = is_maintenance;
   const ActingRole acting(&state_.settings(), std::move(actor));
   co_return co_await work();
 }

@@ -390,7 +390,10 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   CO_RETURN_IF_ERROR(given);
   if (!create->with_data) co_return TagOf(*create, std::nullopt);
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
-  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await Populate(source, id, owner, context));
+  // The query of a table is the caller's own, and runs without restrictions.
+  Task<SqlResult<int64_t>> fill = create->materialized_view ? Populate(source, id, owner, context)
+                                                            : context->insert_query(source, id);
+  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await fill);
   co_return TagOf(*create, rows);
 }
 

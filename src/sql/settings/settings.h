@@ -110,6 +110,7 @@ class Settings {
   const Role& user() const { return actor_ == nullptr ? user_ : actor_->role; }
   const std::string& user_name() const { return actor_ == nullptr ? user_name_ : actor_->name; }
   bool restricted() const { return actor_ != nullptr && actor_->restricted; }
+  bool is_login_role() const { return user_name() == login_name_; }
   const Role& session_user() const { return session_user_; }
   const std::string& session_user_name() const { return session_user_name_; }
   // row_security: off refuses what policies would change.

@@ -117,6 +117,11 @@ Task<SqlStatus> ApplyCommand(const ObjectCommand* command, CatalogObjects object
       co_return co_await operations.drop(command, std::move(objects), context);
     case Verb::kRename:
       if (operations.rename == nullptr) break;
+      // A new name can hide another object of the search path, just as a new object can.
+      if (object.schema != 0 && object.address.kind != ObjectKind::kType &&
+          object.address.kind != ObjectKind::kDomain) {
+        CO_RETURN_IF_ERROR(co_await CheckMayCreateIn(object.schema, context->scope.user, context));
+      }
       co_return co_await operations.rename(object, argument, context);
     case Verb::kSetSchema:
       if (operations.set_schema == nullptr) break;

@@ -73,14 +73,8 @@ Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string nam
     co_return owner;
   }
   const DescriptorId container = object.schema != 0 ? object.schema : context->scope.database_id;
-  if (roles->MayUse(owner, container, privilege::kCreate)) co_return owner;
-  CO_ASSIGN_OR_RETURN(const auto descriptor,
-                      co_await Catalog::ReadDescriptor(context->txn, container, /*lock=*/false));
-  std::string what = "database " + context->scope.database;
-  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
-    what = "schema " + std::get<SchemaDescriptor>(*descriptor).name;
-  }
-  co_return errors::InsufficientPrivilege("permission denied for " + what);
+  CO_RETURN_IF_ERROR(co_await CheckMayCreateIn(container, owner, context));
+  co_return owner;
 }
 
 Task<SqlStatus> SetRelationOwner(CatalogObject object, DescriptorId owner, SchemaContext* context) {

@@ -115,6 +115,19 @@ Task<SqlStatus> CheckMayCreateInDatabase(SchemaContext* context) {
                     privilege::kCreate, context);
 }
 
+Task<SqlStatus> CheckMayCreateIn(DescriptorId place, DescriptorId role, SchemaContext* context) {
+  if (role == kRootRoleId || IsTemporary(place)) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (roles->MayUse(role, place, privilege::kCreate)) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto descriptor,
+                      co_await Catalog::ReadDescriptor(context->txn, place, /*lock=*/false));
+  std::string what = "database " + context->scope.database;
+  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
+    what = "schema " + std::get<SchemaDescriptor>(*descriptor).name;
+  }
+  co_return Denied(what);
+}
+
 Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string action,
                                SchemaContext* context) {
   if (context->scope.user == kRootRoleId) co_return SqlStatus();

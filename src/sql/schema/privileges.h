@@ -44,6 +44,8 @@ Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges need
                            SchemaContext* context);
 Task<SqlResult<bool>> MayUsePlace(DescriptorId place, Privileges needed, SchemaContext* context);
 Task<SqlStatus> CheckMayCreateInDatabase(SchemaContext* context);
+// 42501 unless `role` has CREATE on the schema, or on the current database if `place` is its id.
+Task<SqlStatus> CheckMayCreateIn(DescriptorId place, DescriptorId role, SchemaContext* context);
 // Passes for an extension that exists already, so that IF NOT EXISTS needs no privilege.
 Task<SqlStatus> CheckMayCreateExtension(std::string name, SchemaContext* context);
 // 42501 "permission denied to `action`" unless the user is a superuser or has the attribute.

@@ -1,9 +1,11 @@
 #include "sql/schema/required_privileges.h"
 
+#include <algorithm>
 #include <variant>
 
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/sequence.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -22,6 +24,10 @@ struct OwnerOfObject {
 struct CreateInSchema {
   ast::QualifiedName name;
 };
+// CREATE on the schema of the relation.
+struct CreateBeside {
+  ast::QualifiedName relation;
+};
 struct CreateInDatabase {};
 struct ToCreateExtension {
   std::string name;
@@ -37,8 +43,8 @@ struct ForEachObject {};
 }  // namespace need
 
 using Requirement = std::variant<need::OnRelation, need::OwnerOfObject, need::CreateInSchema,
-                                 need::CreateInDatabase, need::ToCreateExtension, need::Attribute,
-                                 need::ForEachObject>;
+                                 need::CreateBeside, need::CreateInDatabase,
+                                 need::ToCreateExtension, need::Attribute, need::ForEachObject>;
 using Requirements = std::vector<Requirement>;
 
 template <typename Statement>
@@ -57,6 +63,33 @@ Requirements RequiredBy(const ast::TruncateStatement& truncate) {
     all.emplace_back(need::OnRelation{target.name, privilege::kTruncate});
   }
   return all;
+}
+
+// Whether the action creates an index or a sequence.
+bool CreatesRelation(const ast::AlterTableAction& action) {
+  using Action = ast::AlterTableAction::Type;
+  const auto creates = [](const ast::Constraint& constraint) {
+    using enum ast::Constraint::Type;
+    return constraint.using_index.empty() &&
+           (constraint.type == kPrimaryKey || constraint.type == kUnique ||
+            constraint.type == kExclude || constraint.type == kIdentity);
+  };
+  if (action.type == Action::kAddConstraint) return creates(action.constraint);
+  if (action.type != Action::kAddColumn) return action.type == Action::kAddIdentity;
+  return SerialType(action.column.type).has_value() ||
+         std::ranges::any_of(action.column.constraints, creates);
+}
+
+Requirements RequiredBy(const ast::AlterTableStatement& alter) {
+  Requirements all = {need::OnRelation{alter.name}};
+  if (std::ranges::any_of(alter.actions, CreatesRelation)) {
+    all.emplace_back(need::CreateBeside{alter.name});
+  }
+  return all;
+}
+
+Requirements RequiredBy(const ast::CreateIndexStatement& create) {
+  return {need::OnRelation{create.table}, need::CreateBeside{create.table}};
 }
 
 Requirements RequiredBy(const ast::RoutineStatement& s) {
@@ -113,11 +146,11 @@ Requirements RequirementsOf(const ast::Statement& s) {
     case Written::kCreateRole:
       return {need::Attribute{&RoleDescriptor::creates_roles, "create role"}};
     case Written::kCreateIndex:
-      return {need::OnRelation{ast::As<ast::CreateIndexStatement>(s).table}};
+      return RequiredBy(ast::As<ast::CreateIndexStatement>(s));
     case Written::kPolicy:
       return {need::OnRelation{ast::As<ast::PolicyStatement>(s).table}};
     case Written::kAlterTable:
-      return OwnsRelation<ast::AlterTableStatement>(s);
+      return RequiredBy(ast::As<ast::AlterTableStatement>(s));
     case Written::kAlterSequence:
       return OwnsRelation<ast::AlterSequenceStatement>(s);
     case Written::kAlterEnum:
@@ -172,6 +205,13 @@ Task<SqlStatus> CheckRequirement(need::OwnerOfObject of, SchemaContext* context)
 Task<SqlStatus> CheckRequirement(need::CreateInSchema create, SchemaContext* context) {
   CO_RETURN_IF_ERROR(co_await SchemaToCreateIn(std::move(create.name), context));
   co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckRequirement(need::CreateBeside beside, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto found,
+                      co_await FindRelation(std::move(beside.relation), context, /*lock=*/false));
+  if (!found.has_value()) co_return SqlStatus();
+  co_return co_await CheckMayCreateIn(found->schema_id, context->scope.user, context);
 }
 
 Task<SqlStatus> CheckRequirement(need::CreateInDatabase, SchemaContext* context) {

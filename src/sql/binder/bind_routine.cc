@@ -96,10 +96,17 @@ StoredRoutine ReadId(const std::string& name) {
   return id;
 }
 
+// Ends the name in kByIdSchema of a support function that its aggregate's owner may execute.
+constexpr std::string_view kGrantedSuffix = " granted";
+
+bool IsGranted(const RoutineCallText& call) {
+  return call.name.size() == 2 && call.name[0] == kByIdSchema &&
+         call.name[1].ends_with(kGrantedSuffix);
+}
+
 // EXECUTE, which everybody has unless it was taken away. Functions in views and in what is stored
 // with tables are called by whoever uses these, not by their owners.
-SqlStatus CheckMayExecute(const BindContext& context, const Candidate& found) {
-  const DescriptorId user = context.invoker;
+SqlStatus CheckMayExecute(const BindContext& context, DescriptorId user, const Candidate& found) {
   if (user == kRootRoleId) return {};
   const RelationAccess& access = context.view->AccessOf(found.all->id);
   const PastAccess* const past = access.past.get();
@@ -345,7 +352,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   }
   Candidate& found = candidates[chosen.index];
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
-  RETURN_IF_ERROR(CheckMayExecute(context_, found));
+  if (!IsGranted(call)) RETURN_IF_ERROR(CheckMayExecute(context_, context_.invoker, found));
   const std::optional<ConcreteSignature> concrete =
       BindPolymorphic(found.types, found.routine->result.id, types);
   if (!concrete.has_value()) {
@@ -413,18 +420,40 @@ SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
 
 namespace {
 
+// Returns the name to call an aggregate's support function by; empty if there is none. Its caller
+// needs EXECUTE only if the aggregate's owner lacks it.
+SqlResult<std::string> SupportName(const BindContext& context, const std::string& stored,
+                                   DescriptorId owner) {
+  std::string name = ToParsable(stored);
+  for (const StoredRoutine& used : RoutinesIn(stored)) {
+    // This also has the plan made anew when the function is replaced.
+    ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.all));
+    const Routine* const routine = all == nullptr ? nullptr : all->Find(used.oid);
+    if (routine == nullptr) continue;
+    const SqlStatus allowed = CheckMayExecute(context, owner, {.all = all, .routine = routine});
+    if (!allowed.has_value() && IsNeedsLoading(allowed.error())) return allowed.error();
+    if (allowed.has_value()) name.insert(name.rfind('"'), kGrantedSuffix);
+  }
+  return name;
+}
+
 // "SELECT f($1, $2)" for so many parameters, and then the text of further arguments.
 ExprPtr QueryCalling(const std::string& function, size_t parameters, const std::string& more) {
   const Type text{TypeId::kText};
   if (function.empty()) return MakeNull(text);
-  std::string query = "SELECT " + ToParsable(function) + "(";
+  std::string query = "SELECT " + function + "(";
   for (size_t i = 1; i <= parameters; ++i) query += (i > 1 ? ", $" : "$") + std::to_string(i);
   return MakeConstant(text, Datum::String(query + more + ")"));
 }
 
 // The arguments of kFoldCall; the rows are left open.
-SqlResult<ExprList> FoldArguments(BindContext& context, const Routine::Aggregate& aggregate,
+SqlResult<ExprList> FoldArguments(BindContext& context, const Routine& routine,
                                   const std::vector<TypeId>& types, TypeId state) {
+  const Routine::Aggregate& aggregate = *routine.aggregate;
+  ASSIGN_OR_RETURN(const std::string step,
+                   SupportName(context, aggregate.step.name, routine.owner));
+  ASSIGN_OR_RETURN(const std::string finish,
+                   SupportName(context, aggregate.finish.name, routine.owner));
   ExprPtr first = MakeNull(Type{state});
   if (aggregate.initial.has_value()) {
     first = MakeConstant(Type{TypeId::kUnknown}, Datum::String(*aggregate.initial));
@@ -434,8 +463,8 @@ SqlResult<ExprList> FoldArguments(BindContext& context, const Routine::Aggregate
   for (size_t i = 0; aggregate.finish_takes_arguments && i < types.size(); ++i) {
     extra += ", NULL::" + ToParsable(FormatType(types[i]));
   }
-  return ExprList{QueryCalling(aggregate.step.name, types.size() + 1, ""),
-                  QueryCalling(aggregate.finish.name, 1, extra),
+  return ExprList{QueryCalling(step, types.size() + 1, ""),
+                  QueryCalling(finish, 1, extra),
                   MakeBool(aggregate.step.strict),
                   MakeBool(aggregate.finish.strict),
                   std::move(first),
@@ -475,19 +504,15 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   }
   const Candidate& found = candidates[chosen.index];
   const Routine::Aggregate& aggregate = *found.routine->aggregate;
-  RETURN_IF_ERROR(CheckMayExecute(context_, found));
+  RETURN_IF_ERROR(CheckMayExecute(context_, context_.invoker, found));
   const auto with_result = BindPolymorphic(found.types, found.routine->result.id, types);
   const auto with_state = BindPolymorphic(found.types, aggregate.state.id, types);
   if (!with_result.has_value() || !with_state.has_value()) {
     return errors::DatatypeMismatch(
         "could not determine polymorphic type because input has type unknown");
   }
-  // The plan is made anew when one of its functions is replaced.
-  for (const StoredRoutine& used : RoutinesIn(aggregate.step.name + aggregate.finish.name)) {
-    RETURN_IF_ERROR(context_.view->FindRoutines(used.all));
-  }
-  ASSIGN_OR_RETURN(ExprList values,
-                   FoldArguments(context_, aggregate, with_state->parameters, with_state->result));
+  ASSIGN_OR_RETURN(ExprList values, FoldArguments(context_, *found.routine, with_state->parameters,
+                                                  with_state->result));
   const std::string name = QuoteIdentifier(RoutineName(*found.all));
   *fold = std::make_shared<Expr>(*MakeRoutineCall(kFoldCall, name, RoutineFunction(false, false),
                                                   Type{with_result->result}, {}, e.position));

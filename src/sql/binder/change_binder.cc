@@ -481,17 +481,18 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
   return {};
 }
 
-SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view) {
+SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,
+                                 DescriptorId sponsor) {
   RowRules rules;
   if (table.tree != nullptr) {
     for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
-      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), IndexRulesOf(*leaf.table, view));
+      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), IndexRulesOf(*leaf.table, view, sponsor));
     }
     return rules;
   }
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].only_in_indexes()) continue;
-    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view));
+    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
     rules.indexed.push_back({static_cast<int>(i), std::move(value)});
   }
   return rules;
@@ -508,7 +509,8 @@ SqlResult<RowRules> OwnRulesOf(const TableDescriptor& table, CatalogView* view) 
     }
     return rules;
   }
-  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view));
+  // New rows pass new arguments to the functions of indexes, so an owner must not have lost EXECUTE.
+  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view, /*sponsor=*/table.owner));
   RETURN_IF_ERROR(AddDomainChecks(table, view, &rules.checks));
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].computed || table.columns[i].only_in_indexes()) continue;

@@ -158,7 +158,7 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
 }
 
 SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
-                                 CatalogView* view) {
+                                 CatalogView* view, DescriptorId sponsor) {
   BindContext context = ContextOfStored(view);
   SqlResult<ExprPtr> read = ReadOn(&context, column, table);
   const bool denied =
@@ -167,7 +167,7 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
     // Who reads the table needs what its indexes are made by, and may know nothing of it. That is
     // no right to what these functions call in turn, so that none of them is inlined.
     BindContext anyone = ContextOfStored(view);
-    anyone.invoker = kRootRoleId;
+    anyone.invoker = sponsor;
     anyone.may_inline = false;
     read = ReadOn(&anyone, column, table);
   }

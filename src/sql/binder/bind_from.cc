@@ -15,6 +15,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/function.h"
+#include "sql/expr/sequence_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -231,8 +232,11 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
 BoundFrom QueryBinder::BindSequence(const SequenceDescriptor& sequence, const ast::Alias& alias) {
   const std::string name = alias.name.empty() ? sequence.name : alias.name;
   const ExprPtr id = MakeConstant(Type{TypeId::kRegClass}, Datum::Int(sequence.id));
-  const auto ask = [&](std::string_view function, TypeId type) {
-    return MakeFunction(FindFunctions(function)[0], Type{type}, {id});
+  // In a view, the privileges of its owner count.
+  const ExprPtr reader = MakeConstant(
+      Type{TypeId::kOid}, Datum::Int(context_.user == context_.invoker ? 0 : context_.user));
+  const auto ask = [&](const FunctionDef* function) {
+    return MakeFunction(function, Type{function->result}, {id, reader});
   };
   auto values = std::make_unique<LogicalValues>();
   ExprList& row = values->rows.emplace_back();
@@ -250,9 +254,9 @@ BoundFrom QueryBinder::BindSequence(const SequenceDescriptor& sequence, const as
                    .id = column_id,
                    .source = {sequence.id, 0, alias.name.empty()}});
   };
-  add("last_value", ask("steno_sequence_value", TypeId::kInt8));
+  add("last_value", ask(SequenceValueFunction()));
   add("log_cnt", MakeConstant(Type{TypeId::kInt8}, Datum::Int(0)));
-  add("is_called", ask("steno_sequence_is_called", TypeId::kBool));
+  add("is_called", ask(SequenceIsCalledFunction()));
   out.plan = std::move(values);
   return out;
 }

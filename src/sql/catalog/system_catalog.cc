@@ -361,7 +361,12 @@ class SnapshotCatalog final : public SystemCatalog {
         return errors::UndefinedColumnOfRelation(question.column, sql::NameOf(*relation));
       }
     }
-    for (const auto& [column, acl] : access.columns) {
+    std::vector<uint32_t> columns;
+    for (const auto& [column, acl] : access.columns) columns.push_back(column);
+    if (const TablePtr table = AsTable(*relation); table != nullptr && table->is_virtual) {
+      for (const ColumnDescriptor& column : table->columns) columns.push_back(column.id);
+    }
+    for (const uint32_t column : columns) {
       if (!any_column && column != number) continue;
       const Roles::Held more = HeldOnColumn(roles, role, *relation, access, column);
       held = {held.granted | more.granted, held.grantable | more.grantable};

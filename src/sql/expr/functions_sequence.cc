@@ -29,7 +29,8 @@ uint32_t SequenceOf(const CallFrame& f) {
 
 template <SequenceKind kind>
 Datum AskSequence(CallFrame& f) {
-  return Ask(f, {.kind = kind, .sequence = SequenceOf(f)});
+  const auto reader = static_cast<uint32_t>(f.size > 1 ? f.arg(1).as_int() : 0);
+  return Ask(f, {.kind = kind, .sequence = SequenceOf(f), .reader = reader});
 }
 Datum LastValue(CallFrame& f) {
   return Ask(f, {.kind = SequenceKind::kLast});
@@ -50,7 +51,26 @@ Datum IsCalled(CallFrame& f) {
   return called.is_null() ? called : Datum::Bool(called.as_int() != 0);
 }
 
+FunctionDef SequenceFn(std::string_view name, std::vector<TypeId> params, TypeId result,
+                       Kernel kernel) {
+  FunctionDef def = Fn(name, std::move(params), result, kernel, Volatility::kVolatile);
+  def.asks_sequences = true;
+  return def;
+}
+
 }  // namespace
+
+const FunctionDef* SequenceValueFunction() {
+  static const FunctionDef def = SequenceFn("steno_sequence_value", {kRegClass, kOid}, kInt8,
+                                            AskSequence<SequenceKind::kReadValue>);
+  return &def;
+}
+
+const FunctionDef* SequenceIsCalledFunction() {
+  static const FunctionDef def =
+      SequenceFn("steno_sequence_is_called", {kRegClass, kOid}, kBool, IsCalled);
+  return &def;
+}
 
 bool CallsSequences(const Expr& expr) {
   return AnyNode(expr, [](const Expr& node) {
@@ -66,9 +86,7 @@ bool CallsSequences(const ExprList& exprs) {
 void AddSequenceFunctions(FunctionList* out) {
   const auto add = [out](std::string_view name, std::vector<TypeId> params, TypeId result,
                          Kernel kernel) {
-    FunctionDef def = Fn(name, std::move(params), result, kernel, Volatility::kVolatile);
-    def.asks_sequences = true;
-    out->push_back(std::move(def));
+    out->push_back(SequenceFn(name, std::move(params), result, kernel));
   };
   add("nextval", {kRegClass}, kInt8, AskSequence<SequenceKind::kNext>);
   add("currval", {kRegClass}, kInt8, AskSequence<SequenceKind::kCurrent>);

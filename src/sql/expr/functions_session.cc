@@ -38,14 +38,25 @@ Datum CurrentUser(CallFrame& f) {
 Datum SessionUser(CallFrame& f) {
   return Datum::String(f.context.session->session_user());
 }
+// The search path without the schemas on which the user lacks USAGE.
+std::vector<std::string> UsablePath(const CallFrame& f) {
+  std::vector<std::string> path = f.context.session->search_path();
+  if (f.context.catalog == nullptr) return path;
+  std::erase_if(path, [&](const std::string& schema) {
+    const auto usable =
+        f.context.catalog->HasPrivilege({.kind = 'n', .object = schema, .privileges = "USAGE"});
+    return usable.has_value() && !usable->value_or(true);
+  });
+  return path;
+}
 Datum CurrentSchema(CallFrame& f) {
-  const std::vector<std::string> path = f.context.session->search_path();
+  const std::vector<std::string> path = UsablePath(f);
   return path.empty() ? Datum::Null() : Datum::String(path[0]);
 }
 Datum CurrentSchemas(CallFrame& f) {
   std::vector<Datum> names;
   if (f.arg(0).as_bool()) names.push_back(Datum::String("pg_catalog"));
-  for (const std::string& name : f.context.session->search_path()) {
+  for (const std::string& name : UsablePath(f)) {
     names.push_back(Datum::String(name));
   }
   return Datum::FromArray(ArrayValue::Of(kName, std::move(names)));

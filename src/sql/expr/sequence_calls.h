@@ -18,6 +18,8 @@
 
 namespace steno::sql {
 
+struct FunctionDef;  // function.h
+
 // pg_advisory_lock() and its kin. The lock has the names that pg_locks gives it: the halves of a
 // bigint and 1, or two integers and 2.
 struct AdvisoryCall {
@@ -114,6 +116,7 @@ struct SequenceCall {
   bool is_called = true;
   AdvisoryCall advisory = {};
   SharedCoordinationCall coordination = {};
+  uint32_t reader = 0;  // of kReadValue and kReadCalled: whose privileges count; 0: the user's
   friend bool operator==(const SequenceCall&, const SequenceCall&) = default;
 };
 
@@ -124,6 +127,11 @@ class SequenceCalls {
   // What the last call was answered with where that is rows; null: a placeholder.
   virtual SharedRows Rows() const { return nullptr; }
 };
+
+// The functions of (sequence, role) behind last_value and is_called. They read with the privileges
+// of that role, so no name leads to them.
+const FunctionDef* SequenceValueFunction();
+const FunctionDef* SequenceIsCalledFunction();
 
 // Whether any function in the expressions asks sequences.
 bool CallsSequences(const Expr& expr);

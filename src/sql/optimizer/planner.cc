@@ -29,7 +29,8 @@ BindOptions BindOptionsOf(const PlanOptions& options) {
           .settings = options.settings,
           .parameters_allowed = options.parameters_allowed,
           .parameters_are_literals = options.parameters_are_literals,
-          .variables = options.variables};
+          .variables = options.variables,
+          .checks_access = options.checks_access};
 }
 
 // What each execution would have to work out again.

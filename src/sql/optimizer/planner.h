@@ -27,6 +27,8 @@ struct PlanOptions {
   // False: nothing gives $1 a value, so naming it is 42P02.
   bool parameters_allowed = true;
   bool parameters_are_literals = false;  // see BindOptions
+  // False: the plan only describes its statement, and must not run.
+  bool checks_access = true;
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;
   // What is known of the tables' rows; may be empty.

@@ -283,9 +283,9 @@ Task<Sequences::Answer<Sequences::Runs>> Sequences::NextHere(KnownSequence known
 template <typename T>
 Task<SqlResult<T>> SessionSequences::Ask(
     DescriptorId id, std::string_view change,
-    std::function<Task<Sequences::Answer<T>>(KnownSequence)> ask) {
+    std::function<Task<Sequences::Answer<T>>(KnownSequence)> ask, DescriptorId reader) {
   for (int attempt = 0; attempt <= kTxnRetriesMax; ++attempt) {
-    CO_ASSIGN_OR_RETURN(KnownSequence known, co_await find_(id, change));
+    CO_ASSIGN_OR_RETURN(KnownSequence known, co_await find_(id, change, reader));
     Held& held = held_[id];
     // Numbers that were taken by other rules, or of a value that has begun
     // anew.
@@ -379,7 +379,7 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       co_return Next(id);
     case SequenceKind::kLast: {
       if (last_ == 0 || !held_[last_].current.has_value()) co_return NotDefined("lastval");
-      auto exists = co_await find_(last_, {});
+      auto exists = co_await find_(last_, {}, 0);
       const bool denied =
           !exists.has_value() && exists.error().sqlstate == sqlstate::kInsufficientPrivilege;
       if (denied) co_return exists.error();
@@ -387,7 +387,7 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
       co_return *held_[last_].current;
     }
     case SequenceKind::kCurrent: {
-      CO_ASSIGN_OR_RETURN(const KnownSequence known, co_await find_(id, {}));
+      CO_ASSIGN_OR_RETURN(const KnownSequence known, co_await find_(id, {}, 0));
       if (held_[id].current.has_value()) co_return *held_[id].current;
       co_return NotDefined("currval of sequence \"" + known.sequence->name + "\"");
     }
@@ -407,7 +407,7 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
     return sequences_.Read(std::move(known));
   };
   CO_ASSIGN_OR_RETURN(const SequenceValue value,
-                      co_await Ask<SequenceValue>(id, {}, std::move(read)));
+                      co_await Ask<SequenceValue>(id, {}, std::move(read), call.reader));
   co_return call.kind == SequenceKind::kReadValue ? value.last : int64_t{value.is_called};
 }
 

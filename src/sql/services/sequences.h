@@ -141,8 +141,10 @@ class Sequences {
 class SessionSequences final : public SequenceSource {
  public:
   // Finds a sequence by its OID, for this session's transaction. 42809, 42P01;
-  // 25006 where `change`, the function that is to change its value, may not.
-  using Find = std::function<Task<SqlResult<KnownSequence>>(DescriptorId, std::string_view change)>;
+  // 25006 where `change`, the function that is to change its value, may not. `reader` as in
+  // SequenceCall.
+  using Find = std::function<Task<SqlResult<KnownSequence>>(DescriptorId, std::string_view change,
+                                                            DescriptorId reader)>;
   SessionSequences(Sequences* sequences, Catalog* catalog, Find find)
       : sequences_(*sequences), catalog_(*catalog), find_(std::move(find)) {}
 
@@ -190,7 +192,8 @@ class SessionSequences final : public SequenceSource {
   // Calls `ask` until the sequence is as it was known to be.
   template <typename T>
   Task<SqlResult<T>> Ask(DescriptorId id, std::string_view change,
-                         std::function<Task<Sequences::Answer<T>>(KnownSequence)> ask);
+                         std::function<Task<Sequences::Answer<T>>(KnownSequence)> ask,
+                         DescriptorId reader = 0);
   Task<SqlResult<int64_t>> Answer(SequenceCall call);
   SqlResult<int64_t> Next(DescriptorId id);
   Task<SqlResult<int64_t>> Set(SequenceCall call);

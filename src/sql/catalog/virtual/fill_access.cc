@@ -349,6 +349,15 @@ void FillUsageGrants(const VirtualContext& context, RowMaker& row) {
                        .Emit();
                  });
   });
+  for (const TypePtr& type : context.snapshot.types) {
+    if (!kPublics || !type->is_collation() || type->database_id != context.database_id) continue;
+    SetGrant(context, {kPublicRole, type->owner}, privilege::kUsage, /*grantable=*/false, row);
+    row.Text("object_catalog", database)
+        .Text("object_schema", SchemaName(context.snapshot, type->schema_id))
+        .Text("object_name", type->shown_name())
+        .Text("object_type", "COLLATION")
+        .Emit();
+  }
   ForEachType(context, [&](const TypeDescriptor& type) {
     if (!type.is_domain()) return;
     ForEachTypeGrant(context, type, kPublics,
@@ -360,6 +369,29 @@ void FillUsageGrants(const VirtualContext& context, RowMaker& row) {
                            .Text("object_type", "DOMAIN")
                            .Emit();
                      });
+  });
+}
+
+template <bool kPublics>
+void FillRoutineGrants(const VirtualContext& context, RowMaker& row) {
+  const std::string database = DatabaseName(context.snapshot, context.database_id);
+  ForEachRoutine(context, [&](const RoutineDescriptor& all, const Routine& routine) {
+    const std::string schema = SchemaName(context.snapshot, all.schema_id);
+    const RelationAccess& access = context.snapshot.AccessOf(all.id);
+    const auto own = access.columns.find(routine.oid);
+    const Acl acl = own == access.columns.end() ? DefaultAcl(ObjectClass::kFunction, routine.owner)
+                                                : own->second;
+    ForEachGrant(context, acl, routine.owner, kPublics,
+                 [&](const AclItem& item, Privileges bit, bool grantable) {
+                   SetGrant(context, item, bit, grantable, row);
+                   row.Text("specific_catalog", database)
+                       .Text("specific_schema", schema)
+                       .Text("specific_name", SpecificName(all, routine))
+                       .Text("routine_catalog", database)
+                       .Text("routine_schema", schema)
+                       .Text("routine_name", RoutineName(all))
+                       .Emit();
+                 });
   });
 }
 
@@ -419,6 +451,8 @@ constexpr NamedFiller kAccessFillers[] = {
     {"information_schema", "role_column_grants", FillColumnGrants<false>},
     {"information_schema", "usage_privileges", FillUsageGrants<true>},
     {"information_schema", "role_usage_grants", FillUsageGrants<false>},
+    {"information_schema", "routine_privileges", FillRoutineGrants<true>},
+    {"information_schema", "role_routine_grants", FillRoutineGrants<false>},
     {"information_schema", "udt_privileges", FillTypeGrants<true>},
     {"information_schema", "role_udt_grants", FillTypeGrants<false>},
     {"information_schema", "enabled_roles", FillEnabledRoles},

@@ -11,15 +11,20 @@
 #include "sql/expr/function.h"
 
 namespace steno::sql {
-namespace {
 
-template <typename Fn>
-void ForEachRoutine(const VirtualContext& context, Fn fn) {
+void ForEachRoutine(const VirtualContext& context,
+                    const std::function<void(const RoutineDescriptor&, const Routine&)>& fn) {
   for (const RoutinePtr& all : context.snapshot.routines) {
     if (all->database_id != context.database_id) continue;
     for (const Routine& routine : all->routines) fn(*all, routine);
   }
 }
+
+std::string SpecificName(const RoutineDescriptor& all, const Routine& routine) {
+  return std::string(RoutineName(all)) + "_" + std::to_string(routine.oid);
+}
+
+namespace {
 
 bool IsInput(const Routine::Parameter& parameter) {
   return parameter.mode != 'o' && parameter.mode != 't';
@@ -167,10 +172,6 @@ void FillTriggers(const VirtualContext& context, RowMaker& row) {
 std::string DataType(TypeId type) {
   if (ElementOf(type) != TypeId::kInvalid) return "ARRAY";
   return IsOwnType(type) ? "USER-DEFINED" : FormatType(type);
-}
-
-std::string SpecificName(const RoutineDescriptor& all, const Routine& routine) {
-  return std::string(RoutineName(all)) + "_" + std::to_string(routine.oid);
 }
 
 std::string PrintedSourceOf(const VirtualContext& context, const Routine& routine) {

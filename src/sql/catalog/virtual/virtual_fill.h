@@ -79,6 +79,10 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
 // The function with today's names in its RETURN or BEGIN ATOMIC body.
 Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names);
 
+void ForEachRoutine(const VirtualContext& context,
+                    const std::function<void(const RoutineDescriptor&, const Routine&)>& fn);
+// The name that tells overloads apart in information_schema.
+std::string SpecificName(const RoutineDescriptor& all, const Routine& routine);
 // The rows of pg_proc for functions that users made.
 void FillOwnRoutines(const VirtualContext& context, RowMaker& row);
 

@@ -62,6 +62,29 @@ bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
          statement.temporary_version == state_.temporary().version();
 }
 
+SqlStatus SessionPlanner::Describe(const PlannedStatement& plan, PreparedStatement* statement) {
+  std::vector<ResultColumn> columns = ColumnsOf(plan);
+  if (statement->described && statement->returns_rows) {
+    RETURN_IF_ERROR(CheckSameColumns(columns, statement->columns));
+  }
+  statement->described = true;
+  statement->parameters = plan.parameters;
+  // DECLARE itself gives nothing.
+  statement->returns_rows = plan.returns_rows && IsPlanned(*statement->statement());
+  statement->columns = statement->returns_rows ? std::move(columns) : std::vector<ResultColumn>();
+  return {};
+}
+
+Task<SqlStatus> SessionPlanner::Prepare(PreparedStatement* statement) {
+  SqlStatus planned = co_await EnsurePlan(statement, /*tells=*/true);
+  if (planned.has_value() || planned.error().sqlstate != sqlstate::kInsufficientPrivilege) {
+    co_return planned;
+  }
+  const SqlResult<PlanPtr> unchecked =
+      co_await MakePlan(statement, /*tells=*/true, nullptr, nullptr, /*checks_access=*/false);
+  co_return unchecked.has_value() ? Describe(**unchecked, statement) : planned;
+}
+
 Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool tells) {
   if (HasPlan(*statement)) {
     state_.types().Restore(statement->types);
@@ -76,15 +99,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   CO_RETURN_IF_ERROR(plan);
   if (for_values.useful) for_values.Expect(**plan);
   statement->for_values = for_values;
-  std::vector<ResultColumn> columns = ColumnsOf(**plan);
-  if (statement->described && statement->returns_rows) {
-    CO_RETURN_IF_ERROR(CheckSameColumns(columns, statement->columns));
-  }
-  statement->described = true;
-  statement->parameters = (*plan)->parameters;
-  // DECLARE itself gives nothing.
-  statement->returns_rows = (*plan)->returns_rows && IsPlanned(*statement->statement());
-  statement->columns = statement->returns_rows ? std::move(columns) : std::vector<ResultColumn>();
+  CO_RETURN_IF_ERROR(Describe(**plan, statement));
   statement->plan = *std::move(plan);
   statement->types = state_.types().UsedBy(statement->plan->dependencies);
   if (statement->takes_parameters && IsPlanned(*statement->statement())) {
@@ -103,7 +118,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
 
 Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* statement, bool tells,
                                                   const std::vector<Datum>* values,
-                                                  bool* misses_values) {
+                                                  bool* misses_values, bool checks_access) {
   const FormatSettings settings = state_.PlanningFormat();
   PlanOptions options;
   options.parameter_types = statement->declared;
@@ -116,6 +131,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   options.parameters_allowed = statement->takes_parameters;
   options.settings = &settings;
   options.variables = statement->variables;
+  options.checks_access = checks_access;
   std::set<DescriptorId> unseen;
   bool waits = true;
   options.stats = [&](DescriptorId table) {

@@ -28,11 +28,14 @@ class SessionPlanner {
   // Plans a statement for which IsPlanned holds, or the query of a DECLARE, unless HasPlan.
   // `tells`: the client learns its columns before it runs, so no stale schema may decide them.
   Task<SqlStatus> EnsurePlan(PreparedStatement* statement, bool tells = false);
+  // EnsurePlan for Parse and PREPARE. If the role lacks a privilege on a relation, the statement is
+  // only described, and fails when it runs.
+  Task<SqlStatus> Prepare(PreparedStatement* statement);
   // Returns a new plan: a custom one if there are `values` for its parameters. Sets `misses_values`
   // if values would help.
   Task<SqlResult<PlanPtr>> MakePlan(const PreparedStatement* statement, bool tells,
                                     const std::vector<Datum>* values = nullptr,
-                                    bool* misses_values = nullptr);
+                                    bool* misses_values = nullptr, bool checks_access = true);
   // Returns the statement's generic plan, or a custom plan for `parameters`.
   Task<SqlResult<PlanPtr>> PlanToRun(PreparedStatement* statement,
                                      const std::vector<Datum>* parameters);
@@ -46,6 +49,7 @@ class SessionPlanner {
   void KeepCached(const PreparedStatement& statement);
 
  private:
+  static SqlStatus Describe(const PlannedStatement& plan, PreparedStatement* statement);
   // The settings that plans depend on, as a prefix of the plan cache's keys.
   const std::string& CacheScope();
 

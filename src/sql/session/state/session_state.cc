@@ -78,8 +78,9 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       notices_(&settings_),
       row_ids_(services->row_ids),
       sequences_(services->sequences, services->catalog,
-                 [this](DescriptorId id, std::string_view change) {
-                   return FindSequence(&services_, &txn_, settings_.user().id, id, change);
+                 [this](DescriptorId id, std::string_view change, DescriptorId reader) {
+                   const DescriptorId user = reader != 0 ? reader : settings_.user().id;
+                   return FindSequence(&services_, &txn_, user, id, change);
                  }),
       locks_(
           services->advisory_locks, database_.id, options_.process_id,

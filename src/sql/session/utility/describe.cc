@@ -27,7 +27,7 @@ Task<SqlStatus> DescribePrepared(PreparedStatement* statement, SessionPlanner* p
                                  const PreparedStatements* statements, Portals* portals) {
   const ast::Statement& tree = *statement->statement();
   if (IsPlanned(tree) || tree.kind == ast::StatementKind::kDeclareCursor) {
-    co_return co_await planner->EnsurePlan(statement, /*tells=*/true);
+    co_return co_await planner->Prepare(statement);
   }
   if (HasQueryWithParameters(statement->parsed)) {
     CO_ASSIGN_OR_RETURN(const PlanPtr plan, co_await planner->MakePlan(statement, /*tells=*/false));

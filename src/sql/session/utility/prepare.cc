@@ -41,7 +41,7 @@ Task<SqlStatus> RunPrepare(const ast::PrepareStatement* prepare, const Statement
     CO_RETURN_IF_ERROR(bound);
     made->declared.push_back(type.id);
   }
-  SqlStatus planned = co_await planner->EnsurePlan(made.get(), /*tells=*/true);
+  SqlStatus planned = co_await planner->Prepare(made.get());
   if (!planned.has_value()) {
     co_return Later(planned.error(), std::string_view(*made->source).substr(0, prepare->begin));
   }

@@ -53,6 +53,9 @@ Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* 
     const bool takes_values = TakesValues(*whole.statement());
     options.parameters_allowed = takes_values && whole.takes_parameters;
     if (takes_values) options.variables = whole.variables;
+    // Without data, the query gives only its columns.
+    options.checks_access = whole.statement()->kind != ast::StatementKind::kCreateTableAs ||
+                            ast::As<ast::CreateTableAsStatement>(*whole.statement()).with_data;
     options.parameter_types = whole.declared;
     if (!whole.parameters.empty()) options.parameter_types.clear();
     for (const Type& type : whole.parameters) options.parameter_types.push_back(type.id);

@@ -18,7 +18,8 @@ PRODUCTIONS: dict[Production, float] = {
     routines.do_block: 1, routines.call_procedure: 1.5, routines.clear_journal: 0.7,
     triggers.create_trigger: 0.5, roles.as_role: 1.5,
     sessions.transaction: 3, sessions.query_string: 2.5, sessions.stale_session: 2, sessions.time_zone: 1.5,
-    sessions.reconnect: 0.5, sessions.each_gateway: 1.5,
+    sessions.reconnect: 0.5, sessions.each_gateway: 1.5, sessions.forwarded_update: 0.4,
+    sessions.new_connections: 2.5,
 }
 NAMES = [production.__name__ for production in PRODUCTIONS]
 # How often each production runs to build the schema. A seed picks one count, so it may lack a feature.

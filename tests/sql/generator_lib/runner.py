@@ -3,6 +3,8 @@
 import collections
 import contextlib
 import dataclasses
+import itertools
+import time
 from collections.abc import Iterable, Iterator
 
 from wire import FAILED, IDLE
@@ -16,6 +18,8 @@ from .sessions import NODES
 from .steps import Effect, Protocol, Step, Target
 
 _STALENESS = "5s"
+_REPEAT_SECONDS_MAX = 60
+_RUNS_PER_NODE = 5
 
 
 @dataclasses.dataclass
@@ -76,6 +80,8 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
         self._statistics.statements += 1
         if step.gateway is not None or not self._sessions:
             self._connect(step.gateway or 0)
+        if step.until_metric:
+            return self._repeat_until_counted(step)
         idle = self._peer.transaction_status == IDLE
         if step.target == Target.OBSERVER and idle:
             self._observers = self._observers or [self._servers.steno((self._node + 1) % NODES),
@@ -90,6 +96,22 @@ class Runner(contextlib.AbstractContextManager["Runner"]):
             failed = answer.state or answer.rows
             return self._failure(answer.state or "rows", answer, Answer()) if failed else None
         return self._compare(step, self._steno, self._peer)
+
+    def _repeat_until_counted(self, step: Step) -> Failure | None:
+        """Reaches a path that depends on where the leases are, and on what a node has learned of them."""
+        before, deadline = self._servers.metric(step.until_metric), time.monotonic() + _REPEAT_SECONDS_MAX
+        for node in itertools.cycle(range(NODES)):
+            self._connect(node)
+            for _ in range(_RUNS_PER_NODE):
+                answer = self._send(self._steno, step)
+                theirs = self._peer.run(step.statement, step.protocol)
+                if fault := compare.judge(step, answer, theirs).fault:
+                    return self._failure(fault, answer, theirs)
+            if answer.state or self._servers.metric(step.until_metric) > before:
+                break
+            if time.monotonic() > deadline:
+                return self._failure(f"{step.until_metric} does not grow", answer, theirs)
+        return None
 
     def _connect(self, node: int) -> None:
         self._script += ["\\connect"] * bool(self._sessions) + [f"-- The session is on node {node + 1}."]

@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Iterator
 
-from . import datatypes, routines, statements, tables, views
+from . import coverage, datatypes, routines, statements, tables, views
 from .changes import Changes
 from .composites import Composites
 from .context import Context, Production
@@ -114,6 +114,31 @@ def each_gateway(c: Context) -> Iterator[Step]:
         for _ in range(statements.TEXT_RUNS):  # a node forwards only updates whose plan it has cached
             yield Step(c.varied(statement), Effect.WRITE, protocol)
     yield statements.observe(c)
+    yield from settings(c)
+
+
+def forwarded_update(c: Context) -> Iterator[Step]:
+    """Updates a row until a gateway has left the whole statement to the row's leaseholder."""
+    table = c.name("tally")
+    yield ddl(f"CREATE TABLE {table} (id int PRIMARY KEY, n int NOT NULL, note text)")
+    yield write(f"INSERT INTO {table} VALUES (1, 0), (2, 0)")
+    note = datatypes.literal("text", c.pick(datatypes.TYPES["text"].pool))
+    update = write(f"UPDATE {table} SET n = n + 1, note = ", note, " WHERE id = 1", c.maybe(0.5, " RETURNING *"))
+    yield dataclasses.replace(update, protocol=c.pick([Protocol.SIMPLE, Protocol.PREPARED]),
+                              until_metric=coverage.METRICS["forwarded update"])
+    yield statements.observe(c)
+    yield ddl(f"DROP TABLE {table}")
+    yield from settings(c)
+
+
+def new_connections(c: Context) -> Iterator[Step]:
+    """Sends each statement as the first of a session, whose caches are empty while the node's are not."""
+    node = c.random.randrange(NODES)
+    productions: list[Production] = [*[statements.again] * 3, statements.revisit, statements.query,
+                                     statements.page, statements.change, routines.call_writer]
+    for production in c.some(productions, 1, 3):
+        for step in production(c):
+            yield dataclasses.replace(step, gateway=node if step.target == Target.BOTH else None)
     yield from settings(c)
 
 

@@ -39,6 +39,7 @@ class Step:
     optional_functions: bool = False  # Steno may lack an overload that it calls
     explain: bool = False  # its plan counts for coverage
     gateway: int | None = None  # first reconnect, to this node
+    until_metric: str = ""  # repeat it through one node after another until this counter grows
 
 
 def read(*parts: Part) -> Step:

@@ -26,9 +26,9 @@ def _scope(table: Relation, events: list[str]) -> Scope:
 
 def _before_row(c: Context, table: Relation, scope: Scope) -> Node:
     column = c.pick(table.writable_columns)
-    # A partition's trigger cannot move a row, and skipping a moved row is a documented difference.
+    # A partition's trigger cannot move a row.
     plain = table.kind == "r"
-    return clause(c.maybe(0.3 * plain, " IF (", Expressions(c).make("bool", scope, 1),
+    return clause(c.maybe(0.3, " IF (", Expressions(c).make("bool", scope, 1),
                           ") THEN RETURN NULL; END IF;"),
                   c.maybe(0.7 * plain, f" IF TG_OP <> 'DELETE' THEN NEW.{column.name} := ",
                           Changes(c).assigned(column, scope), "; END IF;"),

@@ -13,6 +13,7 @@
 #include "base/status_macros.h"
 #include "console/console.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/keys.h"
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
 #include "net/etcd/server.h"
@@ -203,7 +204,7 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
     }
     return RunNode(identity);
   }
-  if (options_.init_if_empty) return InitLocked("").status();
+  if (options_.init_if_empty) return InitLocked({}).status();
   sessions_.SetWaiting();
   LOG_INFO("server: waiting to be initialized or to join a cluster rpc={}", rpc_address());
   LOG_INFO("server: if there is no cluster yet, make one, once: steno init {} --host={}",
@@ -357,19 +358,26 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
 
 // The identity file comes last: a crash before leaves a store that has data and no identity, and a
 // mark that it was being made. Without that it would be refused: its identity could have been lost.
-absl::StatusOr<rpc::Identity> Server::Impl::InitLocked(const std::string& root_verifier) {
+absl::StatusOr<rpc::Identity> Server::Impl::InitLocked(const rpc::InitOptions& options) {
   if (identity_.node.valid()) {
     return absl::FailedPreconditionError(
         absl::StrCat("the node is initialized already: it is node ", identity_.node.value(),
                      " of cluster ", identity_.cluster_id));
+  }
+  std::vector<kv::Write> writes = ClusterBootstrapWrites(options.root_verifier);
+  if (const int64_t version = options.postgres_version; version != 0) {
+    if (version < kv::kPostgresVersion.lowest || version > kv::kPostgresVersion.highest) {
+      return absl::InvalidArgumentError(absl::StrCat("cannot report PostgreSQL version ", version));
+    }
+    writes.push_back({kv::keys::Setting(kv::kPostgresVersion.name), std::to_string(version)});
   }
   RETURN_IF_ERROR(storage::CheckStoreIsNew(storage::PosixFileSystem(), options_.store_dir));
   RETURN_IF_ERROR(BeginStore(options_.store_dir));
   rpc::Identity identity{NewClusterId(), kv::NodeId(1)};
   RETURN_IF_ERROR(OpenStore(identity));
   const kv::Timestamp now = kv::Timestamp::FromWall(clock_.WallUs());
-  RETURN_IF_ERROR(store::BootstrapStore(store_.engine.get(), store_.log.get(), identity.node,
-                                        ClusterBootstrapWrites(root_verifier), now));
+  RETURN_IF_ERROR(
+      store::BootstrapStore(store_.engine.get(), store_.log.get(), identity.node, writes, now));
   RETURN_IF_ERROR(storage::WriteStoreIdentity(
       storage::PosixFileSystem(), options_.store_dir,
       {.cluster_id = identity.cluster_id, .node_id = identity.node.value()}));

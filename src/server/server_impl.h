@@ -83,7 +83,7 @@ class Server::Impl {
   absl::Status RaiseStoreFormat(uint32_t version);
   NodeSeams MakeSeams() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::Status RunNode(const rpc::Identity& identity) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  absl::StatusOr<rpc::Identity> InitLocked(const std::string& root_verifier)
+  absl::StatusOr<rpc::Identity> InitLocked(const rpc::InitOptions& options)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void OnJoined(const rpc::Identity& identity) ABSL_LOCKS_EXCLUDED(mu_);
   void OnPeer(const rpc::NodeAddress& peer) ABSL_LOCKS_EXCLUDED(mu_);

@@ -54,7 +54,7 @@ absl::StatusOr<rpc::InitResult> Server::Impl::Init(const rpc::InitOptions& optio
   if (stopped_) return absl::UnavailableError("the node is stopping");
   // It may have joined one in the meantime.
   if (identity_.node.valid() && options.if_needed) return rpc::InitResult{identity_, true};
-  ASSIGN_OR_RETURN(const rpc::Identity made, InitLocked(options.root_verifier));
+  ASSIGN_OR_RETURN(const rpc::Identity made, InitLocked(options));
   return rpc::InitResult{.identity = made};
 }
 

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "auth/verifier.h"
+#include "kv/api/cluster_settings.h"
 #include "net/rpc/rpc.h"
 #include "steno/command.h"
 
@@ -140,6 +141,7 @@ void AddInitCommand(CLI::App& app, int* exit_code) {
       "init", "Initialize a new cluster, with the node at --host as its first node");
   auto flags = std::make_shared<InitFlags>();
   flags->host.AddTo(command);
+  flags->init.postgres_version = static_cast<uint32_t>(kv::kPostgresVersion.default_value);
   AddSwitch(command, "if-needed", flags->init.if_needed,
             "Succeed if the cluster is already initialized; for scripts and repeated jobs");
   AddFlag(command, "nodes", flags->init.nodes,
@@ -148,6 +150,9 @@ void AddInitCommand(CLI::App& app, int* exit_code) {
       ->check(CLI::Range(0, 1000));
   AddFlag(command, "password-file", flags->password_file,
           "Read root's password from the first line of this file instead of generating one");
+  AddFlag(command, "postgres-version", flags->init.postgres_version,
+          "Major version of PostgreSQL that the cluster reports; pg_dump must be at least as new")
+      ->check(CLI::Range(kv::kPostgresVersion.lowest, kv::kPostgresVersion.highest));
   AddFlag(command, "wait", flags->wait_s, "How long to wait for the nodes to start, in seconds")
       ->check(CLI::Range(0, 86'400));
   command->callback([flags, exit_code] {

@@ -83,6 +83,8 @@ struct InitOptions {
   uint32_t nodes = 0;
   // The verifier of root's password (auth/verifier.h); empty: it has none.
   std::string root_verifier;
+  // The first value of steno.postgres_version; 0: its default.
+  uint32_t postgres_version = 0;
 };
 struct InitResult {
   Identity identity;  // without a node where it has yet to join the cluster that exists

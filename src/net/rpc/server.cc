@@ -156,7 +156,8 @@ class AdminService : public v1::Admin::CallbackService {
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
     handlers_.init({.if_needed = request->if_needed(),
                     .nodes = request->nodes(),
-                    .root_verifier = request->root_verifier()},
+                    .root_verifier = request->root_verifier(),
+                    .postgres_version = request->postgres_version()},
                    [=](absl::StatusOr<InitResult> result) {
                      if (result.ok()) {
                        response->set_cluster_id(result->identity.cluster_id);

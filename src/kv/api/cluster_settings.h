@@ -3,8 +3,8 @@
 //   ALTER SYSTEM SET ─► keys::Setting(name) = "600000" ─► every node reads it each second ─► Get
 //
 // The list below says which there are; SQL shows them, checks values by it and writes them; whoever
-// needs one asks ClusterSettings, and hears of changes within moments. A new one is a line here,
-// and in docs/operations.md. Thread-safe.
+// needs one asks ClusterSettings, and hears of changes within moments. A new one is an entry here;
+// tools/manual/reference copies it to docs/reference.md. Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -45,7 +45,7 @@ inline constexpr ClusterSetting kLogMinDuration = {
     .default_value = -1,
     .lowest = -1,
     .highest = 2'147'483'647,
-    .description = "How long a statement takes that is logged; -1 logs none."};
+    .description = "Slower statements are logged with their text and plan; -1: none."};
 
 inline constexpr ClusterSetting kRangeMaxSize = {
     .index = 2,
@@ -54,7 +54,7 @@ inline constexpr ClusterSetting kRangeMaxSize = {
     .default_value = 512 << 10,
     .lowest = 1 << 10,
     .highest = 2'147'483'647,
-    .description = "How much a range may hold before it is split in two."};
+    .description = "The size at which a range splits."};
 
 // cluster_formats.h lists the values.
 inline constexpr ClusterSetting kFormat = {
@@ -64,8 +64,7 @@ inline constexpr ClusterSetting kFormat = {
     .default_value = 1,
     .lowest = 1,
     .highest = 7,
-    .description =
-        "The newest format that nodes may begin to write; steno cluster finalize raises it."};
+    .description = "The newest format that nodes may write; steno cluster finalize raises it."};
 
 inline constexpr ClusterSetting kReplaceAfter = {
     .index = 4,

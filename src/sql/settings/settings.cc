@@ -11,6 +11,7 @@
 #include "sql/catalog/name_list.h"
 #include "sql/parser/parser.h"
 #include "sql/settings/fences.h"
+#include "sql/settings/setting_descriptions.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -541,6 +542,9 @@ std::vector<FunctionHost::Setting> Settings::All() const {
     out.context = setting.context_name();
     out.vartype = setting.type_name();
     out.boot_value = setting.default_value;
+    const SettingDescription description = DescribeSetting(setting);
+    out.category = description.category;
+    out.description = description.text;
   }
   return all;
 }

@@ -1,0 +1,33 @@
+#include "sql/settings/setting_descriptions.h"
+
+#include <utility>
+
+namespace steno::sql {
+namespace {
+
+constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] = {
+    {"steno.fence", "The locks, as name:token, that must still be held for a commit to succeed."},
+    {"steno.listen_from", "The revision after which LISTEN replays notifications."},
+    {"steno.max_staleness",
+     "How old a snapshot queries may read from the nearest replica; 0: always read fresh data."},
+    {"steno.pushdown",
+     "Whether scans filter and aggregate on the nodes that have the rows (auto: only long scans); "
+     "off also stops forwarding updates."},
+    {"steno.strict",
+     "Whether a commit waits until every later transaction is ordered after it (strict "
+     "serializability)."},
+};
+
+}  // namespace
+
+SettingDescription DescribeSetting(const SettingDefinition& setting) {
+  if (setting.cluster != nullptr) {
+    return {.category = "Cluster Settings", .text = setting.cluster->description};
+  }
+  for (const auto& [name, text] : kSessionSettingTexts) {
+    if (name == setting.name) return {.category = "Session Settings", .text = text};
+  }
+  return {};
+}
+
+}  // namespace steno::sql

@@ -67,13 +67,12 @@ void Server::Impl::AddMetrics() {
   AddSessionMetrics();
   AddReplicationMetrics();
   metrics_.AddCallback(
-      "steno_sql_memory_bytes", "What statements and transactions have taken of --sql-memory.",
-      [this]() -> double {
+      "steno_sql_memory_bytes", "The part of --sql-memory that is in use.", [this]() -> double {
         absl::MutexLock lock(&mu_);
         return node_ == nullptr ? 0 : static_cast<double>(node_->statement_memory().used_bytes());
       });
-  metrics_.AddCallback("steno_sql_spilled_bytes",
-                       "Rows on disk that statements have no memory for.", [this]() -> double {
+  metrics_.AddCallback("steno_sql_spilled_bytes", "Bytes that statements have spilled to disk.",
+                       [this]() -> double {
                          absl::MutexLock lock(&mu_);
                          return spill_ == nullptr ? 0 : static_cast<double>(spill_->used_bytes());
                        });
@@ -87,7 +86,7 @@ void Server::Impl::AddMetrics() {
                        "The largest difference to the clock of a peer, as last measured.",
                        [this]() -> double { return ClockOffsetSeconds(); });
   metrics_.AddCallback(
-      "steno_clock_offset_max_seconds", "--max-offset: what two clocks may differ by.",
+      "steno_clock_offset_max_seconds", "--max-offset: the largest allowed clock offset.",
       [this]() -> double { return static_cast<double>(options_.max_offset_ms) / 1e3; });
   metrics_.AddCallback("steno_engine_memtable_bytes", "Memory of the engine's memtables.",
                        engine(&EngineStats::memtable_bytes));
@@ -96,7 +95,7 @@ void Server::Impl::AddMetrics() {
   metrics_.AddCallback("steno_engine_pending_compaction_bytes", "Compaction debt of the engine.",
                        engine(&EngineStats::pending_compaction_bytes));
   metrics_.AddCounterCallback("steno_engine_skipped_keys_total",
-                              "Removed or replaced keys of the engine that scans went past.",
+                              "Deleted or overwritten engine keys that scans have skipped.",
                               engine(&EngineStats::skipped_keys));
   metrics_.AddCounterCallback("steno_engine_iterators_total",
                               "Iterators of the engine: one for nearly every read that is not "
@@ -133,14 +132,13 @@ void Server::Impl::AddSessionMetrics() {
     return [this, field]() -> double { return static_cast<double>(sessions_.Totals().*field); };
   };
   using sql::SessionTotals;
-  metrics_.AddCounterCallback("steno_txn_commits_total", "Transactions of SQL that committed.",
+  metrics_.AddCounterCallback("steno_txn_commits_total", "SQL transactions that committed.",
                               total(&SessionTotals::commits));
-  metrics_.AddCounterCallback("steno_txn_rollbacks_total", "Those that did not.",
+  metrics_.AddCounterCallback("steno_txn_rollbacks_total", "SQL transactions that rolled back.",
                               total(&SessionTotals::rollbacks));
-  metrics_.AddCounterCallback(
-      "steno_txn_restarts_total",
-      "Statements and transactions that were begun anew, as others were in their way.",
-      total(&SessionTotals::restarts));
+  metrics_.AddCounterCallback("steno_txn_restarts_total",
+                              "Automatic retries of statements and transactions after a conflict.",
+                              total(&SessionTotals::restarts));
   metrics_.AddCallback(
       "steno_backup_last_success_timestamp_seconds",
       "When a backup of the cluster was last completed; 0: never.", [this]() -> double {
@@ -179,13 +177,13 @@ void Server::Impl::AddGcMetrics() {
   };
   using store::GcStats;
   metrics_.AddCallback("steno_gc_garbage_versions",
-                       "Row versions that may have to be collected, now or later; at most.",
+                       "Upper bound of the row versions that await garbage collection.",
                        gc(&GcStats::garbage_versions));
   metrics_.AddCounterCallback("steno_gc_collected_versions_total",
                               "Row versions that this node has collected.",
                               gc(&GcStats::collected_versions));
-  metrics_.AddCounterCallback("steno_gc_collected_bytes_total", "Bytes of these.",
-                              gc(&GcStats::collected_bytes));
+  metrics_.AddCounterCallback("steno_gc_collected_bytes_total",
+                              "Bytes that this node has collected.", gc(&GcStats::collected_bytes));
 }
 
 void Server::Impl::AddJobMetrics() {
@@ -231,9 +229,10 @@ void Server::Impl::AddClusterMetrics() {
                        ranges(&RangeCounts::replicas));
   metrics_.AddCallback("steno_ranges_led", "Ranges that the node leads.",
                        ranges(&RangeCounts::led));
-  metrics_.AddCallback("steno_range_replicas_missing",
-                       "Replicas that are lost, silent or behind, of ranges that the node leads.",
-                       ranges(&RangeCounts::voters_missing));
+  metrics_.AddCallback(
+      "steno_range_replicas_missing",
+      "Replicas that are lost, unreachable or behind, of ranges that the node leads.",
+      ranges(&RangeCounts::voters_missing));
   metrics_.AddCallback(
       "steno_ranges_unavailable",
       "Ranges without a quorum that have a replica here; on the planner's node, all.",
@@ -290,7 +289,7 @@ void Server::Impl::AddProcessMetrics() {
       [bytes = MemoryOfMachine()]() -> double { return static_cast<double>(bytes); });
   metrics_.AddCallback("steno_open_files", "Files and connections that are open.",
                        []() -> double { return static_cast<double>(OpenFiles()); });
-  metrics_.AddCallback("steno_open_files_max", "How many may be.",
+  metrics_.AddCallback("steno_open_files_max", "The limit on open files and connections.",
                        []() -> double { return static_cast<double>(RaiseFileLimit()); });
   metrics_.AddCallback(
       "steno_certificate_expiry_timestamp_seconds",

@@ -69,18 +69,16 @@ class Server::Impl : public ConnectionHost {
         connections_gauge_(registry->AddGauge("steno_sql_connections", "Open SQL sessions.")),
         error_classes_(AddErrorClasses(registry)),
         connections_max_(
-            registry->AddGauge("steno_sql_connections_max", "SQL sessions that there may be.")),
+            registry->AddGauge("steno_sql_connections_max", "The limit on SQL sessions.")),
         accepted_(registry->AddCounter("steno_sql_connections_accepted_total",
                                        "Connections accepted, sessions or not.")),
         refused_(registry->AddCounter("steno_sql_connections_refused_total",
                                       "Connections refused because there were too many.")),
-        login_failures_(registry->AddCounter("steno_auth_failures_total",
-                                             "Clients that were not who they said, or could not "
-                                             "prove it.")),
+        login_failures_(registry->AddCounter("steno_auth_failures_total", "Failed logins.")),
         counters_{
             registry->AddCounter("steno_sql_received_bytes_total", "Bytes from SQL clients."),
             registry->AddCounter("steno_sql_sent_bytes_total", "Bytes to SQL clients."),
-            registry->AddCounter("steno_sql_statements_total", "SQL statements that ended well."),
+            registry->AddCounter("steno_sql_statements_total", "SQL statements that succeeded."),
             registry->AddCounter("steno_sql_errors_total", "SQL statements that failed."),
             &error_classes_,
             registry->AddHistogram("steno_sql_latency_seconds",

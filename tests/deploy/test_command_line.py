@@ -86,7 +86,7 @@ class Completion(unittest.TestCase):
         self.assertNotIn("status", self.bash("steno "))
         self.assertEqual(self.bash("steno start --max"), ["--max-offset"])
         self.assertEqual(self.bash("steno completion f"), ["fish"])
-        self.assertEqual(self.bash("steno help --format=m"), ["man"])
+        self.assertEqual(self.bash("steno help --format=m"), ["man", "markdown"])
         self.assertEqual(self.bash("steno start --http "), [])
 
     def test_bash_completes_directories(self) -> None:

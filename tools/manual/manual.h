@@ -52,6 +52,8 @@ struct PageFrame {
 };
 // In troff with the macros of man(7).
 std::string ManPage(const Command& program, const PageFrame& frame);
+// Returns a third-level section, with a table of flags, for each command that can be run.
+std::string Markdown(const Command& program);
 
 // A file of NAME=VALUE for each flag that the environment can set, each one a comment that shows
 // the default.

@@ -1,5 +1,5 @@
 // Runs testdata/*.td, in input mode, each block over a program made up here:
-//   commands | settings | page | bash | zsh | fish
+//   commands | settings | page | markdown | bash | zsh | fish
 #include "manual/manual.h"
 
 #include <gtest/gtest.h>
@@ -67,6 +67,7 @@ std::string Print(const datadriven::Command& command) {
   const Command program = Describe(*MakeProgram(&values));
   if (command.name == "commands") return List(program);
   if (command.name == "settings") return Settings(program.commands[0]);
+  if (command.name == "markdown") return Markdown(program);
   if (command.name == "bash") return BashCompletion(program);
   if (command.name == "zsh") return ZshCompletion(program);
   if (command.name == "fish") return FishCompletion(program);

@@ -26,7 +26,8 @@ const std::vector<std::pair<std::string, std::string>>& Sections() {
        "1\tThe command failed, or a SQL script could not be read.\n"
        "2\tInvalid command line, or no connection to the server.\n"
        "3\tA statement in a script failed.\n"
-       "4\tA node exited because its disk failed or hung."},
+       "4\tA node exited because its disk failed or hung.\n"
+       "5\tA node exited because it was decommissioned."},
       {"files",
        "/etc/steno/steno.env\tConfiguration of the node that steno.service runs.\n"
        "/var/lib/steno\tData directory of that node."},
@@ -61,6 +62,8 @@ int Help(CLI::App* app, const HelpFlags& flags) {
   std::string text;
   if (flags.format == "settings") {
     text = manual::Settings(manual::Describe(*command));
+  } else if (flags.format == "markdown") {
+    text = manual::Markdown(manual::Describe(*app));
   } else if (flags.format == "man") {
     text =
         manual::ManPage(manual::Describe(*app), {.version = std::string("steno ") + kVersionNumber,
@@ -95,8 +98,9 @@ void AddHelpCommand(CLI::App& app, int* exit_code) {
   command
       ->add_option(
           "--format", flags->format,
-          "Output format: plain text, the man page of all commands, or an example environment file")
-      ->check(CLI::IsMember(std::vector<std::string>{"text", "man", "settings"}))
+          "Output format: plain text, all commands as a man page or in Markdown, or an example "
+          "environment file")
+      ->check(CLI::IsMember(std::vector<std::string>{"text", "man", "markdown", "settings"}))
       ->capture_default_str();
   command->callback([&app, flags, exit_code] { *exit_code = Help(&app, *flags); });
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -26,6 +27,20 @@ constexpr int64_t kStatusTimeoutMs = 1000;
 
 std::string Address(uint16_t port) {
   return fmt::format("127.0.0.1:{}", port);
+}
+
+// Returns the words that /proc/self/exe needs before a command. The relocatable archive starts
+// the program through its own dynamic loader. /proc/self/exe is then that loader, and its arguments
+// precede the program's name.
+std::vector<std::string> ProgramWords() {
+  std::ifstream file("/proc/self/cmdline", std::ios::binary);
+  std::vector<std::string> words;
+  for (std::string word; std::getline(file, word, '\0');) {
+    words.push_back(word);
+    if (word == program_invocation_name) break;
+  }
+  if (words.size() <= 1) return {"steno"};
+  return words;
 }
 
 absl::StatusOr<rpc::StatusReport> StatusOf(const DemoNode& node) {
@@ -119,7 +134,6 @@ absl::Status LocalCluster::Spawn(int number) {
   }
   const int64_t memory_mb = sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) >> 20;
   std::vector<std::string> words = {
-      "steno",
       join.empty() ? "start-single-node" : "start",
       "--insecure",
       "--cache=32",
@@ -130,6 +144,8 @@ absl::Status LocalCluster::Spawn(int number) {
       "--advertise=" + Address(node.proxy_port),
       "--sql=" + Address(node.sql_port),
       "--http=" + Address(node.http_port)};
+  const std::vector<std::string> program = ProgramWords();
+  words.insert(words.begin(), program.begin(), program.end());
   if (!join.empty()) words.push_back(fmt::format("--join={}", fmt::join(join, ",")));
   // Settings of the environment are meant for real nodes.
   std::vector<char*> environment;

@@ -6,7 +6,7 @@ nodes: 3
 # Built from the Dockerfile, and pushed to where the cluster finds it.
 image: steno:0.4.0
 
-# Secrets with the files that `steno cert` makes (docs/operations.md).
+# Secrets with the files that `steno cert` makes (docs/kubernetes.md).
 tls:
   # ca.crt, node.crt and node.key: all nodes show the same certificate, to clients and each other.
   nodeSecret: ""

@@ -6,7 +6,7 @@
 # Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
 # change all data. Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: fdb4699f6be7149e
+# Digest: 2373f3951a93cd3d
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1

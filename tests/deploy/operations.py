@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Follows docs/operations.md on three machines of its own, from the package to an upgrade.
+"""Follows the manual on three machines of its own, from the package to an upgrade.
 
     tests/deploy/operations.py
 
 A machine is a Debian 12 under its own systemd, in its own network. What is typed there are the lines
-of the page. Needs root, and build/steno_*.deb (tools/package).
+of SECTIONS. Needs root, and build/steno_*.deb (tools/package).
 """
 
 import contextlib
@@ -21,17 +21,18 @@ sys.path.insert(0, str(ROOT / "tests/cluster"))
 
 import hosts  # noqa: E402
 
-SECTION = "Three machines, from the package"
+SECTIONS = (("security.md", "Creating certificates"), ("installation.md", "Three machines, from the package"),
+            ("upgrading.md", "Rolling upgrade"))
 NAMES = "abc"
 BOOT_S_MAX = 60
 COMMAND_S_MAX = 180
 
 
 def lines_to_type() -> list[str]:
-    """The blocks of the page's section, in order."""
-    page = (ROOT / "docs/operations.md").read_text()
-    section = page.partition(f"## {SECTION}\n")[2].partition("\n## ")[0]
-    return re.findall(r"^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL)
+    """The shell blocks of the sections, in order."""
+    text = "".join((ROOT / "docs" / page).read_text().partition(f"## {title}\n")[2].partition("\n## ")[0]
+                   for page, title in SECTIONS)
+    return re.findall(r"^```sh\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
 
 
 def prepare(directory: pathlib.Path) -> pathlib.Path:

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Follows docs/operations.md on Kubernetes: from `helm install` to an upgrade, and to the loss of all pods.
+"""Follows docs/kubernetes.md: from `helm install` to an upgrade, and to the loss of all pods.
 
     STENO=build/release/steno tests/deploy/pods.py
 
@@ -29,7 +29,7 @@ import kubelet
 import manifests
 
 STENO = pathlib.Path(os.environ.get("STENO", manifests.ROOT / "build/release/steno")).resolve()
-PAGE = (manifests.ROOT / "docs/operations.md").read_text()
+PAGE = "".join((manifests.ROOT / "docs" / name).read_text() for name in ("installation.md", "kubernetes.md"))
 # Says that the process has a network and mounts of its own.
 INSIDE = "--inside"
 MACHINES = 6
@@ -110,7 +110,7 @@ class Operator:
     def type(self, line: str, **words: str) -> str:
         """A line of the page, with `words` for what it leaves open."""
         if line not in PAGE:
-            raise RuntimeError(f"docs/operations.md does not have: {line}")
+            raise RuntimeError(f"the manual does not have: {line}")
         for word, meaning in words.items():
             line = line.replace(word, meaning)
         return self.plane.type(line)

@@ -19,6 +19,8 @@ from cluster import Cluster  # noqa: E402
 from prerequisites import requires  # noqa: E402
 
 MONITORING = ROOT / "deploy/chart/monitoring"
+OPERATOR_PAGES = ("backup", "installation", "kubernetes", "monitoring", "operations", "scaling", "security",
+                  "troubleshooting", "upgrading")
 
 
 def names(expressions: list[str]) -> set[str]:
@@ -52,8 +54,8 @@ class Monitoring(unittest.TestCase):
         self.assertEqual(0, result.returncode, result.stdout + result.stderr)
 
     def test_manual(self) -> None:
-        """docs/operations.md tells of none that is not there."""
-        named = names([(ROOT / "docs/operations.md").read_text()])
+        """The pages for operators name only metrics that exist."""
+        named = names([(ROOT / f"docs/{page}.md").read_text() for page in OPERATOR_PAGES])
         self.assertGreater(len(named), 5)
         self.assertEqual(named - self.exported, set())
 

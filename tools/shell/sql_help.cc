@@ -80,7 +80,7 @@ constexpr Entry kStatements[] = {
 };
 
 constexpr std::string_view kDocument =
-    "SQL is PostgreSQL 15's. docs/sql.md says what is missing, with examples of what is there.\n";
+    "SQL is PostgreSQL 15's. docs/sql.md lists what is supported and what differs.\n";
 
 std::string TopicOf(std::string_view text) {
   std::string out;

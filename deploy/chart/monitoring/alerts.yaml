@@ -1,5 +1,5 @@
 # Alert rules for Prometheus: as they are in rule_files, or through the chart (monitoring=true).
-# Every metric is one of a node's /metrics; docs/operations.md says what to do about what is wrong.
+# Every metric is one of a node's /metrics; docs/troubleshooting.md says what to do about what is wrong.
 # The labels namespace and job identify a cluster: give each cluster its own scrape job.
 groups:
   - name: steno

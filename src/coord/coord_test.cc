@@ -153,6 +153,42 @@ TEST_F(CoordTest, LeasesEndAfterTheirTimeAndNotBefore) {
   EXPECT_EQ(cluster_.data[LeaseClockKey()].size(), versions);
 }
 
+// Grants and renewals come at all moments between two steps of the clock, and while it stands still.
+TEST_F(CoordTest, LeasesEndWithinASecond) {
+  all_.Start();
+  other_.Start();
+  Rng rng(1);
+  for (int round = 0; round < 60; ++round) {
+    SCOPED_TRACE(round);
+    if (round == 30) Wait(all_.leases.Grant(0, 3'600'000));
+    time_.Run(rng.Between(1, 3000));
+    const int64_t ttl_ms = rng.Between(1000, 6000);
+    const int64_t lease = Wait((round % 2 == 0 ? all_ : other_).leases.Grant(0, ttl_ms))->id;
+    if (round % 3 != 0) {
+      time_.Run(rng.Between(1, ttl_ms));
+      ASSERT_TRUE(Wait(other_.leases.Renew(lease))->has_value());
+    }
+    time_.Run(ttl_ms - 1);
+    EXPECT_TRUE(Wait(all_.leases.Show(lease, false))->has_value());
+    time_.Run(900);
+    EXPECT_FALSE(Wait(all_.leases.Show(lease, false))->has_value());
+  }
+}
+
+TEST(LeaseSlack, GrowsWithSlowStepsSinceTheRenewal) {
+  LeaseSlack slack;
+  slack.Restart(1000);
+  slack.NoteStep(1000, 520'000);
+  slack.NoteStep(2000, 900'000);
+  slack.NoteStep(3000, 800'000);
+  EXPECT_EQ(slack.For(999), LeaseSlack::kMostUs);
+  EXPECT_EQ(slack.For(1000), 1'000'000);
+  EXPECT_EQ(slack.For(3000), 800'000);
+  EXPECT_EQ(slack.For(4000), LeaseSlack::kLeastUs);
+  for (int64_t from_us = 4000; from_us < 5000; ++from_us) slack.NoteStep(from_us, 700'001);
+  EXPECT_EQ(slack.For(3000), LeaseSlack::kMostUs);
+}
+
 TEST_F(CoordTest, LeasesOutliveAnOutage) {
   all_.Start();
   const int64_t lease = Wait(all_.leases.Grant(0, 5000))->id;

@@ -7,13 +7,6 @@ namespace {
 
 constexpr int64_t kSweepEveryNs = int64_t{10} * 60 * 1'000'000'000;
 
-Task<void> KeepLeases(Leases* leases) {
-  for (;;) {
-    const int64_t pause_ns = co_await leases->Tick();
-    co_await Sleep(pause_ns);
-  }
-}
-
 Task<void> SweepKeys(Keys* keys) {
   for (;;) {
     co_await Sleep(kSweepEveryNs);
@@ -35,7 +28,7 @@ void Coordination::Answer(std::string_view message, std::function<void(std::stri
 }
 
 void Coordination::Start() {
-  scope.Spawn(executor, KeepLeases(&leases));
+  scope.Spawn(executor, leases.Keep());
   scope.Spawn(executor, SweepKeys(&keys));
 }
 

@@ -11,14 +11,17 @@
 namespace steno::coord {
 namespace {
 
-constexpr int64_t kTickNs = 1'000'000'000;
+constexpr int64_t kTickNs = 500'000'000;
+// A step comes sooner to end a lease on time, but not sooner than this.
+constexpr int64_t kTickMinNs = 100'000'000;
 constexpr int64_t kIdleTickNs = 3'000'000'000;
 // What one step may add to the clock.
 constexpr int64_t kTickMaxNs = 1'500'000'000;
 // How long a keeper may be silent before another takes over.
 constexpr int64_t kSilenceNs = 4'000'000'000;
 // The clock may lag by a step as a lease is renewed, and by the commit of the one before.
-constexpr int64_t kSlackUs = 2 * kTickMaxNs / 1000;
+constexpr int64_t kSlackUs = LeaseSlack::kMostUs;
+static_assert(kSlackUs == 2 * kTickMaxNs / 1000);
 constexpr size_t kRenewalsMax = 1024;
 // Rounds of renewals take so long each, in the long run; some may come in a row.
 constexpr int64_t kRoundNs = 200'000'000;
@@ -29,7 +32,7 @@ constexpr int64_t kRenewalsAheadNs = 5 * kRenewalNs;
 constexpr int64_t kLongTtlMs = 15'000;
 constexpr size_t kTtlsMax = 1 << 17;
 // More leases are looked through less often.
-constexpr int64_t kFewLeases = 1000;
+constexpr int64_t kFewLeases = 10'000;
 constexpr int64_t kLookEveryUs = 3'000'000;
 
 kv::Error CorruptLease() {
@@ -66,6 +69,7 @@ Leases::Leases(kv::Db* db, Keys* keys, const Clock* clock, uint64_t self, Execut
       keys_(keys),
       clock_(clock),
       self_(self),
+      executor_(executor),
       renewals_(executor, scope, kRenewalsMax,
                 [this](Renewals* renewals) { return RenewAll(renewals); }),
       rng_(self) {}
@@ -80,11 +84,16 @@ Task<kv::KvResult<bool>> Leases::TryGrant(LeaseRecord* lease) {
   }
   lease->deadline_us = DeadlineAt(clock.time_us, lease->ttl_ms);
   PutLease(*lease, txn.get());
-  if (clock.keeper == 0) {
+  const bool starts_clock = clock.keeper == 0;
+  if (starts_clock) {
     clock.keeper = self_;
     PutClock(clock, txn.get());
   }
   CO_RETURN_IF_ERROR(co_await txn->Commit());
+  if (starts_clock) {
+    absl::MutexLock lock(&mu_);
+    wake_.Set(true);
+  }
   NoteTtl(*lease);
   co_return true;
 }
@@ -271,6 +280,7 @@ Task<kv::KvResult<std::optional<LeaseClock>>> Leases::MoveClock(Renewals* renewa
     clock.keeper = self_;
   }
   const bool counts = moved_ns_ != 0;
+  const int64_t from_us = clock.time_us;
   if (counts) clock.time_us += std::clamp<int64_t>(now_ns - moved_ns_, 0, kTickMaxNs) / 1000;
   PutClock(clock, txn.get());
   std::vector<Renewed> answers;
@@ -280,17 +290,22 @@ Task<kv::KvResult<std::optional<LeaseClock>>> Leases::MoveClock(Renewals* renewa
   CO_RETURN_IF_ERROR(co_await txn->Commit());
   for (size_t i = 0; i < answers.size(); ++i) (*renewals)[i].done(std::move(answers[i]));
   renewals->clear();
-  if (!counts) next_due_us_ = 0;
+  if (counts) {
+    const int64_t commit_us = std::min(clock_->MonotonicNs() - now_ns, kTickMaxNs) / 1000;
+    slack_.NoteStep(from_us, clock.time_us - from_us + commit_us);
+  } else {
+    slack_.Restart(clock.time_us);
+    next_look_us_ = 0;
+  }
   moved_ns_ = now_ns;
   seen_since_ns_ = 0;
   co_return std::optional(clock);
 }
 
 Task<KeysResult<bool>> Leases::EndDue(int64_t time_us) {
-  if (time_us < next_due_us_) co_return true;
+  if (time_us < std::min(next_look_us_, next_end_us_)) co_return true;
   const std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "leases", .read_only = true});
-  // What comes from now on lives for longer.
-  int64_t next_us = time_us + kTtlMsMin * 1000;
+  int64_t next_end_us = kNever;
   int64_t left = 0;
   std::vector<int64_t> due;
   kv::Span span = AllLeaseRows();
@@ -301,20 +316,26 @@ Task<KeysResult<bool>> Leases::EndDue(int64_t time_us) {
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
       const auto lease = DecodeLease(page->rows.key(i), page->rows.value(i));
       if (!lease.has_value()) continue;
-      if (lease->deadline_us <= time_us) {
+      const int64_t expires_us = lease->deadline_us - kSlackUs;
+      const int64_t end_us = expires_us + slack_.For(expires_us - lease->ttl_ms * 1000);
+      if (end_us <= time_us) {
         due.push_back(lease->id);
       } else {
         ++left;
-        next_us = std::min(next_us, lease->deadline_us);
+        next_end_us = std::min(next_end_us, end_us);
       }
     }
     if (!page->resume.has_value()) break;
     span.start = *page->resume;
   }
   co_await txn->Rollback();
-  CO_RETURN_IF_ERROR(co_await keys_->EndLeases(std::move(due), time_us));
-  if (left > kFewLeases) next_us = time_us + kLookEveryUs;
-  next_due_us_ = next_us;
+  // A lease that is renewed after this scan gets a later deadline than that.
+  const int64_t due_us = time_us + kSlackUs - LeaseSlack::kLeastUs;
+  CO_RETURN_IF_ERROR(co_await keys_->EndLeases(std::move(due), due_us));
+  const bool many = left > kFewLeases;
+  // A lease that is granted from now on outlives the next look.
+  next_look_us_ = time_us + (many ? kLookEveryUs : kTtlMsMin * 1000);
+  next_end_us_ = many ? kNever : next_end_us;
   co_return left > 0;
 }
 
@@ -349,14 +370,30 @@ Task<int64_t> Leases::Tick() {
   const auto clock = co_await MoveClock(&waiting);
   for (Renewal& renewal : waiting) renewals_.Add(std::move(renewal));
   if (!clock.has_value()) {
-    // Whether it has moved is not known: the time since then is not counted.
-    moved_ns_ = 0;
+    // Unless the step surely failed, the time since the last one is not counted.
+    if (!kv::IsConflict(clock.error().kind)) moved_ns_ = 0;
     co_return kTickNs;
   }
-  if (!clock->has_value()) co_return renews ? kTickNs : kIdleTickNs;
+  if (!clock->has_value()) co_return renews ? kRenewalNs : kIdleTickNs;
   const KeysResult<bool> left = co_await EndDue((*clock)->time_us);
   if (left.has_value() && !*left) (void)co_await Rest();
-  co_return kTickNs;
+  if (!left.has_value() || moved_ns_ == 0) co_return kTickNs;
+  const int64_t step_us = std::min(next_end_us_ - (*clock)->time_us, kTickNs / 1000);
+  co_return std::max(moved_ns_ + step_us * 1000 - clock_->MonotonicNs(), kTickMinNs);
+}
+
+Task<void> Leases::Keep() {
+  for (;;) {
+    const Promise<bool> wake;
+    {
+      absl::MutexLock lock(&mu_);
+      wake_ = wake;
+    }
+    const int64_t pause_ns = co_await Tick();
+    const TimerId timer = executor_->PostAfter(pause_ns, [wake] { wake.Set(true); });
+    co_await wake.GetFuture();
+    executor_->CancelTimer(timer);
+  }
 }
 
 }  // namespace steno::coord

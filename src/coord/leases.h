@@ -5,8 +5,8 @@
 // record that each step compares and sets. So nothing ends while nobody could renew it: after an
 // outage all leases go on from where they were, and a keeper that was stopped has not moved the
 // clock, nor can it, once another has taken over. A lease never ends before its time to live has
-// passed since the last answered renewal; and at most kSlackUs and a tick after it, while the
-// cluster serves and the clock goes: that begins up to kIdleTickNs after the first lease.
+// passed since the last answered renewal. On a healthy cluster it ends less than a second after that
+// (lease_slack.h).
 //
 // Without leases nobody keeps the clock, and nothing is written. A node's renewals are written
 // together, a few times a second; where there are many, those of long leases wait for the next step
@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -29,6 +30,7 @@
 #include "base/rng.h"
 #include "coord/combiner.h"
 #include "coord/keys.h"
+#include "coord/lease_slack.h"
 #include "runtime/clock.h"
 
 namespace steno::coord {
@@ -64,11 +66,12 @@ class Leases {
   Task<KeysResult<std::optional<Shown>>> Show(int64_t lease, bool with_keys);
   Task<KeysResult<std::vector<int64_t>>> List();
 
-  // One look at the clock: moves it on, and ends what is due, if that is this process' task. Gives
-  // the nanoseconds until the next one.
-  Task<int64_t> Tick();
+  // Watches the clock, and keeps it while that is this process' task. Never returns.
+  Task<void> Keep();
 
  private:
+  static constexpr int64_t kNever = std::numeric_limits<int64_t>::max();
+
   struct Renewal {
     int64_t lease = 0;
     std::optional<int64_t> ttl_ms;
@@ -76,6 +79,9 @@ class Leases {
   };
   using Renewals = std::vector<Renewal>;
 
+  // One look at the clock: moves it on, and ends what is due, if that is this process' task. Gives
+  // the nanoseconds until the next one.
+  Task<int64_t> Tick();
   // Whether a renewal of the lease can wait for the next step of the clock, and has to, as there
   // are many.
   bool MayWait(int64_t lease) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -99,17 +105,21 @@ class Leases {
   Keys* const keys_;
   const Clock* const clock_;
   const uint64_t self_;
+  Executor* const executor_;
   int64_t rounds_until_ns_ = 0;  // RenewAll's: when all rounds have had their time
   Combiner<Renewal> renewals_;
   // Only Tick uses these.
-  uint64_t seen_beats_ = 0;    // of another keeper
-  int64_t seen_since_ns_ = 0;  // when it was first seen so
-  int64_t moved_ns_ = 0;       // up to when this process has counted; 0: it has not
-  int64_t next_due_us_ = 0;    // nothing ends before
+  uint64_t seen_beats_ = 0;       // of another keeper
+  int64_t seen_since_ns_ = 0;     // when it was first seen so
+  int64_t moved_ns_ = 0;          // up to when this process has counted; 0: it has not
+  int64_t next_look_us_ = 0;      // when to scan for leases that are new
+  int64_t next_end_us_ = kNever;  // when the first known lease ends
+  LeaseSlack slack_;
 
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
-  Renewals waiting_ ABSL_GUARDED_BY(mu_);  // for the next step
+  Promise<bool> wake_ ABSL_GUARDED_BY(mu_);  // ends the pause after the current Tick
+  Renewals waiting_ ABSL_GUARDED_BY(mu_);    // for the next step
   // When all renewals have had their time, and what is known of the leases' times to live.
   int64_t busy_until_ns_ ABSL_GUARDED_BY(mu_) = 0;
   absl::flat_hash_map<int64_t, int64_t> ttls_ms_ ABSL_GUARDED_BY(mu_);

@@ -166,8 +166,8 @@ TEST_F(ManyTest, LeasesAreRenewedTogether) {
   renew_for(15);
   Count();
   renew_for(kSeconds);
-  // One a second and a node, which the clock's step goes with.
-  EXPECT_LE(commits_, 2 * kSeconds + 4u);
+  // Two steps of the clock a second, and one round of the other node.
+  EXPECT_LE(commits_, 3 * kSeconds + 4u);
   EXPECT_LE(written_, kLeases + kLeases / 5);
   time_.Run(3000);
   EXPECT_EQ(renewed, renewed_next_);
@@ -180,7 +180,7 @@ TEST_F(ManyTest, LeasesAreRenewedTogether) {
   Count();
   time_.Run(45'000);
   EXPECT_EQ(Read(""), "");
-  EXPECT_LE(commits_, 90u);
+  EXPECT_LE(commits_, 200u);
 }
 
 TEST_F(ManyTest, ALeaseMayBeRenewedTwiceAtOnce) {

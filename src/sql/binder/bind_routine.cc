@@ -405,7 +405,8 @@ SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e) {
 
 SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
-  const bool built_in = !FindFunctions(name).empty() || !FindAggregates(name).empty() ||
+  const bool built_in = !std::ranges::all_of(FindFunctions(name), &FunctionDef::is_recent) ||
+                        !std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) ||
                         IsWindowFunction(name) || TypeByName(name).has_value() ||
                         name == "grouping";
   if (context_.view == nullptr || (built_in && e.name.size() == 1)) return false;

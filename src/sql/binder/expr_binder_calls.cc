@@ -16,6 +16,7 @@
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {
@@ -169,6 +170,13 @@ bool AreUntypedPositions(const ExprList& args) {
   const Datum& length = args[2]->value;
   return length.is_null() ||
          length.as_string().find_first_of("0123456789") != std::string_view::npos;
+}
+
+// Whether the call can mean no built-in function that release 0.3 had.
+bool MeansRecent(const std::string& name, const ExprList& args) {
+  if (std::ranges::none_of(FindFunctions(name), &FunctionDef::is_recent)) return false;
+  const SqlResult<ResolvedCall> call = ResolveFunction(name, TypesOf(args));
+  return !call.has_value() || call->function->is_recent;
 }
 
 }  // namespace
@@ -503,6 +511,12 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
   const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
   if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
+    if (IsRecentType(*type) && e.name.size() == 1 && !context_.from_catalog &&
+        context_.views == 0) {
+      SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
+      if (routine.has_value() ? *routine != nullptr : IsNeedsLoading(routine.error()))
+        return routine;
+    }
     ASSIGN_OR_RETURN(ExprPtr cast,
                      ExplicitCast(context_, std::move(args[0]), Type{*type}, e.position));
     const bool call = context_.stored && cast->kind == ExprKind::kCast && !cast->implicit &&
@@ -520,6 +534,7 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
   const bool stored = context_.from_catalog || context_.views > 0;
   // Stored definitions name user-defined functions by their ids.
   bool prefers_routine = !builtin || (builtins[0]->of_extension && !stored);
+  if (!prefers_routine && !stored && e.name.size() == 1) prefers_routine = MeansRecent(name, args);
   if (!prefers_routine && !stored) {
     ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
   }

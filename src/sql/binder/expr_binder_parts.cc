@@ -12,6 +12,7 @@
 #include "sql/expr/assign_parts.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -468,6 +469,11 @@ SqlResult<ExprPtr> ExprBinder::BindSubscripts(const ExprPtr& value, std::span<co
     ASSIGN_OR_RETURN(ExprPtr index, BindSubscript(*steps[0].index, position));
     return MakeFunction(FindFunctions("steno_name_letter")[0], Type{TypeId::kChar},
                         {value, std::move(index)}, position);
+  }
+  const TypeId part = geo::PartTypeOf(value->type.id);
+  if (part != TypeId::kInvalid && steps.size() == 1 && !HasSlice(steps)) {
+    ASSIGN_OR_RETURN(ExprPtr index, BindSubscript(*steps[0].index, position));
+    return Node(ExprKind::kSubscript, Type{part}, {value, std::move(index)}, position);
   }
   const TypeId element = ElementOf(value->type.id);
   if (element == TypeId::kInvalid) return CannotSubscript(value->type, position);

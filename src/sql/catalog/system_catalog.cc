@@ -9,6 +9,7 @@
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
+#include "sql/catalog/object_identity.h"
 #include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/routine_text.h"
@@ -406,6 +407,11 @@ class SnapshotCatalog final : public SystemCatalog {
     if (sequence == index_->serial_sequences.end()) return std::optional<std::string>();
     return std::optional(QuoteIdentifier(SchemaName(snapshot_, sequence->second->schema_id)) + "." +
                          QuoteIdentifier(sequence->second->name));
+  }
+
+  SqlResult<ObjectIdentity> Identify(uint32_t catalog, uint32_t oid,
+                                     uint32_t column) const override {
+    return IdentifyObjectAt({catalog, oid, column}, snapshot_, *index_, *this);
   }
 
   const RelationFacts* relation_facts() const override {

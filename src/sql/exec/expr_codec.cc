@@ -33,7 +33,7 @@ const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
 
 bool IsPortableFunction(const FunctionDef& f) {
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
-         !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
+         !f.is_recent && !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&
          FindBySignature(f.name, f.is_operator, f.params) == &f;
 }

@@ -29,6 +29,15 @@ class SessionTape final : public FunctionHost {
   uint64_t Random64() override {
     return Answer(Kind::kRandom, [&] { return session_.Random64(); });
   }
+  uint64_t SeededRandom64() override {
+    return Answer(Kind::kRandom, [&] { return session_.SeededRandom64(); });
+  }
+  void SetSeed(uint64_t seed) override {
+    Answer(Kind::kSeed, [&] {
+      session_.SetSeed(seed);
+      return seed;
+    });
+  }
   uint64_t HybridTime() override {
     return Answer(Kind::kHybridTime, [&] { return session_.HybridTime(); });
   }
@@ -84,7 +93,16 @@ class SessionTape final : public FunctionHost {
   SqlStatus CheckCancel() override { return session_.CheckCancel(); }
 
  private:
-  enum class Kind : uint8_t { kClock, kRandom, kHybridTime, kRowId, kSignal, kReset, kWarning };
+  enum class Kind : uint8_t {
+    kClock,
+    kRandom,
+    kSeed,
+    kHybridTime,
+    kRowId,
+    kSignal,
+    kReset,
+    kWarning
+  };
   struct Answered {
     Kind kind;
     uint64_t value;

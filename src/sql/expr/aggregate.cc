@@ -36,6 +36,9 @@ class Aggregates {
     AddJsonAggregates(&list_);
     AddOrderedSetAggregates(&list_);
     AddRangeAggregates(&list_);
+    const size_t first_recent = list_.size();
+    AddMoreAggregates(&list_);
+    for (size_t i = first_recent; i < list_.size(); ++i) list_[i].is_recent = true;
     uint32_t oid = kFirstAggregateOid;
     for (AggregateDef& def : list_) {
       def.oid = oid++;

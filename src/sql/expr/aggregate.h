@@ -56,6 +56,7 @@ struct AggregateDef {
   // WITHIN GROUP for a row that is not there: as many arguments of any type as keys to order by.
   bool hypothetical = false;
   uint32_t oid = 0;
+  bool is_recent = false;  // as FunctionDef::is_recent
 };
 
 // All definitions with that name; empty where it is no aggregate.

@@ -18,5 +18,6 @@ void AddStatisticAggregates(AggregateList* out);   // stddev, variance, corr, re
 void AddJsonAggregates(AggregateList* out);        // json_agg, json_object_agg, ...
 void AddOrderedSetAggregates(AggregateList* out);  // those with WITHIN GROUP
 void AddRangeAggregates(AggregateList* out);       // range_agg, range_intersect_agg
+void AddMoreAggregates(AggregateList* out);        // any_value, and the basic ones for more types
 
 }  // namespace steno::sql

@@ -6,9 +6,13 @@
 
 #include "sql/expr/aggregate_lists.h"
 #include "sql/expr/float_moments.h"
+#include "sql/expr/function.h"
+#include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
 #include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/lsn.h"
+#include "sql/types/money.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
@@ -47,10 +51,10 @@ class CountAggregate final : public AccumulatorOf<CountAggregate> {
   int64_t count_ = 0;
 };
 
-// Sums of integers are exact in 128 bits; what comes out is int8 or numeric.
+// Sums of integers are exact in 128 bits; what comes out is int8, money or numeric.
 class IntSum final : public AccumulatorOf<IntSum> {
  public:
-  IntSum(bool average, bool as_numeric) : average_(average), as_numeric_(as_numeric) {}
+  IntSum(bool average, TypeId result) : average_(average), result_(result) {}
   SqlStatus Add(std::span<const Datum> args, EvalContext&) override {
     if (args[0].is_null()) return {};
     sum_ += args[0].as_int();
@@ -64,8 +68,8 @@ class IntSum final : public AccumulatorOf<IntSum> {
       ASSIGN_OR_RETURN(const Numeric quotient, Numeric::Divide(sum, Numeric(count_)));
       return Datum::FromNumeric(quotient);
     }
-    if (!as_numeric_) {
-      if (sum_ != static_cast<int64_t>(sum_)) return errors::OutOfRange(kInt8);
+    if (result_ != kNumeric) {
+      if (sum_ != static_cast<int64_t>(sum_)) return errors::OutOfRange(result_);
       return Datum::Int(static_cast<int64_t>(sum_));
     }
     ASSIGN_OR_RETURN(const Numeric sum, Wide());
@@ -90,7 +94,7 @@ class IntSum final : public AccumulatorOf<IntSum> {
   __int128 sum_ = 0;
   int64_t count_ = 0;
   bool average_;
-  bool as_numeric_;
+  TypeId result_;
 };
 
 class NumericSum final : public AccumulatorOf<NumericSum> {
@@ -307,6 +311,39 @@ class Bits final : public Accumulator {
   std::optional<int64_t> bits_;
 };
 
+// Combines the values with an operator of their type.
+class OperatorFold final : public Accumulator {
+ public:
+  explicit OperatorFold(const FunctionDef* op) : op_(op) {}
+  SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
+    if (args[0].is_null()) return {};
+    const Datum operands[] = {result_, args[0]};
+    CallFrame frame{operands, 2, nullptr, context};
+    result_ = result_.is_null() ? args[0] : op_->kernel(frame);
+    if (std::exchange(context.failed, false)) return std::move(context.error);
+    return {};
+  }
+  SqlResult<Datum> Finish(EvalContext&) override { return result_; }
+  size_t HeapBytes() const override { return result_.HeapBytes(); }
+
+ private:
+  const FunctionDef* op_;
+  Datum result_;
+};
+
+class AnyValue final : public Accumulator {
+ public:
+  SqlStatus Add(std::span<const Datum> args, EvalContext&) override {
+    if (value_.is_null()) value_ = args[0];
+    return {};
+  }
+  SqlResult<Datum> Finish(EvalContext&) override { return value_; }
+  size_t HeapBytes() const override { return value_.HeapBytes(); }
+
+ private:
+  Datum value_;
+};
+
 using Types = std::span<const Type>;
 
 AccumulatorPtr MakeCount(Types, Type) {
@@ -326,7 +363,7 @@ AccumulatorPtr MakeSum(Types types, Type result) {
     case kInterval:
       return std::make_unique<IntervalSum>(kAverage);
     default:
-      return std::make_unique<IntSum>(kAverage, result.id == kNumeric);
+      return std::make_unique<IntSum>(kAverage, result.id);
   }
 }
 template <bool kMax>
@@ -337,8 +374,16 @@ template <BitOp kOp>
 AccumulatorPtr MakeBits(Types, Type) {
   return std::make_unique<Bits>(kOp);
 }
+template <char kOperator>
+AccumulatorPtr MakeBitStringFold(Types, Type) {
+  const char name = kOperator;
+  return std::make_unique<OperatorFold>(FindOperatorExact({&name, 1}, kBitType, kBitType));
+}
+AccumulatorPtr MakeAnyValue(Types, Type) {
+  return std::make_unique<AnyValue>();
+}
 template <bool kConjunction>
-AccumulatorPtr MakeBool(Types, Type) {
+AccumulatorPtr MakeJunction(Types, Type) {
   return std::make_unique<BoolJunction>(kConjunction);
 }
 
@@ -361,14 +406,26 @@ void AddBasicAggregates(AggregateList* out) {
     out->push_back({"min", {type}, type, MakeMinMax<false>});
     out->push_back({"max", {type}, type, MakeMinMax<true>});
   }
-  out->push_back({"bool_and", {kBool}, kBool, MakeBool<true>});
-  out->push_back({"every", {kBool}, kBool, MakeBool<true>});
-  out->push_back({"bool_or", {kBool}, kBool, MakeBool<false>});
+  out->push_back({"bool_and", {kBool}, kBool, MakeJunction<true>});
+  out->push_back({"every", {kBool}, kBool, MakeJunction<true>});
+  out->push_back({"bool_or", {kBool}, kBool, MakeJunction<false>});
   for (TypeId type : {kInt2, kInt4, kInt8}) {
     out->push_back({"bit_and", {type}, type, MakeBits<BitOp::kAnd>});
     out->push_back({"bit_or", {type}, type, MakeBits<BitOp::kOr>});
     out->push_back({"bit_xor", {type}, type, MakeBits<BitOp::kXor>});
   }
+}
+
+void AddMoreAggregates(AggregateList* out) {
+  out->push_back({"any_value", {kAnyElement}, kAnyElement, MakeAnyValue});
+  out->push_back({"sum", {kMoneyType}, kMoneyType, MakeSum<false>});
+  for (TypeId type : {kMoneyType, kBytea, kLsnType, kRecord}) {
+    out->push_back({"min", {type}, type, MakeMinMax<false>});
+    out->push_back({"max", {type}, type, MakeMinMax<true>});
+  }
+  out->push_back({"bit_and", {kBitType}, kBitType, MakeBitStringFold<'&'>});
+  out->push_back({"bit_or", {kBitType}, kBitType, MakeBitStringFold<'|'>});
+  out->push_back({"bit_xor", {kBitType}, kBitType, MakeBitStringFold<'#'>});
 }
 
 }  // namespace steno::sql

@@ -12,6 +12,7 @@
 #include "sql/types/array_functions.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -344,6 +345,8 @@ class RowEvaluator {
       subscripts.push_back(s.as_int());
     }
     if (context_.failed || operand.is_null()) return Datum::Null();
+    const TypeId type = e.args[0]->type.id;
+    if (IsGeometric(type)) return geo::PartOf(type, operand, subscripts[0]);
     const ArrayValue& array = operand.as_array();
     if (array.dimensions.size() != subscripts.size()) return Datum::Null();
     for (size_t d = 0; d < subscripts.size(); ++d) {

@@ -91,6 +91,9 @@ struct FunctionDef {
   std::string_view commutator = {};
   std::string_view negator = {};
   uint32_t oid = 0;  // given by the registry
+  // Release 0.3 did not have it. So a user-defined function that fits a call is preferred, and the
+  // call is not sent to other nodes.
+  bool is_recent = false;
 };
 
 // All definitions with that name, in a stable order.

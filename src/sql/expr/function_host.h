@@ -36,6 +36,9 @@ class FunctionHost {
   // set_config().
   virtual SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) = 0;
   virtual uint64_t Random64() = 0;
+  // For random() and its kin. After SetSeed() these bits are predictable; Random64() never is.
+  virtual uint64_t SeededRandom64() { return Random64(); }
+  virtual void SetSeed(uint64_t /*seed*/) {}
   // The node's hybrid time (kv/hlc/timestamp.h), later with each call; 0: there is none.
   virtual uint64_t HybridTime() { return 0; }
   // A number that no other call, on any node, ever gives: the hidden key of tables without one.
@@ -139,6 +142,19 @@ class SystemCatalog : public RegNames {
                                                                std::string_view column) const = 0;
   // The names of schemas that exist among `names`.
   virtual bool SchemaExists(std::string_view name) const = 0;
+  // Names are quoted. All but `kind` is empty for an object that does not exist.
+  struct ObjectIdentity {
+    std::string kind = {};
+    std::string schema = {};
+    std::string name = {};  // empty unless it is unique in the schema
+    std::string identity = {};
+    std::string description = {};
+    TypeId base_type = TypeId::kInvalid;  // what a domain is based on; any other type itself
+  };
+  virtual SqlResult<ObjectIdentity> Identify(uint32_t /*catalog*/, uint32_t /*oid*/,
+                                             uint32_t /*column*/) const {
+    return ObjectIdentity();
+  }
   // Null only in tests.
   virtual const RelationFacts* relation_facts() const { return nullptr; }
 

@@ -14,6 +14,7 @@ using FunctionList = std::vector<FunctionDef>;
 void AddComparisonOperators(FunctionList* out);
 void AddArithmeticOperators(FunctionList* out);
 void AddMathFunctions(FunctionList* out);
+void AddPlainRandom(FunctionList* out);
 void AddStringFunctions(FunctionList* out);
 void AddPatternFunctions(FunctionList* out);
 void AddNetworkFunctions(FunctionList* out);
@@ -48,6 +49,17 @@ void AddBitFunctions(FunctionList* out);
 void AddHstoreFunctions(FunctionList* out);
 void AddSnapshotFunctions(FunctionList* out);
 void AddReplicationFunctions(FunctionList* out);
+void AddGeometryFunctions(FunctionList* out);
+void AddMoneyFunctions(FunctionList* out);
+void AddLtreeFunctions(FunctionList* out);
+void AddRandomFunctions(FunctionList* out);
+void AddSpecialMathFunctions(FunctionList* out);
+void AddConversionFunctions(FunctionList* out);
+void AddArrayOrderFunctions(FunctionList* out);
+void AddUuidFunctions(FunctionList* out);
+void AddLocalTimeFunctions(FunctionList* out);
+void AddInputFunctions(FunctionList* out);
+void AddIdentityFunctions(FunctionList* out);
 
 inline FunctionDef Fn(std::string_view name, std::vector<TypeId> params, TypeId result,
                       Kernel kernel, Volatility volatility = Volatility::kImmutable) {

@@ -133,7 +133,7 @@ Datum ObjectOfTexts(CallFrame& f) {
 }
 template <bool kIsJsonb>
 Datum StripNulls(CallFrame& f) {
-  return Give(f, JsonStripNulls(f.arg(0), kIsJsonb));
+  return Give(f, JsonStripNulls(f.arg(0), kIsJsonb, f.size > 1 && f.arg(1).as_bool()));
 }
 
 bool Flag(const CallFrame& f, size_t i, bool otherwise) {
@@ -225,6 +225,12 @@ void AddChanges(FunctionList* out) {
   out->push_back(Fn("jsonb_delete_path", {kJsonb, kTextArray}, kJsonb, JsonbDeletePath));
   out->push_back(Fn("json_strip_nulls", {kJson}, kJson, StripNulls<false>));
   out->push_back(Fn("jsonb_strip_nulls", {kJsonb}, kJsonb, StripNulls<true>));
+  for (FunctionDef strip : {Fn("json_strip_nulls", {kJson, kBool}, kJson, StripNulls<false>),
+                            Fn("jsonb_strip_nulls", {kJsonb, kBool}, kJsonb, StripNulls<true>)}) {
+    strip.param_names = {"target", "strip_in_arrays"};
+    strip.is_recent = true;
+    out->push_back(std::move(strip));
+  }
   out->push_back(Fn("jsonb_pretty", {kJsonb}, kText, Call<JsonbPretty>));
 }
 

@@ -33,10 +33,6 @@ Datum OfFloat(CallFrame& f) {
 Datum Pi(CallFrame&) {
   return Datum::Double(M_PI);
 }
-Datum Random(CallFrame& f) {
-  const uint64_t bits = f.context.session->Random64() >> 11;
-  return Datum::Double(static_cast<double>(bits) * 0x1.0p-53);
-}
 template <bool kNulls>
 Datum CountNulls(CallFrame& f) {
   int64_t count = 0;
@@ -123,22 +119,22 @@ void AddOfNumeric(FunctionList* out) {
   one("trunc", ToScaleZero<NumericTruncate>);
   out->push_back(Fn("round", {kNumeric, kInt4}, kNumeric, Call<NumericRound>));
   out->push_back(Fn("trunc", {kNumeric, kInt4}, kNumeric, Call<NumericTruncate>));
-  one("ceil", Call<NumericCeil>);
-  one("ceiling", Call<NumericCeil>);
-  one("floor", Call<NumericFloor>);
+  one("ceil", Call<kernels::NumericCeil>);
+  one("ceiling", Call<kernels::NumericCeil>);
+  one("floor", Call<kernels::NumericFloor>);
   one("sign", Call<NumericSign>);
   one("trim_scale", Call<NumericTrimScale>);
   out->push_back(Fn("scale", {kNumeric}, kInt4, Call<NumericScale>));
   out->push_back(Fn("min_scale", {kNumeric}, kInt4, Call<NumericMinScale>));
-  one("sqrt", Call<NumericSqrt>);
-  one("exp", Call<NumericExp>);
-  one("ln", Call<NumericLn>);
-  one("log", Call<NumericLog10>);
-  one("log10", Call<NumericLog10>);
+  one("sqrt", Call<kernels::NumericSqrt>);
+  one("exp", Call<kernels::NumericExp>);
+  one("ln", Call<kernels::NumericLn>);
+  one("log", Call<kernels::NumericLog10>);
+  one("log10", Call<kernels::NumericLog10>);
   const auto two = [out](std::string_view name, Kernel kernel) {
     out->push_back(Fn(name, {kNumeric, kNumeric}, kNumeric, kernel));
   };
-  two("log", Call<NumericLog>);
+  two("log", Call<kernels::NumericLog>);
   two("power", Call<kernels::NumericPower>);
   two("pow", Call<kernels::NumericPower>);
   two("gcd", Call<kernels::NumericGcd>);
@@ -207,7 +203,6 @@ void AddMathFunctions(FunctionList* out) {
   AddOfFloat(out);
   AddOfNumeric(out);
   AddTrigonometry(out);
-  out->push_back(Fn("random", {}, kFloat8, Random, Volatility::kVolatile));
   for (FunctionDef def : {LaxFn("num_nulls", {kAny}, kInt4, CountNulls<true>),
                           LaxFn("num_nonnulls", {kAny}, kInt4, CountNulls<false>)}) {
     def.variadic = true;

@@ -50,6 +50,12 @@ Datum IsCalled(CallFrame& f) {
   const Datum called = AskSequence<SequenceKind::kReadCalled>(f);
   return called.is_null() ? called : Datum::Bool(called.as_int() != 0);
 }
+// NULL until the sequence has given a value.
+Datum LastGivenValue(CallFrame& f) {
+  const Datum value = AskSequence<SequenceKind::kReadValue>(f);
+  const Datum called = value.is_null() ? value : IsCalled(f);
+  return !called.is_null() && called.as_bool() ? value : Datum::Null();
+}
 
 FunctionDef SequenceFn(std::string_view name, std::vector<TypeId> params, TypeId result,
                        Kernel kernel) {
@@ -93,6 +99,7 @@ void AddSequenceFunctions(FunctionList* out) {
   add("lastval", {}, kInt8, LastValue);
   add("setval", {kRegClass, kInt8}, kInt8, SetValue);
   add("setval", {kRegClass, kInt8, kBool}, kInt8, SetValue);
+  add("pg_sequence_last_value", {kRegClass}, kInt8, LastGivenValue);
   add("pg_export_snapshot", {}, kText, ExportSnapshot);
   // The columns of SELECT .. FROM sequence.
   add("steno_sequence_value", {kRegClass}, kInt8, AskSequence<SequenceKind::kReadValue>);

@@ -238,8 +238,8 @@ std::unique_ptr<SetGenerator> GetKeywords(CallFrame&) {
   return std::make_unique<KeywordRows>();
 }
 
-FunctionDef Set(std::string_view name, std::vector<TypeId> params, TypeId result,
-                SetKernel kernel) {
+FunctionDef SetReturning(std::string_view name, std::vector<TypeId> params, TypeId result,
+                         SetKernel kernel) {
   FunctionDef def;
   def.name = name;
   def.params = std::move(params);
@@ -252,44 +252,50 @@ FunctionDef Set(std::string_view name, std::vector<TypeId> params, TypeId result
 
 void AddSetFunctions(FunctionList* out) {
   for (TypeId type : {kInt4, kInt8}) {
-    out->push_back(Set("generate_series", {type, type}, type, GenerateIntSeries));
-    out->push_back(Set("generate_series", {type, type, type}, type, GenerateIntSeries));
+    out->push_back(SetReturning("generate_series", {type, type}, type, GenerateIntSeries));
+    out->push_back(SetReturning("generate_series", {type, type, type}, type, GenerateIntSeries));
   }
-  out->push_back(Set("generate_series", {kNumeric, kNumeric}, kNumeric, GenerateNumericSeries));
   out->push_back(
-      Set("generate_series", {kNumeric, kNumeric, kNumeric}, kNumeric, GenerateNumericSeries));
-  out->push_back(Set("generate_series", {kTimestamp, kTimestamp, kInterval}, kTimestamp,
-                     GenerateTimeSeries<kTimestamp>));
-  FunctionDef zoned = Set("generate_series", {kTimestampTz, kTimestampTz, kInterval}, kTimestampTz,
-                          GenerateTimeSeries<kTimestampTz>);
+      SetReturning("generate_series", {kNumeric, kNumeric}, kNumeric, GenerateNumericSeries));
+  out->push_back(SetReturning("generate_series", {kNumeric, kNumeric, kNumeric}, kNumeric,
+                              GenerateNumericSeries));
+  out->push_back(SetReturning("generate_series", {kTimestamp, kTimestamp, kInterval}, kTimestamp,
+                              GenerateTimeSeries<kTimestamp>));
+  FunctionDef zoned = SetReturning("generate_series", {kTimestampTz, kTimestampTz, kInterval},
+                                   kTimestampTz, GenerateTimeSeries<kTimestampTz>);
   zoned.volatility = Volatility::kStable;
   out->push_back(std::move(zoned));
-  out->push_back(Set("unnest", {kAnyArray}, kAnyElement, Unnest));
-  out->push_back(Set("generate_subscripts", {kAnyArray, kInt4}, kInt4, GenerateSubscripts));
-  out->push_back(Set("generate_subscripts", {kAnyArray, kInt4, kBool}, kInt4, GenerateSubscripts));
-  out->push_back(Set("regexp_matches", {kText, kText}, kTextArray, RegexMatchRows<>));
-  out->push_back(Set("regexp_matches", {kText, kText, kText}, kTextArray, RegexMatchRows<>));
-  out->push_back(Set("regexp_split_to_table", {kText, kText}, kText, RegexSplitRows<>));
-  out->push_back(Set("regexp_split_to_table", {kText, kText, kText}, kText, RegexSplitRows<>));
+  out->push_back(SetReturning("unnest", {kAnyArray}, kAnyElement, Unnest));
+  out->push_back(
+      SetReturning("generate_subscripts", {kAnyArray, kInt4}, kInt4, GenerateSubscripts));
+  out->push_back(
+      SetReturning("generate_subscripts", {kAnyArray, kInt4, kBool}, kInt4, GenerateSubscripts));
+  out->push_back(SetReturning("regexp_matches", {kText, kText}, kTextArray, RegexMatchRows<>));
+  out->push_back(
+      SetReturning("regexp_matches", {kText, kText, kText}, kTextArray, RegexMatchRows<>));
+  out->push_back(SetReturning("regexp_split_to_table", {kText, kText}, kText, RegexSplitRows<>));
+  out->push_back(
+      SetReturning("regexp_split_to_table", {kText, kText, kText}, kText, RegexSplitRows<>));
   for (const std::vector<TypeId>& types :
        {std::vector{kCitextType, kCitextType}, std::vector{kCitextType, kCitextType, kText}}) {
-    out->push_back(Set("regexp_matches", types, kTextArray, RegexMatchRows<true>));
-    out->push_back(Set("regexp_split_to_table", types, kText, RegexSplitRows<true>));
+    out->push_back(SetReturning("regexp_matches", types, kTextArray, RegexMatchRows<true>));
+    out->push_back(SetReturning("regexp_split_to_table", types, kText, RegexSplitRows<true>));
   }
-  for (FunctionDef def : {Set("string_to_table", {kText, kText}, kText, StringToTable),
-                          Set("string_to_table", {kText, kText, kText}, kText, StringToTable)}) {
+  for (FunctionDef def :
+       {SetReturning("string_to_table", {kText, kText}, kText, StringToTable),
+        SetReturning("string_to_table", {kText, kText, kText}, kText, StringToTable)}) {
     def.strict = false;  // a NULL delimiter splits into characters
     out->push_back(std::move(def));
   }
-  FunctionDef zones = Set("pg_timezone_names", {}, kText, ZoneNames);
+  FunctionDef zones = SetReturning("pg_timezone_names", {}, kText, ZoneNames);
   zones.set_columns = {"name"};
   out->push_back(std::move(zones));
   // No server of others has options here.
-  FunctionDef options = Set("pg_options_to_table", {kTextArray}, kRecord, Nothing);
+  FunctionDef options = SetReturning("pg_options_to_table", {kTextArray}, kRecord, Nothing);
   options.set_columns = {"option_name", "option_value"};
   options.set_types = {kText, kText};
   out->push_back(std::move(options));
-  FunctionDef keywords = Set("pg_get_keywords", {}, kRecord, GetKeywords);
+  FunctionDef keywords = SetReturning("pg_get_keywords", {}, kRecord, GetKeywords);
   keywords.set_columns = {"word", "catcode", "barelabel", "catdesc", "baredesc"};
   keywords.set_types = {kText, kChar, kBool, kText, kText};
   out->push_back(std::move(keywords));

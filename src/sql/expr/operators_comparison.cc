@@ -5,10 +5,12 @@
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
 #include "sql/types/mac_address.h"
+#include "sql/types/money.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
 
@@ -97,7 +99,7 @@ void AddComparisonOperators(FunctionList* out) {
     out->push_back(Op("=", {kXid, right}, kBool, kInts.eq, right == kXid ? "=" : "", "<>"));
     out->push_back(Op("<>", {kXid, right}, kBool, kInts.ne, right == kXid ? "<>" : "", "="));
   }
-  for (TypeId type : {kOid, kTid, kDate, kTime, kTimestamp, kTimestampTz})
+  for (TypeId type : {kOid, kTid, kDate, kTime, kTimestamp, kTimestampTz, kMoneyType})
     AddSix(out, type, type, kInts);
   for (TypeId type : {kText, kChar, kName, kBytea}) AddSix(out, type, type, kStrings);
   AddSix(out, kName, kText, kStrings);
@@ -132,7 +134,8 @@ void AddComparisonOperators(FunctionList* out) {
   AddSix(out, kTstzMultirange, kTstzMultirange, KernelsAs<kTstzMultirange>());
   AddSix(out, kDateMultirange, kDateMultirange, KernelsAs<kDateMultirange>());
   AddSix(out, kInt8Multirange, kInt8Multirange, KernelsAs<kInt8Multirange>());
-  for (TypeId type : {kBitType, kVarbitType, kLsnType, kHstoreType, kMacType, kMac8Type}) {
+  for (TypeId type :
+       {kBitType, kVarbitType, kLsnType, kHstoreType, kMacType, kMac8Type, kLtreeType}) {
     AddSix(out, type, type, kStrings);
   }
   // The operators of text_pattern_ops compare bytes, whatever the collation.

@@ -13,6 +13,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
 #include "sql/types/network.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -21,6 +22,23 @@ namespace {
 // Where pg_proc's OIDs of Steno's functions begin: below those that users can create.
 constexpr uint32_t kFirstFunctionOid = 14000;
 constexpr uint32_t kFunctionOidLimit = 15780;  // window functions and aggregates follow
+constexpr uint32_t kFirstOperatorOid = 11000;
+
+void AddRecentFunctions(FunctionList* out) {
+  const size_t first = out->size();
+  AddGeometryFunctions(out);
+  AddMoneyFunctions(out);
+  AddLtreeFunctions(out);
+  AddRandomFunctions(out);
+  AddSpecialMathFunctions(out);
+  AddConversionFunctions(out);
+  AddArrayOrderFunctions(out);
+  AddUuidFunctions(out);
+  AddLocalTimeFunctions(out);
+  AddInputFunctions(out);
+  AddIdentityFunctions(out);
+  for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
+}
 
 class Registry {
  public:
@@ -45,6 +63,7 @@ class Registry {
     AddComparisonOperators(&list_);
     AddArithmeticOperators(&list_);
     AddMathFunctions(&list_);
+    AddPlainRandom(&list_);
     AddStringFunctions(&list_);
     AddPatternFunctions(&list_);
     AddNetworkFunctions(&list_);
@@ -79,10 +98,13 @@ class Registry {
     AddHstoreFunctions(&list_);
     AddSnapshotFunctions(&list_);
     AddReplicationFunctions(&list_);
+    AddRecentFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
+    uint32_t operator_oid = kFirstOperatorOid;
     for (FunctionDef& def : list_) {
       CHECK_LT(oid, kFunctionOidLimit);
-      def.oid = oid++;
+      CHECK_LT(operator_oid, kFirstFunctionOid);
+      def.oid = def.is_operator ? operator_oid++ : oid++;
       (def.is_operator ? operators_ : functions_)[def.name].push_back(&def);
       (def.is_operator ? all_operators_ : all_).push_back(&def);
       DeriveFunctions(def, &derived_);
@@ -254,9 +276,13 @@ SqlResult<ResolvedCall> ResolveOperatorCall(std::string_view name,
   const std::string signature = OperatorSignature(name, arguments);
   // hstore's operators would make those of jsonb ambiguous, also where nobody uses the extension.
   const bool on_hstore = std::ranges::count(arguments, kHstoreType) > 0;
+  // Likewise the operators of geometric types, money and ltree, in calls with untyped arguments.
+  const bool on_recent = std::ranges::any_of(arguments, IsRecentType);
   std::vector<const FunctionDef*> candidates;
   for (const FunctionDef* const def : FindOperators(name)) {
-    if (on_hstore || def->params[0] != kHstoreType) candidates.push_back(def);
+    if (!on_hstore && def->params[0] == kHstoreType) continue;
+    if (!on_recent && def->is_recent && std::ranges::any_of(def->params, IsRecentType)) continue;
+    candidates.push_back(def);
   }
   return Resolve(candidates, arguments, &ResolveOperator, errors::UndefinedOperator(signature),
                  errors::AmbiguousOperator(signature), errors::AmbiguousOperator(signature));

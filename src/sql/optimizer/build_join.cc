@@ -7,6 +7,7 @@
 #include "sql/optimizer/correlation.h"
 #include "sql/optimizer/join_builder.h"
 #include "sql/optimizer/physical_builder.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {
@@ -43,6 +44,7 @@ PhysicalBuilder::JoinParts PhysicalBuilder::SplitKeys(JoinType type, const ExprL
     // Equality whose two sides have one kind of value: what hashes alike compares alike.
     const bool equality = e->kind == ExprKind::kFunction && e->function->is_operator &&
                           e->function->name == "=" && e->args.size() == 2 &&
+                          !IsGeometric(e->args[0]->type.id) &&
                           VolatilityOf(*e) != Volatility::kVolatile;
     if (equality) {
       const bool straight = Belongs(*e->args[0], left, right) && Belongs(*e->args[1], right, left);

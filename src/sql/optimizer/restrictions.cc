@@ -6,6 +6,7 @@
 
 #include "base/utf8.h"
 #include "sql/expr/function.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/network.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
@@ -266,7 +267,11 @@ const ExprPtr& StripRelabels(const ExprPtr& e) {
 const Expr* AsEquality(const Expr& e) {
   const bool equality = e.kind == ExprKind::kFunction && e.function->is_operator &&
                         e.function->name == "=" && e.args.size() == 2;
-  return equality && SameKeys(e.args[0]->type.id, e.args[1]->type.id) ? &e : nullptr;
+  // Equal boxes are those of one area.
+  return equality && !IsGeometric(e.args[0]->type.id) &&
+                 SameKeys(e.args[0]->type.id, e.args[1]->type.id)
+             ? &e
+             : nullptr;
 }
 
 bool TellsNothing(const Expr& condition, const IsValueFn& is_value) {

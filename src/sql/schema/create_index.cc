@@ -24,6 +24,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
 #include "sql/types/range.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -117,6 +118,10 @@ class IndexBuilder {
     const std::string given = element.operator_class.empty() ? "" : element.operator_class.back();
     if (NeedsInverted(create_.method, given, column.type.id)) {
       index.inverted = true;
+      if (IsGeometric(column.type.id) || (create_.method == "gist" && IsOfLtree(column.type.id))) {
+        Warn("will not speed up searches by the operators of type " + FormatType(column.type.id),
+             "Queries give the same results, but read the table.");
+      }
       has_trigrams_ = has_trigrams_ || given.ends_with("_trgm_ops");
       ASSIGN_OR_RETURN(part.operator_class, InvertedClass(create_.method, given, column.type.id));
     } else {

@@ -9,6 +9,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -33,7 +34,7 @@ SqlStatus CheckOperator(const std::string& name, TypeId type, std::string_view m
         .WithDetail("Only commutative operators can be used in exclusion constraints.");
   }
   // Such an index has no entries (catalog/index_method.h).
-  if (method == "gist" && IsOfTextSearch(type)) {
+  if (IsGeometric(type) || (method == "gist" && (IsOfTextSearch(type) || IsOfLtree(type)))) {
     return Unsupported("an exclusion constraint over type " + FormatType(type));
   }
   if (name == "=") return {};

@@ -7,6 +7,7 @@
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
@@ -14,10 +15,45 @@
 
 namespace steno::sql {
 
+namespace {
+
+// Checks the class of an index that no query searches. Returns "" for the default one.
+SqlResult<std::string> UnsearchedClass(std::string_view method, const std::string& name,
+                                       TypeId type) {
+  static constexpr struct {
+    std::string_view method;
+    TypeId type;
+    std::string_view name;
+  } kClasses[] = {
+      {"gist", kPointType, "point_ops"},        {"gist", kBoxType, "box_ops"},
+      {"gist", kPolygonType, "poly_ops"},       {"gist", kCircleType, "circle_ops"},
+      {"gist", kLtreeType, "gist_ltree_ops"},   {"gist", kLtreeArrayType, "gist__ltree_ops"},
+      {"spgist", kPointType, "quad_point_ops"}, {"spgist", kPointType, "kd_point_ops"},
+      {"spgist", kBoxType, "box_ops"},          {"spgist", kPolygonType, "poly_ops"},
+      {"brin", kBoxType, "box_inclusion_ops"}};
+  bool is_default = true;
+  for (const auto& known : kClasses) {
+    if (known.method != method || known.type != type) continue;
+    if (name.empty() || name == known.name) return is_default ? std::string() : name;
+    is_default = false;
+  }
+  return errors::Make(
+      sqlstate::kUndefinedObject,
+      name.empty()
+          ? fmt::format("data type {} has no default operator class for access method \"{}\"",
+                        FormatType(type), method)
+          : fmt::format("operator class \"{}\" does not exist for access method \"{}\"", name,
+                        method));
+}
+
+}  // namespace
+
 bool NeedsInverted(std::string_view method, std::string_view operator_class, TypeId type) {
   if (method == "gin") return true;
-  return method == "gist" &&
-         (IsOfTextSearch(type) || type == kHstoreType || operator_class == "gist_trgm_ops");
+  const bool searches_shapes = method == "gist" || method == "spgist" || method == "brin";
+  if (searches_shapes && IsGeometric(type)) return true;
+  return method == "gist" && (IsOfTextSearch(type) || type == kHstoreType || IsOfLtree(type) ||
+                              operator_class == "gist_trgm_ops");
 }
 
 SqlResult<std::string> InvertedClass(std::string_view method, std::string_view operator_class,
@@ -28,6 +64,9 @@ SqlResult<std::string> InvertedClass(std::string_view method, std::string_view o
     if (plain == TypeId::kText || plain == TypeId::kVarchar || plain == kCitextType) return name;
     return errors::DatatypeMismatch(
         fmt::format("operator class \"{}\" does not accept data type {}", name, FormatType(type)));
+  }
+  if (IsGeometric(type) || (method == "gist" && IsOfLtree(type))) {
+    return UnsearchedClass(method, name, type);
   }
   if (!IsTrueArray(type) && !IsOfTextSearch(type) && !IsKeyType(type)) {
     return errors::Make(sqlstate::kUndefinedObject,

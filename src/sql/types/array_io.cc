@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/types/errors.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/io.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/text/text_util.h"
@@ -112,7 +113,7 @@ class ArrayParser {
       }
       ++length;
       SkipBlanks();
-      if (Peek() == ',') {
+      if (Peek() == ArrayDelimiterOf(element_.id)) {
         ++at_;
         continue;
       }
@@ -158,7 +159,7 @@ class ArrayParser {
         quoted = true;
         RETURN_IF_ERROR(ParseQuoted(&element));
         significant = element.size();
-      } else if (c == ',' || c == '}') {
+      } else if (c == ArrayDelimiterOf(element_.id) || c == '}') {
         break;
       } else if (c == '{') {
         return Malformed("Unexpected \"{\" character.");
@@ -227,10 +228,10 @@ class ArrayParser {
   ArrayValue out_;
 };
 
-bool NeedsArrayQuotes(std::string_view text) {
+bool NeedsArrayQuotes(std::string_view text, char delimiter) {
   if (text.empty() || EqualsIgnoringCase(text, "null")) return true;
   for (const char c : text) {
-    if (c == '"' || c == '\\' || c == '{' || c == '}' || c == ',' || absl::ascii_isspace(c))
+    if (c == '"' || c == '\\' || c == '{' || c == '}' || c == delimiter || absl::ascii_isspace(c))
       return true;
   }
   return false;
@@ -281,7 +282,8 @@ SqlStatus AppendElement(Type element, const Datum& value, const FormatSettings& 
   }
   const size_t start = out->size();
   RETURN_IF_ERROR(AppendText(element, value, settings, out));
-  if (!NeedsArrayQuotes(std::string_view(*out).substr(start))) return {};
+  if (!NeedsArrayQuotes(std::string_view(*out).substr(start), ArrayDelimiterOf(element.id)))
+    return {};
   return QuoteTail(start, '\\', "an array", kValueTextBytesMax, out);
 }
 
@@ -291,7 +293,7 @@ SqlStatus AppendLevel(Type element, const ArrayValue& v, size_t level, size_t* n
                       const FormatSettings& settings, std::string* out) {
   out->push_back('{');
   for (int32_t i = 0; i < v.dimensions[level].length; ++i) {
-    if (i > 0) out->push_back(',');
+    if (i > 0) out->push_back(ArrayDelimiterOf(element.id));
     if (level + 1 < v.dimensions.size()) {
       RETURN_IF_ERROR(AppendLevel(element, v, level + 1, next, start, settings, out));
     } else {

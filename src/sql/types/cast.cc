@@ -4,6 +4,7 @@
 #include "sql/types/cast_functions.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/io.h"
 #include "sql/types/multirange.h"
 #include "sql/types/numeric/numeric.h"
@@ -86,7 +87,7 @@ bool TextDependsOnSession(TypeId id) {
   const TypeId scalar = element == TypeId::kInvalid ? id : element;
   return IsReg(scalar) || IsDatetime(scalar) || IsEnum(scalar) || scalar == TypeId::kBytea ||
          scalar == TypeId::kFloat4 || scalar == TypeId::kFloat8 || IsRowType(scalar) ||
-         IsRange(scalar) || IsMultirange(scalar);
+         IsRange(scalar) || IsMultirange(scalar) || IsGeometric(scalar);
 }
 
 }  // namespace

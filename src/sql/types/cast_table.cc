@@ -8,10 +8,12 @@
 #include "sql/types/bit_string.h"
 #include "sql/types/cast_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/geometry/geometry.h"
 #include "sql/types/hstore.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/mac_address.h"
+#include "sql/types/money.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/scalar_text.h"
@@ -168,6 +170,33 @@ SqlResult<Datum> HstoreToJson(const Datum& value, const CastArgs&) {
   return Datum::String(HstoreAsJson(value));
 }
 
+SqlResult<Datum> NumberToMoney(const Datum& value, const CastArgs& args) {
+  const Numeric amount = value.is_numeric() ? value.as_numeric() : Numeric(value.as_int());
+  ASSIGN_OR_RETURN(const Numeric cents, Numeric::Multiply(amount, Numeric(kCentsPerDollar)));
+  return NumericToInt(cents.datum(), {args.from, Type{T::kInt8}, args.context, args.settings});
+}
+SqlResult<Datum> MoneyToNumeric(const Datum& value, const CastArgs&) {
+  return Datum::FromNumeric(Numeric(value.as_int(), kMoneyScale));
+}
+
+SqlResult<Datum> ShapeToShape(const Datum& value, const CastArgs& args) {
+  ASSIGN_OR_RETURN(const geo::Shape shape,
+                   geo::Convert(geo::ToShape(args.from.id, value), args.to.id));
+  return geo::FromShape(shape);
+}
+
+SqlResult<Datum> IntToBytes(const Datum& value, const CastArgs& args) {
+  std::string bytes;
+  AppendBinary(args.from, value, args.settings, &bytes);
+  return Datum::String(bytes);
+}
+SqlResult<Datum> BytesToInt(const Datum& value, const CastArgs& args) {
+  const std::string_view bytes = value.as_string();
+  const auto width = static_cast<size_t>(GetType(args.to.id).length);
+  if (bytes.size() > width) return errors::OutOfRange(args.to.id);
+  return BinaryIn(args.to, std::string(width - bytes.size(), '\0').append(bytes));
+}
+
 SqlResult<Datum> JsonToJsonb(const Datum& value, const CastArgs&) {
   ASSIGN_OR_RETURN(const std::string text, NormalizeJsonb(value.as_string()));
   return Datum::String(text);
@@ -295,6 +324,30 @@ constexpr Cast kCasts[] = {
     {T::kTextArray, kHstoreType, kExplicit, ArrayToHstore},
     {kHstoreType, T::kJson, kExplicit, HstoreToJson},
     {kHstoreType, T::kJsonb, kExplicit, HstoreToJson},
+    {T::kInt4, kMoneyType, kAssignment, NumberToMoney},
+    {T::kInt8, kMoneyType, kAssignment, NumberToMoney},
+    {T::kNumeric, kMoneyType, kAssignment, NumberToMoney},
+    {kMoneyType, T::kNumeric, kAssignment, MoneyToNumeric},
+    {kPointType, kBoxType, kAssignment, ShapeToShape},
+    {kLsegType, kPointType, kExplicit, ShapeToShape},
+    {kPathType, kPolygonType, kAssignment, ShapeToShape},
+    {kBoxType, kPointType, kExplicit, ShapeToShape},
+    {kBoxType, kLsegType, kExplicit, ShapeToShape},
+    {kBoxType, kPolygonType, kAssignment, ShapeToShape},
+    {kBoxType, kCircleType, kExplicit, ShapeToShape},
+    {kPolygonType, kPointType, kExplicit, ShapeToShape},
+    {kPolygonType, kPathType, kAssignment, ShapeToShape},
+    {kPolygonType, kBoxType, kExplicit, ShapeToShape},
+    {kPolygonType, kCircleType, kExplicit, ShapeToShape},
+    {kCircleType, kPointType, kExplicit, ShapeToShape},
+    {kCircleType, kBoxType, kExplicit, ShapeToShape},
+    {kCircleType, kPolygonType, kExplicit, ShapeToShape},
+    {T::kInt2, T::kBytea, kExplicit, IntToBytes},
+    {T::kBytea, T::kInt2, kExplicit, BytesToInt},
+    {T::kInt4, T::kBytea, kExplicit, IntToBytes},
+    {T::kBytea, T::kInt4, kExplicit, BytesToInt},
+    {T::kInt8, T::kBytea, kExplicit, IntToBytes},
+    {T::kBytea, T::kInt8, kExplicit, BytesToInt},
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "sql/types/json/json.h"
 #include "sql/types/lsn.h"
 #include "sql/types/mac_address.h"
+#include "sql/types/money.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
@@ -18,6 +19,7 @@
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/text/ts_query.h"
@@ -250,10 +252,11 @@ Family FamilyOf(TypeId type) {
     return ElementOf(type) == TypeId::kInvalid ? Family::kCollated : Family::kArray;
   }
   if (type == kCitextType) return Family::kCitext;
-  if (IsReg(type) || IsSearchName(type)) return Family::kInt;
+  if (IsReg(type) || IsSearchName(type) || type == kMoneyType) return Family::kInt;
   if (type == kTsVectorType || type == kTsQueryType) return Family::kSearch;
   if (IsEnum(type) || IsNetwork(type) || IsMacAddress(type)) return Family::kString;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Family::kString;
+  if (type == kLtreeType) return Family::kString;
   if (IsRange(type)) return Family::kRange;
   if (IsMultirange(type)) return Family::kMultirange;
   if (IsComposite(type)) return Family::kRecord;

@@ -6,15 +6,17 @@
 
 #include "sql/types/hstore.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/ltree.h"
 
 namespace steno::sql {
 
-// Each has the name of its extension.
-inline constexpr TypeId kExtensionTypes[] = {kCitextType, kHstoreType};
+inline constexpr TypeId kExtensionTypes[] = {kCitextType, kHstoreType, kLtreeType, kLqueryType,
+                                             kLtxtqueryType};
 
 // Empty if the type, or array type, belongs to none.
 inline std::string_view ExtensionOfType(TypeId type) {
   if (IsCitext(type)) return "citext";
+  if (IsOfLtree(type)) return "ltree";
   return type == kHstoreType || type == kHstoreArrayType ? "hstore" : "";
 }
 inline bool IsExtensionType(TypeId type) {

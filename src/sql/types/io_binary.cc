@@ -17,6 +17,7 @@
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_binary.h"
 #include "sql/types/range.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -32,7 +33,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr char kJsonbVersion = 1;  // of jsonpath too
+constexpr char kJsonbVersion = 1;  // also of jsonpath and of the types of ltree
 // As many as PostgreSQL allows.
 constexpr int64_t kArrayElementsMax = 134'217'727;
 
@@ -55,6 +56,7 @@ int IntBytes(TypeId type) {
     case TypeId::kTime:
     case TypeId::kTimestamp:
     case TypeId::kTimestampTz:
+    case kMoneyType:
       return 8;
     default:
       return 4;
@@ -277,6 +279,7 @@ bool IsStringForm(TypeId id) {
     case TypeId::kAclItem:
     case TypeId::kVoid:
     case kCitextType:
+    case kRefcursorType:
       return true;
     default:
       return false;
@@ -285,7 +288,15 @@ bool IsStringForm(TypeId id) {
 
 bool IsIntForm(TypeId id) {
   return IsInteger(id) || IsUnsignedInt(id) || id == TypeId::kDate || id == TypeId::kTime ||
-         id == TypeId::kTimestamp || id == TypeId::kTimestampTz;
+         id == TypeId::kTimestamp || id == TypeId::kTimestampTz || id == kMoneyType;
+}
+
+SqlResult<Datum> LtreeIn(TypeId type, std::string_view bytes) {
+  if (!bytes.starts_with(kJsonbVersion)) {
+    return errors::InvalidBinary(StrCat("unsupported ", FormatType(type), " version number"));
+  }
+  RETURN_IF_ERROR(ValidateUtf8(bytes.substr(1)));
+  return ltree::Parse(type, bytes.substr(1));
 }
 
 }  // namespace
@@ -325,6 +336,8 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
   if (IsMacAddress(type.id)) return MacAddressFromWire(bytes, type.id);
   if (type.id == kLsnType) return LsnFromWire(bytes);
   if (type.id == kHstoreType) return HstoreFromWire(bytes);
+  if (IsGeometric(type.id)) return geo::ShapeFromWire(type.id, bytes);
+  if (IsOfLtree(type.id)) return LtreeIn(type.id, bytes);
   if (IsRange(type.id)) return RangeFromWire(bytes, type.id, settings);
   if (IsMultirange(type.id)) return MultirangeFromWire(bytes, type.id, settings);
   if (type.id == kTsVectorType) return TsVectorFromWire(bytes);
@@ -354,6 +367,10 @@ void StringToWire(Type type, const Datum& value, const FormatSettings& settings,
   }
   if (IsMultirange(type.id)) {
     MultirangeToWire(value, type.id, settings, out);
+    return;
+  }
+  if (IsOfLtree(type.id)) {
+    StrAppend(out, kJsonbVersion, ltree::TextOf(value));
     return;
   }
   if (type.id == TypeId::kJsonb || type.id == TypeId::kJsonPath) out->push_back(kJsonbVersion);

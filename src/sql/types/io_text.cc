@@ -14,6 +14,7 @@
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/range.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/record_in.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -211,6 +212,7 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
   switch (type.id) {
     case TypeId::kText:
     case kCitextType:
+    case kRefcursorType:
     case TypeId::kUnknown:
     case TypeId::kCstring:
     case TypeId::kPgNodeTree:
@@ -239,6 +241,9 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
   if (IsMacAddress(type.id)) return ParseMacAddress(text, type.id);
   if (type.id == kLsnType) return ParseLsn(text);
   if (type.id == kHstoreType) return ParseHstore(text);
+  if (type.id == kMoneyType) return ParseMoney(text);
+  if (IsGeometric(type.id)) return geo::ParseShape(type.id, text);
+  if (IsOfLtree(type.id)) return ltree::Parse(type.id, text);
   if (IsRange(type.id)) return ParseRange(text, type.id, settings);
   if (IsMultirange(type.id)) return ParseMultirange(text, type.id, settings);
   if (IsSearchName(type.id)) return SearchNameIn(type.id, text);
@@ -291,6 +296,10 @@ SqlStatus StringOut(TypeId type, const Datum& datum, const FormatSettings& setti
     out->append(MacAddressText(datum));
   } else if (type == kLsnType) {
     out->append(LsnText(datum));
+  } else if (IsGeometric(type)) {
+    geo::AppendShape(geo::ToShape(type, datum), settings.extra_float_digits, out);
+  } else if (type == kLtreeType) {
+    out->append(ltree::TextOf(datum));
   } else if (IsEnum(type)) {
     EnumOut(type, value, settings, out);
   } else {
@@ -346,6 +355,9 @@ SqlStatus AppendText(Type type, const Datum& value, const FormatSettings& settin
   switch (type.id) {
     case TypeId::kTid:
       *out += StrCat("(", value.as_int() >> 16, ",", value.as_int() & 0xFFFF, ")");
+      return {};
+    case kMoneyType:
+      *out += MoneyText(value.as_int());
       return {};
     case TypeId::kTime:
       AppendTime(value.as_int(), out);

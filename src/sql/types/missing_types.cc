@@ -17,23 +17,10 @@ constexpr struct MissingType {
   uint32_t oid;
   uint32_t array_oid;  // 0: none
 } kMissing[] = {
-    {"box", 603, 1020},
-    {"circle", 718, 719},
-    {"event_trigger", 3838, 0},
-    {"gtsvector", 3642, 3644},
-    {"line", 628, 629},
-    {"lseg", 601, 1018},
-    {"money", 790, 791},
-    {"path", 602, 1019},
-    {"pg_brin_bloom_summary", 4600, 0},
-    {"pg_brin_minmax_multi_summary", 4601, 0},
-    {"pg_dependencies", 3402, 0},
-    {"pg_mcv_list", 5017, 0},
-    {"pg_ndistinct", 3361, 0},
-    {"point", 600, 1017},
-    {"polygon", 604, 1027},
-    {"refcursor", 1790, 2201},
-    {"xml", 142, 143},
+    {"event_trigger", 3838, 0},         {"gtsvector", 3642, 3644},
+    {"pg_brin_bloom_summary", 4600, 0}, {"pg_brin_minmax_multi_summary", 4601, 0},
+    {"pg_dependencies", 3402, 0},       {"pg_mcv_list", 5017, 0},
+    {"pg_ndistinct", 3361, 0},          {"xml", 142, 143},
 };
 
 SqlError Missing(std::string_view name) {

@@ -25,7 +25,7 @@ int DigitAt(std::string_view place, size_t i) {
   return i < place.size() ? static_cast<uint8_t>(place[i]) : 0;
 }
 
-void AppendHex(std::string_view bytes, std::string* out) {
+void AppendPlaceInHex(std::string_view bytes, std::string* out) {
   constexpr char kHex[] = "0123456789abcdef";
   for (const char c : bytes) {
     const auto byte = static_cast<uint8_t>(c);
@@ -164,7 +164,7 @@ std::string CollationMarker(uint32_t oid, Collation rules) {
 
 std::string LabelMarker(TypeId type, std::string_view place) {
   std::string out = StrCat(kBegin, kLabelKind, static_cast<uint32_t>(type), '.');
-  AppendHex(place, &out);
+  AppendPlaceInHex(place, &out);
   out.push_back(kEnd);
   return out;
 }

@@ -15,6 +15,7 @@
 #include "sql/types/json/json_key.h"
 #include "sql/types/lsn.h"
 #include "sql/types/mac_address.h"
+#include "sql/types/money.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_key.h"
@@ -23,6 +24,7 @@
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
 
@@ -94,9 +96,9 @@ Form FormOf(TypeId type) {
     return ElementOf(type) == TypeId::kInvalid ? Form::kCollated : Form::kArray;
   }
   if (type == kCitextType) return Form::kCitext;
-  if (IsReg(type) || IsSearchName(type)) return Form::kInt;
+  if (IsReg(type) || IsSearchName(type) || type == kMoneyType) return Form::kInt;
   if (IsEnum(type) || IsNetwork(type) || IsRange(type) || IsMultirange(type)) return Form::kBytes;
-  if (IsMacAddress(type)) return Form::kBytes;
+  if (IsMacAddress(type) || type == kLtreeType) return Form::kBytes;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Form::kBytes;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FormOf(element) != Form::kNone) return Form::kArray;

@@ -9,6 +9,7 @@
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/range.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
@@ -40,13 +41,24 @@ constexpr TypeInfo kTypes[] = {
     {T::kJson, "json", "json", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, T::kJsonArray},
     {T::kPgNodeTree, "pg_node_tree", "pg_node_tree", -1, false, 'i', 'x', 'b', C::kInternal, false, T::kInvalid, T::kInvalid},
     {T::kJsonArray, "_json", "json[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kJson, T::kInvalid},
+    {kPointType, "point", "point", 16, false, 'd', 'p', 'b', kGeometricCategory, false, T::kFloat8, T{1017}},
+    {kLsegType, "lseg", "lseg", 32, false, 'd', 'p', 'b', kGeometricCategory, false, kPointType, T{1018}},
+    {kPathType, "path", "path", -1, false, 'd', 'x', 'b', kGeometricCategory, false, T::kInvalid, T{1019}},
+    {kBoxType, "box", "box", 32, false, 'd', 'p', 'b', kGeometricCategory, false, kPointType, T{1020}},
+    {kPolygonType, "polygon", "polygon", -1, false, 'd', 'x', 'b', kGeometricCategory, false, T::kInvalid, T{1027}},
+    {kLineType, "line", "line", 24, false, 'd', 'p', 'b', kGeometricCategory, false, T::kFloat8, T{629}},
+    {T{629}, "_line", "line[]", -1, false, 'd', 'x', 'b', C::kArray, false, kLineType, T::kInvalid},
     {kCidrType, "cidr", "cidr", -1, false, 'i', 'm', 'b', kNetworkCategory, false, T::kInvalid, kCidrArrayType},
     {kCidrArrayType, "_cidr", "cidr[]", -1, false, 'i', 'x', 'b', C::kArray, false, kCidrType, T::kInvalid},
     {T::kFloat4, "float4", "real", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kFloat4Array},
     {T::kFloat8, "float8", "double precision", 8, true, 'd', 'p', 'b', C::kNumeric, true, T::kInvalid, T::kFloat8Array},
     {T::kUnknown, "unknown", "unknown", -2, false, 'c', 'p', 'p', C::kUnknown, false, T::kInvalid, T::kInvalid},
+    {kCircleType, "circle", "circle", 24, false, 'd', 'p', 'b', kGeometricCategory, false, T::kInvalid, T{719}},
+    {T{719}, "_circle", "circle[]", -1, false, 'd', 'x', 'b', C::kArray, false, kCircleType, T::kInvalid},
     {kMac8Type, "macaddr8", "macaddr8", 8, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, kMac8ArrayType},
     {kMac8ArrayType, "_macaddr8", "macaddr8[]", -1, false, 'i', 'x', 'b', C::kArray, false, kMac8Type, T::kInvalid},
+    {kMoneyType, "money", "money", 8, true, 'd', 'p', 'b', C::kNumeric, false, T::kInvalid, T{791}},
+    {T{791}, "_money", "money[]", -1, false, 'd', 'x', 'b', C::kArray, false, kMoneyType, T::kInvalid},
     {kMacType, "macaddr", "macaddr", 6, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, kMacArrayType},
     {kInetType, "inet", "inet", -1, false, 'i', 'm', 'b', kNetworkCategory, true, T::kInvalid, kInetArrayType},
     {T::kBoolArray, "_bool", "boolean[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kBool, T::kInvalid},
@@ -65,8 +77,13 @@ constexpr TypeInfo kTypes[] = {
     {T::kBpcharArray, "_bpchar", "character[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kBpchar, T::kInvalid},
     {T::kVarcharArray, "_varchar", "character varying[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kVarchar, T::kInvalid},
     {T::kInt8Array, "_int8", "bigint[]", -1, false, 'd', 'x', 'b', C::kArray, false, T::kInt8, T::kInvalid},
+    {T{1017}, "_point", "point[]", -1, false, 'd', 'x', 'b', C::kArray, false, kPointType, T::kInvalid},
+    {T{1018}, "_lseg", "lseg[]", -1, false, 'd', 'x', 'b', C::kArray, false, kLsegType, T::kInvalid},
+    {T{1019}, "_path", "path[]", -1, false, 'd', 'x', 'b', C::kArray, false, kPathType, T::kInvalid},
+    {T{1020}, "_box", "box[]", -1, false, 'd', 'x', 'b', C::kArray, false, kBoxType, T::kInvalid},
     {T::kFloat4Array, "_float4", "real[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kFloat4, T::kInvalid},
     {T::kFloat8Array, "_float8", "double precision[]", -1, false, 'd', 'x', 'b', C::kArray, false, T::kFloat8, T::kInvalid},
+    {T{1027}, "_polygon", "polygon[]", -1, false, 'd', 'x', 'b', C::kArray, false, kPolygonType, T::kInvalid},
     {T::kOidArray, "_oid", "oid[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kOid, T::kInvalid},
     {T::kAclItem, "aclitem", "aclitem", 12, false, 'i', 'p', 'b', C::kUser, false, T::kInvalid, T::kAclItemArray},
     {T::kAclItemArray, "_aclitem", "aclitem[]", -1, false, 'i', 'x', 'b', C::kArray, false, T::kAclItem, T::kInvalid},
@@ -93,6 +110,8 @@ constexpr TypeInfo kTypes[] = {
     {kVarbitType, "varbit", "bit varying", -1, false, 'i', 'x', 'b', kBitCategory, true, T::kInvalid, kVarbitArrayType},
     {kVarbitArrayType, "_varbit", "bit varying[]", -1, false, 'i', 'x', 'b', C::kArray, false, kVarbitType, T::kInvalid},
     {T::kNumeric, "numeric", "numeric", -1, false, 'i', 'm', 'b', C::kNumeric, false, T::kInvalid, T::kNumericArray},
+    {kRefcursorType, "refcursor", "refcursor", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, T{2201}},
+    {T{2201}, "_refcursor", "refcursor[]", -1, false, 'i', 'x', 'b', C::kArray, false, kRefcursorType, T::kInvalid},
     {T::kRegProcedure, "regprocedure", "regprocedure", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kRegProcedureArray},
     {T::kRegOper, "regoper", "regoper", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kRegOperArray},
     {T::kRegOperator, "regoperator", "regoperator", 4, true, 'i', 'p', 'b', C::kNumeric, false, T::kInvalid, T::kRegOperatorArray},
@@ -170,6 +189,12 @@ constexpr TypeInfo kTypes[] = {
     {kCitextArrayType, "_citext", "citext[]", -1, false, 'i', 'x', 'b', C::kArray, false, kCitextType, T::kInvalid},
     {kHstoreType, "hstore", "hstore", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kHstoreArrayType},
     {kHstoreArrayType, "_hstore", "hstore[]", -1, false, 'i', 'x', 'b', C::kArray, false, kHstoreType, T::kInvalid},
+    {kLtreeType, "ltree", "ltree", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kLtreeArrayType},
+    {kLtreeArrayType, "_ltree", "ltree[]", -1, false, 'i', 'x', 'b', C::kArray, false, kLtreeType, T::kInvalid},
+    {kLqueryType, "lquery", "lquery", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kLqueryArrayType},
+    {kLqueryArrayType, "_lquery", "lquery[]", -1, false, 'i', 'x', 'b', C::kArray, false, kLqueryType, T::kInvalid},
+    {kLtxtqueryType, "ltxtquery", "ltxtquery", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kLtxtqueryArrayType},
+    {kLtxtqueryArrayType, "_ltxtquery", "ltxtquery[]", -1, false, 'i', 'x', 'b', C::kArray, false, kLtxtqueryType, T::kInvalid},
     // clang-format on
 };
 

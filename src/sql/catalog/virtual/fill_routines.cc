@@ -9,6 +9,7 @@
 #include "sql/catalog/routine_text.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
+#include "sql/types/extension_types.h"
 
 namespace steno::sql {
 
@@ -178,8 +179,32 @@ std::string PrintedSourceOf(const VirtualContext& context, const Routine& routin
   return WithPrintedBody(context.snapshot, routine, *context.catalog).source;
 }
 
+// The functions of extensions are left out, since a database may not have created them.
+void FillBuiltinRoutines(const std::string& database, RowMaker& row) {
+  for (const FunctionDef* const function : AllFunctions()) {
+    if (function->of_extension || std::ranges::any_of(function->params, IsExtensionType)) continue;
+    row.Text("specific_catalog", database)
+        .Text("specific_schema", "pg_catalog")
+        .Text("specific_name", std::string(function->name) + "_" + std::to_string(function->oid))
+        .Text("routine_catalog", database)
+        .Text("routine_schema", "pg_catalog")
+        .Text("routine_name", function->name)
+        .Text("routine_type", "FUNCTION")
+        .Text("routine_body", "EXTERNAL")
+        .Text("external_language", "INTERNAL")
+        .Text("parameter_style", "GENERAL")
+        .Text("is_deterministic", function->volatility == Volatility::kImmutable ? "YES" : "NO")
+        .Text("is_null_call", function->strict ? "YES" : "NO")
+        .Text("security_type", "INVOKER")
+        .Text("data_type", DataType(function->result))
+        .Text("type_udt_name", GetType(function->result).name)
+        .Emit();
+  }
+}
+
 void FillStandardRoutines(const VirtualContext& context, RowMaker& row) {
   const std::string database = DatabaseName(context.snapshot, context.database_id);
+  FillBuiltinRoutines(database, row);
   ForEachRoutine(context, [&](const RoutineDescriptor& all, const Routine& routine) {
     const std::string schema = SchemaName(context.snapshot, all.schema_id);
     row.Text("specific_catalog", database)

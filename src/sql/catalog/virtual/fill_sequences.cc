@@ -13,9 +13,6 @@
 namespace steno::sql {
 namespace {
 
-constexpr int64_t kAttrdefClass = 2604;
-constexpr int64_t kRewriteClass = 2618;
-
 void FillSequence(const VirtualContext& context, RowMaker& row) {
   ForEachSequence(context, [&](const SequenceDescriptor& s) {
     row.Int("seqrelid", s.id)

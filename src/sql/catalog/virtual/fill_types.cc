@@ -13,8 +13,10 @@
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"
 #include "sql/expr/stored_relations.h"
+#include "sql/expr/window_function.h"
 #include "sql/search/dictionary.h"
 #include "sql/types/extension_types.h"
+#include "sql/types/geometry/shape.h"
 #include "sql/types/multirange.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
@@ -53,7 +55,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Int("typrelid", type.composite ? fields_of : 0)
       .Char("typcategory", static_cast<char>(info.category))
       .Bool("typisdefined", true)
-      .Char("typdelim", ',')
+      .Char("typdelim", ArrayDelimiterOf(type.base.id))
       .Char("typalign", info.align)
       .Char("typstorage", info.storage)
       .Int("typtypmod", type.is_domain() && type.base_domain == 0 ? type.base.typmod : -1)
@@ -81,7 +83,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Char("typtype", array.kind)
       .Char("typcategory", static_cast<char>(array.category))
       .Bool("typisdefined", true)
-      .Char("typdelim", ',')
+      .Char("typdelim", ArrayDelimiterOf(type.base.id))
       .Int("typelem", static_cast<int64_t>(type.type_id()))
       .Char("typalign", array.align)
       .Char("typstorage", array.storage)
@@ -154,7 +156,7 @@ void FillType(const VirtualContext& context, RowMaker& row) {
         .Char("typcategory", static_cast<char>(type.category))
         .Bool("typispreferred", type.preferred)
         .Bool("typisdefined", true)
-        .Char("typdelim", ',')
+        .Char("typdelim", ArrayDelimiterOf(IsTrueArray(type.id) ? type.element : type.id))
         .Int("typelem", static_cast<int64_t>(type.element))
         .Int("typarray", static_cast<int64_t>(type.array))
         .Char("typalign", type.align)
@@ -196,6 +198,9 @@ void FillProc(const VirtualContext& context, RowMaker& row) {
   for (const AggregateDef* a : AllAggregates()) {
     if (HasHiddenType(context, a->params)) continue;
     EmitProc(row, a->oid, a->name, a->params, a->result, 'a', false, Volatility::kImmutable);
+  }
+  for (const WindowFunctionDef& w : AllWindowFunctions()) {
+    EmitProc(row, w.oid, w.name, w.params, w.result, 'w', false, Volatility::kImmutable);
   }
   for (const SystemFunction& f : SystemFunctions()) {
     const Volatility volatility = f.volatility == 'i'   ? Volatility::kImmutable

@@ -106,6 +106,8 @@ inline constexpr int64_t kDatabaseClass = 1262;
 inline constexpr int64_t kConstraintClass = 2606;
 inline constexpr int64_t kSchemaClass = 2615;
 inline constexpr int64_t kTriggerClass = 2620;
+inline constexpr int64_t kAttrdefClass = 2604;
+inline constexpr int64_t kRewriteClass = 2618;
 struct Comment {
   DescriptorId oid = 0;
   int64_t object_class = 0;

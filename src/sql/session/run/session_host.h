@@ -9,6 +9,7 @@
 #include "sql/session/plans/portals.h"
 #include "sql/session/state/server_inspector.h"
 #include "sql/session/state/session_state.h"
+#include "sql/types/seeded_random.h"
 
 namespace steno::sql {
 
@@ -38,6 +39,8 @@ class SessionHost final : public FunctionHost {
     return state_.SetSetting(name, value, local);
   }
   uint64_t Random64() override { return state_.rng().Next(); }
+  uint64_t SeededRandom64() override { return seeded_.has_value() ? seeded_->Next() : Random64(); }
+  void SetSeed(uint64_t seed) override { seeded_.emplace(seed); }
   uint64_t HybridTime() override { return state_.services().db->Now().raw(); }
   int64_t NextRowId() override {
     return state_.row_ids().available() > 0 ? state_.row_ids().Next() : 0;
@@ -60,6 +63,7 @@ class SessionHost final : public FunctionHost {
   const sql::PreparedStatements& statements_;
   const Portals& portals_;
   ServerInspector& inspector_;
+  std::optional<SeededRandom> seeded_;
 };
 
 }  // namespace steno::sql

@@ -147,11 +147,14 @@ class Editor {
   JsonValue value_;
 };
 
-void StripNulls(JsonValue* value) {
-  for (JsonValue& item : value->items) StripNulls(&item);
+void StripNulls(JsonValue* value, bool in_arrays) {
+  if (in_arrays) {
+    std::erase_if(value->items, [](const JsonValue& item) { return item.kind == JsonKind::kNull; });
+  }
+  for (JsonValue& item : value->items) StripNulls(&item, in_arrays);
   std::erase_if(value->members,
                 [](const JsonMember& member) { return member.second.kind == JsonKind::kNull; });
-  for (JsonMember& member : value->members) StripNulls(&member.second);
+  for (JsonMember& member : value->members) StripNulls(&member.second, in_arrays);
 }
 
 // Without blanks, in the order as written.
@@ -284,9 +287,9 @@ SqlResult<Datum> JsonbDeleteKeys(const Datum& json, const Datum& keys) {
   return EditedJsonb(std::move(value));
 }
 
-SqlResult<Datum> JsonStripNulls(const Datum& json, bool is_jsonb) {
+SqlResult<Datum> JsonStripNulls(const Datum& json, bool is_jsonb, bool in_arrays) {
   ASSIGN_OR_RETURN(JsonValue value, ParseJson(json.as_string()));
-  StripNulls(&value);
+  StripNulls(&value, in_arrays);
   if (is_jsonb) return EditedJsonb(std::move(value));
   std::string out;
   AppendCompact(value, &out);

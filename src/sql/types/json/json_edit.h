@@ -24,7 +24,7 @@ SqlResult<Datum> JsonbEdit(const Datum& json, const Datum& path, JsonEdit edit, 
 SqlResult<Datum> JsonbDeleteElement(const Datum& json, const Datum& index);  // - integer
 SqlResult<Datum> JsonbDeleteKeys(const Datum& json, const Datum& keys);      // - text[]
 
-SqlResult<Datum> JsonStripNulls(const Datum& json, bool is_jsonb);
+SqlResult<Datum> JsonStripNulls(const Datum& json, bool is_jsonb, bool in_arrays);
 SqlResult<Datum> JsonbPretty(const Datum& json);
 
 // json_object(): from an array of keys and values, in one dimension or in pairs, or from two

@@ -60,16 +60,19 @@ std::string IsoDatetimeText(const TemplateValue& value) {
   return before_christ ? text + " BC" : text;
 }
 
+SqlStatus CheckZoneIsKnown(TypeId from, TypeId to, const FormatSettings* settings) {
+  if (settings != nullptr || HasOwnZone({.type = from}) == HasOwnZone({.type = to})) return {};
+  return errors::FeatureNotSupported(StrCat("cannot convert value from ", GetType(from).name,
+                                            " to ", GetType(to).name, " without time zone usage"))
+      .WithHint("Use *_tz() function for time zone support.");
+}
+
 SqlResult<std::optional<int>> CompareDatetimes(const TemplateValue& a, const TemplateValue& b,
                                                const FormatSettings* settings) {
   if (IsTimeOfDay(a) != IsTimeOfDay(b)) return std::optional<int>();
   const bool mixed = HasOwnZone(a) != HasOwnZone(b);
-  if (mixed && settings == nullptr) {
-    const auto [from, to] = HasOwnZone(b) ? std::pair(a.type, b.type) : std::pair(b.type, a.type);
-    return errors::FeatureNotSupported(StrCat("cannot convert value from ", GetType(from).name,
-                                              " to ", GetType(to).name, " without time zone usage"))
-        .WithHint("Use *_tz() function for time zone support.");
-  }
+  const auto [from, to] = HasOwnZone(b) ? std::pair(a.type, b.type) : std::pair(b.type, a.type);
+  RETURN_IF_ERROR(CheckZoneIsKnown(from, to, settings));
   const auto left = MomentOf(a, mixed ? settings : nullptr);
   const auto right = MomentOf(b, mixed ? settings : nullptr);
   return std::optional(left < right ? -1 : right < left ? 1 : 0);

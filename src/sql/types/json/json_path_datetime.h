@@ -13,6 +13,8 @@ namespace steno::sql {
 SqlResult<TemplateValue> ReadIsoDatetime(std::string_view text);
 // Returns the string that JSON has for the value.
 std::string IsoDatetimeText(const TemplateValue& value);
+// 0A000 if only one of the types has a zone, and `settings` is null.
+SqlStatus CheckZoneIsKnown(TypeId from, TypeId to, const FormatSettings* settings);
 // Returns the sign of a - b, or none if only one is a time of day. Comparing a value that has a
 // zone with one that has none needs `settings`, and is 0A000 if that is null.
 SqlResult<std::optional<int>> CompareDatetimes(const TemplateValue& a, const TemplateValue& b,

@@ -13,6 +13,7 @@
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
+#include "sql/types/json/json_path_convert.h"
 #include "sql/types/json/json_path_datetime.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/numeric/numeric_math.h"
@@ -259,9 +260,7 @@ class Evaluator {
       }
       default: {
         if (step.text == "keyvalue") return FollowKeyValues(node, i, *item, found);
-        ASSIGN_OR_RETURN(const JsonValue* const result, step.text == "datetime"
-                                                            ? ToDatetime(step, *item)
-                                                            : Call(step.text, *item));
+        ASSIGN_OR_RETURN(const JsonValue* const result, Apply(step, *item));
         if (result == nullptr) return {};
         return go_on(result);
       }
@@ -356,6 +355,15 @@ class Evaluator {
     return {};
   }
 
+  SqlResult<const JsonValue*> Apply(const Node& method, const JsonValue& item) {
+    const bool to_datetime =
+        method.text == "datetime" || DatetimeTypeOfMethod(method.text) != TypeId::kInvalid;
+    if (to_datetime) return ToDatetime(method, item);
+    if (!ArgumentsOfConversion(method.text).has_value()) return Call(method.text, item);
+    ASSIGN_OR_RETURN(JsonValue value, ConvertJsonItem(method, item, DatetimeOf(item) != nullptr));
+    return Make(value.kind, std::move(value.string), value.boolean);
+  }
+
   // Null: the item gives nothing.
   SqlResult<const JsonValue*> Call(std::string_view method, const JsonValue& item) {
     if (method == "type") {
@@ -386,12 +394,17 @@ class Evaluator {
 
   SqlResult<const JsonValue*> ToDatetime(const Node& step, const JsonValue& item) {
     if (!IsText(item)) {
-      return errors::Make("22031",
-                          "jsonpath item method .datetime() can only be applied to a string");
+      return errors::Make("22031", StrCat("jsonpath item method .", step.text,
+                                          "() can only be applied to a string"));
     }
-    ASSIGN_OR_RETURN(const TemplateValue value,
-                     step.args.empty() ? ReadIsoDatetime(item.string)
-                                       : ReadByStandardTemplate(item.string, step.args[0].text));
+    SqlResult<TemplateValue> read =
+        step.text != "datetime" ? ConvertJsonDatetime(step, item.string, zone_)
+        : step.args.empty()     ? ReadIsoDatetime(item.string)
+                                : ReadByStandardTemplate(item.string, step.args[0].text);
+    const bool needs_zone = step.text != "datetime" && !read.has_value() &&
+                            read.error().sqlstate == sqlstate::kFeatureNotSupported;
+    if (needs_zone) fatal_ = read.error();
+    ASSIGN_OR_RETURN(const TemplateValue value, std::move(read));
     const JsonValue* const made = Make(JsonValue::Kind::kString, IsoDatetimeText(value));
     datetimes_[made] = value;
     return made;

@@ -6,6 +6,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
+#include "sql/types/json/json_path_convert.h"
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/regex.h"
 #include "sql/types/text/text_util.h"
@@ -409,8 +410,20 @@ class PathParser {
     node.text = AsciiLower(node.text);
     static constexpr std::string_view kMethods[] = {"type",    "size", "double",   "floor",
                                                     "ceiling", "abs",  "keyvalue", "datetime"};
-    if (std::ranges::find(kMethods, node.text) == std::end(kMethods)) return SyntaxError(token_);
+    const std::optional<size_t> integers = ArgumentsOfConversion(node.text);
+    if (!integers.has_value() && std::ranges::count(kMethods, node.text) == 0)
+      return SyntaxError(token_);
     RETURN_IF_ERROR(Advance());
+    while (!IsSymbol(")") && node.args.size() < integers.value_or(0)) {
+      if (!node.args.empty()) RETURN_IF_ERROR(Expect(","));
+      RETURN_IF_ERROR(CountOperator());
+      ASSIGN_OR_RETURN(Node number, Signed());
+      int value = 0;
+      const bool is_integer =
+          number.kind == Kind::kNumber && number.steps.empty() && ParseInteger(number.text, &value);
+      if (!is_integer || (value < 0 && node.text != "decimal")) return SyntaxError(token_);
+      node.args.push_back(std::move(number));
+    }
     if (node.text == "datetime" && token_.type == Token::Type::kString) {
       node.args.push_back({.kind = Kind::kString, .text = token_.text});
       RETURN_IF_ERROR(Advance());

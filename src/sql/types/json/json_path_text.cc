@@ -142,7 +142,10 @@ class PathPrinter {
         return;
       case Kind::kMethod:
         StrAppend(&out_, '.', step.text, '(');
-        for (const Node& arg : step.args) Print(arg, false);
+        for (const Node& arg : step.args) {
+          if (&arg != step.args.data()) out_ += ',';
+          Print(arg, false);
+        }
         out_ += ')';
         return;
       case Kind::kFilter:

@@ -10,27 +10,11 @@
 #include <vector>
 
 #include "runtime/task.h"
+#include "sql/plpgsql/cursors.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql::plpgsql {
-
-// What a statement has given.
-struct Rows {
-  bool returns_rows = false;
-  ShapePtr shape;
-  std::vector<Row> rows;
-  int64_t affected = 0;          // rows that it has changed, or given
-  bool changes = false;          // it is an INSERT, UPDATE, DELETE or MERGE
-  std::shared_ptr<void> memory;  // what the rows are charged to, for as long as they are kept
-
-  // The procedure's parameter that a column of CALL is of.
-  struct Output {
-    std::string name;
-    size_t place = 0;  // among all of its parameters
-  };
-  std::vector<Output> outputs;
-};
 
 class Host {
  public:
@@ -50,6 +34,14 @@ class Host {
   }
   // 23514 and the like where the value is not one of the domain.
   virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
+
+  virtual Cursors& cursors() = 0;
+  // Whether the session has a cursor of that name, outside of cursors().
+  virtual bool SessionHasCursor(const std::string& /*name*/) { return false; }
+  // Runs FETCH, MOVE or CLOSE on such a cursor.
+  virtual Task<SqlResult<Rows>> RunOnCursor(std::string /*command*/, std::string name) {
+    co_return errors::UndefinedCursor(name);
+  }
 
   virtual const FormatSettings& settings() const = 0;
   // The setting plpgsql.check_asserts.

@@ -66,6 +66,7 @@ std::string Interpreter::Where() const {
 
 Task<SqlStatus> Interpreter::Run() {
   SqlStatus run = co_await RunBody();
+  ReleaseCursors(run.has_value());
   if (run.has_value()) co_return run;
   SqlError error = std::move(run).error();
   AddContext(Where(), &error.context);
@@ -108,8 +109,9 @@ Task<Interpreter::Outcome> Interpreter::RunOne(const Statement* s) {
     case Kind::kForNumbers:
       co_return co_await RunForNumbers(s);
     case Kind::kForQuery:
-    case Kind::kForCursor:
       co_return co_await RunForRows(s);
+    case Kind::kForCursor:
+      co_return co_await RunForCursor(s);
     case Kind::kForEach:
       co_return co_await RunForEach(s);
     case Kind::kExit:
@@ -162,7 +164,7 @@ Task<SqlStatus> Interpreter::RunPlain(const Statement* s) {
     case Kind::kMove:
       co_return co_await RunFetch(s);
     case Kind::kClose:
-      co_return RunClose(*s);
+      co_return co_await RunClose(s);
     case Kind::kCommit:
     case Kind::kRollback:
       co_return co_await host_.EndTransaction(s->kind == Kind::kCommit, /*chain=*/s->flag);
@@ -234,15 +236,7 @@ Task<Interpreter::Outcome> Interpreter::RunForNumbers(const Statement* s) {
 }
 
 Task<Interpreter::Outcome> Interpreter::RunForRows(const Statement* s) {
-  Rows rows;
-  if (s->kind == Kind::kForCursor) {
-    CO_ASSIGN_OR_RETURN(rows, co_await OpenBound(&VariableOf(s->variable), &s->arguments));
-    Slot& row = SlotOf(s->targets[0].variable);
-    row = Slot();
-    row.is_row = true;
-  } else {
-    CO_ASSIGN_OR_RETURN(rows, co_await RowsOf(s, 0));
-  }
+  CO_ASSIGN_OR_RETURN(Rows rows, co_await RowsOf(s, 0));
   std::optional<Flow> left;
   for (size_t i = 0; i < rows.rows.size() && !left.has_value(); ++i) {
     at_ = s;

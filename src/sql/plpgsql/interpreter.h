@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,15 +87,14 @@ class Interpreter {
   Task<SqlStatus> RunAssert(const Statement* s);
 
   // run_cursor.cc
-  struct Cursor {
-    Rows rows;
-    size_t next = 0;  // 1 is the first row's; 0 is before it
-  };
   Task<SqlStatus> RunOpen(const Statement* s);
   Task<SqlResult<Rows>> OpenBound(const Variable* cursor, const std::vector<Sql>* arguments);
+  Task<Outcome> RunForCursor(const Statement* s);
   Task<SqlStatus> RunFetch(const Statement* s);
-  SqlStatus RunClose(const Statement& s);
-  SqlResult<Cursor*> FindCursor(int variable);
+  Task<SqlStatus> RunClose(const Statement* s);
+  // Opens the rows as the cursor of a variable, and returns its name.
+  SqlResult<std::string> AddCursor(int variable, Rows rows);
+  void ReleaseCursors(bool succeeded);
 
   Task<SqlResult<Rows>> RowsOf(const Statement* s, int64_t most);
   Task<SqlResult<std::vector<Value>>> Arguments(const std::vector<Sql>* expressions);
@@ -121,10 +121,10 @@ class Interpreter {
   Frame& frame_;
   Host& host_;
   const Statement* at_ = nullptr;
-  std::string phase_;                            // in place of a statement: "during .."
-  std::string leaving_;                          // the label that EXIT or CONTINUE names
-  std::vector<SqlError> handled_;                // by the handlers around, the innermost last
-  std::vector<std::pair<int, Cursor>> cursors_;  // by variable
+  std::string phase_;                 // in place of a statement: "during .."
+  std::string leaving_;               // the label that EXIT or CONTINUE names
+  std::vector<SqlError> handled_;     // by the handlers around, the innermost last
+  std::set<std::string> made_names_;  // given to cursors that had none
   int64_t row_count_ = 0;
   int64_t steps_ = 0;
   Value value_;

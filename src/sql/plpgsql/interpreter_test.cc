@@ -29,6 +29,8 @@ class LittleHost final : public Host {
  public:
   explicit LittleHost(const Function* function) : function_(*function) {}
 
+  Cursors& cursors() override { return cursors_; }
+
   Task<SqlResult<Slot>> Declare(const Variable* variable) override {
     Slot slot;
     slot.is_row = variable->type == "record";
@@ -108,6 +110,7 @@ class LittleHost final : public Host {
   }
 
   const Function& function_;
+  Cursors cursors_;
   const FormatSettings settings_;
   size_t blocks_ = 0;
 };

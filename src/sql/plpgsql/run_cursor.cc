@@ -1,4 +1,4 @@
-// Cursors of a function. Their rows are read when they are opened, and are gone with the call.
+// The statements on cursors. A variable holds the name of its cursor (cursors.h).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,8 +6,46 @@
 
 #include "sql/plpgsql/interpreter.h"
 #include "sql/types/errors.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql::plpgsql {
+namespace {
+
+SqlResult<std::string> CursorNameIn(const Slot& slot, const Variable& variable) {
+  if (slot.is_null()) {
+    return errors::Make(sqlstate::kNullValueNotAllowed,
+                        fmt::format("cursor variable \"{}\" is null", variable.name));
+  }
+  if (slot.is_row || slot.value.kind() != Datum::Kind::kString) {
+    return errors::DatatypeMismatch(
+        fmt::format("variable \"{}\" must be of type cursor or refcursor", variable.name));
+  }
+  return std::string(slot.value.as_string());
+}
+
+// Returns whether the cursor is on a row afterwards.
+bool MoveCursor(std::string_view direction, int64_t count, OpenCursor* cursor) {
+  const int64_t size = std::ssize(cursor->rows.rows);
+  count = std::clamp<int64_t>(count, -size - 1, size + 1);  // further there is nothing
+  int64_t to = cursor->at + count;
+  if (direction == "prior") to = cursor->at - 1;
+  if (direction == "backward") to = cursor->at - count;
+  if (direction == "first") to = 1;
+  if (direction == "last") to = size;
+  if (direction == "absolute") to = count >= 0 ? count : size + 1 + count;
+  cursor->at = std::clamp<int64_t>(to, 0, size + 1);
+  return cursor->at >= 1 && cursor->at <= size;
+}
+
+bool ReturnsCursors(const ResultSpec& result) {
+  const auto is_cursor = [](Type type) {
+    return type.id == kRefcursorType || ElementOf(type.id) == kRefcursorType;
+  };
+  return is_cursor(result.type) ||
+         (result.row != nullptr && std::ranges::any_of(result.row->types, is_cursor));
+}
+
+}  // namespace
 
 Task<SqlResult<Rows>> Interpreter::OpenBound(const Variable* cursor,
                                              const std::vector<Sql>* arguments) {
@@ -28,37 +66,83 @@ Task<SqlResult<Rows>> Interpreter::OpenBound(const Variable* cursor,
   co_return co_await host_.Run(&cursor->query, &frame_, 0);
 }
 
+SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows) {
+  if (!rows.returns_rows) {
+    return errors::Make("42P11", "cannot open a query that does not return rows as cursor");
+  }
+  Cursors& cursors = host_.cursors();
+  const auto in_use = [&](const std::string& name) {
+    return cursors.open.contains(name) || host_.SessionHasCursor(name);
+  };
+  const Variable& declared = VariableOf(variable);
+  Slot& slot = SlotOf(variable);
+  std::string name;
+  if (slot.is_null() && !slot.is_row) {
+    if (!declared.query.text.empty()) name = declared.name;
+    while (name.empty() || in_use(name))
+      name = fmt::format("<unnamed portal {}>", ++cursors.unnamed);
+    ASSIGN_OR_RETURN(slot.value, Convert({Type{TypeId::kText}, Datum::String(name)}, slot.type,
+                                         host_.settings()));
+    made_names_.insert(name);
+  }
+  ASSIGN_OR_RETURN(name, CursorNameIn(slot, declared));
+  if (in_use(name)) return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", name));
+  const bool is_named = !made_names_.contains(name);
+  cursors.open[name] = {.rows = std::move(rows), .owner = this, .is_named = is_named};
+  return name;
+}
+
+void Interpreter::ReleaseCursors(bool succeeded) {
+  std::map<std::string, OpenCursor>& open = host_.cursors().open;
+  for (auto it = open.begin(); it != open.end();) {
+    OpenCursor& cursor = it->second;
+    const bool is_own = cursor.owner == this;
+    const bool stays = !is_own || (succeeded && (cursor.is_named || ReturnsCursors(result_)));
+    if (is_own) cursor.owner = nullptr;
+    it = stays ? std::next(it) : open.erase(it);
+  }
+}
+
 Task<SqlStatus> Interpreter::RunOpen(const Statement* s) {
-  const Variable& variable = VariableOf(s->variable);
-  const bool open =
-      std::ranges::any_of(cursors_, [&](const auto& entry) { return entry.first == s->variable; });
-  if (open) {
-    co_return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", variable.name));
-  }
-  Cursor cursor;
+  Rows rows;
   if (s->sql.text.empty()) {
-    CO_ASSIGN_OR_RETURN(cursor.rows, co_await OpenBound(&variable, &s->arguments));
+    CO_ASSIGN_OR_RETURN(rows, co_await OpenBound(&VariableOf(s->variable), &s->arguments));
   } else {
-    CO_ASSIGN_OR_RETURN(cursor.rows, co_await RowsOf(s, 0));
+    CO_ASSIGN_OR_RETURN(rows, co_await RowsOf(s, 0));
   }
-  if (!cursor.rows.returns_rows) {
-    co_return errors::Make("42P11", "cannot open a query that does not return rows as cursor");
-  }
-  SlotOf(s->variable).value = Datum::String(variable.name);
-  cursors_.emplace_back(s->variable, std::move(cursor));
+  CO_RETURN_IF_ERROR(AddCursor(s->variable, std::move(rows)));
   co_return SqlStatus();
 }
 
-SqlResult<Interpreter::Cursor*> Interpreter::FindCursor(int variable) {
-  for (auto& [number, cursor] : cursors_) {
-    if (number == variable) return &cursor;
+Task<Interpreter::Outcome> Interpreter::RunForCursor(const Statement* s) {
+  CO_ASSIGN_OR_RETURN(Rows rows, co_await OpenBound(&VariableOf(s->variable), &s->arguments));
+  const bool found = !rows.rows.empty();
+  const Datum name_before = SlotOf(s->variable).value;
+  CO_ASSIGN_OR_RETURN(const std::string name, AddCursor(s->variable, std::move(rows)));
+  SlotOf(s->targets[0].variable) = Slot();
+  SlotOf(s->targets[0].variable).is_row = true;
+  std::map<std::string, OpenCursor>& open = host_.cursors().open;
+  Outcome outcome = Flow::kNext;
+  // The body may move or close the cursor.
+  while (open.contains(name) && MoveCursor("next", 1, &open.at(name))) {
+    at_ = s;
+    const OpenCursor& cursor = open.at(name);
+    SqlStatus stored =
+        co_await StoreRow(&s->targets, &cursor.rows, static_cast<size_t>(cursor.at - 1));
+    if (stored.has_value()) {
+      outcome = co_await RunAll(&s->body);
+    } else {
+      outcome = std::move(stored).error();
+    }
+    if (!outcome.has_value()) break;
+    const std::optional<Flow> left = LeavesLoop(*s, *outcome);
+    outcome = left.value_or(Flow::kNext);
+    if (left.has_value()) break;
   }
-  const std::string& name = VariableOf(variable).name;
-  if (SlotOf(variable).value.is_null()) {
-    return errors::Make(sqlstate::kNullValueNotAllowed,
-                        fmt::format("cursor variable \"{}\" is null", name));
-  }
-  return errors::UndefinedCursor(name);
+  open.erase(name);
+  SlotOf(s->variable).value = name_before;
+  SetFound(found);
+  co_return outcome;
 }
 
 Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
@@ -72,33 +156,36 @@ Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
     }
     count = number.as_int();
   }
-  CO_ASSIGN_OR_RETURN(Cursor* const cursor, FindCursor(s->variable));
-  const auto size = static_cast<int64_t>(cursor->rows.rows.size());
-  const auto now = static_cast<int64_t>(cursor->next);
-  count = std::clamp<int64_t>(count, -size - 1, size + 1);  // further there is nothing
-  int64_t to = now + count;
-  if (s->direction == "prior") to = now - 1;
-  if (s->direction == "backward") to = now - count;
-  if (s->direction == "first") to = 1;
-  if (s->direction == "last") to = size;
-  if (s->direction == "absolute") to = count >= 0 ? count : size + 1 + count;
-  to = std::clamp<int64_t>(to, 0, size + 1);
-  cursor->next = static_cast<size_t>(to);
-  const bool found = to >= 1 && to <= size;
-  if (s->kind == Statement::Kind::kFetch) {
-    const size_t row = found ? static_cast<size_t>(to - 1) : cursor->rows.rows.size();
-    SqlStatus stored = co_await StoreRow(&s->targets, &cursor->rows, row);
+  CO_ASSIGN_OR_RETURN(const std::string name,
+                      CursorNameIn(SlotOf(s->variable), VariableOf(s->variable)));
+  const bool fetches = s->kind == Statement::Kind::kFetch;
+  Rows given;
+  if (const auto own = host_.cursors().open.find(name); own != host_.cursors().open.end()) {
+    OpenCursor& cursor = own->second;
+    given.shape = cursor.rows.shape;
+    given.affected = MoveCursor(s->direction, count, &cursor) ? 1 : 0;
+    if (given.affected > 0) given.rows = {cursor.rows.rows[static_cast<size_t>(cursor.at - 1)]};
+  } else {
+    std::string command = (fetches ? "FETCH " : "MOVE ") + s->direction;
+    if (!s->sql.text.empty()) command += fmt::format(" {}", count);
+    CO_ASSIGN_OR_RETURN(given, co_await host_.RunOnCursor(command + " FROM", name));
+  }
+  if (fetches) {
+    SqlStatus stored = co_await StoreRow(&s->targets, &given, 0);
     CO_RETURN_IF_ERROR(stored);
   }
-  row_count_ = found ? 1 : 0;
-  SetFound(found);
+  row_count_ = given.affected;
+  SetFound(given.affected > 0);
   co_return SqlStatus();
 }
 
-SqlStatus Interpreter::RunClose(const Statement& s) {
-  RETURN_IF_ERROR(FindCursor(s.variable));
-  std::erase_if(cursors_, [&](const auto& entry) { return entry.first == s.variable; });
-  return {};
+Task<SqlStatus> Interpreter::RunClose(const Statement* s) {
+  CO_ASSIGN_OR_RETURN(const std::string name,
+                      CursorNameIn(SlotOf(s->variable), VariableOf(s->variable)));
+  if (host_.cursors().open.erase(name) > 0) co_return SqlStatus();
+  SqlResult<Rows> closed = co_await host_.RunOnCursor("CLOSE", name);
+  CO_RETURN_IF_ERROR(closed);
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql::plpgsql

@@ -182,18 +182,9 @@ SqlStatus RoutineCall::CheckMayRun(const ast::Statement& statement) const {
       return errors::FeatureNotSupported("cannot COPY to/from client in PL/pgSQL");
     }
   }
-  if (const std::string* const cursor = CursorOf(statement)) {
-    const bool own = std::ranges::any_of(
-        compiled_.function.variables,
-        [&](const plpgsql::Variable& v) { return v.name == *cursor && v.type == "refcursor"; });
-    if (own) {
-      return errors::FeatureNotSupported(
-                 "WHERE CURRENT OF is not supported for cursors of functions")
-          .WithHint("Name the row by its key.");
-    }
-  }
   const bool reads = statement.kind == Kind::kSelect || statement.kind == Kind::kShow ||
-                     statement.kind == Kind::kExplain;
+                     statement.kind == Kind::kExplain || statement.kind == Kind::kFetch ||
+                     statement.kind == Kind::kCloseCursor;
   if (reads || compiled_.routine.volatility == 'v') return {};
   std::string verb = statement.kind == Kind::kInsert   ? "INSERT"
                      : statement.kind == Kind::kUpdate ? "UPDATE"
@@ -274,6 +265,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
     // Also where there are none.
     if (!collector.rows.returns_rows) collector.OnColumns(statement->columns);
   }
+  collector.rows.plan = statement->plan;
   collector.rows.changes = changes;
   if (*outcome == ExecuteOutcome::kSuspended) {
     collector.rows.affected = static_cast<int64_t>(collector.rows.rows.size());
@@ -289,7 +281,13 @@ Task<SqlResult<Rows>> RoutineCall::Run(const Sql* sql, Frame* frame, int64_t mos
   const Using using_frame(variables, frame, tables_);
   if (statement->plan != nullptr && !variables->Holds()) statement->plan = nullptr;
   statement->described = false;
+  const std::string* const cursor = CursorOf(*statement->statement());
+  const int variable = cursor == nullptr ? -1 : compiled_.function.Find(sql->scope, *cursor);
+  const bool lent = variable >= 0;
+  if (lent)
+    CO_RETURN_IF_ERROR(runner_.cursors_.Lend(*cursor, frame->slots[static_cast<size_t>(variable)]));
   SqlResult<Rows> rows = co_await RunStatement(statement, {}, most);
+  if (lent) runner_.cursors_.TakeBack(*cursor);
   if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, 0, false);
   const bool calls = statement->statement()->kind == ast::StatementKind::kCall;
   if (calls && rows->returns_rows) {
@@ -440,6 +438,11 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
   co_return last;
 }
 
+Task<SqlResult<Rows>> RoutineCall::RunOnCursor(std::string command, std::string name) {
+  if (!runner_.cursors_.IsInSession(name)) co_return errors::UndefinedCursor(name);
+  co_return co_await RunText(command + " " + QuoteIdentifier(name), {}, 0);
+}
+
 Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   ExprPtr checked;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
@@ -517,7 +520,6 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
     slot.is_row = true;
     co_return slot;
   }
-  if (lower == "refcursor") text = "text";
   const std::string row = without("rowtype");
   const std::string column = without("type");
   if (!row.empty() || !column.empty()) text = row.empty() ? column : row;

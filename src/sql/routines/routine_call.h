@@ -23,6 +23,9 @@ class RoutineCall final : public plpgsql::Host {
   // No statement is under way around the routine, so it may end the transaction.
   void AllowTransactionEnd() { may_commit_ = true; }
   Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
+  plpgsql::Cursors& cursors() override { return runner_.cursors_.running(); }
+  bool SessionHasCursor(const std::string& name) override { return runner_.cursors_.IsTaken(name); }
+  Task<SqlResult<plpgsql::Rows>> RunOnCursor(std::string command, std::string name) override;
   const FormatSettings& settings() const override { return state_.format(); }
   SqlStatus CheckGoOn() override { return state_.CheckGoOn(); }
   SqlStatus Charge(int64_t bytes) override { return memory_.Charge(bytes); }

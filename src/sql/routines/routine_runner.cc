@@ -208,7 +208,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   SqlStatus run = set;
   if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
   committing_ -= out->may_commit ? 1 : 0;
-  --depth_;
+  if (--depth_ == 0) cursors_.HandOver(run.has_value());
   for (const auto& [name, value] : before) {
     // A plain SET in the function outlasts it.
     if (!state_.settings().IsLocal(CanonicalSettingName(name))) continue;

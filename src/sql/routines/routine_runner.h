@@ -21,6 +21,7 @@
 #include "sql/plpgsql/interpreter.h"
 #include "sql/routines/function_variables.h"
 #include "sql/routines/helper_calls.h"
+#include "sql/routines/routine_cursors.h"
 #include "sql/session/plans/session_planner.h"
 #include "sql/session/run/auditor.h"
 #include "sql/session/run/committer.h"
@@ -58,13 +59,14 @@ class RoutineRunner final : public SessionRoutines {
  public:
   // All outlive it.
   RoutineRunner(SessionState* state, SessionCatalog* catalog, SessionPlanner* planner,
-                Committer* committer, NestedRunner* statements, Auditor* auditor)
+                Committer* committer, NestedRunner* statements, Auditor* auditor, Portals* portals)
       : state_(*state),
         catalog_(*catalog),
         planner_(*planner),
         committer_(*committer),
         statements_(*statements),
-        auditor_(*auditor) {}
+        auditor_(*auditor),
+        cursors_(state, portals) {}
 
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
   Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
@@ -140,6 +142,7 @@ class RoutineRunner final : public SessionRoutines {
   Committer& committer_;
   NestedRunner& statements_;
   Auditor& auditor_;
+  RoutineCursors cursors_;
   // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
   // the function that calls it, if that has its own.
   using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::vector<std::string>>;

@@ -63,7 +63,7 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       sources_(&state_, &catalog_, &planner_, &statements_, &queries_),
       committer_(&state_, &portals_),
       runner_(Parts(), &monitor_),
-      routines_(&state_, &catalog_, &planner_, &committer_, &runner_, &auditor_),
+      routines_(&state_, &catalog_, &planner_, &committer_, &runner_, &auditor_, &portals_),
       driver_(&state_, &runner_, &committer_, &monitor_),
       point_reads_(&state_, &planner_, &statements_, &portals_, &driver_, &monitor_) {
   state_.Attach(&host_, &routines_);

@@ -36,6 +36,7 @@ struct Portal {
     std::vector<Row> rows;
     int64_t at = 0;
     bool complete = false;
+    std::shared_ptr<void> memory = {};  // what the rows are charged to, if there is no execution
   };
   std::optional<Scroll> scroll;
   // What an EXECUTE or a FETCH gives, by what its name meant at Bind.

@@ -24,14 +24,13 @@ struct Passed {
 // Sees to it that so many rows are kept, or all.
 Task<SqlStatus> ReadScrolled(Portal* cursor, int64_t count) {
   Portal::Scroll& scroll = *cursor->scroll;
-  MemoryAccount& memory = cursor->execution->context().memory;
   while (!scroll.complete && static_cast<int64_t>(scroll.rows.size()) < count) {
     Batch batch;
     CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(0, &batch));
     scroll.complete = !more;
     for (size_t i = 0; more && i < batch.rows(); ++i) {
       Row row = batch.GetRow(i);
-      CO_RETURN_IF_ERROR(memory.Charge(BytesOf(row)));
+      CO_RETURN_IF_ERROR(cursor->execution->context().memory.Charge(BytesOf(row)));
       scroll.rows.push_back(std::move(row));
     }
   }
@@ -92,7 +91,7 @@ Task<SqlResult<int64_t>> FetchScrolled(const ast::FetchStatement* fetch, Portal*
   CO_ASSIGN_OR_RETURN(const Passed passed, co_await MoveScrolled(fetch, cursor));
   const Portal::Scroll& scroll = *cursor->scroll;
   std::vector<Type> types;
-  for (const OutputColumn& column : cursor->plan->columns) types.push_back(column.type);
+  for (const ResultColumn& column : cursor->columns()) types.push_back(column.type);
   const auto row = [&](int64_t number) { return scroll.rows[static_cast<size_t>(number - 1)]; };
   cursor->current = Batch();
   if (scroll.at > 0 && scroll.at <= static_cast<int64_t>(scroll.rows.size())) {

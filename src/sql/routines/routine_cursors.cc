@@ -1,0 +1,68 @@
+#include "sql/routines/routine_cursors.h"
+
+#include <memory>
+#include <utility>
+
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+bool RoutineCursors::IsTaken(const std::string& name) const {
+  const Portal* const portal = portals_.Find(name);
+  if (portal == nullptr) return false;
+  // A statement that is retried finds the cursors of its earlier attempt.
+  const bool is_left_over = portal->is_cursor && portal->execution == nullptr &&
+                            !portal->active() &&
+                            portal->statement->made_micros == state_.statement_micros();
+  return !is_left_over || name.starts_with("<unnamed");
+}
+
+Portal RoutineCursors::PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const {
+  const plpgsql::RowShape& shape = *cursor.rows.shape;
+  Portal portal;
+  portal.name = name;
+  portal.is_cursor = true;
+  portal.ended = true;
+  portal.plan = cursor.rows.plan;
+  portal.statement = std::make_shared<PreparedStatement>();
+  portal.statement->source = std::make_shared<const std::string>();
+  portal.statement->made_micros = state_.statement_micros();
+  portal.statement->described = true;
+  portal.statement->returns_rows = true;
+  for (size_t i = 0; i < shape.names.size(); ++i) {
+    portal.statement->columns.push_back({.name = shape.names[i], .type = shape.types[i]});
+  }
+  if (cursor.at >= 1 && cursor.at <= std::ssize(cursor.rows.rows)) {
+    portal.current = Batch(shape.types);
+    portal.current.AppendRow(cursor.rows.rows[static_cast<size_t>(cursor.at - 1)]);
+  }
+  return portal;
+}
+
+void RoutineCursors::HandOver(bool succeeded) {
+  if (!succeeded) running_.open.clear();
+  for (auto& [name, cursor] : running_.open) {
+    Portal portal = PortalAt(name, cursor);
+    portal.scroll = Portal::Scroll{.rows = std::move(cursor.rows.rows),
+                                   .at = cursor.at,
+                                   .complete = true,
+                                   .memory = std::move(cursor.rows.memory)};
+    portals_.Add(std::move(portal));
+  }
+  running_.open.clear();
+}
+
+SqlStatus RoutineCursors::Lend(const std::string& variable, const plpgsql::Slot& slot) {
+  const bool has_name = !slot.is_row && slot.value.kind() == Datum::Kind::kString;
+  const std::string name = has_name ? std::string(slot.value.as_string()) : variable;
+  const auto cursor = running_.open.find(name);
+  if (!IsInSession(name) && cursor == running_.open.end()) return errors::UndefinedCursor(name);
+  if (IsInSession(variable) || cursor == running_.open.end()) {
+    return errors::FeatureNotSupported(
+        "WHERE CURRENT OF with a variable is supported only for cursors of running functions");
+  }
+  portals_.Add(PortalAt(variable, cursor->second));
+  return {};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,38 @@
+// RoutineCursors: connects the cursors of running functions (plpgsql/cursors.h) with the portals of
+// their session. Thread-compatible.
+#pragma once
+
+#include <string>
+
+#include "sql/plpgsql/cursors.h"
+#include "sql/session/plans/portals.h"
+#include "sql/session/state/session_state.h"
+
+namespace steno::sql {
+
+class RoutineCursors {
+ public:
+  // Both outlive it.
+  RoutineCursors(SessionState* state, Portals* portals) : state_(*state), portals_(*portals) {}
+
+  plpgsql::Cursors& running() { return running_; }
+  bool IsInSession(const std::string& name) const { return portals_.Find(name) != nullptr; }
+  // Whether a function must not give a cursor this name.
+  bool IsTaken(const std::string& name) const;
+  // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
+  void HandOver(bool succeeded);
+
+  // WHERE CURRENT OF looks for a portal with the name of the variable. This adds one, which is on
+  // the same row as the variable's cursor, until TakeBack.
+  SqlStatus Lend(const std::string& variable, const plpgsql::Slot& slot);
+  void TakeBack(const std::string& variable) { portals_.Erase(variable); }
+
+ private:
+  Portal PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const;
+
+  SessionState& state_;
+  Portals& portals_;
+  plpgsql::Cursors running_;
+};
+
+}  // namespace steno::sql

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <span>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "kv/api/keys.h"
-#include "kv/cluster/availability.h"
-#include "kv/cluster/placement.h"
 
 namespace steno::tool {
 namespace {
@@ -30,51 +30,42 @@ NodeView AskNode(const rpc::NodeAddress& address, const rpc::Certificates& certi
   return view;
 }
 
-// A release before cluster format 6 reports only the nodes.
-range::RangeDescriptor DescriptorOf(const rpc::RangeReport& range) {
-  return range::RangeDescriptor::Decode(range.encoded_descriptor)
-      .value_or(range::RangeDescriptor());
+health::ReplicaReport ReplicaReportOf(const rpc::RangeReport& range) {
+  health::ReplicaReport report{
+      .descriptor = range::RangeDescriptor::Decode(range.encoded_descriptor)
+                        .value_or(range::RangeDescriptor()),
+      .leader = range.leader,
+      .serves = range.serves,
+      .voters_current = range.voters_current,
+      .voters_wanted = range.voters_wanted};
+  if (!report.descriptor.replicas.empty()) return report;
+  // Release 0.2 reports only the nodes.
+  report.descriptor.id = kv::RangeId(range.range_id);
+  for (const kv::NodeId node : range.nodes)
+    report.descriptor.replicas.push_back({.node = node, .id = {}});
+  return report;
 }
 
-// Range 1 has more replicas only while there are enough nodes.
-uint32_t ReplicasNeeded(const rpc::RangeReport& range) {
-  return range.range_id == 1 ? cluster::kReplicationFactor : cluster::FactorOf(DescriptorOf(range));
-}
-
-std::string ProblemOf(const rpc::RangeReport& range, size_t nodes) {
-  const range::RangeDescriptor descriptor = DescriptorOf(range);
-  if (range.leader && descriptor.frozen.has_value()) return "";  // for a moment, during a merge
-  if (!range.serves) return "no node serves it";
-  if (range.voters_current < range.voters_wanted) {
-    return absl::StrCat(range.voters_current, " of ", range.voters_wanted,
-                        " replicas are up to date");
+std::string ProblemOf(const health::RangeHealth& range, size_t nodes) {
+  switch (range.state) {
+    case health::RangeState::kNoQuorum:
+    case health::RangeState::kNoLeaseholder:
+      return "no node serves it";
+    case health::RangeState::kUnknown:
+      return "its state is unknown";
+    case health::RangeState::kUnderReplicated:
+      return fmt::format("{} of {} replicas are up to date", range.voters_current,
+                         range.voters_wanted);
+    case health::RangeState::kTooFewNodes:
+      return fmt::format(
+          "num_replicas is {}, but the cluster has only {} {}; add nodes or lower it",
+          range.descriptor.replication_factor, nodes, nodes == 1 ? "node" : "nodes");
+    case health::RangeState::kAddingReplica:
+      return "a new replica is being added";
+    case health::RangeState::kHealthy:
+      break;
   }
-  if (descriptor.replication_factor == 0 || ReplicasNeeded(range) <= nodes) return "";
-  return absl::StrCat("num_replicas is ", descriptor.replication_factor,
-                      ", but the cluster has only ", nodes, " nodes; add nodes or lower it");
-}
-
-// A follower that has not applied a promotion yet does not ask the new voter for its vote.
-bool KnowsAllVoters(const NodeView& node, const rpc::RangeReport& own,
-                    const rpc::RangeReport& leader) {
-  if (own.leader) return true;
-  const range::RangeDescriptor newest = DescriptorOf(leader);
-  return newest.FindNode(node.node) == nullptr ||
-         cluster::CountVoters(DescriptorOf(own)) >= cluster::CountVoters(newest);
-}
-
-std::set<uint64_t> RangesWithUnknownVoters(const std::vector<NodeView>& nodes,
-                                           const std::map<uint64_t, rpc::RangeReport>& ranges) {
-  std::set<uint64_t> ids;
-  for (const NodeView& node : nodes) {
-    if (!node.report.ok()) continue;
-    for (const rpc::RangeReport& own : node.report->ranges) {
-      const auto leader = ranges.find(own.range_id);
-      if (leader == ranges.end() || own.encoded_descriptor.empty()) continue;
-      if (!KnowsAllVoters(node, own, leader->second)) ids.insert(own.range_id);
-    }
-  }
-  return ids;
+  return "";
 }
 
 // The chart's preStop hook looks for lines that begin with "range ".
@@ -84,20 +75,6 @@ std::string NameRanges(const std::vector<uint64_t>& ids) {
   std::string text = absl::StrCat("range ", absl::StrJoin(named, ", "));
   if (ids.size() > kNamedMax) absl::StrAppend(&text, " and ", ids.size() - kNamedMax, " more");
   return text;
-}
-
-// Returns the keys of which no running node has a replica.
-std::vector<kv::Span> SpansWithoutReplica(const std::vector<NodeView>& nodes) {
-  std::vector<kv::Span> spans;
-  for (const NodeView& node : nodes) {
-    if (!node.report.ok()) continue;
-    for (const rpc::RangeReport& range : node.report->ranges) {
-      if (range.nodes.empty()) continue;                // it waits for a snapshot
-      if (range.encoded_descriptor.empty()) return {};  // release 0.2 reports no keys
-      spans.push_back(DescriptorOf(range).span);
-    }
-  }
-  return cluster::UncoveredSpans(std::move(spans));
 }
 
 }  // namespace
@@ -114,28 +91,16 @@ absl::StatusOr<ClusterView> AskCluster(const std::string& host,
   return view;
 }
 
-std::map<uint64_t, rpc::RangeReport> ClusterView::Ranges() const {
-  std::map<uint64_t, rpc::RangeReport> ranges;
+health::ClusterHealth ClusterView::Health() const {
+  std::vector<health::NodeFacts> facts;
+  facts.reserve(nodes.size());
   for (const NodeView& node : nodes) {
+    facts.push_back({.node = node.node, .running = node.report.ok()});
     if (!node.report.ok()) continue;
-    for (const rpc::RangeReport& range : node.report->ranges) {
-      rpc::RangeReport& known = ranges[range.range_id];
-      if (known.nodes.empty() || range.serves || (range.leader && !known.serves)) known = range;
-    }
+    std::ranges::transform(node.report->ranges, std::back_inserter(facts.back().replicas.emplace()),
+                           ReplicaReportOf);
   }
-  // A store keeps the replica of a range that was merged away for a moment.
-  std::map<kv::Key, range::RangeDescriptor> served;
-  for (const auto& [id, range] : ranges) {
-    if (range::RangeDescriptor descriptor = DescriptorOf(range); range.serves) {
-      served[descriptor.span.start] = std::move(descriptor);
-    }
-  }
-  std::erase_if(ranges, [&served](const auto& entry) {
-    const range::RangeDescriptor descriptor = DescriptorOf(entry.second);
-    const auto after = served.upper_bound(descriptor.span.start);
-    return after != served.begin() && std::prev(after)->second.Supersedes(descriptor);
-  });
-  return ranges;
+  return health::Assess(facts);
 }
 
 std::vector<std::string> ClusterView::Problems() const {
@@ -153,13 +118,9 @@ std::vector<std::string> ClusterView::Problems() const {
     }
   }
   std::map<std::string, std::vector<uint64_t>> ranges;
-  const std::map<uint64_t, rpc::RangeReport> reports = Ranges();
-  const std::set<uint64_t> unsettled = RangesWithUnknownVoters(nodes, reports);
-  for (const auto& [id, range] : reports) {
-    std::string problem = ProblemOf(range, nodes.size());
-    if (problem.empty() && unsettled.contains(id)) problem = "a new replica is being added";
-    ranges[problem].push_back(id);
-  }
+  const health::ClusterHealth health = Health();
+  for (const health::RangeHealth& range : health.ranges)
+    ranges[ProblemOf(range, nodes.size())].push_back(range.descriptor.id.value());
   ranges.erase("");
   for (const auto& [problem, ids] : ranges)
     out.push_back(absl::StrCat(NameRanges(ids), ": ", problem));
@@ -167,7 +128,7 @@ std::vector<std::string> ClusterView::Problems() const {
     return node.report.ok() && !node.report->cluster_id.empty();
   });
   if (!is_initialized) return out;
-  for (const kv::Span& span : SpansWithoutReplica(nodes)) {
+  for (const kv::Span& span : health.uncovered) {
     out.push_back(absl::StrCat("keys ", keys.Describe(span), ": no running node has a replica"));
   }
   return out;
@@ -188,8 +149,8 @@ std::set<kv::NodeId> ClusterView::Decommissioning() const {
 }
 
 size_t ClusterView::ReplicasOn(kv::NodeId node) const {
-  return static_cast<size_t>(std::ranges::count_if(Ranges(), [node](const auto& entry) {
-    return std::ranges::find(entry.second.nodes, node) != entry.second.nodes.end();
+  return static_cast<size_t>(std::ranges::count_if(Health().ranges, [node](const auto& range) {
+    return range.descriptor.FindNode(node) != nullptr;
   }));
 }
 
@@ -200,20 +161,24 @@ std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const 
         return node.report.ok() && !leaving.contains(node.node);
       }));
   const bool has_planner = HasPlanner();
-  for (const auto& [id, range] : Ranges()) {
-    if (!range.serves && !has_planner) {
+  const health::ClusterHealth health = Health();
+  for (const health::RangeHealth& range : health.ranges) {
+    const uint64_t id = range.descriptor.id.value();
+    if (range.is_unavailable() && !has_planner) {
       return absl::StrCat("no node serves range ", id, ", so its replicas are not known");
     }
-    const auto node =
-        std::ranges::find_if(range.nodes, [&](kv::NodeId n) { return leaving.contains(n); });
-    if (node == range.nodes.end() || (has_planner && staying >= ReplicasNeeded(range))) continue;
-    const std::string holds = absl::StrCat("node ", node->value(), " has a replica of range ", id);
+    const auto& replicas = range.descriptor.replicas;
+    const auto replica =
+        std::ranges::find_if(replicas, [&](const auto& one) { return leaving.contains(one.node); });
+    if (replica == replicas.end() || (has_planner && staying >= range.NodesNeeded())) continue;
+    const std::string holds =
+        absl::StrCat("node ", replica->node.value(), " has a replica of range ", id);
     if (!has_planner) {
       return holds +
              ". Until steno cluster finalize, replicas move only off a node that has been "
              "unreachable for --replace-after, and only if there is a spare node";
     }
-    return absl::StrCat(holds, ", which needs ", ReplicasNeeded(range), " replicas, but only ",
+    return absl::StrCat(holds, ", which needs ", range.NodesNeeded(), " replicas, but only ",
                         staying, " running nodes would remain. Add a node first");
   }
   return "";

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "health/health.h"
 #include "net/rpc/rpc.h"
 #include "steno/key_names.h"
 
@@ -25,8 +25,7 @@ struct ClusterView {
   std::vector<NodeView> nodes;  // by number
   KeyNames keys = {};           // knows no table unless the caller fills it
 
-  // What the leaseholder of each range says; without one a range has a report of another node.
-  std::map<uint64_t, rpc::RangeReport> Ranges() const;
+  health::ClusterHealth Health() const;
   // A line for each thing that an operator has to see to, with what to do if that is known. Ranges
   // that have the same problem share a line. Empty: all is well.
   std::vector<std::string> Problems() const;

@@ -1,0 +1,175 @@
+#include "health/health.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "kv/api/keys.h"
+#include "kv/cluster/availability.h"
+#include "kv/cluster/placement.h"
+
+namespace steno::health {
+namespace {
+
+struct Witness {
+  kv::NodeId node;
+  const ReplicaReport* report = nullptr;
+
+  const range::RangeDescriptor& descriptor() const { return report->descriptor; }
+};
+// The reports of each range, the most authoritative first.
+using Witnesses = std::map<kv::RangeId, std::vector<Witness>>;
+
+struct Liveness {
+  size_t members = 0;
+  std::set<kv::NodeId> running;
+  std::set<kv::NodeId> unreported;  // a subset of `running`
+};
+
+bool HasSpan(const range::RangeDescriptor& descriptor) {
+  return !descriptor.span.end.empty();
+}
+
+Witnesses CollectWitnesses(const std::vector<NodeFacts>& nodes) {
+  Witnesses ranges;
+  for (const NodeFacts& node : nodes) {
+    if (!node.replicas.has_value()) continue;
+    for (const ReplicaReport& report : *node.replicas) {
+      if (report.descriptor.replicas.empty()) continue;
+      ranges[report.descriptor.id].push_back({node.node, &report});
+    }
+  }
+  for (auto& [id, witnesses] : ranges) {
+    std::ranges::sort(witnesses, std::greater(), [](const Witness& one) {
+      return std::tuple(one.report->serves, one.descriptor().generation, one.report->leader);
+    });
+  }
+  return ranges;
+}
+
+// A store keeps the replica of a range that was merged away until it learns of the merge.
+void RemoveMergedRanges(Witnesses* ranges) {
+  std::vector<const range::RangeDescriptor*> by_start;
+  by_start.reserve(ranges->size());
+  for (const auto& [id, witnesses] : *ranges) by_start.push_back(&witnesses[0].descriptor());
+  std::ranges::sort(by_start, [](const auto* a, const auto* b) {
+    return std::tie(a->span.start, b->generation) < std::tie(b->span.start, a->generation);
+  });
+  std::vector<const range::RangeDescriptor*> overlapping;
+  for (const range::RangeDescriptor* next : by_start) {
+    std::erase_if(overlapping, [&](const auto* one) { return one->span.end <= next->span.start; });
+    if (std::ranges::any_of(overlapping, [&](const auto* one) { return one->Supersedes(*next); })) {
+      ranges->erase(next->id);
+    }
+    overlapping.push_back(next);
+  }
+}
+
+// A frozen range serves nobody, but only for a moment if its neighbor can finish the merge.
+bool IsBeingMerged(const ReplicaReport& report, const Witnesses& ranges) {
+  if (!report.leader || !report.descriptor.frozen.has_value()) return false;
+  const auto left = ranges.find(report.descriptor.frozen->left);
+  return left != ranges.end() && left->second[0].report->leader;
+}
+
+bool DoAllKnowTheVoters(const std::vector<Witness>& witnesses) {
+  const range::RangeDescriptor& newest = witnesses[0].descriptor();
+  return !HasSpan(newest) || std::ranges::all_of(witnesses, [&newest](const Witness& one) {
+    return one.report->leader || !HasSpan(one.descriptor()) ||
+           newest.FindNode(one.node) == nullptr ||
+           cluster::CountVoters(one.descriptor()) >= cluster::CountVoters(newest);
+  });
+}
+
+RangeState StateOfUnserved(const range::RangeDescriptor& descriptor, const Liveness& liveness) {
+  const bool may_be_served = std::ranges::any_of(descriptor.replicas, [&](const auto& replica) {
+    return liveness.unreported.contains(replica.node);
+  });
+  if (!cluster::HasQuorum(descriptor, liveness.running)) return RangeState::kNoQuorum;
+  return may_be_served ? RangeState::kUnknown : RangeState::kNoLeaseholder;
+}
+
+RangeHealth AssessRange(const std::vector<Witness>& witnesses, const Witnesses& ranges,
+                        const Liveness& liveness) {
+  const ReplicaReport& best = *witnesses[0].report;
+  RangeHealth range{.descriptor = best.descriptor};
+  for (const range::ReplicaDescriptor& replica : best.descriptor.replicas) {
+    if (replica.is_voter() && !liveness.running.contains(replica.node)) ++range.voters_down;
+  }
+  const bool is_merging =
+      IsBeingMerged(best, ranges) && cluster::HasQuorum(best.descriptor, liveness.running);
+  if (!best.serves && !is_merging) {
+    range.state = StateOfUnserved(best.descriptor, liveness);
+    range.voters_wanted = cluster::CountVoters(best.descriptor);
+    range.voters_current = range.voters_wanted - range.voters_down;
+    return range;
+  }
+  range.leaseholder = witnesses[0].node;
+  range.voters_wanted = best.voters_wanted;
+  // A leader takes a moment to miss a follower.
+  range.voters_current =
+      std::min(best.voters_current, cluster::CountVoters(best.descriptor) - range.voters_down);
+  if (range.voters_current < range.voters_wanted) {
+    range.state = RangeState::kUnderReplicated;
+  } else if (best.descriptor.replication_factor != 0 && range.NodesNeeded() > liveness.members) {
+    range.state = RangeState::kTooFewNodes;
+  } else {
+    range.state = DoAllKnowTheVoters(witnesses) ? RangeState::kHealthy : RangeState::kAddingReplica;
+  }
+  return range;
+}
+
+}  // namespace
+
+std::string_view NameOf(RangeState state) {
+  constexpr std::string_view kNames[] = {"no quorum",        "no leaseholder", "unknown",
+                                         "under-replicated", "too few nodes",  "adding a replica",
+                                         "healthy"};
+  return kNames[static_cast<size_t>(state)];
+}
+
+uint32_t RangeHealth::NodesNeeded() const {
+  return descriptor.id.value() == 1 ? cluster::kReplicationFactor : cluster::FactorOf(descriptor);
+}
+
+size_t ClusterHealth::Count(RangeState state) const {
+  return static_cast<size_t>(std::ranges::count(ranges, state, &RangeHealth::state));
+}
+
+size_t ClusterHealth::CountUnavailable() const {
+  return static_cast<size_t>(std::ranges::count_if(ranges, &RangeHealth::is_unavailable)) +
+         (complete ? uncovered.size() : 0);
+}
+
+size_t ClusterHealth::CountUnknown() const {
+  return Count(RangeState::kUnknown) + (complete ? 0 : uncovered.size());
+}
+
+bool ClusterHealth::IsCatalogUnavailable() const {
+  if (!ranges.empty() && ranges[0].descriptor.id.value() == 1) return ranges[0].is_unavailable();
+  return complete;
+}
+
+ClusterHealth Assess(const std::vector<NodeFacts>& nodes) {
+  Liveness liveness{.members = nodes.size(), .running = {}, .unreported = {}};
+  for (const NodeFacts& node : nodes) {
+    if (node.running) liveness.running.insert(node.node);
+    if (node.running && !node.replicas.has_value()) liveness.unreported.insert(node.node);
+  }
+  Witnesses ranges = CollectWitnesses(nodes);
+  RemoveMergedRanges(&ranges);
+  ClusterHealth health;
+  health.complete = !liveness.running.empty() && liveness.unreported.empty();
+  health.ranges.reserve(ranges.size());
+  std::vector<kv::Span> spans;
+  spans.reserve(ranges.size());
+  for (const auto& [id, witnesses] : ranges) {
+    health.ranges.push_back(AssessRange(witnesses, ranges, liveness));
+    if (HasSpan(witnesses[0].descriptor())) spans.push_back(witnesses[0].descriptor().span);
+  }
+  if (spans.size() == ranges.size()) health.uncovered = cluster::UncoveredSpans(std::move(spans));
+  return health;
+}
+
+}  // namespace steno::health

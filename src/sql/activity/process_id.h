@@ -19,6 +19,11 @@ constexpr uint32_t ProcessIdBase(uint32_t node) {
   return (node & kNodeMask) << kSessionBits;
 }
 
+constexpr bool IsConsoleSession(int32_t process_id) {
+  const uint32_t number = static_cast<uint32_t>(process_id) & kSessionMask;
+  return number > kClientSessionsMax && number < kFirstWorkerSession;
+}
+
 // Numbers of nodes that are far apart may share their bits.
 constexpr bool MayBeOnNode(int32_t process_id, uint32_t node) {
   return static_cast<uint32_t>(process_id) >> kSessionBits == (node & kNodeMask);

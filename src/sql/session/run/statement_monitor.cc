@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "base/utf8.h"
 #include "sql/activity/cluster_view.h"
+#include "sql/activity/process_id.h"
 #include "sql/activity/statement_samples.h"
 #include "sql/plan/explain.h"
 #include "sql/services/plan_cache.h"
@@ -15,7 +16,7 @@ namespace steno::sql {
 StatementCounts* StatementMonitor::CountsOf(PreparedStatement* statement) {
   const bool counted = services_.statement_stats != nullptr && statement != nullptr &&
                        statement->source != nullptr && statement->statement() != nullptr;
-  if (!counted) return nullptr;
+  if (!counted || IsConsoleSession(state_.options().process_id)) return nullptr;
   const DescriptorId user = state_.settings().user().id;
   StatementCountsPtr& counts = statement->counts;
   if (counts != nullptr && counts->user() == user && !counts->forgotten()) return counts.get();

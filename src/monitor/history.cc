@@ -189,6 +189,13 @@ std::vector<History::Sample> History::Between(const Ring& ring, int64_t after_s,
   return samples;
 }
 
+TextRow History::ToRow(const std::string& node, const Ring& ring, const Sample& sample) {
+  TextRow row = {node, std::to_string(sample.time_s), std::to_string(ring.interval_s)};
+  for (const float value : sample.values)
+    row.push_back(std::isnan(value) ? "" : fmt::to_string(value));
+  return row;
+}
+
 std::vector<TextRow> History::Metrics(const std::string& node, int64_t now_s,
                                       int64_t window_s) const {
   std::vector<TextRow> rows;
@@ -200,14 +207,38 @@ std::vector<TextRow> History::Metrics(const std::string& node, int64_t now_s,
       continue;
     }
     for (const Sample& sample : Between(rings_[i], after_s, now_s)) {
-      TextRow& row = rows.emplace_back(
-          TextRow{node, std::to_string(sample.time_s), std::to_string(rings_[i].interval_s)});
-      for (const float value : sample.values)
-        row.push_back(std::isnan(value) ? "" : fmt::to_string(value));
+      rows.push_back(ToRow(node, rings_[i], sample));
       if (window_s > 0) after_s = sample.time_s;
     }
   }
   return rows;
+}
+
+std::vector<TextRow> History::LatestMetrics(const std::string& node, int64_t now_s) const {
+  std::vector<TextRow> rows;
+  for (const Ring& ring : rings_) {
+    for (const Sample& sample : Between(ring, now_s - 3 * kSampleEveryS, now_s))
+      rows.push_back(ToRow(node, ring, sample));
+  }
+  return rows;
+}
+
+void History::Import(const TextRow& row) {
+  const double time_s = NumberIn(row[1]);
+  for (Ring& ring : rings_) {
+    if (row[2] != std::to_string(ring.interval_s) || !(time_s > 0)) continue;
+    Sample sample{.time_s = std::llround(time_s)};
+    for (size_t i = 0; i < kSeriesCount; ++i)
+      sample.values[i] = static_cast<float>(NumberIn(row[kFirstSeriesCell + i]));
+    ring.slots[static_cast<size_t>(sample.time_s / ring.interval_s) % ring.slots.size()] = sample;
+  }
+}
+
+bool History::IsExpired(int64_t now_s) const {
+  return std::ranges::all_of(rings_, [now_s](const Ring& ring) {
+    const int64_t oldest_s = now_s - ring.interval_s * std::ssize(ring.slots);
+    return std::ranges::max(ring.slots, {}, &Sample::time_s).time_s <= oldest_s;
+  });
 }
 
 std::vector<TextRow> History::Events(const std::string& node) const {
@@ -221,9 +252,17 @@ std::vector<TextRow> History::Events(const std::string& node) const {
 }
 
 double History::DiskFillBytesPerS(int64_t now_s) const {
-  constexpr int64_t kWindowS = 300;
+  constexpr int64_t kTrendS = 300;
+  constexpr double kImminentS = 900;
+  const double trend = SteadyFillRate(Between(rings_[0], now_s - kTrendS, now_s));
+  const std::vector<Sample> latest = Between(rings_[0], now_s - 4 * kSampleEveryS, now_s);
+  const double burst = SteadyFillRate(latest);
+  const bool is_imminent = burst > 0 && burst * kImminentS > latest.back().values[kDiskFreeBytes];
+  return is_imminent ? burst : trend;
+}
+
+double History::SteadyFillRate(const std::vector<Sample>& samples) {
   constexpr size_t kParts = 3;
-  const std::vector<Sample> samples = Between(rings_[0], now_s - kWindowS, now_s);
   if (samples.size() <= kParts) return 0;
   // The slowest of three parts, so that one large write is no trend.
   double rate = std::numeric_limits<double>::max();

@@ -72,8 +72,15 @@ class History {
   // Rows of "metrics" for the last `window_s` seconds, at the finest interval that covers them.
   // With a window of 0, all rows at all intervals.
   std::vector<TextRow> Metrics(const std::string& node, int64_t now_s, int64_t window_s) const;
+  // The last few rows at each interval, which keep a copy current.
+  std::vector<TextRow> LatestMetrics(const std::string& node, int64_t now_s) const;
+  // Stores a row of another history's Metrics.
+  void Import(const TextRow& row);
+  // Whether even the longest window has no sample.
+  bool IsExpired(int64_t now_s) const;
   std::vector<TextRow> Events(const std::string& node) const;
-  // The rate at which free disk space has fallen steadily in the last five minutes, or 0.
+  // The rate at which free disk space has fallen steadily in the last five minutes, or 0. Half a
+  // minute is enough if the disk would be full within a quarter of an hour.
   double DiskFillBytesPerS(int64_t now_s) const;
 
  private:
@@ -91,6 +98,8 @@ class History {
 
   static Sample Summarize(const Ring& ring, const Reading& start, const Reading& end);
   static std::vector<Sample> Between(const Ring& ring, int64_t after_s, int64_t now_s);
+  static TextRow ToRow(const std::string& node, const Ring& ring, const Sample& sample);
+  static double SteadyFillRate(const std::vector<Sample>& samples);
 
   std::array<Ring, 3> rings_;
   std::vector<Event> events_;

@@ -6,6 +6,7 @@
 
 #include "monitor/changes.h"
 #include "monitor/history.h"
+#include "monitor/peer_histories.h"
 #include "monitor/recorder.h"
 #include "monitor/redact.h"
 #include "monitor/tables.h"
@@ -45,6 +46,37 @@ TEST(History, ComputesRatesAndPercentiles) {
   EXPECT_NEAR(NumberIn(rows[0][kFirstSeriesCell + kP99Ms]), 2.8, 0.001);
   EXPECT_EQ(history.DiskFillBytesPerS(kStartS + 60), 2);
   EXPECT_EQ(history.Metrics("1", kStartS + 60, kWeekS).size(), 6U);
+}
+
+TEST(History, NoticesAnImminentlyFullDiskWithinAMinute) {
+  for (const double rate : {100, 10'000}) {
+    History history("");
+    for (int64_t second = 0; second <= 640; second += kSampleEveryS) {
+      Reading reading = ReadingAt(second);
+      reading.values[kDiskFreeBytes] = 4e6 - rate * std::max<double>(0, second - 600);
+      history.Add(reading);
+    }
+    EXPECT_EQ(history.DiskFillBytesPerS(kStartS + 640), rate == 100 ? 0 : rate);
+  }
+}
+
+TEST(PeerHistories, StandInForANodeThatDoesNotAnswer) {
+  constexpr int64_t kEndS = kStartS + 2000;
+  History peer("");
+  PeerHistories copies;
+  for (int64_t second = 0; second <= 2000; second += kSampleEveryS) {
+    peer.Add(ReadingAt(second));
+    const int64_t now_s = kStartS + second + 1;
+    if (second == 1000) copies.Add(peer.Metrics("2", now_s, 0), now_s);
+    if (second > 1000) copies.Add(peer.LatestMetrics("2", now_s), now_s);
+  }
+  for (const int64_t window_s : {int64_t{0}, int64_t{600}, kWeekS}) {
+    std::vector<TextRow> rows;
+    copies.Complete(kEndS + 60, window_s, &rows);
+    EXPECT_EQ(rows, peer.Metrics("2", kEndS + 60, window_s));
+    copies.Complete(kEndS + 60, window_s, &rows);
+    EXPECT_EQ(rows, peer.Metrics("2", kEndS + 60, window_s));
+  }
 }
 
 TEST(History, IsBoundedAndSurvivesARestart) {

@@ -163,6 +163,13 @@ std::vector<TextRow> Recorder::Rows(std::string_view table, const std::string& n
                            p.duration_ms, p.round_trips, p.waited_ms, p.locking_ms,
                            p.rows_discarded, p.plan));
     }
+  } else if (table == "index_hints") {
+    for (const auto& [id, recent] : plans_) {
+      const PlanSample& p = recent.last;
+      if (p.hinted_columns.empty()) continue;
+      rows.push_back(RowOf(node, recent.time_s, p.database, p.query_id, p.hinted_table,
+                           p.hinted_columns, std::string()));
+    }
   } else if (table == "node_jobs") {
     for (const auto& [kind, job] : jobs_) rows.push_back(RowOf(node, kind, job.last, job.count));
   } else if (table == "events") {

@@ -46,6 +46,9 @@ struct PlanSample {
   double locking_ms = 0;
   int64_t rows_discarded = 0;
   std::string plan;
+  // The index that the statement lacks; no columns if there is none.
+  uint32_t hinted_table = 0;
+  std::string hinted_columns;
 };
 
 class Recorder {
@@ -65,8 +68,8 @@ class Recorder {
 
   // Ends an interval, and returns its events.
   std::vector<Event> EndInterval(int64_t now_s) ABSL_LOCKS_EXCLUDED(mu_);
-  // Returns the rows of "key_load", "conflicts", "plans" or "node_jobs", and the events that
-  // EndInterval has not yet returned.
+  // Returns the rows of "key_load", "conflicts", "plans", "index_hints" or "node_jobs", and the
+  // events that EndInterval has not yet returned.
   std::vector<TextRow> Rows(std::string_view table, const std::string& node) const
       ABSL_LOCKS_EXCLUDED(mu_);
 

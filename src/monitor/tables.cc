@@ -12,12 +12,14 @@ namespace {
 
 constexpr uint8_t kTablesVersion = 1;
 
+constexpr std::string_view kMetricsColumns =
+    "node int4, time timestamptz, interval_s int4, statements_per_s float8, p50_ms float8, "
+    "p99_ms float8, errors_per_s float8, retries_per_s float8, cpu_cores float8, "
+    "memory_bytes float8, disk_free_bytes float8, data_bytes float8, replication_lag float8, "
+    "replicas_missing float8, connections float8";
+
 constexpr TableSpec kTableSpecs[] = {
-    {"metrics", 16200, Group::kHistory,
-     "node int4, time timestamptz, interval_s int4, statements_per_s float8, p50_ms float8, "
-     "p99_ms float8, errors_per_s float8, retries_per_s float8, cpu_cores float8, "
-     "memory_bytes float8, disk_free_bytes float8, data_bytes float8, replication_lag float8, "
-     "replicas_missing float8, connections float8"},
+    {"metrics", 16200, Group::kHistory, kMetricsColumns},
     {"events", 16201, Group::kActivity, "node int4, time timestamptz, kind text, detail text"},
     {"key_load", 16202, Group::kActivity,
      "node int4, time timestamptz, range_id int8, requests int8, writes int8, hot bool, "
@@ -40,6 +42,13 @@ constexpr TableSpec kTableSpecs[] = {
     {"replicas", 16209, Group::kHealth,
      "range_id int8, node int4, role text, has_leader bool, database name, table_name text, "
      "key text"},
+    {"ranges", 16210, Group::kHealth,
+     "range_id int8, state text, leaseholder int4, current_replicas int4, wanted_replicas int4, "
+     "database name, table_name text, key text"},
+    // SQL fills in the statement, because nodes record no names of schemas.
+    {"index_hints", 16211, Group::kActivity,
+     "node int4, time timestamptz, dbid oid, queryid int8, relid oid, columns text, "
+     "statement text"},
     {"range_states", 0, Group::kBundleOnly,
      "node int4, range_id int8, replicas text, leader int4, serves bool, term int8, commit int8, "
      "applied int8, last_index int8, log_bytes int8, pending_requests int8"},
@@ -47,6 +56,8 @@ constexpr TableSpec kTableSpecs[] = {
     {"files", 0, Group::kBundleOnly, "node int4, name text, contents text"},
     // For measuring replication lag.
     {"commits", 0, Group::kBundleOnly, "range_id int8, commit int8"},
+    // For copying the histories of peers.
+    {"latest_metrics", 0, Group::kBundleOnly, kMetricsColumns},
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "sql/activity/activity.h"
 #include "sql/parser/constants.h"
 #include "sql/plan/explain.h"
+#include "sql/plan/index_hint.h"
 #include "sql/types/datetime/epoch.h"
 
 namespace steno::sql {
@@ -73,11 +74,14 @@ void PlanSampler::Finish(const PlannedStatement& plan, const OwnTypes& types, bo
         utf8::Truncate(WithOwnNames(line, types, MarkerContext::kSql), kPlanBytesMax / 4);
     sample.plan += '\n';
   }
-  // An index would help only a scan that keeps few of its rows.
   for (const auto& [node, part] : actuals_->parts) {
-    if (part.removed_rows > 10 * part.rows) sample.rows_discarded += part.removed_rows;
+    if (part.discards_most()) sample.rows_discarded += part.removed_rows;
   }
   if (sample.plan.find("Seq Scan") == std::string::npos) sample.rows_discarded = 0;
+  if (const std::optional<IndexHint> hint = FindIndexHint(plan, *actuals_)) {
+    sample.hinted_table = hint->table;
+    sample.hinted_columns = hint->columns;
+  }
   monitor_->recorder().Note(std::move(sample), unix_us / kMicrosInSecond);
 } catch (const StatementFault&) {
   // The statement has succeeded, and must not fail because its plan could not be printed.

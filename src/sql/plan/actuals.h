@@ -17,6 +17,9 @@ struct PlanActuals {
     int64_t total_ns = 0;
     int64_t memory_bytes = 0;  // for rows that it kept, at most
     int64_t disk_bytes = 0;    // of rows that it had no memory for
+
+    // Whether its filter keeps so few rows that an index would help.
+    bool discards_most() const { return removed_rows > 10 * rows; }
   };
 
   std::function<int64_t()> now_ns;

@@ -9,6 +9,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/server_view.h"
+#include "sql/parser/parser.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/io.h"
 
@@ -16,13 +17,15 @@ namespace steno::sql {
 namespace {
 
 constexpr DescriptorId kFirstMonitorViewId = 16250;
+constexpr DescriptorId kSlotsViewId = kFirstMonitorViewId + 3;
 
-// In these queries {NAME} stands for the monitoring table of that name. Severity 1 is critical,
-// 2 a warning and 3 a hint.
+// In these queries {NAME} stands for the monitoring table or view of that name. Severity 1 is
+// critical, 2 a warning and 3 a hint.
 constexpr std::string_view kWorkloadProblems = R"(
 SELECT 2 AS severity, format('Session %s (%s) has been idle in a transaction for %s s%s', a.pid,
     a.usename, round(extract(epoch FROM clock_timestamp() - a.state_change)),
-    CASE WHEN w.waiters > 0 THEN format(', and blocks %s other session(s)', w.waiters) END)
+    CASE WHEN w.waiters > 0 THEN format(', and blocks %s other session%s', w.waiters,
+      CASE WHEN w.waiters > 1 THEN 's' END) END)
   AS problem,
   format('End it with pg_terminate_backend(%s), and set idle_in_transaction_session_timeout. '
     'Its last statement: %s', a.pid, left(a.query, 200)) AS action, '/sessions'::text AS page
@@ -48,12 +51,39 @@ SELECT 2, format('%s transactions have conflicted on %s', sum(conflicts), key),
 FROM {conflicts} AS c WHERE time > clock_timestamp() - interval '60 s' AND key IS NOT NULL
 GROUP BY database, key HAVING sum(conflicts) >= 50
 UNION ALL
+SELECT 2, CASE WHEN state = 'lost' THEN format('Replication slot %s is lost', slot_name)
+    ELSE format('Replication slot %s is stalled: it is %s behind, and %s', slot_name, lag,
+      CASE WHEN pid IS NULL THEN 'has no consumer' ELSE 'its consumer confirms nothing' END) END,
+  CASE WHEN state = 'lost' THEN 'Its consumer needs a new slot and a new copy of the tables. '
+    ELSE format('It will be lost in %s. Restart its consumer, or drop it if it is not needed. ',
+      lost_in) END || format('To drop it: SELECT pg_drop_replication_slot(%L);', slot_name),
+  '/slots'
+FROM {slots} AS s
+WHERE state IN ('lost', 'stalled') AND pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+UNION ALL
 SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_discarded,
     left(query, 200)),
-  'If it runs often, create an index on the columns in its filter',
+  coalesce('If it runs often, create an index: ' || (SELECT min(statement) FROM {index_hints} AS h
+      WHERE h.dbid = p.dbid AND h.queryid = p.queryid),
+    'If it runs often, look for an index that could serve its filter'),
   '/statements?plan=' || queryid || '&dbid=' || dbid
 FROM (SELECT DISTINCT ON (dbid, queryid) * FROM {plans} AS s ORDER BY dbid, queryid, time DESC) p
 WHERE time > clock_timestamp() - interval '10 min' AND rows_discarded >= 10000)";
+
+// An LSN is a timestamp with 4096 steps in a microsecond. A connected consumer gets more patience,
+// because some confirm only once a minute.
+constexpr std::string_view kSlotStates = R"(
+SELECT slot_name, database, plugin,
+  CASE WHEN wal_status = 'lost' THEN 'lost'
+    WHEN lag > least(retention / 2, CASE WHEN active THEN interval '2 min' ELSE interval '30 s' END)
+      THEN 'stalled'
+    WHEN active THEN 'streaming' ELSE 'idle' END AS state,
+  active_pid AS pid, lag,
+  CASE WHEN wal_status <> 'lost' THEN greatest(retention - lag, interval '0') END AS lost_in
+FROM (SELECT *, current_setting('steno.slot_retention')::interval AS retention,
+    interval '1 s' * greatest(floor((pg_current_wal_lsn() - confirmed_flush_lsn) / 4096e6), 0)::float8
+      AS lag
+  FROM pg_catalog.pg_replication_slots) r)";
 
 constexpr std::string_view kRunningJobs = R"(
 SELECT 'index build'::text AS kind, format('%s in database %s', a.query, p.datname) AS subject,
@@ -80,10 +110,10 @@ ViewPtr MakeMonitorView(DescriptorId id, std::string name, std::string text,
   // By id, because users may have a schema steno of their own.
   for (size_t open = 0; (open = text.find('{')) != std::string::npos;) {
     const size_t length = text.find('}', open) - open;
-    const monitor::TableSpec* const spec =
-        monitor::FindTableSpec(text.substr(open + 1, length - 1));
-    text.replace(open, length + 1,
-                 NameById({.kind = StoredName::Kind::kRelation, .id = spec->oid}));
+    const std::string relation = text.substr(open + 1, length - 1);
+    const DescriptorId oid =
+        relation == "slots" ? kSlotsViewId : monitor::FindTableSpec(relation)->oid;
+    text.replace(open, length + 1, NameById({.kind = StoredName::Kind::kRelation, .id = oid}));
   }
   view->query.text = std::move(text);
   return view;
@@ -106,7 +136,15 @@ const std::vector<ViewPtr>& MonitorViews() {
                          {"done", TypeId::kInt8},
                          {"total", TypeId::kInt8},
                          {"unit", kText},
-                         {"started", TypeId::kTimestampTz}})};
+                         {"started", TypeId::kTimestampTz}}),
+        MakeMonitorView(kSlotsViewId, "slots", std::string(kSlotStates),
+                        {{"slot_name", TypeId::kName},
+                         {"database", TypeId::kName},
+                         {"plugin", TypeId::kName},
+                         {"state", kText},
+                         {"pid", TypeId::kInt4},
+                         {"lag", TypeId::kInterval},
+                         {"lost_in", TypeId::kInterval}})};
   }();
   return *views;
 }
@@ -121,10 +159,10 @@ Datum DatumOfCell(TypeId type, const std::string& cell) {
   return value.has_value() ? *value : Datum::Null();
 }
 
-// Fills the columns database, table_name and key.
-class KeyNamer {
+// Fills the columns that need names from the catalog.
+class CatalogNamer {
  public:
-  explicit KeyNamer(const VirtualContext& context) : snapshot_(context.snapshot) {
+  explicit CatalogNamer(const VirtualContext& context) : snapshot_(context.snapshot) {
     format_.reg_names = context.catalog;
     format_.own_types = context.catalog;
     for (const TablePtr& table : snapshot_.tables) {
@@ -133,7 +171,8 @@ class KeyNamer {
     }
   }
 
-  void Fill(const std::string& key, RowMaker& row) const {
+  // Fills database, table_name and key.
+  void FillKey(const std::string& key, RowMaker& row) const {
     if (key.empty()) return;
     const NamedTableById find = [&](DescriptorId id) -> std::optional<NamedTable> {
       const auto found = tables_.find(id);
@@ -143,6 +182,16 @@ class KeyNamer {
       return found->second;
     };
     row.Text("key", BorderName(key, find, format_));
+  }
+
+  // For a partition it names the partitioned table. Empty if the table no longer exists.
+  std::string CreateIndex(DescriptorId id, const std::string& columns) const {
+    const auto found = tables_.find(id);
+    if (found == tables_.end()) return "";
+    const TableDescriptor& table = *found->second.table;
+    if (table.partition_of != 0) return CreateIndex(table.partition_of, columns);
+    return "CREATE INDEX ON " + QuoteIdentifier(SchemaName(snapshot_, table.schema_id)) + "." +
+           QuoteIdentifier(table.name) + " (" + columns + ");";
   }
 
  private:
@@ -155,6 +204,7 @@ class KeyNamer {
 
 void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, RowMaker& row) {
   constexpr size_t kUserCell = 2;
+  constexpr size_t kHintedTableCell = 4;
   const monitor::Tables& tables = context.session.server().monitor;
   const auto found = tables.find(std::string(table.name));
   const Roles& roles = *context.snapshot.roles;
@@ -162,7 +212,7 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   if (found == tables.end() || reader == nullptr) return;
   const bool sees_all = roles.Inherits(reader->id, kReadAllStatsRole);
   const bool has_key = monitor::FindTableSpec(table.name)->has_key();
-  const KeyNamer keys(context);
+  const CatalogNamer names(context);
   for (const monitor::TextRow& cells : found->second) {
     const bool visible =
         sees_all || (table.name == "plans" && cells[kUserCell] == std::to_string(reader->id));
@@ -170,7 +220,12 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
     for (size_t i = 0; i < cells.size() - (has_key ? 1 : 0); ++i) {
       row.Set(table.columns[i].name, DatumOfCell(table.columns[i].type, cells[i]));
     }
-    if (has_key) keys.Fill(cells.back(), row);
+    if (has_key) names.FillKey(cells.back(), row);
+    if (table.name == "index_hints") {
+      const auto id = static_cast<DescriptorId>(monitor::NumberIn(cells[kHintedTableCell]));
+      row.Set("statement",
+              DatumOfCell(TypeId::kText, names.CreateIndex(id, cells[kHintedTableCell + 1])));
+    }
     row.Emit();
   }
 }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -12,8 +11,8 @@
 #include "auth/verifier.h"
 #include "base/log.h"
 #include "console/bundle.h"
+#include "console/pages.h"
 #include "console/visit.h"
-#include "sql/activity/process_id.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::console {
@@ -23,19 +22,35 @@ constexpr int64_t kSecretNsMax = 1'000'000'000;
 
 constexpr std::string_view kBundlePath = "/debug/bundle";
 
-using Menu = std::vector<std::pair<std::string, std::string>>;
+struct Route {
+  MenuItem item;
+  Task<void> (*show)(Visit* visit);
+};
 
-const Menu& MenuOf() {
-  static const auto* const menu =
-      new Menu{{"Overview", "/"}, {"Charts", "/charts"},         {"Map", "/map"},
-               {"Keys", "/keys"}, {"Statements", "/statements"}, {"Sessions", "/sessions"},
-               {"Data", "/data"}, {"Operations", "/operations"}};
-  return *menu;
+constexpr Route kRoutes[] = {
+    {{"Cluster", "Overview", "/", "M2 2h5v6H2zM9 2h5v3H9zM9 7h5v7H9zM2 10h5v4H2z"}, ShowOverview},
+    {{"", "Nodes", "/nodes", "M2 2.5h12V7H2zM2 9h12v4.5H2zM4.5 4.8h.5M4.5 11.2h.5"}, ShowNodes},
+    {{"", "Map", "/map", "M2 4l4-2 4 2 4-2v10l-4 2-4-2-4 2zM6 2v10M10 4v10"}, ShowMap},
+    {{"", "Charts", "/charts", "M2 2v12h12M5 10l3-4 2 2 4-5"}, ShowCharts},
+    {{"", "Operations", "/operations", "M2 5h12M2 11h12M6 3v4M10 9v4"}, ShowOperations},
+    {{"Workload", "Statements", "/statements", "M3 4l4 4-4 4M9 12h4"}, ShowStatements},
+    {{"", "Sessions", "/sessions", "M8 8a3 3 0 100-6 3 3 0 000 6M3 14c0-5 10-5 10 0"},
+     ShowSessions},
+    {{"", "Keys", "/keys", "M5 14a3 3 0 100-6 3 3 0 000 6M7 9l6-7M11 4.5l2 2"}, ShowKeys},
+    {{"Data", "Tables", "/data", "M2 3h12v10H2zM2 6.5h12M6.5 6.5V13"}, ShowData},
+    {{"", "Slots", "/slots", "M7 3H2v10h5M6 8h8M11 5l3 3-3 3"}, ShowSlots},
+    {{"", "Subscriptions", "/subscriptions", "M9 3h5v10H9M2 8h8M7 5l3 3-3 3"}, ShowSubscriptions},
+};
+
+const Route* FindRoute(std::string_view path) {
+  const auto* const found =
+      std::ranges::find(kRoutes, path, [](const Route& route) { return route.item.path; });
+  return found == std::end(kRoutes) ? nullptr : found;
 }
 
 bool IsKnown(std::string_view path) {
   return path == "/login" || path == "/logout" || path == "/style.css" || path == kBundlePath ||
-         std::ranges::count(MenuOf(), path, &Menu::value_type::second) > 0;
+         FindRoute(path) != nullptr;
 }
 
 // With __Host- a browser keeps it for this host alone, but only where it is sent encrypted.
@@ -98,7 +113,8 @@ void Protect(http::Response* response) {
 Console::Console(ConsoleOptions options)
     : options_(std::move(options)),
       refused_(options_.registry->AddCounter("steno_console_login_failures_total",
-                                             "Attempts to log in to the console that failed.")) {}
+                                             "Attempts to log in to the console that failed.")),
+      sessions_(options_.sessions) {}
 
 Console::~Console() = default;
 
@@ -140,8 +156,7 @@ Task<http::Response> Console::Answer(http::Request request) {
     response = Redirect("/login");
     response.headers.emplace_back("Set-Cookie", CookieWith("", encrypted, 0));
   } else {
-    Visit visit{std::move(request), *login, std::move(id), nullptr, nullptr};
-    response = co_await Show(std::move(visit));
+    response = co_await Show(std::move(request), *std::move(login));
   }
   Protect(&response);
   co_return response;
@@ -167,18 +182,12 @@ http::Response Console::LoginPage(const std::string& complaint) const {
           .body = page.Finish({}, "", "")};
 }
 
-int32_t Console::NextProcess() {
-  constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
-  const uint32_t number = sql::kClientSessionsMax + 1 + next_session_++ % kOwnSessions;
-  return static_cast<int32_t>(options_.sessions->ProcessIdBase() | number);
-}
-
 void Console::Stop() {
   {
     absl::MutexLock lock(&mu_);
     stopped_ = true;
-    for (Queries* queries : asking_) queries->Cancel();
   }
+  sessions_.CancelAll();
   while (scope_.size() > 0) absl::SleepFor(absl::Milliseconds(1));
 }
 
@@ -237,10 +246,9 @@ Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::s
 
 Task<sql::SqlStatus> Console::FindDatabase(Login* login, std::string peer) {
   for (const char* database : {"defaultdb", "postgres"}) {
-    auto queries =
-        co_await Queries::Open(options_.sessions, login->user, database, NextProcess(), peer);
+    auto queries = co_await sessions_.Open(login->user, database, peer);
     if (queries.has_value()) {
-      co_await (*queries)->Close();
+      co_await sessions_.Close(*std::move(queries));
       login->database = database;
       co_return sql::SqlStatus();
     }
@@ -283,53 +291,18 @@ Task<http::Response> Console::LogIn(http::Request request) {
   co_return response;
 }
 
-Task<http::Response> Console::Show(Visit visit) {
-  using Shower = Task<void> (Console::*)(Visit*);
-  static const auto* const showers =
-      new std::map<std::string, Shower, std::less<>>{{"/", &Console::ShowOverview},
-                                                     {"/charts", &Console::ShowCharts},
-                                                     {"/map", &Console::ShowMap},
-                                                     {"/keys", &Console::ShowKeys},
-                                                     {"/statements", &Console::ShowStatements},
-                                                     {"/sessions", &Console::ShowSessions},
-                                                     {"/data", &Console::ShowData},
-                                                     {"/operations", &Console::ShowOperations}};
-  const auto shower = showers->find(visit.request.path);
-  if (shower == showers->end()) co_return Redirect("/");
-  std::string title;
-  for (const auto& [label, address] : MenuOf()) {
-    if (address == visit.request.path) title = label;
-  }
-  visit.page = std::make_unique<Page>(title, visit.login.token);
-  std::string database = FieldOf(visit.request.query, "database");
-  if (database.empty()) database = visit.login.database;
-  std::string user = visit.login.user;
-  std::string peer = visit.request.peer;
-  auto queries = co_await Queries::Open(options_.sessions, std::move(user), std::move(database),
-                                        NextProcess(), std::move(peer));
-  if (queries.has_value()) {
-    visit.queries = *std::move(queries);
-    {
-      absl::MutexLock lock(&mu_);
-      asking_.insert(visit.queries.get());
-      if (stopped_) visit.queries->Cancel();
-    }
-    co_await (this->*shower->second)(&visit);
-    {
-      absl::MutexLock lock(&mu_);
-      asking_.erase(visit.queries.get());
-    }
-    co_await visit.queries->Close();
-  } else {
-    visit.page->Paragraph(queries.error().message, "bad");
-    // What the nodes say helps most where no statement can be answered.
-    const std::string& path = visit.request.path;
-    const bool needs_no_sql = path == "/" || path == "/charts" || path == "/map";
-    if (needs_no_sql && visit.login.user == "root") co_await (this->*shower->second)(&visit);
-  }
-  co_return http::Response{
-      .content_type = "text/html; charset=utf-8",
-      .body = visit.page->Finish(MenuOf(), visit.request.path, visit.login.user)};
+Task<http::Response> Console::Show(http::Request request, Login login) {
+  const Route* const route = FindRoute(request.path);
+  if (route == nullptr) co_return Redirect("/");
+  Page page(std::string(route->item.label), login.token);
+  Visit visit(&options_, &sessions_, &request, &login, &page);
+  co_await visit.Begin();
+  co_await route->show(&visit);
+  co_await visit.End();
+  std::vector<MenuItem> menu(std::size(kRoutes));
+  std::ranges::transform(kRoutes, menu.begin(), &Route::item);
+  co_return http::Response{.content_type = "text/html; charset=utf-8",
+                           .body = page.Finish(menu, request.path, login.user)};
 }
 
 }  // namespace steno::console

@@ -9,14 +9,10 @@
 // of that login have. A login ends with the password that it was made with. Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -24,6 +20,7 @@
 #include "base/metrics.h"
 #include "console/logins.h"
 #include "console/node_report.h"
+#include "console/queries.h"
 #include "monitor/monitor.h"
 #include "net/http/server.h"
 #include "runtime/clock.h"
@@ -31,8 +28,6 @@
 #include "sql/session/session.h"
 
 namespace steno::console {
-
-class Queries;
 
 struct ConsoleOptions {
   // All outlive the console.
@@ -43,8 +38,8 @@ struct ConsoleOptions {
   bool insecure = false;
   // Whether the node is meant by that name, without a port: others may lead a browser here.
   std::function<bool(const std::string& host)> is_own_host;
-  // All nodes, this one included.
-  std::function<Task<std::vector<NodeReport>>()> ask_nodes;
+  // Asks all nodes, this one included.
+  std::function<Task<ClusterReport>()> survey;
   monitor::Monitor* monitor = nullptr;
 };
 
@@ -58,8 +53,6 @@ class Console {
   void Stop() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  struct Visit;  // a request of somebody who is logged in
-
   Task<http::Response> LogIn(http::Request request);
   // Gives the verifier that the password is right by. Where none can be checked, `why` says so.
   Task<std::optional<std::string>> CheckPassword(std::string user, std::string password,
@@ -71,33 +64,16 @@ class Console {
   // nullopt: nobody can tell soon.
   Task<std::optional<sql::LoginSecret>> FindSecretSoon(std::string user) ABSL_LOCKS_EXCLUDED(mu_);
   http::Response LoginPage(const std::string& complaint) const;
-  Task<http::Response> Show(Visit visit);
-  // The process id of one more session of the console's own.
-  int32_t NextProcess();
-  // pages.cc: each adds to the page of the visit.
-  Task<void> ShowStatements(Visit* visit);
-  Task<void> ShowPlan(Visit* visit, int64_t query);
-  Task<void> ShowSessions(Visit* visit);
-  Task<void> ShowData(Visit* visit);
-  Task<void> ShowOperations(Visit* visit);
-  Task<std::vector<NodeReport>> AskNodes(Visit* visit);
-  // Whether the role is a member of pg_read_all_stats. If not, the page says so.
-  Task<bool> MayMonitor(Visit* visit);
-  // picture_pages.cc
-  Task<void> ShowOverview(Visit* visit);
-  Task<void> ShowCharts(Visit* visit);
-  Task<void> ShowMap(Visit* visit);
-  Task<void> ShowKeys(Visit* visit);
+  Task<http::Response> Show(http::Request request, Login login);
   Task<http::Response> Bundle();
   int64_t NowS() const { return options_.clock->WallUs() / 1'000'000; }
 
   const ConsoleOptions options_;
   metrics::Counter* const refused_;
   Logins logins_;
-  std::atomic<uint32_t> next_session_ = 0;
+  QuerySessions sessions_;
   absl::Mutex mu_;
   auth::Brake brake_ ABSL_GUARDED_BY(mu_);
-  std::set<Queries*> asking_ ABSL_GUARDED_BY(mu_);  // of pages under way
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;
 };

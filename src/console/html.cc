@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "absl/strings/str_split.h"
 
 namespace steno::console {
@@ -34,6 +36,27 @@ std::string ClassOf(std::string_view kind) {
   return kind.empty() ? "" : fmt::format(" class=\"{}\"", Escape(kind));
 }
 
+std::string Linked(std::string html, std::string_view address) {
+  return address.empty() ? html : fmt::format("<a href=\"{}\">{}</a>", Escape(address), html);
+}
+
+std::string ContentOf(const Cell& cell) {
+  const std::string text = Linked(Escape(cell.text), cell.link);
+  return cell.kind.starts_with("state") ? "<span>" + text + "</span>" : text;
+}
+
+std::string MenuOf(std::span<const MenuItem> menu, std::string_view current) {
+  std::string out = "<nav class=\"menu\">\n";
+  for (const MenuItem& item : menu) {
+    if (!item.group.empty()) out += fmt::format("<small>{}</small>\n", Escape(item.group));
+    out += fmt::format(
+        R"(<a href="{}"{}><svg viewBox="0 0 16 16" aria-hidden="true"><path d="{}"/></svg>{}</a>)",
+        Escape(item.path), item.path == current ? " aria-current=\"page\"" : "", Escape(item.icon),
+        Escape(item.label));
+  }
+  return out + "</nav>\n";
+}
+
 std::string LinksOf(const std::vector<std::pair<std::string, std::string>>& links,
                     std::string_view current) {
   std::string out;
@@ -45,91 +68,6 @@ std::string LinksOf(const std::vector<std::pair<std::string, std::string>>& link
 }
 
 }  // namespace
-
-const char kStyleSheet[] =
-    R"(
-:root { color-scheme: light dark; --line: #8884; --bad: #c62828; --good: #2e7d32;
-  --warn: #a65c00; --accent: #1565c0; }
-@media (prefers-color-scheme: dark) {
-  :root { --bad: #ff8a80; --good: #a5d6a7; --warn: #ffcc80; --accent: #64b5f6; } }
-* { box-sizing: border-box; }
-body { font: 15px/1.45 system-ui, sans-serif; margin: 0 auto; max-width: 1300px;
-  padding: 0 1rem 3rem; }
-header { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; align-items: baseline; padding: .8rem 0;
-  border-bottom: 1px solid var(--line); }
-header strong { font-size: 1.1rem; }
-header form { margin-left: auto; }
-nav { display: flex; flex-wrap: wrap; gap: .2rem 1rem; }
-a { color: LinkText; text-decoration: none; }
-a:hover, a[aria-current] { text-decoration: underline; }
-a[aria-current] { font-weight: 600; color: CanvasText; }
-h1 { font-size: 1.4rem; margin: 1rem 0 .5rem; }
-h2 { font-size: 1.1rem; margin: 1.6rem 0 .4rem; }
-.wide { overflow-x: auto; }
-table { border-collapse: collapse; width: 100%; }
-th, td { text-align: left; vertical-align: top; padding: .3rem .8rem .3rem 0;
-  border-bottom: 1px solid var(--line); }
-th { font-weight: 600; white-space: nowrap; }
-th.number { text-align: right; }
-td.number { text-align: right; white-space: nowrap; font-variant-numeric: tabular-nums; }
-td.code, pre { font: 13px/1.4 ui-monospace, monospace; white-space: pre-wrap;
-  overflow-wrap: anywhere; }
-td.code { min-width: 16rem; }
-.bad { color: var(--bad); font-weight: 600; }
-.good { color: var(--good); }
-td form { display: inline; }
-button, input { font: inherit; padding: .2rem .6rem; }
-form.login { display: grid; gap: .6rem; max-width: 20rem; margin: 2rem 0; }
-form.login input { width: 100%; }
-form.filter { margin: .6rem 0; }
-h1 a { font-size: .8rem; font-weight: 400; margin-left: .6rem; }
-.warn { color: var(--warn); font-weight: 600; }
-td.prose, td.advice { overflow-wrap: anywhere; }
-td.prose { min-width: 12rem; }
-td.short { white-space: nowrap; }
-@media (max-width: 600px) {
-  table:has(.advice) th { display: none; }
-  table:has(.advice) td:not(.advice) { display: inline; border: 0; }
-  td.advice { display: block; padding: 0 0 .5rem; margin-bottom: .5rem; }
-}
-.legend { display: flex; flex-wrap: wrap; gap: 0 1rem; font-size: .85rem; margin: .5rem 0; }
-.charts { display: grid; gap: .8rem 1.2rem;
-  grid-template-columns: repeat(auto-fill, minmax(min(100%, 340px), 1fr)); }
-figure { margin: 0; }
-figcaption { font-weight: 600; font-size: .9rem; }
-svg text { font-size: 11px; fill: currentColor; opacity: .7; }
-.grid { stroke: var(--line); }
-.line { fill: none; stroke: currentColor; stroke-width: 2; stroke-linejoin: round;
-  stroke-linecap: round; }
-.event { fill: #888; }
-.event path { stroke: #8888; stroke-dasharray: 2 3; }
-.event.failure { fill: var(--bad); }
-.c0 { color: #0072b2; } .c1 { color: #e69f00; } .c2 { color: #009e73; } .c3 { color: #cc79a7; }
-.c4 { color: #56b4e9; } .c5 { color: #d55e00; } .c6 { color: #8e6bbf; } .c7 { color: #999933; }
-.zones, .nodes { display: flex; flex-wrap: wrap; gap: .8rem; }
-.zone { flex: 1 1 auto; padding: .6rem; border: 1px dashed #888; border-radius: 8px; }
-.zone h3 { font-size: .95rem; margin: 0 0 .4rem; overflow-wrap: anywhere; }
-.node { flex: 1 1 15rem; padding: .6rem; border: 1px solid var(--line); border-radius: 6px; }
-.node p { margin: 0 0 .5rem; font-size: .85rem; }
-.node.down { border-color: var(--bad); }
-.node.down .ranges { opacity: .4; }
-.ranges { display: flex; flex-wrap: wrap; gap: 3px; list-style: none; padding: 0; margin: .4rem 0; }
-.node .ranges { width: 0; min-width: 100%; }
-.ranges li { min-width: 1.9rem; padding: 0 .3rem; text-align: center; font-size: .8rem;
-  border: 1px solid var(--accent); border-radius: 4px; }
-.ranges .leaseholder { background: var(--accent); color: Canvas; }
-.ranges .learner { border: 1px dashed var(--warn); color: var(--warn);
-  animation: arrive 1s infinite alternate; }
-.ranges .stuck { border-color: var(--bad); color: var(--bad); }
-@keyframes arrive { from { opacity: .3; transform: translateX(-4px); } }
-@media (prefers-reduced-motion) { .ranges .learner { animation: none; } }
-.heat { display: grid; grid-template-columns: fit-content(35%) minmax(0, 1fr); gap: 2px .6rem; }
-.heat > span { font: 13px/18px ui-monospace, monospace; overflow-wrap: anywhere; }
-.heat svg { width: 100%; height: 18px; background: #8881; fill: #e64a19;
-  shape-rendering: crispEdges; }
-.heat .legend { justify-content: space-between; }
-@media (max-width: 600px) { .heat { grid-template-columns: minmax(0, 1fr); } }
-)";
 
 std::string Escape(std::string_view text) {
   std::string out;
@@ -191,8 +129,46 @@ std::string FieldOf(std::string_view text, std::string_view name) {
   return "";
 }
 
+Markup DrawMeter(double part) {
+  return {fmt::format(R"(<svg class="meter" aria-hidden="true"><rect width="{:.1f}%"/></svg>)",
+                      100 * std::clamp(part, 0.0, 1.0))};
+}
+
+void Page::OpenCard() {
+  if (!std::exchange(in_card_, true)) body_ += "<section class=\"card\">\n";
+}
+
+void Page::CloseCard() {
+  if (std::exchange(in_card_, false)) body_ += "</section>\n";
+}
+
 void Page::Heading(std::string_view text) {
+  CloseCard();
+  OpenCard();
   body_ += fmt::format("<h2>{}</h2>\n", Escape(text));
+}
+
+void Page::Add(const Markup& markup) {
+  OpenCard();
+  body_ += markup.html;
+}
+
+void Page::AddBetweenCards(const Markup& markup) {
+  CloseCard();
+  body_ += markup.html;
+}
+
+void Page::Tiles(const std::vector<Tile>& tiles) {
+  CloseCard();
+  body_ += "<div class=\"tiles\">\n";
+  for (const Tile& tile : tiles) {
+    body_ += fmt::format(
+        R"(<div class="tile {}"><h2>{}</h2><p><b>{}</b> {}</p>{}<small>{}</small></div>)",
+        Escape(tile.kind), Linked(Escape(tile.label), tile.link), Escape(tile.value),
+        Escape(tile.unit), tile.part.has_value() ? DrawMeter(*tile.part).html : "",
+        Escape(tile.note));
+  }
+  body_ += "</div>\n";
 }
 
 void Page::Paragraph(std::string_view text, std::string_view kind) {
@@ -200,12 +176,13 @@ void Page::Paragraph(std::string_view text, std::string_view kind) {
 }
 
 void Page::Code(std::string_view text) {
+  OpenCard();
   body_ += fmt::format("<pre>{}</pre>\n", Escape(text));
 }
 
-void Page::Links(const std::vector<std::pair<std::string, std::string>>& links,
-                 std::string_view current) {
-  body_ += "<nav>\n" + LinksOf(links, current) + "</nav>\n";
+void Page::Tabs(const std::vector<std::pair<std::string, std::string>>& links,
+                std::string_view current) {
+  toolbar_ += "<nav class=\"tabs\">\n" + LinksOf(links, current) + "</nav>\n";
 }
 
 void Page::Actions(const Cell& cell, std::string_view to) {
@@ -220,6 +197,7 @@ void Page::Actions(const Cell& cell, std::string_view to) {
 
 void Page::AddTable(const std::vector<std::string>& columns, const std::vector<Row>& rows,
                     std::string_view actions_to) {
+  OpenCard();
   body_ += "<div class=\"wide\"><table>\n<tr>";
   for (size_t i = 0; i < columns.size(); ++i) {
     // Above figures, which end at the right.
@@ -230,12 +208,7 @@ void Page::AddTable(const std::vector<std::string>& columns, const std::vector<R
   for (const Row& row : rows) {
     body_ += "<tr>";
     for (const Cell& cell : row) {
-      body_ += fmt::format("<td{}>", ClassOf(cell.kind));
-      if (cell.link.empty()) {
-        body_ += Escape(cell.text);
-      } else {
-        body_ += fmt::format("<a href=\"{}\">{}</a>", Escape(cell.link), Escape(cell.text));
-      }
+      body_ += fmt::format("<td{}>{}", ClassOf(cell.kind), ContentOf(cell));
       Actions(cell, actions_to);
       body_ += "</td>";
     }
@@ -245,9 +218,11 @@ void Page::AddTable(const std::vector<std::string>& columns, const std::vector<R
 }
 
 void Page::FilterForm(std::string_view path, std::string_view filter, std::string_view order) {
-  body_ += fmt::format(
+  toolbar_ += fmt::format(
       "<form class=\"filter\" action=\"{}\"><input type=\"hidden\" name=\"order\" value=\"{}\">"
-      "<input name=\"filter\" value=\"{}\" aria-label=\"Filter\"> <button>Filter</button></form>\n",
+      "<input name=\"filter\" value=\"{}\" aria-label=\"Filter\" placeholder=\"Part of a "
+      "statement\">"
+      "<button>Filter</button></form>\n",
       Escape(path), Escape(order), Escape(filter));
 }
 
@@ -257,11 +232,12 @@ void Page::AutoRefresh(std::string_view path, std::string_view query) {
   for (const auto& [name, value] : ParseFields(query)) {
     if (name != "refresh") address += fmt::format("&{}={}", EscapeUrl(name), EscapeUrl(value));
   }
-  refresh_link_ = fmt::format(" <a href=\"{}\">{}</a>", Escape(address),
-                              refreshes_ ? "pause updates" : "resume updates");
+  refresh_link_ = fmt::format(R"(<a class="refresh{}" href="{}">{}</a>)", refreshes_ ? " live" : "",
+                              Escape(address), refreshes_ ? "Pause updates" : "Resume updates");
 }
 
 void Page::LoginForm(bool needs_password) {
+  OpenCard();
   body_ +=
       "<form class=\"login\" method=\"post\" action=\"/login\">\n"
       "<label>Role <input name=\"user\" autocomplete=\"username\" required autofocus></label>\n";
@@ -273,23 +249,29 @@ void Page::LoginForm(bool needs_password) {
   body_ += "<button>Log in</button>\n</form>\n";
 }
 
-std::string Page::Finish(const std::vector<std::pair<std::string, std::string>>& menu,
-                         std::string_view current, std::string_view user) const {
+std::string Page::Finish(std::span<const MenuItem> menu, std::string_view current,
+                         std::string_view user) const {
+  constexpr std::string_view kBrand =
+      R"(<a class="brand" href="/"><svg viewBox="0 0 24 24" aria-hidden="true">)"
+      R"(<rect width="24" height="24" rx="6"/><path d="M10 7h8M6 12h12M6 17h8"/></svg>Steno</a>)";
   std::string out = fmt::format(
       "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
       "<title>{} - Steno</title>\n<link rel=\"stylesheet\" href=\"/style.css\">\n"
-      "<link rel=\"icon\" href=\"data:,\">{}</head>\n<body><header><strong>Steno</strong>\n",
-      Escape(title_), refreshes_ ? "<meta http-equiv=\"refresh\" content=\"10\">" : "");
+      "<link rel=\"icon\" href=\"data:,\">{}</head>\n<body{}><header>{}\n",
+      Escape(title_), refreshes_ ? "<meta http-equiv=\"refresh\" content=\"10\">" : "",
+      ClassOf(user.empty() ? "anonymous" : ""), kBrand);
   if (!user.empty()) {
-    out += "<nav>\n" + LinksOf(menu, current) + "</nav>\n";
+    out += MenuOf(menu, current);
     out += fmt::format(
         "<form method=\"post\" action=\"/logout\"><input type=\"hidden\" name=\"token\" "
-        "value=\"{}\">{} <button>Log out</button></form>\n",
+        "value=\"{}\"><span>{}</span> <button>Log out</button></form>\n",
         Escape(token_), Escape(user));
   }
-  return out + fmt::format("</header>\n<main><h1>{}{}</h1>\n", Escape(title_), refresh_link_) +
-         body_ + "</main></body></html>\n";
+  return out + fmt::format(
+                   "</header>\n<main><div class=\"top\"><h1>{}</h1>{}{}</div>\n{}{}"
+                   "</main></body></html>\n",
+                   Escape(title_), toolbar_, refresh_link_, body_, in_card_ ? "</section>" : "");
 }
 
 }  // namespace steno::console

@@ -13,9 +13,11 @@ TEST(Html, MakesTextOfEverything) {
   page.Heading(evil);
   page.Paragraph(evil, evil);
   page.Code(evil);
-  page.Links({{evil, evil}}, evil);
+  page.Tiles({{evil, evil, evil, evil, evil, evil}});
+  page.Tabs({{evil, evil}}, evil);
   page.AddTable({evil}, {{{evil, evil, evil, {{evil, evil}}, evil}}}, evil);
-  const std::string html = page.Finish({{evil, evil}}, evil, evil);
+  const MenuItem menu[] = {{evil, evil, evil, evil}};
+  const std::string html = page.Finish(menu, evil, evil);
   EXPECT_EQ(html.find("<script"), std::string::npos);
   EXPECT_EQ(html.find("alert(\"1\""), std::string::npos);
   EXPECT_NE(html.find("&lt;script&gt;alert(&quot;1&quot; &amp; &#39;2&#39;)&lt;/script&gt;"),

@@ -1,5 +1,4 @@
-// NodeReport: what a node tells of itself to whoever shows the whole cluster; and what is wrong by
-// it. Pure.
+// What the nodes report of themselves to the node that shows the whole cluster. Pure.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "monitor/tables.h"
+#include "health/health.h"
 
 namespace steno::console {
 
@@ -27,26 +26,38 @@ struct NodeReport {
   double Get(std::string_view metric) const;
   // "serving", "unreachable", or why it does not serve.
   std::string State() const;
+  bool serves() const { return answers && not_serving.empty(); }
+  // In files and in memory tables.
+  double DataBytes() const;
 };
+
+struct ClusterReport {
+  std::vector<NodeReport> nodes;  // by id
+  health::ClusterHealth health;
+};
+
+// The nodes on one host whose disks have the same size are taken to share one.
+struct Disk {
+  std::vector<uint32_t> nodes;
+  double size_bytes = 0;
+  double free_bytes = 0;
+  double reserve_bytes = 0;
+  double data_bytes = 0;  // of those nodes
+  double fill_bytes_per_s = 0;
+
+  double used_part() const { return 1 - free_bytes / size_bytes; }
+  bool is_full() const { return free_bytes < reserve_bytes; }
+  bool is_low() const { return used_part() > 0.85; }
+  // Whether it would be full within two hours.
+  bool is_filling() const { return free_bytes - reserve_bytes < fill_bytes_per_s * 7200; }
+};
+// The disks of the nodes that answer.
+std::vector<Disk> DisksOf(const std::vector<NodeReport>& nodes);
 
 // `metrics`: as Prometheus reads them.
 std::string EncodeReport(std::string_view not_serving, std::string_view metrics,
                          const std::vector<std::string>& warnings);
 // False: it is damaged, or of a version that this build does not know.
 bool DecodeReport(std::string_view bytes, NodeReport* report);
-
-// The numbers are those of the column steno.problems.severity.
-enum class Severity : uint8_t { kCritical = 1, kWarning = 2, kHint = 3 };
-
-struct Problem {
-  Severity severity = Severity::kWarning;
-  std::string what;
-  std::string remedy;
-  std::string page = {};  // of the console, with the details
-};
-// As the alert rules of deploy/chart/monitoring see it; the most severe first.
-std::vector<Problem> FindProblems(const std::vector<NodeReport>& nodes, int64_t now_s);
-// Sets the tables "nodes" and "node_problems".
-void AddNodeTables(const std::vector<NodeReport>& nodes, int64_t now_s, monitor::Tables* tables);
 
 }  // namespace steno::console

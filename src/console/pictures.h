@@ -3,32 +3,21 @@
 
 #include <cstdint>
 #include <map>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "console/html.h"
 #include "console/node_report.h"
-#include "monitor/history.h"
-#include "monitor/tables.h"
+#include "console/problems.h"
+#include "console/timeline.h"
 
 namespace steno::console {
 
-struct TimeWindow {
-  int64_t from_s = 0;
-  int64_t to_s = 0;
-};
-
-// One chart for each series, with a line for each node and a mark for each event. `metrics` and
-// `events` are rows of the tables of those names.
-Markup DrawCharts(std::span<const monitor::Series> series,
-                  const std::vector<monitor::TextRow>& metrics,
-                  const std::vector<monitor::TextRow>& events, TimeWindow window);
-
 // Zones, their nodes, and the replicas on each. `names` describes ranges by their id.
-Markup DrawClusterMap(const std::vector<NodeReport>& nodes,
-                      const std::vector<monitor::TextRow>& replicas,
+Markup DrawClusterMap(const ClusterReport& cluster,
                       const std::map<std::string, std::string>& names);
+
+Markup DrawProblems(const std::vector<Problem>& problems);
 
 struct HeatRow {
   std::string label;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "absl/strings/str_replace.h"
+#include "sql/activity/process_id.h"
 #include "sql/types/io.h"
 
 namespace steno::console {
@@ -56,19 +58,49 @@ std::string Result::Get(size_t row, size_t column) const {
   return row < rows.size() && column < rows[row].size() ? rows[row][column].value_or("") : "";
 }
 
-Task<sql::SqlResult<std::unique_ptr<Queries>>> Queries::Open(sql::SessionFactory* sessions,
-                                                             std::string user, std::string database,
-                                                             int32_t process_id, std::string peer) {
+Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(std::string user,
+                                                                   std::string database,
+                                                                   std::string peer) {
+  constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
+  const uint32_t number = sql::kClientSessionsMax + 1 + next_number_++ % kOwnSessions;
   sql::SessionOptions options;
   options.user = std::move(user);
   options.database = std::move(database);
   // A page that takes longer helps nobody.
   options.settings = {{"application_name", "steno console"}, {"statement_timeout", "5s"}};
-  options.process_id = process_id;
+  options.process_id = static_cast<int32_t>(sessions_->ProcessIdBase() | number);
   options.client_address = std::move(peer);
-  auto session = co_await sessions->Open(std::move(options));
+  auto session = co_await sessions_->Open(std::move(options));
   if (!session.has_value()) co_return session.error();
-  co_return std::make_unique<Queries>(*std::move(session));
+  auto queries = std::make_unique<Queries>(*std::move(session));
+  Register(queries.get());
+  co_return std::move(queries);
+}
+
+Task<void> QuerySessions::Close(std::unique_ptr<Queries> queries) {
+  Unregister(queries.get());
+  co_await queries->Close();
+}
+
+void QuerySessions::Register(Queries* queries) {
+  absl::MutexLock lock(&mu_);
+  open_.insert(queries);
+  if (cancelled_) queries->Cancel();
+}
+
+void QuerySessions::Unregister(Queries* queries) {
+  absl::MutexLock lock(&mu_);
+  open_.erase(queries);
+}
+
+void QuerySessions::CancelAll() {
+  absl::MutexLock lock(&mu_);
+  cancelled_ = true;
+  for (Queries* queries : open_) queries->Cancel();
+}
+
+std::string SqlLiteral(const std::string& text) {
+  return "E'" + absl::StrReplaceAll(text, {{"\\", "\\\\"}, {"'", "''"}}) + "'";
 }
 
 void Queries::Cancel() {

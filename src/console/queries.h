@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
+#include "absl/synchronization/mutex.h"
 #include "runtime/task.h"
 #include "sql/session/session.h"
 
@@ -24,10 +27,6 @@ struct Result {
 
 class Queries {
  public:
-  // A session of `user` in `database`. Outlived by `sessions`. To be closed.
-  static Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(sql::SessionFactory* sessions,
-                                                             std::string user, std::string database,
-                                                             int32_t process_id, std::string peer);
   explicit Queries(std::unique_ptr<sql::Session> session) : session_(std::move(session)) {}
 
   // A page is for people: rows beyond `rows_max` are cut off.
@@ -40,5 +39,32 @@ class Queries {
   const std::unique_ptr<sql::Session> session_;
   std::atomic<bool> cancelled_ = false;
 };
+
+// The console's own sessions, which end early when the node stops. Thread-safe.
+class QuerySessions {
+ public:
+  // `sessions` outlives it.
+  explicit QuerySessions(sql::SessionFactory* sessions) : sessions_(sessions) {}
+
+  // The caller must pass the result to Close.
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(std::string user, std::string database,
+                                                      std::string peer);
+  Task<void> Close(std::unique_ptr<Queries> queries);
+  // Also cancels the sessions that are opened later.
+  void CancelAll() ABSL_LOCKS_EXCLUDED(mu_);
+
+ private:
+  void Register(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
+  void Unregister(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
+
+  sql::SessionFactory* const sessions_;
+  std::atomic<uint32_t> next_number_ = 0;
+  absl::Mutex mu_;
+  std::set<Queries*> open_ ABSL_GUARDED_BY(mu_);
+  bool cancelled_ ABSL_GUARDED_BY(mu_) = false;
+};
+
+// `text` as a string literal of SQL, whatever the session's settings.
+std::string SqlLiteral(const std::string& text);
 
 }  // namespace steno::console

@@ -146,8 +146,9 @@ size_t ClusterHealth::CountUnknown() const {
   return Count(RangeState::kUnknown) + (complete ? 0 : uncovered.size());
 }
 
-bool ClusterHealth::IsCatalogUnavailable() const {
-  if (!ranges.empty() && ranges[0].descriptor.id.value() == 1) return ranges[0].is_unavailable();
+bool ClusterHealth::HasLostCatalog() const {
+  if (!ranges.empty() && ranges[0].descriptor.id.value() == 1)
+    return ranges[0].state == RangeState::kNoQuorum;
   return complete;
 }
 

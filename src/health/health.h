@@ -62,8 +62,8 @@ struct ClusterHealth {
   // In these two, an uncovered span counts as one range.
   size_t CountUnavailable() const;
   size_t CountUnknown() const;
-  // Whether the first range, which every statement needs, is unavailable.
-  bool IsCatalogUnavailable() const;
+  // Whether the first range, which every statement needs, is known to lack a quorum.
+  bool HasLostCatalog() const;
 };
 
 // `nodes` are all members of the cluster, running or not.

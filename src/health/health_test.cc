@@ -60,7 +60,7 @@ TEST(Assess, FindsALostQuorumWhileTheFirstRangeIsServed) {
   EXPECT_EQ(States(health), "under-replicated;no quorum;");
   EXPECT_EQ(health.CountUnavailable(), 1U);
   EXPECT_EQ(health.ranges[1].voters_current, 1U);
-  EXPECT_FALSE(health.IsCatalogUnavailable());
+  EXPECT_FALSE(health.HasLostCatalog());
 }
 
 TEST(Assess, KeysWithoutAReplicaAreUnavailableOrUnknown) {

@@ -14,10 +14,12 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "base/recent_log.h"
+#include "console/problems.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "monitor/changes.h"
 #include "monitor/redact.h"
+#include "server/health_service.h"
 #include "server/node.h"
 #include "sql/activity/cluster_view.h"
 
@@ -163,29 +165,22 @@ void SampleKey(monitor::Monitor* monitor, kv::RangeId range, kv::KeyView key) {
 }
 
 MonitorService::MonitorService(const ServerOptions& options, const Clock* clock,
-                               metrics::Registry* registry, AskNodes ask_nodes)
+                               metrics::Registry* registry, Survey survey)
     : options_(options),
       path_(options.store_dir + "/HISTORY"),
       clock_(*clock),
       registry_(registry),
-      ask_nodes_(std::move(ask_nodes)),
+      survey_(std::move(survey)),
       lag_(registry->AddGauge("steno_replication_lag_entries",
                               "Raft entries that leaders on other nodes have committed and this "
                               "node has not applied.")),
       disk_fill_(registry->AddGauge("steno_disk_fill_bytes_per_second",
-                                    "How fast free disk space has been falling for five minutes.")),
+                                    "How fast free disk space has been falling steadily.")),
       history_(ReadHistoryFile(path_)) {
   registry
       ->AddGauge("steno_disk_reserve_bytes",
                  "--disk-reserve: with less free space, writes are rejected.")
       ->Set(options.disk_reserve_mb << 20);
-}
-
-Task<std::vector<store::RangeStatus>> MonitorService::Ranges() {
-  const Promise<std::vector<store::RangeStatus>> promise;
-  node_.load()->store().Status(
-      [promise](std::vector<store::RangeStatus> ranges) { promise.Set(std::move(ranges)); });
-  co_return co_await promise.GetFuture();
 }
 
 void MonitorService::Record(std::vector<monitor::Event> events) {
@@ -212,6 +207,7 @@ Task<void> MonitorService::Run() {
   constexpr int64_t kIntervalUs = monitor::kSampleEveryS * 1'000'000;
   constexpr int64_t kSlackUs = 20'000;
   constexpr int64_t kSettleNs = 3'000'000'000;
+  constexpr int64_t kPeersSampledNs = 1'000'000'000;
   const std::vector<std::string> commits = {"commits"};
   Node* const node = node_.load();
   Record({{NowS(), "start", fmt::format("node {} started", node->access().node())}});
@@ -220,7 +216,7 @@ Task<void> MonitorService::Run() {
   for (monitor::ClusterState before;;) {
     monitor::Tables leaders;
     co_await AskOthers(&commits, 0, &leaders);
-    const std::vector<store::RangeStatus> ranges = co_await Ranges();
+    const std::vector<store::RangeStatus> ranges = co_await RangeStatusesOf(node);
     lag_->Set(LagOf(ranges, leaders["commits"]));
     monitor::ClusterState state;
     for (const store::RangeStatus& range : ranges) {
@@ -233,8 +229,31 @@ Task<void> MonitorService::Run() {
     Record(monitor::FindChanges(before, state, NowS()));
     before = std::move(state);
     // All nodes sample at the same times.
+    co_await Sleep(kPeersSampledNs);
+    co_await CopyPeerHistories();
     co_await Sleep((kIntervalUs - clock_.WallUs() % kIntervalUs + kSlackUs) * 1000);
   }
+}
+
+Task<void> MonitorService::CopyPeerHistories() {
+  const auto peers = node_.load()->messenger().Peers();
+  const bool has_gap = std::ranges::any_of(peers, [this](const auto& peer) {
+    return peer.second.alive && !copied_peers_.contains(peer.first.value());
+  });
+  const std::vector<std::string> names = {has_gap ? "metrics" : "latest_metrics"};
+  monitor::Tables tables;
+  copied_peers_ = co_await AskOthers(&names, /*window_s=*/0, &tables);
+  StorePeerSamples(tables[names[0]]);
+}
+
+void MonitorService::StorePeerSamples(const std::vector<TextRow>& rows) {
+  absl::MutexLock lock(&mu_);
+  peer_histories_.Add(rows, NowS());
+}
+
+void MonitorService::AddSamplesOfLostPeers(int64_t window_s, std::vector<TextRow>* rows) {
+  absl::MutexLock lock(&mu_);
+  peer_histories_.Complete(NowS(), window_s, rows);
 }
 
 std::vector<TextRow> MonitorService::Settings(const std::string& node) const {
@@ -273,6 +292,7 @@ std::vector<TextRow> MonitorService::RecordedRows(const std::string& name, const
   }
   absl::MutexLock lock(&mu_);
   if (name == "metrics") return history_.Metrics(node, NowS(), window_s);
+  if (name == "latest_metrics") return history_.LatestMetrics(node, NowS());
   std::vector<TextRow> rows = name == "events" ? history_.Events(node) : std::vector<TextRow>();
   for (TextRow& row : recorder_.Rows(name, node)) rows.push_back(std::move(row));
   return rows;
@@ -287,7 +307,7 @@ Task<monitor::Tables> MonitorService::ReadHere(std::vector<std::string> names, i
   for (const std::string& name : names) {
     std::vector<TextRow>& rows = tables[name];
     if (name == "replicas" || name == "range_states" || name == "commits") {
-      const std::vector<store::RangeStatus> ranges = co_await Ranges();
+      const std::vector<store::RangeStatus> ranges = co_await RangeStatusesOf(node);
       for (const store::RangeStatus& range : ranges) AddRangeRows(name, id, range, &rows);
     } else if (name == "lock_waits") {
       rows = LockWaitRows(id, co_await node->access().LockClaims(kClaimsMax));
@@ -298,18 +318,21 @@ Task<monitor::Tables> MonitorService::ReadHere(std::vector<std::string> names, i
   co_return tables;
 }
 
-Task<void> MonitorService::AskOthers(const std::vector<std::string>* names, int64_t window_s,
-                                     monitor::Tables* tables) {
+Task<std::set<uint32_t>> MonitorService::AskOthers(const std::vector<std::string>* names,
+                                                   int64_t window_s, monitor::Tables* tables) {
   Node* const node = node_.load();
-  if (node == nullptr) co_return;
+  std::set<uint32_t> answered;
+  if (node == nullptr) co_return answered;
   ByteWriter question;
   question.U8(static_cast<uint8_t>(monitor::kMonitorQuestion));
   question.SignedVarint(window_s);
   for (const std::string& name : *names) question.String(name);
   const auto answers = co_await node->access().AskOthers(question.Take());
   // A node of an earlier release has no rows. The table "nodes" shows which nodes are silent.
-  for (const sql::ClusterAccess::Answer& answer : answers)
-    monitor::DecodeTables(answer.text.value_or(""), tables);
+  for (const sql::ClusterAccess::Answer& answer : answers) {
+    if (monitor::DecodeTables(answer.text.value_or(""), tables)) answered.insert(answer.node);
+  }
+  co_return answered;
 }
 
 Task<std::string> MonitorService::Answer(std::string question) {
@@ -325,8 +348,10 @@ Task<monitor::Tables> MonitorService::Read(std::vector<std::string> names, int64
   monitor::Tables tables = co_await ReadHere(names, window_s);
   co_await AskOthers(&names, window_s, &tables);
   RemoveRepeatedReplicas(&tables["replicas"]);
-  if (tables.contains("nodes") || tables.contains("node_problems")) {
-    console::AddNodeTables(co_await ask_nodes_(), NowS(), &tables);
+  if (tables.contains("metrics")) AddSamplesOfLostPeers(window_s, &tables["metrics"]);
+  if (tables.contains("nodes") || tables.contains("node_problems") || tables.contains("ranges")) {
+    const console::ClusterReport cluster = co_await survey_();
+    console::AddHealthTables(cluster, NowS(), &tables);
   }
   co_return tables;
 }

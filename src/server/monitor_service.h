@@ -1,15 +1,16 @@
 // MonitorService: records a node's history, and reads monitor/tables.h from all nodes.
 //
 // Every ten seconds it reads the node's metrics and the state of its replicas, and writes a sample
-// to the file HISTORY in the store. It sends no request to any range. Thread-safe.
+// to the file HISTORY in the store. It then copies the samples of its peers. It sends no request to
+// any range. Thread-safe.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -17,8 +18,8 @@
 #include "base/metrics.h"
 #include "console/node_report.h"
 #include "kv/api/messages.h"
-#include "kv/store/range_status.h"
 #include "monitor/monitor.h"
+#include "monitor/peer_histories.h"
 #include "monitor/recorder.h"
 #include "net/rpc/rpc.h"
 #include "runtime/asio_executor.h"
@@ -35,11 +36,11 @@ void SampleKey(monitor::Monitor* monitor, kv::RangeId range, kv::KeyView key);
 
 class MonitorService final : public monitor::Monitor {
  public:
-  using AskNodes = std::function<Task<std::vector<console::NodeReport>>()>;
+  using Survey = std::function<Task<console::ClusterReport>()>;
 
   // All arguments outlive it. It adds metrics, so the caller must hold no lock that metrics take.
   MonitorService(const ServerOptions& options, const Clock* clock, metrics::Registry* registry,
-                 AskNodes ask_nodes);
+                 Survey survey);
 
   // Set before the node starts, because its peers may ask at once.
   void Attach(Node* node) { node_.store(node); }
@@ -58,9 +59,13 @@ class MonitorService final : public monitor::Monitor {
 
  private:
   int64_t NowS() const { return clock_.WallUs() / 1'000'000; }
-  Task<std::vector<store::RangeStatus>> Ranges();
-  Task<void> AskOthers(const std::vector<std::string>* names, int64_t window_s,
-                       monitor::Tables* tables);
+  // Returns the nodes that have answered.
+  Task<std::set<uint32_t>> AskOthers(const std::vector<std::string>* names, int64_t window_s,
+                                     monitor::Tables* tables);
+  Task<void> CopyPeerHistories();
+  void StorePeerSamples(const std::vector<monitor::TextRow>& rows) ABSL_LOCKS_EXCLUDED(mu_);
+  void AddSamplesOfLostPeers(int64_t window_s, std::vector<monitor::TextRow>* rows)
+      ABSL_LOCKS_EXCLUDED(mu_);
   Task<monitor::Tables> ReadHere(std::vector<std::string> names, int64_t window_s);
   std::vector<monitor::TextRow> RecordedRows(const std::string& name, const std::string& node,
                                              int64_t window_s) ABSL_LOCKS_EXCLUDED(mu_);
@@ -71,15 +76,17 @@ class MonitorService final : public monitor::Monitor {
   const std::string path_;
   const Clock& clock_;
   metrics::Registry* const registry_;
-  const AskNodes ask_nodes_;
+  const Survey survey_;
   std::atomic<Node*> node_ = nullptr;
   monitor::Recorder recorder_;
   metrics::Gauge* const lag_;
   metrics::Gauge* const disk_fill_;
   absl::Mutex mu_;
   monitor::History history_ ABSL_GUARDED_BY(mu_);
-  bool write_failed_ = false;  // on `writer_`
-  BlockingThread writer_;      // the last member: it uses the others
+  monitor::PeerHistories peer_histories_ ABSL_GUARDED_BY(mu_);
+  std::set<uint32_t> copied_peers_;  // those whose copies have no gap; only Run uses it
+  bool write_failed_ = false;        // on `writer_`
+  BlockingThread writer_;            // the last member: it uses the others
 };
 
 }  // namespace steno::server

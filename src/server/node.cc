@@ -12,6 +12,7 @@
 #include "kv/store/node_features.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/settings_watch.h"
+#include "server/health_service.h"
 #include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/descriptor.h"
@@ -38,6 +39,10 @@ template <typename Answerer>
 Task<void> AnswerInquiry(Answerer* answerer, std::string question,
                          std::function<void(std::string)> reply) {
   reply(co_await answerer->Answer(std::move(question)));
+}
+
+Task<void> ReplyWithReplicas(Node* node, std::function<void(std::string)> reply) {
+  reply(co_await AnswerReplicaQuestion(node));
 }
 
 }  // namespace
@@ -246,6 +251,9 @@ void Node::Answer(std::string question, std::function<void(std::string)> reply) 
   if (question.starts_with(kPlannerQuestion)) return placement_->Answer(question, std::move(reply));
   if (question.starts_with(kLoadQuestion)) return reply(placement_->AnswerLoad(question));
   if (question == kDescribeQuestion && seams_.describe) return reply(seams_.describe());
+  if (question == kReplicaQuestion) {
+    return answers_.Spawn(seams_.executor, ReplyWithReplicas(this, std::move(reply)));
+  }
   if (question.starts_with(monitor::kMonitorQuestion) && seams_.monitor != nullptr) {
     return answers_.Spawn(seams_.executor,
                           AnswerInquiry(seams_.monitor, std::move(question), std::move(reply)));
@@ -373,10 +381,6 @@ absl::Status Node::CheckHealth() {
   }
   return absl::UnavailableError(
       "no leader is known: a quorum of the nodes with data is not reachable");
-}
-
-uint64_t Node::UnavailableRanges() const {
-  return std::max<uint64_t>(store_->range_counts().unavailable, placement_stats().unavailable);
 }
 
 absl::Status Node::CheckRecovered() {

@@ -155,9 +155,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   StoreFront& front() { return *front_; }
   NodeRegistry& registry() { return *registry_; }
   const PlacementStats& placement_stats() const { return placement_->stats(); }
-  // How many ranges cannot be served: of the whole cluster if the planner runs here, and otherwise
-  // of those with a replica here.
-  uint64_t UnavailableRanges() const;
   BackupService& backups() { return *backups_; }
   // Null without NodeSeams::sources.
   const sql::ReplicationService* replication() const { return replication_.get(); }

@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "kv/cluster/auditor.h"
-#include "kv/cluster/availability.h"
 #include "kv/txn/load_splitter.h"
 #include "server/placement_policy.h"
 
@@ -25,8 +24,6 @@ constexpr int64_t kFormingNs = 10'000'000'000;
 constexpr int64_t kPolicyPeriodNsMin = 2'000'000'000;
 constexpr int64_t kPolicyPeriodPerRecordNs = 2'000'000;
 constexpr int64_t kRoundPerRangeNs = 20'000;
-// A range is unknown for a moment after a split, and while it elects a leader.
-constexpr int64_t kUnavailableAfterNs = 3'000'000'000;
 
 }  // namespace
 
@@ -65,7 +62,6 @@ struct PlacementDriver::Term {
   uint64_t table_version = 0;  // that nodes_in_use is of
   // Whether another plan might differ from the last one, or that one has left work.
   bool needs_plan = true;
-  std::optional<int64_t> unavailable_since_ns;
 };
 
 PlacementDriver::PlacementDriver(const Context& context, Rng rng)
@@ -125,7 +121,6 @@ Task<void> PlacementDriver::Run() {
     } else {
       term.reset();
       stats_.in_flight = 0;
-      stats_.unavailable = 0;
     }
     if (context_.clock->MonotonicNs() - started_ns_ < kFormingNs) {
       pause_ns = std::min(pause_ns, kBusyRoundNs);
@@ -147,7 +142,6 @@ Task<int64_t> PlacementDriver::Round(Term* term) {
   std::vector<cluster::NodeFacts> nodes = FactsOfNodes(term, *records);
   if (nodes != term->nodes) term->needs_plan = true;
   term->nodes = std::move(nodes);
-  if (term->needs_plan || term->unavailable_since_ns.has_value()) CountUnavailable(term);
   cluster::ExpectedLoads loads = loads_.Current(context_.clock->MonotonicNs());
   const bool load_waits =
       std::ranges::any_of(loads, [](const auto& load) { return load.second.waits; });
@@ -158,22 +152,6 @@ Task<int64_t> PlacementDriver::Round(Term* term) {
   if (load_waits) co_return kLoadRoundNs + ranges_ns;
   const int64_t busy_ns = kBusyRoundNs + ranges_ns;
   co_return term->needs_plan || term->HasMessages() ? busy_ns : std::max(busy_ns, kCalmRoundNs);
-}
-
-// A store cannot count a range of which it has no replica, so the planner counts them all.
-void PlacementDriver::CountUnavailable(Term* term) {
-  std::set<kv::NodeId> running;
-  for (const cluster::NodeFacts& node : term->nodes) {
-    if (node.reachable) running.insert(node.id);
-  }
-  std::vector<const range::RangeDescriptor*> ranges;
-  ranges.reserve(term->table.size());
-  for (const cluster::RangeFacts* range : term->table.All()) ranges.push_back(&range->descriptor());
-  const uint32_t count = cluster::CountUnavailable(ranges, running);
-  const int64_t now_ns = context_.clock->MonotonicNs();
-  const int64_t since_ns = term->unavailable_since_ns.value_or(now_ns);
-  term->unavailable_since_ns = count > 0 ? std::optional(since_ns) : std::nullopt;
-  stats_.unavailable = now_ns - since_ns >= kUnavailableAfterNs ? count : 0;
 }
 
 Task<void> PlacementDriver::Exchange(Term* term) {

@@ -32,8 +32,7 @@ inline constexpr char kLoadQuestion = '\x92';
 
 struct PlacementStats {
   std::atomic<uint64_t> orders = 0;
-  std::atomic<uint64_t> in_flight = 0;    // moves and merges
-  std::atomic<uint64_t> unavailable = 0;  // ranges, in the whole cluster
+  std::atomic<uint64_t> in_flight = 0;  // moves and merges
   std::atomic<uint64_t> loads_placed = 0;
   std::atomic<uint64_t> audits = 0;
   std::atomic<uint64_t> audit_differences = 0;
@@ -80,7 +79,6 @@ class PlacementDriver {
   std::vector<cluster::NodeFacts> FactsOfNodes(Term* term, const kv::NodeRecords& records) const;
   Task<void> Plan(Term* term, cluster::ExpectedLoads loads);
   void Audit(Term* term);
-  void CountUnavailable(Term* term);
   Task<void> UpdateNodeRecords(Term* term, const kv::NodeRecords& records);
 
   const Context context_;

@@ -27,6 +27,7 @@
 #include "server/disk_failure.h"
 #include "server/disk_watch.h"
 #include "server/file_budget.h"
+#include "server/health_service.h"
 #include "server/machine_budget.h"
 #include "server/membership.h"
 #include "server/monitor_service.h"
@@ -143,7 +144,8 @@ absl::Status Server::Impl::Start() {
   while (readers_.size() < kReaderThreads) readers_.push_back(std::make_unique<BlockingThread>());
   collector_ = std::make_unique<BlockingThread>();
   monitor_ =
-      std::make_unique<MonitorService>(options_, &clock_, &metrics_, [this] { return AskNodes(); });
+      std::make_unique<MonitorService>(options_, &clock_, &metrics_, [this] { return Survey(); });
+  health_metrics_ = std::make_unique<HealthMetrics>(&metrics_);
   // Calls of peers need it as soon as they are taken.
   membership_ = std::make_unique<Membership>(
       options_.join, certificates(),
@@ -333,6 +335,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   monitor_->Attach(node_.get());
   node_->Start({});
   tasks_.Spawn(executor_.get(), monitor_->Run());
+  tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
   disk_watcher_ =
       std::make_unique<DiskWatcher>(DiskWatch(log_writer_.get(), applier_.get(),
                                               [store = &node_->store()] { return store->turns(); }),

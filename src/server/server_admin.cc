@@ -13,6 +13,7 @@
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "server/file_budget.h"
+#include "server/health_service.h"
 #include "server/key_naming.h"
 #include "server/membership.h"
 #include "server/monitor_service.h"
@@ -184,6 +185,16 @@ void Server::Impl::HandleDecommission(kv::NodeId node, bool cancel,
       });
 }
 
+std::string Server::Impl::StoreFault() {
+  if (node_ == nullptr) return "";
+  if (node_->store().state().damaged) return "data is lost on its disk, see its log";
+  std::error_code unknown;
+  const std::filesystem::space_info disk = std::filesystem::space(options_.store_dir, unknown);
+  const bool is_full = !unknown && disk.available < static_cast<uint64_t>(options_.disk_reserve_mb)
+                                                        << 20;
+  return is_full ? "its disk is full and takes no writes" : "";
+}
+
 void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done) {
   rpc::StatusReport report;
   report.version = kVersion;
@@ -195,13 +206,8 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
     report.not_serving = "waiting to be initialized or to join a cluster";
     return done(std::move(report));
   }
-  report.not_serving = std::string(node_->CheckHealth().message());
-  std::error_code unknown;
-  const std::filesystem::space_info disk = std::filesystem::space(options_.store_dir, unknown);
-  if (!unknown && disk.available < static_cast<uint64_t>(options_.disk_reserve_mb) << 20) {
-    report.not_serving = "its disk is full and takes no writes";
-  }
-  if (node_->store().state().damaged) report.not_serving = "data is lost on its disk, see its log";
+  report.not_serving = StoreFault();
+  if (report.not_serving.empty()) report.not_serving = std::string(node_->CheckHealth().message());
   report.locality = options_.locality;
   report.has_planner = node_->registry().enabled();
   for (const auto& [id, record] : node_->registry().records().value_or(kv::NodeRecords())) {
@@ -255,12 +261,16 @@ absl::Status Server::Impl::CheckReady() {
 }
 
 std::string Server::Impl::Describe() {
-  const absl::Status health = CheckHealth();
-  return console::EncodeReport(std::string(health.message()), metrics_.PrometheusText(),
-                               RecentWarnings());
+  std::string not_serving;
+  {
+    absl::MutexLock lock(&mu_);
+    not_serving = StoreFault();
+  }
+  if (not_serving.empty()) not_serving = std::string(CheckHealth().message());
+  return console::EncodeReport(not_serving, metrics_.PrometheusText(), RecentWarnings());
 }
 
-Task<std::vector<console::NodeReport>> Server::Impl::AskNodes() {
+Task<console::ClusterReport> Server::Impl::Survey() {
   Node* node;
   std::vector<console::NodeReport> reports(1);
   {
@@ -290,7 +300,8 @@ Task<std::vector<console::NodeReport>> Server::Impl::AskNodes() {
     report.inter_node_address = address->second.rpc;
   }
   std::ranges::sort(reports, {}, &console::NodeReport::node);
-  co_return reports;
+  health::ClusterHealth health = co_await AssessCluster(node);
+  co_return console::ClusterReport{std::move(reports), std::move(health)};
 }
 
 // A name that others let lead here would make their pages this node's, for a browser.
@@ -321,7 +332,7 @@ absl::Status Server::Impl::StartHttp() {
       .registry = &metrics_,
       .insecure = options_.insecure,
       .is_own_host = [this](const std::string& host) { return IsOwnHost(host); },
-      .ask_nodes = [this] { return AskNodes(); },
+      .survey = [this] { return Survey(); },
       .monitor = monitor_.get()});
   http_server_->HandlePages(
       [this](http::Request request) { return console_->Answer(std::move(request)); });

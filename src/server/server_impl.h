@@ -25,7 +25,7 @@
 
 namespace steno::console {
 class Console;
-struct NodeReport;
+struct ClusterReport;
 }  // namespace steno::console
 namespace steno::etcd {
 class Server;
@@ -42,6 +42,7 @@ namespace steno::server {
 
 class DiskWatcher;
 class Membership;
+class HealthMetrics;
 class MonitorService;
 class SpillDirectory;
 struct FileBudget;
@@ -111,9 +112,11 @@ class Server::Impl {
   void HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done);
   absl::Status CheckHealth() ABSL_LOCKS_EXCLUDED(mu_);
   absl::Status CheckReady() ABSL_LOCKS_EXCLUDED(mu_);
+  // What is wrong with the store although the node runs; empty if nothing is.
+  std::string StoreFault() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // For consoles: what this node tells, and all of them together.
   std::string Describe() ABSL_LOCKS_EXCLUDED(mu_);
-  Task<std::vector<console::NodeReport>> AskNodes() ABSL_LOCKS_EXCLUDED(mu_);
+  Task<console::ClusterReport> Survey() ABSL_LOCKS_EXCLUDED(mu_);
   bool IsOwnHost(const std::string& host) const;
 
   // server_metrics.cc
@@ -155,6 +158,7 @@ class Server::Impl {
   std::unique_ptr<rpc::RpcServer> rpc_server_;
   SessionGate sessions_;
   std::unique_ptr<MonitorService> monitor_;
+  std::unique_ptr<HealthMetrics> health_metrics_;
   std::unique_ptr<console::Console> console_;
   std::unique_ptr<http::Server> http_server_;
   std::unique_ptr<etcd::Server> etcd_server_;  // null without options_.etcd

@@ -233,13 +233,6 @@ void Server::Impl::AddClusterMetrics() {
       "steno_range_replicas_missing",
       "Replicas that are lost, unreachable or behind, of ranges that the node leads.",
       ranges(&RangeCounts::voters_missing));
-  metrics_.AddCallback(
-      "steno_ranges_unavailable",
-      "Ranges without a quorum that have a replica here; on the planner's node, all.",
-      [this]() -> double {
-        absl::MutexLock lock(&mu_);
-        return node_ == nullptr ? 0 : static_cast<double>(node_->UnavailableRanges());
-      });
   metrics_.AddCallback("steno_range_replicas_quiescent",
                        "Replicas of idle ranges, which cost no work.",
                        ranges(&RangeCounts::quiescent));

@@ -3,10 +3,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "kv/api/keys.h"
+#include "server/health_service.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {
@@ -60,16 +62,22 @@ class MixedFactors : public ThreeNodesTest, public testing::WithParamInterface<i
     EXPECT_LT(scheduler_.now_ns() - began_ns, 5 * kNsPerSecond);
 
     Wait(30 * kNsPerSecond);
-    uint64_t unavailable = 0;
-    for (int n = 0; n < cluster_.size(); ++n) {
-      if (cluster_.running(n)) unavailable += cluster_.node(n).UnavailableRanges();
-    }
-    EXPECT_GT(unavailable, 0);
+    EXPECT_GT(UnavailableRanges(survivor), 0);
 
     for (const int n : lost) cluster_.Restart(n);
     Wait(15 * kNsPerSecond);
     EXPECT_EQ(Sql(survivor, "SELECT count(*) FROM weak"), rows);
-    for (int n = 0; n < cluster_.size(); ++n) EXPECT_EQ(cluster_.node(n).UnavailableRanges(), 0);
+    for (int n = 0; n < cluster_.size(); ++n) EXPECT_EQ(UnavailableRanges(n), 0);
+  }
+
+  static Task<void> CountUnavailable(server::Node* node, std::optional<size_t>* count) {
+    *count = (co_await server::AssessCluster(node)).CountUnavailable();
+  }
+  size_t UnavailableRanges(int n) {
+    std::optional<size_t> count;
+    cluster_.SpawnClient(n, CountUnavailable(&cluster_.node(n), &count));
+    while (!count.has_value()) scheduler_.RunNext();
+    return *count;
   }
 };
 

@@ -1,7 +1,6 @@
 #include "kv/cluster/availability.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "kv/api/keys.h"
 
@@ -31,18 +30,6 @@ std::vector<kv::Span> UncoveredSpans(std::vector<kv::Span> spans) {
   }
   if (next < kv::keys::kGlobalMax) gaps.push_back({next, kv::keys::kGlobalMax});
   return gaps;
-}
-
-uint32_t CountUnavailable(const std::vector<const range::RangeDescriptor*>& ranges,
-                          const std::set<kv::NodeId>& running) {
-  std::vector<kv::Span> spans;
-  spans.reserve(ranges.size());
-  size_t count = 0;
-  for (const range::RangeDescriptor* range : ranges) {
-    spans.push_back(range->span);
-    count += HasQuorum(*range, running) ? 0 : 1;
-  }
-  return static_cast<uint32_t>(count + UncoveredSpans(std::move(spans)).size());
 }
 
 }  // namespace steno::cluster

@@ -1,8 +1,7 @@
-// Which parts of the keyspace cannot be served. `steno node status`, the planner's metric and each
-// store's own count all judge by this. Pure.
+// Which parts of the keyspace cannot be served. health/health.h and the recovery of a lost majority
+// judge by this. Pure.
 #pragma once
 
-#include <cstdint>
 #include <set>
 #include <vector>
 
@@ -16,9 +15,5 @@ bool HasQuorum(const range::RangeDescriptor& descriptor, const std::set<kv::Node
 
 // Returns the parts of the keyspace that none of the spans covers, in order.
 std::vector<kv::Span> UncoveredSpans(std::vector<kv::Span> spans);
-
-// Counts the ranges without a quorum. A span of which nothing is known counts as one.
-uint32_t CountUnavailable(const std::vector<const range::RangeDescriptor*>& ranges,
-                          const std::set<kv::NodeId>& running);
 
 }  // namespace steno::cluster

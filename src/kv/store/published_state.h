@@ -18,7 +18,6 @@ struct RangeCounts {
   uint32_t replicas = 0;
   uint32_t led = 0;
   uint32_t voters_missing = 0;  // of those that it leads
-  uint32_t unavailable = 0;     // that nobody leads, as far as this node hears
   uint32_t behind = 0;          // that have yet to catch up
   uint32_t quiescent = 0;
   bool leads_first = false;  // with a lease

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "kv/cluster/availability.h"
 #include "kv/cluster/recovery.h"
 #include "kv/store/store_options.h"
 
@@ -79,10 +78,6 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
   const bool led_elsewhere = std::ranges::any_of(cluster.peers, [](const auto& peer) {
     return peer.second.alive && peer.second.state.has_leader;
   });
-  std::set<kv::NodeId> running = {cluster.self};
-  for (const auto& [node, peer] : cluster.peers) {
-    if (peer.alive) running.insert(node);
-  }
   RangeCounts counts;
   bool all_led = true;
   std::optional<bool> first_led;
@@ -106,9 +101,6 @@ RangeCounts Summarize(std::span<const range::RangeView> views, const ClusterView
     all_led = all_led && led;
     if (view.range == kFirstRange) first_led = led;
     if (view.range == kFirstRange) counts.leads_first = view.leads && led;
-    // With a quorum, the range is electing a leader or has replaced this replica.
-    const bool is_served = led || (led_elsewhere && cluster::HasQuorum(*view.descriptor, running));
-    counts.unavailable += is_served ? 0 : 1;
     counts.behind += LagsBehind(view, cluster, led_elsewhere) ? 1 : 0;
   }
   state->leads.ranges = counts.led;

@@ -1,0 +1,79 @@
+// The page about jobs, backups, certificates and settings.
+#include <algorithm>
+#include <functional>
+
+#include "console/format.h"
+#include "console/pages.h"
+#include "console/visit.h"
+
+namespace steno::console {
+namespace {
+
+std::string FormatMinute(double unix_seconds) {
+  return FormatTime("%Y-%m-%d %H:%M UTC", unix_seconds);
+}
+
+void AddBackups(const std::vector<NodeReport>& nodes, Page* page) {
+  double last_s = 0;
+  for (const NodeReport& node : nodes)
+    last_s = std::max(last_s, node.Get("steno_backup_last_success_timestamp_seconds"));
+  page->Heading("Backups");
+  page->Paragraph("Last successful backup: " + (last_s > 0 ? FormatMinute(last_s) : "never"));
+  page->Code(
+      "steno backup --to=DIRECTORY [--incremental]\n"
+      "steno restore --from=DIRECTORY [--at=TIME] [--table=TABLE --as=NAME]");
+}
+
+void AddCertificates(const std::vector<NodeReport>& nodes, Page* page) {
+  std::vector<Row> rows;
+  rows.reserve(nodes.size());
+  for (const NodeReport& node : nodes) {
+    const double expiry_s = node.Get("steno_certificate_expiry_timestamp_seconds");
+    const Cell none = {node.answers ? "none: --insecure" : "unknown", "state warn"};
+    rows.push_back(
+        {NodeCell(node.node), {node.address}, expiry_s > 0 ? Cell{FormatMinute(expiry_s)} : none});
+  }
+  page->Heading("Certificates");
+  page->AddTable({"Node", "Address", "Expires"}, rows);
+}
+
+void AddWarnings(const std::vector<NodeReport>& nodes, Page* page) {
+  std::vector<Row> rows;
+  for (const NodeReport& node : nodes) {
+    for (const std::string& line : node.warnings)
+      rows.push_back({NodeCell(node.node), {line, "code"}});
+  }
+  page->Heading("Recent warnings");
+  if (rows.empty()) return page->Paragraph("The reachable nodes have logged no warnings.");
+  // A line starts with its time.
+  std::ranges::stable_sort(rows, std::greater(), [](const Row& row) { return row[1].text; });
+  page->AddTable({"Node", "Event"}, rows);
+}
+
+}  // namespace
+
+Task<void> ShowOperations(Visit* visit) {
+  Page& page = visit->page();
+  if (visit->is_root()) page.Tabs({{"Download a debug bundle", "/debug/bundle"}}, "");
+  if (const ClusterReport* const cluster = co_await visit->Cluster()) {
+    if (visit->has_sql()) {
+      const Result jobs = co_await visit->Query(
+          R"(SELECT kind AS "Job", subject AS "Subject", concat_ws(' ', done, 'of ' || total, unit,
+               '(' || 100 * done / total || '%)') AS "Progress",
+               date_trunc('second', started) AS "Started" FROM steno.jobs ORDER BY started)");
+      AddSection("Running jobs", jobs, {"", "code", "number"}, "No jobs are running.", &page);
+    }
+    AddBackups(cluster->nodes, &page);
+    AddCertificates(cluster->nodes, &page);
+    AddWarnings(cluster->nodes, &page);
+  }
+  if (!visit->has_sql()) co_return;
+  const Result settings = co_await visit->Query(
+      R"(SELECT name AS "Setting", current_setting(name) AS "Value" FROM pg_settings
+         WHERE (name LIKE 'steno.%' AND context <> 'user') OR name = 'log_min_duration_statement'
+         ORDER BY name)");
+  AddSection("Cluster settings", settings, {"code"}, "No setting is visible.", &page);
+  page.Code("ALTER SYSTEM SET steno.gc_ttl = '2min';");
+}
+
+}  // namespace steno::console

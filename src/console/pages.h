@@ -1,0 +1,29 @@
+// The console's pages. Each adds to the page of the visit. Internal to the module.
+#pragma once
+
+#include "runtime/task.h"
+
+namespace steno::console {
+
+class Visit;
+
+// cluster_pages.cc. These work without a quorum, when they are needed most.
+Task<void> ShowOverview(Visit* visit);
+Task<void> ShowNodes(Visit* visit);
+Task<void> ShowMap(Visit* visit);
+Task<void> ShowCharts(Visit* visit);
+
+// operations_page.cc
+Task<void> ShowOperations(Visit* visit);
+
+// workload_pages.cc
+Task<void> ShowStatements(Visit* visit);
+Task<void> ShowSessions(Visit* visit);
+Task<void> ShowKeys(Visit* visit);
+
+// data_pages.cc
+Task<void> ShowData(Visit* visit);
+Task<void> ShowSlots(Visit* visit);
+Task<void> ShowSubscriptions(Visit* visit);
+
+}  // namespace steno::console

@@ -1,0 +1,280 @@
+#include "console/problems.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "console/format.h"
+
+namespace steno::console {
+namespace {
+
+using health::RangeHealth;
+using health::RangeState;
+
+constexpr double kSecondsPerDay = 86'400;
+
+double PartOf(const NodeReport& node, std::string_view part, std::string_view whole) {
+  const double all = node.Get(whole);
+  return all > 0 ? node.Get(part) / all : 0;
+}
+
+double HighestOf(const std::vector<NodeReport>& nodes, std::string_view metric) {
+  double highest = 0;
+  for (const NodeReport& node : nodes) highest = std::max(highest, node.Get(metric));
+  return highest;
+}
+
+// Returns the words for an expiry within `days`, or an empty string.
+std::string DescribeExpiry(double expiry_s, int64_t now_s, int days) {
+  const double left_s = expiry_s - static_cast<double>(now_s);
+  if (expiry_s <= 0 || left_s >= days * kSecondsPerDay) return "";
+  return left_s < 0 ? "has expired" : "expires in " + FormatDuration(left_s);
+}
+
+// "node 1", "nodes 1, 2 and 3"
+std::string NameNodes(std::vector<uint32_t> nodes) {
+  const uint32_t last = nodes.back();
+  nodes.pop_back();
+  return nodes.empty() ? fmt::format("node {}", last)
+                       : fmt::format("nodes {} and {}", fmt::join(nodes, ", "), last);
+}
+
+void FindUnavailableRanges(const ClusterReport& cluster, std::vector<Problem>* out) {
+  const health::ClusterHealth& health = cluster.health;
+  const size_t electing = health.Count(RangeState::kNoLeaseholder);
+  if (const size_t lost = health.CountUnavailable() - electing; lost > 0) {
+    out->push_back({Severity::kCritical, FormatSubject(lost, "range") + " unavailable: no quorum",
+                    "Bring a failed node back. If they are lost for good, restore a backup or "
+                    "run: steno debug recover",
+                    "/map"});
+  }
+  if (electing > 0) {
+    out->push_back({Severity::kCritical,
+                    FormatSubject(electing, "range") + " unavailable: no leaseholder",
+                    "An election takes about a second. If this lasts, check the network between "
+                    "the nodes, and their clocks",
+                    "/map"});
+  }
+  if (health.CountUnknown() > 0) {
+    out->push_back({Severity::kWarning,
+                    "The state of " + FormatCount(health.CountUnknown(), "range") + " is unknown",
+                    "A node is too slow to report, or runs an earlier release. To ask each node "
+                    "directly: steno node status",
+                    "/map"});
+  }
+}
+
+// A replica on a node that is down is part of that node's problem.
+void FindMissingReplicas(const health::ClusterHealth& health, std::vector<Problem>* out) {
+  size_t missing = 0;
+  for (const RangeHealth& range : health.ranges) {
+    const uint32_t explained = range.voters_current + range.voters_down;
+    if (range.state == RangeState::kUnderReplicated && range.voters_wanted > explained)
+      missing += range.voters_wanted - explained;
+  }
+  if (missing > 0) {
+    out->push_back({Severity::kWarning, FormatSubject(missing, "replica") + " missing or behind",
+                    "Replicas are copied and catch up by themselves if there are enough nodes. "
+                    "Until then, a failure could make data unavailable",
+                    "/map"});
+  }
+  if (const size_t count = health.Count(RangeState::kTooFewNodes); count > 0) {
+    out->push_back({Severity::kWarning,
+                    "The cluster has too few nodes for " + FormatCount(count, "range"),
+                    "Add nodes, or lower the table's num_replicas", "/map"});
+  }
+}
+
+std::string RemedyForUnreachable(uint32_t node, const health::ClusterHealth& health) {
+  const auto weakened =
+      static_cast<size_t>(std::ranges::count_if(health.ranges, [node](const RangeHealth& range) {
+        return range.state == RangeState::kUnderReplicated &&
+               range.descriptor.FindNode(kv::NodeId(node)) != nullptr;
+      }));
+  return fmt::format(
+      "{}Check its machine and its log. If it is permanently lost: steno node decommission {}",
+      weakened == 0 ? "" : FormatSubject(weakened, "range") + " short of a replica. ", node);
+}
+
+void FindDiskProblem(const Disk& disk, std::vector<Problem>* out) {
+  const double usable = disk.free_bytes - disk.reserve_bytes;
+  const double used = disk.size_bytes - disk.free_bytes;
+  Problem problem{.what = "The disk of " + NameNodes(disk.nodes),
+                  .remedy = "Enlarge the disk, or free space with DROP or TRUNCATE",
+                  .page = AddressOfNode(disk.nodes[0]),
+                  .nodes = disk.nodes};
+  if (disk.data_bytes < used / 10) {
+    problem.remedy = fmt::format(
+        "Steno's data is only {} of the {} in use. Look for other files on the disk, or enlarge it",
+        FormatBytes(disk.data_bytes), FormatBytes(used));
+  }
+  if (disk.is_full()) {
+    problem.severity = Severity::kCritical;
+    problem.what += " is full, so writes are rejected";
+  } else if (disk.is_filling()) {
+    problem.what += fmt::format(" is filling at {}/s, and will be full in {}",
+                                FormatBytes(disk.fill_bytes_per_s),
+                                FormatDuration(usable / disk.fill_bytes_per_s));
+  } else if (disk.is_low()) {
+    problem.what += fmt::format(" has {:.0f}% left", 100 * (1 - disk.used_part()));
+  } else {
+    return;
+  }
+  out->push_back(std::move(problem));
+}
+
+// Whether another problem is the reason why the node does not serve.
+bool IsOutageExplained(const NodeReport& node, const health::ClusterHealth& health) {
+  return std::ranges::any_of(DisksOf({node}), &Disk::is_full) ||
+         (health.CountUnavailable() > 0 && node.not_serving.starts_with("no leader is known"));
+}
+
+void FindNodeProblems(const NodeReport& node, const health::ClusterHealth& health, int64_t now_s,
+                      std::vector<Problem>* out) {
+  const std::string name = fmt::format("Node {} ({})", node.node, node.address);
+  const auto add = [&](Severity severity, const std::string& what, std::string remedy) {
+    out->push_back(
+        {severity, name + " " + what, std::move(remedy), AddressOfNode(node.node), {node.node}});
+  };
+  if (!node.answers)
+    return add(Severity::kCritical, "is unreachable", RemedyForUnreachable(node.node, health));
+  if (node.Get("steno_store_damaged") > 0) {
+    add(Severity::kCritical, "has corrupt data on its disk",
+        "It is rebuilt from the other replicas. Replace the disk if this happens again");
+  } else if (!node.serves() && !IsOutageExplained(node, health)) {
+    add(Severity::kCritical, "is not serving SQL: " + node.not_serving,
+        "It recovers automatically once the cause is resolved");
+  }
+  constexpr double kMemoryPart = 0.9;
+  if (PartOf(node, "steno_process_resident_bytes", "steno_memory_limit_bytes") > kMemoryPart) {
+    add(Severity::kWarning, "uses more than 90% of its memory",
+        "Lower --cache or --sql-memory, or add memory");
+  }
+  constexpr double kClientsPart = 0.8;
+  if (PartOf(node, "steno_sql_connections", "steno_sql_connections_max") > kClientsPart) {
+    add(Severity::kWarning, "is close to its connection limit", "Use a connection pool");
+  }
+  if (PartOf(node, "steno_clock_offset_seconds", "steno_clock_offset_max_seconds") > 0.5) {
+    add(Severity::kWarning,
+        fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
+        "Fix time synchronization before the node stops serving");
+  }
+  constexpr int kCertificateDays = 14;
+  const std::string expiry = DescribeExpiry(node.Get("steno_certificate_expiry_timestamp_seconds"),
+                                            now_s, kCertificateDays);
+  if (!expiry.empty()) {
+    add(Severity::kWarning, "has a certificate that " + expiry,
+        "Create a new one with steno cert create-node; the node reloads it without a restart");
+  }
+}
+
+void FindSecurityProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
+                          std::vector<Problem>* out) {
+  const auto earliest = [&nodes](std::string_view metric) {
+    double time_s = 0;
+    for (const NodeReport& node : nodes) {
+      if (node.Get(metric) > 0 && (time_s == 0 || node.Get(metric) < time_s))
+        time_s = node.Get(metric);
+    }
+    return time_s;
+  };
+  std::string expiry =
+      DescribeExpiry(earliest("steno_ca_certificate_expiry_timestamp_seconds"), now_s, 60);
+  if (!expiry.empty()) {
+    out->push_back({Severity::kWarning, "The CA certificate " + expiry,
+                    "Add a new CA to every ca.crt, then reissue all certificates"});
+  }
+  expiry = DescribeExpiry(earliest("steno_client_certificate_expiry_timestamp_seconds"), now_s, 14);
+  if (!expiry.empty()) {
+    out->push_back({Severity::kWarning, "A client certificate " + expiry,
+                    "The recent warnings name its role. Renew it with steno cert create-client",
+                    "/operations"});
+  }
+  if (earliest("steno_open_to_all") > 0) {
+    out->push_back(
+        {Severity::kWarning,
+         "The cluster runs with --insecure: anyone who can reach it can read and change all data",
+         "Restrict its ports to a trusted network, or enable TLS with --certs-dir"});
+  }
+}
+
+void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, int64_t now_s,
+                             std::vector<Problem>* out) {
+  if (const double failing = HighestOf(nodes, "steno_subscriptions_failing"); failing > 0) {
+    out->push_back({Severity::kWarning,
+                    FormatSubject(static_cast<size_t>(failing), "subscription") + " failing",
+                    "To see the error in its database: SELECT * FROM steno.subscription_status();",
+                    "/subscriptions"});
+  }
+  std::set<std::string> versions;
+  for (const NodeReport& node : nodes) {
+    if (!node.version.empty()) versions.insert(node.version);
+  }
+  if (versions.size() > 1) {
+    out->push_back({Severity::kHint, "Nodes run different versions",
+                    "Finish the rolling upgrade, one node at a time", "/nodes"});
+  }
+  const double backup = HighestOf(nodes, "steno_backup_last_success_timestamp_seconds");
+  if (backup == 0) {
+    out->push_back({Severity::kHint, "No backup has been taken",
+                    "To take one: steno backup --to=DIRECTORY", "/operations"});
+  } else if (static_cast<double>(now_s) - backup > 2 * kSecondsPerDay) {
+    out->push_back({Severity::kWarning, "The last backup is older than two days",
+                    "Check the scheduled job that runs steno backup", "/operations"});
+  }
+}
+
+void AddRangeRows(const health::ClusterHealth& health, std::vector<monitor::TextRow>* rows) {
+  using std::to_string;
+  for (const RangeHealth& range : health.ranges) {
+    rows->push_back({to_string(range.descriptor.id.value()), std::string(NameOf(range.state)),
+                     range.leaseholder.valid() ? to_string(range.leaseholder.value()) : "",
+                     to_string(range.voters_current), to_string(range.voters_wanted),
+                     range.descriptor.span.start});
+  }
+  for (const kv::Span& span : health.uncovered)
+    rows->push_back({"", health.complete ? "no replica" : "unknown", "", "", "", span.start});
+}
+
+}  // namespace
+
+std::string AddressOfNode(uint32_t node) {
+  return fmt::format("/nodes?node={}", node);
+}
+
+std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
+  std::vector<Problem> problems;
+  FindUnavailableRanges(cluster, &problems);
+  for (const NodeReport& node : cluster.nodes)
+    FindNodeProblems(node, cluster.health, now_s, &problems);
+  for (const Disk& disk : DisksOf(cluster.nodes)) FindDiskProblem(disk, &problems);
+  FindMissingReplicas(cluster.health, &problems);
+  FindSecurityProblems(cluster.nodes, now_s, &problems);
+  FindMaintenanceProblems(cluster.nodes, now_s, &problems);
+  std::ranges::stable_sort(problems, {}, &Problem::severity);
+  return problems;
+}
+
+void AddHealthTables(const ClusterReport& cluster, int64_t now_s, monitor::Tables* tables) {
+  for (const NodeReport& node : cluster.nodes) {
+    monitor::TextRow row = {std::to_string(node.node), node.address, node.locality, node.State(),
+                            node.version};
+    for (const char* metric :
+         {"steno_process_start_time_seconds", "steno_sql_connections", "steno_range_replicas",
+          "steno_ranges_led", "steno_process_resident_bytes", "steno_disk_free_bytes"}) {
+      row.push_back(node.answers ? fmt::format("{:.0f}", node.Get(metric)) : "");
+    }
+    row.push_back(node.inter_node_address);
+    (*tables)["nodes"].push_back(std::move(row));
+  }
+  for (const Problem& problem : FindProblems(cluster, now_s)) {
+    (*tables)["node_problems"].push_back({std::to_string(static_cast<int>(problem.severity)),
+                                          problem.what, problem.remedy, problem.page});
+  }
+  AddRangeRows(cluster.health, &(*tables)["ranges"]);
+}
+
+}  // namespace steno::console

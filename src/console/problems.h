@@ -1,0 +1,33 @@
+// What needs an operator's attention, and what to do about it. Each cause is reported once.
+// Problems of the workload and of slots come from the view steno.workload_problems. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "console/node_report.h"
+#include "monitor/tables.h"
+
+namespace steno::console {
+
+// The numbers are those of the column steno.problems.severity.
+enum class Severity : uint8_t { kCritical = 1, kWarning = 2, kHint = 3 };
+
+struct Problem {
+  Severity severity = Severity::kWarning;
+  std::string what;
+  std::string remedy;
+  std::string page = {};             // of the console, with the details
+  std::vector<uint32_t> nodes = {};  // empty if it concerns the whole cluster
+};
+
+// The address of the node's page.
+std::string AddressOfNode(uint32_t node);
+
+// The most severe first. The texts contain no keys, so the debug bundle may have them.
+std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s);
+// Sets the tables "nodes", "node_problems" and "ranges".
+void AddHealthTables(const ClusterReport& cluster, int64_t now_s, monitor::Tables* tables);
+
+}  // namespace steno::console

@@ -1,0 +1,136 @@
+#include "console/problems.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "console/headlines.h"
+
+namespace steno::console {
+namespace {
+
+using health::RangeState;
+using testing::HasSubstr;
+
+constexpr int64_t kNow = 1'000'000'000;
+
+// Three healthy nodes on hosts of their own, with two ranges.
+ClusterReport HealthyCluster() {
+  ClusterReport cluster;
+  cluster.health.complete = true;
+  health::RangeHealth range{
+      .descriptor = {}, .state = RangeState::kHealthy, .voters_current = 3, .voters_wanted = 3};
+  for (uint32_t id = 1; id <= 3; ++id) {
+    cluster.nodes.push_back({.node = id,
+                             .address = "n" + std::to_string(id) + ":5433",
+                             .answers = true,
+                             .version = "1.2",
+                             .metrics = {{"steno_disk_free_bytes", 8e10},
+                                         {"steno_disk_size_bytes", 1e11},
+                                         {"steno_disk_reserve_bytes", 1e9},
+                                         {"steno_engine_sst_bytes", 1e10},
+                                         {"steno_backup_last_success_timestamp_seconds", kNow}}});
+    range.descriptor.replicas.push_back({.node = kv::NodeId(id), .id = raft::ReplicaId(id)});
+  }
+  cluster.health.ranges = {range, range};
+  return cluster;
+}
+
+void StopNode(uint32_t id, RangeState state, ClusterReport* cluster) {
+  cluster->nodes[id - 1] = {.node = id, .address = cluster->nodes[id - 1].address};
+  for (health::RangeHealth& range : cluster->health.ranges) {
+    range.state = state;
+    --range.voters_current;
+    ++range.voters_down;
+  }
+}
+
+std::string Problems(const ClusterReport& cluster) {
+  std::string out;
+  for (const Problem& problem : FindProblems(cluster, kNow)) out += problem.what + "\n";
+  return out;
+}
+
+TEST(FindProblems, IsQuietIfAllIsWell) {
+  EXPECT_EQ(Problems(HealthyCluster()), "");
+}
+
+TEST(FindProblems, ReportsADeadNodeAndItsReplicasOnce) {
+  ClusterReport cluster = HealthyCluster();
+  StopNode(3, RangeState::kUnderReplicated, &cluster);
+  EXPECT_EQ(Problems(cluster), "Node 3 (n3:5433) is unreachable\n");
+  EXPECT_THAT(FindProblems(cluster, kNow)[0].remedy, HasSubstr("2 ranges are short of a replica"));
+  --cluster.health.ranges[0].voters_current;
+  EXPECT_THAT(Problems(cluster), HasSubstr("\n1 replica is missing or behind\n"));
+}
+
+TEST(FindProblems, ReportsALostQuorumOnce) {
+  ClusterReport cluster = HealthyCluster();
+  StopNode(2, RangeState::kNoQuorum, &cluster);
+  StopNode(3, RangeState::kNoQuorum, &cluster);
+  cluster.nodes[0].not_serving = "no leader is known: a quorum is not reachable";
+  EXPECT_EQ(Problems(cluster),
+            "2 ranges are unavailable: no quorum\n"
+            "Node 2 (n2:5433) is unreachable\nNode 3 (n3:5433) is unreachable\n");
+  cluster.nodes[0].not_serving = "the clock is off";
+  EXPECT_THAT(Problems(cluster), HasSubstr("is not serving SQL: the clock is off"));
+}
+
+TEST(FindProblems, DoesNotCallTheUnknownFine) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.health.ranges[0].state = RangeState::kUnknown;
+  EXPECT_EQ(Problems(cluster), "The state of 1 range is unknown\n");
+  const std::vector<Tile> tiles = ClusterHeadlines(cluster, Timeline({}, {kNow - 600, kNow}));
+  EXPECT_EQ(tiles[1].value, "?");
+  EXPECT_EQ(tiles[1].kind, "warn");
+  EXPECT_EQ(tiles[2].value, "–");
+}
+
+TEST(FindProblems, FollowsADiskUntilItIsFull) {
+  ClusterReport cluster = HealthyCluster();
+  NodeReport& node = cluster.nodes[0];
+  node.metrics["steno_disk_free_bytes"] = 1e10;
+  EXPECT_EQ(Problems(cluster), "The disk of node 1 has 10% left\n");
+  EXPECT_THAT(FindProblems(cluster, kNow)[0].remedy, HasSubstr("TRUNCATE"));
+  node.metrics["steno_disk_fill_bytes_per_second"] = 1.5e8;
+  EXPECT_EQ(Problems(cluster),
+            "The disk of node 1 is filling at 143 MiB/s, and will be full in 1 minute\n");
+  node.metrics["steno_disk_free_bytes"] = 1e8;
+  node.not_serving = "its disk is full and takes no writes";
+  EXPECT_EQ(Problems(cluster), "The disk of node 1 is full, so writes are rejected\n");
+}
+
+TEST(FindProblems, DoesNotBlameStenoForASharedDisk) {
+  ClusterReport cluster = HealthyCluster();
+  for (NodeReport& node : cluster.nodes) {
+    node.address = "localhost:" + std::to_string(node.node);
+    node.metrics["steno_disk_free_bytes"] = 1e10;
+    node.metrics["steno_engine_sst_bytes"] = 1 << 20;
+  }
+  EXPECT_EQ(Problems(cluster), "The disk of nodes 1, 2 and 3 has 10% left\n");
+  EXPECT_THAT(FindProblems(cluster, kNow)[0].remedy, HasSubstr("data is only 3.0 MiB"));
+}
+
+TEST(FindProblems, NamesWhatNeedsMaintenance) {
+  ClusterReport cluster = HealthyCluster();
+  for (NodeReport& node : cluster.nodes) {
+    node.metrics["steno_ca_certificate_expiry_timestamp_seconds"] = kNow + 20 * 86'400.0;
+    node.metrics["steno_client_certificate_expiry_timestamp_seconds"] = kNow - 1;
+    node.metrics["steno_backup_last_success_timestamp_seconds"] = 0;
+    node.metrics["steno_subscriptions_failing"] = 1;
+    node.metrics["steno_open_to_all"] = 1;
+  }
+  cluster.nodes[0].metrics["steno_certificate_expiry_timestamp_seconds"] = kNow + 86'400;
+  cluster.nodes[1].version = "1.3";
+  EXPECT_EQ(
+      Problems(cluster),
+      "Node 1 (n1:5433) has a certificate that expires in 1 day\n"
+      "The CA certificate expires in 20 days\nA client certificate has expired\n"
+      "The cluster runs with --insecure: anyone who can reach it can read and change all data\n"
+      "1 subscription is failing\nNodes run different versions\nNo backup has been taken\n");
+}
+
+}  // namespace
+}  // namespace steno::console

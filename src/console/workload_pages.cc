@@ -1,0 +1,240 @@
+// The pages about what clients do.
+#include <fmt/format.h>
+
+#include <cmath>
+#include <map>
+#include <set>
+
+#include "absl/strings/numbers.h"
+#include "console/format.h"
+#include "console/pages.h"
+#include "console/pictures.h"
+#include "console/visit.h"
+#include "sql/activity/process_id.h"
+
+namespace steno::console {
+namespace {
+
+// `load` has a label, whether it is a key, a time and a number of requests in each row.
+std::vector<HeatRow> BusiestRows(const Result& load) {
+  constexpr size_t kRowsMax = 40;
+  std::vector<HeatRow> rows;
+  for (size_t i = 0; i < load.rows.size(); ++i) {
+    if (rows.empty() || rows.back().label != load.Get(i, 0)) {
+      rows.push_back({.label = load.Get(i, 0), .is_key = load.Get(i, 1) == "t"});
+    }
+    rows.back().requests[std::llround(monitor::NumberIn(load.Get(i, 2)))] +=
+        monitor::NumberIn(load.Get(i, 3));
+  }
+  std::multimap<double, size_t, std::greater<>> by_total;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    double total = 0;
+    for (const auto& [time_s, requests] : rows[i].requests) total += requests;
+    by_total.emplace(total, i);
+  }
+  std::set<size_t> kept;
+  for (auto it = by_total.begin(); it != by_total.end() && kept.size() < kRowsMax; ++it)
+    kept.insert(it->second);
+  std::vector<HeatRow> busiest;
+  busiest.reserve(kept.size());
+  for (const size_t i : kept) busiest.push_back(std::move(rows[i]));
+  return busiest;
+}
+
+Task<void> ShowPlan(Visit* visit, int64_t query) {
+  Page& page = visit->page();
+  page.set_title("Statement");
+  std::string where = fmt::format("WHERE queryid = {}", query);
+  if (uint32_t database = 0; absl::SimpleAtoi(visit->Field("dbid"), &database)) {
+    where += fmt::format(" AND dbid = {}", database);
+  }
+  const Result totals = co_await visit->Query(
+      "SELECT min(query), sum(calls), sum(total_exec_time) / greatest(sum(calls), 1), "
+      "max(max_exec_time), sum(restarts) FROM pg_stat_statements " +
+      where + " HAVING count(*) > 0");
+  if (!CheckResult(totals, &page)) co_return;
+  if (totals.rows.empty()) co_return page.Paragraph("This statement has not run lately.");
+  const auto total = [&totals](size_t column) {
+    return FormatQuantity(monitor::NumberIn(totals.Get(0, column)));
+  };
+  page.Tiles({{"Calls", total(1)},
+              {"Mean time", total(2), "ms"},
+              {"Longest time", total(3), "ms"},
+              {"Retries", total(4)}});
+  page.Heading("Text");
+  page.Code(totals.Get(0, 0));
+  const Result hint =
+      co_await visit->Query("SELECT min(statement) FROM steno.index_hints " + where);
+  if (CheckResult(hint, &page) && !hint.Get(0, 0).empty()) {
+    page.Heading("Suggested index");
+    page.Paragraph("The statement reads a whole table and discards most of its rows.");
+    page.Code(hint.Get(0, 0));
+  }
+  const Result run = co_await visit->Query(
+      "SELECT plan, date_trunc('second', time), node, round(duration_ms::numeric, 2), round_trips, "
+      "round(waited_ms::numeric, 2), round(locking_ms::numeric, 2) FROM steno.plans " +
+      where + " ORDER BY time DESC LIMIT 1");
+  page.Heading("The plan that ran");
+  if (!CheckResult(run, &page)) co_return;
+  if (run.rows.empty()) {
+    co_return page.Paragraph(
+        "There is no sample of this statement: it has no plan, or has not run lately.");
+  }
+  page.Code(run.Get(0, 0));
+  Row row = {{run.Get(0, 1), "short"}};
+  for (size_t column = 2; column < run.columns.size(); ++column)
+    row.push_back(Figure(run.Get(0, column)));
+  page.AddTable({"Sampled", "Node", "Duration ms", "Round trips", "Waiting for ranges ms",
+                 "Of that for locks ms"},
+                {row});
+  page.Paragraph("A write is buffered until the commit, whose round trips are not counted here.");
+}
+
+Task<void> SignalSession(Visit* visit) {
+  int32_t process = 0;
+  const std::string action = FieldOf(visit->request().body, "action");
+  const bool known = action == "cancel" || action == "terminate";
+  if (!known || !absl::SimpleAtoi(FieldOf(visit->request().body, "subject"), &process))
+    co_return visit->page().Paragraph("The form names no session or no known action.", "bad");
+  const Result done =
+      co_await visit->Query(fmt::format("SELECT pg_{}_backend({})", action, process));
+  if (CheckResult(done, &visit->page()) && done.Get(0, 0) == "t") {
+    visit->page().Paragraph(fmt::format("Session {} was asked to {}.", process,
+                                        action == "cancel" ? "cancel its statement" : "disconnect"),
+                            "good");
+  }
+}
+
+}  // namespace
+
+Task<void> ShowStatements(Visit* visit) {
+  Page& page = visit->page();
+  if (!visit->has_sql()) co_return;
+  if (int64_t query = 0; absl::SimpleAtoi(visit->Field("plan"), &query)) {
+    co_return co_await ShowPlan(visit, query);
+  }
+  std::string order = visit->Field("order");
+  if (order != "mean_exec_time" && order != "calls" && order != "restarts")
+    order = "total_exec_time";
+  const std::string filter = visit->Field("filter");
+  const std::string address = "/statements?filter=" + EscapeUrl(filter) + "&order=";
+  page.Tabs({{"Total time", address + "total_exec_time"},
+             {"Mean time", address + "mean_exec_time"},
+             {"Calls", address + "calls"},
+             {"Retries", address + "restarts"}},
+            address + order);
+  page.FilterForm("/statements", filter, order);
+  const Result result = co_await visit->Query(fmt::format(
+      "SELECT query, calls, rows, restarts, round(total_exec_time::numeric, 1), "
+      "round(mean_exec_time::numeric, 2), round(max_exec_time::numeric, 1), "
+      "pg_get_userbyid(userid), datname, queryid, dbid FROM pg_stat_statements s LEFT JOIN "
+      "pg_database d "
+      "ON d.oid = s.dbid WHERE queryid IS NOT NULL AND strpos(lower(query), lower({})) > 0 "
+      "ORDER BY {} DESC LIMIT 50",
+      SqlLiteral(filter), order));
+  if (!CheckResult(result, &page)) co_return;
+  if (result.rows.empty()) co_return page.Paragraph("There are no such statements.");
+  std::vector<Row> rows;
+  for (size_t i = 0; i < result.rows.size(); ++i) {
+    Row& row = rows.emplace_back();
+    row.push_back(
+        {.text = result.Get(i, 0),
+         .kind = "code",
+         .link = "/statements?plan=" + EscapeUrl(result.Get(i, 9)) + "&dbid=" + result.Get(i, 10)});
+    for (size_t column = 1; column <= 6; ++column) row.push_back(Figure(result.Get(i, column)));
+    for (const size_t column : {7, 8}) row.push_back({.text = result.Get(i, column)});
+  }
+  page.AddTable({"Statement", "Calls", "Rows", "Retries", "Total ms", "Mean ms", "Max ms", "Role",
+                 "Database"},
+                rows);
+}
+
+Task<void> ShowSessions(Visit* visit) {
+  Page& page = visit->page();
+  if (!visit->has_sql()) co_return;
+  if (visit->request().posts) co_await SignalSession(visit);
+  const Result result = co_await visit->Query(
+      "SELECT pid, usename, datname, application_name, client_addr, state, "
+      "CASE WHEN wait_event = 'SyncRep' THEN 'replication' WHEN wait_event_type <> 'Client' "
+      "THEN wait_event_type || ': ' || wait_event END, "
+      "array_to_string(pg_blocking_pids(pid), ', '), "
+      "date_trunc('second', clock_timestamp() - coalesce(xact_start, state_change)), query, "
+      "(SELECT ' on ' || min(w.key) FROM steno.lock_waits w WHERE w.pid = a.pid) "
+      "FROM pg_stat_activity a WHERE pid <> pg_backend_pid() "
+      "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
+  if (!CheckResult(result, &page)) co_return;
+  if (result.rows.empty()) co_return page.Paragraph("There are no other sessions.");
+  std::vector<Row> rows;
+  rows.reserve(result.rows.size());
+  for (size_t i = 0; i < result.rows.size(); ++i) {
+    const auto process = static_cast<uint32_t>(monitor::NumberIn(result.Get(i, 0)));
+    const std::string state = result.Get(i, 5);
+    const std::string blockers = result.Get(i, 7);
+    rows.push_back(
+        {{result.Get(i, 0)},
+         NodeCell(process >> sql::kSessionBits),
+         {state, state == "active"              ? "state good"
+                 : state.starts_with("idle in") ? "state warn"
+                                                : "state"},
+         Figure(result.Get(i, 8)),
+         {result.Get(i, 9), "code"},
+         blockers.empty() ? Cell{result.Get(i, 6)}
+                          : Cell{"session " + blockers + result.Get(i, 10), "bad prose"},
+         {result.Get(i, 1)},
+         {fmt::format("{}\n{} {}", result.Get(i, 2), result.Get(i, 3), result.Get(i, 4)), "lines"},
+         {.text = "",
+          .kind = "short",
+          .actions = {{"Cancel", "cancel"}, {"Disconnect", "terminate"}},
+          .subject = result.Get(i, 0)}});
+  }
+  page.AddTable({"Session", "Node", "State", "Duration", "Current or last statement", "Waiting for",
+                 "Role", "Database and client", ""},
+                rows, "/sessions");
+}
+
+Task<void> ShowKeys(Visit* visit) {
+  constexpr size_t kCellsMax = 20'000;
+  constexpr int64_t kWindowS = 600;
+  Page& page = visit->page();
+  if (!visit->has_sql() || co_await visit->Cluster() == nullptr) co_return;
+  visit->AutoRefresh();
+  const Result load = co_await visit->Query(
+      "SELECT concat(database, key, CASE WHEN NOT hot THEN ' r' || range_id END), hot, "
+      "extract(epoch FROM time), sum(requests) FROM steno.key_load "
+      "WHERE time > now() - interval '10 min' AND table_name IS NOT NULL GROUP BY 1, 2, 3 ORDER BY "
+      "1",
+      kCellsMax);
+  if (!CheckResult(load, &page)) co_return;
+  page.Heading("Requests by index and range");
+  page.Paragraph(load.rows.empty()
+                     ? "No table has been used in the last ten minutes."
+                     : "Hot keys have rows of their own, in red. The figures are sampled.");
+  if (!load.rows.empty())
+    page.Add(DrawHeatMap(BusiestRows(load), {visit->NowS() - kWindowS, visit->NowS()}));
+  AddSection("Hot keys in the last minute",
+             co_await visit->Query(
+                 "SELECT key AS \"Key\", database AS \"Database\", round(sum(requests) / 60, 1) AS "
+                 "\"Requests/s\", "
+                 "round(sum(writes) / 60, 1) AS \"Writes/s\" FROM steno.key_load WHERE hot AND "
+                 "table_name IS NOT NULL "
+                 "AND time > now() - interval '1 min' GROUP BY 1, 2 ORDER BY 3 DESC LIMIT 10"),
+             {"code", "", "number", "number"}, "No key is hot.", &page);
+  AddSection(
+      "Waiting for a lock now",
+      co_await visit->Query(
+          "SELECT w.key AS \"Key\", w.pid AS \"Session\", a.query AS \"Waiting statement\", "
+          "w.blocked_by AS \"Held by\", b.state AS \"Its state\", b.query AS \"Its statement\" "
+          "FROM steno.lock_waits w LEFT JOIN pg_stat_activity a ON a.pid = w.pid "
+          "LEFT JOIN pg_stat_activity b ON b.pid = w.blocked_by ORDER BY 1, 2 LIMIT 50"),
+      {"code", "number", "code", "number", "", "code"}, "No session is waiting.", &page);
+  AddSection(
+      "Recent conflicts",
+      co_await visit->Query(
+          "SELECT key AS \"Key\", query AS \"Statement that lost\", sum(conflicts) AS \"Times\", "
+          "max(reason) AS \"Reason\", max(other_session) AS \"Against\", max(time)::time AS "
+          "\"Last\" "
+          "FROM steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC LIMIT 30"),
+      {"code", "code", "number"}, "There were no conflicts.", &page);
+}
+
+}  // namespace steno::console

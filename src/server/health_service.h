@@ -1,0 +1,40 @@
+// Collects the replica reports of all nodes for health::Assess, and keeps the metrics of the result
+// current. It sends no request to any range, so it works without a quorum. Thread-safe.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/metrics.h"
+#include "health/health.h"
+#include "kv/store/range_status.h"
+#include "runtime/task.h"
+
+namespace steno::server {
+
+class Node;
+
+// The inquiry that AnswerReplicaQuestion answers.
+inline constexpr char kReplicaQuestion[] = "\x97";
+
+Task<std::vector<store::RangeStatus>> RangeStatusesOf(Node* node);
+Task<std::string> AnswerReplicaQuestion(Node* node);
+// The health of the cluster as `node` sees it now. If it is null, all is unknown.
+Task<health::ClusterHealth> AssessCluster(Node* node);
+
+class HealthMetrics {
+ public:
+  explicit HealthMetrics(metrics::Registry* registry);
+
+  // Runs until the executor stops. `node` outlives that.
+  Task<void> Watch(Node* node);
+
+ private:
+  void Publish(const health::ClusterHealth& health);
+
+  metrics::Gauge* const unavailable_;
+  metrics::Gauge* const under_replicated_;
+  metrics::Gauge* const unknown_;
+};
+
+}  // namespace steno::server

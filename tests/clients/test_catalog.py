@@ -84,6 +84,15 @@ class CatalogTest(Psycopg3Test):
                 self.conn.execute("COMMIT")
         self.assertEqual(len(LEVELS), self.one("SELECT count(*) FROM log"))
 
+    @steno_only
+    def test_a_function_cannot_change_a_partition_of_the_table_being_filled(self):
+        self.conn.execute("CREATE TABLE p (k int, v int) PARTITION BY LIST (k);"
+                          "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
+                          "CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql AS "
+                          "$$BEGIN CREATE INDEX ON p1 (v); RETURN 7; END$$")
+        with self.assertRaises(errors.ObjectInUse):
+            self.conn.execute("INSERT INTO p VALUES (1, f())")
+
     def test_a_change_outlasts_ddl_on_another_partition(self):
         self.conn.execute("CREATE TABLE p (k int PRIMARY KEY) PARTITION BY LIST (k);"
                           "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"

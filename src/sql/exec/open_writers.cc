@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "sql/catalog/partition_tree.h"
 
 namespace steno::sql {
 
-OpenWriters::Writer::Writer(OpenWriters* all, DescriptorId table, Step publish)
-    : all_(all), table_(table), publish_(std::move(publish)) {
+OpenWriters::Writer::Writer(OpenWriters* all, DescriptorId table, const PartitionTree* tree,
+                            Step publish)
+    : all_(all), table_(table), tree_(tree), publish_(std::move(publish)) {
   if (all_ != nullptr) all_->writers_.push_back(this);
 }
 
@@ -59,7 +61,11 @@ Task<SqlStatus> OpenWriters::Publish(std::span<const Dependency> used) {
 }
 
 bool OpenWriters::IsChanging(DescriptorId table) const {
-  return std::ranges::count(writers_, table, &Writer::table_) > 0;
+  // A partition may not have a writer of its own yet.
+  return std::ranges::any_of(writers_, [table](const Writer* writer) {
+    return writer->table_ == table ||
+           (writer->tree_ != nullptr && writer->tree_->FindLeaf(table) != nullptr);
+  });
 }
 
 }  // namespace steno::sql

@@ -19,6 +19,8 @@
 
 namespace steno::sql {
 
+class PartitionTree;
+
 class OpenWriters {
  public:
   using Step = std::function<Task<SqlStatus>()>;
@@ -27,7 +29,8 @@ class OpenWriters {
   class Writer {
    public:
     // `publish` makes the rows readable that wait for a bulk write.
-    Writer(OpenWriters* all, DescriptorId table, Step publish);
+    // `tree` is the table's, or null.
+    Writer(OpenWriters* all, DescriptorId table, const PartitionTree* tree, Step publish);
     ~Writer();
     Writer(const Writer&) = delete;
 
@@ -42,6 +45,7 @@ class OpenWriters {
     friend class OpenWriters;
     OpenWriters* const all_;
     const DescriptorId table_;
+    const PartitionTree* const tree_;
     const Step publish_;
     bool disturbed_ = false;
   };

@@ -78,7 +78,8 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
       references_(context->replica ? nullptr : std::move(keys), context),
       exclusions_(table_, rules, context),
       calls_(context->routines != nullptr && Call(*rules)),
-      registration_(context->writers, table_->id, [this] { return EndBulk(); }) {
+      registration_(context->writers, table_->id, table_->tree.get(),
+                    [this] { return EndBulk(); }) {
   if (reads_first && partitions_ != nullptr) partitions_->OpenAllLeaves();
 }
 

@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/partition_tree.h"
+#include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/scan_spans.h"
 
@@ -14,7 +15,12 @@ namespace {
 
 // Whether `e` has one value in an execution, and can be evaluated before that begins.
 bool IsKnownAtStart(const ExprPtr& e) {
-  const auto is_set_later = [](const Expr& node) { return node.kind == ExprKind::kExecParam; };
+  const auto is_set_later = [](const Expr& node) {
+    // The statement itself may call set_config.
+    const bool reads_setting =
+        node.function != nullptr && node.function->name == std::string_view("current_setting");
+    return reads_setting || node.kind == ExprKind::kExecParam;
+  };
   return e == nullptr || (IsRowIndependent(*e) && VolatilityOf(*e) != Volatility::kVolatile &&
                           !CallsRoutines(*e) && !AnyNode(*e, is_set_later));
 }

@@ -45,6 +45,23 @@ class CatalogTest(Psycopg3Test):
         self.assertIn("00:00:00+00", self.one(bound))
         self.assertIn("09:00:00+09", self.other.execute(bound).fetchone()[0])
 
+    @steno_only
+    def test_cached_plans_notice_a_table_that_becomes_visible(self):
+        self.other.execute("CREATE ROLE reader; CREATE SCHEMA closed; CREATE SCHEMA typed;"
+                           "GRANT USAGE ON SCHEMA shared, typed TO reader; CREATE TYPE typed.t AS ENUM ('x');"
+                           "CREATE TABLE t AS SELECT 'shared' v; CREATE TABLE closed.t AS SELECT 'closed' v;"
+                           "GRANT SELECT ON t, closed.t TO reader")
+        self.addCleanup(self.other.execute,
+                        "DROP SCHEMA closed, typed CASCADE; DROP OWNED BY reader; DROP ROLE reader")
+        self.conn.execute("SET ROLE reader; SET search_path = typed, closed, shared")
+        for expected, change in (
+                ("shared", "GRANT USAGE ON SCHEMA closed TO reader"),
+                ("closed", "DROP TYPE typed.t; CREATE TABLE typed.t AS SELECT 'typed' v;"
+                           "GRANT SELECT ON typed.t TO reader"),
+                ("typed", "SELECT")):
+            self.assertEqual([expected] * 4, [self.one("SELECT v FROM t") for _ in range(4)])
+            self.other.execute(change)
+
     def test_a_lookup_finds_what_a_scan_finds(self):
         self.conn.execute("CREATE TABLE t (a int PRIMARY KEY, b text DEFAULT 'x')")
         for table, left, right in (

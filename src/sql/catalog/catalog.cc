@@ -503,7 +503,7 @@ bool Catalog::Keep(const Entry& entry, kv::Timestamp as_of) {
 
 void Catalog::Forget(DescriptorId id) {
   absl::MutexLock lock(&mu_);
-  if (id == kRolesId) roles_old_ = true;
+  if (id == kRolesId || id == catalog_records::kRoleAdditionsId) roles_old_ = true;
   relations_.erase(id);
   std::erase_if(ids_, [&](const auto& item) { return item.second == id; });
 }
@@ -542,6 +542,7 @@ CatalogView::Loaded Catalog::FromCache(Entry entry) {
 
 kv::Key GuardedKey(DescriptorId dependency) {
   if (dependency == kRolesId) return kv::keys::Access(kRolesVersion, 0);
+  if (dependency == catalog_records::kRoleAdditionsId) return kv::keys::Access(kRolesVersion, 1);
   const DescriptorId relation = RelationOfRowType(dependency);
   return kv::keys::Descriptor(relation != 0 ? relation : dependency);
 }

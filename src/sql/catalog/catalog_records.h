@@ -15,6 +15,9 @@ inline constexpr char kPlace = 'n';
 inline constexpr char kRole = 'r';
 inline constexpr char kRelation = 't';
 
+// As a Dependency: the version of additions to roles and to the privileges on schemas.
+inline constexpr DescriptorId kRoleAdditionsId = kRolesId + 1;
+
 SqlError Damaged(std::string_view what, uint64_t id);
 kv::Key CommentKey(const CommentedObject& about);
 

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/status_macros.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -139,8 +140,14 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
     return of.MayUse(scope_.user, schema, privilege::kUsage);
   };
   const PastAccess* const past = AccessOf(IdOf(relation)).past.get();
-  if (past == nullptr || roles->IsSuperuser(scope_.user))
-    return may_use(*roles, SchemaOf(relation));
+  if (past == nullptr || roles->IsSuperuser(scope_.user)) {
+    if (may_use(*roles, SchemaOf(relation))) return true;
+    // After a GRANT it would hide what the search path finds next.
+    constexpr DescriptorId kAdditions = catalog_records::kRoleAdditionsId;
+    used_[kAdditions] = {kAdditions, roles->stored().extended_at};
+    if (roles_cached_) used_cached_.insert(kAdditions);
+    return false;
+  }
   const bool schema_is_gone =
       past->last_roles != nullptr && !roles->stored().places.contains(past->last_schema);
   return may_use(*past->roles, SchemaOf(relation)) &&
@@ -244,6 +251,8 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
           .WithDetail("This operation is not supported for indexes.");
     }
     const bool relation = found->relation.has_value() && AsType(*found->relation) == nullptr;
+    // A relation may take the name of a type that is skipped.
+    if (!relation && found->relation.has_value()) RETURN_IF_ERROR(Use(*found));
     if (!relation) continue;
     ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
     if (visible) return Use(*found);

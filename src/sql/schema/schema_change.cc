@@ -380,6 +380,18 @@ static bool MayChangeRoles(const ast::Statement& statement) {
   }
 }
 
+// The acting role, those that the statement names, and the grantees of their default privileges.
+static Task<SqlStatus> DependOnUsedRoles(SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  context->named_roles.insert(context->scope.user);
+  std::set<DescriptorId> used = context->named_roles;
+  for (const DefaultPrivileges& defaults : roles->stored().defaults) {
+    if (!context->named_roles.contains(defaults.role)) continue;
+    for (const AclItem& item : defaults.acl) used.insert(item.grantee);
+  }
+  co_return co_await DependOnRoles(context->txn, std::move(used));
+}
+
 Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
                                                 SchemaContext* context) {
   context->locking = LockingOf(*statement, *context);
@@ -393,8 +405,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
               : RunHandler(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
   if (!MayChangeRoles(*statement) && context->txn->HasBufferedWriteIn(CatalogSpan())) {
-    context->named_roles.insert(context->scope.user);
-    CO_RETURN_IF_ERROR(co_await DependOnRoles(context->txn, context->named_roles));
+    CO_RETURN_IF_ERROR(co_await DependOnUsedRoles(context));
   }
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));

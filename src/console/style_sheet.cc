@@ -173,7 +173,8 @@ figure rect:hover { fill: #8883; }
   font-size: 14px; font-weight: 600; overflow-wrap: anywhere; }
 .nodes { display: grid; gap: 12px;
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 240px), 1fr)); }
-.node { padding: 12px; background: var(--sunken); border: 1px solid var(--line); border-radius: 8px; }
+.node { padding: 12px; background: var(--sunken); border: 1px solid var(--line);
+  border-radius: 8px; }
 .node a { flex: none; }
 .node p { margin: 0 0 10px; color: var(--muted); font-size: 12.5px; }
 .node.down { border-color: var(--bad); }

@@ -16,7 +16,7 @@ struct TimeWindow {
   int64_t from_s = 0;
   int64_t to_s = 0;
 
-  // Starts shortly before `first_s`, so that a young cluster does not show a few pixels at the edge.
+  // Starts shortly before `first_s`, so that the curves of a young cluster fill the chart.
   TimeWindow FittedTo(int64_t first_s) const;
 };
 

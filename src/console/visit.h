@@ -1,4 +1,4 @@
-// Visit: what a page needs to answer one request of a role that is logged in. Internal to the module.
+// Visit: what a page needs to answer one request of a logged-in role. Internal to the module.
 #pragma once
 
 #include <cstddef>

@@ -21,7 +21,7 @@ class Monitor {
   virtual ~Monitor() = default;
   virtual Recorder& recorder() = 0;
   // Returns the named tables with the rows of all nodes that answer, and the known metrics of the
-  // others. It reads no range, so it works without a quorum. `window_s` is that of History::Metrics.
+  // others. It reads no range, so it works without a quorum. `window_s` is as in History::Metrics.
   virtual Task<Tables> Read(std::vector<std::string> names, int64_t window_s) = 0;
   // Returns this node's rows for another node's Read.
   virtual Task<std::string> Answer(std::string question) = 0;

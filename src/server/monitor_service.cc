@@ -242,7 +242,10 @@ Task<void> MonitorService::CopyPeerHistories() {
   });
   const std::vector<std::string> names = {has_gap ? "metrics" : "latest_metrics"};
   monitor::Tables tables;
-  copied_peers_ = co_await AskOthers(&names, /*window_s=*/0, &tables);
+  std::set<uint32_t> answered = co_await AskOthers(&names, /*window_s=*/0, &tables);
+  if (!has_gap)
+    std::erase_if(answered, [this](uint32_t id) { return !copied_peers_.contains(id); });
+  copied_peers_ = std::move(answered);
   StorePeerSamples(tables[names[0]]);
 }
 

@@ -22,7 +22,7 @@ import cluster as c  # noqa: E402
 from test_certificates import SecureNode, make_certificates  # noqa: E402
 
 PAGES = ["/", "/charts", "/charts?window=604800", "/map", "/keys", "/statements", "/sessions", "/data",
-         "/operations"]
+         "/operations", "/nodes", "/nodes?node=1&window=3600", "/slots", "/subscriptions"]
 EVIL = "<script>alert('x')</script>"
 
 
@@ -56,6 +56,15 @@ class Browser:
         connection.close()
         return answer.status, text
 
+    def follow(self, path: str, label: str) -> str:
+        """Returns the page behind the link on `path` whose label starts so."""
+        page = self.ask(path)[1]
+        link = re.search(f'href="([^"]+)">{re.escape(label)}', page)
+        assert link is not None, page
+        page = self.ask(html.unescape(link.group(1)))[1]
+        assert "<script" not in page and '<p class="bad">' not in page, page
+        return page
+
     def log_in(self, user: str, password: str = "") -> int:
         return self.ask("/login", {"user": user, "password": password})[0]
 
@@ -85,15 +94,18 @@ class Console(unittest.TestCase):
                         self.assertNotIn('<p class="bad">', text)
                         self.assertIn("default-src 'none'", browser.headers["content-security-policy"])
                         self.assertEqual("no-store", browser.headers["cache-control"])
-                self.assertIn("&lt;script&gt;", browser.ask("/data")[1])
+                table = browser.follow("/data", "&lt;script&gt;")
+                self.assertIn("CREATE UNIQUE INDEX &quot;&lt;script&gt;", table)
+                self.assertIn(">healthy<", table)
+                self.assertIn("has no node &lt;b&gt;", browser.ask("/nodes?node=%3Cb%3E")[1])
+                self.assertIn("does not exist", browser.ask("/data?table=1")[1])
                 self.assertIn("&lt;script&gt;", browser.ask("/sessions")[1])
                 self.assertIn("CREATE TABLE &quot;&lt;script&gt;", browser.ask("/charts")[1])
                 self.assertNotIn("CREATE ROLE", browser.ask("/statements?filter=%27%5C")[1])
                 statements = browser.ask("/statements")[1]
                 self.assertIn("&lt;script&gt;", statements)
-                plan = re.search(r'href="(/statements\?plan=[^"]+)">SELECT \$1 FROM', statements)
-                assert plan is not None, statements
-                self.assertIn("Scan", browser.ask(html.unescape(plan.group(1)))[1])
+                self.assertNotIn("pg_stat_activity", statements)  # the console's own
+                self.assertIn("Scan", browser.follow("/statements", "SELECT $1 FROM"))
                 overview = browser.ask("/")[1]
                 self.assertIn("No backup has been taken", overview)
                 self.assertEqual(2, overview.count(">serving<"))
@@ -109,6 +121,7 @@ class Console(unittest.TestCase):
             self.assertEqual(303, ann.log_in("ann"))
             self.assertIn("to members of pg_monitor", ann.ask("/")[1])
             # Her own statements, and nothing of those of others.
+            cluster.sql("SET ROLE ann; SELECT 1 + 1")
             statements = ann.ask("/statements")[1]
             self.assertIn("<td>ann</td>", statements)
             self.assertNotIn("<td>root</td>", statements)
@@ -140,8 +153,11 @@ class Console(unittest.TestCase):
                 return page
 
             second.sql(f'SET log_min_duration_statement = 0; SELECT * FROM "{EVIL}" WHERE n = 4711')
-            plan = re.search(r'href="([^"]+)">A query reads', shows("/", "discards 11999 rows"))
-            shows(html.unescape(plan.group(1)), "Rows Removed by Filter: 11999")
+            first.sql("SELECT pg_create_logical_replication_slot('orders_feed', 'wal2json')")
+            shows("/", "discards 11999 rows")
+            plan = browser.follow("/", "A query reads")
+            self.assertIn("Rows Removed by Filter: 11999", plan)
+            self.assertIn(f'CREATE INDEX ON public."{EVIL}" (n);', html.unescape(plan))
             stopped = threading.Event()
 
             def hammer() -> None:
@@ -173,25 +189,27 @@ class Console(unittest.TestCase):
             c.wait_until(lambda: first.sql("SELECT count(*) > 0 FROM steno.metrics") == "t", 30,
                          "the first sample")
             for view in ("metrics", "events", "key_load", "conflicts", "plans", "nodes", "replicas",
-                         "problems"):
+                         "ranges", "index_hints", "problems"):
                 counts = [int(first.sql(f"SET ROLE {role}; SELECT count(*) FROM steno.{view}").split()[-1])
                           for role in ("mona", "ann")]
                 # Everyone sees their own plans.
                 self.assertEqual([True, view == "plans"], [count > 0 for count in counts], view)
             owners = first.sql("SET ROLE ann; SELECT DISTINCT userid::regrole FROM steno.plans")
             self.assertEqual("ann", owners)
+            shows("/", "Replication slot orders_feed is stalled")
+            shows("/slots", ">stalled<")
             # The history outlives a crash.
             number = third.number()
             history = f"SELECT min(time) FROM steno.metrics WHERE node = {number} AND interval_s = 10"
             oldest = first.sql(history)
             third.kill()
-            self.assertRegex(shows("/", "is unreachable"),
-                             rf"What to do</th></tr>\n.*critical.*Node {number} ")
+            self.assertRegex(shows("/", "is unreachable"), rf'"problems">\n.*critical.*Node {number} ')
+            self.assertEqual(oldest, first.sql(history))
+            shows(f"/nodes?node={number}", f"\nnode {number}: ")
             shows("/map", "node down")
             third.start()
             cluster.wait_serving(third)
             self.assertEqual(oldest, third.sql(history))
-            shows("/charts", f"<title>node {number}, latest")
             subprocess.run([c.binary(), "debug", "bundle", "--insecure",
                             f"--http=127.0.0.1:{first.http_port}"],
                            cwd=cluster.directory, check=True, capture_output=True, timeout=60)
@@ -204,8 +222,29 @@ class Console(unittest.TestCase):
             # Without a quorum the console still says why.
             second.kill()
             third.kill()
-            shows("/", "Some ranges are unavailable")
-            shows("/map", "stuck")
+            overview = shows("/", "2 ranges are unavailable: no quorum")
+            self.assertNotIn("is not serving SQL", overview)
+            shows("/map", '<li class="stuck" title')
+            c.wait_until(lambda: first.metric("steno_ranges_unavailable") == 2, 30, "the metric agrees")
+
+    def test_index_hints(self) -> None:
+        hints = {"a = 7": "(a)", "7 > b AND a IN (1, 2) AND b > 0": "(a, b)", "\"Odd name\" = 'x'": '("Odd name")',
+                 "lower(\"Odd name\") = 'x'": '(lower("Odd name"))', "a IS NULL": "(a)",
+                 "b = ANY ('{1,2}')": "(b)", "a + b = 3": "", "a = b + 1": "", "a = 1 OR b = 2": ""}
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            cluster.sql("""CREATE SCHEMA "S"; CREATE TABLE "S".t (id int PRIMARY KEY, a int, b int8,
+                "Odd name" varchar(9)); INSERT INTO "S".t SELECT i, i, i, i FROM generate_series(1, 2000) i;
+                ANALYZE "S".t""")
+            for number, (condition, columns) in enumerate(hints.items()):
+                with self.subTest(condition=condition):
+                    query = f'SELECT id AS q{number}x FROM "S".t WHERE {condition}'
+                    cluster.sql(query)
+                    hint = cluster.sql(f"""SELECT statement FROM steno.index_hints JOIN steno.plans
+                        USING (queryid) WHERE query LIKE 'SELECT id AS q{number}x%'""")
+                    self.assertEqual(columns and f'CREATE INDEX ON "S".t {columns};', hint)
+                    if hint:
+                        self.assertIn("Index Cond", cluster.sql(f"BEGIN; {hint} EXPLAIN {query}; ROLLBACK"))
 
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:

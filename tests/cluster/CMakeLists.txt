@@ -18,6 +18,7 @@ if(TARGET steno)
   endforeach()
   # A machine with few cores would have only one shard.
   set_property(TEST cluster_append cluster_damage cluster_pgbench_kill cluster_ranges cluster_scaling
+                    cluster_backup cluster_disk_full cluster_history cluster_replication_kill
                APPEND PROPERTY ENVIRONMENT STENO_STORE_SHARDS=3)
 
   # The following assert no duration, rate or stable leader. They start early, so that they run beside
@@ -25,7 +26,7 @@ if(TARGET steno)
   set(waiting addresses backup_store bad_input certificates damage disk_hang flag_precedence
               garbage_collection history init lost_node node_down pgbench_kill privileges ranges ready
               replication replication_streams schema_changes stores vanished_client)
-  set(working backup index_builds pushdown replication_kill scaling)
+  set(working backup index_builds pushdown replication_kill replication_round_trips scaling)
   list(TRANSFORM waiting PREPEND cluster_)
   list(TRANSFORM working PREPEND cluster_)
   steno_test_needs(LITTLE ${waiting})

@@ -13,6 +13,8 @@ JOBS = [
     Job("simulator", "build/release/steno sim --seed={seed} --seeds=100", share=4),
     Job("streams", "env -C tests/cluster STENO_STREAM_SEED={seed} STENO_STREAM_SECONDS={seconds} "
         "/usr/bin/python3 -B -m unittest -k equals_postgres test_replication_streams"),
+    Job("round_trips", "env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} STENO_ROUND_TRIP_SECONDS={seconds} "
+        "/usr/bin/python3 -B -m unittest test_replication_round_trips"),
     Job("stream_seeds", "build/release/steno sim --workload=sql_stream --seed={seed} --seeds=50"),
     Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
     Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),

@@ -1,0 +1,71 @@
+"""A random database with roles and privileges, and random writes to it, from the SQL generator's grammar.
+
+Each statement runs on one server only, and one that fails is skipped.
+"""
+
+import contextlib
+from collections.abc import Iterable
+
+import replication as r
+
+from generator_lib import program, roles, schema, statements  # isort: skip
+from generator_lib.calls import Catalog
+from generator_lib.client import LOST, Session
+from generator_lib.context import Context
+from generator_lib.steps import Effect, Step, Target
+
+_PRODUCTIONS = ["as_role", "alter_table", "create_index", "foreign_key", "create_view", "create_function",
+                "create_trigger", "insert"]
+_LENGTH = 20
+_ROLES = """CREATE ROLE alice LOGIN PASSWORD 'secret'; CREATE ROLE bob CREATEDB; CREATE ROLE staff NOINHERIT;
+            GRANT staff TO alice; GRANT bob TO staff WITH ADMIN OPTION"""
+# The kind of each object as GRANT names it, and its name.
+_OBJECTS = """
+SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass::text FROM pg_class
+WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'm', 'S')
+UNION SELECT 'ROUTINE', oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+UNION VALUES ('TYPE', 'mood'), ('DOMAIN', 'bounded'), ('SCHEMA', 'public') ORDER BY 1, 2"""
+_KEYLESS = """SELECT oid::regclass FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
+              AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p')"""
+
+
+class RandomDatabase:
+    def __init__(self, seed: int, postgres: r.Postgres, steno_port: int) -> None:
+        """Creates it in PostgreSQL's defaultdb. Steno is only asked which functions it has."""
+        for database in ("template1", "defaultdb"):
+            r.rows(postgres.url.replace("defaultdb", database),
+                   "CREATE EXTENSION citext SCHEMA pg_catalog; CREATE EXTENSION pg_trgm SCHEMA pg_catalog")
+        with (contextlib.closing(Session(postgres.port, "defaultdb")) as source,
+              contextlib.closing(Session(steno_port, "defaultdb")) as steno):
+            self._context = Context(seed, Catalog(steno.rows, source.rows))
+            source.rows(_ROLES)
+            self._run(source, program.steps(self._context, _LENGTH, _PRODUCTIONS))
+            self._change_access(source)
+            for table, in source.rows(_KEYLESS):
+                source.rows(f"ALTER TABLE {table} REPLICA IDENTITY FULL")
+
+    def write(self, port: int, count: int) -> None:
+        """Changes rows in the server's defaultdb, which has the schema."""
+        c = self._context
+        with contextlib.closing(Session(port, "defaultdb")) as session:
+            for _ in range(count):
+                self._run(session, c.pick([statements.change, statements.insert])(c))
+
+    def _run(self, session: Session, steps: Iterable[Step]) -> None:
+        for step in steps:
+            if step.effect == Effect.READ or step.target != Target.BOTH:
+                continue
+            answer = session.query(str(step.statement))
+            assert answer.state != LOST, f"{step.statement}: {answer.message}"
+            if step.effect == Effect.SCHEMA:
+                self._context.schema = schema.parse(*session.rows(schema.CATALOG_QUERY)[0])
+
+    def _change_access(self, session: Session) -> None:
+        c = self._context
+        for kind, name in c.some(session.rows(_OBJECTS), 6, 12):
+            role = c.pick([*roles.ROLES, "staff"])
+            session.rows(c.pick([
+                f"ALTER {kind} {name} OWNER TO {role}", f"REVOKE ALL ON {kind} {name} FROM PUBLIC",
+                f"GRANT ALL ON {kind} {name} TO {role}" + " WITH GRANT OPTION" * c.chance(0.3)]))
+        session.rows(c.pick(["ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO staff",
+                             "ALTER DEFAULT PRIVILEGES FOR ROLE bob REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC"]))

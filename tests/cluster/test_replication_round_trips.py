@@ -1,0 +1,217 @@
+"""A generated database goes from PostgreSQL through migrate, a subscription, and backup and restore.
+
+Commands and the node are killed at random moments, while rows change. Each copy must have the dump of
+its original, unless the command fails and names the difference. The seed decides the database and the
+damage, but not how far a command gets before it is killed.
+
+STENO_ROUND_TRIP_SEED and STENO_ROUND_TRIP_SECONDS choose the first seed, and how long to go on with more.
+"""
+
+import contextlib
+import difflib
+import os
+import pathlib
+import random
+import re
+import signal
+import subprocess
+import time
+import unittest
+from collections.abc import Callable, Iterator
+
+import cluster as c
+import replication as r
+from database_generator import RandomDatabase
+
+DAMAGES = 4
+ROLES = """SELECT rolname, rolcanlogin, rolcreatedb, rolinherit, rolsuper, roleid::regrole::text, admin_option
+           FROM pg_roles r LEFT JOIN pg_auth_members ON member = r.oid WHERE rolname !~ '^pg_' ORDER BY 1, 6"""
+TABLES = "SELECT oid::regclass::text FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'"
+# What migrate says about a schema that it cannot keep.
+REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
+
+
+def client(program: str, *arguments: str, text: str = "") -> str:
+    run = subprocess.run([c.postgres_program(program), *arguments], input=text, capture_output=True,
+                         text=True, timeout=r.WAIT_S)
+    assert run.returncode == 0, f"{program}: {run.stderr}"
+    return run.stdout
+
+
+def load(url: str, script: str) -> None:
+    client("psql", "-Xq", "-v", "ON_ERROR_STOP=1", url, text=script)
+
+
+def comparable(dump: str) -> list[str]:
+    """Returns the lines without comments, and each table's rows in order."""
+    def sort_rows(copy: re.Match[str]) -> str:
+        return copy[1] + "".join(sorted(copy[2].splitlines(keepends=True)))
+    dump = re.sub(r"^(COPY .* FROM stdin;\n)((?:.*\n)*?)(?=\\\.$)", sort_rows, dump, flags=re.MULTILINE)
+    return [line for line in dump.splitlines() if line and not re.match(r"--|\\(un)?restrict ", line)]
+
+
+def assert_same(what: str, original: list[str], copy: list[str]) -> None:
+    assert original == copy, f"{what}:\n" + "\n".join(difflib.unified_diff(original, copy, lineterm=""))
+
+
+class RoundTrip(contextlib.ExitStack):
+    def __init__(self, seed: int) -> None:
+        super().__init__()
+        self.seed, self.rng = seed, random.Random(seed)
+        self.databases = 0
+
+    def run(self) -> bool:
+        """Returns false if migrate has refused the database."""
+        self.postgres = self.enter_context(r.Postgres())
+        self.cluster = self.new_cluster()
+        self.node = self.cluster.nodes[0]
+        self.database = RandomDatabase(self.seed, self.postgres, self.node.sql_port)
+        if not self.migrate():
+            return False
+        self.subscribe()
+        self.back_up_and_restore()
+        return True
+
+    def new_cluster(self) -> c.Cluster:
+        cluster = self.enter_context(c.Cluster(nodes=1))
+        cluster.start()
+        return cluster
+
+    def restart(self, cluster: c.Cluster) -> None:
+        cluster.nodes[0].kill()
+        cluster.nodes[0].start()
+        cluster.wait_serving(cluster.nodes[0])
+
+    def steno(self, *arguments: str, limit_s: float = r.WAIT_S) -> subprocess.CompletedProcess[str]:
+        """Kills the command, with the programs that it has started, once its time is over."""
+        path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
+        with subprocess.Popen([c.binary(), *arguments], text=True, start_new_session=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                              env={**os.environ, "PATH": path}) as run:
+            try:
+                output = run.communicate(timeout=limit_s)[0]
+            except subprocess.TimeoutExpired:
+                os.killpg(run.pid, signal.SIGKILL)
+                output = run.communicate()[0]
+        return subprocess.CompletedProcess(arguments, run.returncode, output)
+
+    def interrupted(self, cluster: c.Cluster, *arguments: str,
+                    between: Callable[[], None] = lambda: None) -> subprocess.CompletedProcess[str]:
+        """Gives the command more and more time, so that it is killed in many steps on any machine."""
+        limit_s, restarts = 0.03, 1
+        while (run := self.steno(*arguments, limit_s=limit_s)).returncode == -signal.SIGKILL:
+            assert limit_s < r.WAIT_S, f"{arguments} does not end: {run.stdout}"
+            limit_s *= self.rng.uniform(1.2, 2.5)
+            if restarts and self.rng.random() < 0.2:
+                restarts -= 1
+                self.restart(cluster)
+            between()
+        return run
+
+    def dump_through_postgres(self, url: str) -> list[str]:
+        """The two systems print some definitions differently, so PostgreSQL prints both."""
+        self.databases += 1
+        scratch = r.new_database(self.postgres.url, f"scratch{self.databases}")
+        # The generator's PostgreSQL has its extensions in pg_catalog.
+        load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", client("pg_dump", url)))
+        return comparable(client("pg_dump", scratch)) + list(map(str, r.rows(url, ROLES)))
+
+    def migrate(self) -> bool:
+        command = ["migrate", f"--from={self.postgres.url}", f"--url={self.node.url}"]
+        run = self.interrupted(self.cluster, *command, between=lambda: self.database.write(self.postgres.port, 3))
+        if run.returncode == 1 and REFUSAL.search(run.stdout):
+            print(f"seed {self.seed}: {run.stdout}")
+            assert not r.rows(self.node.url, TABLES), "a refused migration has left tables"
+            return False
+        assert run.returncode == 0, run.stdout
+        self.database.write(self.postgres.port, 20)
+        run = self.interrupted(self.cluster, *command, "--cutover")
+        # A run may be killed after its last step.
+        assert run.returncode == 0 or "no migration is running" in run.stdout, run.stdout
+        assert not r.rows(self.postgres.url, "SELECT slot_name FROM pg_replication_slots WHERE NOT temporary")
+        assert_same("migrate", *map(self.dump_through_postgres, (self.postgres.url, self.node.url)))
+        return True
+
+    def subscribe(self) -> None:
+        source, target = self.node.url, r.new_database(self.node.url, "subscriber")
+        # Rows from before a NOT VALID constraint may violate it.
+        load(target, client("pg_dump", "--schema-only", source))
+        for table, name in r.rows(target, "SELECT conrelid::regclass::text, conname FROM pg_constraint "
+                                          "WHERE NOT convalidated"):
+            r.rows(target, f"ALTER TABLE {table} DROP CONSTRAINT IF EXISTS {name}")
+        r.rows(source, "CREATE PUBLICATION p FOR ALL TABLES")
+        r.rows(target, f"CREATE SUBSCRIPTION s CONNECTION '{source}' PUBLICATION p")
+        restart_at = self.rng.randrange(8)
+        for step in range(8):
+            self.database.write(self.node.sql_port, 4)
+            if step == restart_at:
+                self.restart(self.cluster)
+            if step == 4:
+                r.wait_until_copied(target)
+        r.wait_until_equal(source, target, *(f"ONLY {table}" for table, in r.rows(source, TABLES)))
+        r.rows(target, "DROP SUBSCRIPTION s")
+        r.rows(self.node.url, "DROP DATABASE subscriber WITH (FORCE)")
+
+    def dump(self, node: c.Node) -> list[str]:
+        return comparable(client("pg_dump", node.url)) + list(map(str, r.rows(node.url, ROLES)))
+
+    def back_up_and_restore(self) -> None:
+        place = self.cluster.directory / "backups"
+        backup = ["backup", f"--to={place}", "--insecure", f"--host={self.node.rpc}"]
+        for flags in ([], ["--incremental"]):
+            run = self.interrupted(self.cluster, *backup, *flags,
+                                   between=lambda: self.database.write(self.node.sql_port, 2))
+            assert run.returncode == 0, run.stdout
+        # A backup that was continued holds the time at which it began.
+        self.database.write(self.node.sql_port, 5)
+        assert self.steno(*backup, "--incremental").returncode == 0
+        expected = self.dump(self.node)
+
+        def restore(cluster: c.Cluster) -> list[str]:
+            return ["restore", f"--from={place}", "--insecure", f"--host={cluster.nodes[0].rpc}"]
+
+        other = self.new_cluster()
+        for _ in range(DAMAGES):
+            with self.damaged(place) as what:
+                verified = self.steno("backup", "verify", f"--from={place}")
+                restored = self.steno(*restore(other))
+            assert verified.returncode == restored.returncode, f"{what}: {verified} {restored}"
+            if restored.returncode == 0:
+                assert_same(what, expected, self.dump(other.nodes[0]))
+                other = self.new_cluster()
+        run = self.interrupted(other, *restore(other))
+        assert_same(f"restore ({run.stdout})", expected, self.dump(other.nodes[0]))
+
+    @contextlib.contextmanager
+    def damaged(self, place: pathlib.Path) -> Iterator[str]:
+        path = self.rng.choice(sorted(path for path in place.rglob("*") if path.is_file()))
+        intact = path.read_bytes()
+        at, how = self.rng.randrange(max(len(intact), 1)), self.rng.choice(["deleted", "cut", "flipped"])
+        if how == "deleted":
+            path.unlink()
+        else:
+            rest = bytes(byte ^ 1 for byte in intact[at:at + 1]) + intact[at + 1:]
+            path.write_bytes(intact[:at] + rest * (how == "flipped"))
+        yield f"{path.relative_to(place)} {how} at {at}"
+        path.write_bytes(intact)
+
+
+class RoundTripTest(unittest.TestCase):
+    def test_copies_equal_their_originals(self) -> None:
+        seed = int(os.environ.get("STENO_ROUND_TRIP_SEED", "1"))
+        end = time.monotonic() + float(os.environ.get("STENO_ROUND_TRIP_SECONDS", "0"))
+        completed = refused = 0
+        while not completed or time.monotonic() < end:
+            try:
+                with RoundTrip(seed) as trip:
+                    migrated = trip.run()
+            except Exception:
+                print(f"replay: env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} "
+                      f"/usr/bin/python3 -B -m unittest {__name__}")
+                raise
+            completed, refused, seed = completed + migrated, refused + (not migrated), seed + 1
+            self.assertLess(refused, completed + 5, "migrate refuses most databases")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -176,6 +176,19 @@ class ReplicationTest(unittest.TestCase):
                 for change in json.loads(data)["change"] if change["kind"] == "insert"]
         self.assertEqual([[1], [2], [3]], sent)
 
+    def test_a_filled_table_is_not_marked_by_another_publication(self) -> None:
+        self.sql("CREATE PUBLICATION everything FOR ALL TABLES")
+        writer = psycopg2.connect(self.url)
+        self.addCleanup(writer.close)
+        writer.cursor().execute("CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)")
+        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
+        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
+        writer.cursor().execute("CREATE PUBLICATION other FOR TABLE late; INSERT INTO late VALUES (3)")
+        writer.commit()
+        self.assertEqual([(3,)], self.sql(
+            f"SELECT count(*) FROM pg_logical_slot_get_binary_changes('{self.slot}', NULL, NULL, "
+            "'proto_version', '1', 'publication_names', 'everything') WHERE get_byte(data, 0) = ascii('I')"))
+
     def test_a_message_is_refused_where_it_would_be_lost(self) -> None:
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
         self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")

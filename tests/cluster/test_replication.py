@@ -268,6 +268,60 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "INSERT INTO t VALUES (1, 1), (2, 100000), (3, 3)")
         self.wait_for_error('INSERT into "public"."t" with key ("id")=(2)')
 
+    def change_during_copy(self, url: str, sql: str) -> None:
+        """Runs `sql` after the copy has its snapshot, and before it comes to the table b."""
+        self.both("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int REFERENCES a, v int)")
+        r.rows(self.pg, "INSERT INTO a VALUES (1); INSERT INTO b VALUES (1, 1)")
+        blocker = psycopg2.connect(self.steno)
+        self.addCleanup(blocker.close)
+        blocker.cursor().execute("LOCK a")
+        self.subscribe(self.pg, self.steno, "FOR TABLE a, b")
+        c.wait_until(lambda: r.rows(self.pg, "SELECT 1 FROM pg_stat_activity WHERE query LIKE 'COPY%\"a\"%' "
+                                             "AND datname = current_database()"), r.WAIT_S, "the copy of a")
+        r.rows(url, sql)
+        blocker.rollback()
+        r.wait_until_copied(self.steno)
+
+    def test_rewrite_at_the_publisher_during_the_copy_in(self) -> None:
+        self.change_during_copy(self.pg, "ALTER TABLE b ALTER v TYPE bigint")
+        self.assertEqual(["(1,1)"], r.contents(self.steno, "b"))
+
+    def test_replaced_table_during_the_copy_in(self) -> None:
+        self.change_during_copy(self.steno, "ALTER TABLE b RENAME TO old; CREATE TABLE b (id int, v int)")
+        self.assertEqual([["(1,1)"], []], [r.contents(self.steno, name) for name in ("old", "b")])
+
+    def test_refresh_without_a_copy_in(self) -> None:
+        self.follow("CREATE TABLE t (id int PRIMARY KEY)")
+        for name in ("u", "v", "w"):
+            self.both(f"CREATE TABLE {name} (id int PRIMARY KEY)")
+            r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION WITH (copy_data = false)")
+            r.rows(self.pg, f"INSERT INTO {name} VALUES (1)")
+            r.wait_until_equal(self.pg, self.steno, name)
+
+    def test_triggers_equal_those_of_postgres_in(self) -> None:
+        peer = r.new_database(self.postgres.url, self.name + "_peer")
+        table = "CREATE TABLE t (id int PRIMARY KEY, v int)"
+        r.rows(self.pg, f"{table}; ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 1);"
+                        "CREATE PUBLICATION p FOR TABLE t")
+        r.rows(self.pg, "SELECT pg_create_logical_replication_slot('peer', 'pgoutput')")
+        for url, options in ((self.steno, ""), (peer, "WITH (create_slot = false, slot_name = 'peer')")):
+            r.rows(url, f"""{table}; CREATE TABLE fired (n serial, what text, seen bigint);
+                CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                  INSERT INTO public.fired (what, seen) SELECT TG_NAME || TG_OP, count(*) FROM public.t;
+                  RETURN NULL;
+                END $$;
+                CREATE TRIGGER each AFTER INSERT OR UPDATE OR DELETE ON t FOR EACH ROW EXECUTE FUNCTION note();
+                CREATE TRIGGER once AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON t EXECUTE FUNCTION note();
+                ALTER TABLE t ENABLE REPLICA TRIGGER each, ENABLE ALWAYS TRIGGER once""")
+            r.rows(url, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{self.pg}' PUBLICATION p {options}")
+            self.addCleanup(r.rows, url, f"DROP SUBSCRIPTION {self.name}")
+            r.wait_until_copied(url)
+        r.rows(self.pg, "INSERT INTO t VALUES (2, 2), (3, 3); UPDATE t SET v = v; DELETE FROM t WHERE id = 1;"
+                        "TRUNCATE t; INSERT INTO t VALUES (4, 4)")
+        for url in (self.steno, peer):
+            r.wait_until_equal(self.pg, url, "t")
+        self.assertEqual(r.contents(peer, "fired"), r.contents(self.steno, "fired"))
+
     def start_migrate(self, *flags: str) -> "subprocess.Popen[str]":
         path = os.path.dirname(c.postgres_program("pg_dump")) + os.pathsep + os.environ["PATH"]
         run = self.enterContext(subprocess.Popen(

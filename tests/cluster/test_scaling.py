@@ -212,6 +212,11 @@ class ScalingTest(LoadedClusterTest):
         place = f"--to={self.cluster.directory / 'backups'}"
         self.assertIn("full", steno(first, "backup", place).stdout)
         first.sql("SELECT pg_create_logical_replication_slot('s', 'wal2json')")
+        # The publisher will be the lost node, so that a subscription that starts fails to connect.
+        publisher = f"host=127.0.0.1 port={first.sql_port}"
+        subscribe = (f"CREATE SUBSCRIPTION {{0}} CONNECTION '{publisher}' PUBLICATION p WITH (connect = false);"
+                     "ALTER SUBSCRIPTION {0} ENABLE")
+        first.sql(subscribe.format("earlier"))
         # With one node down, the survivor takes part in the commit.
         self.cluster.nodes[1].kill()
         first.sql("INSERT INTO t VALUES (-1, 1), (1000, 1)")
@@ -228,6 +233,10 @@ class ScalingTest(LoadedClusterTest):
         self.assertIn("debug recover", steno(survivor, "backup", place, "--incremental").stderr)
         c.wait_until(lambda: survivor.sql("SELECT wal_status FROM pg_replication_slots") == "lost", TIMEOUT_S,
                      "so may the slot's consumer")
+        survivor.sql(subscribe.format("later"))
+        errors = "SELECT name, error LIKE '%debug recover%' FROM steno.subscription_status() ORDER BY 1"
+        c.wait_until(lambda: survivor.sql(errors) == "earlier|t\nlater|f", TIMEOUT_S,
+                     "a subscription may lack what it has confirmed")
         c.wait_until(lambda: "! range" in steno(survivor, "node", "status").stdout
                      and survivor.metric("steno_range_replicas_missing") == 8, TIMEOUT_S,
                      "single copies are a problem")

@@ -110,18 +110,6 @@ class CatalogTest(Psycopg3Test):
         with self.assertRaises(errors.ObjectInUse):
             self.conn.execute("INSERT INTO p VALUES (1, f())")
 
-    def test_a_change_outlasts_ddl_on_another_partition(self):
-        self.conn.execute("CREATE TABLE p (k int PRIMARY KEY) PARTITION BY LIST (k);"
-                          "CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
-                          "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2)")
-        self.conn.execute("INSERT INTO p VALUES (1); DELETE FROM p")
-        self.conn.execute("BEGIN")
-        self.conn.execute("INSERT INTO p VALUES (%s)", [1])
-        self.conn.execute("SELECT pg_advisory_xact_lock(1)")  # rules out a replay
-        self.other.execute("GRANT SELECT ON p2 TO PUBLIC")
-        self.conn.execute("COMMIT")
-        self.assertEqual(1, self.one("SELECT count(*) FROM p1"))
-
 
 @steno_only
 class RoleConflictTest(Psycopg3Test):

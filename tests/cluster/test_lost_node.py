@@ -73,8 +73,8 @@ class LostNodeTest(unittest.TestCase):
         status = self.node_command("status")
         self.assertEqual(1, status.returncode, status.stdout)
         self.assertIn(f"node {lost} does not answer", status.stdout)
-        missing = [node.metric("steno_range_replicas_missing") for node in self.cluster.alive()]
-        self.assertEqual([0, 1], sorted(missing))
+        c.wait_until(lambda: sorted(node.metric("steno_range_replicas_missing")
+                                    for node in self.cluster.alive()) == [0, 1], 30, "the leader misses it")
         refused = self.node_command("decommission", str(lost))
         self.assertEqual(1, refused.returncode, refused.stdout)
         self.assertIn(f"node {lost} has a replica of range 1", refused.stderr)

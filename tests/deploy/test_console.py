@@ -228,7 +228,8 @@ class Console(unittest.TestCase):
             c.wait_until(lambda: first.metric("steno_ranges_unavailable") == 2, 30, "the metric agrees")
 
     def test_index_hints(self) -> None:
-        hints = {"a = 7": "(a)", "7 > b AND a IN (1, 2) AND b > 0": "(a, b)", "\"Odd name\" = 'x'": '("Odd name")',
+        hints = {"a = 7": "(a)", "7 > b AND a IN (1, 2) AND b > 0": "(a, b)",
+                 "\"Odd name\" = 'x'": '("Odd name")',
                  "lower(\"Odd name\") = 'x'": '(lower("Odd name"))', "a IS NULL": "(a)",
                  "b = ANY ('{1,2}')": "(b)", "a + b = 3": "", "a = b + 1": "", "a = 1 OR b = 2": ""}
         with c.Cluster(nodes=1) as cluster:

@@ -91,8 +91,9 @@ class RunningServer:
 class PostgresServer:
     name = "postgres"
 
-    def __init__(self, settings: str = ""):
-        """`settings` are further lines of postgresql.conf."""
+    def __init__(self, settings: str = "", programs: pathlib.Path = PG_BIN):
+        """`settings` are further lines of postgresql.conf; `programs` is the directory of initdb."""
+        self._programs = programs
         self._settings = settings
         self.port, = c.free_ports(1)
         self._directory = pathlib.Path(tempfile.mkdtemp(prefix="steno-oracle."))
@@ -121,7 +122,7 @@ class PostgresServer:
         return ""
 
     def _run(self, program, *arguments):
-        command = [str(PG_BIN / program), *map(str, arguments)]
+        command = [str(self._programs / program), *map(str, arguments)]
         if os.getuid() == 0:  # the server refuses to run as root
             command = ["runuser", "-u", "postgres", "--", *command]
         # Without pipes: the server would inherit them and keep them open.

@@ -79,7 +79,7 @@ class AdministrationTest(apps.AppTest):
 
     def test_pgtap(self) -> None:
         script = pathlib.Path("/usr/share/postgresql/15/extension/pgtap.sql").read_text()
-        # Steno has no type refcursor, which results_eq() and results_ne() take.
+        # results_eq() and results_ne(), which take a refcursor, are left out.
         parts = re.split(r"(?m)^(?=CREATE )", script)
         self.load("".join(part for part in parts if "refcursor" not in part.partition("\n")[0].lower()))
         lines = self.load(TAP_TESTS, self.urls[1]).splitlines()

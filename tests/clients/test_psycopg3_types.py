@@ -51,6 +51,15 @@ WIRE = [
     ("json", 114, '{"a": [1, 2]}', b'{"a": [1, 2]}'),
     ("jsonb", 3802, '{"a": [1, 2]}', b'\x01{"a": [1, 2]}'),
     ("oid", 26, "4294967295", b"\xff\xff\xff\xff"),
+    ("money", 790, "-$1,234.50", struct.pack(">q", -123450)),
+    ("refcursor", 1790, "c", b"c"),
+    ("point", 600, "(1,-2.5)", struct.pack(">2d", 1, -2.5)),
+    ("lseg", 601, "[(1,2),(3,4)]", struct.pack(">4d", 1, 2, 3, 4)),
+    ("box", 603, "(3,4),(1,2)", struct.pack(">4d", 3, 4, 1, 2)),
+    ("line", 628, "{1,2,3}", struct.pack(">3d", 1, 2, 3)),
+    ("circle", 718, "<(1,2),3>", struct.pack(">3d", 1, 2, 3)),
+    ("path", 602, "[(1,2),(3,4)]", struct.pack(">?i4d", False, 2, 1, 2, 3, 4)),
+    ("polygon", 604, "((1,2),(3,4))", struct.pack(">i4d", 2, 1, 2, 3, 4)),
     ("_int4", 1007, "{1,NULL,3}",
      struct.pack(">iiiii", 1, 1, 23, 3, 1) + struct.pack(">ii", 4, 1) + struct.pack(">i", -1)
      + struct.pack(">ii", 4, 3)),
@@ -117,7 +126,7 @@ class TypesTest(Psycopg3Test):
 
     @steno_only
     def test_types_that_are_missing(self):
-        for oid, state, message in ((790, "0A000", 'type "money" is not supported'),
+        for oid, state, message in ((3642, "0A000", 'type "gtsvector" is not supported'),
                                     (142, "0A000", 'type "xml" is not supported'),
                                     (99999, "42704", "type with OID 99999 does not exist"),
                                     (4294967288, "42704", "type with OID 4294967288 does not exist")):

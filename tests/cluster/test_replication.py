@@ -387,7 +387,7 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t ENABLE ROW LEVEL SECURITY;
             CREATE POLICY everyone ON t USING (true);
-            CREATE POLICY cheap ON t AS RESTRICTIVE USING (id::money < 2::money)""")
+            CREATE POLICY cheap ON t AS RESTRICTIVE USING (xml_is_well_formed(id::text))""")
         self.assertIn("has 0 restrictive policies", self.migrate(1, "--skip-unsupported"))
 
     def test_migrate_keeps_the_stronger_isolation_level(self) -> None:
@@ -467,7 +467,7 @@ class ReplicationTest(unittest.TestCase):
     def test_migrate(self) -> None:
         r.rows(self.pg, SCHEMA + ROWS + """
             CREATE MATERIALIZED VIEW total AS SELECT sum(u) FROM t WHERE id < 5;
-            CREATE TABLE shapes (id int PRIMARY KEY, c circle); CREATE TABLE log (line text)""")
+            CREATE TABLE shapes (id int PRIMARY KEY, c xml); CREATE TABLE log (line text)""")
         self.assertIn("no migration is running", self.migrate(1, "--cutover"))
         report = self.migrate(1, "--check")
         self.assertIn("CREATE TABLE public.shapes", report)

@@ -1,10 +1,11 @@
-"""Calls every function, aggregate and operator that Steno lists, with edge values.
+"""Calls every function, aggregate, operator and cast that Steno lists, with edge values.
 
-Usage: python3 tests/sql/edge_calls.py [--seed N] [--calls N] [NAME...]
+Usage: python3 tests/sql/edge_calls.py [--seed N] [--calls N] [--postgres BIN] [NAME...]
 
 A call fails the test if the node dies or answers XX000, or if PostgreSQL has the function and answers
 differently, unless edge_calls_known.txt lists the call. All errors count as the same answer.
-STENO_BINARY names the program.
+STENO_BINARY names the program. For functions that PostgreSQL 15 lacks, give --postgres the directory of a
+newer one's programs. A cast has the name of its target type.
 """
 
 import argparse
@@ -39,7 +40,13 @@ _LITERALS = {
     "time with time zone": ["00:00+15:59", "24:00-15:59", "12:00+00"],
     "interval": ["0", "-1 microsecond", "1 mon -30 days", "178956970 years 7 months",
                  "-2147483648 days", "2562047788 hours"],
-    "uuid": ["00000000-0000-0000-0000-000000000000"],
+    "uuid": ["00000000-0000-0000-0000-000000000000", "c232ab00-9414-11ec-b3c8-9f6bdeced846",
+             "017f22e2-79b0-7cc3-98c4-dc0c0c07398f"],
+    "money": ["0", "0.01", "-1,234.565", "($7)", "92233720368547758.07", "-1000020.50"],
+    "pg_lsn": ["0/0", "16/B374D848", "FFFFFFFF/FFFFFFFF"],
+    "ltree": ["", "a", "a.b", "a.b.c", "a.B_c.é.a", "ab.c"],
+    "lquery": ["*", "a.*", "*.c", "a*.!b|c{1,}", "*{1}.b%@.*", "*{,2}", "a{0,1}.b"],
+    "ltxtquery": ["a", "!a", "a & !c", "b%@ | ab* & c", "!(a | c)"],
     "json": _DOCUMENTS, "jsonb": _DOCUMENTS,
     "jsonpath": ["$", "strict $.a[*]", "$.**", "$[last]", "$ / 0", "$ ? (@ > $x)"],
     "inet": ["0.0.0.0/0", "255.255.255.255", "::", "ffff::1/64"], "cidr": ["0.0.0.0/0", "::1"],
@@ -52,6 +59,9 @@ _BOUNDS = {"int4": ("-2147483648", "2147483647"), "int8": ("0", "922337203685477
 for _name, (_low, _high) in _BOUNDS.items():
     _LITERALS[_name + "range"] = ["empty", "(,)", f"[{_low},{_high})", f"(,{_low}]"]
     _LITERALS[_name + "multirange"] = ["{}", "{(,)}", f"{{[{_low},{_high})}}"]
+# The number of points in a value of each geometric type.
+_CORNERS = {"point": (1, 1), "lseg": (2, 2), "box": (2, 2), "line": (2, 2), "circle": (1, 1),
+            "path": (1, 5), "polygon": (1, 5)}
 _RECORDS = ["row()", "row(1)", "row(1, 'a'::text)", "row('a'::text, 1)", "row(NULL::int, 2)",
             "row(row(1), ARRAY[1])", "row(1, '1'::json)"]
 _ELEMENTS = ["integer", "text", "numeric", "double precision", "jsonb", "record"]
@@ -69,15 +79,28 @@ UNION
 SELECT '', oprname, 'o', false, false,
   concat_ws(';', nullif(oprleft, 0)::regtype::text, oprright::regtype::text)
 FROM pg_operator
+UNION
+SELECT '', casttarget::regtype::text, 'c', false, false, castsource::regtype::text
+FROM pg_cast WHERE casttarget::regtype::text NOT LIKE 'reg%'
 ORDER BY 1, 2, 6"""
 
 
 @dataclasses.dataclass
 class Callable:
     name: str
-    kind: str  # as pg_proc.prokind, or "o" for an operator
+    kind: str  # as pg_proc.prokind, or "o" for an operator, "c" for a cast
     compared: bool
     parameters: list[str]
+
+
+def _shape(kind: str, rng: random.Random) -> str:
+    """Few coordinates, so that shapes often touch, or are parallel."""
+    coordinates = [-2, 0, 0, 1, 2, 2.5, 4]
+    points = ",".join(f"({rng.choice(coordinates)},{rng.choice(coordinates)})"
+                      for _ in range(rng.randint(*_CORNERS[kind])))
+    if kind == "circle":
+        return f"<{points},{rng.choice([0, 1, 2, 3.5])}>"
+    return f"[{points}]" if kind == "path" and rng.random() < 0.5 else points
 
 
 def _value(kind: str, rng: random.Random) -> str:
@@ -92,6 +115,8 @@ def _value(kind: str, rng: random.Random) -> str:
             return flat[0]
         return rng.choice([*flat, f"'{{}}'::{kind}", f"ARRAY[[{a}], [{b}]]",
                            f"array_fill({a}, ARRAY[1], ARRAY[2147483646])"])
+    if kind in _CORNERS:
+        return f"'{_shape(kind, rng)}'::{kind}"
     if kind not in _LITERALS:
         return f"NULL::{kind}"
     return f"'{rng.choice(_LITERALS[kind])}'::{'bpchar' if kind == 'character' else kind}"
@@ -113,6 +138,8 @@ def _concrete(parameters: list[str], rng: random.Random) -> list[str]:
 def statement_for(function: Callable, rng: random.Random) -> str:
     kinds = _concrete(function.parameters, rng)
     values = [_value(kind, rng) for kind in kinds]
+    if function.kind == "c":
+        return f"SELECT ({values[0]})::{function.name}"
     if function.kind == "o":
         return "SELECT " + f" {function.name} ".join([""] * (2 - len(values)) + [f"({v})" for v in values])
     if function.kind in "aw":
@@ -127,7 +154,9 @@ def statement_for(function: Callable, rng: random.Random) -> str:
 
 def callables(session: wire.Connection) -> list[Callable]:
     found = []
-    for schema, name, kind, volatile, variadic, types in session.simple(_CALLABLES).rows:
+    listed = session.simple("SET LOCAL statement_timeout = 0;" + _CALLABLES)
+    assert listed.error is None, listed.error
+    for schema, name, kind, volatile, variadic, types in listed.rows:
         parameters = types.split(";") if types else []
         if variadic == "t" and parameters:
             parameters[-1:] = [parameters[-1].removesuffix("[]")] * 2
@@ -140,6 +169,7 @@ def _connect(port: int, timeout_ms: int) -> wire.Connection:
     session = wire.Connection(port, "root", "defaultdb")
     session.simple(f"SET TIME ZONE 'UTC'; SET statement_timeout = {timeout_ms}")
     session.simple("CREATE TYPE edge_enum AS ENUM ('a')")
+    session.simple("CREATE EXTENSION ltree")
     return session
 
 
@@ -149,7 +179,8 @@ def _answer(result: wire.Result) -> str:
 
 def _differ(ours: wire.Result, theirs: wire.Result) -> bool:
     # Missing on either side, or stopped by a limit.
-    undecided = ("42883", "42704", "42725", "3F000", "0A000", "57014", "53200", "54000", "XX000")
+    undecided = ("42883", "42704", "42725", "42846", "3F000", "0A000", "57014", "53200", "54000",
+                 "XX000")
     if any(result.error and result.error["C"] in undecided for result in (ours, theirs)):
         return False
     if ours.error or theirs.error:
@@ -157,12 +188,15 @@ def _differ(ours: wire.Result, theirs: wire.Result) -> bool:
     return ours.rows != theirs.rows
 
 
-def run(seed: int, calls: int, names: list[str]) -> tuple[int, list[str]]:
+def run(seed: int, calls: int, names: list[str],
+        programs: pathlib.Path = logic_servers.PG_BIN) -> tuple[int, list[str]]:
     """Returns the number of calls, and a report for each that failed."""
     known = set(pathlib.Path(__file__).with_name("edge_calls_known.txt").read_text().splitlines())
     count, failures = 0, []
-    with logic_servers.StenoServer() as node, logic_servers.PostgresServer() as oracle:
+    with logic_servers.StenoServer() as node, logic_servers.PostgresServer("", programs) as oracle:
         steno, postgres = _connect(node.port, 1000), _connect(oracle.port, 1000)
+        # Steno lists the functions of extensions there.
+        postgres.simple("ALTER EXTENSION ltree SET SCHEMA pg_catalog")
         for function in callables(steno):
             name = function.name.split(".")[-1].strip('"')
             if names and name not in names:
@@ -197,8 +231,9 @@ def main() -> int:
     parser.add_argument("names", nargs="*")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--calls", type=int, default=4, help="for each signature")
+    parser.add_argument("--postgres", type=pathlib.Path, default=logic_servers.PG_BIN, metavar="BIN")
     options = parser.parse_args()
-    count, failures = run(options.seed, options.calls, options.names)
+    count, failures = run(options.seed, options.calls, options.names, options.postgres)
     for report in failures:
         print(report)
     print(f"{len(failures)} of {count} calls failed")

@@ -25,8 +25,9 @@ SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, oid::regclass::te
 WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'm', 'S')
 UNION SELECT 'ROUTINE', oid::regprocedure::text FROM pg_proc WHERE pronamespace = 'public'::regnamespace
 UNION VALUES ('TYPE', 'mood'), ('DOMAIN', 'bounded'), ('SCHEMA', 'public') ORDER BY 1, 2"""
-_KEYLESS = """SELECT oid::regclass FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
-              AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p')"""
+_KEYLESS = """
+SELECT oid::regclass FROM pg_class c WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'
+AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p')"""
 
 
 class RandomDatabase:
@@ -67,5 +68,5 @@ class RandomDatabase:
             session.rows(c.pick([
                 f"ALTER {kind} {name} OWNER TO {role}", f"REVOKE ALL ON {kind} {name} FROM PUBLIC",
                 f"GRANT ALL ON {kind} {name} TO {role}" + " WITH GRANT OPTION" * c.chance(0.3)]))
-        session.rows(c.pick(["ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO staff",
-                             "ALTER DEFAULT PRIVILEGES FOR ROLE bob REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC"]))
+        session.rows("ALTER DEFAULT PRIVILEGES " + c.pick([
+            "GRANT SELECT ON TABLES TO staff", "FOR ROLE bob REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC"]))

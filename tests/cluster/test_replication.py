@@ -310,9 +310,10 @@ class ReplicationTest(unittest.TestCase):
                   INSERT INTO public.fired (what, seen) SELECT TG_NAME || TG_OP, count(*) FROM public.t;
                   RETURN NULL;
                 END $$;
-                CREATE TRIGGER each AFTER INSERT OR UPDATE OR DELETE ON t FOR EACH ROW EXECUTE FUNCTION note();
+                CREATE TRIGGER each AFTER INSERT OR UPDATE OR DELETE ON t
+                  FOR EACH ROW EXECUTE FUNCTION note();
                 CREATE TRIGGER once AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON t EXECUTE FUNCTION note();
-                ALTER TABLE t ENABLE REPLICA TRIGGER each, ENABLE ALWAYS TRIGGER once""")
+                ALTER TABLE t ENABLE REPLICA TRIGGER each; ALTER TABLE t ENABLE ALWAYS TRIGGER once""")
             r.rows(url, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{self.pg}' PUBLICATION p {options}")
             self.addCleanup(r.rows, url, f"DROP SUBSCRIPTION {self.name}")
             r.wait_until_copied(url)

@@ -24,9 +24,11 @@ import replication as r
 from database_generator import RandomDatabase
 
 DAMAGES = 4
-ROLES = """SELECT rolname, rolcanlogin, rolcreatedb, rolinherit, rolsuper, roleid::regrole::text, admin_option
-           FROM pg_roles r LEFT JOIN pg_auth_members ON member = r.oid WHERE rolname !~ '^pg_' ORDER BY 1, 6"""
-TABLES = "SELECT oid::regclass::text FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'"
+ROLES = """
+SELECT rolname, rolcanlogin, rolcreatedb, rolinherit, rolsuper, roleid::regrole::text, admin_option
+FROM pg_roles r LEFT JOIN pg_auth_members ON member = r.oid WHERE rolname !~ '^pg_' ORDER BY 1, 6"""
+TABLES = """
+SELECT oid::regclass::text FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind = 'r'"""
 # What migrate says about a schema that it cannot keep.
 REFUSAL = re.compile(r"These (fail|would allow more than at the source):\n +\S")
 
@@ -118,7 +120,8 @@ class RoundTrip(contextlib.ExitStack):
 
     def migrate(self) -> bool:
         command = ["migrate", f"--from={self.postgres.url}", f"--url={self.node.url}"]
-        run = self.interrupted(self.cluster, *command, between=lambda: self.database.write(self.postgres.port, 3))
+        run = self.interrupted(self.cluster, *command,
+                               between=lambda: self.database.write(self.postgres.port, 3))
         if run.returncode == 1 and REFUSAL.search(run.stdout):
             print(f"seed {self.seed}: {run.stdout}")
             assert not r.rows(self.node.url, TABLES), "a refused migration has left tables"
@@ -173,7 +176,7 @@ class RoundTrip(contextlib.ExitStack):
         other = self.new_cluster()
         for _ in range(DAMAGES):
             with self.damaged(place) as what:
-                verified = self.steno("backup", "verify", f"--from={place}")
+                verified = self.steno("backup", "verify", str(place))
                 restored = self.steno(*restore(other))
             assert verified.returncode == restored.returncode, f"{what}: {verified} {restored}"
             if restored.returncode == 0:

@@ -214,8 +214,8 @@ class ScalingTest(LoadedClusterTest):
         first.sql("SELECT pg_create_logical_replication_slot('s', 'wal2json')")
         # The publisher will be the lost node, so that a subscription that starts fails to connect.
         publisher = f"host=127.0.0.1 port={first.sql_port}"
-        subscribe = (f"CREATE SUBSCRIPTION {{0}} CONNECTION '{publisher}' PUBLICATION p WITH (connect = false);"
-                     "ALTER SUBSCRIPTION {0} ENABLE")
+        subscribe = (f"CREATE SUBSCRIPTION {{0}} CONNECTION '{publisher}' PUBLICATION p "
+                     "WITH (connect = false); ALTER SUBSCRIPTION {0} ENABLE")
         first.sql(subscribe.format("earlier"))
         # With one node down, the survivor takes part in the commit.
         self.cluster.nodes[1].kill()

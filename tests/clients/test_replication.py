@@ -177,7 +177,8 @@ class ReplicationTest(unittest.TestCase):
         self.assertEqual([[1], [2], [3]], sent)
 
     def test_a_filled_table_is_not_marked_by_another_publication(self) -> None:
-        self.sql("CREATE PUBLICATION everything FOR ALL TABLES")
+        # The slot's mark on `t` would fail the writer with 40001.
+        self.sql("DROP TABLE t; CREATE PUBLICATION everything FOR ALL TABLES")
         writer = psycopg2.connect(self.url)
         self.addCleanup(writer.close)
         writer.cursor().execute("CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)")

@@ -36,6 +36,11 @@ class ApplyCursor : public Cursor {
       SqlStatus read = co_await ReadWhole();
       CO_RETURN_IF_ERROR(read);
       if (whole_.has_value()) {
+        keys_.Evaluate(batch_);
+        // The key may fail for a row whose guard is false, so the right side decides from here on.
+        if (next_ >= keys_.rows()) whole_.reset();
+      }
+      if (whole_.has_value()) {
         SqlStatus answered = co_await AnswerRows(out);
         CO_RETURN_IF_ERROR(answered);
         co_return true;
@@ -105,10 +110,8 @@ class ApplyCursor : public Cursor {
     co_return others ? SqlStatus() : status;
   }
 
-  // The rows of the batch at hand, each with its answer.
+  // The rows of the batch at hand, each with its answer. REQUIRES: keys_ has their keys.
   Task<SqlStatus> AnswerRows(Batch* out) {
-    keys_.Evaluate(batch_);
-    if (next_ >= keys_.rows()) co_return keys_.error();
     Column answers(node_.types.back());
     std::vector<uint32_t> rows;
     for (; next_ < keys_.rows(); ++next_) {

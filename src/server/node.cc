@@ -55,8 +55,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       inquiries_(seams_.transport, seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
       statement_memory_(options_.statement_memory_bytes),
-      ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}),
-      catalog_(&statement_memory_) {
+      ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
                                                   &clock_, &clock_monitor_, seams_.rng.Fork());
   features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());

@@ -217,7 +217,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<PlacementDriver> placement_;
   TaskScope watches_;    // the settings, the registry and the planner
   TaskScope range_map_;  // writes to it
-  sql::Catalog catalog_;
+  sql::Catalog catalog_{&statement_memory_};
   std::unique_ptr<NodeAccess> access_;
   std::unique_ptr<coord::Coordination> coordination_;
   std::unique_ptr<sql::SessionFactoryImpl> sessions_;

@@ -79,8 +79,10 @@ class CatalogTest(Psycopg3Test):
     def test_a_migration_outlasts_unrelated_ddl(self):
         self.other.execute("CREATE ROLE migrator; GRANT ALL ON SCHEMA shared TO migrator;"
                            "CREATE TABLE log (n int); GRANT ALL ON log TO migrator")
-        self.other.execute(f"CREATE ROLE bystander; GRANT CREATE ON DATABASE {self.conn.info.dbname} TO migrator")
-        self.addCleanup(self.other.execute, "DROP OWNED BY migrator, bystander; DROP ROLE migrator, bystander")
+        self.other.execute("CREATE ROLE bystander;"
+                           f"GRANT CREATE ON DATABASE {self.conn.info.dbname} TO migrator")
+        self.addCleanup(self.other.execute,
+                        "DROP OWNED BY migrator, bystander; DROP ROLE migrator, bystander")
         self.conn.execute("SET ROLE migrator")
         for n, level in enumerate(LEVELS):
             with self.subTest(level):

@@ -239,7 +239,7 @@ int Restore(const BackupFlags& flags) {
 
 }  // namespace
 
-void AddBackupCommands(CLI::App& app, int* exit_code) {
+static void AddBackup(CLI::App& app, int* exit_code) {
   auto flags = std::make_shared<BackupFlags>();
   CLI::App* backup = app.add_subcommand(
       "backup", "Take a consistent online backup to a directory or an S3 bucket");
@@ -285,7 +285,9 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
     *exit_code = flags->host.Resolve();
     if (*exit_code == 0) *exit_code = Take(*flags);
   });
+}
 
+static void AddRestore(CLI::App& app, int* exit_code) {
   auto from = std::make_shared<BackupFlags>();
   CLI::App* restore = app.add_subcommand(
       "restore",
@@ -315,6 +317,11 @@ void AddBackupCommands(CLI::App& app, int* exit_code) {
     *exit_code = from->host.Resolve();
     if (*exit_code == 0) *exit_code = Restore(*from);
   });
+}
+
+void AddBackupCommands(CLI::App& app, int* exit_code) {
+  AddBackup(app, exit_code);
+  AddRestore(app, exit_code);
 }
 
 }  // namespace steno::tool

@@ -27,7 +27,7 @@ inline int64_t PageGraceNsOf(const kv::TxnMeta& txn) {
 // How much one request does before it returns a partial result, which its sender continues.
 struct RequestSizes {
   int64_t scan_rows = kScanPageRows;
-  // Of a scan or an export.
+  // The page size of a scan or an export.
   int64_t page_bytes = kScanPageBytes;
   // Intents that one command resolves.
   uint64_t resolve_keys = 1024;

@@ -159,10 +159,8 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
                                             int position, bool only) {
   if (context_.view == nullptr) return errors::UndefinedTable(name.name).At(position);
   SqlResult<Relation> found = context_.view->FindRelation(name.catalog, name.schema, name.name);
-  if (!found.has_value()) {
-    return IsNeedsLoading(found.error()) ? std::move(found).error()
-                                         : Positioned(std::move(found).error(), position);
-  }
+  if (!found.has_value() && IsNeedsLoading(found.error())) return std::move(found).error();
+  if (!found.has_value()) return Positioned(std::move(found).error(), position);
   if (!context_.view->as_of().empty()) RETURN_IF_ERROR(CheckHasHistory(*found, position));
   const size_t use = context_.uses.size();
   if (context_.user != kRootRoleId) context_.uses.push_back({*found, context_.user});
@@ -181,9 +179,8 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     HideNewColumns(name, &shown.scope);
     return shown;
   }
-  ASSIGN_OR_RETURN(const TablePtr table,
-                   WithPartitions(AsTable(*found), context_.view,
-                                  only ? Partitions::kNone : Partitions::kPrunable));
+  const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
+  ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, which));
   RETURN_IF_ERROR(CheckReadable(*table));
   if (table->is_virtual) context_.needs_system_catalog = true;
   context_.server_topics |= ServerTopicsOf(table->id);

@@ -185,7 +185,8 @@ enum class RolesChange {
 Task<SqlStatus> DependOnAllRoles(kv::Txn* txn);
 // The same for the privileges on one schema or database.
 Task<SqlStatus> DependOnPlace(kv::Txn* txn, DescriptorId place);
-// Makes the transaction fail if one of the roles is dropped before it commits. 42704 if one is gone.
+// Makes the transaction fail if one of the roles is dropped before it commits.
+// Returns 42704 if one is gone already.
 Task<SqlStatus> DependOnRoles(kv::Txn* txn, std::set<DescriptorId> roles);
 // Goes with every write of roles, places and default privileges.
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change);

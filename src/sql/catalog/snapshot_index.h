@@ -1,6 +1,6 @@
 // SnapshotIndex: one database's objects in a CatalogSnapshot by OID and by name, for the functions
-// that look them up for each row. It points into descriptors, which later snapshots share while they
-// share the index. Constant once it is built.
+// that look them up for each row. It points into descriptors, which later snapshots share while
+// they share the index. Constant once it is built.
 #pragma once
 
 #include <cstdint>

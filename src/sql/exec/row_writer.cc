@@ -14,9 +14,9 @@
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/row_log.h"
+#include "sql/exec/rule_calls.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/exec/unique_lookup.h"
-#include "sql/expr/routine_calls.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
 
@@ -29,21 +29,6 @@ bool Writable(const IndexDescriptor& index) {
 
 bool IsOpen(const IndexDescriptor& index) {
   return index.unique && index.state == ElementState::kWriteOnly;
-}
-
-bool Call(const RowRules& rules) {
-  const auto calls = [](const Assignment& a) { return CallsRoutines(*a.value); };
-  return std::ranges::any_of(rules.computed, calls) || std::ranges::any_of(rules.indexed, calls) ||
-         std::ranges::any_of(
-             rules.checks,
-             [](const CheckConstraint& check) { return CallsRoutines(*check.predicate); }) ||
-         std::ranges::any_of(rules.leaves, Call);
-}
-
-bool HasVolatileCheck(const RowRules& rules) {
-  return std::ranges::any_of(rules.checks, [](const CheckConstraint& check) {
-    return CallsVolatileRoutine(*check.predicate);
-  });
 }
 
 SqlError AlreadyModified(bool deletes) {
@@ -77,7 +62,7 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
                                                 table_->tree.get(), rules, keys.get(), context)),
       references_(context->replica ? nullptr : std::move(keys), context),
       exclusions_(table_, rules, context),
-      calls_(context->routines != nullptr && Call(*rules)),
+      calls_(context->routines != nullptr && RulesCallRoutines(*rules)),
       registration_(context->writers, table_->id, table_->tree.get(),
                     [this] { return EndBulk(); }) {
   if (reads_first && partitions_ != nullptr) partitions_->OpenAllLeaves();

@@ -107,7 +107,7 @@ class JsonSteps {
            (NameOf(step).empty() ? "in " + function : "for " + ColumnOf(step));
   }
 
-  // Of two variables with one name, the first counts.
+  // If two variables have one name, the first counts.
   SqlStatus ReadVariables() {
     std::string object;
     std::set<std::string_view> seen;

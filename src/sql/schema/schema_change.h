@@ -102,7 +102,7 @@ struct SchemaContext {
   std::map<DescriptorId, TypePtr> row_types;
   // As it has read them last; null: not since it has changed them.
   RolesPtr roles;
-  // Those that FindRole has resolved. They must still exist when the transaction commits.
+  // The roles that FindRole has resolved. They must still exist when the transaction commits.
   mutable std::set<DescriptorId> named_roles;
   // Whether checks of the table's foreign keys wait for the commit. May be empty: none does.
   std::function<bool(DescriptorId)> has_deferred_checks;

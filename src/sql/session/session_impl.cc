@@ -56,25 +56,26 @@ SessionImpl::SessionImpl(const SessionServices* services, SessionOptions options
       catalog_(&state_),
       planner_(&state_, &catalog_, &portals_),
       inspector_(&state_),
-      monitor_(&state_),
-      auditor_(&state_, &catalog_, &statements_),
+      monitor_(&state_, &catalog_, &statements_),
       host_(&state_, &statements_, &portals_, &inspector_),
-      queries_(&state_, &catalog_, &planner_, &portals_, &inspector_, &monitor_, &auditor_),
+      queries_(&state_, &catalog_, &planner_, &portals_, &inspector_, &monitor_,
+               monitor_.auditor()),
       sources_(&state_, &catalog_, &planner_, &statements_, &queries_),
       committer_(&state_, &portals_),
       runner_(Parts(), &monitor_),
-      routines_(&state_, &catalog_, &planner_, &committer_, &runner_, &auditor_, &portals_),
+      routines_(&state_, &catalog_, &planner_, &committer_, &runner_, monitor_.auditor(),
+                &portals_),
       driver_(&state_, &runner_, &committer_, &monitor_),
       point_reads_(&state_, &planner_, &statements_, &portals_, &driver_, &monitor_) {
   state_.Attach(&host_, &routines_);
 }
 
 SessionParts SessionImpl::Parts() {
-  return {&state_.services(), &state_,           &state_.txn(),   &state_.settings(),
-          &state_.identity(), &state_.notices(), &state_.locks(), &state_.coordination(),
-          &state_.tables(),   &statements_,      &portals_,       &catalog_,
-          &planner_,          &inspector_,       &queries_,       &committer_,
-          &routines_,         &sources_,         &auditor_};
+  return {&state_.services(), &state_,           &state_.txn(),     &state_.settings(),
+          &state_.identity(), &state_.notices(), &state_.locks(),   &state_.coordination(),
+          &state_.tables(),   &statements_,      &portals_,         &catalog_,
+          &planner_,          &inspector_,       &queries_,         &committer_,
+          &routines_,         &sources_,         monitor_.auditor()};
 }
 
 SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) {

@@ -103,7 +103,6 @@ class SessionImpl final : public Session {
   SessionPlanner planner_;
   ServerInspector inspector_;
   StatementMonitor monitor_;
-  Auditor auditor_;
   SessionHost host_;
   QueryRunner queries_;
   SourceQueries sources_;

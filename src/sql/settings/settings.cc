@@ -441,6 +441,15 @@ void Settings::Rollback() {
   Commit();
 }
 
+static void SetDateStyle(const std::string& value, FormatSettings* format) {
+  for (const auto& [word, style] : kDateStyles) {
+    if (value.starts_with(word)) format->date_style = style;
+  }
+  format->date_order = value.ends_with("DMY")   ? DateOrder::kDayFirst
+                       : value.ends_with("YMD") ? DateOrder::kYearFirst
+                                                : DateOrder::kMonthFirst;
+}
+
 void Settings::Apply(const std::string& name) {
   const std::string* value = Find(name);
   if (value == nullptr) return;
@@ -467,12 +476,7 @@ void Settings::Apply(const std::string& name) {
                                               : FormatSettings::ByteaOutput::kHex;
     ++plan_epoch_;
   } else if (name == "DateStyle") {
-    for (const auto& [word, style] : kDateStyles) {
-      if (value->starts_with(word)) format_.date_style = style;
-    }
-    format_.date_order = value->ends_with("DMY")   ? DateOrder::kDayFirst
-                         : value->ends_with("YMD") ? DateOrder::kYearFirst
-                                                   : DateOrder::kMonthFirst;
+    SetDateStyle(*value, &format_);
     ++plan_epoch_;
   } else if (name == "IntervalStyle") {
     format_.interval_style = IntervalStyleOf(*value);

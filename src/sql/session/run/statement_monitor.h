@@ -7,14 +7,19 @@
 #include <utility>
 
 #include "sql/session/plans/prepared_statement.h"
+#include "sql/session/run/auditor.h"
 #include "sql/session/state/session_state.h"
 
 namespace steno::sql {
 
 class StatementMonitor {
  public:
-  // `state` outlives it.
-  explicit StatementMonitor(SessionState* state) : state_(*state), services_(state->services()) {}
+  // The arguments outlive it.
+  StatementMonitor(SessionState* state, SessionCatalog* catalog,
+                   const PreparedStatements* statements)
+      : state_(*state), services_(state->services()), auditor_(state, catalog, statements) {}
+
+  Auditor* auditor() { return &auditor_; }
 
   // Returns null if the statement is not counted.
   StatementCounts* CountsOf(PreparedStatement* statement);
@@ -30,6 +35,7 @@ class StatementMonitor {
  private:
   SessionState& state_;
   const SessionServices& services_;
+  Auditor auditor_;
   PlanPtr logged_plan_;
   kv::TxnCosts logged_costs_;
 };

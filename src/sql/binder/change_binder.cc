@@ -509,7 +509,7 @@ SqlResult<RowRules> OwnRulesOf(const TableDescriptor& table, CatalogView* view) 
     }
     return rules;
   }
-  // New rows pass new arguments to the functions of indexes, so an owner must not have lost EXECUTE.
+  // New rows pass new arguments to the functions of indexes, so the owner must still have EXECUTE.
   ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view, /*sponsor=*/table.owner));
   RETURN_IF_ERROR(AddDomainChecks(table, view, &rules.checks));
   for (size_t i = 0; i < table.columns.size(); ++i) {

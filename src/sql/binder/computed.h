@@ -25,8 +25,8 @@ enum class Computation { kColumn, kIndexExpression, kIndexPredicate };
 SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
                                    const TableDescriptor& table, const FormatSettings& settings,
                                    ColumnDescriptor* column, CatalogView* view = nullptr);
-// The expression of a stored column. REQUIRES: it is computed. For the functions of an index, EXECUTE
-// of either the user or `sponsor` is enough.
+// The expression of a stored column. REQUIRES: it is computed. For the functions of an index,
+// EXECUTE of either the user or `sponsor` is enough.
 SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
                                  CatalogView* view, DescriptorId sponsor = kRootRoleId);
 // Its text with the columns' names in `after`; it was written by those in `before`, which has the

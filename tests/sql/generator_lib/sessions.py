@@ -123,7 +123,8 @@ def forwarded_update(c: Context) -> Iterator[Step]:
     yield ddl(f"CREATE TABLE {table} (id int PRIMARY KEY, n int NOT NULL, note text)")
     yield write(f"INSERT INTO {table} VALUES (1, 0), (2, 0)")
     note = datatypes.literal("text", c.pick(datatypes.TYPES["text"].pool))
-    update = write(f"UPDATE {table} SET n = n + 1, note = ", note, " WHERE id = 1", c.maybe(0.5, " RETURNING *"))
+    update = write(f"UPDATE {table} SET n = n + 1, note = ", note, " WHERE id = 1",
+                   c.maybe(0.5, " RETURNING *"))
     yield dataclasses.replace(update, protocol=c.pick([Protocol.SIMPLE, Protocol.PREPARED]),
                               until_metric=coverage.METRICS["forwarded update"])
     yield statements.observe(c)

@@ -153,7 +153,7 @@ TEST_F(CoordTest, LeasesEndAfterTheirTimeAndNotBefore) {
   EXPECT_EQ(cluster_.data[LeaseClockKey()].size(), versions);
 }
 
-// Grants and renewals come at all moments between two steps of the clock, and while it stands still.
+// Grants and renewals come at any moment between two steps of the clock, or while it is idle.
 TEST_F(CoordTest, LeasesEndWithinASecond) {
   all_.Start();
   other_.Start();

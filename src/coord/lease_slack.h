@@ -1,8 +1,8 @@
 // LeaseSlack: how long after its TTL the keeper of the lease clock lets a lease live.
 //
 // A renewal records the time that the clock shows, which lags behind: the renewal may have come at
-// any moment until the clock's next step was committed. The keeper knows how long its steps took, so
-// it can wait that long, instead of the longest possible time. A slow step may mean that nobody
+// any moment until the clock's next step was committed. The keeper knows how long its steps took,
+// so it can wait that long, instead of the longest possible time. A slow step may mean that nobody
 // could renew, so it extends all leases that exist. Thread-compatible.
 #pragma once
 
@@ -16,7 +16,7 @@ class LeaseSlack {
  public:
   // Covers one step of the clock and its commit, on a healthy cluster.
   static constexpr int64_t kLeastUs = 700'000;
-  // Covers any step. It is part of every stored deadline, so nodes of all releases must agree on it.
+  // Covers any step. It is part of every stored deadline, so all releases must agree on it.
   static constexpr int64_t kMostUs = 3'000'000;
 
   // Nothing is known about the steps before the clock showed `time_us`.
@@ -25,7 +25,7 @@ class LeaseSlack {
     delays_.clear();
   }
 
-  // The clock has left `from_us`. It will count up to `lag_us` that passed before that was committed.
+  // The clock has left `from_us`. Up to `lag_us` of the time before that commit will be counted.
   void NoteStep(int64_t from_us, int64_t lag_us) {
     if (lag_us <= kLeastUs) return;
     delays_.push_back({from_us, lag_us - kLeastUs});

@@ -5,7 +5,7 @@
 // record that each step compares and sets. So nothing ends while nobody could renew it: after an
 // outage all leases go on from where they were, and a keeper that was stopped has not moved the
 // clock, nor can it, once another has taken over. A lease never ends before its time to live has
-// passed since the last answered renewal. On a healthy cluster it ends less than a second after that
+// passed since the last answered renewal. On a healthy cluster it ends within a second after that
 // (lease_slack.h).
 //
 // Without leases nobody keeps the clock, and nothing is written. A node's renewals are written

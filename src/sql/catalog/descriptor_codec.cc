@@ -11,13 +11,8 @@
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/types/bit_string.h"
-#include "sql/types/hstore.h"
-#include "sql/types/lsn.h"
-#include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 
@@ -70,8 +65,7 @@ bool WasWrittenEarly(TypeId id) {
 uint8_t FirstVersionOf(TypeId id) {
   if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
   const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  if (IsMacAddress(element) || IsRecentType(element)) return 7;
-  if (IsBitString(element) || element == kLsnType || element == kHstoreType) return 7;
+  if (IsTypeOfVersion7(element)) return 7;
   if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
   if (IsMultirange(element)) return 6;
   if (WasWrittenEarly(id)) return 5;

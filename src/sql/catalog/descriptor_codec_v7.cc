@@ -4,6 +4,11 @@
 
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/index_method.h"
+#include "sql/types/bit_string.h"
+#include "sql/types/hstore.h"
+#include "sql/types/lsn.h"
+#include "sql/types/mac_address.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 
@@ -116,6 +121,11 @@ bool UsesNewMeanings(const Routine& routine) {
          std::ranges::any_of(routine.parameters, [&](const Routine::Parameter& parameter) {
            return is_domain_array(parameter.type, parameter.row_of);
          });
+}
+
+bool IsTypeOfVersion7(TypeId type) {
+  return IsMacAddress(type) || IsBitString(type) || type == kLsnType || type == kHstoreType ||
+         IsRecentType(type);
 }
 
 }  // namespace steno::sql

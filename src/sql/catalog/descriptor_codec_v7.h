@@ -17,4 +17,7 @@ bool UsesNewMeanings(const Routine& routine);
 void WriteAggregate(RecordWriter& w, const std::optional<Routine::Aggregate>& aggregate);
 std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r);
 
+// Whether readers of older versions do not know the type. REQUIRES: it is no array.
+bool IsTypeOfVersion7(TypeId type);
+
 }  // namespace steno::sql

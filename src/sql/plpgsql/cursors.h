@@ -1,4 +1,4 @@
-// The cursors that running functions have opened, by name. Their rows are read when they are opened.
+// The cursors that running functions have opened, by name. Their rows are read at OPEN.
 // One is closed when its function returns, unless the function can pass it on; the session then
 // takes it over once the outermost function has returned. Thread-compatible.
 #pragma once

@@ -1,4 +1,4 @@
-// The methods of jsonpath that convert an item to another type: .integer(), .date() and so on. Pure.
+// The methods of jsonpath that convert an item to another type, such as .integer(). Pure.
 #pragma once
 
 #include <optional>

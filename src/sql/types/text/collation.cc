@@ -1,5 +1,6 @@
 #include "sql/types/text/collation.h"
 
+#include <unicode/uchar.h>
 #include <unicode/ucol.h>
 #include <unicode/uenum.h>
 #include <unicode/uloc.h>
@@ -18,6 +19,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/text/collation_names.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/text/unicode.h"
 
 namespace steno::sql {
 namespace {
@@ -233,6 +235,10 @@ SqlResult<Collation> IcuCollation(std::string_view locale, bool deterministic) {
   const CollatorPtr collator = OpenCollator(collation, &status);
   if (U_FAILURE(status)) return NoLocale(locale);
   return collation;
+}
+
+std::string UnicodeVersionOfCollations() {
+  return U_UNICODE_VERSION;
 }
 
 std::string CollationVersion(Collation collation) {

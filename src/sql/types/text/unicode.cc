@@ -1,6 +1,5 @@
 #include "sql/types/text/unicode.h"
 
-#include <unicode/uchar.h>
 #include <utf8proc.h>
 
 #include <array>
@@ -41,10 +40,6 @@ bool IsAssignedInUnicode(std::string_view text) {
 std::string UnicodeVersion() {
   const std::string version = utf8proc_unicode_version();
   return version.substr(0, version.rfind('.'));
-}
-
-std::string UnicodeVersionOfCollations() {
-  return U_UNICODE_VERSION;
 }
 
 }  // namespace steno::sql

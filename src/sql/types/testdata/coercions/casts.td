@@ -1,4 +1,5 @@
 # The context in which each cast applies: i(mplicit), a(ssignment), e(xplicit), - none.
+# The casts between integers and bytea are those of PostgreSQL 18.
 
 context bool
 bool
@@ -91,7 +92,7 @@ regproc
 'a'
 'a'
 'a'
-'-'
+'e'
 '-'
 '-'
 '-'
@@ -144,7 +145,7 @@ regproc
 'a'
 'a'
 'a'
-'-'
+'e'
 '-'
 '-'
 '-'
@@ -197,7 +198,7 @@ regproc
 'a'
 'a'
 'a'
-'-'
+'e'
 '-'
 '-'
 '-'
@@ -611,9 +612,9 @@ regtype
 regproc
 ----
 '-'
-'-'
-'-'
-'-'
+'e'
+'e'
+'e'
 '-'
 '-'
 '-'

@@ -83,13 +83,23 @@ Vote VoteOfNumber(const std::vector<Field>& fields, size_t at, const ValuesBelow
   return stands_out ? Vote::kLikeName : Vote::kValue;
 }
 
+bool HasItsLike(const Field& field, Look look, const ValuesBelow& below) {
+  if (look != Look::kMeasure) return look != Look::kWord && below.Count(look) > 0;
+  // One stray 16a does not make 2012_total a value.
+  const std::string_view unit = SplitUnit(TrimValue(field.text))->unit;
+  const auto has_unit = [&](const Field& one) {
+    return LookOf(one) == Look::kMeasure && TrimValue(one.text).ends_with(unit);
+  };
+  return below.Count(look) * 5 >= below.size() || below.CountIf(has_unit) > 0;
+}
+
 Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
   const Field& field = fields[at];
   const Look look = LookOf(field);
   if (look == Look::kMissing || below.size() == 0) return Vote::kNone;
   if (look == Look::kNumber && below.Mostly(Look::kNumber)) return VoteOfNumber(fields, at, below);
   const bool recurs = below.CountIf([&](const Field& one) { return one.text == field.text; }) > 0;
-  if (recurs || (look != Look::kWord && below.Count(look) > 0)) return Vote::kValue;
+  if (recurs || HasItsLike(field, look, below)) return Vote::kValue;
   const bool above_typed =
       below.Mostly(Look::kNumber) || below.Mostly(Look::kMoment) || below.Mostly(Look::kMeasure);
   if (look == Look::kWord) return above_typed ? Vote::kName : Vote::kNone;

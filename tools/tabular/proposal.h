@@ -1,8 +1,8 @@
 // The table that a file's rows suggest, or how they fit into one that is there.
 //
 // A column gets the narrowest type that all of its values can be read as without loss. If most can,
-// but not all, it is text, unless the user has asked to set invalid rows aside. Which of two ways its dates and numbers are to be read,
-// other columns may tell; where nothing does, it is a question.
+// but not all, it is text, unless the user has asked to set invalid rows aside. Which of two ways
+// its dates and numbers are to be read, other columns may tell; if nothing does, it is a question.
 #pragma once
 
 #include <cstddef>

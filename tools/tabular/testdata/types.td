@@ -139,6 +139,20 @@ At-Large,unknown,closed
 4,2024-02-03,10:00
 5,2024-02-04,10:15
 ----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  district text,
+  since text,
+  opens text
+);
+1	2024-01-31	09:30
+2	2024-02-01	09:45
+At-Large	unknown	closed
+4	2024-02-03	10:00
+5	2024-02-04	10:15
+line 4, column "district": "At-Large" is not a number like most values, so the column is text; --skip-errors=FILE sets such rows aside instead
+line 4, column "since": "unknown" is not a date like most values, so the column is text; --skip-errors=FILE sets such rows aside instead
+line 4, column "opens": "closed" is not a time like most values, so the column is text; --skip-errors=FILE sets such rows aside instead
 
 # No question is asked about a column that is text anyway.
 import
@@ -149,3 +163,13 @@ c,never
 d,05/04/2024
 e,06/04/2024
 ----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name text,
+  due text
+);
+a	03/04/2024
+b	04/04/2024
+c	never
+d	05/04/2024
+e	06/04/2024

@@ -1,0 +1,284 @@
+# Names that look like dates, above numbers.
+import
+Province/State,Country/Region,Lat,Long,1/22/20,1/23/20
+,Thailand,15,101,0,0
+,Japan,36,138,0,0
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  province_state text,
+  country_region text,
+  lat bigint,
+  long bigint,
+  _1_22_20 bigint,
+  _1_23_20 bigint
+);
+\N	Thailand	15	101	0	0
+\N	Japan	36	138	0	0
+
+# Names that look like numbers with units.
+import
+state,2010 pop,2020 pop
+Ohio,11536504,11799448
+Utah,2763885,3271616
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  state text,
+  _2010_pop bigint,
+  _2020_pop bigint
+);
+Ohio	11536504	11799448
+Utah	2763885	3271616
+
+import
+coin,24h
+abc,0.25
+xyz,0.5
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  coin text,
+  _24h numeric
+);
+abc	0.25
+xyz	0.5
+
+import
+city,state,2014_murders
+Chicago,Illinois,411
+Houston,Texas,242
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  city text,
+  state text,
+  _2014_murders bigint
+);
+Chicago	Illinois	411
+Houston	Texas	242
+
+import
+race,1st,2nd
+Monza,Ann,Bob
+Spa,Eve,Joe
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  race text,
+  _1st text,
+  _2nd text
+);
+Monza	Ann	Bob
+Spa	Eve	Joe
+
+# The columns of a data frame, with its index and without.
+import
+,0,1,2
+0,5,7,1
+1,6,3,9
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  column_1 bigint,
+  _0 bigint,
+  _1 bigint,
+  _2 bigint,
+  PRIMARY KEY (column_1)
+);
+0	5	7	1
+1	6	3	9
+
+import
+0,1,2
+0.5,0.7,0.1
+0.6,0.3,0.9
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  _0 numeric,
+  _1 numeric,
+  _2 numeric
+);
+0.5	0.7	0.1
+0.6	0.3	0.9
+
+# Numbered columns beside a name.
+import
+id,1,2,3
+7,4,4,5
+8,2,1,5
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  id bigint,
+  _1 bigint,
+  _2 bigint,
+  _3 bigint,
+  PRIMARY KEY (id)
+);
+7	4	4	5
+8	2	1	5
+
+# Most names are missing.
+import
+name,,,city,
+Ann,a,b,Ulm,x
+Bob,c,d,Bonn,y
+Cy,e,f,Kiel,z
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name text,
+  column_2 text,
+  column_3 text,
+  city text,
+  column_5 text
+);
+Ann	a	b	Ulm	x
+Bob	c	d	Bonn	y
+Cy	e	f	Kiel	z
+
+import
+name,,,age,
+Ann,a,b,31,x
+Bob,c,d,45,y
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name text,
+  column_2 text,
+  column_3 text,
+  age bigint,
+  column_5 text
+);
+Ann	a	b	31	x
+Bob	c	d	45	y
+
+# Nothing tells these from the names of groups of columns, so the flag is named.
+import remarks
+Name,,,City,
+Ann,a,b,Ulm,x
+Bob,c,d,Bonn,y
+----
+UTF-8, ',', names in line 2
+CREATE TABLE t (
+  ann text,
+  a text,
+  b text,
+  ulm text,
+  x text
+);
+Bob	c	d	Bonn	y
+line 1 may be the header instead of line 2; --header-line=1 reads it so
+line 1 is skipped as a title: "Name,,,City,"
+
+import header_line=1
+Name,,,City,
+Ann,a,b,Ulm,x
+Bob,c,d,Bonn,y
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  name text,
+  column_2 text,
+  column_3 text,
+  city text,
+  column_5 text
+);
+Ann	a	b	Ulm	x
+Bob	c	d	Bonn	y
+
+import header_line=9
+a,b
+1,2
+----
+error: --header-line: none of the first rows begins in line 9
+
+# One field is unlike its column, and the other is like its own.
+import
+age,50
+31,70
+45,82
+52,64
+60,91
+----
+? line 1: "age,50" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
+
+import header=on
+age,50
+31,70
+45,82
+52,64
+60,91
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  age bigint,
+  _50 bigint,
+  PRIMARY KEY (age)
+);
+31	70
+45	82
+52	64
+60	91
+
+# With --skip-errors nothing is asked, and the row is set aside.
+import skip_errors
+age,50
+31,70
+45,82
+52,64
+60,91
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 bigint,
+  column_2 bigint
+);
+line 1: column "column_1": "age" is no bigint
+31	70
+45	82
+52	64
+60	91
+
+# Files without a header stay so: numbers that count up, a house number, years among years.
+import remarks
+1,2,3
+4,5,6
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 bigint,
+  column_2 bigint,
+  column_3 bigint,
+  PRIMARY KEY (column_1)
+);
+1	2	3
+4	5	6
+
+import remarks
+12A,Main
+14,High
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+12A	Main
+14	High
+line 1 is read as data, but may be a header; --header=on reads it so
+
+import remarks
+Ann,1990,1991
+Bob,1985,2001
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 bigint,
+  column_3 bigint
+);
+Ann	1990	1991
+Bob	1985	2001

@@ -7,7 +7,7 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_replication")
+    if(stem MATCHES "^test_(audit|replication)")
       set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
@@ -23,7 +23,8 @@ if(TARGET steno)
 
   # The following assert no duration, rate or stable leader. They start early, so that they run beside
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
-  set(waiting addresses backup_store bad_input certificates damage disk_hang flag_precedence
+  set(waiting addresses audit backup_store bad_input certificates connection_flags
+              damage disk_hang flag_precedence
               garbage_collection history init lost_node node_down pgbench_kill privileges ranges ready
               replication replication_streams schema_changes stores vanished_client)
   set(working backup index_builds pushdown replication_kill replication_round_trips scaling)

@@ -69,6 +69,12 @@ std::string TypeInCommand(const ast::Statement& statement) {
   return type == "TABLE AS" ? "TABLE" : type;
 }
 
+std::string TypeOfObject(ast::ObjectType object) {
+  ast::DropStatement drop;  // its tag has the name of the type
+  drop.object = object;
+  return TypeInCommand(drop);
+}
+
 template <typename Node>
 DdlTarget NamedTarget(const ast::Statement& statement, Lookup lookup) {
   return {TypeInCommand(statement), ast::As<Node>(statement).name, lookup};
@@ -95,10 +101,12 @@ DdlTarget NewRelationTarget(const ast::Statement& statement) {
   return target;
 }
 
-// An index, trigger or policy is audited as a change of its table.
 template <typename Node>
 DdlTarget TableTarget(const ast::Statement& statement) {
-  return {"TABLE", ast::As<Node>(statement).table, Lookup::kRelation};
+  const auto& node = ast::As<Node>(statement);
+  // An index without a name has none yet.
+  return {node.name.empty() ? "TABLE" : TypeInCommand(statement), node.table, Lookup::kRelation,
+          node.name};
 }
 
 std::vector<DdlTarget> TargetsOfList(const ast::Statement& statement) {
@@ -137,6 +145,8 @@ AuditEntry ClassifyStatement(const ast::Statement& statement, std::string_view t
       return entry(AuditClass::kWrite, "MERGE");
     case Kind::kExecute:
       return entry(AuditClass::kMisc, "EXECUTE");
+    case Kind::kReindex:
+      return entry(AuditClass::kMisc, "REINDEX");
     case Kind::kCheck:
       return entry(AuditClass::kMisc, "CHECK");
     default:
@@ -192,6 +202,12 @@ std::vector<DdlTarget> TargetsOfDdl(const ast::Statement& statement) {
       return {TableTarget<ast::TriggerStatement>(statement)};
     case Kind::kPolicy:
       return {TableTarget<ast::PolicyStatement>(statement)};
+    case Kind::kComment: {
+      const auto& comment = ast::As<ast::CommentStatement>(statement);
+      const ast::ObjectType object =
+          comment.sub_name.empty() ? comment.object : ast::ObjectType::kTable;
+      return {{TypeOfObject(object), comment.name, LookupOf(object)}};
+    }
     case Kind::kCreateSchema:
       return {GlobalTarget<ast::CreateSchemaStatement>(statement)};
     case Kind::kCreateExtension:
@@ -202,6 +218,23 @@ std::vector<DdlTarget> TargetsOfDdl(const ast::Statement& statement) {
       return {GlobalTarget<ast::DropDatabaseStatement>(statement)};
     default:
       return TargetsOfList(statement);
+  }
+}
+
+std::string NameOfChanged(const ast::Statement& statement) {
+  switch (statement.kind) {
+    case Kind::kInsert:
+      return ast::As<ast::InsertStatement>(statement).table.name;
+    case Kind::kUpdate:
+      return ast::As<ast::UpdateStatement>(statement).table.name;
+    case Kind::kDelete:
+      return ast::As<ast::DeleteStatement>(statement).table.name;
+    case Kind::kMerge:
+      return ast::As<ast::MergeStatement>(statement).table.name;
+    case Kind::kExplain:
+      return NameOfChanged(*ast::As<ast::ExplainStatement>(statement).statement);
+    default:
+      return "";
   }
 }
 

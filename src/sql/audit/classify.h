@@ -25,9 +25,14 @@ struct DdlTarget {
   std::string type;  // "TABLE"
   ast::QualifiedName name;
   Lookup lookup = Lookup::kNone;
+  // An index, trigger or policy; `name` is then its table.
+  std::string part = {};
 };
 // Empty for statements without a named object, such as DROP OWNED.
 std::vector<DdlTarget> TargetsOfDdl(const ast::Statement& statement);
+
+// Returns the name of the relation that an INSERT, UPDATE, DELETE or MERGE changes, or "".
+std::string NameOfChanged(const ast::Statement& statement);
 
 // Returns the EXECUTE that the statement is, explains or fills a table with, or null.
 const ast::ExecuteStatement* ExecuteWithin(const ast::Statement& statement);

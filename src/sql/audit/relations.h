@@ -20,7 +20,7 @@ struct AuditedRelation {
   std::set<uint32_t> read = {};
   std::set<uint32_t> written = {};
 
-  bool is_written() const { return (privileges & ~privilege::kSelect) != 0; }
+  bool is_written() const { return command != "SELECT"; }
 };
 
 // Returns each table once; a table that is changed comes before those that the change reads.

@@ -51,9 +51,10 @@ SqlResult<T> FoundOr(SqlResult<T> found, T otherwise) {
 }
 
 // A plan has only tables. Adds the views and partitioned tables that it may reach them through.
-SqlStatus AddIndirectUses(const std::vector<Dependency>& dependencies, CatalogView* view,
-                          std::vector<AuditedRelation>* uses) {
-  Privileges privileges = 0;
+SqlStatus AddIndirectUses(const std::vector<Dependency>& dependencies, std::string_view changed,
+                          CatalogView* view, std::vector<AuditedRelation>* uses) {
+  // The audit role must not miss one that is written through another view, or in a CTE.
+  Privileges privileges = privilege::kSelect;
   for (const AuditedRelation& use : *uses) privileges |= use.privileges;
   const std::string_view command = uses->empty() ? "SELECT" : uses->front().command;
   for (const Dependency& dependency : dependencies) {
@@ -65,7 +66,7 @@ SqlStatus AddIndirectUses(const std::vector<Dependency>& dependencies, CatalogVi
     ASSIGN_OR_RETURN(const Relation relation,
                      FoundOr(view->FindRelation(dependency.id), Relation(TablePtr())));
     if (AsView(relation) == nullptr && AsTable(relation) == nullptr) continue;
-    uses->push_back({relation, command, privileges == 0 ? privilege::kSelect : privileges});
+    uses->push_back({relation, NameOf(relation) == changed ? command : "SELECT", privileges});
   }
   return {};
 }
@@ -121,6 +122,13 @@ std::string JoinedName(std::string_view schema, std::string_view name) {
   return (schema.empty() ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name);
 }
 
+std::string NameOfTarget(const DdlTarget& target) {
+  const ast::QualifiedName& name = target.name;
+  if (target.part.empty()) return JoinedName(name.schema, name.name);
+  if (target.type == "INDEX") return JoinedName(name.schema, target.part);
+  return QuoteIdentifier(target.part) + " on " + JoinedName(name.schema, name.name);
+}
+
 bool ClientWants(const std::string& level, const Settings& settings) {
   constexpr std::string_view kLevels[] = {"debug5", "debug4", "debug3",  "debug2", "debug1",
                                           "log",    "notice", "warning", "error",  "info"};
@@ -149,6 +157,8 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
   const Portal* const portal = call->portal;
   if (portal != nullptr && (portal->ended || portal->execution != nullptr)) co_return SqlStatus();
   frame.has_literals = call->statement->shared != nullptr;
+  const bool is_prepared = frame.executed != nullptr && frame.executed->statement() != nullptr;
+  frame.changed = NameOfChanged(*(is_prepared ? frame.executed->statement() : tree));
   frame.own = ClassifyStatement(*tree, tag);
   frame.awaits_plan = IsAuditedByItsPlan(tree->kind);
   if (frame.awaits_plan || !frame.settings.Logs(frame.own.audit_class)) co_return SqlStatus();
@@ -171,7 +181,7 @@ Task<SqlStatus> Auditor::RecordDdl(const ast::Statement* tree) {
     }
     AuditEntry entry = frames_.back().own;
     entry.object_type = target.type;
-    entry.object_name = JoinedName(schema, target.name.name);
+    entry.object_name = NameOfTarget(target);
     Add(std::move(entry));
   }
   co_return SqlStatus();
@@ -216,7 +226,7 @@ Task<SqlStatus> Auditor::RecordRelations(AuditEntry whole, std::vector<AuditedRe
     const std::vector<AuditedRelation> direct = uses;
     std::function<SqlStatus(CatalogView*)> find = [&](CatalogView* view) -> SqlStatus {
       uses = direct;
-      RETURN_IF_ERROR(AddIndirectUses(dependencies, view, &uses));
+      RETURN_IF_ERROR(AddIndirectUses(dependencies, frames_.back().changed, view, &uses));
       ASSIGN_OR_RETURN(by_role, SelectByRole(settings.role, uses, view));
       return {};
     };
@@ -237,7 +247,10 @@ Task<SqlStatus> Auditor::RecordRelations(AuditEntry whole, std::vector<AuditedRe
     if (by_class) entries.push_back(std::move(entry));
   }
   frames_.back().has_plan = true;
-  for (AuditEntry& entry : entries) Add(std::move(entry));
+  for (AuditEntry& entry : entries) {
+    if (frames_.back().own.command == "COPY") entry.command = "COPY";
+    Add(std::move(entry));
+  }
   co_return SqlStatus();
 }
 

@@ -54,6 +54,7 @@ class Auditor {
     bool awaits_plan = false;   // `own` is written only if it fails before it has a plan
     bool has_plan = false;
     bool has_written = false;  // for pgaudit.log_statement_once
+    std::string changed;       // see NameOfChanged
     std::set<DescriptorId> called;
     std::vector<AuditEntry> added;  // so that a retry of the statement repeats none
     std::vector<AuditEntry> delayed;

@@ -1,0 +1,136 @@
+"""The audit log: what it records, what it must never record, and who can turn it off."""
+
+import contextlib
+import csv
+import unittest
+
+import psycopg2
+
+import cluster as c
+
+SCHEMA = """
+    CREATE EXTENSION pgaudit;
+    CREATE ROLE ann LOGIN CREATEROLE; CREATE ROLE auditor; CREATE SCHEMA hr;
+    CREATE TABLE t (a int PRIMARY KEY, b text); CREATE TABLE hr.pay (name text, salary int);
+    CREATE TABLE p (a int) PARTITION BY LIST (a); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+    CREATE VIEW v AS SELECT * FROM hr.pay;
+    CREATE FUNCTION raise_pay() RETURNS void LANGUAGE plpgsql AS
+        'BEGIN UPDATE hr.pay SET salary = salary + 1; END';
+    INSERT INTO t VALUES (1, 'x'), (2, 'y'); INSERT INTO hr.pay VALUES ('Bob', 1);
+    GRANT SELECT (salary) ON hr.pay TO auditor; GRANT DELETE ON t TO auditor; GRANT SELECT ON t TO ann"""
+
+
+class AuditTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cluster = cls.enterClassContext(c.Cluster(nodes=1))
+        cluster.start()
+        cls.node = cluster.nodes[0]
+        cls.node.sql(SCHEMA)
+
+    def connect(self, user: str = "root", **settings: str):
+        options = " ".join(f"-c pgaudit.{name}={value}" for name, value in settings.items())
+        connection = psycopg2.connect(self.node.url, user=user, options=options)
+        connection.autocommit = True
+        return self.enterContext(contextlib.closing(connection)).cursor()
+
+    def entries(self, cursor, *statements: str) -> list[list[str]]:
+        """The fields of the entries that the statements add to the node's log."""
+        before = len(self.node.log_text())
+        for statement in statements:
+            cursor.execute(statement)
+        lines = self.node.log_text()[before:].splitlines()
+        return list(csv.reader(line.split("AUDIT: ", 1)[1] for line in lines if "AUDIT: " in line))
+
+    def summary(self, cursor, *statements: str) -> list[str]:
+        return [" ".join(filter(None, entry[3:7])) for entry in self.entries(cursor, *statements)]
+
+    def test_nothing_is_logged_by_default(self) -> None:
+        self.assertEqual([], self.entries(self.connect(), "TABLE t", "SET work_mem = '8MB'"))
+
+    def test_classes(self) -> None:
+        statements = {
+            "TABLE t": "READ SELECT",
+            "UPDATE t SET b = b": "WRITE UPDATE",
+            "WITH d AS (DELETE FROM t WHERE a = 9) SELECT 1": "WRITE DELETE",
+            "CREATE TABLE n (a int)": "DDL CREATE TABLE TABLE public.n",
+            "TRUNCATE n": "WRITE TRUNCATE TABLE TABLE public.n",
+            "GRANT SELECT ON n TO ann": "ROLE GRANT",
+            "DROP TABLE n": "DDL DROP TABLE TABLE public.n",
+            "DO 'BEGIN END'": "FUNCTION DO",
+            "CHECKPOINT": "MISC CHECKPOINT",
+            "SET work_mem = '8MB'": "MISC SET"}
+        self.assertEqual(list(statements.values()), self.summary(self.connect(log="all"), *statements))
+        self.assertEqual([one for one in statements.values() if one.startswith(("DDL", "ROLE", "MISC SET"))],
+                         self.summary(self.connect(log="all,-read,-write,-function,-misc,misc_set"),
+                                      *statements))
+
+    def test_reads_by_key_are_logged_also_once_their_plan_is_cached(self) -> None:
+        reads = [f"SELECT b FROM t WHERE a = {i}" for i in range(8)]
+        self.assertEqual(reads, [entry[7] for entry in self.entries(self.connect(log="read"), *reads)])
+
+    def test_statements_in_functions_are_substatements(self) -> None:
+        entries = self.entries(self.connect(log="all"), "SELECT raise_pay()",
+                               "DO $$BEGIN EXECUTE 'TABLE ' || 't'; END$$")
+        self.assertEqual([["1", "1", "READ", "SELECT", ""],
+                          ["1", "2", "FUNCTION", "EXECUTE", "public.raise_pay"],
+                          ["1", "3", "WRITE", "UPDATE", ""], ["2", "1", "FUNCTION", "DO", ""],
+                          ["2", "2", "READ", "SELECT", ""]], [entry[1:5] + entry[6:7] for entry in entries])
+        self.assertEqual("TABLE t", entries[-1][7])
+
+    def test_no_way_of_reading_a_table_is_missed(self) -> None:
+        cursor = self.connect(log="read", log_relation="on")
+        for statement in ["TABLE v", "EXPLAIN ANALYZE TABLE v", "CREATE TEMP TABLE c AS TABLE v",
+                          "DECLARE d CURSOR WITH HOLD FOR TABLE v", "PREPARE q AS TABLE v; EXECUTE q",
+                          "UPDATE t SET b = b WHERE a IN (SELECT salary FROM v)",
+                          "SELECT (SELECT max(name) FROM v)"]:
+            self.assertIn("READ SELECT TABLE hr.pay", self.summary(cursor, statement), statement)
+        self.assertIn("READ SELECT VIEW public.v",
+                      self.summary(cursor, "INSERT INTO t SELECT salary, name FROM v WHERE name = ''"))
+        self.assertIn("READ SELECT TABLE public.p", self.summary(cursor, "TABLE p"))
+
+    def test_the_audit_role_selects_objects(self) -> None:
+        cursor = self.connect(role="auditor")
+        self.assertEqual([], self.summary(cursor, "SELECT name FROM hr.pay", "TABLE t"))
+        self.assertEqual(["READ SELECT TABLE hr.pay", "WRITE DELETE TABLE public.t"],
+                         self.summary(cursor, "SELECT salary FROM v", "DELETE FROM t WHERE a = 9"))
+
+    def test_parameters_rows_and_catalogs(self) -> None:
+        cursor = self.connect(log="read", log_parameter="on", log_rows="on", log_catalog="off")
+        cursor.execute("PREPARE q (int, text) AS SELECT a FROM t WHERE a >= $1 AND b <> $2")
+        self.assertEqual([["1,z", "2"]], [entry[8:] for entry in self.entries(cursor, "EXECUTE q (1, 'z')")])
+        self.assertEqual([], self.entries(cursor, "SELECT count(*) FROM pg_class"))
+
+    def test_passwords_stay_out_and_lines_cannot_be_forged(self) -> None:
+        entries = self.entries(
+            self.connect(log="all", log_parameter="on"), "ALTER ROLE auditor PASSWORD 'hunter2'",
+            "DO $$DECLARE p text := 'hunter2'; BEGIN PERFORM p; "
+            "EXECUTE format('ALTER ROLE auditor PASSWORD %L', p); END$$",
+            "PREPARE s (text) AS SELECT $1 AS password", "EXECUTE s ('hunter2')")
+        self.assertEqual("ALTER ROLE auditor PASSWORD <REDACTED>", entries[0][7])
+        self.assertNotIn("hunter2", self.node.log_text())
+        self.assertEqual(1, len(self.entries(self.connect(log="read"), "SELECT '\nAUDIT: forged'")))
+
+    def test_only_a_superuser_changes_the_settings(self) -> None:
+        self.node.sql("ALTER ROLE ann SET pgaudit.log = 'read'")
+        cursor = self.connect("ann")
+        for statement in ["SET pgaudit.log = none", "SET PGAUDIT.LOG_STATEMENT = off", "RESET pgaudit.log",
+                          "SELECT set_config('pgaudit.log', 'none', true)",
+                          "ALTER ROLE ann RESET pgaudit.log", "ALTER ROLE ann SET pgaudit.log TO DEFAULT",
+                          "ALTER ROLE ann SET pgaudit.log = none"]:
+            with self.subTest(statement), self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+                cursor.execute(statement)
+        with self.assertRaisesRegex(psycopg2.OperationalError, "permission denied"):
+            self.connect("ann", log="none")
+        cursor.execute("ALTER ROLE ann RESET ALL")
+        for session in (cursor, self.connect("ann")):
+            self.assertEqual(["READ SELECT"], self.summary(session, "RESET ALL", "DISCARD ALL", "TABLE t"))
+        with self.assertRaises(psycopg2.errors.InsufficientPrivilege):
+            cursor.execute("TABLE hr.pay")
+        self.assertRegex(self.node.log_text(), r"user=ann .*READ,SELECT,,,TABLE hr\.pay")
+        with self.assertRaises(psycopg2.errors.InvalidParameterValue):
+            self.connect().execute("SET pgaudit.log = 'reads'")
+
+
+if __name__ == "__main__":
+    unittest.main()

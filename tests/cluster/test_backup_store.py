@@ -109,8 +109,10 @@ class ScheduledBackupTest(unittest.TestCase):
     def steno(self, *arguments: str, node: c.Node | None = None, code: int = 0) -> str:
         inherited = {name: value for name, value in os.environ.items()
                      if not name.startswith("AWS_") and not name.lower().endswith("_proxy")}
+        needs_node = arguments[1] not in ("ls", "verify")
+        address = ["--insecure", f"--host={(node or self.cluster.nodes[0]).rpc}"] if needs_node else []
         ran = subprocess.run(
-            [c.binary(), *arguments, "--insecure", f"--host={(node or self.cluster.nodes[0]).rpc}"],
+            [c.binary(), *arguments, *address],
             env={**inherited, **self.identity, "AWS_ENDPOINT_URL_S3": self.url},
             capture_output=True, text=True, timeout=120)
         self.assertEqual(code, ran.returncode, ran.stderr)
@@ -155,6 +157,40 @@ class ScheduledBackupTest(unittest.TestCase):
         self.assertNotIn("removed", self.back_up("--incremental", "--keep=1d"))
         self.assertIn("removed 4 old backups", self.back_up("--incremental", "--keep=0"))
         self.assertEqual(3, sum(name.endswith("MANIFEST") for name in self.store.objects))
+
+    def test_encrypted_chains(self) -> None:
+        keys = {}
+        for name, text in (("right", "ab" * 32 + "\n"), ("wrong", "cd" * 32), ("short", "abcd")):
+            (self.cluster.directory / name).write_text(text)
+            keys[name] = f"--encryption-key-file={self.cluster.directory / name}"
+        restored = self.enterContext(c.Cluster(nodes=1))
+        restored.start()
+        restore = ("restore", "--from=s3://bucket/b")
+        self.back_up(keys["right"])
+        self.back_up(keys["right"])
+        self.cluster.sql("DELETE FROM t WHERE a % 3 = 0")
+        self.assertIn("removed 1 old", self.back_up(keys["right"], "--incremental", "--keep=0"))
+        intact = dict(self.store.objects)
+        self.assertTrue(all(one.startswith(b"steno backup encrypted") for one in intact.values()))
+
+        for key, message in (([], "it is encrypted"), ([keys["wrong"]], "wrong key"),
+                             ([keys["short"]], "64 hexadecimal digits")):
+            self.assertIn(message, self.back_up(*key, "--keep=0", code=1))
+            self.assertIn(message, self.back_up(*key, "--incremental", code=1))
+            self.assertIn(message, self.steno(*restore, *key, node=restored.nodes[0], code=1))
+            for command in ("ls", "verify"):
+                self.assertIn(message, self.steno("backup", command, "s3://bucket/b", *key, code=1))
+        self.assertEqual(intact, self.store.objects)
+
+        first, *_, last = sorted(name for name in intact if "/data-" in name)
+        for damage in ({last: intact[last][:-1]}, {first: intact[last], last: intact[first]}):
+            self.store.objects.update(damage)
+            self.assertIn("fails authentication",
+                          self.steno("backup", "verify", "s3://bucket/b", keys["right"], code=1))
+            self.store.objects.update(intact)
+        self.assertIn("2 backups are whole", self.steno("backup", "verify", "s3://bucket/b", keys["right"]))
+        self.steno(*restore, keys["right"], node=restored.nodes[0])
+        self.assertEqual("600", restored.sql("SELECT count(*) FROM t"))
 
     def test_ranges_and_settings_are_restored(self) -> None:
         self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (200), (400), (600)")

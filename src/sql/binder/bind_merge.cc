@@ -92,6 +92,7 @@ class MergeBinder {
     source_ = std::move(source.scope);
     unseen_ = target_.from.scope;
     source_.set_unseen(&unseen_);
+    unseen_.set_unseen(&source_);
     RETURN_IF_ERROR(both_.Append(unseen_));
     RETURN_IF_ERROR(both_.Append(source_));
     ExprBinder binder(&context_, &both_, &queries_, &pending_, {.construct = "JOIN conditions"});
@@ -200,7 +201,7 @@ class MergeBinder {
   const ast::MergeStatement& statement_;
   ChangeTarget target_;
   Scope source_;
-  Scope unseen_;  // the target, for who may not see it
+  Scope unseen_;  // the target alone
   Scope both_;
   Pending pending_;
   ColumnId has_source_ = -1;  // NULL for a row of the target that no row of the source matches

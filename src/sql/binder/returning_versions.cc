@@ -16,19 +16,21 @@ struct TableMention : TreeWalk<TableMention> {
   using TreeWalk::Enter;
   bool Enter(const ast::ColumnRef& ref) {
     const bool qualifies = ref.star || ref.names.size() > 1;
-    found = found || (!ref.names.empty() && ref.names[0] == name && (qualifies || !is_column));
+    const bool names_it = !ref.names.empty() && ref.names[0] == name && (qualifies || !is_column);
+    if (names_it && first.empty()) first = ref.names;
     return false;
   }
 
   std::string name;
   bool is_column = false;
-  bool found = false;
+  ast::Names first;  // as it is written; empty: no mention
 };
 
-// In a trigger function, OLD and NEW are its variables.
-SqlResult<bool> IsVariableName(const BindContext& context, const std::string& name) {
+// In a trigger function, OLD and NEW are its variables. The lookup makes a parameter of what it
+// finds, so it takes a name that the statement uses.
+SqlResult<bool> IsVariableName(const BindContext& context, const ast::Names& names) {
   if (context.variables == nullptr) return false;
-  ASSIGN_OR_RETURN(const ExprPtr variable, context.variables->Find({name}));
+  ASSIGN_OR_RETURN(const ExprPtr variable, context.variables->Find(names));
   return variable != nullptr;
 }
 
@@ -54,8 +56,8 @@ SqlStatus ChangeTarget::AddRowVersions(BindContext* context,
       if (items.empty() || scope->HasTable(mention.name) || mention.name == names.new_row) continue;
       mention.is_column = scope->FindHere(mention.name) != -1;
       mention.Look(items);
-      if (!mention.found) continue;
-      ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.name));
+      if (mention.first.empty()) continue;
+      ASSIGN_OR_RETURN(const bool is_variable, IsVariableName(*context, mention.first));
       if (is_variable) continue;
     }
     RETURN_IF_ERROR(CheckNewSyntax(context->view, "RETURNING with OLD or NEW"));

@@ -62,6 +62,20 @@ Datum TimeAtZone(CallFrame& f) {
   return TimeOfDayAt(f.arg(1), ZoneOffsetAt(f.context.session->transaction_time(), *zone));
 }
 
+// AT LOCAL: the zone is the session's.
+template <TypeId kResult>
+Datum TimestampAtLocal(CallFrame& f) {
+  const int64_t moment = f.arg(0).as_int();
+  if (!IsFiniteTimestamp(moment)) return f.arg(0);
+  const absl::TimeZone& zone = f.context.settings->time_zone;
+  const int64_t moved = kResult == kTimestamp ? UtcToLocal(moment, zone) : LocalToUtc(moment, zone);
+  return Shift<kResult>(moment, moved - moment, f);
+}
+Datum TimeAtLocal(CallFrame& f) {
+  const int64_t now = f.context.session->transaction_time();
+  return TimeOfDayAt(f.arg(0), ZoneOffsetAt(now, f.context.settings->time_zone));
+}
+
 }  // namespace
 
 void AddZoneFunctions(FunctionList* out) {
@@ -69,6 +83,11 @@ void AddZoneFunctions(FunctionList* out) {
   out->push_back(Fn("timezone", {kInterval, kTimestampTz}, kTimestamp, TimestampTzAtDistance));
   out->push_back(Fn("timezone", {kInterval, kTimeTz}, kTimeTz, TimeAtDistance));
   out->push_back(Fn("timezone", {kText, kTimeTz}, kTimeTz, TimeAtZone, Volatility::kVolatile));
+  constexpr Volatility kStable = Volatility::kStable;
+  out->push_back(
+      Fn("timezone", {kTimestamp}, kTimestampTz, TimestampAtLocal<kTimestampTz>, kStable));
+  out->push_back(Fn("timezone", {kTimestampTz}, kTimestamp, TimestampAtLocal<kTimestamp>, kStable));
+  out->push_back(Fn("timezone", {kTimeTz}, kTimeTz, TimeAtLocal, kStable));
 }
 
 }  // namespace steno::sql

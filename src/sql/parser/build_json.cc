@@ -78,6 +78,7 @@ ast::ExprPtr TreeBuilder::JsonArrayQuery(P::JsonCallContext* c) {
   auto aggregate = NewJsonCall("json_arrayagg", Pos(c));
   aggregate->args.push_back({"", std::move(column), JsonFormat(c->format)});
   JsonClauses(c->clauses, "r", aggregate->json.get());
+  aggregate->json->nulls = ast::JsonClauses::Nulls::kAbsent;
   auto rows = MakeNode<ast::SubqueryRef>(Pos(c));
   rows->query = Query(c->body);
   rows->alias = {"q", {"a"}};

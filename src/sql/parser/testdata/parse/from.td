@@ -57,10 +57,7 @@ SELECT * FROM a JOIN b USING (x) AS k
 sql
 SELECT * FROM (SELECT 1)
 ----
-42601: subquery in FROM must have an alias
-SELECT * FROM (SELECT 1)
-              ^
-HINT: For example, FROM (SELECT ...) [AS] foo.
+SELECT * FROM (SELECT 1) AS unnamed_subquery
 
 sql
 SELECT * FROM generate_series(1,10) AS g, generate_series(1,2) WITH ORDINALITY AS h(x, n), LATERAL f(g) z, ROWS FROM (f(1), g(2) AS (a int, b text)) WITH ORDINALITY r, json_to_record('x') AS t(a int, b text COLLATE "C"), json_to_record('y') AS (a int), current_date, coalesce(1,2) c, current_schema()

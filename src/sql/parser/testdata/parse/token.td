@@ -49,9 +49,7 @@ SELECT 1.5.5
 sql
 SELECT 0x1F
 ----
-42601: trailing junk after numeric literal at or near "0x1F"
-SELECT 0x1F
-       ^
+SELECT 31
 
 sql
 SELECT 1..2

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""What Debian does not have, of Kubernetes and an S3 store: the machine's own, or conda-forge's.
+"""What Debian does not have, of Kubernetes, an S3 store and PostgreSQL 18: the machine's own, or conda-forge's.
 
     tests/deploy/programs.py NAME...    fetches these programs if they are missing
 """
 
+import os
 import pathlib
 import shutil
 import subprocess
@@ -14,6 +15,7 @@ PACKAGES = {
     "helm": ["kubernetes-helm=4.2.0"],
     "kubernetes": ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16"],
     "s3": ["seaweedfs=4.18"],
+    "postgres18": ["postgresql=18.6"],
 }
 
 
@@ -26,17 +28,30 @@ def installed(name: str) -> str | None:
     return shutil.which(name, path=FETCHED / _group(name) / "bin") or shutil.which(name)
 
 
+def postgres_18() -> pathlib.Path | None:
+    """The directory of PostgreSQL 18's programs, or None. STENO_POSTGRES_18 may name it."""
+    places = [os.environ.get("STENO_POSTGRES_18"), FETCHED / "postgres18/bin", "/usr/lib/postgresql/18/bin"]
+    return next((pathlib.Path(one) for one in places if one and shutil.which("postgres", path=one)), None)
+
+
+def _fetch(name: str, group: str) -> None:
+    if shutil.which("micromamba") is None:
+        raise SystemExit(f"{name} is missing: install it, or micromamba, which brings conda-forge's")
+    subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", FETCHED / group,
+                    "--override-channels", "--channel", "conda-forge", *PACKAGES[group]], check=True)
+
+
 def find(name: str) -> str:
     """The path of a program, which is fetched if it has to be."""
     group = _group(name)
     if installed(name) is None:
-        if shutil.which("micromamba") is None:
-            raise SystemExit(f"{name} is missing: install it, or micromamba, which brings conda-forge's")
-        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", FETCHED / group,
-                        "--override-channels", "--channel", "conda-forge", *PACKAGES[group]], check=True)
+        _fetch(name, group)
     return installed(name) or sys.exit(f"{name} is in none of {PACKAGES[group]}")
 
 
 if __name__ == "__main__":
     for program in sys.argv[1:]:
-        find(program)
+        if program != "postgres18":
+            find(program)
+        elif postgres_18() is None:
+            _fetch(program, program)

@@ -1,4 +1,4 @@
-"""The servers that logic files run on: a fresh Steno node or cluster, or PostgreSQL 15 as the oracle.
+"""The servers that logic files run on: a fresh Steno node or cluster, or PostgreSQL as the oracle.
 
 All listen on a free port of loopback, keep their data in a temporary directory and call the user
 root and the database defaultdb, so that answers compare.
@@ -12,10 +12,13 @@ import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "deploy"))
 
 import cluster as c  # noqa: E402
+import programs  # noqa: E402
 
 PG_BIN = pathlib.Path("/usr/lib/postgresql/15/bin")
+PG_18_BIN = programs.postgres_18()
 PG_CONFIGURATION = """
 port = {port}
 listen_addresses = '127.0.0.1'

@@ -84,6 +84,19 @@ class SchemaChangesTest(unittest.TestCase):
             self.changes.sql("TRUNCATE parted4")
             self.assertEqual("", client.run("SELECT v FROM parted WHERE k = 400"))
 
+    def test_a_statement_is_undone_before_a_stale_trigger_retries_it(self):
+        self.changes.sql(
+            "CREATE TABLE owners (id INT PRIMARY KEY); INSERT INTO owners VALUES (1), (2);"
+            "CREATE TABLE pets (id INT PRIMARY KEY, owner INT REFERENCES owners);"
+            "CREATE TABLE departures (id INT);"
+            "CREATE FUNCTION depart() RETURNS trigger LANGUAGE plpgsql AS"
+            "  $$BEGIN INSERT INTO departures VALUES (OLD.id); RETURN OLD; END$$;"
+            "CREATE TRIGGER depart BEFORE DELETE ON owners FOR EACH ROW EXECUTE FUNCTION depart()")
+        self.assertEqual("1", self.uses.sql("DELETE FROM owners WHERE id = 1 RETURNING id"))
+        self.changes.sql("CREATE INDEX ON departures (id)")
+        self.assertEqual("2", self.uses.sql("DELETE FROM owners WHERE id = 2 RETURNING id"))
+        self.assertEqual("1", self.changes.sql("SELECT count(*) FROM departures WHERE id = 2"))
+
     def test_a_table_that_gave_its_name_up(self):
         self.changes.sql("CREATE TABLE renamed (id INT PRIMARY KEY)")
         self.uses.sql("INSERT INTO renamed VALUES (1), (2)")

@@ -339,7 +339,9 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.
-    const bool undoes = WritesUnread(*plan) || txn_.looks_again();
+    // Triggers and functions add guards, which may fail after the statement has written.
+    const bool undoes = WritesUnread(*plan) || txn_.looks_again() || plan->needs_snapshot;
+    const int64_t bytes_before = kv->buffered_bytes();
     const kv::SavepointToken before = undoes ? kv->CreateSavepoint() : 0;
     const ResultBuffer::Mark output = call->out->mark();
     const Transaction::Checkpoint checkpoint = txn_.Save();
@@ -355,8 +357,12 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     // Bulk writes into the transaction's own tables bypass its savepoints.
     const bool may_have_loaded =
         txn_.changes().changed && (MayLoadInBulk(*plan) || txn_.inner_statements() != inner_before);
+    const bool keeps_writes =
+        !undoes && (kv->buffered_bytes() != bytes_before ||
+                    (ChangesRows(*plan) && txn_.inner_statements() != inner_before));
+    const bool can_undo = !may_have_loaded && !keeps_writes && txn_.CanRestore(checkpoint);
     const RetryFacts facts{.failure = failure,
-                           .can_undo_statement = !may_have_loaded && txn_.CanRestore(checkpoint),
+                           .can_undo_statement = can_undo,
                            .statement_results_sent = call->out->SentSince(output),
                            .statement_retries = retries};
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;

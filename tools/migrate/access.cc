@@ -86,7 +86,7 @@ constexpr char kStructure[] = R"(
     UNION ALL SELECT concat_ws(' ', 'view', oid::regclass, md5(pg_get_viewdef(oid)))
       FROM c WHERE relkind IN ('v', 'm')
     UNION ALL SELECT concat_ws(' ', 'constraint', conrelid::regclass, pg_get_constraintdef(oid))
-      FROM pg_constraint WHERE convalidated AND conrelid IN (SELECT oid FROM c)
+      FROM pg_constraint WHERE convalidated AND contype <> 'n' AND conrelid IN (SELECT oid FROM c)
     UNION ALL SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled)
       FROM pg_trigger WHERE NOT tgisinternal AND tgrelid IN (SELECT oid FROM c)
     UNION ALL SELECT concat_ws(' ', 'policy', schemaname, tablename, policyname, roles, qual,

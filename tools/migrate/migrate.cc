@@ -162,9 +162,28 @@ class Migration {
     }
     ASSIGN_OR_RETURN(const std::string tables, SharedTables());
     if (options_.check) return target_.Run("ROLLBACK");
+    RETURN_IF_ERROR(FollowVersion());
     ASSIGN_OR_RETURN(const auto created, DescribeTarget(target_));
     for (const std::string& line : created) publication_.state().target.insert(FingerprintOf(line));
     return Subscribe(tables);
+  }
+
+  // Applications then see the version that they saw at the source.
+  absl::Status FollowVersion() {
+    constexpr char kVersion[] =
+        "SELECT least(greatest(current_setting('server_version_num')::int / 10000, 15), 18), "
+        "quote_ident(current_database())";
+    ASSIGN_OR_RETURN(const Rows there, source_.Select(kVersion));
+    ASSIGN_OR_RETURN(const Rows here, target_.Select(kVersion));
+    if (there[0][0] <= here[0][0]) return absl::OkStatus();
+    const std::string alter =
+        fmt::format("ALTER DATABASE {} SET steno.postgres_version = {}", here[0][1], there[0][0]);
+    // Only the database's owner may do that, and the migration works without it.
+    ASSIGN_OR_RETURN(const auto failed, LoadSchema(target_, {alter}));
+    PrintFindings("The source's version is not taken over:", failed);
+    if (failed.empty())
+      fmt::print("Database {} now reports PostgreSQL {}.\n", here[0][1], there[0][0]);
+    return absl::OkStatus();
   }
 
   // Returns the statements that fail. NOT VALID constraints are tried, and left for the cutover.

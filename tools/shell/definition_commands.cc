@@ -21,8 +21,9 @@ constexpr std::string_view kTableParts[] = {
          s.seqmin, s.seqmax, s.seqcache, CASE WHEN s.seqcycle THEN ' CYCLE' END)
          FROM pg_sequence s JOIN pg_depend p ON p.objid = s.seqrelid
          WHERE p.refobjid = a.attrelid AND p.refobjsubid = a.attnum AND p.deptype = 'i'), '')
-     WHEN a.attgenerated = 's' THEN
-       ' GENERATED ALWAYS AS (' || pg_get_expr(d.adbin, d.adrelid) || ') STORED'
+     WHEN a.attgenerated <> '' THEN
+       ' GENERATED ALWAYS AS (' || pg_get_expr(d.adbin, d.adrelid)
+       || CASE a.attgenerated WHEN 's' THEN ') STORED' ELSE ') VIRTUAL' END
      ELSE coalesce(' DEFAULT ' || pg_get_expr(d.adbin, d.adrelid), '') END
   || CASE WHEN a.attnotnull THEN ' NOT NULL' ELSE '' END
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid

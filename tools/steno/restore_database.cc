@@ -40,7 +40,10 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to) {
   // Through the environment, so that the shell does not interpret them.
   setenv("STENO_RESTORE_FROM", from.CurrentConnectionString().c_str(), 1);
   setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
-  std::FILE* const dump = popen(R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")", "r");
+  // pg_dump refuses a server that reports a newer version than its own.
+  std::FILE* const dump = popen(R"(PGOPTIONS='-c steno.postgres_version=15' )"
+                                R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")",
+                                "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
       popen(R"(psql -X -q -v ON_ERROR_STOP=1 -o /dev/null --dbname="$STENO_RESTORE_TO")", "w");

@@ -9,6 +9,7 @@
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
+#include "sql/catalog/not_null_constraints.h"
 #include "sql/catalog/object_identity.h"
 #include "sql/catalog/relation_facts.h"
 #include "sql/catalog/relation_name.h"
@@ -181,7 +182,10 @@ class SnapshotCatalog final : public SystemCatalog {
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
                                                   bool pretty) const override {
     const auto it = index_->constraints.find(constraint_oid);
-    if (it == index_->constraints.end()) return DomainCheck(constraint_oid, pretty);
+    if (it == index_->constraints.end()) {
+      const std::optional<std::string> check = DomainCheck(constraint_oid, pretty);
+      return check.has_value() ? check : NotNullDefinition(snapshot_, constraint_oid);
+    }
     return Shown(
         ConstraintDefinitionOf(snapshot_, *it->second.first, *it->second.second, pretty, *this));
   }

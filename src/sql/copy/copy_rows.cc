@@ -91,6 +91,12 @@ SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* f
     }
   } else if (name == "force_quote" || name == "force_null" || name == "force_not_null") {
     // PlaceForced looks at them.
+  } else if (name == "on_error" || name == "log_verbosity" || name == "reject_limit" ||
+             name == "default") {
+    const std::string value = AsciiLower(option.text);
+    if ((name == "on_error" && value == "stop") || name == "log_verbosity") return {};
+    return errors::FeatureNotSupported("COPY option \"" + name + "\" is not supported")
+        .At(option.position);
   } else {
     return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
   }

@@ -75,6 +75,12 @@ class SubscriptionChange {
 
   SqlStatus ReadOptions(std::initializer_list<std::string_view> allowed) {
     for (const ast::Option& option : statement_.options) {
+      constexpr std::string_view kMissing[] = {"origin", "failover", "run_as_owner",
+                                               "password_required"};
+      if (std::ranges::count(kMissing, option.name) > 0) {
+        return errors::FeatureNotSupported(
+            fmt::format("subscription parameter \"{}\" is not supported", option.name));
+      }
       if (std::ranges::count(allowed, option.name) == 0) {
         return errors::SyntaxError(
             fmt::format("unrecognized subscription parameter: \"{}\"", option.name), 0);

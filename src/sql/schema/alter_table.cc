@@ -4,12 +4,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 
+#include "base/utf8.h"
+#include "sql/catalog/not_null_constraints.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
 #include "sql/types/errors.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {
@@ -207,10 +211,32 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescri
   co_return co_await ChangePartitions(table, &change, context);
 }
 
+// Returns the column whose NOT NULL a DROP CONSTRAINT names, or null.
+const ColumnDescriptor* ColumnOfNotNull(const AlterAction& action, const TableDescriptor& table,
+                                        const SchemaContext& context) {
+  if (action.type != AlterAction::Type::kDropConstraint || context.eval->session == nullptr ||
+      !ReportsVersion18(*context.eval->session) ||
+      std::ranges::count(table.constraints, action.name, &ConstraintDescriptor::name) > 0) {
+    return nullptr;
+  }
+  const auto column = std::ranges::find_if(table.columns, [&](const ColumnDescriptor& one) {
+    return one.not_null && !one.hidden &&
+           utf8::Truncate(NotNullName(table, one), kNameLengthMax) == action.name;
+  });
+  return column == table.columns.end() ? nullptr : &*column;
+}
+
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
-  for (const AlterAction& action : alter->actions) actions.push_back(&action);
+  std::deque<AlterAction> replaced;
+  for (const AlterAction& action : alter->actions) {
+    const ColumnDescriptor* const column = ColumnOfNotNull(action, *table, *context);
+    if (column != nullptr) {
+      replaced.push_back({.type = AlterAction::Type::kDropNotNull, .name = column->name});
+    }
+    actions.push_back(column != nullptr ? &replaced.back() : &action);
+  }
   std::ranges::stable_sort(actions, {}, [](const AlterAction* a) { return PassOf(*a); });
   std::vector<const AlterAction*> step;
   for (size_t i = 0; i < actions.size(); ++i) {

@@ -25,6 +25,10 @@ SqlResult<std::map<std::string, std::string>> OptionsOf(const std::vector<ast::O
                                                 "provider", "deterministic", "version"};
   std::map<std::string, std::string> out;
   for (const ast::Option& option : options) {
+    if (option.name == "rules" || (option.name == "provider" && option.text == "builtin")) {
+      return Unsupported(option.name == "rules" ? "a collation with rules" : "provider builtin")
+          .At(option.position);
+    }
     if (std::ranges::count(kKnown, option.name) == 0) {
       return errors::SyntaxError(
           fmt::format("collation attribute \"{}\" not recognized", option.name), option.position);

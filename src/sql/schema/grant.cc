@@ -82,6 +82,15 @@ SqlResult<Change> ChangeOf(const ast::GrantStatement& statement, ObjectClass obj
   const std::string_view kind =
       statement.object == ast::ObjectType::kLanguage ? "language" : NameOfClass(object);
   for (const ast::GrantStatement::Privilege& privilege : statement.privileges) {
+    // Dumps of PostgreSQL 17 and later list it with the others. Nobody has it, so REVOKE is done.
+    if (privilege.name == "maintain" && object == ObjectClass::kTable) {
+      if (statement.revoke) continue;
+      if (statement.privileges.size() == 1) return Unsupported("the privilege MAINTAIN");
+      context.notice(
+          "WARNING",
+          errors::Make("01007", "MAINTAIN was not granted: only its owner can maintain a table"));
+      continue;
+    }
     if (privilege.columns.empty()) {
       // GRANT .. ON TABLE takes sequences, too; RelationChange checks each relation.
       const bool of_sequence = object == ObjectClass::kTable && privilege.name == "usage" &&

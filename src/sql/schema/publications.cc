@@ -101,6 +101,8 @@ class PublicationChange {
         ASSIGN_OR_RETURN(publication_.actions, ParsePublishedActions(option.text));
       } else if (option.name == "publish_via_partition_root") {
         ASSIGN_OR_RETURN(publication_.via_root, BooleanOption(option));
+      } else if (option.name == "publish_generated_columns") {
+        if (option.text != "none") return Unsupported("publishing generated columns");
       } else {
         return errors::SyntaxError(
             fmt::format("unrecognized publication parameter: \"{}\"", option.name), 0);

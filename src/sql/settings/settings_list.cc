@@ -1,5 +1,5 @@
-// The settings of PostgreSQL 15, with the defaults of Steno: clients set and show many that have no
-// effect here, and must not fail for it.
+// The settings of PostgreSQL 15 to 18, with the defaults of Steno: clients set and show many that
+// have no effect here, and must not fail for it.
 //
 //   name|type|unit|context|default|lowest|highest|words of an enum
 //
@@ -9,6 +9,7 @@
 namespace steno::sql {
 
 const char kSettingsList[] = R"(
+allow_alter_system|bool||sighup|on|||
 allow_in_place_tablespaces|bool||superuser|off|||
 allow_system_table_mods|bool||superuser|off|||
 application_name|string||user||||
@@ -30,9 +31,11 @@ autovacuum_vacuum_cost_delay|real|ms|sighup|2|-1|100|
 autovacuum_vacuum_cost_limit|integer||sighup|-1|-1|10000|
 autovacuum_vacuum_insert_scale_factor|real||sighup|0.2|0|100|
 autovacuum_vacuum_insert_threshold|integer||sighup|1000|-1|2147483647|
+autovacuum_vacuum_max_threshold|integer||sighup|100000000|-1|2147483647|
 autovacuum_vacuum_scale_factor|real||sighup|0.2|0|100|
 autovacuum_vacuum_threshold|integer||sighup|50|0|2147483647|
 autovacuum_work_mem|integer|kB|sighup|-1|-1|2147483647|
+autovacuum_worker_slots|integer||postmaster|16|1|262143|
 backend_flush_after|integer|8kB|user|0|0|256|
 backslash_quote|enum||user|safe_encoding|||safe_encoding,on,off
 backtrace_functions|string||superuser||||
@@ -56,6 +59,7 @@ error
 cluster_name|string||postmaster|steno|||
 commit_delay|integer||superuser|0|0|100000|
 commit_siblings|integer||user|5|0|1000|
+commit_timestamp_buffers|integer|8kB|postmaster|0|0|131072|
 composite_type_mismatch|enum||superuser|error|||error,warn,disabled
 compute_query_id|enum||superuser|auto|||auto,regress,on,off
 config_file|string||postmaster||||
@@ -63,6 +67,7 @@ constraint_exclusion|enum||user|partition|||partition,on,off
 cpu_index_tuple_cost|real||user|0.005|0|1.79769e+308|
 cpu_operator_cost|real||user|0.0025|0|1.79769e+308|
 cpu_tuple_cost|real||user|0.01|0|1.79769e+308|
+createrole_self_grant|string||user||||
 cursor_tuple_fraction|real||user|0.1|0|1|
 data_checksums|bool||internal|off|||
 data_directory|string||postmaster||||
@@ -73,6 +78,9 @@ db_user_namespace|bool||sighup|off|||
 deadlock_timeout|integer|ms|superuser|1000|1|2147483647|
 debug_assertions|bool||internal|off|||
 debug_discard_caches|integer||superuser|0|0|0|
+debug_io_direct|string||postmaster||||
+debug_logical_replication_streaming|enum||user|buffered|||buffered,immediate
+debug_parallel_query|enum||user|off|||off,on,regress
 debug_pretty_print|bool||user|on|||
 debug_print_parse|bool||user|off|||
 debug_print_plan|bool||user|off|||
@@ -93,7 +101,9 @@ effective_cache_size|integer|8kB|user|524288|1|2147483647|
 effective_io_concurrency|integer||user|1|0|1000|
 enable_async_append|bool||user|on|||
 enable_bitmapscan|bool||user|on|||
+enable_distinct_reordering|bool||user|on|||
 enable_gathermerge|bool||user|on|||
+enable_group_by_reordering|bool||user|on|||
 enable_hashagg|bool||user|on|||
 enable_hashjoin|bool||user|on|||
 enable_incremental_sort|bool||user|on|||
@@ -108,15 +118,21 @@ enable_parallel_hash|bool||user|on|||
 enable_partition_pruning|bool||user|on|||
 enable_partitionwise_aggregate|bool||user|off|||
 enable_partitionwise_join|bool||user|off|||
+enable_presorted_aggregate|bool||user|on|||
+enable_self_join_elimination|bool||user|on|||
 enable_seqscan|bool||user|on|||
 enable_sort|bool||user|on|||
 enable_tidscan|bool||user|on|||
 escape_string_warning|bool||user|on|||
 event_source|string||postmaster|PostgreSQL|||
+event_triggers|bool||superuser|on|||
 exit_on_error|bool||user|off|||
+extension_control_path|string||superuser|$system|||
 extension_destdir|string||superuser||||
 external_pid_file|string||postmaster||||
 extra_float_digits|integer||user|1|-15|3|
+file_copy_method|enum||user|copy|||copy
+file_extend_method|enum||sighup|posix_fallocate|||posix_fallocate,write_zeros
 force_parallel_mode|enum||user|off|||off,on,regress
 from_collapse_limit|integer||user|8|1|2147483647|
 fsync|bool||sighup|on|||
@@ -130,14 +146,19 @@ geqo_selection_bias|real||user|2|1.5|2|
 geqo_threshold|integer||user|12|2|2147483647|
 gin_fuzzy_search_limit|integer||user|0|0|2147483647|
 gin_pending_list_limit|integer|kB|user|4096|64|2147483647|
+gss_accept_delegation|bool||sighup|off|||
 hash_mem_multiplier|real||user|2|1|1000|
 hba_file|string||postmaster||||
 hot_standby|bool||postmaster|on|||
 hot_standby_feedback|bool||sighup|off|||
 huge_page_size|integer|kB|postmaster|0|0|2147483647|
 huge_pages|enum||postmaster|try|||off,on,try
+huge_pages_status|enum||internal|unknown|||off,on,unknown
+icu_validation_level|enum||user|warning|||disabled,debug5,debug4,debug3,debug2,debug1,log,notice,\
+warning,error
 ident_file|string||postmaster||||
 idle_in_transaction_session_timeout|integer|ms|user|0|0|2147483647|
+idle_replication_slot_timeout|integer|s|sighup|0|0|2147483647|
 idle_session_timeout|integer|ms|user|0|0|2147483647|
 ignore_checksum_failure|bool||superuser|off|||
 ignore_invalid_pages|bool||postmaster|off|||
@@ -145,6 +166,11 @@ ignore_system_indexes|bool||backend|off|||
 in_hot_standby|bool||internal|off|||
 integer_datetimes|bool||internal|on|||
 IntervalStyle|enum||user|postgres|||postgres,postgres_verbose,sql_standard,iso_8601
+io_combine_limit|integer|8kB|user|16|1|128|
+io_max_combine_limit|integer|8kB|postmaster|16|1|128|
+io_max_concurrency|integer||postmaster|-1|-1|1024|
+io_method|enum||postmaster|worker|||sync,worker,io_uring
+io_workers|integer||sighup|3|1|32|
 is_superuser|bool||internal|on|||
 jit|bool||user|on|||
 jit_above_cost|real||user|100000|-1|1.79769e+308|
@@ -182,6 +208,7 @@ log_file_mode|integer||sighup|384|0|511|
 log_filename|string||sighup|postgresql-%Y-%m-%d_%H%M%S.log|||
 log_hostname|bool||sighup|off|||
 log_line_prefix|string||sighup|%m [%p] |||
+log_lock_failures|bool||superuser|off|||
 log_lock_waits|bool||superuser|off|||
 log_min_duration_sample|integer|ms|superuser|-1|-1|2147483647|
 log_min_duration_statement|integer|ms|superuser|-1|-1|2147483647|
@@ -209,6 +236,7 @@ logging_collector|bool||postmaster|off|||
 logical_decoding_work_mem|integer|kB|user|65536|64|2147483647|
 maintenance_io_concurrency|integer||user|10|0|1000|
 maintenance_work_mem|integer|kB|user|65536|1024|2147483647|
+max_active_replication_origins|integer||postmaster|10|0|262143|
 max_connections|integer||postmaster|1000|1|262143|
 max_files_per_process|integer||postmaster|1000|64|2147483647|
 max_function_args|integer||internal|100|100|100|
@@ -216,6 +244,8 @@ max_identifier_length|integer||internal|63|63|63|
 max_index_keys|integer||internal|32|32|32|
 max_locks_per_transaction|integer||postmaster|64|10|2147483647|
 max_logical_replication_workers|integer||postmaster|4|0|262143|
+max_notify_queue_pages|integer||postmaster|1048576|64|2147483647|
+max_parallel_apply_workers_per_subscription|integer||sighup|2|0|1024|
 max_parallel_maintenance_workers|integer||user|2|0|1024|
 max_parallel_workers|integer||user|8|0|1024|
 max_parallel_workers_per_gather|integer||user|2|0|1024|
@@ -232,10 +262,16 @@ max_sync_workers_per_subscription|integer||sighup|2|0|262143|
 max_wal_senders|integer||postmaster|10|0|262143|
 max_wal_size|integer|MB|sighup|1024|2|2147483647|
 max_worker_processes|integer||postmaster|8|0|262143|
+md5_password_warnings|bool||user|on|||
 min_dynamic_shared_memory|integer|MB|postmaster|0|0|2147483647|
 min_parallel_index_scan_size|integer|8kB|user|64|0|715827882|
 min_parallel_table_scan_size|integer|8kB|user|1024|0|715827882|
 min_wal_size|integer|MB|sighup|80|2|2147483647|
+multixact_member_buffers|integer|8kB|postmaster|32|16|131072|
+multixact_offset_buffers|integer|8kB|postmaster|16|16|131072|
+notify_buffers|integer|8kB|postmaster|16|16|131072|
+num_os_semaphores|integer||internal|0|0|2147483647|
+oauth_validator_libraries|string||sighup||||
 old_snapshot_threshold|integer|min|postmaster|-1|-1|86400|
 output_plugin_libraries|string||superuser|pgoutput, test_decoding|||
 parallel_leader_participation|bool||user|on|||
@@ -276,15 +312,20 @@ recovery_target_timeline|string||postmaster|latest|||
 recovery_target_xid|string||postmaster||||
 recursive_worktable_factor|real||user|10|0.001|1e+06|
 remove_temp_files_after_crash|bool||sighup|on|||
+reserved_connections|integer||postmaster|0|0|262143|
 restart_after_crash|bool||sighup|on|||
 restore_command|string||sighup||||
 restrict_nonsystem_relation_kind|string||user||||
 role|string||user|none|||
 row_security|bool||user|on|||
+scram_iterations|integer||user|4096|1|2147483647|
 search_path|string||user|"$user", public|||
 seed|real||user|0|-1|1|
 segment_size|integer|8kB|internal|131072|131072|131072|
+send_abort_for_crash|bool||sighup|off|||
+send_abort_for_kill|bool||sighup|off|||
 seq_page_cost|real||user|1|0|1.79769e+308|
+serializable_buffers|integer|8kB|postmaster|32|16|131072|
 server_encoding|string||internal|UTF8|||
 server_version|string||internal|15.15|||
 server_version_num|integer||internal|150015|150020|150020|
@@ -304,6 +345,7 @@ ssl_crl_dir|string||sighup||||
 ssl_crl_file|string||sighup||||
 ssl_dh_params_file|string||sighup||||
 ssl_ecdh_curve|string||sighup|prime256v1|||
+ssl_groups|string||sighup|X25519:prime256v1|||
 ssl_key_file|string||sighup|server.key|||
 ssl_library|string||internal|OpenSSL|||
 ssl_max_protocol_version|enum||sighup||||,TLSv1,TLSv1.1,TLSv1.2,TLSv1.3
@@ -311,6 +353,7 @@ ssl_min_protocol_version|enum||sighup|TLSv1.2|||TLSv1,TLSv1.1,TLSv1.2,TLSv1.3
 ssl_passphrase_command|string||sighup||||
 ssl_passphrase_command_supports_reload|bool||sighup|off|||
 ssl_prefer_server_ciphers|bool||sighup|on|||
+ssl_tls13_ciphers|string||sighup||||
 standard_conforming_strings|bool||user|on|||
 statement_timeout|integer|ms|user|0|0|2147483647|
 stats_fetch_consistency|enum||user|cache|||none,cache,snapshot
@@ -320,8 +363,12 @@ steno.max_staleness|integer|ms|user|0|0|86400000|
 steno.postgres_version|integer||user|15|15|18|
 steno.pushdown|enum||user|auto|||off,auto,on
 steno.strict|bool||user|off|||
+subtransaction_buffers|integer|8kB|postmaster|0|0|131072|
+summarize_wal|bool||sighup|off|||
 superuser_reserved_connections|integer||postmaster|3|0|262143|
+sync_replication_slots|bool||sighup|off|||
 synchronize_seqscans|bool||user|on|||
+synchronized_standby_slots|string||sighup||||
 synchronous_commit|enum||user|on|||local,remote_write,remote_apply,on,off
 synchronous_standby_names|string||sighup||||
 syslog_facility|enum||sighup|local0|||local0,local1,local2,local3,local4,local5,local6,local7
@@ -337,6 +384,7 @@ temp_file_limit|integer|kB|superuser|-1|-1|2147483647|
 temp_tablespaces|string||user||||
 TimeZone|string||user|UTC|||
 timezone_abbreviations|string||user||||
+trace_connection_negotiation|bool||postmaster|off|||
 trace_notify|bool||user|off|||
 trace_recovery_messages|enum||sighup|log|||debug5,debug4,debug3,debug2,debug1,log,notice,warning,\
 error
@@ -344,10 +392,12 @@ trace_sort|bool||user|off|||
 track_activities|bool||superuser|on|||
 track_activity_query_size|integer|B|postmaster|1024|100|1048576|
 track_commit_timestamp|bool||postmaster|off|||
+track_cost_delay_timing|bool||superuser|off|||
 track_counts|bool||superuser|on|||
 track_functions|enum||superuser|none|||none,pl,all
 track_io_timing|bool||superuser|off|||
 track_wal_io_timing|bool||superuser|off|||
+transaction_buffers|integer|8kB|postmaster|0|0|131072|
 transaction_deferrable|bool||user|off|||
 transaction_isolation|enum||user|serializable|||serializable,repeatable read,read committed,\
 read uncommitted
@@ -358,6 +408,7 @@ unix_socket_directories|string||postmaster||||
 unix_socket_group|string||postmaster||||
 unix_socket_permissions|integer||postmaster|511|0|511|
 update_process_title|bool||superuser|on|||
+vacuum_buffer_usage_limit|integer|kB|user|2048|0|16777216|
 vacuum_cost_delay|real|ms|user|0|0|100|
 vacuum_cost_limit|integer||user|200|1|10000|
 vacuum_cost_page_dirty|integer||user|20|0|10000|
@@ -367,9 +418,11 @@ vacuum_defer_cleanup_age|integer||sighup|0|0|1000000|
 vacuum_failsafe_age|integer||user|1600000000|0|2100000000|
 vacuum_freeze_min_age|integer||user|50000000|0|1000000000|
 vacuum_freeze_table_age|integer||user|150000000|0|2000000000|
+vacuum_max_eager_freeze_failure_rate|real||user|0.03|0|1|
 vacuum_multixact_failsafe_age|integer||user|1600000000|0|2100000000|
 vacuum_multixact_freeze_min_age|integer||user|5000000|0|1000000000|
 vacuum_multixact_freeze_table_age|integer||user|150000000|0|2000000000|
+vacuum_truncate|bool||user|on|||
 wal_block_size|integer||internal|8192|8192|8192|
 wal_buffers|integer|8kB|postmaster|-1|-1|262143|
 wal_compression|enum||superuser|off|||pglz,lz4,zstd,on,off
@@ -387,6 +440,7 @@ wal_retrieve_retry_interval|integer|ms|sighup|5000|1|2147483647|
 wal_segment_size|integer|B|internal|16777216|1048576|1073741824|
 wal_sender_timeout|integer|ms|user|60000|0|2147483647|
 wal_skip_threshold|integer|kB|user|2048|0|2147483647|
+wal_summary_keep_time|integer|min|sighup|14400|0|35791394|
 wal_sync_method|enum||sighup|fdatasync|||fsync,fdatasync,open_sync,open_datasync
 wal_writer_delay|integer|ms|sighup|200|1|10000|
 wal_writer_flush_after|integer|8kB|sighup|128|0|2147483647|

@@ -113,10 +113,13 @@ void FillGroups(const VirtualContext& context, RowMaker& row) {
 void FillMembers(const VirtualContext& context, RowMaker& row) {
   ForEachRole(context, [&](const RoleDescriptor& role) {
     for (const Membership& membership : role.member_of) {
-      row.Int("roleid", membership.role)
+      row.Int("oid", DefaultOid(role.id, membership.role))
+          .Int("roleid", membership.role)
           .Int("member", role.id)
           .Int("grantor", membership.grantor)
           .Bool("admin_option", membership.admin)
+          .Bool("inherit_option", role.inherits)
+          .Bool("set_option", true)
           .Emit();
     }
   });

@@ -20,7 +20,7 @@ void FillCollation(const VirtualContext& context, RowMaker& row) {
         .Int("collencoding", c.name == "ucs_basic" || c.name == "C.utf8" ? kUtf8 : -1);
     if (c.provider == 'c') row.Text("collcollate", c.locale).Text("collctype", c.locale);
     // All have the version of the library; that of a language would have to be loaded.
-    if (c.provider == 'i') row.Text("colliculocale", c.locale);
+    if (c.provider == 'i') row.Text("colliculocale", c.locale).Text("colllocale", c.locale);
     row.Emit();
   }
   for (const TypePtr& c : context.snapshot.types) {
@@ -33,7 +33,10 @@ void FillCollation(const VirtualContext& context, RowMaker& row) {
         .Char("collprovider", c->collation_provider)
         .Bool("collisdeterministic", c->deterministic)
         .Int("collencoding", icu ? -1 : kUtf8);
-    if (icu) row.Text("colliculocale", c->locale).Text("collversion", c->collation_version);
+    if (icu)
+      row.Text("colliculocale", c->locale)
+          .Text("colllocale", c->locale)
+          .Text("collversion", c->collation_version);
     if (!icu) row.Text("collcollate", c->locale).Text("collctype", c->locale);
     row.Emit();
   }

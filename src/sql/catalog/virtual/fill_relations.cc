@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/catalog/index_method.h"
+#include "sql/catalog/not_null_constraints.h"
 #include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/system_objects.h"
@@ -244,9 +245,6 @@ void EmitAttribute(const CatalogSnapshot& snapshot, RowMaker& row, DescriptorId 
       .Char("attstorage", info == nullptr ? 'x' : info->storage)
       .Bool("attnotnull", column.not_null && !in_index)
       .Bool("atthasdef", !column.default_expr.empty() && !in_index)
-      .Text("attgenerated", !column.computed || in_index ? ""
-                            : column.is_virtual          ? "v"
-                                                         : "s")
       .Set("attidentity", Datum::String(std::string_view(&column.identity, identity ? 1 : 0)))
       .Bool("attislocal", !inherited)
       .Int("attinhcount", inherited ? 1 : 0)
@@ -282,6 +280,10 @@ void FillAttribute(const VirtualContext& context, RowMaker& row) {
       if (!IsShown(column)) continue;
       for (; next < column.id; ++next) EmitDroppedAttribute(row, table.id, next);
       next = column.id + 1;
+      // Older clients take any letter but "s" for a plain default.
+      if (column.computed)
+        row.Text("attgenerated",
+                 column.is_virtual && ReportsVersion18(context.session) ? "v" : "s");
       EmitAttribute(context.snapshot, row, table.id, column.id, column, false,
                     acl_of(table.id, column.id), table.partition_of != 0);
     }
@@ -446,12 +448,40 @@ void FillDomainConstraints(const VirtualContext& context, RowMaker& row) {
           .Int("connamespace", type.schema_id)
           .Char("contype", 'c')
           .Bool("convalidated", check.validated)
+          .Bool("conenforced", true)
           .Int("contypid", type.id)
           .Bool("conislocal", true)
           .Char("confupdtype", ' ')
           .Char("confdeltype", ' ')
           .Char("confmatchtype", ' ')
           .Text("conbin", check.expr)
+          .Emit();
+    }
+  });
+}
+
+void FillNotNullConstraints(const VirtualContext& context, RowMaker& row) {
+  ForEachTable(context, [&](const TableDescriptor& table) {
+    const TableDescriptor* const parent =
+        table.partition_of == 0 ? nullptr : FindTableById(context.snapshot, table.partition_of);
+    for (const ColumnDescriptor& column : table.columns) {
+      if (!column.not_null || !IsShown(column) || table.is_virtual) continue;
+      const ColumnDescriptor* const above =
+          parent == nullptr ? nullptr : parent->FindColumn(column.name);
+      const bool inherited = above != nullptr && above->not_null;
+      row.Int("oid", NotNullOid(table.id, column.id))
+          .Text("conname", NotNullName(table, column))
+          .Int("connamespace", table.schema_id)
+          .Char("contype", 'n')
+          .Bool("convalidated", true)
+          .Bool("conenforced", true)
+          .Int("conrelid", table.id)
+          .Bool("conislocal", !inherited)
+          .Int("coninhcount", inherited ? 1 : 0)
+          .Set("conkey", Int2Array({column.id}))
+          .Char("confupdtype", ' ')
+          .Char("confdeltype", ' ')
+          .Char("confmatchtype", ' ')
           .Emit();
     }
   });
@@ -468,6 +498,7 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
           .Int("connamespace", table.schema_id)
           .Char("contype", KindLetter(c.kind))
           .Bool("convalidated", c.validated)
+          .Bool("conenforced", true)
           .Int("conrelid", table.id)
           .Int("conindid", index == nullptr ? 0 : index->oid)
           .Bool("conislocal", c.inherited_from == 0)
@@ -492,6 +523,7 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
     }
   });
   FillDomainConstraints(context, row);
+  if (ReportsVersion18(context.session)) FillNotNullConstraints(context, row);
 }
 
 void FillTables(const VirtualContext& context, RowMaker& row) {

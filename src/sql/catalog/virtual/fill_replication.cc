@@ -43,6 +43,7 @@ void FillPublication(const VirtualContext& context, RowMaker& row) {
         .Bool("pubdelete", (one.actions & Publication::kDelete) != 0)
         .Bool("pubtruncate", (one.actions & Publication::kTruncate) != 0)
         .Bool("pubviaroot", one.via_root)
+        .Char("pubgencols", 'n')
         .Emit();
   }
 }
@@ -170,6 +171,8 @@ void FillSubscription(const VirtualContext& context, RowMaker& row) {
         .Bool("subdisableonerr", one.disable_on_error)
         .Text("subconninfo", one.connection)
         .Text("subsynccommit", "on")
+        .Bool("subpasswordrequired", true)
+        .Text("suborigin", "any")
         .Set("subpublications", StringArray(TypeId::kText, one.publications))
         .Emit();
   }

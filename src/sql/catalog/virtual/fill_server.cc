@@ -3,6 +3,7 @@
 
 #include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
+#include "sql/catalog/templates.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"
@@ -22,7 +23,8 @@ void FillDatabase(const VirtualContext& context, RowMaker& row) {
         .Set("datacl", AclDatum(context.snapshot, context.snapshot.roles->PlaceOf(database.id).acl))
         .Int("encoding", 6)
         .Char("datlocprovider", 'c')
-        .Bool("datallowconn", true)
+        .Bool("datistemplate", IsTemplate(database))
+        .Bool("datallowconn", database.allows_connections)
         .Int("datconnlimit", -1)
         .Int("dattablespace", kDefaultTablespaceId)
         .Text("datcollate", "C.UTF-8")

@@ -1,4 +1,5 @@
-// The relations of pg_catalog as PostgreSQL 15 has them.
+// The relations of pg_catalog as PostgreSQL 15 has them, followed by the columns that 16 to 18
+// have added. A column that was renamed has both names.
 #include "sql/catalog/virtual/virtual_columns.h"
 
 namespace steno::sql {
@@ -27,7 +28,9 @@ constexpr VirtualColumns kTables[] = {
      "atthasmissing bool!, attidentity char!, attgenerated char!, attisdropped bool!, "
      "attislocal bool!, attinhcount int4!, attcollation oid!, attacl _aclitem, attoptions "
      "_text, attfdwoptions _text, attmissingval anyarray"},
-    {"pg_auth_members", 1261, "roleid oid!, member oid!, grantor oid!, admin_option bool!"},
+    {"pg_auth_members", 1261,
+     "roleid oid!, member oid!, grantor oid!, admin_option bool!, oid oid!, inherit_option bool!, "
+     "set_option bool!"},
     {"pg_authid", 1260,
      "oid oid!, rolname name!, rolsuper bool!, rolinherit bool!, rolcreaterole bool!, "
      "rolcreatedb bool!, rolcanlogin bool!, rolreplication bool!, rolbypassrls bool!, "
@@ -39,7 +42,7 @@ constexpr VirtualColumns kTables[] = {
      "name name, default_version text, installed_version text, comment text"},
     {"pg_backend_memory_contexts", 12138,
      "name text, ident text, parent text, level int4, total_bytes int8, total_nblocks int8, "
-     "free_bytes int8, free_chunks int8, used_bytes int8"},
+     "free_bytes int8, free_chunks int8, used_bytes int8, type text, path _int4"},
     {"pg_cast", 2605,
      "oid oid!, castsource oid!, casttarget oid!, castfunc oid!, castcontext char!, castmethod"
      " char!"},
@@ -51,11 +54,11 @@ constexpr VirtualColumns kTables[] = {
      " relhastriggers bool!, relhassubclass bool!, relrowsecurity bool!, relforcerowsecurity "
      "bool!, relispopulated bool!, relreplident char!, relispartition bool!, relrewrite oid!, "
      "relfrozenxid xid!, relminmxid xid!, relacl _aclitem, reloptions _text, relpartbound "
-     "pg_node_tree"},
+     "pg_node_tree, relallfrozen int4!"},
     {"pg_collation", 3456,
      "oid oid!, collname name!, collnamespace oid!, collowner oid!, collprovider char!, "
      "collisdeterministic bool!, collencoding int4!, collcollate text, collctype text, "
-     "colliculocale text, collversion text"},
+     "colliculocale text, collversion text, colllocale text, collicurules text"},
     {"pg_config", 12130, "name text, setting text"},
     {"pg_constraint", 2606,
      "oid oid!, conname name!, connamespace oid!, contype char!, condeferrable bool!, "
@@ -63,7 +66,7 @@ constexpr VirtualColumns kTables[] = {
      "conparentid oid!, confrelid oid!, confupdtype char!, confdeltype char!, confmatchtype "
      "char!, conislocal bool!, coninhcount int4!, connoinherit bool!, conkey _int2, confkey "
      "_int2, conpfeqop _oid, conppeqop _oid, conffeqop _oid, confdelsetcols _int2, conexclop "
-     "_oid, conbin pg_node_tree"},
+     "_oid, conbin pg_node_tree, conenforced bool!, conperiod bool!"},
     {"pg_conversion", 2607,
      "oid oid!, conname name!, connamespace oid!, conowner oid!, conforencoding int4!, "
      "contoencoding int4!, conproc regproc!, condefault bool!"},
@@ -74,7 +77,8 @@ constexpr VirtualColumns kTables[] = {
      "oid oid!, datname name!, datdba oid!, encoding int4!, datlocprovider char!, "
      "datistemplate bool!, datallowconn bool!, datconnlimit int4!, datfrozenxid xid!, "
      "datminmxid xid!, dattablespace oid!, datcollate text!, datctype text!, daticulocale "
-     "text, datcollversion text, datacl _aclitem"},
+     "text, datcollversion text, datacl _aclitem, dathasloginevt bool!, datlocale text, "
+     "daticurules text"},
     {"pg_db_role_setting", 2964, "setdatabase oid!, setrole oid!, setconfig _text"},
     {"pg_default_acl", 826,
      "oid oid!, defaclrole oid!, defaclnamespace oid!, defaclobjtype char!, defaclacl "
@@ -103,9 +107,10 @@ constexpr VirtualColumns kTables[] = {
     {"pg_group", 12010, "groname name, grosysid oid, grolist _oid"},
     {"pg_hba_file_rules", 12114,
      "line_number int4, type text, database _text, user_name _text, address text, netmask text, "
-     "auth_method text, options _text, error text"},
+     "auth_method text, options _text, error text, rule_number int4, file_name text"},
     {"pg_ident_file_mappings", 12118,
-     "line_number int4, map_name text, sys_name text, pg_username text, error text"},
+     "line_number int4, map_name text, sys_name text, pg_username text, error text, map_number "
+     "int4, file_name text"},
     {"pg_index", 2610,
      "indexrelid oid!, indrelid oid!, indnatts int2!, indnkeyatts int2!, indisunique bool!, "
      "indnullsnotdistinct bool!, indisprimary bool!, indisexclusion bool!, indimmediate bool!,"
@@ -151,7 +156,7 @@ constexpr VirtualColumns kTables[] = {
      "_oid!, polqual pg_node_tree, polwithcheck pg_node_tree"},
     {"pg_prepared_statements", 12095,
      "name text, statement text, prepare_time timestamptz, parameter_types _regtype, from_sql "
-     "bool, generic_plans int8, custom_plans int8"},
+     "bool, generic_plans int8, custom_plans int8, result_types _regtype"},
     {"pg_prepared_xacts", 12090,
      "transaction xid, gid text, prepared timestamptz, owner name, database name"},
     {"pg_proc", 1255,
@@ -164,7 +169,7 @@ constexpr VirtualColumns kTables[] = {
      "pg_node_tree, proconfig _text, proacl _aclitem"},
     {"pg_publication", 6104,
      "oid oid!, pubname name!, pubowner oid!, puballtables bool!, pubinsert bool!, pubupdate "
-     "bool!, pubdelete bool!, pubtruncate bool!, pubviaroot bool!"},
+     "bool!, pubdelete bool!, pubtruncate bool!, pubviaroot bool!, pubgencols char!"},
     {"pg_publication_namespace", 6237, "oid oid!, pnpubid oid!, pnnspid oid!"},
     {"pg_publication_rel", 6106,
      "oid oid!, prpubid oid!, prrelid oid!, prqual pg_node_tree, prattrs int2vector"},
@@ -179,7 +184,9 @@ constexpr VirtualColumns kTables[] = {
     {"pg_replication_slots", 12257,
      "slot_name name, plugin name, slot_type text, datoid oid, database name, temporary bool, "
      "active bool, active_pid int4, xmin xid, catalog_xmin xid, restart_lsn pg_lsn, "
-     "confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8, two_phase bool"},
+     "confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8, two_phase bool, "
+     "two_phase_at pg_lsn, inactive_since timestamptz, conflicting bool, invalidation_reason text, "
+     "failover bool, synced bool"},
     {"pg_rewrite", 2618,
      "oid oid!, rulename name!, ev_class oid!, ev_type char!, ev_enabled char!, is_instead "
      "bool!, ev_qual pg_node_tree!, ev_action pg_node_tree!"},
@@ -221,14 +228,16 @@ constexpr VirtualColumns kTables[] = {
      "backend_xmin xid, query_id int8, query text, backend_type text"},
     {"pg_stat_all_indexes", 12183,
      "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan "
-     "int8, idx_tup_read int8, idx_tup_fetch int8"},
+     "int8, idx_tup_read int8, idx_tup_fetch int8, last_idx_scan timestamptz"},
     {"pg_stat_all_tables", 12142,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
      "int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum "
      "int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, "
      "last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-     "int8, autoanalyze_count int8"},
+     "int8, autoanalyze_count int8, last_seq_scan timestamptz, last_idx_scan timestamptz, "
+     "n_tup_newpage_upd int8, total_vacuum_time float8, total_autovacuum_time float8, "
+     "total_analyze_time float8, total_autoanalyze_time float8"},
     {"pg_stat_archiver", 12285,
      "archived_count int8, last_archived_wal text, last_archived_time timestamptz, failed_count "
      "int8, last_failed_wal text, last_failed_time timestamptz, stats_reset timestamptz"},
@@ -244,15 +253,19 @@ constexpr VirtualColumns kTables[] = {
      "deadlocks int8, checksum_failures int8, checksum_last_failure timestamptz, blk_read_time"
      " float8, blk_write_time float8, session_time float8, active_time float8, "
      "idle_in_transaction_time float8, sessions int8, sessions_abandoned int8, sessions_fatal "
-     "int8, sessions_killed int8, stats_reset timestamptz"},
+     "int8, sessions_killed int8, stats_reset timestamptz, parallel_workers_to_launch int8, "
+     "parallel_workers_launched int8"},
     {"pg_stat_database_conflicts", 12271,
      "datid oid, datname name, confl_tablespace int8, confl_lock int8, confl_snapshot int8, "
-     "confl_bufferpin int8, confl_deadlock int8"},
-    {"pg_stat_gssapi", 12253, "pid int4, gss_authenticated bool, principal text, encrypted bool"},
+     "confl_bufferpin int8, confl_deadlock int8, confl_active_logicalslot int8"},
+    {"pg_stat_gssapi", 12253,
+     "pid int4, gss_authenticated bool, principal text, encrypted bool, credentials_delegated "
+     "bool"},
     {"pg_stat_progress_analyze", 12297,
      "pid int4, datid oid, datname name, relid oid, phase text, sample_blks_total int8, "
      "sample_blks_scanned int8, ext_stats_total int8, ext_stats_computed int8, "
-     "child_tables_total int8, child_tables_done int8, current_child_table_relid oid"},
+     "child_tables_total int8, child_tables_done int8, current_child_table_relid oid, delay_time "
+     "float8"},
     {"pg_stat_progress_basebackup", 12317,
      "pid int4, phase text, backup_total int8, backup_streamed int8, tablespaces_total int8, "
      "tablespaces_streamed int8"},
@@ -262,7 +275,7 @@ constexpr VirtualColumns kTables[] = {
      "heap_blks_total int8, heap_blks_scanned int8, index_rebuild_count int8"},
     {"pg_stat_progress_copy", 12322,
      "pid int4, datid oid, datname name, relid oid, command text, type text, bytes_processed "
-     "int8, bytes_total int8, tuples_processed int8, tuples_excluded int8"},
+     "int8, bytes_total int8, tuples_processed int8, tuples_excluded int8, tuples_skipped int8"},
     {"pg_stat_progress_create_index", 12312,
      "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, "
      "lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, "
@@ -271,7 +284,8 @@ constexpr VirtualColumns kTables[] = {
     {"pg_stat_progress_vacuum", 12302,
      "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, "
      "heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples "
-     "int8, num_dead_tuples int8"},
+     "int8, num_dead_tuples int8, max_dead_tuple_bytes int8, dead_tuple_bytes int8, "
+     "num_dead_item_ids int8, indexes_total int8, indexes_processed int8, delay_time float8"},
     {"pg_stat_recovery_prefetch", 12240,
      "stats_reset timestamptz, prefetch int8, hit int8, skip_init int8, skip_new int8, skip_fpw "
      "int8, skip_rep int8, wal_distance int4, block_distance int4, io_depth int4"},
@@ -308,32 +322,38 @@ constexpr VirtualColumns kTables[] = {
     {"pg_stat_subscription", 12244,
      "subid oid, subname name, pid int4, relid oid, received_lsn pg_lsn, last_msg_send_time "
      "timestamptz, last_msg_receipt_time timestamptz, latest_end_lsn pg_lsn, latest_end_time "
-     "timestamptz"},
+     "timestamptz, worker_type text, leader_pid int4"},
     {"pg_stat_subscription_stats", 12336,
      "subid oid, subname name, apply_error_count int8, sync_error_count int8, stats_reset "
-     "timestamptz"},
+     "timestamptz, confl_insert_exists int8, confl_update_origin_differs int8, confl_update_exists "
+     "int8, confl_update_missing int8, confl_delete_origin_differs int8, confl_delete_missing "
+     "int8, confl_multiple_unique_conflicts int8"},
     {"pg_stat_sys_indexes", 12188,
      "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan "
-     "int8, idx_tup_read int8, idx_tup_fetch int8"},
+     "int8, idx_tup_read int8, idx_tup_fetch int8, last_idx_scan timestamptz"},
     {"pg_stat_sys_tables", 12152,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
      "int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum "
      "int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, "
      "last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-     "int8, autoanalyze_count int8"},
+     "int8, autoanalyze_count int8, last_seq_scan timestamptz, last_idx_scan timestamptz, "
+     "n_tup_newpage_upd int8, total_vacuum_time float8, total_autovacuum_time float8, "
+     "total_analyze_time float8, total_autoanalyze_time float8"},
     {"pg_stat_user_functions", 12275,
      "funcid oid, schemaname name, funcname name, calls int8, total_time float8, self_time float8"},
     {"pg_stat_user_indexes", 12192,
      "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, idx_scan "
-     "int8, idx_tup_read int8, idx_tup_fetch int8"},
+     "int8, idx_tup_read int8, idx_tup_fetch int8, last_idx_scan timestamptz"},
     {"pg_stat_user_tables", 12161,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
      "int8, n_live_tup int8, n_dead_tup int8, n_mod_since_analyze int8, n_ins_since_vacuum "
      "int8, last_vacuum timestamptz, last_autovacuum timestamptz, last_analyze timestamptz, "
      "last_autoanalyze timestamptz, vacuum_count int8, autovacuum_count int8, analyze_count "
-     "int8, autoanalyze_count int8"},
+     "int8, autoanalyze_count int8, last_seq_scan timestamptz, last_idx_scan timestamptz, "
+     "n_tup_newpage_upd int8, total_vacuum_time float8, total_autovacuum_time float8, "
+     "total_analyze_time float8, total_autoanalyze_time float8"},
     {"pg_stat_wal", 12293,
      "wal_records int8, wal_fpi int8, wal_bytes numeric, wal_buffers_full int8, wal_write int8, "
      "wal_sync int8, wal_write_time float8, wal_sync_time float8, stats_reset timestamptz"},
@@ -345,17 +365,17 @@ constexpr VirtualColumns kTables[] = {
     {"pg_stat_xact_all_tables", 12147,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
-     "int8"},
+     "int8, n_tup_newpage_upd int8"},
     {"pg_stat_xact_sys_tables", 12157,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
-     "int8"},
+     "int8, n_tup_newpage_upd int8"},
     {"pg_stat_xact_user_functions", 12280,
      "funcid oid, schemaname name, funcname name, calls int8, total_time float8, self_time float8"},
     {"pg_stat_xact_user_tables", 12166,
      "relid oid, schemaname name, relname name, seq_scan int8, seq_tup_read int8, idx_scan "
      "int8, idx_tup_fetch int8, n_tup_ins int8, n_tup_upd int8, n_tup_del int8, n_tup_hot_upd "
-     "int8"},
+     "int8, n_tup_newpage_upd int8"},
     {"pg_statio_all_indexes", 12196,
      "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, "
      "idx_blks_read int8, idx_blks_hit int8"},
@@ -401,7 +421,8 @@ constexpr VirtualColumns kTables[] = {
      "schemaname name, tablename name, attname name, inherited bool, null_frac float4, "
      "avg_width int4, n_distinct float4, most_common_vals anyarray, most_common_freqs _float4,"
      " histogram_bounds anyarray, correlation float4, most_common_elems anyarray, "
-     "most_common_elem_freqs _float4, elem_count_histogram _float4"},
+     "most_common_elem_freqs _float4, elem_count_histogram _float4, range_length_histogram "
+     "anyarray, range_empty_frac float4, range_bounds_histogram anyarray"},
     {"pg_stats_ext", 12058,
      "schemaname name, tablename name, statistics_schemaname name, statistics_name name, "
      "statistics_owner name, attnames _name, exprs _text, kinds _char, inherited bool, "
@@ -416,7 +437,8 @@ constexpr VirtualColumns kTables[] = {
     {"pg_subscription", 6100,
      "oid oid!, subdbid oid!, subskiplsn pg_lsn!, subname name!, subowner oid!, subenabled "
      "bool!, subbinary bool!, substream bool!, subtwophasestate char!, subdisableonerr bool!, "
-     "subconninfo text!, subslotname name, subsynccommit text!, subpublications _text!"},
+     "subconninfo text!, subslotname name, subsynccommit text!, subpublications _text!, "
+     "subpasswordrequired bool!, subrunasowner bool!, subfailover bool!, suborigin text"},
     {"pg_subscription_rel", 6102, "srsubid oid!, srrelid oid!, srsubstate char!, srsublsn pg_lsn"},
     {"pg_tables", 12033,
      "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, "
@@ -458,6 +480,22 @@ constexpr VirtualColumns kTables[] = {
     {"pg_user_mappings", 12327,
      "umid oid, srvid oid, srvname name, umuser oid, usename name, umoptions _text"},
     {"pg_views", 12028, "schemaname name, viewname name, viewowner name, definition text"},
+    // Since PostgreSQL 16. They have no rows.
+    {"pg_aios", 12950,
+     "pid int4, io_id int4, io_generation int8, state text, operation text, off int8, length int8, "
+     "target text, handle_data_len int2, raw_result int4, result text, target_desc text, f_sync "
+     "bool, f_localmem bool, f_buffered bool"},
+    {"pg_shmem_allocations_numa", 12951, "name text, numa_node int4, size int8"},
+    {"pg_stat_checkpointer", 12952,
+     "num_timed int8, num_requested int8, num_done int8, restartpoints_timed int8, "
+     "restartpoints_req int8, restartpoints_done int8, write_time float8, sync_time float8, "
+     "buffers_written int8, slru_written int8, stats_reset timestamptz"},
+    {"pg_stat_io", 12953,
+     "backend_type text, object text, context text, reads int8, read_bytes numeric, read_time "
+     "float8, writes int8, write_bytes numeric, write_time float8, writebacks int8, writeback_time "
+     "float8, extends int8, extend_bytes numeric, extend_time float8, hits int8, evictions int8, "
+     "reuses int8, fsyncs int8, fsync_time float8, stats_reset timestamptz"},
+    {"pg_wait_events", 12954, "type text, name text, description text"},
 };
 
 }  // namespace

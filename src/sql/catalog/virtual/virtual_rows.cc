@@ -13,7 +13,8 @@ namespace steno::sql {
 namespace {
 
 // The tables that grow with the schema and whose fillers use nothing of the session, except that
-// pg_class prints partition bounds in its time zone.
+// pg_class prints partition bounds in its time zone, and pg_constraint and pg_attribute
+// depend on its version.
 bool IsSharedBetweenSessions(const VirtualTable& table) {
   constexpr std::string_view kShared[] = {
       "pg_attrdef",  "pg_attribute",   "pg_class", "pg_collation", "pg_constraint",
@@ -36,10 +37,13 @@ std::shared_ptr<const VirtualRows> VirtualRows::Of(const VirtualTable& table,
     return std::make_shared<const VirtualRows>(table, FillVirtualTable(table, context));
   };
   if (!IsSharedBetweenSessions(table)) return fill();
-  const std::string zone =
-      table.name == "pg_class" ? context.session.setting("timezone").value_or("") : "";
+  const std::string setting = table.name == "pg_class"
+                                  ? context.session.setting("timezone").value_or("")
+                              : table.name == "pg_constraint" || table.name == "pg_attribute"
+                                  ? context.session.setting("steno.postgres_version").value_or("")
+                                  : "";
   return Memoized<VirtualRows>(context.snapshot, context.database_id,
-                               fmt::format("rows {} {}", table.name, zone), fill);
+                               fmt::format("rows {} {}", table.name, setting), fill);
 }
 
 VirtualRows::VirtualRows(const VirtualTable& table, std::vector<Row> rows) : size_(rows.size()) {

@@ -46,6 +46,10 @@ SqlResult<Request> ReadOptions(const std::vector<ast::Option>& given) {
     const bool known = option.name == "analyze" || option.name == "costs" ||
                        option.name == "timing" || option.name == "summary" ||
                        std::ranges::find(kWithoutEffect, option.name) != std::end(kWithoutEffect);
+    if (option.name == "generic_plan" || option.name == "serialize" || option.name == "memory") {
+      return errors::FeatureNotSupported("EXPLAIN option \"" + option.name + "\" is not supported")
+          .At(option.position);
+    }
     if (!known) {
       return errors::SyntaxError("unrecognized EXPLAIN option \"" + option.name + "\"",
                                  option.position);

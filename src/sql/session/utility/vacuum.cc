@@ -14,11 +14,22 @@ namespace steno::sql {
 namespace {
 
 SqlStatus CheckOptions(const ast::VacuumStatement& vacuum) {
-  static constexpr std::string_view kOptions[] = {
-      "verbose",       "skip_locked",   "analyze",  "full",    "freeze", "disable_page_skipping",
-      "index_cleanup", "process_toast", "truncate", "parallel"};
-  // ANALYZE has the first two.
-  const auto options = std::span(kOptions).first(vacuum.vacuum ? std::size(kOptions) : 2);
+  static constexpr std::string_view kOptions[] = {"verbose",
+                                                  "skip_locked",
+                                                  "buffer_usage_limit",
+                                                  "analyze",
+                                                  "full",
+                                                  "freeze",
+                                                  "disable_page_skipping",
+                                                  "index_cleanup",
+                                                  "process_toast",
+                                                  "truncate",
+                                                  "parallel",
+                                                  "process_main",
+                                                  "skip_database_stats",
+                                                  "only_database_stats"};
+  // ANALYZE has the first three.
+  const auto options = std::span(kOptions).first(vacuum.vacuum ? std::size(kOptions) : 3);
   for (const ast::Option& option : vacuum.options) {
     if (std::find(options.begin(), options.end(), option.name) != options.end()) continue;
     return errors::SyntaxError(std::string("unrecognized ") +

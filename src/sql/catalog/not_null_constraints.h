@@ -1,0 +1,29 @@
+// PostgreSQL 18 lists NOT NULL in pg_constraint. Steno stores a flag of the column, and derives
+// these rows from it for sessions that report that version. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sql/catalog/catalog_view.h"
+#include "sql/catalog/descriptor.h"
+#include "sql/expr/function_host.h"
+
+namespace steno::sql {
+
+inline bool ReportsVersion18(const FunctionHost& session) {
+  return session.setting("steno.postgres_version").value_or("") >= "18";
+}
+
+// pg_dump leaves out exactly this name, so it is not cut to the length of a name.
+inline std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
+  return table.name + "_" + column.name + "_not_null";
+}
+
+// No object is given an OID in this range.
+DescriptorId NotNullOid(DescriptorId table, uint32_t column_id);
+
+// Returns "NOT NULL c", or nullopt if the OID is of no such constraint.
+std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid);
+
+}  // namespace steno::sql

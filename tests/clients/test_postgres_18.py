@@ -1,0 +1,136 @@
+"""The reported version, transaction_timeout, and psql, pg_dump and a server of PostgreSQL 18."""
+
+import os
+import re
+import subprocess
+import sys
+import unittest
+
+import psycopg2
+
+import test_dump
+from clients import c, node, steno_only
+from prerequisites import requires
+
+sys.path.insert(0, str(test_dump.ROOT / "tests" / "sql"))
+
+import logic_servers  # noqa: E402
+
+NEW_SCHEMA = """
+CREATE TABLE event (
+  id int PRIMARY KEY, doc jsonb NOT NULL CHECK (doc IS JSON OBJECT),
+  kind text GENERATED ALWAYS AS (doc ->> 'kind') VIRTUAL) PARTITION BY RANGE (id);
+CREATE TABLE event_low PARTITION OF event FOR VALUES FROM (0) TO (0x10);
+CREATE INDEX ON event (JSON_VALUE(doc, '$.n' RETURNING int));
+CREATE VIEW tags AS
+  SELECT id, t.*, JSON_OBJECT('one': one) AS o FROM event, (SELECT 1 AS one),
+    JSON_TABLE(doc, '$.tags[*]' COLUMNS (n FOR ORDINALITY, tag text PATH '$')) t;
+INSERT INTO event VALUES (1, '{"kind": "k", "tags": ["a", "b"]}');
+"""
+QUESTIONS = test_dump.QUESTIONS + "TABLE event; TABLE tags; INSERT INTO event VALUES (2, NULL);"
+SHOW = "SELECT current_setting('server_version_num')::int / 10000"
+
+
+def url_of(port: int, database: str) -> str:
+    return f"postgresql://root@127.0.0.1:{port}/{database}?sslmode=disable"
+
+
+def run(program: str, *arguments: str, script: str = "") -> str:
+    ran = subprocess.run([logic_servers.PG_18_BIN / program, *arguments], input=script, text=True,
+                         capture_output=True, timeout=60, check=False)
+    return ran.stdout + ran.stderr
+
+
+def psql(url: str, script: str) -> str:
+    return run("psql", "-XqAt", "-v", "VERBOSITY=terse", url, script=script)
+
+
+@steno_only
+class VersionTest(unittest.TestCase):
+    def version(self, url: str, **options: str) -> int:
+        connection = psycopg2.connect(url, **options)
+        self.addCleanup(connection.close)
+        return connection.server_version // 10000
+
+    def test_cluster_database_and_connection(self) -> None:
+        self.assertEqual(15, self.version(node().url))
+        with c.Cluster(nodes=1) as cluster:
+            first = cluster.nodes[0]
+            first.start()
+            subprocess.run([c.binary(), "init", "--insecure", f"--host={first.rpc}", "--postgres-version=18"],
+                           check=True, capture_output=True, timeout=60)
+            cluster.wait_serving(first)
+            self.assertEqual(18, self.version(first.url))
+            self.assertEqual(16, self.version(first.url, options="-c steno.postgres_version=16"))
+            first.sql("ALTER DATABASE postgres SET steno.postgres_version = 17")
+            self.assertEqual(17, self.version(first.url, dbname="postgres"))
+            first.sql("ALTER SYSTEM RESET steno.postgres_version")
+            c.wait_until(lambda: first.sql(SHOW) == "15", 10, "the default")
+            with self.assertRaisesRegex(psycopg2.Error, "outside the valid range"):
+                self.version(first.url, options="-c steno.postgres_version=19")
+
+
+@steno_only
+class TransactionTimeoutTest(unittest.TestCase):
+    def test_ends_the_session(self) -> None:
+        for script in ("SELECT pg_sleep(50);", "BEGIN; SELECT pg_sleep(50);",
+                       "BEGIN;\n\\! sleep 1\nSELECT 1;"):
+            ran = subprocess.run([c.postgres_program("psql"), "-X", node().url],
+                                 text=True, capture_output=True,
+                                 input=f"SET transaction_timeout = 200; {script}", timeout=40, check=False)
+            self.assertIn("terminating connection due to transaction timeout", ran.stderr, script)
+
+    def test_counts_each_transaction_alone(self) -> None:
+        with c.Client(node()) as client:
+            client.run("SET transaction_timeout = '1h'; SET statement_timeout = 50")
+            self.assertIn("statement timeout", client.run("SELECT pg_sleep(50)"))
+            self.assertEqual("1h", client.run("SHOW transaction_timeout"))
+
+
+@steno_only
+@requires(logic_servers.PG_18_BIN, "PostgreSQL 18")
+class ToolsTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.postgres = cls.enterClassContext(
+            logic_servers.PostgresServer("wal_level = logical\n", logic_servers.PG_18_BIN))
+        cls.source = url_of(cls.postgres.port, "defaultdb")
+        assert "ERROR" not in psql(cls.source, test_dump.SCHEMA + NEW_SCHEMA)
+
+    def database(self, name: str) -> str:
+        node().sql(f"CREATE DATABASE {name}")
+        return url_of(node().sql_port, name)
+
+    def test_dump_goes_there_and_back(self) -> None:
+        ours = self.database("restored")
+        node().sql("ALTER DATABASE restored SET steno.postgres_version = 18")
+        self.assertNotIn("ERROR", psql(ours, run("pg_dump", self.source)))
+        dump = run("pg_dump", ours)
+        self.assertRegex(dump, r"kind text GENERATED ALWAYS AS \(\(doc ->> 'kind'::text\)\)\n")
+        psql(self.source, "CREATE DATABASE back")
+        back = url_of(self.postgres.port, "back")
+        self.assertNotIn("ERROR", psql(back, dump))
+        for command in (r"\d+ event", r"\d customer", r"\d+ event_low",
+                        r"\di", r"\df", r"\dD", r"\dT", r"\dP"):
+            self.assertEqual(*(re.sub(r"\|(plain|main|extended)\|", "", psql(url, command))
+                               for url in (back, ours)))
+        self.assertEqual(psql(back, QUESTIONS), psql(ours, QUESTIONS))
+        lists = ("l+ dt+ dv+ dm+ ds+ du+ drg dp ddp dO+ dn+ dx+ dRp+ dRs+ dconfig "
+                 "da db dc dC dd dy dX dL+ drds")
+        self.assertNotIn("ERROR", psql(ours, "".join(f"\\{one}\n" for one in lists.split())))
+        self.assertNotIn("error", run("pg_dumpall", "--globals-only", "--dbname", ours))
+
+    def test_migration_takes_the_version(self) -> None:
+        ours = self.database("migrated")
+        for step in ([], ["--cutover"]):
+            ran = subprocess.run([c.binary(), "migrate", f"--from={self.source}", f"--url={ours}", *step],
+                                 env={**os.environ,
+                                      "PATH": f"{logic_servers.PG_18_BIN}:{os.environ['PATH']}"},
+                                 capture_output=True, text=True, timeout=120, check=False)
+            self.assertEqual(0, ran.returncode, ran.stdout + ran.stderr)
+        question = f"{SHOW}; TABLE event; TABLE tags; SELECT * FROM customer ORDER BY id"
+        self.assertEqual(psql(self.source, question), psql(ours, question))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,11 +1,13 @@
 """Databases as PostgreSQL's own tools make, dump and drop them."""
 
 import os
+import re
 import subprocess
 import unittest
 import urllib.parse
 
-from clients import c, server_url
+import test_dump
+from clients import c, server_url, steno_only
 
 URL = urllib.parse.urlsplit(server_url())
 ENVIRONMENT = {**os.environ, "PGHOST": str(URL.hostname), "PGPORT": str(URL.port),
@@ -23,6 +25,45 @@ def psql(database: str, script: str) -> str:
     return run("psql", "-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", database, script=script)
 
 
+# With test_dump.SCHEMA, every kind of object that refers to another by its id.
+MORE_OBJECTS = """
+CREATE EXTENSION pg_trgm;
+CREATE COLLATION german (provider = icu, locale = 'de');
+CREATE TYPE entry AS (feels mood, all_of mood[], mail email);
+CREATE TABLE diary (day int, what entry, whats entry[], title text COLLATE german, who customer,
+  number int DEFAULT nextval('invoice')) PARTITION BY RANGE (day);
+CREATE TABLE diary_early PARTITION OF diary FOR VALUES FROM (0) TO (10);
+CREATE INDEX ON diary (title) INCLUDE (what);
+CREATE INDEX by_tax ON purchase (taxed(net));
+CREATE INDEX ON customer USING gin (name gin_trgm_ops);
+INSERT INTO diary SELECT 1, e, ARRAY[e], 'a', c
+  FROM customer c, (SELECT '(ok,{sad},a@b)'::entry AS e) q WHERE id = 1;
+CREATE FUNCTION add_taxed(numeric, numeric) RETURNS numeric LANGUAGE sql RETURN $1 + taxed($2);
+CREATE AGGREGATE sum_taxed(numeric) (sfunc = add_taxed, stype = numeric, initcond = '0');
+CREATE FUNCTION named(c customer, m mood DEFAULT 'ok') RETURNS SETOF customer LANGUAGE sql
+  BEGIN ATOMIC SELECT * FROM customer WHERE id = c.id AND feels > m AND nextval('invoice') > 0; END;
+CREATE VIEW numbered AS SELECT nextval('invoice') AS n, 'ok'::mood AS m, 'customer'::regclass AS r;
+CREATE POLICY own ON purchase USING (customer IN (SELECT id FROM customer WHERE feels > 'sad'));
+ALTER TABLE purchase ENABLE ROW LEVEL SECURITY;
+GRANT SELECT (name) ON customer TO pg_monitor;
+REVOKE EXECUTE ON FUNCTION bought FROM PUBLIC;
+GRANT USAGE ON SCHEMA tenant TO pg_monitor;
+ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO pg_monitor;
+ALTER DEFAULT PRIVILEGES IN SCHEMA tenant GRANT INSERT ON TABLES TO pg_monitor;
+COMMENT ON INDEX by_tax IS 'i'; COMMENT ON FUNCTION taxed IS 'f'; COMMENT ON SCHEMA tenant IS 's';
+COMMENT ON TRIGGER shout ON customer IS 't';
+"""
+MORE_QUESTIONS = """
+TABLE diary; TABLE numbered;
+SELECT what FROM diary WHERE title = 'a';
+SELECT sum_taxed(net) FROM purchase WHERE taxed(net) > 1;
+SELECT n.name FROM customer c, named(c) n;
+SELECT id FROM customer WHERE name LIKE '%ann%';
+INSERT INTO diary (day) VALUES (2) RETURNING number;
+DROP TYPE mood; DROP FUNCTION taxed; DROP SEQUENCE invoice; DROP COLLATION german;
+"""
+
+
 class DatabasesTest(unittest.TestCase):
     def setUp(self) -> None:
         for name in "shop", "copied":
@@ -37,6 +78,51 @@ class DatabasesTest(unittest.TestCase):
         self.assertEqual("", run("dropdb", "shop"))
         self.assertIn('database "shop" does not exist', run("dropdb", "shop"))
         self.assertIn('database "shop" does not exist', psql("shop", "SELECT 1"))
+
+    def test_copy_of_a_template_is_whole_and_independent(self) -> None:
+        def state(database: str) -> tuple[str, str]:
+            dump = re.sub(r"(?m)^\\(un)?restrict .*", "", run("pg_dump", database))
+            return dump, run("psql", "-XqAt", database, script=test_dump.QUESTIONS + MORE_QUESTIONS)
+
+        run("createdb", "shop")
+        self.assertNotIn("ERROR", psql("shop", test_dump.SCHEMA + MORE_OBJECTS))
+        self.assertEqual("", run("createdb", "--template=shop", "copied"))
+        expected = state("shop")
+        self.assertEqual("", run("dropdb", "shop"))
+        for one, other in zip(expected, state("copied")):
+            self.assertEqual(one, other)
+
+    def test_template1_is_in_new_databases(self) -> None:
+        self.addCleanup(psql, "template1", "DROP TABLE seed")
+        self.assertEqual("", psql("template1", "CREATE TABLE seed AS SELECT 7 AS n; CREATE DATABASE shop"))
+        self.assertEqual("7", psql("shop", "TABLE seed"))
+        run("createdb", "--template=template0", "copied")
+        self.assertIn("does not exist", psql("copied", "TABLE seed"))
+        self.assertIn("cannot drop a template database", run("dropdb", "template1"))
+
+    def test_marked_as_a_template(self) -> None:
+        self.addCleanup(run, "dropuser", "runner")
+        self.addCleanup(run, "dropdb", "--if-exists", "copied")
+        run("createuser", "--createdb", "runner")
+        run("createdb", "shop")
+        psql("shop", "CREATE TABLE item (a int)")
+        copy = "SET ROLE runner; CREATE DATABASE copied TEMPLATE shop"
+        self.assertIn("permission denied to copy", psql("postgres", copy))
+        self.assertIn("must be owner",
+                      psql("postgres", "SET ROLE runner; ALTER DATABASE shop IS_TEMPLATE true"))
+        self.assertEqual("",
+                         psql("postgres",
+                              "ALTER DATABASE shop WITH IS_TEMPLATE true ALLOW_CONNECTIONS false"))
+        self.assertIn("not currently accepting connections", psql("shop", "SELECT 1"))
+        self.assertIn("cannot drop a template database", run("dropdb", "shop"))
+        self.assertEqual("", psql("postgres", copy + "; RESET ROLE; ALTER DATABASE shop IS_TEMPLATE false"))
+
+    @steno_only
+    def test_other_locales_warn(self) -> None:
+        made = run("createdb", "--encoding=SQL_ASCII", "--locale=en_US.UTF-8", "--template=template0", "shop")
+        self.assertIn('encoding "SQL_ASCII" has no effect', made)
+        self.assertIn('"en_US.UTF-8" has no effect', made)
+        self.assertIn("shop|root|UTF8|C.UTF-8|", run("psql", "-l", "-A"))
 
     def test_not_while_somebody_is_there(self) -> None:
         run("createdb", "shop")

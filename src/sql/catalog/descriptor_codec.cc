@@ -11,6 +11,7 @@
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/record_bytes.h"
+#include "sql/catalog/templates.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/text/citext.h"
@@ -587,6 +588,7 @@ std::string Encode(uint8_t version, const Descriptor& descriptor) {
     w.Varint(database->id);
     w.String(database->name);
     w.Varint(database->owner);
+    if (const uint8_t flags = PackFlags(*database); flags != 0) w.U8(flags);
   } else if (const auto* schema = std::get_if<SchemaDescriptor>(&descriptor)) {
     w.Varint(schema->id);
     w.Varint(schema->database_id);
@@ -620,6 +622,7 @@ std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
       d.id = r.Id();
       d.name = r.String();
       d.owner = r.Id();
+      if (!r.AtEnd()) UnpackFlags(r.U8(), &d);
       out = std::move(d);
       break;
     }

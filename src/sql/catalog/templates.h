@@ -12,4 +12,14 @@ inline bool IsTemplate(const DatabaseDescriptor& database) {
   return database.is_template || database.name == kTemplateDatabase;
 }
 
+// The stored form of IS_TEMPLATE and ALLOW_CONNECTIONS; 0 for their defaults.
+inline uint8_t PackFlags(const DatabaseDescriptor& database) {
+  return static_cast<uint8_t>((database.is_template ? 1 : 0) |
+                              (database.allows_connections ? 0 : 2));
+}
+inline void UnpackFlags(uint8_t flags, DatabaseDescriptor* database) {
+  database->is_template = (flags & 1) != 0;
+  database->allows_connections = (flags & 2) == 0;
+}
+
 }  // namespace steno::sql

@@ -6,42 +6,59 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/initial_settings.h"
+#include "sql/catalog/templates.h"
+#include "sql/schema/copy_database.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
+#include "sql/schema/template_database.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
 
-constexpr char kTemplate[] = "template1";
-
-// Nobody can connect to these, and their names are taken.
-bool IsTemplate(std::string_view name) {
-  return name == kTemplate || name == "template0";
+// These names are taken, even while there is no such database.
+bool IsTemplateName(std::string_view name) {
+  return name == kTemplateDatabase || name == "template0";
 }
 
 struct DatabaseOptions {
   std::string owner;  // empty: who makes it
-  std::string source = kTemplate;
+  std::string source = kTemplateDatabase;
+  std::optional<bool> is_template;
+  std::optional<bool> allows_connections;
+  std::vector<SqlError> warnings;
 };
 
 bool IsOneOf(std::string_view value, std::initializer_list<std::string_view> known) {
   return std::ranges::find(known, value) != known.end();
 }
 
-// What texts are ordered by and what letters are is the same in all databases.
-SqlStatus CheckLocale(const ast::Option& option) {
-  if (IsOneOf(absl::AsciiStrToLower(option.text),
-              {"", "c", "posix", "c.utf-8", "c.utf8", "ucs_basic"})) {
-    return {};
+SqlError LocaleHasNoEffect(const ast::Option& option) {
+  return errors::Make("01000",
+                      fmt::format("{} \"{}\" has no effect in Steno", option.name, option.text))
+      .WithDetail("All databases store UTF-8 and sort text as locale \"C.UTF-8\" does.")
+      .WithHint("For another order, use COLLATE on a column or an expression.");
+}
+
+// Returns whether the option is one for the encoding or the locale.
+bool TakeLocaleOption(const ast::Option& option, DatabaseOptions* options) {
+  const std::string value = absl::AsciiStrToLower(option.text);
+  bool holds = false;
+  if (IsOneOf(option.name, {"locale", "lc_collate", "lc_ctype", "icu_locale", "builtin_locale"})) {
+    holds = IsOneOf(value, {"", "c", "posix", "c.utf-8", "c.utf8", "ucs_basic", "pg_unicode_fast"});
+  } else if (option.name == "locale_provider" && IsOneOf(value, {"", "libc", "builtin", "icu"})) {
+    holds = value != "icu";
+  } else if (option.name != "icu_rules" &&
+             (option.name != "encoding" || !IsOneOf(value, {"sql_ascii", "sqlascii", "0"}))) {
+    return false;
   }
-  return Unsupported(fmt::format("locale \"{}\" of a database", option.text))
-      .WithHint("All databases order texts as locale \"C.UTF-8\" does.")
-      .At(option.position);
+  if (!holds) options->warnings.push_back(LocaleHasNoEffect(option));
+  return true;
 }
 
 SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
@@ -58,25 +75,23 @@ SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
     if (!usual) options->source = option.text;
     return {};
   }
-  if (IsOneOf(name, {"locale", "lc_collate", "lc_ctype"})) {
-    return usual ? SqlStatus() : CheckLocale(option);
+  if (IsOneOf(name, {"is_template", "allow_connections"})) {
+    if (!usual && !yes && !no) return errors::SyntaxError(name + " requires a Boolean value", 0);
+    const bool marks = name == "is_template";
+    (marks ? options->is_template : options->allows_connections) = usual ? !marks : yes;
+    return {};
   }
+  if (TakeLocaleOption(option, options)) return {};
   if (name == "encoding") {
     usual = usual || IsOneOf(value, {"utf8", "utf-8", "unicode", "6", "-1"});
   } else if (name == "connection_limit") {
     usual = usual || value == "-1";
   } else if (name == "tablespace") {
     usual = usual || value == "pg_default";
-  } else if (name == "allow_connections") {
-    usual = usual || yes;
-  } else if (name == "is_template") {
-    usual = usual || no;
-  } else if (name == "locale_provider") {
-    usual = usual || value == "libc";
   } else if (IsOneOf(name, {"strategy", "collation_version", "location"})) {
     // How files are copied, and what their order was made by: there are none.
     usual = true;
-  } else if (!IsOneOf(name, {"icu_locale", "oid"})) {
+  } else if (!IsOneOf(name, {"locale_provider", "oid"})) {
     return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
   }
   if (usual) return {};
@@ -90,6 +105,10 @@ SqlResult<DatabaseOptions> ReadOptions(const ast::CreateDatabaseStatement& creat
     if (!seen.insert(option.name).second) {
       return errors::SyntaxError("conflicting or redundant options", option.position);
     }
+    if (create.alters &&
+        !IsOneOf(option.name, {"is_template", "allow_connections", "connection_limit"})) {
+      return errors::SyntaxError("option \"" + option.name + "\" not recognized", option.position);
+    }
     RETURN_IF_ERROR(TakeOption(option, &options));
   }
   return options;
@@ -101,28 +120,12 @@ Task<SqlResult<std::optional<DescriptorId>>> LockName(std::string name, SchemaCo
   co_return entry.has_value() ? std::optional(entry->id) : std::nullopt;
 }
 
-// There is nothing in templates but what every database has.
-Task<SqlStatus> CheckTemplate(std::string source, SchemaContext* context) {
-  if (IsTemplate(source)) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(source, context));
-  if (!id.has_value()) {
-    co_return errors::Make(sqlstate::kInvalidCatalogName,
-                           fmt::format("template database \"{}\" does not exist", source));
+Task<SqlResult<DatabaseDescriptor>> LockDatabase(DescriptorId id, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto read, co_await Catalog::ReadDescriptor(context->txn, id, true));
+  if (!read.has_value() || !std::holds_alternative<DatabaseDescriptor>(*read)) {
+    co_return errors::DataCorrupted(fmt::format("database {} of the catalog cannot be read", id));
   }
-  CO_ASSIGN_OR_RETURN(const auto schemas, co_await Catalog::ReadEntries(context->txn, *id));
-  bool empty = schemas.size() <= 1;
-  for (const NamespaceEntry& schema : schemas) {
-    if (!empty) break;
-    CO_ASSIGN_OR_RETURN(const auto inside, co_await Catalog::ReadEntries(context->txn, schema.id));
-    empty = inside.empty();
-  }
-  if (empty) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(*id, 0, context));
-  if (!owns) {
-    co_return errors::InsufficientPrivilege(
-        fmt::format("permission denied to copy database \"{}\"", source));
-  }
-  co_return Unsupported(fmt::format("copying database \"{}\", which is not empty,", source));
+  co_return std::get<DatabaseDescriptor>(*read);
 }
 
 // 55006 where others are connected to it.
@@ -143,40 +146,126 @@ bool IsRequired(DescriptorId id) {
   return id == kDefaultDatabaseId || id == kPostgresDatabaseId;
 }
 
-}  // namespace
+SqlStatus SetFlags(const DatabaseOptions& options, const SchemaContext& context,
+                   DatabaseDescriptor* database) {
+  database->is_template = options.is_template.value_or(database->is_template);
+  database->allows_connections = options.allows_connections.value_or(database->allows_connections);
+  if (context.has_format_7 || (!database->is_template && database->allows_connections)) return {};
+  return NeedsFormat7(database->is_template ? "IS_TEMPLATE" : "ALLOW_CONNECTIONS");
+}
 
-Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* create,
-                                            SchemaContext* context) {
-  if (create->alters) co_return Unsupported("ALTER DATABASE with options");
-  if (!context->alone) co_return errors::ActiveTransaction("CREATE DATABASE");
-  CO_ASSIGN_OR_RETURN(DatabaseOptions options, ReadOptions(*create));
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  DescriptorId owner = context->scope.user;
-  if (!options.owner.empty()) {
-    CO_ASSIGN_OR_RETURN(owner, FindRole(*roles, options.owner, *context));
-    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
-  }
-  SqlStatus known = co_await CheckTemplate(std::move(options.source), context);
-  CO_RETURN_IF_ERROR(known);
-  CO_ASSIGN_OR_RETURN(const auto there, co_await LockName(create->name, context));
-  if (there.has_value() || IsTemplate(create->name)) {
-    co_return errors::DuplicateDatabase(create->name);
-  }
-  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await AllocateDescriptorIds(context->db, 2));
+void PutDatabase(kv::Txn* txn, const DatabaseDescriptor& database) {
+  PutNamespaceEntry(txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, database.id, 0});
+  PutDescriptor(txn, database);
+  PutPlace(txn, database.id, {.database = 0, .owner = database.owner, .acl = std::nullopt});
+}
+
+// Writes the schema public of a new database, and returns the id for that.
+Task<SqlResult<DescriptorId>> PutEmptyContents(kv::Db* db, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await AllocateDescriptorIds(db, 2));
   const DescriptorId schema = id + 1;
-  kv::Txn* const txn = context->txn;
-  PutNamespaceEntry(txn, 0, create->name, {NamespaceEntry::Kind::kDatabase, id, 0});
-  PutDescriptor(txn, DatabaseDescriptor{id, create->name, owner});
-  PutPlace(txn, id, {.database = 0, .owner = owner, .acl = std::nullopt});
   PutNamespaceEntry(txn, id, "public", {NamespaceEntry::Kind::kSchema, schema, 0});
   PutDescriptor(txn, SchemaDescriptor{schema, id, "public"});
   // As in the first database of a new cluster.
   PlaceAccess access = Roles(StoredRoles()).PlaceOf(kPublicSchemaId);
   access.database = id;
   PutPlace(txn, schema, access);
+  co_return id;
+}
+
+// The same with a copy of the template.
+Task<SqlResult<DescriptorId>> PutContents(std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto source, co_await Catalog::FindDatabase(context->txn, name));
+  if (!source.has_value()) {
+    if (IsTemplateName(name)) co_return co_await PutEmptyContents(context->db, context->txn);
+    co_return errors::Make(sqlstate::kInvalidCatalogName,
+                           fmt::format("template database \"{}\" does not exist", name));
+  }
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
+                                              context->txn, Catalog::Dependence::kNone));
+  const bool filled = HasObjects(*catalog, source->id);
+  CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(source->id, 0, context));
+  if (!owns && !IsTemplate(*source)) {
+    // Release 0.1 lets anybody name an empty database.
+    if (!filled) co_return co_await PutEmptyContents(context->db, context->txn);
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied to copy database \"{}\"", name));
+  }
+  // The copy is a snapshot, so other sessions of the template may stay.
+  co_return co_await CopyDatabase(catalog.get(), source->id, context);
+}
+
+Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
+  if (!id.has_value()) co_return errors::UndefinedDatabase(name);
+  CO_RETURN_IF_ERROR(co_await CheckPlace(*id, "database " + name, 0, context));
+  CO_ASSIGN_OR_RETURN(DatabaseDescriptor database, co_await LockDatabase(*id, context));
+  if (options.allows_connections == false && *id == context->scope.database_id) {
+    co_return errors::InvalidParameterValue("cannot disallow connections for current database");
+  }
+  if ((options.allows_connections == false && IsRequired(*id)) ||
+      (options.is_template == false && name == kTemplateDatabase)) {
+    co_return Unsupported("this change of the database " + name);
+  }
+  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  PutDescriptor(context->txn, database);
   context->changes->changed = true;
-  SqlStatus noted = co_await ChangeRoles(RolesChange::kAdds, context);
-  CO_RETURN_IF_ERROR(noted);
+  co_return SqlStatus();
+}
+
+Task<SqlResult<DatabaseDescriptor>> FindOrPutTemplate(kv::Db* db, kv::Txn* txn) {
+  DatabaseDescriptor database{.name = kTemplateDatabase};
+  CO_ASSIGN_OR_RETURN(const auto entry,
+                      co_await Catalog::FindEntry(txn, 0, database.name, /*lock=*/true));
+  if (entry.has_value()) {
+    database.id = entry->id;
+    co_return database;
+  }
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutEmptyContents(db, txn));
+  PutDatabase(txn, database);
+  CO_RETURN_IF_ERROR(co_await NoteRolesChange(txn, RolesChange::kAdds));
+  const auto committed = co_await txn->Commit();
+  if (!committed.has_value()) co_return FromKvError(committed.error());
+  co_return database;
+}
+
+}  // namespace
+
+Task<SqlResult<DatabaseDescriptor>> EnsureTemplateDatabase(kv::Db* db) {
+  constexpr int kAttemptsMax = 10;
+  for (int attempt = 1;; ++attempt) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "template1"});
+    SqlResult<DatabaseDescriptor> database = co_await FindOrPutTemplate(db, txn.get());
+    co_await txn->Rollback();
+    const bool conflict =
+        !database.has_value() && database.error().sqlstate == sqlstate::kSerializationFailure;
+    if (!conflict || attempt == kAttemptsMax) co_return database;
+  }
+}
+
+Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* create,
+                                            SchemaContext* context) {
+  if (!context->alone && !create->alters) co_return errors::ActiveTransaction("CREATE DATABASE");
+  CO_ASSIGN_OR_RETURN(const DatabaseOptions options, ReadOptions(*create));
+  if (create->alters) {
+    CO_RETURN_IF_ERROR(co_await AlterDatabase(create->name, options, context));
+    co_return std::string("ALTER DATABASE");
+  }
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  DatabaseDescriptor database{.name = create->name, .owner = context->scope.user};
+  if (!options.owner.empty()) {
+    CO_ASSIGN_OR_RETURN(database.owner, FindRole(*roles, options.owner, *context));
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, database.owner));
+  }
+  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  CO_ASSIGN_OR_RETURN(const auto there, co_await LockName(create->name, context));
+  if (there.has_value() || IsTemplateName(create->name)) {
+    co_return errors::DuplicateDatabase(create->name);
+  }
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(options.source, context));
+  PutDatabase(context->txn, database);
+  CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));
+  for (const SqlError& warning : options.warnings) context->notice("WARNING", warning);
   co_return std::string("CREATE DATABASE");
 }
 
@@ -219,6 +308,10 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
         sqlstate::kDependentObjectsStillExist,
         fmt::format("cannot drop database {} because it is required by the database system", name));
   }
+  CO_ASSIGN_OR_RETURN(const DatabaseDescriptor database, co_await LockDatabase(id, context));
+  if (IsTemplate(database)) {
+    co_return errors::Make(sqlstate::kWrongObjectType, "cannot drop a template database");
+  }
   SqlStatus done = co_await CheckNobodyThere(id, name, drop->force, context);
   CO_RETURN_IF_ERROR(done);
   done = co_await DropReplicationOf(id, name, context);
@@ -251,20 +344,17 @@ Task<SqlStatus> RenameDatabase(CatalogObject object, std::string new_name, Schem
       co_await CheckAttribute(&RoleDescriptor::creates_databases, "rename database", context);
   CO_RETURN_IF_ERROR(done);
   CO_ASSIGN_OR_RETURN(const auto taken, co_await LockName(new_name, context));
-  if (taken.has_value() || IsTemplate(new_name)) {
+  if (taken.has_value() || IsTemplateName(new_name)) {
     co_return errors::DuplicateDatabase(new_name);
   }
   if (id == context->scope.database_id) {
     co_return errors::FeatureNotSupported("current database cannot be renamed");
   }
-  if (IsRequired(id)) co_return Unsupported("renaming the database " + name);
+  if (IsRequired(id) || IsTemplateName(name))
+    co_return Unsupported("renaming the database " + name);
   done = co_await CheckNobodyThere(id, name, /*end=*/false, context);
   CO_RETURN_IF_ERROR(done);
-  CO_ASSIGN_OR_RETURN(const auto read, co_await Catalog::ReadDescriptor(context->txn, id, true));
-  if (!read.has_value() || !std::holds_alternative<DatabaseDescriptor>(*read)) {
-    co_return errors::DataCorrupted(fmt::format("database {} of the catalog cannot be read", name));
-  }
-  auto database = std::get<DatabaseDescriptor>(*read);
+  CO_ASSIGN_OR_RETURN(DatabaseDescriptor database, co_await LockDatabase(id, context));
   database.name = new_name;
   DeleteNamespaceEntry(context->txn, 0, name);
   PutNamespaceEntry(context->txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, id, 0});

@@ -142,6 +142,8 @@ Requirements RequirementsOf(const ast::Statement& s) {
     case Written::kCreateExtension:
       return {need::ToCreateExtension{ast::As<ast::CreateExtensionStatement>(s).name}};
     case Written::kCreateDatabase:
+      // ALTER DATABASE checks the owner when it has found the database.
+      if (ast::As<ast::CreateDatabaseStatement>(s).alters) return {};
       return {need::Attribute{&RoleDescriptor::creates_databases, "create database"}};
     case Written::kCreateRole:
       return {need::Attribute{&RoleDescriptor::creates_roles, "create role"}};

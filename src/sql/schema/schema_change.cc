@@ -189,7 +189,8 @@ std::string SchemaStatementTag(const ast::Statement& statement) {
     case Kind::kCreateExtension:
       return "CREATE EXTENSION";
     case Kind::kCreateDatabase:
-      return "CREATE DATABASE";
+      return ast::As<ast::CreateDatabaseStatement>(statement).alters ? "ALTER DATABASE"
+                                                                     : "CREATE DATABASE";
     case Kind::kCreateEnum:
     case Kind::kCreateComposite:
       return "CREATE TYPE";

@@ -5,6 +5,8 @@
 #include "auth/verifier.h"
 #include "base/log.h"
 #include "sql/activity/process_id.h"
+#include "sql/catalog/templates.h"
+#include "sql/schema/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/utility/ddl.h"
@@ -23,6 +25,7 @@ std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
 }
 
 constexpr int64_t kInitialSettingsNs = 300'000'000;
+constexpr int64_t kSettingsPollNs = 5'000'000;
 
 Task<void> ReadInitialSettings(kv::Db* db, Promise<std::optional<InitialSettings>> read) {
   const std::unique_ptr<kv::Txn> txn = BeginStartup(db);
@@ -190,8 +193,17 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     auto found = co_await Catalog::FindDatabase(txn.get(), std::move(name));
     co_await txn->Rollback();
     CO_RETURN_IF_ERROR(found);
+    if (!found->has_value() && options.database == kTemplateDatabase) {
+      CO_ASSIGN_OR_RETURN(*found, co_await EnsureTemplateDatabase(services_.db));
+      services_.catalog->ForgetAll(services_.db->Now());
+    }
     if (!found->has_value()) co_return errors::UndefinedDatabase(options.database);
     database = **found;
+    if (!database.allows_connections) {
+      co_return errors::Make(
+          sqlstate::kObjectNotInPrerequisiteState,
+          "database \"" + database.name + "\" is not currently accepting connections");
+    }
   }
   Settings::Role login;
   std::optional<InitialSettings> initial;
@@ -223,6 +235,11 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     if (initial.has_value()) initial_settings_ = *initial;
   }
   if (!initial.has_value()) initial = co_await FindInitialSettings();
+  // A node reads the cluster's settings soon after its start, and a session keeps its version.
+  for (int64_t waited = 0; waited < kInitialSettingsNs; waited += kSettingsPollNs) {
+    if (services_.cluster_settings == nullptr || services_.cluster_settings->known()) break;
+    co_await Sleep(kSettingsPollNs);
+  }
   const InitialSettings::Values values = initial->For(login.id, database.id);
   auto session = std::make_unique<SessionImpl>(&services_, std::move(options), std::move(database),
                                                login, rng);

@@ -33,7 +33,7 @@ EVIL = "<script>document.title = 'taken'</script>"
 def open_browser() -> webdriver.Chrome:
     options = webdriver.ChromeOptions()
     for flag in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-                 "--ignore-certificate-errors", "--disable-background-networking"):
+                 "--ignore-certificate-errors", "--disable-background-networking", "--hide-scrollbars"):
         options.add_argument(flag)
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     return webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options)
@@ -160,7 +160,7 @@ def check_failover(browser: webdriver.Chrome, cluster: c.Cluster) -> None:
     wait_for(browser, "Overview", "is unreachable")
     assert f"\nnode {number}: " in browser.page_source, "the charts have lost the node's past"
     check_page(browser, "failover")
-    set_screen(browser, 1280, 860, THEMES[0])
+    set_screen(browser, 1400, 890, THEMES[0])
     browser.save_screenshot(str(PICTURES / "failover.png"))
 
 

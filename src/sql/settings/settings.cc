@@ -216,7 +216,7 @@ Settings::Settings(std::string user, const kv::ClusterSettings* cluster)
   startup_["session_authorization"] = login_name_;
   roles_[login_name_] = {};
   for (const char* name : {"TimeZone", "role"}) Apply(name);
-  // Clients choose their queries by the version once, so a session keeps the one that it began with.
+  // Clients choose their queries by the version once, so a session keeps its first one.
   if (cluster != nullptr) {
     SetInitial(std::string(kv::kPostgresVersion.name),
                std::to_string(cluster->Get(kv::kPostgresVersion)));

@@ -427,7 +427,7 @@ SqlResult<std::string> SupportName(const BindContext& context, const std::string
                                    DescriptorId owner) {
   std::string name = ToParsable(stored);
   for (const StoredRoutine& used : RoutinesIn(stored)) {
-    // This also has the plan made anew when the function is replaced.
+    // This also invalidates the plan if the function is replaced.
     ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.all));
     const Routine* const routine = all == nullptr ? nullptr : all->Find(used.oid);
     if (routine == nullptr) continue;

@@ -1,7 +1,7 @@
 // PartitionPruning: which partitions one execution of a plan can read or write. Only their schema
-// versions have to be checked, so a statement on one row costs the same however many partitions
-// its table has, and DDL on the others does not fail it. Bounds are in the parents' descriptors,
-// which are always checked. Immutable.
+// versions have to be checked, so a statement on one row sends no guard for the others. Table locks
+// still cover all partitions. Bounds are in the parents' descriptors, which are always checked.
+// Immutable.
 #pragma once
 
 #include <cstddef>

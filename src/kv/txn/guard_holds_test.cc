@@ -27,7 +27,7 @@ kv::Key GuardedRow(int i) {
   return kv::keys::IndexPrefix(52, 1) + std::to_string(i);
 }
 
-Task<kv::KvResult<kv::Timestamp>> Write(kv::Db* db, kv::Key key, std::string value) {
+Task<kv::KvResult<kv::Timestamp>> WriteKey(kv::Db* db, kv::Key key, std::string value) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "writer"});
   (void)co_await txn->Get(key, {.lock = kv::LockStrength::kExclusive});
   txn->Put(std::move(key), std::move(value));
@@ -47,10 +47,10 @@ Task<std::optional<kv::Error>> Use(kv::Db* db, kv::Timestamp version, int row) {
 }
 
 Task<void> UseOften(StoreGateways* all, kv::Db* db, int times, int* asked) {
-  const auto version = co_await Write(db, Schema(), "a table");
+  const auto version = co_await WriteKey(db, Schema(), "a table");
   EXPECT_TRUE(version.has_value());
   // The way to the rows becomes known.
-  (void)co_await Write(db, GuardedRow(0), "");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   const int before = all->requests(1);
   for (int i = 0; i < times; ++i) {
@@ -71,8 +71,8 @@ TEST(GuardHolds, KeepTransactionsAwayFromTheRangeOfTheCatalog) {
 // Its locks are lost with a split. While it takes them again it has to ask for the schema, and has
 // one key more to prove.
 Task<void> CommitAfterLosingLocks(kv::Db* db, int rows, int64_t pause_ms) {
-  const auto version = co_await Write(db, Schema(), "a table");
-  (void)co_await Write(db, GuardedRow(0), "");
+  const auto version = co_await WriteKey(db, Schema(), "a table");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   for (int i = 0; i < 3; ++i) (void)co_await Use(db, *version, 0);
   const std::unique_ptr<kv::Txn> txn =
@@ -122,12 +122,12 @@ Task<void> UseBoth(kv::Db* db, kv::Guard settled, kv::Guard fresh, int row) {
 }
 
 Task<void> UseBesideAFreshOne(StoreGateways* all, kv::Db* db, int times, int* asked) {
-  const auto version = co_await Write(db, Schema(), "a table");
+  const auto version = co_await WriteKey(db, Schema(), "a table");
   EXPECT_TRUE(version.has_value());
-  (void)co_await Write(db, GuardedRow(0), "");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
   co_await Sleep(kSettledNs);
   const kv::Key other = kv::keys::Descriptor(53);
-  const auto fresh = co_await Write(db, other, "another table");
+  const auto fresh = co_await WriteKey(db, other, "another table");
   EXPECT_TRUE(fresh.has_value());
   if (!version.has_value() || !fresh.has_value()) co_return;
   for (int i = 0; i < times; ++i) {
@@ -155,7 +155,7 @@ struct Change {
 Task<void> ChangeSchema(StoreGateways* all, kv::Db* db, Change* change) {
   co_await Sleep(1'000 * kNsPerMs);
   const int64_t began_ns = all->time().clock().MonotonicNs();
-  const auto at = co_await Write(db, Schema(), "another table");
+  const auto at = co_await WriteKey(db, Schema(), "another table");
   EXPECT_TRUE(at.has_value());
   if (at.has_value()) change->at = *at;
   change->took_ms = (all->time().clock().MonotonicNs() - began_ns) / kNsPerMs;
@@ -191,12 +191,12 @@ TEST(KnownGuards, EachVersionHoldsForItsOwnTime) {
 }
 
 Task<void> ReadFromBeforeAChange(kv::Db* db) {
-  (void)co_await Write(db, Schema(), "a table");
-  (void)co_await Write(db, GuardedRow(0), "");
+  (void)co_await WriteKey(db, Schema(), "a table");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "reader"});
   const auto before = co_await txn->Get(GuardedRow(0), kv::GetOptions());
   EXPECT_TRUE(before.has_value());
-  const auto changed = co_await Write(db, Schema(), "another table");
+  const auto changed = co_await WriteKey(db, Schema(), "another table");
   EXPECT_TRUE(changed.has_value());
   if (!changed.has_value()) co_return;
   // The gateway comes to know that the new version holds.
@@ -228,14 +228,14 @@ Task<void> UseAfterAChange(kv::Db* user, kv::Db* changer, kv::Timestamp version)
 
 // The way to the rows.
 Task<void> Learn(kv::Db* db) {
-  (void)co_await Write(db, GuardedRow(0), "");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
 }
 
 Task<void> MakeSchema(kv::Db* db, kv::Timestamp* version) {
-  const auto made = co_await Write(db, Schema(), "a table");
+  const auto made = co_await WriteKey(db, Schema(), "a table");
   EXPECT_TRUE(made.has_value());
   if (made.has_value()) *version = *made;
-  (void)co_await Write(db, GuardedRow(0), "");
+  (void)co_await WriteKey(db, GuardedRow(0), "");
 }
 
 Task<void> MakeSettledSchema(kv::Db* db, kv::Timestamp* version) {

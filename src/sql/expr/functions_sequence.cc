@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/expr/function_lists.h"
+#include "sql/expr/given_rows.h"
 #include "sql/expr/sequence_calls.h"
 #include "sql/expr/snapshot_id.h"
 #include "sql/types/errors.h"
@@ -57,6 +58,24 @@ Datum LastGivenValue(CallFrame& f) {
   return !called.is_null() && called.as_bool() ? value : Datum::Null();
 }
 
+// pg_dump calls this for all sequences at once, so one that the user may not read, or that was
+// dropped meanwhile, returns NULLs.
+std::unique_ptr<SetGenerator> SequenceDataRows(CallFrame& f) {
+  Row row;
+  if (f.context.sequences != nullptr) {
+    const auto probe =
+        f.context.sequences->Call({.kind = SequenceKind::kReadValue, .sequence = SequenceOf(f)});
+    const std::string_view state =
+        probe.has_value() ? "" : std::string_view(probe.error().sqlstate);
+    if (state == sqlstate::kInsufficientPrivilege || state == sqlstate::kUndefinedTable ||
+        state == sqlstate::kWrongObjectType) {
+      row = {Datum::Null(), Datum::Null()};
+    }
+  }
+  if (row.empty()) row = {AskSequence<SequenceKind::kReadValue>(f), IsCalled(f)};
+  return GenerateRows(std::make_shared<const std::vector<Row>>(1, std::move(row)));
+}
+
 FunctionDef SequenceFn(std::string_view name, std::vector<TypeId> params, TypeId result,
                        Kernel kernel) {
   FunctionDef def = Fn(name, std::move(params), result, kernel, Volatility::kVolatile);
@@ -100,6 +119,12 @@ void AddSequenceFunctions(FunctionList* out) {
   add("setval", {kRegClass, kInt8}, kInt8, SetValue);
   add("setval", {kRegClass, kInt8, kBool}, kInt8, SetValue);
   add("pg_sequence_last_value", {kRegClass}, kInt8, LastGivenValue);
+  FunctionDef data = SequenceFn("pg_get_sequence_data", {kRegClass}, kRecord, nullptr);
+  data.set_kernel = SequenceDataRows;
+  data.set_columns = {"last_value", "is_called"};
+  data.set_types = {kInt8, kBool};
+  data.is_recent = true;
+  out->push_back(std::move(data));
   add("pg_export_snapshot", {}, kText, ExportSnapshot);
   // The columns of SELECT .. FROM sequence.
   add("steno_sequence_value", {kRegClass}, kInt8, AskSequence<SequenceKind::kReadValue>);

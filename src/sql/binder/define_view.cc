@@ -270,7 +270,10 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   // A view's unmarked functions are the built-in ones.
   log.builtins.clear();
   PutMarkers(log);
-  out.text = WithoutMarkerQuotes(ToSql(*tree));
+  // Release 0.3 reads views too, and knows no marker in a regclass literal.
+  out.text = WithNames(WithoutMarkerQuotes(ToSql(*tree)), [](const StoredName& name) {
+    return name.kind == Kind::kRegClass ? std::to_string(name.column) : ToMarker(name);
+  });
   return out;
 }
 
@@ -374,6 +377,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
     if (name.kind == Kind::kBuiltIn) return "pg_catalog";
+    if (name.kind == Kind::kRegClass) return std::to_string(name.column);
     const auto known = relations.find(name.id);
     std::optional<Relation> relation;
     if (known != relations.end()) relation = known->second;

@@ -7,6 +7,7 @@
 
 #include "sql/binder/name_log.h"
 #include "sql/catalog/relation_name.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -37,9 +38,32 @@ SqlResult<Found> FindIndex(const std::string& schema, const std::string& name, C
   return errors::UndefinedTable(name);
 }
 
+void LogLiteral(int position, const Found& found, NameLog* log) {
+  const auto literal = log->literals.find(position);
+  if (literal == log->literals.end()) return;
+  log->values.push_back(
+      {literal->second, ToMarker({StoredName::Kind::kRegClass, found.relation, found.oid})});
+  log->constants.push_back(found.relation);
+}
+
+// A definition that is stored again has the digits of an OID where it had a name.
+SqlStatus LogOid(const Expr& constant, BindContext& context) {
+  const auto oid = static_cast<DescriptorId>(constant.value.as_int());
+  const SqlResult<Relation> relation = context.view->FindRelation(oid);
+  if (relation.has_value()) LogLiteral(constant.position, {oid, oid}, context.names);
+  // Any number is a valid regclass.
+  if (relation.has_value() || !IsNeedsLoading(relation.error())) return {};
+  return relation.error();
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
+  if (context.names != nullptr && context.view != nullptr && e->kind == ExprKind::kConstant &&
+      e->type.id == TypeId::kRegClass && !e->value.is_null()) {
+    RETURN_IF_ERROR(LogOid(*e, context));
+    return e;
+  }
   const bool named = e->kind == ExprKind::kCast && e->type.id == TypeId::kRegClass &&
                      IsConstant(*e->args[0]) && e->args[0]->type.id == TypeId::kText &&
                      !e->args[0]->value.is_null();
@@ -61,14 +85,7 @@ SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
     return IsNeedsLoading(found.error()) ? std::move(found).error()
                                          : Positioned(std::move(found).error(), position);
   }
-  if (context.names != nullptr) {
-    // Stored queries name it by its number.
-    const auto literal = context.names->literals.find(e->args[0]->position);
-    if (literal != context.names->literals.end()) {
-      context.names->values.push_back({literal->second, std::to_string(found->oid)});
-      context.names->constants.push_back(found->relation);
-    }
-  }
+  if (context.names != nullptr) LogLiteral(e->args[0]->position, *found, context.names);
   auto constant = std::make_shared<Expr>(*MakeConstant(e->type, Datum::Int(found->oid)));
   constant->position = e->position;
   return ExprPtr(std::move(constant));

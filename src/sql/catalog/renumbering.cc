@@ -101,7 +101,7 @@ void Renumbering::Change(std::string* stored_text) {
       const char kind = text[at++];
       *stored_text += kind;
       replace();
-      if (kind != 'f' || at == text.size()) continue;
+      if ((kind != 'f' && kind != 'v') || at == text.size()) continue;
       *stored_text += text[at++];
       replace();
     } else if (c == '\'') {

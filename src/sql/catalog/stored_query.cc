@@ -30,7 +30,8 @@ bool IsPair(const StoredName& name) {
 std::string ToMarker(const StoredName& name) {
   std::string out = {kBegin, static_cast<char>(name.kind)};
   out += std::to_string(name.id);
-  const bool in_parts = name.kind == StoredName::Kind::kColumn || IsPair(name);
+  const bool in_parts = name.kind == StoredName::Kind::kColumn ||
+                        name.kind == StoredName::Kind::kRegClass || IsPair(name);
   if (in_parts) out += "." + std::to_string(name.column);
   return out + kEnd;
 }

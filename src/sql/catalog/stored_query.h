@@ -8,6 +8,8 @@
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
 //   b 0          pg_catalog before a built-in function, in the body of a function
+//   v 16390.16393   in a regclass literal in the body of a function: a relation, and its own OID or
+//                that of its index. Views have the digits of the OID instead.
 //
 // Labels of enums stand in it as types/own_types.h has them, and so do labels and types in other
 // stored expressions (defaults, checks).
@@ -33,10 +35,12 @@ struct StoredName {
     kRoutine = 'f',
     kCollation = 'k',
     kBuiltIn = 'b',
+    kRegClass = 'v',
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;
-  // A column number for kColumn and kRelation, the OID for kRoutine, the rules for kCollation.
+  // A column number for kColumn and kRelation, the OID for kRoutine and kRegClass, the rules for
+  // kCollation.
   uint32_t column = 0;
 };
 

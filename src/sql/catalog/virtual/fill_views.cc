@@ -139,6 +139,10 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (name.kind == Kind::kRoutine) {
       return names.NameOf(TypeId::kRegProc, name.column).value_or(unknown);
     }
+    if (name.kind == Kind::kRegClass) {
+      const std::optional<std::string> found = names.NameOf(TypeId::kRegClass, name.column);
+      return absl::StrReplaceAll(found.value_or(std::to_string(name.column)), {{"'", "''"}});
+    }
     if (name.kind == Kind::kCollation) return ToMarker(name);
     const std::optional<Relation> relation = find(name.id);
     if (!relation.has_value()) return unknown;

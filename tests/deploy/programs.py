@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What Debian does not have, of Kubernetes, an S3 store and PostgreSQL 18: the machine's own, or conda-forge's.
+"""Finds the programs that Debian lacks (Kubernetes, an S3 store, PostgreSQL 18), or fetches conda-forge's.
 
     tests/deploy/programs.py NAME...    fetches these programs if they are missing
 """

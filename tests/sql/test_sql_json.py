@@ -14,9 +14,10 @@ from prerequisites import requires
 
 TYPES = ["text", "int", "numeric", "bool", "varchar(3)", "char(4)", "float8", "date", "int[]", "text[]"]
 SCALARS = [None, True, False, 0, 1, -2, 1.5, 40000000000, "", "a", "1", "true", "x\"y", "{1}", "2020-01-02"]
-STEPS = [".a", ".b", "[*]", "[0]", "[last]", ".*", "[0 to 1]", ".size()", ".type()", " ? (@ > 0)", " ? (@.a == $v)"]
-VALUES = ["1", "NULL::int", "'a'", "true", "1.50", "ARRAY[1, NULL]", "'[1, 2]' FORMAT JSON", "'{\"a\": 1}'::json",
-          "'{\"b\": 1,\"a\": 2}'::jsonb", "date '2020-01-02'", "ROW(1, 'a')"]
+STEPS = [".a", ".b", "[*]", "[0]", "[last]", ".*", "[0 to 1]", ".size()", ".type()",
+         " ? (@ > 0)", " ? (@.a == $v)"]
+VALUES = ["1", "NULL::int", "'a'", "true", "1.50", "ARRAY[1, NULL]", "'[1, 2]' FORMAT JSON",
+          "'{\"a\": 1}'::json", "'{\"b\": 1,\"a\": 2}'::jsonb", "date '2020-01-02'", "ROW(1, 'a')"]
 
 
 class Cases:
@@ -51,7 +52,8 @@ class Cases:
                        for event in ("EMPTY", "ERROR") if self.rng.random() < 0.4)
 
     def query_clauses(self, type_name):
-        return (self.pick("", "", " WITH WRAPPER", " WITH CONDITIONAL WRAPPER", " WITHOUT WRAPPER", " OMIT QUOTES")
+        return (self.pick("", "", " WITH WRAPPER", " WITH CONDITIONAL WRAPPER", " WITHOUT WRAPPER",
+                          " OMIT QUOTES")
                 + self.behaviors(type_name, "EMPTY ARRAY", "EMPTY OBJECT"))
 
     def exists_clause(self):
@@ -71,9 +73,11 @@ class Cases:
         if kind == "nested":
             return f"NESTED {self.path()} {self.column_list(depth - 1)}"
         if kind == "exists":
-            return f"{name} {self.pick('bool', 'int', 'text')} EXISTS PATH {self.path()}{self.exists_clause()}"
+            return (f"{name} {self.pick('bool', 'int', 'text')} EXISTS PATH {self.path()}"
+                    f"{self.exists_clause()}")
         if kind == "query":
-            return f"{name} {self.pick('jsonb', 'text FORMAT JSON')} PATH {self.path()}{self.query_clauses('text')}"
+            return (f"{name} {self.pick('jsonb', 'text FORMAT JSON')} PATH {self.path()}"
+                    f"{self.query_clauses('text')}")
         return f"{name} {type_name} PATH {self.path()}{self.behaviors(type_name)}"
 
     def column_list(self, depth):
@@ -82,15 +86,18 @@ class Cases:
         return f"COLUMNS (n{self.columns} FOR ORDINALITY, {', '.join(columns)})"
 
     def table(self):
-        return (f"SELECT * FROM JSON_TABLE({self.document()}, {self.path()} PASSING 1 AS v {self.column_list(2)}"
-                f"{self.pick('', '', ' ERROR ON ERROR')})")
+        return (f"SELECT * FROM JSON_TABLE({self.document()}, {self.path()} PASSING 1 AS v "
+                f"{self.column_list(2)}{self.pick('', '', ' ERROR ON ERROR')})")
 
     def constructor(self):
         nulls = self.pick("", " NULL ON NULL", " ABSENT ON NULL")
         unique = self.pick("", " WITH UNIQUE KEYS")
-        returning = self.pick("", " RETURNING json", " RETURNING jsonb", " RETURNING text", " RETURNING bytea")
-        members = self.several(lambda: f"{self.pick('1', '2.0', 'true', 'chr(97)')}: {self.pick(*VALUES)}", 3)
-        rows = ", ".join(self.several(lambda: f"({self.pick(1, 2, 3, 4)}, {self.pick(1, 2, 'NULL::int')})", 4))
+        returning = self.pick("", " RETURNING json", " RETURNING jsonb", " RETURNING text",
+                              " RETURNING bytea")
+        members = self.several(
+            lambda: f"{self.pick('1', '2.0', 'true', 'chr(97)')}: {self.pick(*VALUES)}", 3)
+        rows = ", ".join(self.several(
+            lambda: f"({self.pick(1, 2, 3, 4)}, {self.pick(1, 2, 'NULL::int')})", 4))
         source = f" FROM (VALUES {rows}) AS r (k, v)"
         return "SELECT " + self.pick(
             f"JSON_OBJECT({', '.join(members)}{nulls}{unique}{returning})",
@@ -101,7 +108,8 @@ class Cases:
     def test(self):
         text = json.dumps(self.value(2))
         text = self.pick(text, text, text[:-1], text.replace('"b"', '"a"'), f" {text} ", text + "1")
-        return f"SELECT '{text}' IS JSON{self.pick('', ' ARRAY', ' OBJECT', ' SCALAR')}{self.pick('', ' WITH UNIQUE')}"
+        return (f"SELECT '{text}' IS JSON{self.pick('', ' ARRAY', ' OBJECT', ' SCALAR')}"
+                f"{self.pick('', ' WITH UNIQUE')}")
 
     def next(self):
         return self.pick(self.query, self.query, self.table, self.table, self.constructor, self.test)()
@@ -137,7 +145,8 @@ class RandomTest(unittest.TestCase):
                     differences.append(f"{sql}\n  PostgreSQL: {expected}\n  Steno: {answers}")
             oracle.close()
             ours.close()
-        self.assertFalse(differences, f"{len(differences)} differ:\n" + "\n".join(sorted(differences, key=len)[:12]))
+        self.assertFalse(differences,
+                         f"{len(differences)} differ:\n" + "\n".join(sorted(differences, key=len)[:12]))
 
 
 if __name__ == "__main__":

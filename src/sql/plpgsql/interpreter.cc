@@ -10,6 +10,7 @@
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql::plpgsql {
 namespace {
@@ -550,6 +551,8 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
       errors::DatatypeMismatch("structure of query does not match function result type");
   for (size_t i = 0; !any && i < std::min(types.size(), wanted.size()); ++i) {
     if (types[i].id == wanted[i].id) continue;
+    // In release 0.3 a cursor variable has the type text.
+    if (types[i].id == kRefcursorType && wanted[i].id == TypeId::kText) continue;
     mismatch.detail = fmt::format("Returned type {} does not match expected type {} in column {}.",
                                   FormatType(types[i].id), FormatType(wanted[i].id), i + 1);
     co_return mismatch;

@@ -520,6 +520,7 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
     slot.is_row = true;
     co_return slot;
   }
+  if (lower == "refcursor") text = "pg_catalog.refcursor";  // a user's type must not hide it
   const std::string row = without("rowtype");
   const std::string column = without("type");
   if (!row.empty() || !column.empty()) text = row.empty() ? column : row;

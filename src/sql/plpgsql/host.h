@@ -38,6 +38,8 @@ class Host {
   virtual Cursors& cursors() = 0;
   // Whether the session has a cursor of that name, outside of cursors().
   virtual bool SessionHasCursor(const std::string& /*name*/) { return false; }
+  // Whether a function has left that cursor open, and it may be replaced.
+  virtual bool IsLeftByFunction(const std::string& /*name*/) { return false; }
   // Runs FETCH, MOVE or CLOSE on such a cursor.
   virtual Task<SqlResult<Rows>> RunOnCursor(std::string /*command*/, std::string name) {
     co_return errors::UndefinedCursor(name);

@@ -93,7 +93,12 @@ class Interpreter {
   Task<SqlStatus> RunFetch(const Statement* s);
   Task<SqlStatus> RunClose(const Statement* s);
   // Opens the rows as the cursor of a variable, and returns its name.
-  SqlResult<std::string> AddCursor(int variable, Rows rows);
+  SqlResult<std::string> AddCursor(int variable, Rows rows, bool of_loop);
+  bool IsCursorInUse(const std::string& name);
+  // Gives the variable a name that is not in use.
+  SqlStatus NameCursor(int variable);
+  // Fails with 42P03, renames the variable's cursor, or leaves the other one to be replaced.
+  SqlStatus AvoidCursorInUse(int variable, const std::string& name, bool of_loop);
   void ReleaseCursors(bool succeeded);
 
   Task<SqlResult<Rows>> RowsOf(const Statement* s, int64_t most);

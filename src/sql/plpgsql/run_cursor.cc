@@ -66,29 +66,55 @@ Task<SqlResult<Rows>> Interpreter::OpenBound(const Variable* cursor,
   co_return co_await host_.Run(&cursor->query, &frame_, 0);
 }
 
-SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows) {
+bool Interpreter::IsCursorInUse(const std::string& name) {
+  return host_.cursors().open.contains(name) || host_.SessionHasCursor(name);
+}
+
+SqlStatus Interpreter::NameCursor(int variable) {
+  const Variable& declared = VariableOf(variable);
+  Slot& slot = SlotOf(variable);
+  std::string name = declared.query.text.empty() ? "" : declared.name;
+  while (name.empty() || IsCursorInUse(name))
+    name = fmt::format("<unnamed portal {}>", ++host_.cursors().unnamed);
+  ASSIGN_OR_RETURN(
+      slot.value, Convert({Type{TypeId::kText}, Datum::String(name)}, slot.type, host_.settings()));
+  made_names_.insert(name);
+  return {};
+}
+
+// PostgreSQL refuses any name that is in use. In release 0.3 a cursor belongs to one variable of
+// one call, so functions that it could run may reuse names.
+SqlStatus Interpreter::AvoidCursorInUse(int variable, const std::string& name, bool of_loop) {
+  const std::map<std::string, OpenCursor>& open = host_.cursors().open;
+  const auto other = open.find(name);
+  const bool is_reopened = !of_loop && other != open.end() && other->second.owner == this &&
+                           other->second.variable == variable;
+  // Parameters are the first variables, before FOUND.
+  const bool is_passed =
+      variable < frame_.function->found && SlotOf(variable).type.id == kRefcursorType;
+  if (is_reopened || is_passed || ReturnsCursors(result_))
+    return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", name));
+  // Whoever fetches by that name afterwards expects the rows of the latest call.
+  const bool is_replaced =
+      other != open.end() ? other->second.owner == nullptr : host_.IsLeftByFunction(name);
+  return is_replaced && !of_loop ? SqlStatus() : NameCursor(variable);
+}
+
+SqlResult<std::string> Interpreter::AddCursor(int variable, Rows rows, bool of_loop) {
   if (!rows.returns_rows) {
     return errors::Make("42P11", "cannot open a query that does not return rows as cursor");
   }
-  Cursors& cursors = host_.cursors();
-  const auto in_use = [&](const std::string& name) {
-    return cursors.open.contains(name) || host_.SessionHasCursor(name);
-  };
-  const Variable& declared = VariableOf(variable);
-  Slot& slot = SlotOf(variable);
-  std::string name;
-  if (slot.is_null() && !slot.is_row) {
-    if (!declared.query.text.empty()) name = declared.name;
-    while (name.empty() || in_use(name))
-      name = fmt::format("<unnamed portal {}>", ++cursors.unnamed);
-    ASSIGN_OR_RETURN(slot.value, Convert({Type{TypeId::kText}, Datum::String(name)}, slot.type,
-                                         host_.settings()));
-    made_names_.insert(name);
+  const Slot& slot = SlotOf(variable);
+  if (slot.is_null() && !slot.is_row) RETURN_IF_ERROR(NameCursor(variable));
+  ASSIGN_OR_RETURN(std::string name, CursorNameIn(slot, VariableOf(variable)));
+  if (IsCursorInUse(name)) {
+    RETURN_IF_ERROR(AvoidCursorInUse(variable, name, of_loop));
+    ASSIGN_OR_RETURN(name, CursorNameIn(slot, VariableOf(variable)));
   }
-  ASSIGN_OR_RETURN(name, CursorNameIn(slot, declared));
-  if (in_use(name)) return errors::Make("42P03", fmt::format("cursor \"{}\" already in use", name));
-  const bool is_named = !made_names_.contains(name);
-  cursors.open[name] = {.rows = std::move(rows), .owner = this, .is_named = is_named};
+  host_.cursors().open[name] = {.rows = std::move(rows),
+                                .owner = this,
+                                .variable = of_loop ? -1 : variable,
+                                .is_named = !made_names_.contains(name)};
   return name;
 }
 
@@ -110,7 +136,7 @@ Task<SqlStatus> Interpreter::RunOpen(const Statement* s) {
   } else {
     CO_ASSIGN_OR_RETURN(rows, co_await RowsOf(s, 0));
   }
-  CO_RETURN_IF_ERROR(AddCursor(s->variable, std::move(rows)));
+  CO_RETURN_IF_ERROR(AddCursor(s->variable, std::move(rows), /*of_loop=*/false));
   co_return SqlStatus();
 }
 
@@ -118,7 +144,8 @@ Task<Interpreter::Outcome> Interpreter::RunForCursor(const Statement* s) {
   CO_ASSIGN_OR_RETURN(Rows rows, co_await OpenBound(&VariableOf(s->variable), &s->arguments));
   const bool found = !rows.rows.empty();
   const Datum name_before = SlotOf(s->variable).value;
-  CO_ASSIGN_OR_RETURN(const std::string name, AddCursor(s->variable, std::move(rows)));
+  CO_ASSIGN_OR_RETURN(const std::string name,
+                      AddCursor(s->variable, std::move(rows), /*of_loop=*/true));
   SlotOf(s->targets[0].variable) = Slot();
   SlotOf(s->targets[0].variable).is_row = true;
   std::map<std::string, OpenCursor>& open = host_.cursors().open;

@@ -17,6 +17,13 @@ bool RoutineCursors::IsTaken(const std::string& name) const {
   return !is_left_over || name.starts_with("<unnamed");
 }
 
+bool RoutineCursors::IsLeftByFunction(const std::string& name) const {
+  const Portal* const portal = portals_.Find(name);
+  // PortalAt makes the only cursors without a text.
+  return portal != nullptr && portal->is_cursor && !portal->active() &&
+         portal->statement->source != nullptr && portal->statement->source->empty();
+}
+
 Portal RoutineCursors::PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const {
   const plpgsql::RowShape& shape = *cursor.rows.shape;
   Portal portal;

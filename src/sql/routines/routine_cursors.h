@@ -19,6 +19,8 @@ class RoutineCursors {
   bool IsInSession(const std::string& name) const { return portals_.Find(name) != nullptr; }
   // Whether a function must not give a cursor this name.
   bool IsTaken(const std::string& name) const;
+  // Whether the session has taken that cursor over from a function, and is not fetching from it.
+  bool IsLeftByFunction(const std::string& name) const;
   // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
   void HandOver(bool succeeded);
 

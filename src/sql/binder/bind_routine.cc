@@ -26,6 +26,7 @@
 #include "sql/expr/window_function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -405,11 +406,16 @@ SqlResult<bool> ExprBinder::NamesRoutine(const ast::FunctionCall& e) {
 
 SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
+  const std::optional<TypeId> type = TypeByName(name);
   const bool built_in = !std::ranges::all_of(FindFunctions(name), &FunctionDef::is_recent) ||
                         !std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) ||
-                        IsWindowFunction(name) || TypeByName(name).has_value() ||
+                        IsWindowFunction(name) || (type.has_value() && !IsRecentType(*type)) ||
                         name == "grouping";
-  if (context_.view == nullptr || (built_in && e.name.size() == 1)) return false;
+  // Stored definitions name user-defined aggregates by their ids.
+  const bool is_stored = context_.from_catalog || context_.views > 0;
+  const bool is_known = !FindFunctions(name).empty() || type.has_value();
+  if (context_.view == nullptr || (e.name.size() == 1 && (built_in || (is_stored && is_known))))
+    return false;
   const RoutineCallText call = TextOfCall(e);
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
@@ -490,7 +496,11 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
   }
   built_in = WithPosition(std::move(built_in), e.position);
-  if (built_in.has_value() || direct >= 0 || context_.view == nullptr) return built_in;
+  // An aggregate that a user created under release 0.3 keeps its calls.
+  const bool may_be_hidden = built_in.has_value() && built_in->aggregate->is_recent &&
+                             e.name.size() == 1 && !context_.from_catalog && context_.views == 0;
+  if ((built_in.has_value() && !may_be_hidden) || direct >= 0 || context_.view == nullptr)
+    return built_in;
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
   std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);

@@ -79,9 +79,17 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
     id = TypeByName(base);
   }
   Type type;
-  // A type that a user created under release 0.3 keeps its name.
-  if (!id.has_value() || (IsRecentType(*id) && name.names.front() != "pg_catalog")) {
+  // A type or table that a user created under release 0.3 keeps its name.
+  const bool may_be_hidden =
+      id.has_value() && IsRecentType(*id) && name.names.front() != "pg_catalog";
+  if (!id.has_value() || may_be_hidden) {
     ASSIGN_OR_RETURN(type, WithPosition(FindOwnType(name.names, view, domain), name.position));
+  }
+  if (type.id == TypeId::kInvalid && may_be_hidden) {
+    // Callers that pass kInArrays look for the relation themselves if there is no type.
+    const RowTypes hiding = rows == RowTypes::kInArrays ? RowTypes::kAll : rows;
+    ASSIGN_OR_RETURN(const Type row, FindRowType(name, view, hiding));
+    if (row.id != TypeId::kInvalid) id.reset();
   }
   if (type.id == TypeId::kInvalid && id.has_value()) type.id = *id;
   if (type.id == TypeId::kInvalid) {

@@ -172,10 +172,22 @@ bool AreUntypedPositions(const ExprList& args) {
          length.as_string().find_first_of("0123456789") != std::string_view::npos;
 }
 
+// If newer overloads make a call ambiguous, it means the only one that release 0.3 had.
+SqlResult<ResolvedCall> ResolvePreferringOld(const std::string& name, const ExprList& args) {
+  SqlResult<ResolvedCall> call = ResolveFunction(name, TypesOf(args));
+  if (call.has_value() || call.error().sqlstate != sqlstate::kAmbiguousFunction) return call;
+  std::vector<const FunctionDef*> old;
+  for (const FunctionDef* function : FindFunctions(name)) {
+    if (!function->is_recent) old.push_back(function);
+  }
+  if (old.size() != 1 || old[0]->params.size() != args.size()) return call;
+  return ResolveFunction(name, old[0]->params);
+}
+
 // Whether the call can mean no built-in function that release 0.3 had.
 bool MeansRecent(const std::string& name, const ExprList& args) {
   if (std::ranges::none_of(FindFunctions(name), &FunctionDef::is_recent)) return false;
-  const SqlResult<ResolvedCall> call = ResolveFunction(name, TypesOf(args));
+  const SqlResult<ResolvedCall> call = ResolvePreferringOld(name, args);
   return !call.has_value() || call->function->is_recent;
 }
 
@@ -242,7 +254,15 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
                         "window function " + name + " requires an OVER clause")
         .At(e.position);
   }
-  if (!FindAggregates(name).empty()) return BindAggregate(e, name);
+  if (!FindAggregates(name).empty()) {
+    // A function that a user created under release 0.3 keeps its calls.
+    bool is_hidden = std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) &&
+                     e.name.size() == 1 && !context_.from_catalog && context_.views == 0;
+    if (is_hidden) {
+      ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e));
+    }
+    return is_hidden ? BindFunction(e, name) : BindAggregate(e, name);
+  }
   ASSIGN_OR_RETURN(ExprPtr call, BindFunction(e, name));
   if (name != "pg_typeof" || e.args.size() != 1) return call;
   if (IsUntyped(*e.args[0].value)) {
@@ -561,8 +581,7 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {
-  const std::vector<TypeId> types = TypesOf(args);
-  SqlResult<ResolvedCall> resolved = ResolveFunction(name, types);
+  SqlResult<ResolvedCall> resolved = ResolvePreferringOld(name, args);
   // PostgreSQL gives no position where a polymorphic type stays open.
   if (!resolved.has_value() && resolved.error().sqlstate == sqlstate::kDatatypeMismatch) {
     return std::move(resolved).error();

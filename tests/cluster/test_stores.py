@@ -63,6 +63,26 @@ class StoresTest(unittest.TestCase):
         self.assertEqual("", self.node.sql("CHECK DATABASE"))
         self.assertEqual((STORES / "expected6.txt").read_text(), dump(self.node, "dump6.sql"))
 
+    def test_definitions_that_release_0_3_cannot_use_wait_for_format_7(self) -> None:
+        self.check_opens_whole("format6.tar.xz")
+        definitions = [
+            "CREATE TABLE typed (m money)",
+            "CREATE TABLE defaulted (id uuid DEFAULT uuidv4())",
+            "CREATE TABLE checked (n int CHECK (n::bytea <> ''))",
+            "CREATE VIEW aggregated AS SELECT any_value(1)",
+            "CREATE VIEW windowed AS SELECT any_value(1) OVER ()",
+            "CREATE FUNCTION located(p point) RETURNS int LANGUAGE sql AS 'SELECT 1'",
+        ]
+        for definition in definitions:
+            with self.subTest(definition), self.assertRaisesRegex(c.SqlError, "needs cluster format 7"):
+                self.node.sql(definition)
+        self.assertEqual("$1.00|1", self.node.sql("SELECT 1::money, to_bin(1)"))
+        self.node.sql("CREATE TEMPORARY TABLE private (m money)")
+        subprocess.run([c.binary(), "cluster", "finalize", "--insecure", f"--host={self.node.rpc}"],
+                       capture_output=True, timeout=60, check=True)
+        for definition in definitions:
+            self.node.sql(definition)
+
     def check_opens_whole(self, name: str) -> None:
         self.unpack(name)
         self.node.start()

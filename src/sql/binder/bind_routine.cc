@@ -13,6 +13,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/inline_routine.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
@@ -494,6 +495,10 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
       errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
   if ((e.name.size() == 1 || e.name[0] == "pg_catalog") && !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
+  }
+  if (built_in.has_value() && built_in->aggregate->is_recent) {
+    const SqlStatus allowed = CheckNewSyntax(context_.view, "function " + e.name.back());
+    if (!allowed.has_value()) built_in = allowed.error();
   }
   built_in = WithPosition(std::move(built_in), e.position);
   // An aggregate that a user created under release 0.3 keeps its calls.

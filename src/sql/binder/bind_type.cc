@@ -1,6 +1,7 @@
 #include <charconv>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
@@ -91,7 +92,10 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
     ASSIGN_OR_RETURN(const Type row, FindRowType(name, view, hiding));
     if (row.id != TypeId::kInvalid) id.reset();
   }
-  if (type.id == TypeId::kInvalid && id.has_value()) type.id = *id;
+  if (type.id == TypeId::kInvalid && id.has_value()) {
+    if (IsRecentType(*id)) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + base));
+    type.id = *id;
+  }
   if (type.id == TypeId::kInvalid) {
     ASSIGN_OR_RETURN(type, FindRowType(name, view, rows));
   }

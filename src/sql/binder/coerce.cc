@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/binder/name_log.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/object_names.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/collate.h"
@@ -11,6 +12,7 @@
 #include "sql/types/io.h"
 #include "sql/types/multirange.h"
 #include "sql/types/range.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {
@@ -144,6 +146,10 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
 
 SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, int position) {
   const Type from = e->type;
+  if (IsRecentType(target.id) || (IsInteger(from.id) && target.id == TypeId::kBytea) ||
+      (from.id == TypeId::kBytea && IsInteger(target.id))) {
+    RETURN_IF_ERROR(CheckNewSyntax(context.view, "this cast to " + FormatType(target)));
+  }
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));
   if (out == nullptr) return errors::CannotCast(from, target).At(position);

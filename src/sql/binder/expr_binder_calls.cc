@@ -587,6 +587,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     return std::move(resolved).error();
   }
   ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(std::move(resolved), position));
+  if (call.function->is_recent) RETURN_IF_ERROR(CheckNewSyntax(context_.view, "function " + name));
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
   const bool needed_catalog = context_.needs_system_catalog;
   for (size_t i = 0; i < args.size(); ++i) {

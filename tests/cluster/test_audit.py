@@ -48,6 +48,18 @@ class AuditTest(unittest.TestCase):
     def test_nothing_is_logged_by_default(self) -> None:
         self.assertEqual([], self.entries(self.connect(), "TABLE t", "SET work_mem = '8MB'"))
 
+    def test_a_set_clause_counts_only_in_a_function_of_a_superuser(self) -> None:
+        for name in ("of_root", "of_ann"):
+            self.node.sql(f"CREATE FUNCTION {name}() RETURNS text LANGUAGE plpgsql SET pgaudit.log = 'ddl' "
+                          "AS $$ BEGIN RETURN current_setting('pgaudit.log'); END $$")
+        self.node.sql("ALTER FUNCTION of_ann OWNER TO ann")
+        self.addCleanup(self.node.sql, "DROP FUNCTION of_root, of_ann")
+        for user in ("root", "ann"):
+            with self.subTest(user):
+                cursor = self.connect(user)
+                cursor.execute("SELECT of_root(), of_ann(), current_setting('pgaudit.log')")
+                self.assertEqual(("ddl", "none", "none"), cursor.fetchone())
+
     def test_classes(self) -> None:
         statements = {
             "TABLE t": "READ SELECT",

@@ -11,6 +11,7 @@
 #include "sql/schema/routine_body.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/settings/acting_role.h"
+#include "sql/settings/audit_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
@@ -38,6 +39,21 @@ Value RecordOf(const ShapePtr& shape, Row row) {
   slot.shape = shape;
   slot.values = std::move(row);
   return slot.Whole();
+}
+
+bool SetsAuditing(const Routine& routine) {
+  return std::ranges::any_of(routine.settings, [](const auto& setting) {
+    return IsAuditSetting(CanonicalSettingName(setting.first));
+  });
+}
+
+// Any role can write an audit setting into a SET clause, so the function's owner must be allowed to
+// change it. The caller need not be.
+SqlStatus SetForRoutine(const std::string& name, const std::string& value,
+                        const Settings::Actor& owner, Settings* settings) {
+  std::optional<ActingRole> acting;
+  if (IsAuditSetting(CanonicalSettingName(name))) acting.emplace(settings, owner);
+  return settings->Set(name, value, /*local=*/true);
 }
 
 }  // namespace
@@ -184,11 +200,12 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
   std::optional<WithoutSnapshot> sees_all_writes;
   if (is_volatile) sees_all_writes.emplace(&state_.txn());
-  std::optional<ActingRole> definer;
-  if (routine.security_definer) {
-    CO_ASSIGN_OR_RETURN(Settings::Actor owner, co_await state_.identity().FindActor(routine.owner));
-    definer.emplace(&state_.settings(), std::move(owner));
+  Settings::Actor owner;
+  if (routine.security_definer || SetsAuditing(routine)) {
+    CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));
   }
+  std::optional<ActingRole> definer;
+  if (routine.security_definer) definer.emplace(&state_.settings(), owner);
   const auto acting_path = state_.function_path();
   const LoadedCatalogPtr catalog = state_.names();
   std::vector<std::pair<std::string, std::string>> before;
@@ -198,8 +215,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
       state_.function_path() = PathOf(value);
       continue;
     }
+    if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
     before.emplace_back(name, state_.settings().Show(name).value_or(""));
-    set = state_.settings().Set(name, value, /*local=*/true);
+    set = SetForRoutine(name, value, owner, &state_.settings());
     if (!set.has_value()) break;
   }
   if (!before.empty()) state_.RefreshFormat();
@@ -213,7 +231,7 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     // A plain SET in the function outlasts it.
     if (!state_.settings().IsLocal(CanonicalSettingName(name))) continue;
     // It was valid before.
-    if (!state_.settings().Set(name, value, /*local=*/true).has_value()) continue;
+    if (!SetForRoutine(name, value, owner, &state_.settings()).has_value()) continue;
   }
   // Names print as the caller's path has them.
   const bool other_path = state_.function_path() != acting_path;

@@ -146,6 +146,12 @@ class ImportTest(unittest.TestCase):
         self.run_import("--dates=day-first", "t.csv")
         self.assertEqual(self.sql("SELECT due FROM t"), "2024-04-03\n")
 
+    def test_a_word_in_the_first_row_of_a_text_column_is_no_question(self) -> None:
+        self.write("t.csv", "teen,50\n31,70\n45,82\n52,64\n60,91\n")
+        self.run_import("--text=column_1", "t.csv")
+        self.run_import("--append", "t.csv")
+        self.assertEqual(self.sql("SELECT count(*) FROM t"), "10\n")
+
     def test_lines_of_json_from_standard_input(self) -> None:
         rows = b'{"id": 1, "tags": ["a"]}\n{"id": 2, "note": "x\\ty"}\n'
         self.run_import("-", "--table=t", stdin=rows)

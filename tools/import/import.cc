@@ -325,7 +325,10 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
 }
 
 int RunImport(ImportOptions options) {
-  options.source.skips_errors = options.proposal.skips_errors = !options.skip_errors.empty();
+  options.proposal.skips_errors = !options.skip_errors.empty();
+  // With these flags, a word above numbers in the first row is no reason to stop.
+  options.source.may_ask =
+      !options.proposal.skips_errors && !options.append && options.proposal.text.empty();
   return Importer(std::move(options)).Run();
 }
 

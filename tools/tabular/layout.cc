@@ -191,7 +191,7 @@ size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& op
   }
   if (verdict == HeaderVerdict::kData) return rows.size();
   if (options.has_names.has_value()) return at;
-  if (verdict == HeaderVerdict::kAmbiguous && !options.skips_errors) {
+  if (verdict == HeaderVerdict::kAmbiguous && options.may_ask) {
     const std::string excerpt = Excerpt(full->source);
     layout->question = {.flag = "header",
                         .example = excerpt.substr(1, excerpt.size() - 2),

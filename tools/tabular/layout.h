@@ -30,9 +30,9 @@ struct Layout {
 struct LayoutOptions {
   std::optional<char> separator;
   std::optional<bool> has_names;
-  int64_t header_line = 0;    // 0: not known
-  bool verbatim = false;      // see Dialect
-  bool skips_errors = false;  // a first row that does not fit is set aside, so nothing is asked
+  int64_t header_line = 0;  // 0: not known
+  bool verbatim = false;    // see Dialect
+  bool may_ask = true;      // false: a first row that may be a header is data, with a remark
 };
 
 // Looks at the first rows. If none of them begins in `header_line`, the layout has no names.

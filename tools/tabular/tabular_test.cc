@@ -100,7 +100,7 @@ std::string Import(const datadriven::Command& command) {
   if (command.Has("separator")) options.separator = command.Arg("separator")[0];
   if (command.Has("header")) options.has_names = command.Arg("header") == "on";
   options.header_line = std::stoi(command.Arg("header_line", "0"));
-  options.skips_errors = command.Flag("skip_errors");
+  options.may_ask = !command.Flag("skip_errors");
   options.verbatim = command.Flag("verbatim");
   options.member = command.Arg("member", "");
   const bool remarks = command.Flag("remarks");

@@ -1,5 +1,6 @@
 #include "sql/catalog/initial_settings.h"
 
+#include "absl/strings/match.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/record_bytes.h"
@@ -9,6 +10,17 @@ namespace steno::sql {
 namespace {
 
 constexpr uint8_t kVersion = 1;
+
+// Release 0.3 lets any role store a name with a dot, and none without. So audit settings are stored
+// with a colon, and one with a dot is dropped unless only a superuser can have written it.
+constexpr char kAuditPrefix[] = "pgaudit.";
+constexpr char kStoredAuditPrefix[] = "pgaudit:";
+constexpr size_t kAuditSeparatorAt = sizeof(kAuditPrefix) - 2;
+
+std::string StoredSettingName(std::string name) {
+  if (name.starts_with(kAuditPrefix)) name[kAuditSeparatorAt] = ':';
+  return name;
+}
 
 }  // namespace
 
@@ -31,7 +43,7 @@ std::string InitialSettings::Encode() const {
     w.Varint(whom.database);
     w.Varint(values.size());
     for (const auto& [name, value] : values) {
-      w.String(name);
+      w.String(StoredSettingName(name));
       w.String(value);
     }
   }
@@ -48,8 +60,11 @@ std::optional<InitialSettings> InitialSettings::Decode(std::string_view bytes) {
     whom.database = r.Id();
     Values& values = settings.all[whom];
     (void)r.List([&] {
-      const std::string name = r.String();
-      values[name] = r.String();
+      std::string name = r.String();
+      std::string value = r.String();
+      if (absl::StartsWithIgnoreCase(name, kAuditPrefix) && whom != Whom()) return true;
+      if (name.starts_with(kStoredAuditPrefix)) name[kAuditSeparatorAt] = '.';
+      values[name] = std::move(value);
       return true;
     });
     return true;

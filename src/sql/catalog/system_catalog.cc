@@ -26,6 +26,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
 
 namespace steno::sql {
@@ -92,6 +93,17 @@ class SnapshotCatalog final : public SystemCatalog {
     }
   }
 
+  // A type or table that a user created under release 0.3 keeps its name. 0: there is none.
+  uint32_t HidingTypeOid(const std::vector<std::string>& parts) const {
+    if (parts.size() != 1 || !IsRecentType(TypeByName(parts[0]).value_or(TypeId::kInvalid)))
+      return 0;
+    if (const uint32_t own = OwnTypeOid(parts); own != 0) return own;
+    const std::string table = parts[0].substr(0, parts[0].find('['));
+    const SqlResult<uint32_t> id = RelationOid({table}, table);
+    if (!id.has_value() || index_->indexes.contains(*id)) return 0;
+    return RowTypeOid(*id) + (table == parts[0] ? 0 : 1);
+  }
+
   SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name) const override {
     const std::vector<std::string> parts = SplitRelationName(name);
     // Errors show names without their quotes.
@@ -110,6 +122,7 @@ class SnapshotCatalog final : public SystemCatalog {
         if (const auto oid = RoleOid(parts.back()); oid.has_value()) return *oid;
         return errors::UndefinedRole(shown);
       case TypeId::kRegType: {
+        if (const uint32_t hiding = HidingTypeOid(parts); hiding != 0) return hiding;
         if (const auto builtin = BuiltinTypeOf(name)) return static_cast<uint32_t>(*builtin);
         if (const size_t open = name.find('('); open != name.npos) {
           // numeric(8,2) is numeric.

@@ -7,6 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sql/catalog/temporary.h"
+#include "sql/types/recent_types.h"
 
 namespace steno::sql {
 namespace {
@@ -48,7 +49,8 @@ bool HasArgumentTypes(const Routine& routine, std::string_view text) {
     if (parameter.mode != 'o' && parameter.mode != 't') inputs.push_back(parameter.type.id);
   }
   return std::ranges::equal(inputs, types, [](TypeId a, TypeId b) {
-    return a == b || (b == TypeId::kInvalid && (IsOwnType(a) || a == TypeId::kRecord));
+    return a == b ||
+           ((b == TypeId::kInvalid || IsRecentType(b)) && (IsOwnType(a) || a == TypeId::kRecord));
   });
 }
 

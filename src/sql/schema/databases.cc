@@ -198,7 +198,6 @@ Task<SqlResult<DescriptorId>> PutContents(std::string name, SchemaContext* conte
 Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
   if (!id.has_value()) co_return errors::UndefinedDatabase(name);
-  CO_RETURN_IF_ERROR(co_await CheckPlace(*id, "database " + name, 0, context));
   CO_ASSIGN_OR_RETURN(DatabaseDescriptor database, co_await LockDatabase(*id, context));
   if (options.allows_connections == false && *id == context->scope.database_id) {
     co_return errors::InvalidParameterValue("cannot disallow connections for current database");

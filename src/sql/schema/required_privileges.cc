@@ -110,6 +110,13 @@ Requirements RequiredBy(const ast::PublicationStatement& s) {
   return {need::OwnerOfObject{std::move(publication)}};
 }
 
+Requirements RequiredBy(const ast::CreateDatabaseStatement& s) {
+  if (!s.alters) return {need::Attribute{&RoleDescriptor::creates_databases, "create database"}};
+  ObjectRef database{ObjectKind::kDatabase};
+  database.name.name = s.name;
+  return {need::OwnerOfObject{std::move(database)}};
+}
+
 // Returns nothing for a statement that has no declaration.
 Requirements RequirementsOf(const ast::Statement& s) {
   using Written = ast::StatementKind;
@@ -142,9 +149,7 @@ Requirements RequirementsOf(const ast::Statement& s) {
     case Written::kCreateExtension:
       return {need::ToCreateExtension{ast::As<ast::CreateExtensionStatement>(s).name}};
     case Written::kCreateDatabase:
-      // ALTER DATABASE checks the owner when it has found the database.
-      if (ast::As<ast::CreateDatabaseStatement>(s).alters) return {};
-      return {need::Attribute{&RoleDescriptor::creates_databases, "create database"}};
+      return RequiredBy(ast::As<ast::CreateDatabaseStatement>(s));
     case Written::kCreateRole:
       return {need::Attribute{&RoleDescriptor::creates_roles, "create role"}};
     case Written::kCreateIndex:

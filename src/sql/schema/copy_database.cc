@@ -135,6 +135,19 @@ class DatabaseCopy {
     co_return SqlStatus();
   }
 
+  // The stored value is ahead by the numbers that a node has reserved and not yet handed out.
+  Task<SqlResult<SequenceValue>> CurrentValue(DescriptorId sequence) {
+    std::vector<SequenceCall> calls;
+    for (const auto kind : {SequenceCall::Kind::kReadCalled, SequenceCall::Kind::kReadValue}) {
+      calls.push_back({.kind = kind, .sequence = sequence, .reader = kRootRoleId});
+    }
+    std::vector<SqlResult<int64_t>> answers;
+    CO_RETURN_IF_ERROR(co_await context_.sequences->Run(calls, &answers));
+    CO_ASSIGN_OR_RETURN(const int64_t is_called, answers[0]);
+    CO_ASSIGN_OR_RETURN(const int64_t last, answers[1]);
+    co_return SequenceValue{last, is_called != 0};
+  }
+
   Task<SqlStatus> CopyRelation(Relation before) {
     const Relation after = ids_.Of(before);
     PutRelation(txn_, std::nullopt, after);
@@ -143,9 +156,8 @@ class DatabaseCopy {
     PutPolicyDependencies(txn_, IdOf(after), {}, access.policies);
     CopyComments(IdOf(before), IdOf(after));
     if (const SequencePtr sequence = AsSequence(before)) {
-      const auto got = co_await txn_->Get(SequenceKey(*sequence), {});
-      if (!got.has_value()) co_return FromKvError(got.error());
-      if (got->value.has_value()) txn_->Put(SequenceKey(*AsSequence(after)), *got->value);
+      CO_ASSIGN_OR_RETURN(const SequenceValue value, co_await CurrentValue(sequence->id));
+      txn_->Put(SequenceKey(*AsSequence(after)), EncodeSequenceValue(value));
     }
     const TablePtr table = AsTable(before);
     if (table == nullptr) co_return SqlStatus();

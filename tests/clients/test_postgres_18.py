@@ -106,7 +106,7 @@ class ToolsTest(unittest.TestCase):
         node().sql("ALTER DATABASE restored SET steno.postgres_version = 18")
         self.assertNotIn("ERROR", psql(ours, run("pg_dump", self.source)))
         dump = run("pg_dump", ours)
-        self.assertRegex(dump, r"kind text GENERATED ALWAYS AS \(\(doc ->> 'kind'::text\)\)\n")
+        self.assertRegex(dump, r"kind text GENERATED ALWAYS AS \(\(doc ->> 'kind'::text\)\),\n")
         psql(self.source, "CREATE DATABASE back")
         back = url_of(self.postgres.port, "back")
         self.assertNotIn("ERROR", psql(back, dump))

@@ -170,6 +170,7 @@ void AddReplicationFunctions(FunctionList* out) {
   add_changes("pg_logical_slot_peek_changes", SlotChangeRows<kPeek, false>, kText);
   add_changes("pg_logical_slot_get_binary_changes", SlotChangeRows<kGet, true>, kBytea);
   add_changes("pg_logical_slot_peek_binary_changes", SlotChangeRows<kPeek, true>, kBytea);
+  const size_t first_recent = out->size();
   for (const TypeId content : {kText, kBytea}) {
     add(Fn("pg_logical_emit_message", {kBool, kText, content}, kLsnType, EmitMessageFunction,
            Volatility::kVolatile));
@@ -188,6 +189,7 @@ void AddReplicationFunctions(FunctionList* out) {
        kXid, kOid, kXid, kXid, kTimestampTz}));
   out->push_back(
       Fn("pg_relation_filenode", {kRegClass}, kOid, RelationFilenode, Volatility::kStable));
+  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
   add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType}, kVoid,
          AdvanceSubscription, Volatility::kVolatile));
   add(RowsFn("steno.subscription_status", {}, SubscriptionStatusRows,

@@ -84,10 +84,13 @@ void AddZoneFunctions(FunctionList* out) {
   out->push_back(Fn("timezone", {kInterval, kTimeTz}, kTimeTz, TimeAtDistance));
   out->push_back(Fn("timezone", {kText, kTimeTz}, kTimeTz, TimeAtZone, Volatility::kVolatile));
   constexpr Volatility kStable = Volatility::kStable;
-  out->push_back(
-      Fn("timezone", {kTimestamp}, kTimestampTz, TimestampAtLocal<kTimestampTz>, kStable));
-  out->push_back(Fn("timezone", {kTimestampTz}, kTimestamp, TimestampAtLocal<kTimestamp>, kStable));
-  out->push_back(Fn("timezone", {kTimeTz}, kTimeTz, TimeAtLocal, kStable));
+  for (FunctionDef at_local :
+       {Fn("timezone", {kTimestamp}, kTimestampTz, TimestampAtLocal<kTimestampTz>, kStable),
+        Fn("timezone", {kTimestampTz}, kTimestamp, TimestampAtLocal<kTimestamp>, kStable),
+        Fn("timezone", {kTimeTz}, kTimeTz, TimeAtLocal, kStable)}) {
+    at_local.is_recent = true;
+    out->push_back(std::move(at_local));
+  }
 }
 
 }  // namespace steno::sql

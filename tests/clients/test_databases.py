@@ -92,6 +92,15 @@ class DatabasesTest(unittest.TestCase):
         for one, other in zip(expected, state("copied")):
             self.assertEqual(one, other)
 
+    def test_comments_stay_in_their_database(self) -> None:
+        run("createdb", "shop")
+        oid = psql("shop", "CREATE TABLE pay (a int); COMMENT ON TABLE pay IS 'salaries';"
+                           "SELECT 'pay'::regclass::oid")
+        found = (f"SELECT obj_description({oid}, 'pg_class'), count(*) FROM pg_description "
+                 "WHERE description = 'salaries'")
+        self.assertEqual("salaries|1", psql("shop", found))
+        self.assertEqual("|0", psql("postgres", found))
+
     def test_template1_is_in_new_databases(self) -> None:
         self.addCleanup(psql, "template1", "DROP TABLE seed")
         self.assertEqual("", psql("template1", "CREATE TABLE seed AS SELECT 7 AS n; CREATE DATABASE shop"))

@@ -40,7 +40,7 @@ class SnapshotIndexBuilder {
       if (all->database_id != database_) continue;
       for (const Routine& routine : all->routines) index_.routines.emplace(routine.oid, all.get());
     }
-    for (Comment& comment : CommentsOf(snapshot_)) {
+    for (Comment& comment : CommentsOf(snapshot_, database_)) {
       const std::pair<uint32_t, int64_t> key(comment.oid, comment.column);
       index_.comments.emplace(key, std::move(comment));
     }

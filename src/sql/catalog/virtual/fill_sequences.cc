@@ -224,13 +224,36 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
   }
 }
 
+std::set<DescriptorId> CommentedInOtherDatabases(const CatalogSnapshot& snapshot,
+                                                 DescriptorId database_id) {
+  std::set<DescriptorId> ids;
+  const auto add = [&](DescriptorId id, DescriptorId database) {
+    if (database == database_id) return;
+    const auto first = snapshot.comments.lower_bound({id});
+    if (first != snapshot.comments.end() && first->first.object == id) ids.insert(id);
+  };
+  const auto add_all = [&](const auto& objects) {
+    for (const auto& one : objects) add(one->id, one->database_id);
+  };
+  add_all(snapshot.tables);
+  add_all(snapshot.views);
+  add_all(snapshot.sequences);
+  add_all(snapshot.types);
+  add_all(snapshot.routines);
+  for (const SchemaDescriptor& schema : snapshot.schemas) add(schema.id, schema.database_id);
+  for (const auto& [database, publications] : snapshot.publications) {
+    for (const Publication& publication : *publications) add(publication.oid, database);
+  }
+  return ids;
+}
+
 // Whether it is on an object that all databases have.
 bool IsShared(const Comment& comment) {
   return comment.object_class == kDatabaseClass || comment.object_class == kRoleClass;
 }
 
 void FillDescription(const VirtualContext& context, RowMaker& row) {
-  for (const Comment& comment : CommentsOf(context.snapshot)) {
+  for (const Comment& comment : CommentsOf(context.snapshot, context.database_id)) {
     if (IsShared(comment)) continue;
     row.Int("objoid", comment.oid)
         .Int("classoid", comment.object_class)
@@ -241,7 +264,7 @@ void FillDescription(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillSharedDescription(const VirtualContext& context, RowMaker& row) {
-  for (const Comment& comment : CommentsOf(context.snapshot)) {
+  for (const Comment& comment : CommentsOf(context.snapshot, context.database_id)) {
     if (!IsShared(comment)) continue;
     row.Int("objoid", comment.oid)
         .Int("classoid", comment.object_class)
@@ -272,17 +295,18 @@ void ForEachSequence(const VirtualContext& context,
   }
 }
 
-std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot) {
+std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId database_id) {
   using Part = CommentedObject::Part;
   constexpr int64_t kCollationClass = 3456;
   constexpr int64_t kPublicationClass = 6104;
   std::vector<Comment> out;
+  const std::set<DescriptorId> elsewhere = CommentedInOtherDatabases(snapshot, database_id);
   for (const auto& [about, text] : snapshot.comments) {
     // Each database that has an extension has one on it.
     const Extension* const extension = FindExtension(about.object);
-    const bool again =
-        extension != nullptr && !out.empty() && out.back().oid == extension->shown_oid();
-    if (again) continue;
+    if (extension != nullptr ? about != MarkOf(*extension, database_id)
+                             : elsewhere.contains(about.object))
+      continue;
     Comment comment = {about.object, kRelationClass, 0, text};
     const auto is_it = [object = about.object](const auto& one) { return one.id == object; };
     switch (about.part) {
@@ -327,7 +351,7 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot) {
   // As PostgreSQL's initdb leaves it; dumps tell by it that there is nothing to dump.
   for (const SchemaDescriptor& schema : snapshot.schemas) {
     const bool commented = snapshot.comments.contains({schema.id});
-    if (schema.name != "public" || commented) continue;
+    if (schema.name != "public" || schema.database_id != database_id || commented) continue;
     out.push_back({schema.id, kSchemaClass, 0, "standard public schema"});
   }
   return out;

@@ -114,7 +114,8 @@ struct Comment {
   int64_t column = 0;  // 0: on the whole object
   std::string text;
 };
-std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot);
+// The comments on the objects of that database, and on roles and databases.
+std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId database_id);
 
 // As aclitem[]; NULL: the default.
 Datum AclDatum(const CatalogSnapshot& snapshot, const std::optional<Acl>& acl);

@@ -9,6 +9,17 @@
 #include "sql/types/values.h"
 
 namespace steno::sql {
+namespace {
+
+// Whether a literal that follows is a regclass although it has no cast.
+bool EndsWithSequenceCall(std::string_view text) {
+  constexpr std::string_view kCalls[] = {"nextval(", "currval(", "setval(",
+                                         "pg_sequence_last_value(", "pg_get_sequence_data("};
+  return std::ranges::any_of(kCalls,
+                             [text](std::string_view call) { return text.ends_with(call); });
+}
+
+}  // namespace
 
 uint32_t Renumbering::ids_needed() const {
   return static_cast<uint32_t>(groups_.size() + 1) * kOwnTypeStep;
@@ -107,7 +118,8 @@ void Renumbering::Change(std::string* stored_text) {
     } else if (c == '\'') {
       const auto [id, end] = number();
       const std::string_view rest = std::string_view(text).substr(end);
-      const bool argument = at > 1 && text[at - 2] == '(' && rest.starts_with('\'');
+      const bool argument =
+          EndsWithSequenceCall(std::string_view(text).substr(0, at - 1)) && rest.starts_with('\'');
       if (rest.starts_with("'::regclass") || rest.starts_with("'::pg_catalog.regclass") ||
           (argument && sequences_.contains(id))) {
         replace();

@@ -58,6 +58,16 @@ class SchemaChangesTest(unittest.TestCase):
                 self.assertEqual(schema, client.run("SELECT v FROM hidden WHERE id = 1"))
                 self.assertEqual(schema, client.run("SELECT max(v) FROM hidden"))
 
+    def test_a_schema_takes_the_name_of_one_that_was_skipped(self):
+        self.changes.sql("CREATE SCHEMA skipped; CREATE TABLE behind AS SELECT 'public' AS v;"
+                         "CREATE SCHEMA taker; CREATE TABLE taker.behind AS SELECT 'taker' AS v")
+        with c.Client(self.uses) as client:
+            client.run("SET search_path = skipped, public")
+            for _ in range(4):  # to reach the plan cache
+                self.assertEqual("public", client.run("SELECT v FROM behind"))
+            self.changes.sql("DROP SCHEMA skipped; ALTER SCHEMA taker RENAME TO skipped")
+            self.assertEqual("taker", client.run("SELECT v FROM behind"))
+
     def test_cached_plans_notice_a_change_of_one_partition(self):
         self.changes.sql("CREATE TABLE parted (k INT PRIMARY KEY, v INT) PARTITION BY RANGE (k);" + "".join(
             f"CREATE TABLE parted{n} PARTITION OF parted FOR VALUES FROM ({n}00) TO ({n + 1}00);"

@@ -109,7 +109,7 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
       continue;
     }
     CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadByName(txn, &view->scope(), name));
-    if (changed || name.first == kTemporarySchema) loaded.absent.clear();
+    if (changed || name.first == kTemporarySchema) loaded.name_guards.clear();
     const bool settled = loaded.relation.has_value() && !loaded.version.empty() && !changed;
     if (settled) {
       const kv::Timestamp as_of = txn->read_timestamp();
@@ -179,22 +179,24 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
                                                          CatalogView::RelationName name) {
   DescriptorId schema_id = kPublicSchemaId;
   const bool default_public = scope->database_id == kDefaultDatabaseId && name.first == "public";
+  CatalogView::Loaded missing;
   if (!default_public) {
-    CO_ASSIGN_OR_RETURN(std::optional<NamespaceEntry> schema,
-                        co_await FindEntry(txn, scope->database_id, name.first, false));
-    if (!schema.has_value()) {
-      CatalogView::Loaded missing;
-      missing.schema_missing = true;
-      missing.absent = kv::keys::Namespace(scope->database_id, name.first);
-      co_return missing;
-    }
+    kv::Key key = kv::keys::Namespace(scope->database_id, name.first);
+    const auto got = co_await txn->Get(key, kv::GetOptions());
+    if (!got.has_value()) co_return FromKvError(got.error());
+    missing.schema_missing = !got->value.has_value();
+    // Another schema may take this one's name, and bring the relation with it.
+    missing.name_guards.push_back(
+        {std::move(key), missing.schema_missing ? kv::Timestamp() : got->version});
+    if (missing.schema_missing) co_return missing;
+    const std::optional<NamespaceEntry> schema = DecodeNamespaceEntry(*got->value);
+    if (!schema.has_value()) co_return Damaged("namespace", scope->database_id);
     schema_id = schema->id;
   }
   CO_ASSIGN_OR_RETURN(std::optional<NamespaceEntry> entry,
                       co_await FindEntry(txn, schema_id, name.second, false));
   if (!entry.has_value()) {
-    CatalogView::Loaded missing;
-    missing.absent = kv::keys::Namespace(schema_id, name.second);
+    missing.name_guards.push_back({kv::keys::Namespace(schema_id, name.second), kv::Timestamp()});
     co_return missing;
   }
   if (entry->kind == NamespaceEntry::Kind::kIndex) {

@@ -19,7 +19,7 @@
 // An error is no more certain than what it rests on: where binding fails over cached descriptors
 // (cached_dependencies), they are read anew before the error is one, and where a statement fails
 // that has read nothing, its guards are proven first.
-// A cached plan is current if its dependencies are, and if its absent names are still absent
+// A cached plan is current if its dependencies are, and if its name guards hold
 // (the search path must be the same too: key the plan cache by it).
 //
 // A missing name is always read through the transaction, never answered from the cache. Once a

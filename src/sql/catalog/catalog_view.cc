@@ -98,7 +98,7 @@ void CatalogView::BeginAttempt() {
   for (const auto& [at, past] : past_) past->BeginAttempt();
   used_.clear();
   used_cached_.clear();
-  absent_.clear();
+  name_guards_.clear();
   needed_names_.clear();
   needed_ids_.clear();
   need_snapshot_ = false;
@@ -271,7 +271,8 @@ const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::strin
     needed_names_.insert(std::move(key));
     return nullptr;
   }
-  if (!it->second.absent.empty()) absent_.insert(it->second.absent);
+  for (const kv::Guard& guard : it->second.name_guards)
+    name_guards_.emplace(guard.key, guard.version);
   return &it->second;
 }
 
@@ -409,6 +410,13 @@ SqlResult<Relation> CatalogView::FindRelation(DescriptorId id) {
 const CatalogSnapshot* CatalogView::Snapshot() {
   if (snapshot_ == nullptr) need_snapshot_ = true;
   return snapshot_.get();
+}
+
+std::vector<kv::Guard> CatalogView::name_guards() const {
+  std::vector<kv::Guard> guards;
+  guards.reserve(name_guards_.size());
+  for (const auto& [key, version] : name_guards_) guards.push_back({key, version});
+  return guards;
 }
 
 std::vector<Dependency> CatalogView::dependencies() const {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "kv/api/access.h"
 #include "kv/api/types.h"
 #include "sql/catalog/access.h"
 #include "sql/catalog/descriptor.h"
@@ -168,9 +169,9 @@ class CatalogView {
   std::vector<Dependency> dependencies() const;
   // The dependencies that came out of a cache, and may be old.
   std::vector<Dependency> cached_dependencies() const;
-  // The keys of the names that were looked for in vain since BeginAttempt. If one of them is
-  // created, it may hide what was found later in the search path.
-  std::vector<kv::Key> absent_names() const { return {absent_.begin(), absent_.end()}; }
+  // Guards for the names that were looked for in vain since BeginAttempt, and for their schemas. If
+  // such a name appears, it may hide what was found later in the search path.
+  std::vector<kv::Guard> name_guards() const;
 
   // Asks loaders to leave caches alone. REQUIRES: nothing is loaded yet.
   void ReadAnew() { reads_anew_ = true; }
@@ -185,8 +186,8 @@ class CatalogView {
     kv::Timestamp version;
     bool cached = false;
     std::shared_ptr<const RelationAccess> access;  // null: the default
-    kv::Key absent =
-        {};  // of the missing name or schema, unless the transaction may have dropped it
+    // They hold while the name is missing. Empty if the transaction may have dropped it.
+    std::vector<kv::Guard> name_guards = {};
   };
   const std::set<RelationName>& needed_names() const { return needed_names_; }
   const std::set<DescriptorId>& needed_ids() const { return needed_ids_; }
@@ -226,7 +227,7 @@ class CatalogView {
   std::shared_ptr<const CatalogSnapshot> snapshot_;
   std::map<DescriptorId, Dependency> used_;
   std::set<DescriptorId> used_cached_;
-  std::set<kv::Key> absent_;
+  std::map<kv::Key, kv::Timestamp> name_guards_;
   bool reads_anew_ = false;
   std::set<RelationName> needed_names_;
   std::set<DescriptorId> needed_ids_;

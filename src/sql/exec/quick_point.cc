@@ -115,8 +115,8 @@ QuickPoint::QuickPoint(const ScanNode& scan, std::vector<int> ordinals,
     if (dependency.version.empty()) continue;
     guards_.push_back({GuardedKey(dependency.id), dependency.version, /*for_statement=*/true});
   }
-  for (const kv::Key& name : plan.absent_names) {
-    guards_.push_back({name, kv::Timestamp(), /*for_statement=*/true});
+  for (const kv::Guard& name : plan.name_guards) {
+    guards_.push_back({name.key, name.version, /*for_statement=*/true});
   }
   for (const OutputColumn& column : plan.columns) types_.push_back(column.type);
 }

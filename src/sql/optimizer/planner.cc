@@ -84,7 +84,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
                             std::to_string(builder.lost_column()));
   }
   planned->dependencies = view->dependencies();
-  planned->absent_names = view->absent_names();
+  planned->name_guards = view->name_guards();
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;

@@ -553,7 +553,7 @@ struct PlannedStatement {
   bool cacheable = true;
   std::vector<Dependency> dependencies;             // ordered by id
   std::shared_ptr<const PartitionPruning> pruning;  // null: each execution needs all of them
-  std::vector<kv::Key> absent_names;                // see CatalogView::absent_names
+  std::vector<kv::Guard> name_guards;               // see CatalogView::name_guards
 };
 
 }  // namespace steno::sql

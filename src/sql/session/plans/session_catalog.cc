@@ -84,8 +84,8 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
   }
   // A statement without dependencies need not reach any range.
   if (plan == nullptr || dependencies.empty()) return;
-  for (const kv::Key& name : plan->absent_names) {
-    txn_.BeginKvIfNeeded()->AddGuard({name, kv::Timestamp(), txn_.looks_again()});
+  for (const kv::Guard& name : plan->name_guards) {
+    txn_.BeginKvIfNeeded()->AddGuard({name.key, name.version, txn_.looks_again()});
   }
 }
 

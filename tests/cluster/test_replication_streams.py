@@ -245,10 +245,30 @@ class StreamTest(unittest.TestCase):
             cursor.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED")
             cursor.execute("PREPARE add AS INSERT INTO t VALUES (1)")
             cursor.execute("SAVEPOINT first; EXECUTE add; ROLLBACK TO first; SELECT FROM u")
-            (between,), = self.sql("SELECT pg_current_wal_lsn()")
+            # Unlike pg_current_wal_lsn(), the clock does not move the commit.
+            (between,), = self.sql("SELECT '0/0'::pg_lsn + extract(epoch FROM clock_timestamp()) * 4096e6")
             cursor.execute("EXECUTE add")
             writer.commit()
         self.assertEqual(["t: INSERT: id:1"], self.consume(f"'{between}'") + self.consume())
+
+    def test_later_commits_are_above_a_position(self) -> None:
+        self.sql("CREATE TABLE t (id int)")
+        self.create_slot()
+        other = psycopg2.connect(self.url, connection_factory=psycopg2.extras.LogicalReplicationConnection)
+        self.addCleanup(other.close)
+        asker = other.cursor()
+        for question, column in (("SELECT pg_current_wal_lsn()", 0), ("IDENTIFY_SYSTEM", 2),
+                                 ("SELECT checkpoint_lsn FROM pg_control_checkpoint()", 0),
+                                 ("SELECT pg_logical_emit_message(false, 'beat', '')", 0)):
+            with self.subTest(question), contextlib.closing(psycopg2.connect(self.url)) as writer:
+                writer.cursor().execute("SELECT FROM t; INSERT INTO t VALUES (1)")
+                asker.execute(question)
+                position = asker.fetchone()[column]
+                writer.commit()
+                self.sql(f"SELECT pg_replication_slot_advance('{self.slot}', '{position}')")
+                self.assertEqual(["t: INSERT: id:1"], self.consume())
+        self.sql("ALTER TABLE t ADD at pg_lsn DEFAULT pg_current_wal_lsn()")
+        self.assertEqual([(True,)], self.sql("SELECT bool_and(at <= pg_current_wal_lsn()) FROM t"))
 
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")

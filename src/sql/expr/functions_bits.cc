@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/expr/function_lists.h"
+#include "sql/expr/given_rows.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/errors.h"
@@ -119,9 +121,17 @@ Datum LsnDistance(CallFrame& f) {
   return Datum::FromNumeric(*Numeric::Parse(text));
 }
 
-// Steno has no single log: the position of a commit is its timestamp.
+// Steno has no single log: the position of a commit is its timestamp. The session keeps later
+// commits above the result. Checks, join conditions and aggregates cannot wait for that.
 Datum CurrentPosition(CallFrame& f) {
-  return FromLsn(f.context.session == nullptr ? 0 : f.context.session->HybridTime());
+  if (f.context.sequences == nullptr) {
+    return FromLsn(f.context.session == nullptr ? 0 : f.context.session->HybridTime());
+  }
+  CoordinationCall call;
+  call.replication = ReplicationCall{.kind = ReplicationCall::Kind::kControlCheckpoint};
+  if (AskSession(f, std::move(call)).is_null()) return Datum::Null();
+  const SharedRows checkpoint = f.context.sequences->Rows();
+  return checkpoint == nullptr ? FromLsn(0) : checkpoint->front().front();
 }
 Datum NothingReplayed(CallFrame&) {
   return Datum::Null();
@@ -134,6 +144,7 @@ void AddLsnFunctions(FunctionList* out) {
   for (const std::string_view name :
        {"pg_current_wal_lsn", "pg_current_wal_flush_lsn", "pg_current_wal_insert_lsn"}) {
     out->push_back(Fn(name, {}, kLsnType, CurrentPosition, kVolatile));
+    out->back().asks_sequences = true;
   }
   for (const std::string_view name : {"pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn"}) {
     out->push_back(Fn(name, {}, kLsnType, NothingReplayed, kVolatile));

@@ -1,5 +1,8 @@
 #include "sql/replication/closing.h"
 
+#include <algorithm>
+#include <map>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -8,6 +11,7 @@
 #include "sql/catalog/publications.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/changes/log_format.h"
+#include "sql/changes/stream_catalog.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::sql {
@@ -16,6 +20,16 @@ namespace {
 void WarnNotClosed(const SqlError& error) {
   LOG_WARN("replication: open transactions may be streamed under the old publications error={}",
            error.message);
+}
+
+// Returns the catalog with all tables that a commit in the closed time can have written.
+Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> CloseCatalog(ReplicationEnv env) {
+  std::vector<kv::Span> catalog(1, CatalogSpan());
+  CO_RETURN_IF_ERROR(co_await ClosePast(env.db, std::move(catalog)));
+  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
+  auto snapshot = co_await env.catalog->LoadSnapshot(txn.get());
+  co_await txn->Rollback();
+  co_return snapshot;
 }
 
 }  // namespace
@@ -34,15 +48,12 @@ Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans) {
 }
 
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
-  std::vector<kv::Span> catalog = {CatalogSpan(), LogChunks(database)};
-  const SqlStatus closed = co_await ClosePast(env.db, std::move(catalog));
+  std::vector<kv::Span> log(1, LogChunks(database));
+  const SqlStatus closed = co_await ClosePast(env.db, std::move(log));
   CO_RETURN_IF_ERROR(closed);
-  const std::unique_ptr<kv::Txn> txn = env.db->Begin({.label = "replication", .read_only = true});
-  const auto snapshot = co_await env.catalog->LoadSnapshot(txn.get());
-  co_await txn->Rollback();
-  CO_RETURN_IF_ERROR(snapshot);
+  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
   std::set<DescriptorId> ids;
-  for (const TablePtr& table : (*snapshot)->tables) {
+  for (const TablePtr& table : snapshot->tables) {
     if (table->database_id == database && IsPublishable(*table)) ids.insert(table->id);
   }
   if (ids.empty()) co_return closed;
@@ -57,6 +68,23 @@ Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
   tables.clear();
   for (const DescriptorId id : ids) tables.push_back(kv::keys::TableSpan(id));
   co_return co_await ClosePast(env.db, std::move(tables));
+}
+
+Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env) {
+  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
+  std::map<DescriptorId, Capture> captures;
+  for (const Slot& slot : records.slots) {
+    if (!slot.lost) captures[slot.database] = std::max(captures[slot.database], slot.capture());
+  }
+  if (captures.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
+  std::vector<kv::Span> spans;
+  for (const auto& [database, capture] : captures) {
+    spans.push_back(LogChunks(database));
+    const Mismarked tables = MismarkedTables(*snapshot, database, capture);
+    for (const DescriptorId id : tables.unmarked) spans.push_back(kv::keys::TableSpan(id));
+  }
+  co_return co_await ClosePast(env.db, std::move(spans));
 }
 
 bool ChangesPublications(const kv::Txn& txn) {

@@ -15,6 +15,9 @@ namespace steno::sql {
 Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans);
 // Closes the catalog, and the tables and the operation log of `database`.
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database);
+// Closes what the slots of all databases read, and nothing if there is no slot. For a position that
+// is given to a client, which may start a stream there after further commits.
+Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env);
 
 bool ChangesPublications(const kv::Txn& txn);
 // Closes the databases that have slots, after such a transaction has committed. It is too late to

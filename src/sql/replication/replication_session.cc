@@ -64,9 +64,8 @@ bool MayHoldLocks(const kv::Txn& txn) {
 }
 
 // Every commit is durable, so the present is a checkpoint. Fields that have no meaning are NULL.
-Row ControlRow(CallKind kind, const ReplicationEnv& env) {
+Row ControlRow(CallKind kind, const ReplicationEnv& env, kv::Timestamp now) {
   constexpr size_t kCheckpointColumns = 18;
-  const kv::Timestamp now = env.db->Now();
   Row row;
   if (kind == CallKind::kControlSystem) {
     row = {Datum::Null(), Datum::Null(), Datum::Int(static_cast<int64_t>(env.system_id))};
@@ -190,6 +189,7 @@ Task<SqlStatus> ReplicationSession::RunCommand(std::string text, ReplicationClie
     std::vector<std::optional<std::string>> values = {std::to_string(env_.system_id), "1",
                                                       LsnToText(env_.db->Now().raw()),
                                                       host_.session->database()};
+    CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
     status = co_await client->SendRow(std::move(names), std::move(values));
   } else if (command.kind == Kind::kCreateSlot) {
     tag = "CREATE_REPLICATION_SLOT";
@@ -266,7 +266,11 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
     co_return co_await EmitMessage(&call);
   }
   if (call.kind == CallKind::kControlSystem || call.kind == CallKind::kControlCheckpoint) {
-    co_return std::vector<Row>(1, ControlRow(call.kind, env_));
+    const kv::Timestamp now = env_.db->Now();
+    if (call.kind == CallKind::kControlCheckpoint) {
+      CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
+    }
+    co_return std::vector<Row>(1, ControlRow(call.kind, env_, now));
   }
   const bool of_subscription =
       call.kind == CallKind::kAdvanceSubscription || call.kind == CallKind::kSubscriptionStatus;
@@ -326,6 +330,7 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const Replicat
     const auto committed = co_await txn->Commit();
     if (!committed.has_value()) co_return FromKvError(committed.error());
     position = committed->Next();
+    CO_RETURN_IF_ERROR(co_await ClosePastOfSlots(env_));
   }
   co_return std::vector<Row>(1, Row(1, FromLsn(position.raw())));
 }

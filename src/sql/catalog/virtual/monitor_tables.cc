@@ -81,8 +81,8 @@ SELECT slot_name, database, plugin,
   active_pid AS pid, lag,
   CASE WHEN wal_status <> 'lost' THEN greatest(retention - lag, interval '0') END AS lost_in
 FROM (SELECT *, current_setting('steno.slot_retention')::interval AS retention,
-    interval '1 s' * greatest(floor((pg_current_wal_lsn() - confirmed_flush_lsn) / 4096e6),
-      0)::float8 AS lag
+    interval '1 s' * greatest(floor(extract(epoch FROM clock_timestamp())
+      - (confirmed_flush_lsn - '0/0'::pg_lsn) / 4096e6), 0)::float8 AS lag
   FROM pg_catalog.pg_replication_slots) r)";
 
 constexpr std::string_view kRunningJobs = R"(

@@ -54,7 +54,10 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
       } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
         answer = co_await ExportSnapshot();
       } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
-        transaction_->NoteIrreversible();
+        // pg_current_wal_lsn() must not keep a transaction from being retried.
+        if (asked->kind != ReplicationCall::Kind::kControlCheckpoint) {
+          transaction_->NoteIrreversible();
+        }
         CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
         replication_rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       } else {

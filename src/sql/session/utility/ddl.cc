@@ -118,7 +118,7 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->last = call->is_last_message();
   context->scope = state->Scope();
   context->session_user = state->settings().session_user().id;
-  context->sequences = &state->sequences();
+  context->sequences = &state->calls();
   context->reserve_row_ids = [state](int64_t count) { return state->row_ids().Reserve(count); };
   context->estimate_rows = [state](DescriptorId table) {
     const StatsPtr stats = state->services().statistics->Find(table);

@@ -14,6 +14,7 @@ import typing
 import unittest
 
 import psycopg2
+import psycopg2.errors
 import psycopg2.extras
 
 import cluster as c
@@ -269,6 +270,18 @@ class StreamTest(unittest.TestCase):
                 self.assertEqual(["t: INSERT: id:1"], self.consume())
         self.sql("ALTER TABLE t ADD at pg_lsn DEFAULT pg_current_wal_lsn()")
         self.assertEqual([(True,)], self.sql("SELECT bool_and(at <= pg_current_wal_lsn()) FROM t"))
+
+    def test_unlogged_rows_do_not_commit_after_a_slot_of_all_tables(self) -> None:
+        for number, level in enumerate(("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED")):
+            self.slot = f"unlogged{number}"
+            url = self.url = r.new_database(self.node.url, self.slot)
+            self.sql(f"SELECT pg_create_logical_replication_slot('published{number}', 'pgoutput')")
+            self.addCleanup(r.rows, url, f"SELECT pg_drop_replication_slot('published{number}')")
+            with self.subTest(level), contextlib.closing(psycopg2.connect(url)) as writer:
+                writer.cursor().execute(f"""SET TRANSACTION ISOLATION LEVEL {level};
+                    CREATE TABLE t (id int); INSERT INTO t VALUES (1); CREATE PUBLICATION p FOR TABLE t""")
+                self.create_slot()
+                self.assertRaises(psycopg2.errors.SerializationFailure, writer.commit)
 
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")

@@ -4,6 +4,7 @@
 #include "kv/api/placement_records.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/record_bytes.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -249,7 +250,7 @@ Task<SqlResult<Capture>> ReadCapture(kv::Db* db, DescriptorId database) {
 }
 
 void PutCapture(kv::Txn* txn, DescriptorId database, std::optional<Capture> capture) {
-  kv::Key key = kv::keys::Setting("capture/" + std::to_string(database));
+  kv::Key key = CaptureKey(database);
   if (!capture.has_value()) return txn->Delete(std::move(key));
   RecordWriter w = BeginReplicationRecord('p', database);
   w.U8(static_cast<uint8_t>(*capture));

@@ -61,7 +61,12 @@ Task<SqlResult<bool>> OwesRows(const TableDescriptor* table, Capture capture,
                                const Publications* before, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const bool filled, co_await IsNewAndFilled(table, context));
   if (!filled || before == nullptr) co_return filled;
-  co_return co_await IsCaptured(table->id, capture, before, context);
+  CO_ASSIGN_OR_RETURN(const bool owes, co_await IsCaptured(table->id, capture, before, context));
+  if (owes) co_return true;
+  // A slot of all tables would need the rows. With this read, the commit fails if one is created.
+  const auto read = co_await context->txn->Get(CaptureKey(table->database_id), kv::GetOptions());
+  if (!read.has_value()) co_return FromKvError(read.error());
+  co_return false;
 }
 
 Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const Publications* before,

@@ -120,6 +120,25 @@ class ToolsTest(unittest.TestCase):
         self.assertNotIn("ERROR", psql(ours, "".join(f"\\{one}\n" for one in lists.split())))
         self.assertNotIn("error", run("pg_dumpall", "--globals-only", "--dbname", ours))
 
+    def test_subscription_copies_published_generated_columns(self) -> None:
+        ours = self.database("subscribed")
+        psql(self.source, "CREATE DATABASE published")
+        theirs = url_of(self.postgres.port, "published")
+        generated = "(id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)"
+        self.assertEqual("", psql(theirs, f"""
+            CREATE TABLE sent {generated}; CREATE TABLE computed {generated};
+            INSERT INTO sent VALUES (1); INSERT INTO computed VALUES (2);
+            CREATE PUBLICATION p FOR TABLE sent (id, twice), computed"""))
+        self.assertNotIn("ERROR", psql(ours, f"""
+            CREATE TABLE sent (id int PRIMARY KEY, twice int); CREATE TABLE computed {generated};
+            CREATE SUBSCRIPTION generated CONNECTION '{theirs}' PUBLICATION p"""))
+        self.addCleanup(psql, ours, "DROP SUBSCRIPTION generated")
+        c.wait_until(lambda: psql(ours, "SELECT copied_tables FROM steno.subscription_status()") == "2\n",
+                     60, "the initial copy")
+        self.assertEqual("1|2\n2|4\n", psql(ours, "TABLE sent; TABLE computed"))
+        self.assertEqual("{id}\n", psql(ours, """CREATE PUBLICATION p FOR TABLE computed;
+            SET steno.postgres_version = 18; SELECT attnames FROM pg_publication_tables"""))
+
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")
         for step in ([], ["--cutover"]):

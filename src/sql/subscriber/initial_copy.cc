@@ -173,10 +173,10 @@ class InitialCopy {
         "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT " +
         QuotedText(snapshot_) + "; SET row_security = off; SHOW server_version_num";
     CO_ASSIGN_OR_RETURN(const SourceRows version, co_await source->Query(std::move(begin)));
-    const bool has_filters = std::stoi(version.at(0).at(0).value_or("0")) >= 150000;
+    const int number = std::stoi(version.at(0).at(0).value_or("0"));
     for (std::vector<PendingTable> group; !(group = TakeGroup()).empty();) {
       for (const PendingTable& table : group) {
-        SqlStatus copied = co_await CopyTable(&table, has_filters, source.get(), session);
+        SqlStatus copied = co_await CopyTable(&table, number, source.get(), session);
         if (copied.has_value()) continue;
         SqlError error = std::move(copied).error();
         error.context = "initial copy of " + table.local.name;
@@ -187,8 +187,11 @@ class InitialCopy {
   }
 
   // Starts the publisher's COPY of the published columns and rows.
-  Task<SqlResult<SourceCopy>> BeginSourceCopy(const PendingTable* table, bool has_filters,
+  Task<SqlResult<SourceCopy>> BeginSourceCopy(const PendingTable* table, int version,
                                               SourceConnection* source) {
+    const bool has_filters = version >= 150000;
+    // Earlier releases list generated columns as published, but never send them.
+    const bool sends_generated = version >= 180000;
     const std::string name = SourceNameOf(table->entry);
     const std::string published = fmt::format(
         "FROM pg_publication_tables WHERE pubname IN ({}) AND schemaname = {} AND tablename = {}",
@@ -196,9 +199,8 @@ class InitialCopy {
         QuotedText(table->entry.name));
     std::string query = fmt::format(
         "SELECT attname, relkind FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE "
-        "attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' {} "
-        "ORDER BY attnum",
-        QuotedText(name),
+        "attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped {} {} ORDER BY attnum",
+        QuotedText(name), sends_generated ? "" : "AND attgenerated = ''",
         has_filters ? "AND attname IN (SELECT unnest(attnames) " + published + ")" : "");
     CO_ASSIGN_OR_RETURN(const SourceRows columns, co_await source->Query(std::move(query)));
     if (columns.empty()) {
@@ -237,11 +239,10 @@ class InitialCopy {
     co_return SqlStatus();
   }
 
-  Task<SqlStatus> CopyTable(const PendingTable* table, bool has_filters, SourceConnection* source,
+  Task<SqlStatus> CopyTable(const PendingTable* table, int version, SourceConnection* source,
                             LocalSession* session) {
     const std::string& name = table->local.name;
-    CO_ASSIGN_OR_RETURN(const SourceCopy copy,
-                        co_await BeginSourceCopy(table, has_filters, source));
+    CO_ASSIGN_OR_RETURN(const SourceCopy copy, co_await BeginSourceCopy(table, version, source));
     SqlResult<int64_t> rows = co_await session->Run("BEGIN; SELECT FROM " + name + " LIMIT 1");
     // A table that its transaction has truncated is loaded in bulk, at any size.
     if (rows.has_value() && *rows == 0) rows = co_await session->Run("TRUNCATE " + name);

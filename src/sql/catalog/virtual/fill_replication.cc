@@ -1,6 +1,7 @@
 // Publications, replication slots and subscriptions.
 #include <algorithm>
 
+#include "sql/catalog/not_null_constraints.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/replication_records.h"
 #include "sql/catalog/virtual/virtual_fill.h"
@@ -79,6 +80,8 @@ void FillPublicationTables(const VirtualContext& context, RowMaker& row) {
       std::vector<std::string> names;
       for (const ColumnDescriptor& column : table.columns) {
         const bool listed = entry.columns.empty() || std::ranges::count(entry.columns, column.id);
+        // Generated columns are never sent. PostgreSQL lists them nevertheless before version 18.
+        if (column.computed && ReportsVersion18(context.session)) continue;
         if (IsShown(column) && listed) names.push_back(column.name);
       }
       if (!entry.filter.empty()) row.Text("rowfilter", FilterText(entry, table));

@@ -1,6 +1,7 @@
 """The reported version, transaction_timeout, and psql, pg_dump and a server of PostgreSQL 18."""
 
 import os
+import pathlib
 import re
 import subprocess
 import sys
@@ -138,6 +139,33 @@ class ToolsTest(unittest.TestCase):
         self.assertEqual("1|2\n2|4\n", psql(ours, "TABLE sent; TABLE computed"))
         self.assertEqual("{id}\n", psql(ours, """CREATE PUBLICATION p FOR TABLE computed;
             SET steno.postgres_version = 18; SELECT attnames FROM pg_publication_tables"""))
+
+    def test_restores_keep_virtual_columns(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        first, place = cluster.nodes[0], cluster.directory / "backups"
+
+        def steno(programs: pathlib.Path, *arguments: str) -> str:
+            return subprocess.run([c.binary(), *arguments, "--insecure", f"--host={first.rpc}"],
+                                  env={**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"},
+                                  capture_output=True, text=True, timeout=120, check=True).stderr
+
+        def kind(database: str, table: str) -> str:
+            return psql(url_of(first.sql_port, database), f"""SET steno.postgres_version = 18;
+                SELECT attgenerated, twice FROM pg_attribute, {table}
+                 WHERE attrelid = '{table}'::regclass AND attname = 'twice'""")
+
+        first.sql("CREATE TABLE t (id int NOT NULL, twice int GENERATED ALWAYS AS (id * 2) VIRTUAL);"
+                  "INSERT INTO t VALUES (1)")
+        old, new = logic_servers.PG_BIN, logic_servers.PG_18_BIN
+        steno(old, "backup", f"--to={place}")
+        steno(old, "restore", f"--from={place}", "--table=t", "--as=u")
+        self.assertEqual("v|2\n", kind("defaultdb", "u"))
+        restore = ("restore", f"--from={place}", "--database=defaultdb")
+        self.assertNotIn("virtual", steno(new, *restore, "--as=exact"))
+        self.assertEqual("v|2\n", kind("exact", "t"))
+        self.assertIn("the virtual column public.t.twice is a stored one", steno(old, *restore, "--as=near"))
+        self.assertEqual("s|2\n", kind("near", "t"))
 
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")

@@ -224,7 +224,7 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
       out += " (" + SequenceOptions(**sequence) + ")";
     }
   } else if (column.computed) {
-    out += " GENERATED ALWAYS AS (" + expression + ") STORED";
+    out += " GENERATED ALWAYS AS (" + expression + (column.is_virtual ? ") VIRTUAL" : ") STORED");
   } else if (!expression.empty()) {
     out += " DEFAULT " + expression;
   }

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -28,6 +29,36 @@ constexpr char kSettingsOfDatabase[] = R"(
      WHERE datname = current_database()
        AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%'))";
 
+// The first version whose catalog and pg_dump tell virtual columns from stored ones.
+constexpr int kVirtualColumnsVersion = 18;
+constexpr int kOldestDumpVersion = 15;
+constexpr char kVirtualColumns[] = R"(
+    SELECT format('the virtual column %s.%I is a stored one; pg_dump 18 would keep it virtual',
+                  attrelid::regclass, attname)
+      FROM pg_attribute WHERE attgenerated = 'v' ORDER BY 1)";
+
+// Returns 0 if pg_dump does not tell.
+int MajorVersionOfPgDump() {
+  std::FILE* const out = popen("pg_dump --version", "r");
+  if (out == nullptr) return 0;
+  char line[256] = {};
+  const bool read = std::fgets(line, sizeof line, out) != nullptr;
+  const char* const product_end = read ? std::strchr(line, ')') : nullptr;
+  if (pclose(out) != 0 || product_end == nullptr) return 0;
+  return static_cast<int>(std::strtol(product_end + 1, nullptr, 10));
+}
+
+// Returns the version that `from` has to report to pg_dump, and remarks on what that loses.
+absl::StatusOr<int> ChooseDumpVersion(migrate::Database& from, std::vector<std::string>* remarks) {
+  RETURN_IF_ERROR(from.Run(fmt::format("SET steno.postgres_version = {}", kVirtualColumnsVersion)));
+  ASSIGN_OR_RETURN(const std::vector<std::string> columns, from.Column(kVirtualColumns));
+  if (!columns.empty() && MajorVersionOfPgDump() >= kVirtualColumnsVersion) {
+    return kVirtualColumnsVersion;
+  }
+  remarks->insert(remarks->end(), columns.begin(), columns.end());
+  return kOldestDumpVersion;
+}
+
 absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
                         migrate::Database* out) {
   ASSIGN_OR_RETURN(shell::ConnectionOptions options, SqlOf(host, "steno restore"));
@@ -36,14 +67,16 @@ absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
 }
 
 // Both programs print their own errors.
-absl::Status PipeDump(migrate::Database& from, migrate::Database& to) {
+absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version) {
   // Through the environment, so that the shell does not interpret them.
   setenv("STENO_RESTORE_FROM", from.CurrentConnectionString().c_str(), 1);
   setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
   // pg_dump refuses a server that reports a newer version than its own.
-  std::FILE* const dump = popen(R"(PGOPTIONS='-c steno.postgres_version=15' )"
-                                R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")",
-                                "r");
+  const std::string command =
+      fmt::format(R"(PGOPTIONS='-c steno.postgres_version={}' )"
+                  R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")",
+                  version);
+  std::FILE* const dump = popen(command.c_str(), "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
       popen(R"(psql -X -q -v ON_ERROR_STOP=1 -o /dev/null --dbname="$STENO_RESTORE_TO")", "w");
@@ -62,14 +95,14 @@ absl::Status PipeDump(migrate::Database& from, migrate::Database& to) {
       "cluster");
 }
 
-absl::Status FillDatabase(migrate::Database& from, const HostFlags& target,
-                          const std::string& name) {
+absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
+                          int version) {
   migrate::Database to;
   RETURN_IF_ERROR(OpenAsRoot(target, name, &to));
   // First, so that a role that could not connect to the original never sees the rows.
   ASSIGN_OR_RETURN(const auto statements, migrate::PlanDatabase(from, to));
   for (const std::string& statement : statements) RETURN_IF_ERROR(to.Run(statement));
-  return PipeDump(from, to);
+  return PipeDump(from, to, version);
 }
 
 }  // namespace
@@ -99,12 +132,13 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
   ASSIGN_OR_RETURN(std::vector<std::string> remarks, restored.Column(kSettingsOfDatabase));
+  ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
 
   // An interrupted run may have left it.
   const std::string temporary = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(cluster.Run("DROP DATABASE IF EXISTS " + temporary));
   RETURN_IF_ERROR(cluster.Run("CREATE DATABASE " + temporary));
-  absl::Status status = FillDatabase(restored, request.target, temporary);
+  absl::Status status = FillDatabase(restored, request.target, temporary, version);
   if (status.ok()) status = cluster.Run("ALTER DATABASE " + temporary + " RENAME TO " + quoted);
   if (status.ok()) return remarks;
   if (cluster.Run("DROP DATABASE IF EXISTS " + temporary + " WITH (FORCE)").ok()) return status;

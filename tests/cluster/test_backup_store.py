@@ -9,6 +9,7 @@ import os
 import subprocess
 import threading
 import unittest
+import unittest.mock
 import urllib.parse
 
 import cluster as c
@@ -191,6 +192,11 @@ class ScheduledBackupTest(unittest.TestCase):
         self.assertIn("2 backups are whole", self.steno("backup", "verify", "s3://bucket/b", keys["right"]))
         self.steno(*restore, keys["right"], node=restored.nodes[0])
         self.assertEqual("600", restored.sql("SELECT count(*) FROM t"))
+
+    def test_empty_key_variable_does_not_turn_encryption_off(self) -> None:
+        with unittest.mock.patch.dict(os.environ, STENO_ENCRYPTION_KEY_FILE=""):
+            self.assertIn("STENO_ENCRYPTION_KEY_FILE is empty", self.back_up(code=1))
+        self.assertEqual({}, self.store.objects)
 
     def test_ranges_and_settings_are_restored(self) -> None:
         self.cluster.sql("ALTER TABLE t SPLIT AT VALUES (200), (400), (600)")

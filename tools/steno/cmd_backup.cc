@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -28,6 +29,7 @@ namespace steno::tool {
 namespace {
 
 constexpr int64_t kBackupCallMsMax = 60'000;
+constexpr char kKeyFlag[] = "encryption-key-file";
 
 struct BackupFlags {
   HostFlags host;
@@ -51,13 +53,17 @@ absl::StatusOr<std::unique_ptr<backup::Place>> OpenBackups(const BackupFlags& fl
   std::optional<backup::EncryptionKey> key;
   if (!flags.key_file.empty()) {
     ASSIGN_OR_RETURN(key, backup::ReadKeyFile(flags.key_file));
+  } else if (const std::string name = EnvironmentName(kKeyFlag);
+             std::getenv(name.c_str()) != nullptr) {
+    // CLI11 ignores an empty variable, so the flag's check has not seen it.
+    return absl::InvalidArgumentError(name + " is empty; unset it for backups without encryption");
   }
   ASSIGN_OR_RETURN(auto place, backup::OpenPlace(flags.place, create));
   return backup::WithKey(std::move(place), std::move(key));
 }
 
 void AddKeyFlag(CLI::App* command, BackupFlags* flags) {
-  AddFlag(command, "encryption-key-file", flags->key_file,
+  AddFlag(command, kKeyFlag, flags->key_file,
           "File with the key that the backups are encrypted with, from `openssl rand -hex 32`")
       ->type_name("FILE")
       // A script's unset variable must not turn encryption off.

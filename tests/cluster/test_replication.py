@@ -135,6 +135,15 @@ class ReplicationTest(unittest.TestCase):
     def test_filters_in(self) -> None:
         self.check_filters(self.pg, self.steno)
 
+    def test_object_identifiers_out(self) -> None:
+        self.both("CREATE TYPE mood AS ENUM (); CREATE SCHEMA other; CREATE TABLE other.u ();"
+                  "CREATE TABLE t (id int PRIMARY KEY, r regclass, n regnamespace, types regtype[])")
+        self.subscribe(self.steno, self.pg, "FOR TABLE t")
+        r.wait_until_copied(self.pg)
+        r.rows(self.steno, "INSERT INTO t VALUES (1, 'other.u', 'other', '{int4,mood}')")
+        c.wait_until(lambda: r.contents(self.pg, "t"), r.WAIT_S, "the row")
+        self.assertEqual(r.contents(self.steno, "t"), r.contents(self.pg, "t"))
+
     def test_schema_changes_out(self) -> None:
         r.rows(self.steno, "CREATE TABLE t (id int PRIMARY KEY, v int)")
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, v bigint, w int DEFAULT 7, x int)")

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/no_session.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/publications.h"
@@ -25,29 +26,6 @@ namespace steno::backup {
 namespace {
 
 using sql::QuoteIdentifier;
-
-// Nobody's: all names are written with their schemas.
-class NoSession final : public sql::FunctionHost {
- public:
-  explicit NoSession(sql::DescriptorId database) : database_(database) {}
-  std::string database() const override { return ""; }
-  uint32_t database_id() const override { return database_; }
-  std::string current_user() const override { return sql::kRootRole; }
-  std::string session_user() const override { return sql::kRootRole; }
-  std::vector<std::string> search_path() const override { return {}; }
-  int32_t process_id() const override { return 0; }
-  int64_t transaction_time() const override { return 0; }
-  int64_t statement_time() const override { return 0; }
-  int64_t clock_time() const override { return 0; }
-  std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
-  sql::SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
-  uint64_t Random64() override { return 0; }
-  int64_t NextRowId() override { return 0; }
-  std::vector<Setting> AllSettings() const override { return {}; }
-
- private:
-  const sql::DescriptorId database_;
-};
 
 std::string Literal(std::string_view text) {
   std::string out = "'";
@@ -108,7 +86,7 @@ class TableDefinition::Names final : public sql::RegNames {
   std::string OwnTypeName(sql::TypeId type) const override { return catalog_->OwnTypeName(type); }
 
  private:
-  NoSession session_;
+  sql::NoSession session_;
   const std::unique_ptr<sql::SystemCatalog> catalog_;
   std::map<uint32_t, std::string> renamed_;
 };

@@ -11,7 +11,9 @@
 #include "kv/api/keys.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/no_session.h"
 #include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
@@ -166,6 +168,30 @@ SqlResult<StreamTable> MakeStreamTable(const std::shared_ptr<const CatalogSnapsh
   return table;
 }
 
+// Few streams have values of regclass and its kin, so the names are indexed at the first one.
+class StreamNames final : public RegNames {
+ public:
+  StreamNames(const CatalogSnapshot* snapshot, DescriptorId database)
+      : snapshot_(snapshot), session_(database) {}
+
+  std::optional<std::string> NameOf(TypeId type, uint32_t oid) const override {
+    return Names().NameOf(type, oid);
+  }
+  SqlResult<uint32_t> OidOf(TypeId type, std::string_view name) const override {
+    return Names().OidOf(type, name);
+  }
+
+ private:
+  const SystemCatalog& Names() const {
+    if (names_ == nullptr) names_ = MakeSystemCatalog(snapshot_, &session_);
+    return *names_;
+  }
+
+  const CatalogSnapshot* const snapshot_;
+  const NoSession session_;
+  mutable std::unique_ptr<SystemCatalog> names_;
+};
+
 }  // namespace
 
 kv::Span StreamTable::span() const {
@@ -188,7 +214,8 @@ SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
   }
   catalog->snapshot_ = std::move(snapshot);
   catalog->settings_ = settings;
-  catalog->settings_.reg_names = nullptr;
+  catalog->names_ = std::make_unique<StreamNames>(catalog->snapshot_.get(), database);
+  catalog->settings_.reg_names = catalog->names_.get();
   catalog->settings_.own_types = catalog.get();
   return std::shared_ptr<const StreamCatalog>(std::move(catalog));
 }

@@ -1,5 +1,5 @@
 // StreamCatalog: the tables of a change stream as of one time, with everything that is needed to
-// decode, filter and print their rows. Immutable.
+// decode, filter and print their rows. Thread-compatible.
 #pragma once
 
 #include <array>
@@ -76,6 +76,7 @@ class StreamCatalog final : public OwnTypes {
   const TypeDescriptor* FindType(TypeId type) const;
 
   std::shared_ptr<const CatalogSnapshot> snapshot_;
+  std::unique_ptr<const RegNames> names_;
   FormatSettings settings_;
   std::vector<StreamTable> tables_;  // by the id of the stored table
 };

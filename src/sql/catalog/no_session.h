@@ -1,0 +1,37 @@
+// NoSession: for printing names outside a session. All of them are written with their schemas.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sql/catalog/descriptor.h"
+#include "sql/expr/function_host.h"
+
+namespace steno::sql {
+
+class NoSession final : public FunctionHost {
+ public:
+  explicit NoSession(DescriptorId database) : database_(database) {}
+  std::string database() const override { return ""; }
+  uint32_t database_id() const override { return database_; }
+  std::string current_user() const override { return kRootRole; }
+  std::string session_user() const override { return kRootRole; }
+  std::vector<std::string> search_path() const override { return {}; }
+  int32_t process_id() const override { return 0; }
+  int64_t transaction_time() const override { return 0; }
+  int64_t statement_time() const override { return 0; }
+  int64_t clock_time() const override { return 0; }
+  std::optional<std::string> setting(std::string_view) const override { return std::nullopt; }
+  SqlStatus SetSetting(std::string_view, std::string_view, bool) override { return {}; }
+  uint64_t Random64() override { return 0; }
+  int64_t NextRowId() override { return 0; }
+  std::vector<Setting> AllSettings() const override { return {}; }
+
+ private:
+  const DescriptorId database_;
+};
+
+}  // namespace steno::sql

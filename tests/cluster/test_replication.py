@@ -217,6 +217,17 @@ class ReplicationTest(unittest.TestCase):
         self.subscribe(self.pg, self.steno, publication)
         r.wait_until_copied(self.steno)
 
+    def test_partitions_of_two_publications_are_copied_once_in(self) -> None:
+        self.both("CREATE TABLE t (id int) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF t DEFAULT")
+        r.rows(self.pg, "INSERT INTO t VALUES (1); CREATE PUBLICATION leaves FOR TABLE t;"
+                        "CREATE PUBLICATION root FOR TABLE t WITH (publish_via_partition_root)")
+        r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{self.pg}' PUBLICATION leaves, root")
+        self.addCleanup(r.rows, self.steno, f"DROP SUBSCRIPTION {self.name}")
+        r.wait_until_copied(self.steno)
+        self.assertEqual(["(1)"], r.contents(self.steno, "t"))
+        r.rows(self.pg, "INSERT INTO t VALUES (2)")
+        r.wait_until_equal(self.pg, self.steno, "t")
+
     def test_renamed_tables_in(self) -> None:
         self.follow("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE t_new (id int PRIMARY KEY)")
         self.both("ALTER TABLE t RENAME TO t_old; ALTER TABLE t_new RENAME TO t")

@@ -157,10 +157,21 @@ class SubscriptionChange {
     SqlStatus status = co_await Connect();
     if (status.has_value()) status = co_await CheckPublicationsExist();
     CO_RETURN_IF_ERROR(status);
-    std::string query = fmt::format(
-        "SELECT DISTINCT schemaname, tablename FROM pg_catalog.pg_publication_tables "
-        "WHERE pubname IN ({}) ORDER BY 1, 2",
-        QuotedTexts(subscription_.publications));
+    // One publication may list a partitioned table and another its partitions. The stream then
+    // names only the former, and copying both would give each row twice.
+    std::string query = fmt::format(R"(
+        WITH RECURSIVE published AS (
+          SELECT DISTINCT c.oid, relkind, schemaname, tablename FROM pg_catalog.pg_publication_tables
+            JOIN pg_catalog.pg_namespace n ON n.nspname = schemaname
+            JOIN pg_catalog.pg_class c ON c.relnamespace = n.oid AND c.relname = tablename
+           WHERE pubname IN ({})),
+        partitions (oid) AS (
+          SELECT inhrelid FROM pg_catalog.pg_inherits JOIN published p ON p.oid = inhparent
+           WHERE relkind = 'p'
+          UNION SELECT inhrelid FROM pg_catalog.pg_inherits JOIN partitions p ON p.oid = inhparent)
+        SELECT schemaname, tablename FROM published WHERE oid NOT IN (SELECT oid FROM partitions)
+         ORDER BY 1, 2)",
+                                    QuotedTexts(subscription_.publications));
     CO_ASSIGN_OR_RETURN(const SourceRows rows, co_await source_->Query(std::move(query)));
     const std::vector<Subscription::Table> before = std::exchange(subscription_.tables, {});
     for (const auto& row : rows) {

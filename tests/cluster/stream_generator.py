@@ -8,6 +8,7 @@ import random
 
 SCHEMA = """
 CREATE SCHEMA other;
+CREATE SEQUENCE gap;
 CREATE TYPE mood AS ENUM ('sad', 'so so');
 CREATE TABLE parent (id int PRIMARY KEY, v text, n numeric(8, 2) DEFAULT 1.5, m mood DEFAULT 'so so',
                      twice int GENERATED ALWAYS AS (id * 2) STORED);
@@ -103,9 +104,11 @@ class Generator:
         rng = self.rng
         level = rng.choice(["SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"])
         statements = [f"BEGIN ISOLATION LEVEL {level}", "SAVEPOINT mark"]
+        # PostgreSQL gives a message the LSN of the next record, and may swap it with a change of another
+        # subtransaction at that LSN. setval() writes a record in between.
         for _ in range(rng.randint(1, 8)):
             statements += rng.choices(
                 [self.change(), self.definition(), "SAVEPOINT mark", "ROLLBACK TO mark",
-                 f"SELECT pg_logical_emit_message(true, 'event', '{rng.random()}')"],
+                 f"SELECT pg_logical_emit_message(true, 'event', '{rng.random()}'), setval('gap', 1)"],
                 weights=[20, 5, 1, 1, 1])
         return statements + [rng.choices(["COMMIT", "ROLLBACK"], weights=[9, 1])[0]]

@@ -183,8 +183,11 @@ class StreamTest(unittest.TestCase):
         statements += ["BEGIN", "SELECT pg_logical_emit_message(false, 'beat', 'x')", "ROLLBACK",
                        "BEGIN", "INSERT INTO outbox VALUES (99)", "COMMIT"]
         self.assert_same([*outcomes(pg, statements)], [*outcomes(steno, statements)], f"seed {seed}")
+        # PostgreSQL can omit the TRUNCATE of a root if only one of two publications is via the root.
+        mixed = sum("via_partition_root = True" in sql for sql in publications[:2]) == 1
+        omits = mixed and any(sql.startswith("TRUNCATE parts") for sql in statements)
         reads = [("pgoutput", comparable_pgoutput, f"proto_version=1 messages=true publication_names={names}")
-                 for names in ("p", "p,q", "everything")]
+                 for names in ("p", "q" if omits else "p,q", "everything")]
         reads += [("test_decoding", comparable_text, "include-xids=0"),
                   ("wal2json", comparable_json, "format-version=1 include-not-null=1"),
                   ("wal2json", comparable_json, "format-version=2 filter-tables=public.child")]

@@ -67,9 +67,25 @@ bool WasAllowed(const PastAccess& past, RelationUse use) {
   return past.roles->IsSuperuser(use.user) || IsAllowed(*past.roles, use, past.access);
 }
 
+// The old query of a view is bound with the privileges of today's owner. If it ran as another role
+// at the time, it may name data which that role could not read, and which today's query hides.
+bool HasGainedPrivileges(const Relation& relation, const RelationAccess& access) {
+  if (AsView(relation) == nullptr || access.past == nullptr || access.as_invoker) return false;
+  const DescriptorId owner = OwnerOf(access.past->relation);
+  return access.past->access.as_invoker ||
+         (owner != OwnerOf(relation) && !access.past->roles->IsSuperuser(owner));
+}
+
 }  // namespace
 
 SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
+  // It is the reader who counts here, also inside another role's view.
+  const DescriptorId reader = view->scope().user;
+  if (reader != kRootRoleId &&
+      HasGainedPrivileges(use.relation, view->AccessOf(IdOf(use.relation)))) {
+    if (view->FindRoles() == nullptr) return NeedsLoading();
+    if (!view->FindRoles()->IsSuperuser(reader)) return Denied(use.relation);
+  }
   if (use.user == kRootRoleId) return {};
   const Roles* const roles = view->FindRoles();
   if (roles == nullptr) return NeedsLoading();

@@ -131,7 +131,7 @@ absl::StatusOr<std::string> Unseal(const EncryptionKey& key, std::string_view na
     return absl::PermissionDeniedError(
         "it is not encrypted, but a key was given; encrypted backups need a place of their own");
   }
-  const absl::Status changed = absl::DataLossError(
+  absl::Status changed = absl::DataLossError(
       "it fails authentication: it was changed, truncated, or replaced by another file");
   if (sealed.size() < kHeaderBytes + kTagBytes) return changed;
   const std::string_view header = sealed.substr(0, kHeaderBytes);

@@ -17,10 +17,11 @@ ExprPtr JsonName(std::string_view name) {
   return MakeConstant(Type{TypeId::kText}, Datum::String(name));
 }
 
-void AddPlainJsonStep(JsonOptions options, std::string_view name, ExprPtr path, ExprList* args) {
+void AddPlainJsonStep(JsonOptions options, std::string_view name, const ExprPtr& path,
+                      ExprList* args) {
   const ExprPtr null = MakeNull(Type{TypeId::kInt4});
-  args->insert(args->end(), {options.ToExpr(), JsonName(name),
-                             path == nullptr ? null : std::move(path), null, null, null});
+  args->insert(args->end(),
+               {options.ToExpr(), JsonName(name), path == nullptr ? null : path, null, null, null});
 }
 
 // `column` is empty outside of JSON_TABLE.
@@ -203,7 +204,7 @@ SqlStatus JsonBinder::AddPath(const Clauses& clauses, const ast::Expr& path, Exp
   JsonOptions options{.step = JsonStep::kPath};
   if (clauses.on_error.type == OnJsonEvent::kError) options.on_error = OnJsonEvent::kError;
   ASSIGN_OR_RETURN(ExprPtr bound, Path(path));
-  AddPlainJsonStep(options, name, std::move(bound), args);
+  AddPlainJsonStep(options, name, bound, args);
   bool counted = false;
   for (const Clauses& column : clauses.columns) {
     if (column.column == Clauses::Column::kOrdinality && std::exchange(counted, true)) {

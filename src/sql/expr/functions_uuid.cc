@@ -28,7 +28,7 @@ Datum UuidVersion(CallFrame& f) {
 
 Datum UuidTimestamp(CallFrame& f) {
   const Uuid& uuid = f.arg(0).as_uuid();
-  const Datum version = UuidVersion(f);
+  Datum version = UuidVersion(f);
   if (version.is_null()) return version;
   if (version.as_int() == 7) {
     return Datum::Int(UuidField(uuid, 0, kUuidMillisBytes) * 1000 - kUnixToPostgresMicros);
@@ -48,7 +48,7 @@ Datum UuidOfVersion4(CallFrame& f) {
 Datum ShiftedUuid(CallFrame& f) {
   Uuid uuid = FindFunctions("uuidv7")[0]->kernel(f).as_uuid();
   const Datum now = Datum::Int(UuidField(uuid, 0, kUuidMillisBytes) * 1000 - kUnixToPostgresMicros);
-  const Datum moved = Give(f, kernels::TimestampTzAddInterval(now, f.arg(0), *f.context.settings));
+  Datum moved = Give(f, kernels::TimestampTzAddInterval(now, f.arg(0), *f.context.settings));
   if (moved.is_null()) return moved;
   int64_t millis = moved.as_int() / 1000 + kUnixToPostgresMicros / 1000;
   if (millis >> (8 * kUuidMillisBytes) != 0)

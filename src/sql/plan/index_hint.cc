@@ -13,16 +13,17 @@ namespace steno::sql {
 namespace {
 
 // The binder widens varchar to text and small integers to large ones. An index serves both.
-const Expr& WithoutWidening(const Expr& e) {
+const Expr* WithoutWidening(const Expr* operand) {
+  const Expr& e = *operand;
   const bool widens =
       e.kind == ExprKind::kCast && e.implicit &&
       (e.type.id == TypeId::kText || e.type.id == TypeId::kInt4 || e.type.id == TypeId::kInt8);
-  return widens ? *e.args[0] : e;
+  return widens ? e.args[0].get() : operand;
 }
 
 // Returns a column, or a function of one, as CREATE INDEX takes it; empty for anything else.
 std::string IndexElementOf(const Expr& operand, const ScanNode& scan) {
-  const Expr& e = WithoutWidening(operand);
+  const Expr& e = *WithoutWidening(&operand);
   if (e.kind == ExprKind::kColumn) {
     const ColumnDescriptor& column = scan.table->columns[scan.ordinals[e.index]];
     return column.hidden ? "" : QuoteIdentifier(column.name);

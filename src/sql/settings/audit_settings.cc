@@ -40,7 +40,8 @@ constexpr std::pair<std::string_view, bool AuditSettings::*> kAuditSwitches[] = 
 void AuditSettings::Apply(std::string_view name, const std::string& value) {
   if (name == "pgaudit.log") classes = ParseAuditClasses(value).value_or(classes);
   if (name == "pgaudit.log_level") log_level = value;
-  if (name == "pgaudit.log_parameter_max_size") log_parameter_max_size = std::atoll(value.c_str());
+  if (name == "pgaudit.log_parameter_max_size")
+    log_parameter_max_size = std::strtoll(value.c_str(), nullptr, 10);
   if (name == "pgaudit.role") role = value;
   for (const auto& [known, member] : kAuditSwitches) {
     if (name == known) this->*member = value == "on";

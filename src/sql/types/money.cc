@@ -25,7 +25,7 @@ std::string HundredsInWords(uint64_t number) {
                                                "sixty",  "seventy", "eighty", "ninety"};
   const uint64_t rest = number % 100;
   if (number >= 100) {
-    const std::string hundreds = StrCat(kSmall[number / 100], " hundred");
+    std::string hundreds = StrCat(kSmall[number / 100], " hundred");
     if (rest == 0) return hundreds;
     return StrCat(hundreds, rest < 20 ? " and " : " ", HundredsInWords(rest));
   }

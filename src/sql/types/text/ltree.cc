@@ -90,7 +90,7 @@ class Scanner {
     if (characters > kLabelCharactersMax) {
       return errors::Make(sqlstate::kNameTooLong, "label string is too long");
     }
-    return std::string_view(begin, rest_.data());
+    return std::string_view(begin, static_cast<size_t>(rest_.data() - begin));
   }
 
   SqlResult<Word> NextWord() {

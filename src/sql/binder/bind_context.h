@@ -95,7 +95,7 @@ struct BindContext {
   bool stored = false;
   // It is in the catalog already: a cast of ARRAY[..] stays where it stands, as it was printed so.
   bool rereads = false;
-  // It was written by the catalog, which names functions of users by their ids alone.
+  // It was written by the catalog.
   bool from_catalog = false;
   NameLog* names = nullptr;  // null: nobody wants to know
   QueryLog* log = nullptr;   // likewise; what is bound with one is only written out, never run

@@ -7,6 +7,7 @@
 #include "sql/binder/name_log.h"
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/stored_query.h"
 
 namespace steno::sql {
 namespace {
@@ -34,7 +35,7 @@ bool MayBeSqlJson(const ast::FunctionCall& e) {
   if (e.json != nullptr) return true;
   const std::string& name = e.name.back();
   const auto is_named = [](const ast::FunctionCall::Argument& arg) { return !arg.name.empty(); };
-  if (!name.starts_with("json_") || (e.name.size() > 1 && e.name[0] != "pg_catalog") || e.star ||
+  if (!name.starts_with("json_") || (e.name.size() > 1 && !IsBuiltInSchema(e.name[0])) || e.star ||
       e.distinct || e.variadic || e.within_group || std::ranges::any_of(e.args, is_named)) {
     return false;
   }
@@ -187,8 +188,7 @@ SqlResult<Type> JsonBinder::ConstructedType(const Clauses& clauses, const ExprLi
 
 SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
   if (!MayBeSqlJson(e)) return false;
-  // Stored definitions name user-defined functions by their ids.
-  if (e.json == nullptr && e.name.size() == 1 && !context_.from_catalog && context_.views == 0) {
+  if (e.json == nullptr && e.name.size() == 1) {
     ASSIGN_OR_RETURN(const bool user_defined, NamesRoutine(e));
     if (user_defined) return false;
   }
@@ -198,9 +198,6 @@ SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
 SqlResult<ExprPtr> ExprBinder::BindSqlJson(const ast::FunctionCall& e) {
   RETURN_IF_ERROR(CheckNewSyntax(context_.view, "SQL/JSON"));
   const std::string& name = e.name.back();
-  if (context_.names != nullptr && e.json == nullptr && e.name.size() == 1) {
-    context_.names->builtins.push_back(&e);
-  }
   if (name.ends_with("agg"))
     return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
   ASSIGN_OR_RETURN(ExprPtr call, JsonBinder(&context_, this).Call(e));

@@ -7,6 +7,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/define_view.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/row_query.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/policy_query.h"
@@ -41,16 +42,14 @@ struct RowCondition {
   bool is_correlated = false;
 };
 
-// `text` is a query whose first item is the condition.
+// The first item of `query` is the condition.
 SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
-                                    const std::string& text, const TableDescriptor& table) {
+                                    const ast::Query& query, const TableDescriptor& table) {
   if (std::ranges::count(context->secured_tables, table.id) > 0) {
     return errors::Make(
         sqlstate::kInvalidObjectDefinition,
         "infinite recursion detected in policy for relation \"" + table.name + "\"");
   }
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-  const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
   const ast::Expr& condition = *ast::As<ast::Select>(*query.body).items[0].expr;
   const std::vector<ColumnId> columns = AddRowColumns(context, table, table.name);
   Scope scope;
@@ -99,8 +98,9 @@ SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId us
 
 SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,
                                    const std::string& stored, const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(stored), context->view));
-  ASSIGN_OR_RETURN(const RowCondition condition, BindOverRow(context, user, text, table));
+  ASSIGN_OR_RETURN(const ast::QueryPtr query,
+                   ParseStoredQuery(PolicyQueryOf(stored), context->view));
+  ASSIGN_OR_RETURN(const RowCondition condition, BindOverRow(context, user, *query, table));
   if (!condition.is_correlated) return condition.bound;
   return AsQueryForEachRow(*context, user, condition, table, kPolicyCall);
 }
@@ -152,14 +152,14 @@ SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
   const bool is_query = IsPolicyQuery(stored);
   if (!is_query && RoutinesIn(stored).empty()) return ConditionOf(context, user, stored, table);
   ASSIGN_OR_RETURN(CatalogView* const present, context->view->Present());
-  const std::string query = (is_query ? "" : "SELECT ") + WithOwnNames(stored, table);
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(query), present));
+  const std::string text = (is_query ? "" : "SELECT ") + WithOwnNames(stored, table);
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(PolicyQueryOf(text), present));
   // This only finds the columns. Privileges are checked when the query runs.
   BindContext inspection = ContextOfStored(present);
   inspection.user = inspection.invoker = kRootRoleId;
   inspection.may_inline = false;
   ASSIGN_OR_RETURN(const RowCondition condition,
-                   BindOverRow(&inspection, kRootRoleId, text, table));
+                   BindOverRow(&inspection, kRootRoleId, *query, table));
   return AsQueryForEachRow(*context, user, condition, table, kPresentPolicyCall);
 }
 

@@ -14,6 +14,7 @@
 #include "sql/binder/inline_routine.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/new_syntax.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
@@ -132,6 +133,7 @@ SqlStatus CheckMayExecute(const BindContext& context, DescriptorId user, const C
 SqlResult<std::vector<RoutinePtr>> FindNamed(const RoutineCallText& call, CatalogView* view,
                                              StoredRoutine* id) {
   const std::string schema = call.name.size() == 2 ? call.name[0] : "";
+  if (schema == kBuiltInSchema) return std::vector<RoutinePtr>();
   if (schema != kByIdSchema) return view->FindRoutines(schema, call.name.back());
   *id = ReadId(call.name.back());
   ASSIGN_OR_RETURN(RoutinePtr all, view->FindRoutines(id->all));
@@ -157,6 +159,7 @@ std::string TextOf(const RoutineCallText& call, const ExprList& args,
                    const RoutineDescriptor* known = nullptr) {
   std::string text;
   for (const std::string& part : call.name) text += (text.empty() ? "" : ".") + part;
+  if (call.name[0] == kBuiltInSchema) text = call.name.back();
   if (known != nullptr) text = RoutineName(*known);
   text += '(';
   for (size_t i = 0; i < args.size(); ++i) {
@@ -202,7 +205,7 @@ RoutineCallText TextOfCall(const ast::FunctionCall& e) {
 
 // The value of a parameter that a call leaves out.
 SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const std::string& text, Type type) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(text)));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
   Pending pending;
   ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "DEFAULT expression"});
   const Unnoted unnoted(&context_);
@@ -412,11 +415,7 @@ SqlResult<bool> ExprBinder::NamesOwnAggregate(const ast::FunctionCall& e) {
                         !std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) ||
                         IsWindowFunction(name) || (type.has_value() && !IsRecentType(*type)) ||
                         name == "grouping";
-  // Stored definitions name user-defined aggregates by their ids.
-  const bool is_stored = context_.from_catalog || context_.views > 0;
-  const bool is_known = !FindFunctions(name).empty() || type.has_value();
-  if (context_.view == nullptr || (e.name.size() == 1 && (built_in || (is_stored && is_known))))
-    return false;
+  if (context_.view == nullptr || (e.name.size() == 1 && built_in)) return false;
   const RoutineCallText call = TextOfCall(e);
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
@@ -493,7 +492,8 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   // The keys of WITHIN GROUP are among `args`, but not in `call`.
   SqlResult<ResolvedAggregate> built_in =
       errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
-  if ((e.name.size() == 1 || e.name[0] == "pg_catalog") && !FindAggregates(e.name.back()).empty()) {
+  if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0])) &&
+      !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
   }
   if (built_in.has_value() && built_in->aggregate->is_recent) {
@@ -502,8 +502,8 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   }
   built_in = WithPosition(std::move(built_in), e.position);
   // An aggregate that a user created under release 0.3 keeps its calls.
-  const bool may_be_hidden = built_in.has_value() && built_in->aggregate->is_recent &&
-                             e.name.size() == 1 && !context_.from_catalog && context_.views == 0;
+  const bool may_be_hidden =
+      built_in.has_value() && built_in->aggregate->is_recent && e.name.size() == 1;
   if ((built_in.has_value() && !may_be_hidden) || direct >= 0 || context_.view == nullptr)
     return built_in;
   StoredRoutine id;

@@ -70,7 +70,7 @@ SqlResult<Type> FindRowType(const ast::TypeName& name, CatalogView* view, RowTyp
 SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* domain,
                          RowTypes rows) {
   const std::string& base = name.names.back();
-  const bool system = name.names.size() == 1 || name.names.front() == "pg_catalog";
+  const bool system = name.names.size() == 1 || IsBuiltInSchema(name.names.front());
   // CHAR as a keyword comes as bpchar: this is the quoted name, of the type of one byte.
   const std::string_view known = base == "char" ? std::string_view("\"char\"") : base;
   std::optional<TypeId> id = system ? TypeByName(known) : std::nullopt;
@@ -82,7 +82,7 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
   Type type;
   // A type or table that a user created under release 0.3 keeps its name.
   const bool may_be_hidden =
-      id.has_value() && IsRecentType(*id) && name.names.front() != "pg_catalog";
+      id.has_value() && IsRecentType(*id) && !IsBuiltInSchema(name.names.front());
   if (!id.has_value() || may_be_hidden) {
     ASSIGN_OR_RETURN(type, WithPosition(FindOwnType(name.names, view, domain), name.position));
   }
@@ -93,7 +93,8 @@ SqlResult<Type> BindType(const ast::TypeName& name, CatalogView* view, TypePtr* 
     if (row.id != TypeId::kInvalid) id.reset();
   }
   if (type.id == TypeId::kInvalid && id.has_value()) {
-    if (IsRecentType(*id)) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + base));
+    const bool is_stored = name.names.front() == kBuiltInSchema;
+    if (IsRecentType(*id) && !is_stored) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + base));
     type.id = *id;
   }
   if (type.id == TypeId::kInvalid) {

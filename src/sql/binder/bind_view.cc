@@ -4,10 +4,9 @@
 #include <span>
 #include <utility>
 
-#include "sql/binder/define_view.h"
 #include "sql/binder/locking.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/query_binder.h"
-#include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
@@ -43,9 +42,7 @@ void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* conte
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
                                            int position) {
   if (context_.views >= kViewsMax) return errors::StatementTooComplex();
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(view.query, context_.view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-  const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, context_.view));
 
   const std::string& name = alias.name.empty() ? view.name : alias.name;
   Options options;
@@ -62,7 +59,7 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
   ++context_.views;
   SqlResult<BoundQuery> bound = [&] {
     const Unnoted unnoted(&context_);
-    return BindQuery(query, nullptr, std::move(options));
+    return BindQuery(*query, nullptr, std::move(options));
   }();
   --context_.views;
   ChargeNamedColumns(first_use, first_named, &context_);

@@ -5,11 +5,13 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "sql/binder/binder.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/define_view.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/variables.h"
@@ -175,6 +177,7 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
       options.names = &log;
       RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
       PutMarkers(log);
+      QualifyBuiltIns(one.statement.get());
       has_values = has_values || !log.values.empty();
     }
     if (is_return) {
@@ -184,7 +187,9 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
       text += " " + ToSql(*one.statement) + ";\n";
     }
   }
-  text = WithoutMarkerQuotes(is_return ? text : text + "END");
+  text = absl::StrReplaceAll(
+      WithoutMarkerQuotes(is_return ? text : text + "END"),
+      {{QuoteIdentifier(kBuiltInSchema), ToMarker({StoredName::Kind::kBuiltIn})}});
   bool has_names = false;
   bool has_temporary = false;
   WithNames(text, [&](const StoredName& name) {

@@ -5,6 +5,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
@@ -73,7 +74,7 @@ SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
 
 SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
                           const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(column.default_expr)));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
   return BindOn(context, *parsed, "stored expressions", table);
 }
 

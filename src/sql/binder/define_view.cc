@@ -6,8 +6,10 @@
 #include <span>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "sql/binder/binder.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
@@ -85,9 +87,6 @@ class Marker {
   }
 
   void MarkRoutines() const {
-    for (const ast::FunctionCall* const call : log_.builtins) {
-      const_cast<ast::FunctionCall*>(call)->name = {ToMarker({Kind::kBuiltIn}), call->name.back()};
-    }
     std::map<const ast::Expr*, std::string> names;
     for (const NameLog::Routine& one : log_.routines) {
       auto* const ref = const_cast<ast::FunctionCall*>(one.ref);
@@ -267,11 +266,12 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
   StoredQuery out;
   out.uses = UsesOf(log, plan);
-  // A view's unmarked functions are the built-in ones.
-  log.builtins.clear();
   PutMarkers(log);
+  // A query that is stored again has these qualifiers, and release 0.3 knows none of them.
+  const std::string text =
+      absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});
   // Release 0.3 reads views too, and knows no marker in a regclass literal.
-  out.text = WithNames(WithoutMarkerQuotes(ToSql(*tree)), [](const StoredName& name) {
+  out.text = WithNames(WithoutMarkerQuotes(text), [](const StoredName& name) {
     return name.kind == Kind::kRegClass ? std::to_string(name.column) : ToMarker(name);
   });
   return out;
@@ -344,18 +344,16 @@ bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename) {
 SqlResult<StoredQuery> KeepJoinColumns(const StoredQuery& query, const ColumnRename& rename,
                                        const FormatSettings& settings, CatalogView* view) {
   if (!MayJoinByName(query.text)) return query;
-  ASSIGN_OR_RETURN(const std::string text,
-                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-  const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  ASSIGN_OR_RETURN(const ast::QueryPtr tree,
+                   ParseStoredQuery({WithoutOwnAliases(query.text), query.uses}, view));
   NameLog log;
   BindOptions options;
   options.settings = &settings;
   options.checks_access = false;
   options.names = &log;
-  RETURN_IF_ERROR(BindQueryStatement(tree, options, view));
+  RETURN_IF_ERROR(BindQueryStatement(*tree, options, view));
   if (!AliasJoinColumns(log, rename)) return query;
-  return StoredQueryOf(tree, options, view);
+  return StoredQueryOf(*tree, options, view);
 }
 
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view) {
@@ -376,7 +374,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
-    if (name.kind == Kind::kBuiltIn) return "pg_catalog";
+    if (name.kind == Kind::kBuiltIn) return QuoteIdentifier(kBuiltInSchema);
     if (name.kind == Kind::kRegClass) return std::to_string(name.column);
     const auto known = relations.find(name.id);
     std::optional<Relation> relation;

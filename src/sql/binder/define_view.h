@@ -42,7 +42,7 @@ bool MayJoinByName(std::string_view stored);
 // the tree itself, so that it may be changed.
 void PutMarkers(const NameLog& log);
 
-// The query as SQL that can be bound: relations stand in kByIdSchema.
+// The query as SQL in which relations stand in kByIdSchema. To bind one, see parse_stored.h.
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view);
 
 }  // namespace steno::sql

@@ -23,7 +23,6 @@
 #include "sql/types/io.h"
 #include "sql/types/limits.h"
 #include "sql/types/numeric/numeric.h"
-#include "sql/types/recent_types.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -252,12 +251,8 @@ SqlResult<ExprPtr> ExprBinder::BindParameter(const ast::Parameter& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   TypePtr domain;
-  // Stored definitions name user-defined types by their ids, so no such type hides a built-in one.
-  const bool is_builtin = (context_.from_catalog || context_.views > 0) &&
-                          e.type.names.size() == 1 &&
-                          IsRecentType(TypeByName(e.type.names[0]).value_or(TypeId::kInvalid));
   SqlResult<Type> known = BindType(
-      e.type, is_builtin ? nullptr : context_.view, &domain,
+      e.type, context_.view, &domain,
       context_.names == nullptr && !context_.stored ? RowTypes::kAll : RowTypes::kPermanent);
   if (!known.has_value()) {
     const bool may_be_row = e.operand->kind == ast::ExprKind::kRow ||

@@ -11,6 +11,7 @@
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/sort_direction.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/derived_functions.h"
 #include "sql/expr/expr_printer.h"
@@ -218,7 +219,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   }
   ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
   if (own_aggregate) return e.over != nullptr ? BindWindowCall(e, name) : BindAggregate(e, name);
-  if (e.name.size() == 2 && e.name[0] != "pg_catalog") {
+  if (e.name.size() == 2 && !IsBuiltInSchema(e.name[0])) {
     ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
     if (routine != nullptr) return routine;
     // Dumps name extensions' functions where PostgreSQL has them: public.uuid_generate_v4().
@@ -256,8 +257,8 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   }
   if (!FindAggregates(name).empty()) {
     // A function that a user created under release 0.3 keeps its calls.
-    bool is_hidden = std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) &&
-                     e.name.size() == 1 && !context_.from_catalog && context_.views == 0;
+    bool is_hidden =
+        std::ranges::all_of(FindAggregates(name), &AggregateDef::is_recent) && e.name.size() == 1;
     if (is_hidden) {
       ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e));
     }
@@ -531,8 +532,7 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
   const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
   const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
   if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
-    if (IsRecentType(*type) && e.name.size() == 1 && !context_.from_catalog &&
-        context_.views == 0) {
+    if (IsRecentType(*type) && e.name.size() == 1) {
       SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
       if (routine.has_value() ? *routine != nullptr : IsNeedsLoading(routine.error()))
         return routine;
@@ -551,11 +551,9 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
                                               ExprList args) {
   const auto builtins = FindFunctions(name);
   const bool builtin = !builtins.empty();
-  const bool stored = context_.from_catalog || context_.views > 0;
-  // Stored definitions name user-defined functions by their ids.
-  bool prefers_routine = !builtin || (builtins[0]->of_extension && !stored);
-  if (!prefers_routine && !stored && e.name.size() == 1) prefers_routine = MeansRecent(name, args);
-  if (!prefers_routine && !stored) {
+  bool prefers_routine = !builtin || builtins[0]->of_extension;
+  if (!prefers_routine && e.name.size() == 1) prefers_routine = MeansRecent(name, args);
+  if (!prefers_routine) {
     ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
   }
   if (prefers_routine) {
@@ -575,9 +573,9 @@ SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const 
     if (!routine.has_value() && IsNeedsLoading(routine.error())) return routine;
   }
   ASSIGN_OR_RETURN(ExprPtr call, std::move(made));
-  if (context_.names != nullptr && e.name.size() == 1) context_.names->builtins.push_back(&e);
   // EXTRACT(year FROM d) and its like come from the parser under their full names.
-  return e.name.size() == 2 && !e.args.empty() ? InSqlSyntax(std::move(call)) : call;
+  const bool has_syntax = e.name.size() == 2 && e.name[0] != kBuiltInSchema && !e.args.empty();
+  return has_syntax ? InSqlSyntax(std::move(call)) : call;
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {

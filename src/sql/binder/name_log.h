@@ -83,8 +83,7 @@ struct NameLog {
   std::vector<Relation> relations;
   std::vector<Target> targets;
   std::vector<TargetColumn> target_columns;
-  std::vector<NaturalJoin> natural_joins;          // and those with USING
-  std::vector<const ast::FunctionCall*> builtins;  // unqualified calls
+  std::vector<NaturalJoin> natural_joins;  // and those with USING
   std::vector<Routine> routines;
   std::vector<Function> functions;
   std::vector<Column> columns;

@@ -5,6 +5,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -54,7 +55,7 @@ SqlResult<ExprPtr> BindCheckWith(BindContext* context, const ast::Expr& expr,
 
 SqlResult<ExprPtr> ReadCheck(BindContext* context, const std::string& stored,
                              const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(stored)));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(stored));
   return BindCheckWith(context, *parsed, table);
 }
 
@@ -94,7 +95,7 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
     text = "nextval('" + std::to_string(column.identity_sequence) + "'::regclass)";
   }
   if (text.empty()) return MakeNull(column.type);
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(text)));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
   BindContext context = ContextOfStored(view);
   return BindDefaultWith(&context, *parsed, column);
 }

@@ -4,13 +4,12 @@
 #include <utility>
 
 #include "sql/binder/bind_context.h"
-#include "sql/binder/define_view.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/row_query.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
-#include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
@@ -148,13 +147,11 @@ class Reader {
 
   SqlResult<ViewTarget> Read(const ViewDescriptor& view) {
     if (++depth_ > kLevelsMax) return errors::StatementTooComplex();
-    ASSIGN_OR_RETURN(const std::string text, ToBindableText(view.query, &catalog_));
-    ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-    const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
-    if (const std::string_view why = Obstacle(query); !why.empty()) {
+    ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, &catalog_));
+    if (const std::string_view why = Obstacle(*query); !why.empty()) {
       return NotUpdatable(what_, view.name, why);
     }
-    const auto& select = ast::As<ast::Select>(*query.body);
+    const auto& select = ast::As<ast::Select>(*query->body);
     const auto& ref = ast::As<ast::TableName>(*select.from[0]);
     ASSIGN_OR_RETURN(const Relation relation,
                      catalog_.FindRelation(ref.name.catalog, ref.name.schema, ref.name.name));

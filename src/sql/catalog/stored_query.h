@@ -7,7 +7,7 @@
 //   c 16390.3    a column, by its number        t 16404     a type
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
-//   b 0          pg_catalog before a built-in function, in the body of a function
+//   b 0          kBuiltInSchema before a built-in function or type, in the body of a function
 //   v 16390.16393   in a regclass literal in the body of a function: a relation, and its own OID or
 //                that of its index. Views have the digits of the OID instead.
 //
@@ -61,12 +61,18 @@ std::string WithNames(std::string_view text,
 // names. It begins with a zero byte, which no client can write: what a user may get at by its name
 // is checked where names are looked up.
 inline constexpr std::string_view kByIdSchema("\0oid", 4);
-// What stands for the name there: "\0oid"."16390", of a function or a collation
+// Has the built-in functions and types of pg_catalog. Unlike pg_catalog, it does not suggest that a
+// call was written in a syntax of its own, such as EXTRACT(.. FROM ..).
+inline constexpr std::string_view kBuiltInSchema("\0builtin", 8);
+inline bool IsBuiltInSchema(std::string_view schema) {
+  return schema == "pg_catalog" || schema == kBuiltInSchema;
+}
+// What stands for the name in kByIdSchema: "\0oid"."16390", of a function or a collation
 // "\0oid"."16400.16401".
 std::string NameById(const StoredName& name);
 // Returns the last column that a relation's name in kByIdSchema lets a query see; 0: all.
 uint32_t LastColumnIn(std::string_view name_by_id);
-// A stored expression as the parser and the binder take it: with types and functions by their ids.
+// A stored expression with types and functions by their ids. To bind one, see parse_stored.h.
 std::string ToParsable(std::string_view stored_expr);
 
 }  // namespace steno::sql

@@ -2,8 +2,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/parse_stored.h"
 #include "sql/catalog/routine_text.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"
 #include "sql/types/errors.h"
 
@@ -81,8 +83,14 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
                                            CompiledPtr compiled, Frame* frame) {
   if (trigger->condition.empty()) co_return true;
   // The condition is a piece of the function by a number that no other has.
-  const plpgsql::Sql condition{ToParsable(TriggerConditionOf(*trigger, Relation(change.table))), 0,
-                               -1 - static_cast<int>(trigger->oid), true};
+  plpgsql::Sql condition{TriggerConditionOf(*trigger, Relation(change.table)), 0,
+                         -1 - static_cast<int>(trigger->oid), true};
+  // Its text is parsed only for the first row.
+  const auto piece = compiled->pieces.find(condition.id);
+  if (piece == compiled->pieces.end() || piece->second.statement == nullptr) {
+    CO_ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(condition.text));
+    condition.text = ToSql(*parsed);
+  }
   RoutineCall host(this, compiled.get(), nullptr);
   CO_ASSIGN_OR_RETURN(const Value value, co_await host.Evaluate(&condition, frame));
   co_return !value.value.is_null() && value.value.as_bool();

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "sql/binder/computed.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/index_method.h"
@@ -102,8 +103,7 @@ class TypeChange {
       if (std::ranges::none_of(constraint.column_ids, [&](uint32_t id) { return Changes(id); })) {
         continue;
       }
-      ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
-                       ParseExpression(ToParsable(constraint.check_expr)));
+      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(constraint.check_expr));
       SqlResult<ExprPtr> bound =
           BindCheck(*parsed, table_, FormatSettings::Default(), &constraint.check_expr,
                     &constraint.column_ids, context_.view);
@@ -214,7 +214,7 @@ class TypeChange {
       if (std::ranges::none_of(sources, [&](uint32_t id) { return Changes(id); })) continue;
       const bool predicate = std::ranges::any_of(
           table_.indexes, [&](const auto& index) { return index.predicate_column == column.id; });
-      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(column.default_expr)));
+      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
       if (!predicate) column.type = Type();
       SqlResult<ExprPtr> bound = BindComputation(
           *parsed, predicate ? Computation::kIndexPredicate : Computation::kIndexExpression, table_,
@@ -231,7 +231,7 @@ class TypeChange {
     if (column->computed) return {};
     if (column->identity != 0) return CheckSequenceType(column->type.id);
     if (column->default_expr.empty()) return {};
-    ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(ToParsable(column->default_expr)));
+    ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column->default_expr));
     std::string text;
     SqlResult<ExprPtr> bound =
         BindDefault(*parsed, *column, FormatSettings::Default(), context_.view, &text);

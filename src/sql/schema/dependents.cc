@@ -7,6 +7,7 @@
 
 #include "sql/binder/define_view.h"
 #include "sql/binder/foreign_keys.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/type_names.h"
 #include "sql/parser/parser.h"
@@ -410,10 +411,8 @@ Task<SqlResult<bool>> GroupsByKey(Relation view, const TableDescriptor* table,
   catalog.Provide(table->id, std::move(loaded));
   const StoredQuery& query = AsView(view) != nullptr ? AsView(view)->query : AsTable(view)->query;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(const std::string text, ToBindableText(query, &catalog));
-    ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-    const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
-    RETURN_IF_ERROR(DefineView(tree, {}, *context->eval->settings, &catalog));
+    ASSIGN_OR_RETURN(const ast::QueryPtr tree, ParseStoredQuery(query, &catalog));
+    RETURN_IF_ERROR(DefineView(*tree, {}, *context->eval->settings, &catalog));
     return {};
   };
   CatalogView* const outer = std::exchange(context->view, &catalog);

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sql/binder/define_view.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/view_target.h"
 #include "sql/catalog/temporary.h"
@@ -431,16 +432,14 @@ Task<SqlResult<std::string>> Refresh(const ast::RefreshStatement* refresh, Schem
   const StoredQuery query = table->query;
   PutTable(*std::move(table), context);
   if (!refresh->with_data) co_return std::string("REFRESH MATERIALIZED VIEW");
-  std::string text;
+  ast::SelectStatement source;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(text, ToBindableText(query, context->view));
+    ASSIGN_OR_RETURN(source.query, ParseStoredQuery(query, context->view));
     return {};
   };
   SqlStatus bound = co_await BindNames(std::move(bind), context);
   CO_RETURN_IF_ERROR(bound);
-  CO_ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
-  const ast::Statement* const source = parsed[0].statement.get();
-  auto rows = co_await Populate(source, id, owner, context);
+  auto rows = co_await Populate(&source, id, owner, context);
   CO_RETURN_IF_ERROR(rows);
   co_return std::string("REFRESH MATERIALIZED VIEW");
 }

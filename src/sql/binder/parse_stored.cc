@@ -1,0 +1,76 @@
+#include "sql/binder/parse_stored.h"
+
+#include <utility>
+#include <vector>
+
+#include "sql/binder/bind_json.h"
+#include "sql/binder/define_view.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/expr/aggregate.h"
+#include "sql/expr/function.h"
+#include "sql/expr/window_function.h"
+#include "sql/parser/parser.h"
+#include "sql/parser/tree_walk.h"
+#include "sql/types/extension_types.h"
+#include "sql/types/recent_types.h"
+
+namespace steno::sql {
+namespace {
+
+bool NamesBuiltIn(const ast::FunctionCall& call) {
+  const std::string& name = call.name.back();
+  const auto functions = FindFunctions(name);
+  if (call.name.size() == 1) {
+    return !functions.empty() || !FindAggregates(name).empty() || IsWindowFunction(name) ||
+           TypeByName(name).has_value() || MayBeSqlJson(call);
+  }
+  // Dumps name the functions of extensions where PostgreSQL has them.
+  return call.name.size() == 2 && call.name[0] == "public" && !functions.empty() &&
+         (functions[0]->of_extension || name == "gen_random_uuid");
+}
+
+class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
+ public:
+  using TreeWalk::Enter;
+  bool Enter(const ast::FunctionCall& call) {
+    if (call.json == nullptr && NamesBuiltIn(call)) Qualify(call.name);
+    return true;
+  }
+  // Release 0.3 stored the types of users by their names here.
+  bool Enter(const ast::ColumnDefinition& /*column*/) { return false; }
+  bool Enter(const ast::TypeName& type) {
+    const TypeId id = TypeByName(type.names.back()).value_or(TypeId::kInvalid);
+    const bool is_bare = type.names.size() == 1;
+    if (IsRecentType(id) && (is_bare || (type.names[0] == "public" && IsExtensionType(id)))) {
+      Qualify(type.names);
+    }
+    return false;
+  }
+
+ private:
+  // The walk sees as constant a tree that its caller owns.
+  static void Qualify(const ast::Names& name) {
+    const_cast<ast::Names&>(name) = {std::string(kBuiltInSchema), name.back()};
+  }
+};
+
+}  // namespace
+
+SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored) {
+  ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored)));
+  BuiltInQualifier().Look(*parsed);
+  return parsed;
+}
+
+SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView* view) {
+  ASSIGN_OR_RETURN(const std::string text, ToBindableText(query, view));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
+  QualifyBuiltIns(parsed[0].statement.get());
+  return std::move(static_cast<ast::SelectStatement&>(*parsed[0].statement).query);
+}
+
+void QualifyBuiltIns(ast::Statement* statement) {
+  BuiltInQualifier().Look(*statement);
+}
+
+}  // namespace steno::sql

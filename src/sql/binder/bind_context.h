@@ -97,6 +97,7 @@ struct BindContext {
   bool rereads = false;
   // It was written by the catalog.
   bool from_catalog = false;
+  bool will_run = true;      // false: it is only checked or described
   NameLog* names = nullptr;  // null: nobody wants to know
   QueryLog* log = nullptr;   // likewise; what is bound with one is only written out, never run
   int views = 0;             // that are being bound, one in the other

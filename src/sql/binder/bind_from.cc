@@ -144,8 +144,8 @@ void HideNewColumns(const ast::QualifiedName& name, Scope* scope) {
   if (last != 0) scope->HideColumnsAfter(last);
 }
 
-SqlStatus CheckReadable(const TableDescriptor& table) {
-  if (!table.populated) {
+SqlStatus CheckReadable(const TableDescriptor& table, bool will_run) {
+  if (will_run && !table.populated) {
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                         "materialized view \"" + table.name + "\" has not been populated")
         .WithHint("Use the REFRESH MATERIALIZED VIEW command.");
@@ -181,7 +181,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   }
   const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
   ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, which));
-  RETURN_IF_ERROR(CheckReadable(*table));
+  RETURN_IF_ERROR(CheckReadable(*table, context_.will_run));
   if (table->is_virtual) context_.needs_system_catalog = true;
   context_.server_topics |= ServerTopicsOf(table->id);
   auto scan = std::make_unique<LogicalScan>();

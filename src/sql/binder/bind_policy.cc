@@ -120,6 +120,7 @@ SqlResult<std::string> DefinePolicyQuery(const ast::Expr& expr, const ast::Quali
   // It has to hold for rows, and not only for a query.
   BindContext context = ContextOfStored(view);
   context.from_catalog = false;
+  context.will_run = false;
   const SqlResult<ExprPtr> bound =
       BindPolicyQuery(&context, kRootRoleId, defined->query.text, table);
   // Policies that ask each other are found out when they are used: one of them may go until then.

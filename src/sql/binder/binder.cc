@@ -29,6 +29,7 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.names = options.names;
   context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
+  context.will_run = options.checks_access;
   if (!options.checks_access) context.user = context.invoker = kRootRoleId;
   for (TypeId type : options.parameter_types) {
     // What clients declare as unknown is to be inferred.

@@ -298,6 +298,7 @@ SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view 
   if (statement != nullptr) return Reader(what, statement, /*inspects=*/false).Read(view);
   BindContext context = ContextOfStored(catalog);
   context.user = context.invoker = kRootRoleId;
+  context.will_run = false;
   return Reader(what, &context, /*inspects=*/true).Read(view);
 }
 

@@ -71,6 +71,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
   QueryLog log;
   BindContext context = ContextOfStored(view);
   context.stored = true;
+  context.will_run = false;
   context.log = &log;
   RETURN_IF_ERROR(QueryBinder(&context).BindQuery(tree, nullptr));
   QueryPrinter printer({.pretty = pretty, .on_lines = true}, &log, &names);

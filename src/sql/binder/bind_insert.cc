@@ -8,6 +8,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/foreign_keys.h"
+#include "sql/binder/name_log.h"
 #include "sql/binder/standalone.h"
 
 namespace steno::sql {
@@ -27,7 +28,7 @@ class InsertBinder {
     node_->alias = target_.instance.alias;
     RETURN_IF_ERROR(BindColumns());
     ASSIGN_OR_RETURN(LogicalPtr source, BindSource());
-    target_.NoteWrites(&context_, "insert into", {targets_.begin(), targets_.end()});
+    NoteTargets();
     node_->input_columns = source->columns;
     node_->inputs.push_back(std::move(source));
     ASSIGN_OR_RETURN(node_->rules, RulesOf(target_, context_.view));
@@ -85,8 +86,27 @@ class InsertBinder {
     } else {
       ASSIGN_OR_RETURN(row, RowOf(ast::As<ast::Values>(*statement_.source->body).rows[0], binder));
     }
-    target_.NoteWrites(&context_, "insert into", {targets_.begin(), targets_.end()});
+    NoteTargets();
     return row;
+  }
+
+  void NoteTargets() {
+    target_.NoteWrites(&context_, "insert into", {targets_.begin(), targets_.end()});
+    if (context_.names == nullptr || !statement_.columns.empty()) return;
+    NameLog::Insert insert{&statement_, {}};
+    for (const int ordinal : targets_) insert.columns.push_back(target_.SourceOf(ordinal));
+    context_.names->inserts.push_back(std::move(insert));
+  }
+
+  // The arbiter is bound in a context of its own, which notes no names.
+  SqlStatus NoteArbiterNames(const ast::Expr& e) {
+    if (context_.names == nullptr) return {};
+    Scope scope;
+    target_.AddToScope(&context_, AddRowColumns(&context_, *table_, node_->alias), &scope);
+    Pending pending;
+    ExprBinder binder(&context_, &scope, nullptr, &pending, {.construct = "ON CONFLICT"});
+    RETURN_IF_ERROR(binder.Bind(e));
+    return {};
   }
 
   // A view may show a column of its table under two names.
@@ -435,6 +455,10 @@ class InsertBinder {
                                 "ON CONFLICT DO UPDATE not supported with exclusion constraints");
           }
           node_->conflict_indexes.push_back(c.index_id);
+          if (context_.names != nullptr) {
+            context_.names->others.push_back(
+                {&conflict.constraint, {StoredName::Kind::kConstraint, table_->id, c.index_id}});
+          }
           std::set<int> read;
           for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
           read.erase(-1);
@@ -460,11 +484,16 @@ class InsertBinder {
       if (item.expr->kind != ast::ExprKind::kColumnRef) {
         ASSIGN_OR_RETURN(expressions.emplace_back(),
                          BindOnRow(named, *item.expr, Computation::kIndexExpression));
+        RETURN_IF_ERROR(NoteArbiterNames(*item.expr));
         continue;
       }
       const std::string& name = ast::As<ast::ColumnRef>(*item.expr).names.back();
       const ColumnDescriptor* found = named.FindColumn(name);
       if (found == nullptr) return errors::UndefinedColumn(name).At(item.expr->position);
+      if (context_.names != nullptr) {
+        context_.names->columns.push_back({&ast::As<ast::ColumnRef>(*item.expr),
+                                           target_.SourceOf(table_->OrdinalOf(found->id)), ""});
+      }
       wanted.insert(found->id);
       read.insert(table_->OrdinalOf(found->id));
     }
@@ -472,6 +501,7 @@ class InsertBinder {
     if (conflict.arbiter_where != nullptr) {
       ASSIGN_OR_RETURN(const ExprPtr where,
                        BindOnRow(named, *conflict.arbiter_where, Computation::kIndexPredicate));
+      RETURN_IF_ERROR(NoteArbiterNames(*conflict.arbiter_where));
       SplitConjuncts(where, &conditions);
     }
     for (const ExprPtr& e : expressions) CollectColumns(*e, &read);

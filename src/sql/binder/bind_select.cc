@@ -180,7 +180,11 @@ class SelectBinder {
             items_.push_back(std::move(field.value));
             names_.push_back(std::move(field.name));
           }
-          if (!record.empty()) continue;
+          if (!record.empty()) {
+            // It stays as it is written.
+            logged.push_back({"?column?", {}});
+            continue;
+          }
         }
         ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, from_.scope.Expand(ref));
         logged.push_back({{}, columns});
@@ -214,7 +218,8 @@ class SelectBinder {
                                           : item.label);
       logged.push_back({names_.back(), {}});
     }
-    if (context_.names != nullptr) context_.names->lists.push_back({&select_, std::move(logged)});
+    if (context_.names != nullptr)
+      context_.names->lists.push_back({&select_.items, std::move(logged)});
     return {};
   }
 

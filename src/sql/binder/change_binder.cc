@@ -43,6 +43,11 @@ ScopeTable EntryOf(const BindContext& context, const ViewTarget& view, const std
   return entry;
 }
 
+StoredColumn SourceIn(const ViewTarget& view, const ViewTarget::Column& column,
+                      const std::string& alias) {
+  return {view.views.front()->id, column.number, alias == view.name};
+}
+
 // The rows of the table that are in the view, under its names.
 void ShowThroughView(BindContext* context, const ViewTarget& view, const std::string& alias,
                      BoundFrom* from) {
@@ -84,7 +89,8 @@ void ShowThroughView(BindContext* context, const ViewTarget& view, const std::st
       project->columns.push_back(id);
       project->exprs.push_back(over_scan(column.value));
     }
-    scope.Add({.name = column.name, .table = alias, .id = id});
+    scope.Add(
+        {.name = column.name, .table = alias, .id = id, .source = SourceIn(view, column, alias)});
   }
   project->inputs.push_back(std::move(from->plan));
   from->plan = std::move(project);
@@ -116,6 +122,7 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
                                       const ast::QualifiedName& name, const std::string& alias,
                                       const ViewDescriptor& view, std::string_view what) {
   ChangeTarget target;
+  target.names = context->names;
   target.user = context->user;
   target.first_use = context->uses.size();
   ASSIGN_OR_RETURN(target.from,
@@ -252,11 +259,13 @@ SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
   if (ordinal < 0) {
     return errors::UndefinedColumnOfRelation(column.name, instance.table->name).At(column.position);
   }
-  if (names != nullptr) {
-    const DescriptorId relation = view.has_value() ? view->views.front()->id : instance.table->id;
-    names->target_columns.push_back({&column, {relation, *NumbersOf({ordinal}).begin()}});
-  }
+  if (names != nullptr) names->target_columns.push_back({&column, SourceOf(ordinal)});
   return ordinal;
+}
+
+StoredColumn ChangeTarget::SourceOf(int ordinal) const {
+  const DescriptorId relation = view.has_value() ? view->views.front()->id : instance.table->id;
+  return {relation, *NumbersOf({ordinal}).begin()};
 }
 
 void ChangeTarget::NoteReadable(BindContext* context, const std::vector<ColumnId>& ids) const {
@@ -330,7 +339,8 @@ void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>&
       computed_[id] = RemapColumns(column.value,
                                    [&](int ordinal) { return ids[static_cast<size_t>(ordinal)]; });
     }
-    scope->Add({.name = column.name, .table = name, .id = id});
+    scope->Add(
+        {.name = column.name, .table = name, .id = id, .source = SourceIn(*view, column, name)});
   }
   NoteColumns(context, *scope);
 }
@@ -406,6 +416,7 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
     out->names.push_back(name);
     exprs->push_back(std::move(e));
   };
+  std::vector<NameLog::Item> logged;
   for (const ast::SelectItem& item : items) {
     const bool star =
         item.expr->kind == ast::ExprKind::kColumnRef && ast::As<ast::ColumnRef>(*item.expr).star;
@@ -413,6 +424,7 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
       RETURN_IF_ERROR(CheckQualifiers(context->view, ast::As<ast::ColumnRef>(*item.expr)));
       ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns,
                        scope.Expand(ast::As<ast::ColumnRef>(*item.expr)));
+      logged.push_back({{}, columns});
       for (const ScopeColumn& c : columns) {
         context->named.push_back(c.id);
         add(context->columns.Ref(c.id), c.name);
@@ -422,7 +434,9 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
     ASSIGN_OR_RETURN(ExprPtr e, binder.BindTyped(*item.expr));
     add(std::move(e),
         item.label.empty() ? ResultName(*item.expr, &context->star_names) : item.label);
+    logged.push_back({out->names.back(), {}});
   }
+  if (context->names != nullptr) context->names->lists.push_back({&items, std::move(logged)});
   if (pending.subqueries.empty()) return {};
   std::set<ColumnId> used;
   for (const ExprPtr& e : *exprs) CollectColumns(*e, &used);
@@ -571,11 +585,12 @@ SqlResult<ExprPtr> BindAssigned(BindContext* context, ExprBinder* binder, const 
 }
 
 // The column that SET names, as it is.
-SqlResult<ExprPtr> ValueBefore(ExprBinder* binder, const std::string& alias,
+SqlResult<ExprPtr> ValueBefore(BindContext* context, ExprBinder* binder, const std::string& alias,
                                const ast::TargetColumn& target) {
   ast::ColumnRef column;
   column.names = {alias, target.name};
   column.position = target.position;
+  const Unnoted unnoted(context);
   return binder->Bind(column);
 }
 
@@ -638,7 +653,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       if (other_part != in_parts.end()) {
         whole = out[other_part->second].value;
       } else if (part) {
-        ASSIGN_OR_RETURN(whole, ValueBefore(binder, target_of_set.instance.alias, target));
+        ASSIGN_OR_RETURN(whole, ValueBefore(context, binder, target_of_set.instance.alias, target));
       }
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
       ASSIGN_OR_RETURN(ExprPtr bound,

@@ -88,6 +88,8 @@ struct ChangeTarget {
 
   // Notes that the columns of the scope are those of the view.
   void NoteColumns(BindContext* context, const Scope& scope) const;
+  // The column behind this one of the table, in the relation that the statement names.
+  StoredColumn SourceOf(int ordinal) const;
 
  private:
   // The numbers that these columns of the table have in the relation that the statement names.

@@ -20,6 +20,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
+#include "sql/parser/tree_walk.h"
 #include "sql/types/coercion.h"
 #include "sql/types/values.h"
 
@@ -156,13 +157,25 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
   return body;
 }
 
-bool IsBindable(const ast::Statement& statement) {
+bool IsBindable(const ast::Statement& statement, const Routine& routine) {
   using Kind = ast::StatementKind;
+  // In a string, release 0.3 accepts a MERGE of tables that are made later.
   return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
          statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete ||
          (statement.kind == Kind::kMerge &&
-          !ast::As<ast::MergeStatement>(statement).returning.empty());
+          (routine.standard_body || !ast::As<ast::MergeStatement>(statement).returning.empty()));
 }
+
+// The binder takes a target's alias that repeats its name for none.
+struct RepeatedAliasRemover : TreeWalk<RepeatedAliasRemover> {
+  template <typename T>
+  bool Enter(const T& node) {
+    if constexpr (requires { node.alias == node.table.name; }) {
+      if (node.alias == node.table.name) const_cast<T&>(node).alias.clear();
+    }
+    return true;
+  }
+};
 
 // Returns nullopt if the body names no object, or a temporary one, whose id other sessions reuse.
 SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBody body,
@@ -171,7 +184,8 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
   std::string text = is_return ? "RETURN " : "BEGIN ATOMIC\n";
   bool has_values = false;
   for (const ParsedStatement& one : body.statements) {
-    if (IsBindable(*one.statement)) {
+    if (IsBindable(*one.statement, routine)) {
+      RepeatedAliasRemover().Look(*one.statement);
       NameLog log;
       BindOptions options = body.options;
       options.names = &log;
@@ -207,14 +221,12 @@ SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view
                                         const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
   if (body.is_polymorphic) return routine.source;
-  const auto marked = WithMarkers(routine, std::move(body), view);
-  if (!marked.has_value() && IsNeedsLoading(marked.error())) return marked.error();
-  if (!marked.has_value() || !marked->has_value()) return routine.source;
+  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), view));
+  if (!marked.has_value()) return routine.source;
   Routine stored = routine;
-  stored.source = **marked;
-  const SqlStatus checked = CheckSqlBody(stored, name, settings, view);
-  if (!checked.has_value() && IsNeedsLoading(checked.error())) return checked.error();
-  return checked.has_value() ? stored.source : routine.source;
+  stored.source = *marked;
+  RETURN_IF_ERROR(CheckSqlBody(stored, name, settings, view));
+  return stored.source;
 }
 
 SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string_view name,
@@ -228,7 +240,7 @@ SqlResult<std::string> KeepJoinColumnsInBody(const Routine& routine, std::string
   ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(plain, name, settings, view));
   bool changed = false;
   for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement)) continue;
+    if (!IsBindable(*one.statement, routine)) continue;
     NameLog log;
     BindOptions options = body.options;
     options.names = &log;
@@ -252,7 +264,7 @@ SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
       return errors::Make("42P13", "transaction statements are not allowed in a SQL function");
     }
     gives = false;
-    if (!IsBindable(*one.statement)) continue;
+    if (!IsBindable(*one.statement, routine)) continue;
     ASSIGN_OR_RETURN(const LogicalStatement statement,
                      BindStatement(*one.statement, body.options, view));
     gives = statement.returns_rows;

@@ -37,9 +37,9 @@ class Marker {
       const_cast<ast::Indirection*>(one.ref)->steps[one.step].field = ColumnMarker(one.column);
     }
     // A member of WITH may have been bound several times.
-    std::set<const ast::Select*> marked;
+    std::set<const std::vector<ast::SelectItem>*> marked;
     for (const NameLog::List& list : log_.lists) {
-      if (marked.insert(list.select).second) MarkList(list);
+      if (marked.insert(list.written).second) MarkList(list);
     }
     for (const NameLog::Relation& one : log_.relations) {
       auto* ref = const_cast<ast::TableName*>(one.ref);
@@ -54,6 +54,9 @@ class Marker {
       auto* const join = const_cast<ast::Join*>(one.join);
       join->natural = false;
       join->using_columns = one.columns;
+    }
+    for (const NameLog::Name& one : log_.others) {
+      *const_cast<std::string*>(one.written) = ToMarker(one.stored);
     }
     MarkTargets();
     MarkRoutines();
@@ -83,6 +86,11 @@ class Marker {
     }
     for (const NameLog::TargetColumn& one : log_.target_columns) {
       const_cast<ast::TargetColumn*>(one.ref)->name = ColumnMarker(one.column);
+    }
+    for (const NameLog::Insert& one : log_.inserts) {
+      auto& columns = const_cast<ast::InsertStatement*>(one.statement)->columns;
+      columns.resize(one.columns.size());
+      for (size_t i = 0; i < columns.size(); ++i) columns[i].name = ColumnMarker(one.columns[i]);
     }
   }
 
@@ -125,12 +133,12 @@ class Marker {
 
   // Writes stars out, and gives each item the name that it has now.
   static void MarkList(const NameLog::List& list) {
-    auto* select = const_cast<ast::Select*>(list.select);
+    auto& written = const_cast<std::vector<ast::SelectItem>&>(*list.written);
     std::vector<ast::SelectItem> items;
-    for (size_t i = 0; i < select->items.size(); ++i) {
+    for (size_t i = 0; i < written.size(); ++i) {
       const NameLog::Item& logged = list.items[i];
       if (logged.star.empty()) {
-        items.push_back(std::move(select->items[i]));
+        items.push_back(std::move(written[i]));
         if (logged.name != "?column?") items.back().label = logged.name;
         continue;
       }
@@ -143,7 +151,7 @@ class Marker {
         item.label = column.name;
       }
     }
-    select->items = std::move(items);
+    written = std::move(items);
   }
 
   const NameLog& log_;
@@ -383,8 +391,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
       if (auto found = view->FindRelation(name.id); found.has_value()) relation = *found;
     }
     if (!relation.has_value()) return "\"?\"";
-    if (name.kind == Kind::kOwnName) return QuoteIdentifier(NameOf(*relation));
-    return QuoteIdentifier(ColumnName(*relation, name.column));
+    return NameInRelation(*relation, name);
   });
 }
 

@@ -8,6 +8,7 @@
 
 #include "sql/binder/scope.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/parser/ast.h"
 
 namespace steno::sql {
@@ -18,7 +19,7 @@ struct NameLog {
     DescriptorId id;
     std::vector<uint32_t> columns;  // their numbers; empty for sequences and system relations
   };
-  // The relation that INSERT, UPDATE or DELETE changes.
+  // The relation that INSERT, UPDATE, DELETE or MERGE changes.
   struct Target {
     const ast::QualifiedName* name;
     const std::string* alias;
@@ -28,6 +29,16 @@ struct NameLog {
   struct TargetColumn {
     const ast::TargetColumn* ref;
     StoredColumn column;
+  };
+  // An INSERT without a list of columns, and the columns that get its values.
+  struct Insert {
+    const ast::InsertStatement* statement;
+    std::vector<StoredColumn> columns;
+  };
+  // A name that stands outside of expressions, as that of ON CONSTRAINT.
+  struct Name {
+    const std::string* written;
+    StoredName stored;
   };
   struct NaturalJoin {
     const ast::Join* join;
@@ -50,8 +61,9 @@ struct NameLog {
     std::string name;
     std::vector<ScopeColumn> star;
   };
+  // A select list, or that of RETURNING.
   struct List {
-    const ast::Select* select;
+    const std::vector<ast::SelectItem>* written;
     std::vector<Item> items;
   };
   struct Type {
@@ -83,6 +95,8 @@ struct NameLog {
   std::vector<Relation> relations;
   std::vector<Target> targets;
   std::vector<TargetColumn> target_columns;
+  std::vector<Insert> inserts;
+  std::vector<Name> others;
   std::vector<NaturalJoin> natural_joins;  // and those with USING
   std::vector<Routine> routines;
   std::vector<Function> functions;

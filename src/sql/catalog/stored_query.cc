@@ -1,6 +1,9 @@
 #include "sql/catalog/stored_query.h"
 
+#include <algorithm>
 #include <charconv>
+
+#include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
@@ -31,7 +34,8 @@ std::string ToMarker(const StoredName& name) {
   std::string out = {kBegin, static_cast<char>(name.kind)};
   out += std::to_string(name.id);
   const bool in_parts = name.kind == StoredName::Kind::kColumn ||
-                        name.kind == StoredName::Kind::kRegClass || IsPair(name);
+                        name.kind == StoredName::Kind::kRegClass ||
+                        name.kind == StoredName::Kind::kConstraint || IsPair(name);
   if (in_parts) out += "." + std::to_string(name.column);
   return out + kEnd;
 }
@@ -78,6 +82,18 @@ std::string WithNames(std::string_view text,
     }
     text.remove_prefix(end + 1);
   }
+}
+
+std::string NameInRelation(const Relation& relation, const StoredName& name) {
+  if (name.kind == StoredName::Kind::kOwnName) return QuoteIdentifier(NameOf(relation));
+  if (name.kind == StoredName::Kind::kColumn) {
+    return QuoteIdentifier(ColumnName(relation, name.column));
+  }
+  const TablePtr table = AsTable(relation);
+  if (table == nullptr) return QuoteIdentifier("?");
+  const auto found =
+      std::ranges::find(table->constraints, name.column, &ConstraintDescriptor::index_id);
+  return QuoteIdentifier(found == table->constraints.end() ? "?" : found->name);
 }
 
 std::string NameById(const StoredName& name) {

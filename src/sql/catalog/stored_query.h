@@ -8,6 +8,7 @@
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
 //   b 0          kBuiltInSchema before a built-in function or type, in the body of a function
+//   x 16390.2    in the body of a function: the constraint of a table, by the id of its index
 //   v 16390.16393   in a regclass literal in the body of a function: a relation, and its own OID or
 //                that of its index. Views have the digits of the OID instead.
 //
@@ -36,11 +37,12 @@ struct StoredName {
     kCollation = 'k',
     kBuiltIn = 'b',
     kRegClass = 'v',
+    kConstraint = 'x',
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;
   // A column number for kColumn and kRelation, the OID for kRoutine and kRegClass, the rules for
-  // kCollation.
+  // kCollation, the index for kConstraint.
   uint32_t column = 0;
 };
 
@@ -56,6 +58,9 @@ std::string WithoutOwnAliases(std::string_view text);
 // The text with what `name_of` gives in place of each marker, but for those of labels.
 std::string WithNames(std::string_view text,
                       const std::function<std::string(const StoredName&)>& name_of);
+
+// The name, as SQL, of the column, the constraint or the relation itself that `name` stands for.
+std::string NameInRelation(const Relation& relation, const StoredName& name);
 
 // The schema in which relations, types, collations and functions are found by their ids, written as
 // names. It begins with a zero byte, which no client can write: what a user may get at by its name

@@ -194,6 +194,26 @@ class Definer {
     return {};
   }
 
+  SqlStatus BindBody() {
+    SqlResult<std::string> bound =
+        BindStandardBody(out_, create_.name.name, *context_.eval->settings, context_.view);
+    if (bound.has_value()) {
+      out_.source = *std::move(bound);
+      return {};
+    }
+    if (IsNeedsLoading(bound.error())) return std::move(bound).error();
+    const SqlError error =
+        errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
+            .WithDetail(bound.error().message);
+    // Its caller could choose what the names mean.
+    if (out_.security_definer) {
+      return SqlError(error).WithHint("Write the body as a string, and use SET search_path.");
+    }
+    // Release 0.3 accepts such a body.
+    context_.notice("WARNING", SqlError(error).WithHint("They are resolved at each call."));
+    return {};
+  }
+
   SqlStatus Body() {
     if (!create_.source.has_value() && create_.body.empty())
       return Wrong("no function body specified");
@@ -218,9 +238,7 @@ class Definer {
         return IsNeedsLoading(checked.error()) ? checked : Placed(std::move(checked).error());
       }
       if (!out_.standard_body || !context_.has_format_7) return {};
-      ASSIGN_OR_RETURN(out_.source, BindStandardBody(out_, create_.name.name,
-                                                     *context_.eval->settings, context_.view));
-      return {};
+      return BindBody();
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));
     if (!parsed.has_value()) return Placed(parsed.error());

@@ -146,8 +146,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (name.kind == Kind::kCollation) return ToMarker(name);
     const std::optional<Relation> relation = find(name.id);
     if (!relation.has_value()) return unknown;
-    return QuoteIdentifier(name.kind == Kind::kColumn ? ColumnName(*relation, name.column)
-                                                      : NameOf(*relation));
+    return NameInRelation(*relation, name);
   });
   return " " + WithOwnNames(named, names, MarkerContext::kSql) + ";";
 }

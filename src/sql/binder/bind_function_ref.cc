@@ -9,6 +9,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/type_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/values.h"
@@ -22,6 +23,7 @@ struct FromCall {
   std::vector<std::string> names;
   std::vector<Type> types;
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
+  DescriptorId relation = 0;          // whose columns they are; 0: of none
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
 };
@@ -96,6 +98,11 @@ class FromCalls {
     Columns columns;
     for (const ast::ColumnDefinition& definition : definitions) {
       ASSIGN_OR_RETURN(const Type type, BindType(definition.type, context_.view));
+      if (context_.names != nullptr && IsOwnType(type.id)) {
+        context_.names->types.push_back(
+            {&definition.type, static_cast<DescriptorId>(EnumOf(type.id)),
+             IsTrueArray(type.id) && definition.type.array_bounds.empty()});
+      }
       columns.emplace_back(definition.name, type);
     }
     const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
@@ -219,6 +226,11 @@ class FromCalls {
   static void NoteRows(const RoutineDescriptor& all, uint32_t oid, FromCall* out) {
     const auto routine = std::ranges::find(all.routines, oid, &Routine::oid);
     if (routine == all.routines.end()) return;
+    if (std::ranges::none_of(routine->parameters, IsOutput)) {
+      out->relation = routine->result.id == TypeId::kRecord
+                          ? routine->result_row_of
+                          : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
+    }
     for (const Routine::Parameter& parameter : routine->parameters) {
       if (!IsOutput(parameter)) continue;
       const bool row = parameter.type.id == TypeId::kRecord;
@@ -269,6 +281,20 @@ class FromCalls {
   const int position_;
   std::vector<FromCall> calls_;
 };
+
+// For a function that returns the rows of a relation, so that a stored query follows its columns.
+// The first ones have aliases.
+Scope WithSources(const Scope& scope, const Relation& relation, size_t aliased) {
+  const std::vector<uint32_t> numbers = ColumnNumbersOf(relation);
+  Scope out;
+  out.AddTable(scope.tables()[0]);
+  for (size_t i = 0; i < scope.columns().size(); ++i) {
+    ScopeColumn column = scope.columns()[i];
+    if (i >= aliased && i < numbers.size()) column.source = {IdOf(relation), numbers[i], false};
+    out.Add(std::move(column));
+  }
+  return out;
+}
 
 }  // namespace
 
@@ -323,6 +349,10 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(scan), std::move(names)}, table,
                                           ref.alias.columns, ref.position));
   if (plain_value) out.scope.SetPlainValue();
+  if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {
+    ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(calls[0].relation));
+    out.scope = WithSources(out.scope, relation, ref.alias.columns.size());
+  }
   return out;
 }
 

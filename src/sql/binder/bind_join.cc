@@ -149,7 +149,7 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   if (type == JoinType::kLeft || type == JoinType::kFull) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
-  if (context_.names != nullptr && !names.empty()) {
+  if (context_.names != nullptr && (join.natural || !names.empty())) {
     context_.names->natural_joins.push_back({&join, names});
   }
   if (context_.log != nullptr) context_.log->merged[&join] = names;

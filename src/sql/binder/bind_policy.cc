@@ -27,6 +27,8 @@ std::string WithOwnNames(const std::string& stored, const TableDescriptor& table
   return WithNames(stored, [&](const StoredName& name) -> std::string {
     const bool is_constant = name.kind == StoredName::Kind::kRelation && !IsPolicyQuery(stored);
     if (name.id != table.id || is_constant) return ToMarker(name);
+    // No alias in the policy can be like this one.
+    if (name.kind == StoredName::Kind::kOwnName) return QuoteIdentifier(kByIdSchema);
     if (name.kind != StoredName::Kind::kColumn) return QuoteIdentifier(table.name);
     const int ordinal = table.OrdinalOf(name.column);
     return ordinal < 0 ? "\"?\""
@@ -37,6 +39,7 @@ std::string WithOwnNames(const std::string& stored, const TableDescriptor& table
 // A condition that is bound over a row of its table.
 struct RowCondition {
   std::string text;
+  std::string alias;       // of the table in `text`
   ExprPtr bound;           // over ordinals, unless it is correlated
   std::set<int> ordinals;  // that it uses
   bool is_correlated = false;
@@ -50,10 +53,12 @@ SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
         sqlstate::kInvalidObjectDefinition,
         "infinite recursion detected in policy for relation \"" + table.name + "\"");
   }
-  const ast::Expr& condition = *ast::As<ast::Select>(*query.body).items[0].expr;
+  const auto& select = ast::As<ast::Select>(*query.body);
+  const ast::Expr& condition = *select.items[0].expr;
+  const std::string& alias = select.from.empty() ? table.name : select.from[0]->alias.name;
   const std::vector<ColumnId> columns = AddRowColumns(context, table, table.name);
   Scope scope;
-  AddRowToScope(table, table.name, columns, &scope);
+  AddRowToScope(table, alias, columns, &scope);
   const BindingStored binding(context, user, table.id);
   Pending pending;
   QueryBinder queries(context);
@@ -62,6 +67,7 @@ SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
   // A position in the policy's text tells nobody anything.
   if (!bound.has_value()) return std::move(bound).error().At(0);
   RowCondition out{.text = ToSql(condition),
+                   .alias = alias,
                    .bound = RemapColumns(*bound, [&](int id) { return id - columns[0]; }),
                    .is_correlated = !pending.subqueries.empty()};
   const std::set<ColumnId> used = ColumnsUsedBy(**bound, pending);
@@ -92,8 +98,8 @@ SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId us
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
     row.push_back({column.name, MakeColumn(ordinal, column.type, column.name)});
   }
-  return QueryForEachRow("(" + condition.text + ")::boolean", Type{TypeId::kBool}, table.name, row,
-                         call);
+  return QueryForEachRow("(" + condition.text + ")::boolean", Type{TypeId::kBool}, condition.alias,
+                         row, call);
 }
 
 SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user,

@@ -258,6 +258,24 @@ class SelectBinder {
     return found;
   }
 
+  // The key is not bound, so none of the names in it are noted.
+  void NoteKey(const ast::Expr& e, size_t item) const {
+    if (context_.names != nullptr) context_.names->keys.push_back({&select_, tail_, &e, item});
+  }
+
+  void NoteLockedTables() const {
+    if (context_.names == nullptr || tail_ == nullptr) return;
+    const std::vector<ScopeColumn>& columns = from_.scope.columns();
+    for (const ast::LockingClause& clause : tail_->locking) {
+      for (const ast::QualifiedName& table : clause.of) {
+        const auto column = std::ranges::find(columns, table.name, &ScopeColumn::table);
+        if (column == columns.end() || !column->source.by_own_name) continue;
+        context_.names->others.push_back(
+            {&table.name, {StoredName::Kind::kOwnName, column->source.relation}});
+      }
+    }
+  }
+
   SqlStatus BindDistinctOn() {
     for (const ast::ExprPtr& e : select_.distinct_on) {
       ASSIGN_OR_RETURN(SortRequest key, BindSortExpr(*e, "SELECT DISTINCT ON"));
@@ -270,7 +288,10 @@ class SelectBinder {
     SortRequest key;
     key.position = StartOf(e);
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, construct, false));
-    if (!item.has_value()) item = SameItem(select_, items_.size(), e);
+    if (!item.has_value()) {
+      item = SameItem(select_, items_.size(), e);
+      if (item.has_value()) NoteKey(e, *item);
+    }
     if (item.has_value()) {
       if (context_.log != nullptr) context_.log->items[&e] = *item;
       key.item = *item;
@@ -433,6 +454,7 @@ class SelectBinder {
       return binder.BindTyped(e);
     }
     if (context_.log != nullptr) context_.log->items[&e] = *item;
+    NoteKey(e, *item);
     const ExprPtr& expr = items_[*item];
     const bool window = AnyNode(*expr, [&](const Expr& n) {
       return n.kind == ExprKind::kColumn &&
@@ -639,6 +661,7 @@ class SelectBinder {
     }
     context_.read_only = false;
     ASSIGN_OR_RETURN(locks_, sql::BindLocking(locking_, select_.from, from_));
+    NoteLockedTables();
     // Locks are for who may change some column at least, and of rows that he may change.
     for (const LogicalLock::Target& target : locks_) {
       for (RelationUse& use : context_.uses) {

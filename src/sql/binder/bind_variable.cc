@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/name_log.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/variables.h"
 #include "sql/expr/routine_calls.h"
@@ -47,6 +48,9 @@ SqlResult<ExprPtr> ExprBinder::ChooseVariable(const ast::ColumnRef& e, bool is_c
   const Conflict conflict = context_.variables->conflict();
   if (is_column && conflict == Conflict::kColumn) return ExprPtr();
   SqlResult<ExprPtr> variable = FindVariable(e.names, e.position);
+  if (context_.names != nullptr && variable.has_value() && *variable != nullptr) {
+    context_.names->variables.push_back(&e);
+  }
   if (!is_column || conflict == Conflict::kVariable) return variable;
   if (!variable.has_value() || *variable == nullptr) return ExprPtr();
   return errors::AmbiguousColumn(e.names.back())

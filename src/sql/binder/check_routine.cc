@@ -37,8 +37,7 @@ class ParameterNames final : public VariableNames {
         rows_(std::move(rows)) {}
 
   SqlResult<ExprPtr> Find(const ast::Names& names) override {
-    size_t at = 0;
-    if (names.size() > 1 && names[0] == function_) at = 1;
+    const size_t at = PlaceIn(names);
     const auto found = std::ranges::find(parameters_, names[at], &RoutineField::name);
     if (found == parameters_.end()) return ExprPtr();
     const ExprPtr value = ValueOf(static_cast<size_t>(found - parameters_.begin()));
@@ -54,7 +53,24 @@ class ParameterNames final : public VariableNames {
   }
   Conflict conflict() const override { return Conflict::kColumn; }
 
+  // Puts a marker in place of the parameter's name, which a column could get later. REQUIRES: Find
+  // has found `names`.
+  void Mark(ast::Names* names) const {
+    const size_t at = PlaceIn(*names);
+    const auto found = std::ranges::find(parameters_, (*names)[at], &RoutineField::name);
+    // A member of WITH may have been bound several times.
+    if (found == parameters_.end()) return;
+    const auto number = static_cast<DescriptorId>(found - parameters_.begin() + 1);
+    (*names)[at] = ToMarker({StoredName::Kind::kParameter, number});
+    if (at > 0) names->erase(names->begin());
+  }
+
  private:
+  // The function's name may stand before that of the parameter.
+  size_t PlaceIn(const ast::Names& names) const {
+    return names.size() > 1 && names[0] == function_ ? 1 : 0;
+  }
+
   ExprPtr ValueOf(size_t place) const {
     int index = 0;
     for (size_t i = 0; i < place; ++i) {
@@ -190,6 +206,9 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
       BindOptions options = body.options;
       options.names = &log;
       RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+      for (const ast::ColumnRef* const variable : log.variables) {
+        body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
+      }
       PutMarkers(log);
       QualifyBuiltIns(one.statement.get());
       has_values = has_values || !log.values.empty();

@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "sql/binder/binder.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/own_names.h"
 #include "sql/binder/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
@@ -23,6 +24,25 @@ using Kind = StoredName::Kind;
 
 std::string ColumnMarker(const StoredColumn& column) {
   return ToMarker({Kind::kColumn, column.relation, column.number});
+}
+
+ast::ExprPtr LiteralOf(ast::Literal::Type type, std::string text) {
+  auto literal = std::make_unique<ast::Literal>();
+  literal->type = type;
+  literal->text = std::move(text);
+  return literal;
+}
+
+// Puts the position of its item in the place of `*key`, or of the keys of a grouping set, if it is
+// in `items`; and takes it out of these.
+void NumberKeys(ast::ExprPtr* key, std::map<const ast::Expr*, size_t>* items) {
+  if (const auto item = items->extract(key->get())) {
+    *key = LiteralOf(ast::Literal::Type::kInteger, std::to_string(item.mapped() + 1));
+  } else if ((*key)->kind == ast::ExprKind::kGroupingSet) {
+    for (ast::ExprPtr& one : static_cast<ast::GroupingSet&>(**key).args) NumberKeys(&one, items);
+  } else if ((*key)->kind == ast::ExprKind::kRow) {
+    for (ast::ExprPtr& one : static_cast<ast::RowExpr&>(**key).fields) NumberKeys(&one, items);
+  }
 }
 
 // Puts markers in the place of names in a tree that this file has parsed for it, and so may change;
@@ -54,10 +74,12 @@ class Marker {
       auto* const join = const_cast<ast::Join*>(one.join);
       join->natural = false;
       join->using_columns = one.columns;
+      if (one.columns.empty()) join->on = LiteralOf(ast::Literal::Type::kBool, "true");
     }
     for (const NameLog::Name& one : log_.others) {
       *const_cast<std::string*>(one.written) = ToMarker(one.stored);
     }
+    MarkKeys();
     MarkTargets();
     MarkRoutines();
     for (const NameLog::Value& one : log_.values) {
@@ -75,6 +97,21 @@ class Marker {
   }
 
  private:
+  void MarkKeys() const {
+    std::map<const ast::Expr*, size_t> items;
+    for (const NameLog::Key& one : log_.keys) items.emplace(one.written, one.item);
+    for (const NameLog::Key& one : log_.keys) {
+      if (!items.contains(one.written)) continue;
+      auto* const select = const_cast<ast::Select*>(one.select);
+      for (ast::ExprPtr& key : select->group_by) NumberKeys(&key, &items);
+      for (ast::ExprPtr& key : select->distinct_on) NumberKeys(&key, &items);
+      if (one.tail == nullptr) continue;
+      for (ast::SortItem& key : const_cast<ast::Query*>(one.tail)->order_by) {
+        NumberKeys(&key.expr, &items);
+      }
+    }
+  }
+
   void MarkTargets() const {
     for (const NameLog::Target& one : log_.targets) {
       if (one.alias->empty())
@@ -378,21 +415,23 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     }
   }
   if (missing) return NeedsLoading();
-  return WithNames(query.text, [&](const StoredName& name) -> std::string {
+  const auto find = [&](DescriptorId id) -> std::optional<Relation> {
+    if (const auto known = relations.find(id); known != relations.end()) return known->second;
+    if (auto found = view->FindRelation(id); found.has_value()) return *found;
+    return std::nullopt;
+  };
+  const auto name_of = [&](const StoredName& name) -> std::string {
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
     if (name.kind == Kind::kBuiltIn) return QuoteIdentifier(kBuiltInSchema);
     if (name.kind == Kind::kRegClass) return std::to_string(name.column);
-    const auto known = relations.find(name.id);
-    std::optional<Relation> relation;
-    if (known != relations.end()) relation = known->second;
-    if (!relation.has_value()) {
-      if (auto found = view->FindRelation(name.id); found.has_value()) relation = *found;
-    }
-    if (!relation.has_value()) return "\"?\"";
-    return NameInRelation(*relation, name);
-  });
+    if (name.kind == Kind::kParameter) return "$" + std::to_string(name.id);
+    const std::optional<Relation> relation = find(name.id);
+    return relation.has_value() ? NameInRelation(*relation, name) : "\"?\"";
+  };
+  ASSIGN_OR_RETURN(const std::string text, WithDistinctOwnNames(query.text, find, name_of));
+  return WithNames(text, name_of);
 }
 
 }  // namespace steno::sql

@@ -201,6 +201,11 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     ASSIGN_OR_RETURN(ExprPtr variable, ChooseVariable(e, found.has_value()));
     if (variable != nullptr) return variable;
   }
+  // In a stored query, a column that has been renamed to a table's name does not hide its row.
+  if (found.has_value() && (*found)->is_qualified && e.names.size() == 1 &&
+      FindTable(e.names[0]) != nullptr && IsReached(*scope_, **found)) {
+    return BindWholeRow(e);
+  }
   if (!found.has_value() && found.error().sqlstate != sqlstate::kAmbiguousColumn) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
@@ -210,6 +215,9 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
         std::find(std::begin(kSystemColumns), std::end(kSystemColumns), e.names.back());
     if (system != std::end(kSystemColumns)) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));
+      if (table != nullptr && context_.names != nullptr && e.names.size() > 1) {
+        context_.names->columns.push_back({&e, {table->oid, 0, !table->schema.empty()}, ""});
+      }
       if (table != nullptr) return SystemColumn(*table, *system, e.position);
     }
   }

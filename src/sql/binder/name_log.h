@@ -40,6 +40,13 @@ struct NameLog {
     const std::string* written;
     StoredName stored;
   };
+  // A key of GROUP BY, ORDER BY or DISTINCT ON that stands for an item of the select list.
+  struct Key {
+    const ast::Select* select;
+    const ast::Query* tail;  // has its ORDER BY; may be null
+    const ast::Expr* written;
+    size_t item;
+  };
   struct NaturalJoin {
     const ast::Join* join;
     std::vector<std::string> columns;
@@ -97,6 +104,8 @@ struct NameLog {
   std::vector<TargetColumn> target_columns;
   std::vector<Insert> inserts;
   std::vector<Name> others;
+  std::vector<Key> keys;
+  std::vector<const ast::ColumnRef*> variables;
   std::vector<NaturalJoin> natural_joins;  // and those with USING
   std::vector<Routine> routines;
   std::vector<Function> functions;

@@ -115,13 +115,15 @@ std::vector<Type> InputTypes(const Routine& routine) {
 SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view) {
   if (!routine.standard_body) return routine.source;
   // RETURN expression, or BEGIN ATOMIC statements END.
-  ASSIGN_OR_RETURN(const std::string text, ToBindableText(PolicyQueryOf(routine.source), view));
+  const std::string& text = routine.source;
   constexpr size_t kReturn = 6;
-  if ((text[0] | 0x20) == 'r') return "SELECT" + text.substr(kReturn);
+  if ((text[0] | 0x20) == 'r') {
+    return ToBindableText(PolicyQueryOf("SELECT" + text.substr(kReturn)), view);
+  }
   size_t begin = text.find_first_of("cC");  // of ATOMIC
   begin = begin == std::string_view::npos ? text.size() : begin + 1;
   constexpr size_t kEnd = 3;
-  return text.substr(begin, text.size() - begin - kEnd);
+  return ToBindableText(PolicyQueryOf(text.substr(begin, text.size() - begin - kEnd)), view);
 }
 
 }  // namespace steno::sql

@@ -52,6 +52,7 @@ SqlResult<const ScopeTable*> Scope::TableOf(const ast::ColumnRef& ref) const {
 
 void Scope::HideColumnsAfter(uint32_t number) {
   for (ScopeColumn& column : columns_) {
+    column.is_qualified = true;
     if (column.source.number <= number) continue;
     column.is_new = true;
     column.in_star = column.bare = false;

@@ -29,6 +29,8 @@ struct ScopeColumn {
   bool bare = true;
   // It was added after the stored query was defined. Only the table's whole row includes it.
   bool is_new = false;
+  // The stored query that names its table writes the table before each of its columns.
+  bool is_qualified = false;
 };
 
 // A member of FROM under its alias.
@@ -79,7 +81,8 @@ class Scope {
   void HideLast(size_t count) {
     for (size_t i = columns_.size() - count; i < columns_.size(); ++i) columns_[i].in_star = false;
   }
-  // Sets ScopeColumn::is_new of the columns of its only table with a higher number.
+  // Sets ScopeColumn::is_new of the columns of its only table with a higher number, and
+  // ScopeColumn::is_qualified of all.
   void HideColumnsAfter(uint32_t number);
   // Notes that its only table is a function that gives plain values.
   void SetPlainValue() { tables_.back().plain_value = true; }

@@ -8,6 +8,7 @@
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
 //   b 0          kBuiltInSchema before a built-in function or type, in the body of a function
+//   p 1          in the body of a function: its parameter $1
 //   x 16390.2    in the body of a function: the constraint of a table, by the id of its index
 //   v 16390.16393   in a regclass literal in the body of a function: a relation, and its own OID or
 //                that of its index. Views have the digits of the OID instead.
@@ -38,6 +39,7 @@ struct StoredName {
     kBuiltIn = 'b',
     kRegClass = 'v',
     kConstraint = 'x',
+    kParameter = 'p',
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;

@@ -151,10 +151,38 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
   return " " + WithOwnNames(named, names, MarkerContext::kSql) + ";";
 }
 
+// A parameter is shown by its number if a column that the body sees has its name.
+static std::string WithParameterNames(const CatalogSnapshot& snapshot, const Routine& routine) {
+  std::set<std::string> columns;
+  WithNames(routine.source, [&](const StoredName& name) {
+    const auto add = [&](const auto& relations) {
+      for (const auto& relation : relations) {
+        if (relation->id != name.id) continue;
+        for (const auto& column : relation->columns) columns.insert(column.name);
+      }
+    };
+    if (name.kind == StoredName::Kind::kRelation) {
+      add(snapshot.tables);
+      add(snapshot.views);
+    }
+    return std::string();
+  });
+  std::vector<std::string> inputs;
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    if (IsInput(routine, parameter)) inputs.push_back(parameter.name);
+  }
+  return WithNames(routine.source, [&](const StoredName& name) {
+    if (name.kind != StoredName::Kind::kParameter) return ToMarker(name);
+    const bool has_name = name.id - 1 < inputs.size() && !columns.contains(inputs[name.id - 1]);
+    return has_name ? QuoteIdentifier(inputs[name.id - 1]) : "$" + std::to_string(name.id);
+  });
+}
+
 Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names) {
   if (!routine.standard_body) return routine;
   const std::string builtin = ToMarker({StoredName::Kind::kBuiltIn}) + ".";
-  const StoredQuery body{absl::StrReplaceAll(routine.source, {{builtin, ""}}), {}};
+  const StoredQuery body{
+      absl::StrReplaceAll(WithParameterNames(snapshot, routine), {{builtin, ""}}), {}};
   const std::string printed = DefinitionOf(snapshot, body, names);
   routine.source = printed.substr(1, printed.size() - 2);
   return routine;

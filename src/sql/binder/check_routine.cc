@@ -209,7 +209,7 @@ SqlResult<std::optional<std::string>> WithMarkers(const Routine& routine, SqlBod
       for (const ast::ColumnRef* const variable : log.variables) {
         body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
       }
-      PutMarkers(log);
+      RETURN_IF_ERROR(PutMarkers(log));
       QualifyBuiltIns(one.statement.get());
       has_values = has_values || !log.values.empty();
     }

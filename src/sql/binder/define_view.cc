@@ -304,14 +304,16 @@ bool IsJoinedBy(const ast::TableRef& table, const std::string& name, const NameL
 
 SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions options,
                                      CatalogView* view) {
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(ToSql(query)));
+  const std::string written = ToSql(query);
+  RETURN_IF_ERROR(CheckNoMarker(written));
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(written));
   auto* tree = static_cast<ast::SelectStatement*>(own[0].statement.get())->query.get();
   NameLog log;
   options.names = &log;
   ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
   StoredQuery out;
   out.uses = UsesOf(log, plan);
-  PutMarkers(log);
+  RETURN_IF_ERROR(PutMarkers(log));
   // A query that is stored again has these qualifiers, and release 0.3 knows none of them.
   const std::string text =
       absl::StrReplaceAll(ToSql(*tree), {{QuoteIdentifier(kBuiltInSchema) + ".", ""}});
@@ -337,8 +339,21 @@ std::vector<uint32_t> ColumnNumbersOf(const Relation& relation) {
   return numbers;
 }
 
-void PutMarkers(const NameLog& log) {
+SqlStatus PutMarkers(const NameLog& log) {
+  // These names get into the text without having been written.
+  for (const NameLog::List& list : log.lists) {
+    for (const NameLog::Item& item : list.items) {
+      for (const ScopeColumn& column : item.star) RETURN_IF_ERROR(CheckNoMarker(column.name));
+    }
+  }
+  for (const NameLog::NaturalJoin& join : log.natural_joins) {
+    for (const std::string& name : join.columns) RETURN_IF_ERROR(CheckNoMarker(name));
+  }
+  for (const NameLog::Function& function : log.functions) {
+    for (const std::string& name : function.columns) RETURN_IF_ERROR(CheckNoMarker(name));
+  }
   Marker(&log).Run();
+  return {};
 }
 
 SqlResult<ViewDefinition> DefineView(const ast::Query& query, const ast::Names& names,

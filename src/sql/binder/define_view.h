@@ -40,7 +40,7 @@ bool AliasJoinColumns(const NameLog& log, const ColumnRename& rename);
 bool MayJoinByName(std::string_view stored);
 // Puts markers in the place of the names that the log has noted. REQUIRES: the caller has parsed
 // the tree itself, so that it may be changed.
-void PutMarkers(const NameLog& log);
+SqlStatus PutMarkers(const NameLog& log);
 
 // The query as SQL in which relations stand in kByIdSchema. To bind one, see parse_stored.h.
 SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* view);

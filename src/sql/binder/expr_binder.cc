@@ -15,6 +15,7 @@
 #include "sql/binder/stack_guard.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/bit_string.h"
@@ -157,6 +158,9 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
       value = Datum::Bool(e.text == "true");
       break;
     case LiteralType::kString:
+      if ((context_.stored && !context_.from_catalog) || context_.names != nullptr) {
+        RETURN_IF_ERROR(WithPosition(CheckNoMarker(e.text), e.position));
+      }
       value = Datum::String(e.text);
       if (context_.names != nullptr) context_.names->literals[e.position] = &e;
       break;

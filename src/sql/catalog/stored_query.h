@@ -16,6 +16,8 @@
 // Labels of enums stand in it as types/own_types.h has them, and so do labels and types in other
 // stored expressions (defaults, checks).
 //
+// A marker begins with \x02, a letter and a digit. Elsewhere the two bytes stand for themselves.
+//
 // Columns of views are numbered from 1 in their order. Pure.
 #pragma once
 
@@ -25,6 +27,7 @@
 #include <string_view>
 
 #include "sql/catalog/descriptor.h"
+#include "sql/types/sql_error.h"
 
 namespace steno::sql {
 
@@ -56,6 +59,10 @@ std::string WithoutMarkerQuotes(std::string_view text);
 
 // Removes the aliases that only repeat a relation's name.
 std::string WithoutOwnAliases(std::string_view text);
+
+// 0A000 if a text that is to be stored has what would be taken for a marker. Those of labels pass:
+// they stay in a definition that is stored again, and nothing is looked up by them.
+SqlStatus CheckNoMarker(std::string_view text);
 
 // The text with what `name_of` gives in place of each marker, but for those of labels.
 std::string WithNames(std::string_view text,

@@ -8,6 +8,7 @@
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/languages.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/schema/aggregate.h"
@@ -222,6 +223,7 @@ class Definer {
     }
     out_.standard_body = !create_.body.empty();
     out_.source = out_.standard_body ? create_.body : *create_.source;
+    if (out_.standard_body) RETURN_IF_ERROR(CheckNoMarker(out_.source));
     if (out_.plpgsql && out_.standard_body) {
       return Wrong("inline SQL function body only valid for language SQL");
     }

@@ -1,4 +1,6 @@
 // Views and materialized views: pg_views, pg_matviews, pg_rewrite, information_schema.views.
+#include <set>
+
 #include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
@@ -169,7 +171,8 @@ static std::string WithParameterNames(const CatalogSnapshot& snapshot, const Rou
   });
   std::vector<std::string> inputs;
   for (const Routine::Parameter& parameter : routine.parameters) {
-    if (IsInput(routine, parameter)) inputs.push_back(parameter.name);
+    const bool is_output = parameter.mode == 'o' || parameter.mode == 't';
+    if (routine.procedure || !is_output) inputs.push_back(parameter.name);
   }
   return WithNames(routine.source, [&](const StoredName& name) {
     if (name.kind != StoredName::Kind::kParameter) return ToMarker(name);

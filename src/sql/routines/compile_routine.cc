@@ -170,12 +170,18 @@ SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::s
 }  // namespace
 
 Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) {
-  for (const Dependency& use : compiled->uses) {
+  for (const Dependency& use : compiled->uses.objects) {
     if (use.id == compiled->all->id || use.id == kRolesId) continue;
     if (use.version.empty()) co_return false;
     CO_ASSIGN_OR_RETURN(const auto loaded, co_await state_.txn().catalog()->LoadRelation(
                                                state_.txn().BeginKvIfNeeded(), use.id));
     if (loaded.version != use.version) co_return false;
+  }
+  // One read for all that its earlier calls have used.
+  if (!compiled->routine.standard_body) {
+    CO_ASSIGN_OR_RETURN(const bool current, co_await checks_.AreCurrent(&compiled->uses.objects,
+                                                                        &compiled->uses.names));
+    if (!current) co_return false;
   }
   for (const auto& [types, instance] : compiled->instances) {
     CO_ASSIGN_OR_RETURN(const bool current, co_await IsCurrent(instance.get()));
@@ -226,7 +232,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
 // The statements of a standard body have the names that its relations had when it was compiled.
 CompiledPtr RoutineRunner::Guarded(CompiledPtr compiled) {
   if (!compiled->routine.standard_body) return compiled;
-  for (const Dependency& use : compiled->uses) {
+  for (const Dependency& use : compiled->uses.objects) {
     if (guarded_.emplace(use.id, use.version).second) catalog_.AddGuards({use});
   }
   return compiled;
@@ -264,11 +270,9 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
     }
     ASSIGN_OR_RETURN(out->parameters, ParametersOf(routine, view));
     ASSIGN_OR_RETURN(out->gives, ResultOf(routine, view));
-    out->uses = view->dependencies();
     return {};
   };
-  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
-  CO_RETURN_IF_ERROR(bound);
+  CO_ASSIGN_OR_RETURN(out->uses, co_await checks_.Bind(std::move(bind)));
   if (!routine.plpgsql) CO_RETURN_IF_ERROR(ReadStatements(routine, sql, name, out.get()));
   for (size_t i = 0; i < routine.parameters.size(); ++i) {
     if (IsOutput(routine.parameters[i])) result.out.push_back(static_cast<int>(i));

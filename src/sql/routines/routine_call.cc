@@ -100,11 +100,11 @@ ExprPtr OnlyExpression(const PlannedStatement& plan) {
   return values.rows.size() == 1 ? values.rows[0][0] : ExprPtr();
 }
 
-void AddUses(const std::vector<Dependency>& more, std::vector<Dependency>* uses) {
-  for (const Dependency& use : more) {
-    const bool is_known = std::ranges::count(*uses, use.id, &Dependency::id) > 0;
-    if (!is_known && !use.version.empty()) uses->push_back(use);
-  }
+// A plan is made again after the transaction's own changes, so those do not outdate the routine.
+void AddUses(const PlannedStatement& plan, SchemaUses* uses) {
+  const auto is_own = [](const Dependency& use) { return use.version.empty(); };
+  if (plan.dependencies.empty() || std::ranges::any_of(plan.dependencies, is_own)) return;
+  uses->Add(plan.dependencies, plan.name_guards);
 }
 
 // An error in the text of a piece tells where in it; another one, in which statement.
@@ -340,6 +340,11 @@ Task<SqlResult<Value>> RoutineCall::EvaluateAlone(ExprPtr expression, std::vecto
   co_return value;
 }
 
+bool RoutineCall::IsUnchecked(const PlannedStatement& plan) const {
+  return OnlyExpression(plan) != nullptr &&
+         !runner_.checks_.AreChecked(plan.dependencies, plan.name_guards);
+}
+
 Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
     const Slot& slot = frame->slots[static_cast<size_t>(variable)];
@@ -358,12 +363,14 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   const Using using_frame(variables, frame, tables_);
   if (statement->plan != nullptr && !variables->Holds()) statement->plan = nullptr;
   statement->described = false;
-  const SqlStatus planned = co_await runner_.planner_.EnsurePlan(statement.get());
+  SqlStatus planned = co_await runner_.planner_.EnsurePlan(statement.get());
+  if (planned.has_value() && IsUnchecked(*statement->plan)) {
+    planned = co_await runner_.checks_.RenewPlan(statement.get());
+  }
   if (!planned.has_value()) co_return Placed(planned.error(), sql->text, shift, true);
   const PlanPtr plan = statement->plan;
   if (const ExprPtr expression = OnlyExpression(*plan)) {
-    // No read proves this plan, and it may have the body of a function that is replaced later.
-    AddUses(plan->dependencies, &compiled_.uses);
+    AddUses(*plan, &compiled_.uses);
     std::shared_ptr<const LoadedCatalog> catalog;
     if (plan->needs_system_catalog) {
       state_.txn().BeginKvIfNeeded();
@@ -393,6 +400,9 @@ Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
                                                   std::vector<Datum> parameters) {
   query->described = false;
   CO_RETURN_IF_ERROR(co_await runner_.planner_.EnsurePlan(query.get()));
+  if (IsUnchecked(*query->plan)) {
+    CO_RETURN_IF_ERROR(co_await runner_.checks_.RenewPlan(query.get()));
+  }
   ExprPtr expression = query->plan->needs_system_catalog ? nullptr : OnlyExpression(*query->plan);
   if (expression != nullptr) {
     CO_ASSIGN_OR_RETURN(
@@ -446,14 +456,14 @@ Task<SqlResult<Rows>> RoutineCall::RunOnCursor(std::string command, std::string 
 Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   ExprPtr checked;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    checked = nullptr;
     ASSIGN_OR_RETURN(const TypePtr type, view->FindType(domain));
     if (type == nullptr) return {};
     ASSIGN_OR_RETURN(checked,
                      CheckedValue(MakeConstant(type->base, value), *type, settings(), view));
     return {};
   };
-  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
-  CO_RETURN_IF_ERROR(bound);
+  CO_RETURN_IF_ERROR(co_await runner_.checks_.Bind(std::move(bind)));
   if (checked == nullptr) co_return SqlStatus();
   EvalContext eval = state_.NewEval();
   std::function<SqlStatus()> check = [&]() -> SqlStatus {
@@ -524,7 +534,6 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
   const std::string row = without("rowtype");
   const std::string column = without("type");
   if (!row.empty() || !column.empty()) text = row.empty() ? column : row;
-  std::vector<Dependency> uses;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     ASSIGN_OR_RETURN(const ast::TypeName name, ParseTypeName(text));
     ASSIGN_OR_RETURN(slot, SlotOfType(name, row.empty() && !column.empty(), !row.empty(), view));
@@ -536,16 +545,15 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
       ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(variable->collation, view));
       slot.type.id = WithCollation(slot.type.id, found.rules);
     }
-    uses = view->dependencies();
     return {};
   };
-  SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+  SqlResult<SchemaUses> bound = co_await runner_.checks_.Bind(std::move(bind));
   if (!bound.has_value()) {
     SqlError error = std::move(bound).error();
     error.position = 0;
     co_return error;
   }
-  compiled_.uses.insert(compiled_.uses.end(), uses.begin(), uses.end());
+  compiled_.uses.Add(bound->objects, bound->names);
   compiled_.declared.emplace(number, slot);
   co_return slot;
 }

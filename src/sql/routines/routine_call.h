@@ -48,6 +48,8 @@ class RoutineCall final : public plpgsql::Host {
   // What the columns of a CALL are of.
   Task<SqlResult<std::vector<plpgsql::Rows::Output>>> OutputsOf(PlanPtr plan);
   SqlStatus CheckMayRun(const ast::Statement& statement) const;
+  // Whether the plan is evaluated without guards, and its dependencies are still to be checked.
+  bool IsUnchecked(const PlannedStatement& plan) const;
   // `catalog`: null where it asks nothing of it.
   Task<SqlResult<plpgsql::Value>> EvaluateAlone(ExprPtr expression, std::vector<Datum> parameters,
                                                 const LoadedCatalog* catalog);

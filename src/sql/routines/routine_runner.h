@@ -22,6 +22,7 @@
 #include "sql/routines/function_variables.h"
 #include "sql/routines/helper_calls.h"
 #include "sql/routines/routine_cursors.h"
+#include "sql/routines/schema_checks.h"
 #include "sql/session/plans/session_planner.h"
 #include "sql/session/run/auditor.h"
 #include "sql/session/run/committer.h"
@@ -47,7 +48,7 @@ struct CompiledRoutine {
   plpgsql::ResultSpec result;
   RoutineResult gives;
   std::vector<plpgsql::Slot> parameters;  // empty
-  std::vector<Dependency> uses;           // relations that its types rest on
+  SchemaUses uses;                        // of its types, declarations and expressions
   std::map<int, Piece> pieces;
   std::map<int, plpgsql::Slot> declared;  // by variable
   // Of a function with polymorphic results: one with their real types, by those of the arguments.
@@ -66,7 +67,8 @@ class RoutineRunner final : public SessionRoutines {
         committer_(*committer),
         statements_(*statements),
         auditor_(*auditor),
-        cursors_(state, portals) {}
+        cursors_(state, portals),
+        checks_(&state->txn(), catalog, planner) {}
 
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
   Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
@@ -83,7 +85,9 @@ class RoutineRunner final : public SessionRoutines {
     guarded_.clear();
     validated_plans_.clear();
     helpers_.BeginStatement();
+    checks_.BeginStatement();
   }
+  void NoteGuarded(const PlanPtr& plan) override { checks_.NoteGuarded(plan); }
   bool NeedsValidation(const PlanPtr& plan) override {
     return committing_ > 0 && validated_plans_.insert(plan).second;
   }
@@ -143,6 +147,7 @@ class RoutineRunner final : public SessionRoutines {
   NestedRunner& statements_;
   Auditor& auditor_;
   RoutineCursors cursors_;
+  SchemaChecks checks_;
   // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
   // the function that calls it, if that has its own.
   using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::vector<std::string>>;

@@ -57,15 +57,21 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
   co_return errors::Internal("the catalog does not come to rest");
 }
 
-Task<SqlResult<bool>> SessionCatalog::AreCurrent(std::vector<Dependency> dependencies) {
+Task<SqlResult<bool>> SessionCatalog::AreCurrent(std::vector<Dependency> dependencies,
+                                                 std::vector<kv::Guard> names) {
+  std::vector<kv::Guard> expected = std::move(names);
+  for (const Dependency& one : dependencies) expected.push_back({GuardedKey(one.id), one.version});
+  if (expected.empty()) co_return true;
   std::vector<kv::Key> keys;
-  keys.reserve(dependencies.size());
-  for (const Dependency& one : dependencies) keys.push_back(GuardedKey(one.id));
-  if (keys.empty()) co_return true;
+  keys.reserve(expected.size());
+  for (const kv::Guard& guard : expected) keys.push_back(guard.key);
   auto got = co_await txn_.BeginKvIfNeeded()->MultiGet(std::move(keys), kv::GetOptions());
   if (!got.has_value()) co_return FromKvError(got.error());
-  for (size_t i = 0; i < dependencies.size(); ++i) {
-    if ((*got)[i].version != dependencies[i].version) co_return false;
+  for (size_t i = 0; i < expected.size(); ++i) {
+    const kv::GetResult& read = (*got)[i];
+    if ((read.value.has_value() ? read.version : kv::Timestamp()) == expected[i].version) continue;
+    for (const Dependency& one : dependencies) txn_.catalog()->Forget(one.id);
+    co_return false;
   }
   co_return true;
 }

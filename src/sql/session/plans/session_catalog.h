@@ -22,8 +22,10 @@ class SessionCatalog {
   // the guards, so success does not rest on them either.
   Task<SqlStatus> Bind(std::function<SqlStatus(CatalogView*)> bind,
                        std::function<bool()> is_told = nullptr);
-  // Returns whether the transaction reads these versions.
-  Task<SqlResult<bool>> AreCurrent(std::vector<Dependency> dependencies);
+  // Returns whether the transaction reads these versions. If not, the node's cache forgets the
+  // dependencies. `names`: see CatalogView::name_guards.
+  Task<SqlResult<bool>> AreCurrent(std::vector<Dependency> dependencies,
+                                   std::vector<kv::Guard> names = {});
   // `plan`: the one that has these dependencies; null if any of the tables may be written.
   void AddGuards(const std::vector<Dependency>& dependencies,
                  const PlannedStatement* plan = nullptr);

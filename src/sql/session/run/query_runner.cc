@@ -167,6 +167,7 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   CO_RETURN_IF_ERROR(free);
   // After the wait, which may be for a schema change, and before any read, which proves them.
   catalog_.AddGuards(*plan, parameters);
+  if (!state_.routines().is_running()) state_.routines().NoteGuarded(plan);
   const bool may_have_waited = kv->costs().requests != requests;
   if (may_have_waited && co_await catalog_.IsOutdated(plan.get()))
     co_return FromKvError(*kv->error());

@@ -10,6 +10,8 @@ class SessionRoutines : public RoutineHost {
  public:
   // Called before each of the client's statements.
   virtual void BeginStatement() = 0;
+  // Called with the plan of the client's statement, once its guards are added.
+  virtual void NoteGuarded(const PlanPtr& plan) = 0;
   // Fires the constraint triggers that are due, and those that these queue in turn.
   virtual Task<SqlStatus> FireDeferred(bool at_commit) = 0;
   // A procedure's COMMIT cannot be retried, so it must not be the first to notice a schema change.

@@ -64,9 +64,9 @@ Task<Outcome> RunCall(const ast::Statement* tree, const StatementCall* call, Ses
   if (procedure == nullptr || !IsRoutineCall(*procedure) || !plan->init_plans.empty()) {
     co_return co_await queries->Run(call);
   }
-  CO_ASSIGN_OR_RETURN(const bool current, co_await catalog->AreCurrent(plan->dependencies));
+  CO_ASSIGN_OR_RETURN(const bool current,
+                      co_await catalog->AreCurrent(plan->dependencies, plan->name_guards));
   if (!current) {
-    for (const Dependency& used : plan->dependencies) state->services().catalog->Forget(used.id);
     statement->plan = nullptr;
     co_return co_await RunCall(tree, call, state, catalog, planner, queries, routines);
   }

@@ -1,5 +1,6 @@
 """What messages leave behind for those that follow: portals, errors and implicit transactions."""
 
+import collections
 import unittest
 
 import clients
@@ -28,6 +29,18 @@ class MessagesTest(unittest.TestCase):
     def answers(self, kinds="DCE"):
         """Of the messages up to ReadyForQuery, those that say something."""
         return [m for m in self.a.until("Z") if m[0] in kinds]
+
+    def test_a_suspended_portal_does_not_see_the_writes_of_its_functions(self):
+        self.table()
+        self.addCleanup(self.run_sql, "DROP FUNCTION m_add, m_count")
+        self.run_sql("CREATE FUNCTION m_add(i int) RETURNS int LANGUAGE sql AS "
+                     "'INSERT INTO m SELECT i WHERE i > 1; SELECT 1'",
+                     "CREATE FUNCTION m_count(i int) RETURNS bigint STABLE LANGUAGE sql AS 'SELECT count(*) FROM m'")
+        self.execute("SELECT m_add(i), m_count(i) FROM generate_series(1, 3000) i", "p", 1)
+        for rows in 1, 1, 0:
+            self.a.execute("p", rows)
+        self.a.sync()
+        self.assertEqual({("1", "0"): 3000}, collections.Counter(tuple(row) for _, row in self.answers("DE")))
 
     def test_a_portal_does_not_outlive_its_transaction(self):
         self.table()

@@ -13,6 +13,7 @@
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
 #include "sql/session/plans/current_of.h"
+#include "sql/session/state/statement_snapshot.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
@@ -377,6 +378,7 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
       state_.txn().UseView();
       CO_ASSIGN_OR_RETURN(catalog, co_await catalog_.LoadNames());
     }
+    const StatementSnapshot snapshot(&state_.txn(), plan->needs_snapshot);
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), catalog.get());
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
     co_return value;
@@ -405,6 +407,7 @@ Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
   }
   ExprPtr expression = query->plan->needs_system_catalog ? nullptr : OnlyExpression(*query->plan);
   if (expression != nullptr) {
+    const StatementSnapshot snapshot(&state_.txn(), query->plan->needs_snapshot);
     CO_ASSIGN_OR_RETURN(
         Value value, co_await EvaluateAlone(std::move(expression), std::move(parameters), nullptr));
     co_return std::move(value.value);

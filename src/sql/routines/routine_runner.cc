@@ -200,6 +200,8 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (!is_volatile || compiled->uses_tables) seal.emplace(&writers);
   std::optional<WithoutSnapshot> sees_all_writes;
   if (is_volatile) sees_all_writes.emplace(&state_.txn());
+  // The caller's plan does not tell whether this function calls a volatile one.
+  const StatementSnapshot snapshot(&state_.txn(), !is_volatile);
   Settings::Actor owner;
   if (routine.security_definer || SetsAuditing(routine)) {
     CO_ASSIGN_OR_RETURN(owner, co_await state_.identity().FindActor(routine.owner));

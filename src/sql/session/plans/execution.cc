@@ -109,6 +109,11 @@ Task<SqlStatus> Execution::FinishAhead() {
   co_return gathered;
 }
 
+Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot) {
+  if (!needs_snapshot() || !snapshot->hides_writes()) co_return SqlStatus();
+  co_return co_await Finish();
+}
+
 // Reads what is left into ready_.
 Task<SqlStatus> Execution::Gather() {
   for (;;) {

@@ -12,6 +12,7 @@
 
 #include "sql/exec/exec.h"
 #include "sql/session/state/loaded_catalog.h"
+#include "sql/session/state/statement_snapshot.h"
 #include "sql/types/format_settings.h"
 
 namespace steno::sql {
@@ -43,6 +44,11 @@ class Execution {
   // failure, and then the failure. Does nothing while it gives rows: then it is a function in it
   // that changes something.
   Task<SqlStatus> FinishAhead();
+  // Whether it still reads, and has to do that in a StatementSnapshot.
+  bool needs_snapshot() const { return cursor_ != nullptr && plan_->needs_snapshot; }
+  // Called before `snapshot` ends while rows are left. Finishes if they must not see what has been
+  // written in it.
+  Task<SqlStatus> Suspend(const StatementSnapshot* snapshot);
   // Whether Next or Finish has failed: rows may be lost then, and it must not go on.
   bool failed() const { return failed_; }
   // What Next gave has not arrived.

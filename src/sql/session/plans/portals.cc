@@ -57,6 +57,7 @@ Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
   for (auto& [name, portal] : portals_) {
     if (&portal == running || portal.execution == nullptr || portal.active()) continue;
     const auto active = portal.Activate();
+    const StatementSnapshot snapshot(&txn_, portal.execution->needs_snapshot());
     SqlStatus finished = co_await portal.execution->FinishAhead();
     if (finished.has_value()) continue;
     CO_RETURN_IF_ERROR(interrupt_.Check());
@@ -72,6 +73,7 @@ Task<SqlStatus> Portals::Hold() {
     if (portal.execution != nullptr) {
       if (portal.execution->failed()) continue;  // it ends with the transaction
       const auto active = portal.Activate();
+      const StatementSnapshot snapshot(&txn_, portal.execution->needs_snapshot());
       SqlStatus finished = co_await portal.execution->Finish();
       CO_RETURN_IF_ERROR(finished);
     }

@@ -215,7 +215,8 @@ void QueryRunner::AllowEarlyCommit(const StatementCall& call, Execution* executi
   };
 }
 
-Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call) {
+Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call,
+                                 const StatementSnapshot* snapshot) {
   const PlannedStatement& plan = execution->plan();
   const bool changes = ChangesRows(plan);
   if (changes) AllowEarlyCommit(*call, execution);
@@ -230,6 +231,9 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
   bool announced = !plan.returns_rows;
   for (;;) {
     if (call->max_rows > 0 && given == call->max_rows) {
+      // A function does not come back for the other rows of its statement.
+      const bool may_resume = call->totals != nullptr;
+      if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot));
       call->portal->rows += given;
       auditor_.NoteRows(given);
       co_return ExecuteOutcome::kSuspended;
@@ -286,7 +290,8 @@ Task<Outcome> QueryRunner::Resume(const StatementCall* call) {
     call->out->OnComplete(TagOf(*call->statement, *portal->plan, 0));
     co_return ExecuteOutcome::kComplete;
   }
-  Outcome outcome = co_await Drain(portal->execution.get(), call);
+  const StatementSnapshot snapshot(&txn_, portal->execution->needs_snapshot());
+  Outcome outcome = co_await Drain(portal->execution.get(), call, &snapshot);
   if (outcome.has_value() && *outcome == ExecuteOutcome::kComplete) {
     portal->execution.reset();
     portal->ended = true;
@@ -310,7 +315,9 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   StatementSnapshot snapshot(&txn_, plan->needs_snapshot);
   auto execution = co_await Open(plan, std::move(parameters), sampler.actuals());
   Outcome outcome = execution.has_value() ? Outcome() : execution.error();
-  if (outcome.has_value()) outcome = AfterCommit(co_await Drain(&**execution, call), **execution);
+  if (outcome.has_value()) {
+    outcome = AfterCommit(co_await Drain(&**execution, call, &snapshot), **execution);
+  }
   snapshot.End();
   sampler.Finish(*plan, state_.types(), outcome.has_value(), kv->error(), services_.db);
   monitor_.NotePlan(plan, costs_before, kv->costs());

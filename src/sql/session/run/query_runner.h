@@ -48,7 +48,8 @@ class QueryRunner {
   Task<Outcome> Execute(const StatementCall* call, PlanPtr plan, std::vector<Datum> parameters);
   // Continues a portal that has begun.
   Task<Outcome> Resume(const StatementCall* call);
-  Task<Outcome> Drain(Execution* execution, const StatementCall* call);
+  Task<Outcome> Drain(Execution* execution, const StatementCall* call,
+                      const StatementSnapshot* snapshot);
   // Lets a small change that is a whole transaction rely on a retry, or commit at its leaseholder.
   void AllowEarlyCommit(const StatementCall& call, Execution* execution);
   // For a statement of the plan cache.

@@ -131,6 +131,9 @@ class SessionTxn final : public kv::Txn {
   kv::TxnCosts costs() const override { return txn_->costs(); }
   bool has_read() const override { return txn_->has_read(); }
 
+  // Grows with each Put and Delete.
+  int64_t written_bytes() const { return written_bytes_; }
+
   // For LockBeside, which may outlast the session's interest in it.
   const std::shared_ptr<kv::Txn>& shared() const { return txn_; }
 

@@ -3,6 +3,9 @@
 //
 // As in PostgreSQL, the statements of a STABLE or IMMUTABLE function read in their caller's
 // snapshot, and those of a VOLATILE function each take a new one.
+//
+// Savepoints nest, so a cursor or a suspended portal cannot keep one between the client's
+// statements. It takes a new one for each fetch, and runs to its end once it has written.
 #pragma once
 
 #include <utility>
@@ -17,25 +20,32 @@ class StatementSnapshot {
  public:
   // `is_needed`: PlannedStatement::needs_snapshot. A savepoint makes each write more expensive.
   StatementSnapshot(Transaction* txn, bool is_needed) : snapshots_(txn->snapshots()) {
-    if (!is_needed || snapshots_.current != 0) return;
+    if (!is_needed) return;
     kv_ = txn->BeginKvIfNeeded();
+    written_before_ = kv_->written_bytes();
+    if (snapshots_.current != 0) return;
+    owns_savepoint_ = true;
     snapshots_.current = kv_->CreateSavepoint();
     ++snapshots_.open;
   }
   ~StatementSnapshot() { End(); }
   StatementSnapshot(const StatementSnapshot&) = delete;
 
+  // Whether a later snapshot would show the statement something that this one hides.
+  bool hides_writes() const { return kv_ != nullptr && kv_->written_bytes() != written_before_; }
+
   void End() {
-    SessionTxn* const kv = std::exchange(kv_, nullptr);
-    if (kv == nullptr) return;
-    if (!kv->dead()) kv->Release(snapshots_.current);
+    if (!std::exchange(owns_savepoint_, false)) return;
+    if (!kv_->dead()) kv_->Release(snapshots_.current);
     snapshots_.current = 0;
     --snapshots_.open;
   }
 
  private:
   Transaction::Snapshots& snapshots_;
-  SessionTxn* kv_ = nullptr;  // null: this object holds no savepoint
+  SessionTxn* kv_ = nullptr;  // null: no snapshot is needed
+  int64_t written_before_ = 0;
+  bool owns_savepoint_ = false;
 };
 
 // Hides the caller's snapshot from a VOLATILE function for its lifetime.

@@ -58,6 +58,7 @@ Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* cal
   CO_RETURN_IF_ERROR(PlaceForced(*copy, source.columns, &format));
   if (plan->tag != StatementTag::kSelect)
     CO_RETURN_IF_ERROR(co_await portals->FinishOthers(call->portal));
+  const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution, co_await queries->Open(plan, {}));
   source.settings = &state->format();
   source.next = [&](Batch* batch) { return execution->Next(0, batch); };

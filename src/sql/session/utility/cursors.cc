@@ -114,9 +114,11 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   portal.is_cursor = true;
   portal.hold = declare->hold;
   if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{};
+  const StatementSnapshot snapshot(&state->txn(), statement->plan->needs_snapshot);
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
   CO_RETURN_IF_ERROR(execution);
+  CO_RETURN_IF_ERROR(co_await (*execution)->Suspend(&snapshot));
   // What it shows is decided now, though it may be read much later.
   if (state->txn().looks_again() && co_await catalog->IsOutdated(statement->plan.get())) {
     co_return FromKvError(*state->txn().BeginKvIfNeeded()->error());
@@ -128,7 +130,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
 }
 
 Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* call,
-                       Portals* portals) {
+                       Transaction* txn, Portals* portals) {
   using Direction = ast::FetchStatement::Direction;
   Portal* const found = portals->Find(fetch->cursor);
   if (found == nullptr) co_return errors::UndefinedCursor(fetch->cursor);
@@ -145,12 +147,16 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
   co_await call->out->PassThrough();
   if (!fetch->move) call->out->OnColumns(cursor.columns());
+  const bool needs_snapshot = cursor.execution != nullptr && cursor.execution->needs_snapshot();
+  const StatementSnapshot snapshot(txn, needs_snapshot);
   int64_t given = 0;
   if (cursor.scroll.has_value()) {
     CO_ASSIGN_OR_RETURN(given, co_await FetchScrolled(fetch, &cursor, call->out));
   } else {
     CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
   }
+  if (cursor.execution != nullptr)
+    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(&snapshot));
   call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
   co_return ExecuteOutcome::kComplete;
 }

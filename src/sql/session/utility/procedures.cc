@@ -4,6 +4,7 @@
 #include "sql/catalog/languages.h"
 #include "sql/exec/operators.h"
 #include "sql/routines/routine_runner.h"
+#include "sql/session/state/statement_snapshot.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"
 
@@ -24,6 +25,7 @@ Task<SqlResult<std::vector<Datum>>> ArgumentsOfCall(const StatementCall* call,
   ExecContext context;
   context.eval = &eval;
   state->PrepareExec(&context);
+  const StatementSnapshot snapshot(&state->txn(), plan->needs_snapshot);
   std::vector<Datum> args;
   std::function<SqlStatus()> compute = [&]() -> SqlStatus {
     args.clear();

@@ -4,6 +4,7 @@
 
 #include "sql/catalog/stored_query.h"
 #include "sql/exec/row_writer.h"
+#include "sql/session/state/statement_snapshot.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -100,6 +101,7 @@ Task<SqlResult<int64_t>> SourceQueries::Insert(const StatementCall* call,
   };
   SqlStatus bound = co_await catalog_.Bind(std::move(bind));
   CO_RETURN_IF_ERROR(bound);
+  const StatementSnapshot snapshot(&state_.txn(), source.plan->needs_snapshot);
   CO_ASSIGN_OR_RETURN(const std::unique_ptr<Execution> execution,
                       co_await queries_.Open(source.plan, std::move(source.parameters)));
   const FormatSettings settings = state_.format();

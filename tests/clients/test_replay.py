@@ -112,6 +112,35 @@ class Replays:
         self.assertTrue(self.run_sql("SELECT pg_advisory_unlock(32)"))
         self.assertFalse(self.run_sql("SELECT pg_advisory_unlock(32)"))
 
+    def session_changes(self) -> list[str]:
+        """Defines change(sql), and returns statements that a second attempt must not repeat."""
+        self.run_sql("DECLARE held CURSOR WITH HOLD FOR SELECT generate_series(1, 5)",
+                     "CREATE FUNCTION change(sql text) RETURNS int LANGUAGE plpgsql AS "
+                     "$$ BEGIN EXECUTE sql; RETURN 1; END $$")
+        return ["PREPARE once AS SELECT", "DEALLOCATE once", "FETCH held", "CLOSE held"]
+
+    def test_a_retry_does_not_repeat_what_a_function_did_to_the_session(self):
+        for sql in self.session_changes():
+            with self.subTest(sql), self.assertRaises(errors.SerializationFailure):
+                self.behind_a_writer(f"DO $$ BEGIN PERFORM FROM hot; PERFORM change('{sql}');"
+                                     "UPDATE hot SET v = v + 1; END $$")
+
+    def test_a_replay_does_not_repeat_what_a_function_did_to_the_session(self):
+        for sql in self.session_changes():
+            self.run_sql("BEGIN", f"SELECT change('{sql}')")
+            with self.subTest(sql), self.assertRaises(errors.SerializationFailure):
+                self.commit_by_replay()
+            self.run_sql("ROLLBACK")
+            if sql == "FETCH held":
+                self.assertEqual(2, self.run_sql("FETCH held"))
+
+    def test_a_statement_is_not_retried_after_its_function_has_moved_a_cursor(self):
+        self.session_changes()
+        self.run_sql("BEGIN ISOLATION LEVEL READ COMMITTED", "DECLARE c CURSOR FOR SELECT generate_series(1, 5)")
+        with self.assertRaises(errors.SerializationFailure):
+            self.behind_a_writer("SELECT v FROM (SELECT change('FETCH c') AS p OFFSET 0) l "
+                                 "JOIN hot ON id = p FOR UPDATE OF hot")
+
     def test_a_commit_is_not_replayed_without_its_settings(self):
         self.conn.execute("SET app.tenant = 'before'")
         self.conn.execute("SET app.tenant = 'inside'; BEGIN")

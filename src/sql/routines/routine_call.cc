@@ -140,6 +140,34 @@ bool HasObjectIds(const Slot& slot, const OwnTypes* own) {
   return slot.shape != nullptr && std::ranges::any_of(slot.shape->types, holds);
 }
 
+// For how long a statement changes the part of the session that no Transaction::Checkpoint has.
+enum class SessionEffect : uint8_t { kNone, kInTransaction, kLasting };
+
+SessionEffect EffectOnCursor(const std::string& name, const RoutineCursors& cursors) {
+  if (cursors.IsHeld(name)) return SessionEffect::kLasting;
+  return cursors.IsOfThisStatement(name) ? SessionEffect::kNone : SessionEffect::kInTransaction;
+}
+
+SessionEffect SessionEffectOf(const ast::Statement& statement, const RoutineCursors& cursors) {
+  using Kind = ast::StatementKind;
+  switch (statement.kind) {
+    case Kind::kPrepare:
+    case Kind::kDeallocate:
+    case Kind::kDiscard:
+      return SessionEffect::kLasting;
+    case Kind::kDeclareCursor:
+      return SessionEffect::kInTransaction;
+    case Kind::kFetch:
+      return EffectOnCursor(ast::As<ast::FetchStatement>(statement).cursor, cursors);
+    case Kind::kCloseCursor: {
+      const std::string& name = ast::As<ast::CloseCursorStatement>(statement).name;
+      return name.empty() ? SessionEffect::kLasting : EffectOnCursor(name, cursors);
+    }
+    default:
+      return SessionEffect::kNone;
+  }
+}
+
 constexpr std::string_view kSelect = "SELECT ";
 
 // The variables of a statement belong to another call again when this one is done with it.
@@ -255,7 +283,11 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   if (state_.txn().has_kv()) state_.txn().BeginKvIfNeeded()->RelyOnGuards();
   kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
   if (call.may_commit) outer = nullptr;  // its transaction may end
+  const SessionEffect effect = SessionEffectOf(*statement->statement(), runner_.cursors_);
   Outcome outcome = co_await runner_.statements_.RunNested(&call);
+  if (outcome.has_value() && effect != SessionEffect::kNone) {
+    state_.txn().NoteSessionChange(effect == SessionEffect::kLasting);
+  }
   state_.txn().EndInner(std::move(outer));
   if (!planned) catalog_.Unload();
   const bool taken = co_await out.Flush();

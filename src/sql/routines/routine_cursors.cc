@@ -24,6 +24,16 @@ bool RoutineCursors::IsLeftByFunction(const std::string& name) const {
          portal->statement->source != nullptr && portal->statement->source->empty();
 }
 
+bool RoutineCursors::IsHeld(const std::string& name) const {
+  const Portal* const portal = portals_.Find(name);
+  return portal != nullptr && portal->held;
+}
+
+bool RoutineCursors::IsOfThisStatement(const std::string& name) const {
+  return IsLeftByFunction(name) &&
+         portals_.Find(name)->statement->made_micros == state_.statement_micros();
+}
+
 Portal RoutineCursors::PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const {
   const plpgsql::RowShape& shape = *cursor.rows.shape;
   Portal portal;

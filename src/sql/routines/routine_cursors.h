@@ -21,6 +21,10 @@ class RoutineCursors {
   bool IsTaken(const std::string& name) const;
   // Whether the session has taken that cursor over from a function, and is not fetching from it.
   bool IsLeftByFunction(const std::string& name) const;
+  // Whether the session's cursor outlives the transaction, whatever becomes of that.
+  bool IsHeld(const std::string& name) const;
+  // Whether a function has opened it within the client's current statement, as a retry would again.
+  bool IsOfThisStatement(const std::string& name) const;
   // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
   void HandOver(bool succeeded);
 

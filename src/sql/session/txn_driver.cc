@@ -26,6 +26,12 @@ Task<Outcome> AsOutcome(Task<SqlStatus> task) {
   co_return ExecuteOutcome::kComplete;
 }
 
+// Another attempt would repeat them: no rollback releases a session's advisory lock, moves a held
+// cursor back or removes a prepared statement.
+bool HasLastingEffects(SessionState* state) {
+  return state->locks().changed_session_locks() || state->txn().changed_session();
+}
+
 SqlError ResultsDiffer() {
   return errors::SerializationFailure("a replayed statement has returned other results");
 }
@@ -136,9 +142,8 @@ void TxnDriver::Record(StatementCall call) {
     replays_ = 0;
     return log_.Reset(began ? LogCoverage::kTransaction : LogCoverage::kKvTransaction);
   }
-  // A replay would take or release a session's advisory lock once more.
-  const bool replayable = row.Has(statement_rule::kReplayable) && call.max_rows == 0 &&
-                          !state_.locks().changed_session_locks();
+  const bool replayable =
+      row.Has(statement_rule::kReplayable) && call.max_rows == 0 && !HasLastingEffects(&state_);
   if (!replayable) return DropLog();
   const AnswerChecksum checksum = call.totals->checksum;
   log_.AddAnswered(std::move(call), checksum);
@@ -217,7 +222,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
     RetryFacts facts = FactsOf(conflict ? FailureKind::kConflict : FailureKind::kOther, phase, out);
     facts.statement_results_sent = out != nullptr && out->SentSince(output);
     if (phase == RetryPhase::kCommit && !step->block.has_value()) {
-      facts.irreversible = was_irreversible || state_.locks().changed_session_locks();
+      facts.irreversible = was_irreversible || HasLastingEffects(&state_);
     }
     const RetryDecision decision = DecideRetry(facts);
     SqlStatus restarted = outcome.error();

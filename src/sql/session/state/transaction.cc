@@ -205,11 +205,13 @@ bool Transaction::CanRestart() const {
 }
 
 Transaction::Checkpoint Transaction::Save() {
-  return {settings_->Mark(), deferred_.mark(), parts_.sequences->Mark(), parts_.locks->Mark()};
+  return {settings_->Mark(), deferred_.mark(), parts_.sequences->Mark(), parts_.locks->Mark(),
+          session_changes_};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
-  return parts_.locks->CanRewind(checkpoint.locks);
+  return checkpoint.session_changes == session_changes_ &&
+         parts_.locks->CanRewind(checkpoint.locks);
 }
 
 void Transaction::Restore(const Checkpoint& checkpoint) {
@@ -219,7 +221,13 @@ void Transaction::Restore(const Checkpoint& checkpoint) {
   deferred_.CutBack(checkpoint.deferred);
 }
 
+void Transaction::NoteSessionChange(bool lasts) {
+  ++session_changes_;
+  if (lasts) irreversible_ = changed_session_ = true;
+}
+
 void Transaction::EndMessage() {
+  changed_session_ = false;
   irreversible_ = false;
   parts_.locks->ForgetCalls();
 }

@@ -173,6 +173,7 @@ class Transaction {
     DeferredChecks::Mark deferred;
     size_t sequences = 0;
     size_t locks = 0;
+    int64_t session_changes = 0;
   };
   Checkpoint Save();
   // Returns false if something was done since that cannot be taken back.
@@ -183,6 +184,11 @@ class Transaction {
   // advisory lock or coordination function, or a procedure has committed. Lasts until EndMessage.
   void NoteIrreversible() { irreversible_ = true; }
   bool irreversible() const { return irreversible_; }
+  // A function has changed the session's cursors or prepared statements, so the statements around
+  // it cannot run again. `lasts`: the end of the transaction does not undo it either.
+  void NoteSessionChange(bool lasts);
+  // Whether the client's current message has made such a change that lasts.
+  bool changed_session() const { return changed_session_; }
   void EndMessage();
   // What is done from now on is what Restart undoes; otherwise all since Enter. Does nothing once a
   // statement has used the KV transaction, since Restart undoes that statement too.
@@ -276,6 +282,8 @@ class Transaction {
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
   bool has_failed_since_commit_ = false;
   bool irreversible_ = false;
+  bool changed_session_ = false;
+  int64_t session_changes_ = 0;
   bool expects_query_ = false;
   bool requires_fresh_ = false;
   bool is_stale_ = false;       // kv_ is

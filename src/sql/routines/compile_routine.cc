@@ -190,8 +190,7 @@ Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) 
   co_return true;
 }
 
-Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId oid,
-                                                 TablePtr of_trigger) {
+Task<SqlResult<CatalogView::Loaded>> RoutineRunner::Load(DescriptorId id, DescriptorId oid) {
   CatalogView::Loaded loaded;
   if (RoutinePtr builtin = id < kFirstUserId ? BuiltinTrigger(id) : nullptr) {
     loaded.relation = std::move(builtin);
@@ -200,11 +199,37 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
         loaded, co_await state_.txn().catalog()->LoadRelation(state_.txn().BeginKvIfNeeded(), id));
   }
   const RoutinePtr all = loaded.relation.has_value() ? AsRoutine(*loaded.relation) : nullptr;
-  const Routine* const routine = all == nullptr ? nullptr : all->Find(oid);
-  if (routine == nullptr) {
+  if (all == nullptr || all->Find(oid) == nullptr) {
     co_return errors::Make(sqlstate::kUndefinedFunction,
                            "function with OID " + std::to_string(oid) + " does not exist");
   }
+  co_return loaded;
+}
+
+// Today's body over old data, or an old body, may return what the caller could read neither then nor
+// now. Only the owner and superusers gain nothing by it.
+Task<SqlResult<bool>> RoutineRunner::NeedsPresent(DescriptorId id, DescriptorId oid) {
+  CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded, co_await Load(id, oid));
+  const Routine& routine = *AsRoutine(*loaded.relation)->Find(oid);
+  const DescriptorId caller = state_.settings().user().id;
+  if (!routine.security_definer || routine.owner == caller || caller == kRootRoleId)
+    co_return false;
+  bool is_superuser = false;
+  std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+    const Roles* const roles = view->FindRoles();
+    if (roles == nullptr) return NeedsLoading();
+    is_superuser = roles->IsSuperuser(caller);
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await catalog_.Bind(std::move(bind)));
+  co_return !is_superuser;
+}
+
+Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId oid,
+                                                 TablePtr of_trigger) {
+  CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded, co_await Load(id, oid));
+  const RoutinePtr all = AsRoutine(*loaded.relation);
+  const Routine* const routine = all->Find(oid);
   if (!loaded.version.empty() && guarded_.emplace(id, loaded.version).second) {
     catalog_.AddGuards({{id, loaded.version}});
   }

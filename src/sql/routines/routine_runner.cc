@@ -247,8 +247,13 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                std::vector<Datum> args,
                                                                CompiledPtr* compiled,
                                                                bool may_commit) {
-  CO_ASSIGN_OR_RETURN(
-      *compiled, co_await Find(static_cast<DescriptorId>(call->index), RoutineOf(*call), nullptr));
+  const auto id = static_cast<DescriptorId>(call->index);
+  std::optional<Transaction::InPresent> present;
+  if (state_.txn().is_historical()) {
+    CO_ASSIGN_OR_RETURN(const bool needs_present, co_await NeedsPresent(id, RoutineOf(*call)));
+    if (needs_present) present.emplace(&state_.txn());
+  }
+  CO_ASSIGN_OR_RETURN(*compiled, co_await Find(id, RoutineOf(*call), nullptr));
   *compiled = InstanceFor(*compiled, call->args);
   const Routine& routine = (*compiled)->routine;
   Frame frame;

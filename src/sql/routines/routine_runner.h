@@ -112,6 +112,10 @@ class RoutineRunner final : public SessionRoutines {
     bool may_commit = false;  // set by the caller
   };
 
+  // Returns the functions of one name. Fails unless `oid` is among them.
+  Task<SqlResult<CatalogView::Loaded>> Load(DescriptorId all, DescriptorId oid);
+  // Whether the function must not run at the time of a historical transaction.
+  Task<SqlResult<bool>> NeedsPresent(DescriptorId all, DescriptorId oid);
   Task<SqlResult<CompiledPtr>> Find(DescriptorId all, DescriptorId oid, TablePtr of_trigger);
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
   CompiledPtr Guarded(CompiledPtr compiled);

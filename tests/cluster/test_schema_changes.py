@@ -68,6 +68,17 @@ class SchemaChangesTest(unittest.TestCase):
             self.changes.sql("DROP SCHEMA skipped; ALTER SCHEMA taker RENAME TO skipped")
             self.assertEqual("taker", client.run("SELECT v FROM behind"))
 
+    def test_explain_notices_a_revoke(self):
+        self.changes.sql("CREATE ROLE explainer; CREATE TABLE explained (id INT PRIMARY KEY)")
+        with c.Client(self.uses) as client:
+            client.run("SET ROLE explainer; PREPARE p AS SELECT * FROM explained")
+            for sql in "EXPLAIN EXECUTE p", "EXPLAIN DELETE FROM explained":
+                with self.subTest(sql):
+                    self.changes.sql("GRANT ALL ON explained TO explainer")
+                    self.assertNotIn("ERROR", client.run(sql))
+                    self.changes.sql("REVOKE ALL ON explained FROM explainer")
+                    self.assertIn("42501", client.run(sql))
+
     def test_cached_plans_notice_a_change_of_one_partition(self):
         self.changes.sql("CREATE TABLE parted (k INT PRIMARY KEY, v INT) PARTITION BY RANGE (k);" + "".join(
             f"CREATE TABLE parted{n} PARTITION OF parted FOR VALUES FROM ({n}00) TO ({n + 1}00);"

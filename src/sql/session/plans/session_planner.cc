@@ -12,6 +12,7 @@
 #include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
 #include "sql/session/plans/current_of.h"
+#include "sql/session/retry/retry_policy.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -116,6 +117,19 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   co_return SqlStatus();
 }
 
+Task<SqlStatus> SessionPlanner::EnsureCurrentPlan(PreparedStatement* statement) {
+  for (int replans = 0; replans <= kReplansMax; ++replans) {
+    CO_RETURN_IF_ERROR(co_await EnsurePlan(statement, /*tells=*/true));
+    const PlanPtr plan = statement->plan;
+    if (plan->dependencies.empty() || txn_.is_historical()) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(const bool current,
+                        co_await catalog_.AreCurrent(plan->dependencies, plan->name_guards));
+    if (current) co_return SqlStatus();
+    statement->plan = nullptr;
+  }
+  co_return errors::SerializationFailure("the schema changed while the statement was planned");
+}
+
 Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* statement, bool tells,
                                                   const std::vector<Datum>* values,
                                                   bool* misses_values, bool checks_access) {
@@ -156,7 +170,8 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
     ASSIGN_OR_RETURN(plan, PlanTree(*tree, options, view));
     return {};
   };
-  std::function<bool()> is_told = [&] { return tells && plan->returns_rows; };
+  const bool explains = statement->statement()->kind == ast::StatementKind::kExplain;
+  std::function<bool()> is_told = [&] { return tells && (plan->returns_rows || explains); };
   SqlStatus bound = co_await catalog_.Bind(bind, is_told);
   // A stale catalog may lack what the statement needs, and nobody retries a Parse or PREPARE.
   if (!bound.has_value() && tells && txn_.reads_past()) {

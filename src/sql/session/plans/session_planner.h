@@ -28,6 +28,8 @@ class SessionPlanner {
   // Plans a statement for which IsPlanned holds, or the query of a DECLARE, unless HasPlan.
   // `tells`: the client learns its columns before it runs, so no stale schema may decide them.
   Task<SqlStatus> EnsurePlan(PreparedStatement* statement, bool tells = false);
+  // EnsurePlan with `tells` for a plan that may not run, so that its guards prove nothing.
+  Task<SqlStatus> EnsureCurrentPlan(PreparedStatement* statement);
   // EnsurePlan for Parse and PREPARE. If the role lacks a privilege on a relation, the statement is
   // only described, and fails when it runs.
   Task<SqlStatus> Prepare(PreparedStatement* statement);

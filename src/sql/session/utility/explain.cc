@@ -123,7 +123,7 @@ Task<SqlStatus> RunExplain(const ast::ExplainStatement* explain, const Statement
   if (explained->kind == ast::StatementKind::kExecute) {
     const auto* execute = &ast::As<ast::ExecuteStatement>(*explained);
     CO_ASSIGN_OR_RETURN(const PreparedPtr prepared, statements->Get(execute->name));
-    SqlStatus made = co_await planner->EnsurePlan(prepared.get(), /*tells=*/true);
+    SqlStatus made = co_await planner->EnsureCurrentPlan(prepared.get());
     CO_RETURN_IF_ERROR(made);
     plan = prepared->plan;
     CO_ASSIGN_OR_RETURN(measured.parameters, co_await planner->ArgumentsOf(execute, prepared));

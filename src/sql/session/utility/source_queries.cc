@@ -42,7 +42,7 @@ Task<SqlResult<SourceQueries::Source>> SourceQueries::Plan(const StatementCall* 
   if (statement->kind == ast::StatementKind::kExecute) {
     const auto* execute = &ast::As<ast::ExecuteStatement>(*statement);
     CO_ASSIGN_OR_RETURN(const PreparedPtr prepared, statements_.Get(execute->name));
-    SqlStatus planned = co_await planner_.EnsurePlan(prepared.get(), /*tells=*/true);
+    SqlStatus planned = co_await planner_.EnsureCurrentPlan(prepared.get());
     CO_RETURN_IF_ERROR(planned);
     source.plan = prepared->plan;
     CO_ASSIGN_OR_RETURN(source.parameters, co_await planner_.ArgumentsOf(execute, prepared));

@@ -235,8 +235,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Find(DescriptorId id, DescriptorId o
   }
   const DescriptorId caller = state_.settings().user().id;
   const DescriptorId user = routine->security_definer ? routine->owner : caller;
-  const Key key(oid, of_trigger == nullptr ? 0 : of_trigger->id, user,
-                state_.function_path().value_or(std::vector<std::string>()));
+  const Key key(oid, of_trigger == nullptr ? 0 : of_trigger->id, user, state_.function_path());
   const auto known = compiled_.find(key);
   if (known != compiled_.end() && (known->second->all == all || *known->second->all == *all)) {
     const CompiledPtr compiled = known->second;

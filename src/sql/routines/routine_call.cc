@@ -526,11 +526,13 @@ bool RoutineCall::ChecksAsserts() const {
 }
 
 size_t RoutineCall::BeginBlock() {
+  block_paths_.push_back(state_.function_path());
   state_.txn().Savepoint("");
   return state_.txn().savepoints();
 }
 
 void RoutineCall::EndBlock(size_t block) {
+  block_paths_.pop_back();
   state_.txn().CloseBlock(block, /*undo=*/false);
 }
 
@@ -542,6 +544,8 @@ bool RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
   const bool undo = wanted && !over;
   if (undo) *error = state_.types().WithNames(state_.txn().WithNames(std::move(*error)));
   if (undo) catalog_.Unload();
+  if (undo) state_.function_path() = std::move(block_paths_.back());
+  block_paths_.pop_back();
   return state_.txn().CloseBlock(block, undo) && undo;
 }
 

@@ -60,6 +60,7 @@ class RoutineCall final : public plpgsql::Host {
   CompiledRoutine& compiled_;
   const TransitionTables* const tables_;
   MemoryAccount memory_;
+  std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
   bool may_commit_ = false;
 };
 

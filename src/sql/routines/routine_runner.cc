@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/name_list.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
@@ -57,18 +56,6 @@ SqlStatus SetForRoutine(const std::string& name, const std::string& value,
 }
 
 }  // namespace
-
-// What a function's own search_path names, for whom it runs.
-std::vector<std::string> RoutineRunner::PathOf(const std::string& text) const {
-  std::vector<std::string> path = SplitNames(text).value_or(std::vector<std::string>());
-  const RolesPtr roles = state_.identity().CachedRoles();
-  for (std::string& schema : path) {
-    if (schema != "$user") continue;
-    const RoleDescriptor* const user = roles->Find(state_.Scope().user);
-    if (user != nullptr) schema = user->name;
-  }
-  return path;
-}
 
 std::string RoutineRunner::OuterContext() const {
   std::string context;
@@ -211,10 +198,12 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   const auto acting_path = state_.function_path();
   const LoadedCatalogPtr catalog = state_.names();
   std::vector<std::pair<std::string, std::string>> before;
+  bool has_path = false;
   SqlStatus set;
   for (const auto& [name, value] : routine.settings) {
     if (name == "search_path") {
-      state_.function_path() = PathOf(value);
+      state_.SetFunctionPath(value);
+      has_path = true;
       continue;
     }
     if (IsAuditSetting(CanonicalSettingName(name)) && !owner.role.superuser) continue;
@@ -236,10 +225,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
     if (!SetForRoutine(name, value, owner, &state_.settings()).has_value()) continue;
   }
   // Names print as the caller's path has them.
-  const bool other_path = state_.function_path() != acting_path;
+  const bool other_path = has_path && state_.function_path() != acting_path;
   if (other_path) state_.set_names(catalog);
   if (!before.empty() || other_path) state_.RefreshFormat();
-  state_.function_path() = acting_path;
+  if (has_path) state_.function_path() = acting_path;
   co_return run;
 }
 
@@ -360,7 +349,11 @@ Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
   CO_ASSIGN_OR_RETURN(Settings::Actor actor, co_await state_.identity().FindActor(owner));
   actor.restricted = is_maintenance;
   const ActingRole acting(&state_.settings(), std::move(actor));
-  co_return co_await work();
+  const std::optional<FunctionPath> path = state_.function_path();
+  SqlStatus done = co_await work();
+  // ActingRole undoes the other settings.
+  if (is_maintenance) state_.function_path() = path;
+  co_return done;
 }
 
 const Expr* ProcedureCall(const PhysicalNode& node) {

@@ -120,7 +120,6 @@ class RoutineRunner final : public SessionRoutines {
   Task<SqlResult<CompiledPtr>> Compile(RoutinePtr all, DescriptorId oid, TablePtr of_trigger);
   CompiledPtr Guarded(CompiledPtr compiled);
   Task<SqlResult<bool>> IsCurrent(const CompiledRoutine* compiled);
-  std::vector<std::string> PathOf(const std::string& text) const;
   // Runs it over the parameters in the frame.
   Task<SqlStatus> Invoke(CompiledPtr compiled, plpgsql::Frame* frame,
                          const TransitionTables* tables, Output* out);
@@ -154,7 +153,7 @@ class RoutineRunner final : public SessionRoutines {
   SchemaChecks checks_;
   // By the function's OID, the table of a trigger, whose privileges count, and the search_path of
   // the function that calls it, if that has its own.
-  using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::vector<std::string>>;
+  using Key = std::tuple<DescriptorId, DescriptorId, DescriptorId, std::optional<FunctionPath>>;
   std::map<Key, CompiledPtr> compiled_;
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "sql/results/result_sink.h"
 #include "sql/services/for_values.h"
 #include "sql/services/statement_stats.h"
+#include "sql/session/state/function_path.h"
 
 namespace steno::sql {
 
@@ -51,7 +53,8 @@ struct PreparedStatement {
   uint64_t plan_epoch = 0;
   DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
   kv::Timestamp planned_as_of;         // Transaction::as_of
-  uint64_t stats_epoch = 0;            // of the statistics that the plan rests on
+  std::optional<FunctionPath> planned_path;
+  uint64_t stats_epoch = 0;  // of the statistics that the plan rests on
   ForValues for_values;
   uint64_t temporary_version = 0;  // of the session's temporary relations
   // As the client was told; a later plan must agree.

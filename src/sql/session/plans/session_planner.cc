@@ -59,6 +59,7 @@ bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
   return statement.plan != nullptr && statement.plan->cacheable && !fresh &&
          statement.plan_epoch == settings_.plan_epoch() &&
          statement.planned_for == settings_.user().id && statement.planned_as_of == txn_.as_of() &&
+         statement.planned_path == state_.function_path() &&
          statement.stats_epoch == services_.statistics->epoch() &&
          statement.temporary_version == state_.temporary().version();
 }
@@ -112,6 +113,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   statement->plan_epoch = once ? 0 : settings_.plan_epoch();
   statement->planned_for = settings_.user().id;
   statement->planned_as_of = txn_.as_of();
+  statement->planned_path = state_.function_path();
   statement->stats_epoch = stats_epoch;
   statement->temporary_version = state_.temporary().version();
   co_return SqlStatus();

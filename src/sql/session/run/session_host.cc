@@ -16,6 +16,14 @@ std::vector<std::string> SessionHost::search_path() const {
   return path;
 }
 
+std::vector<FunctionHost::Setting> SessionHost::AllSettings() const {
+  std::vector<Setting> all = state_.settings().All();
+  for (Setting& one : all) {
+    if (one.name == "search_path") one.value = state_.ShowSetting(one.name).value_or("");
+  }
+  return all;
+}
+
 void SessionHost::ResetStatements(uint32_t user, uint32_t database, int64_t query) {
   const SessionServices& services = state_.services();
   services.scope->Spawn(services.executor,

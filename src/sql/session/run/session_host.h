@@ -33,7 +33,7 @@ class SessionHost final : public FunctionHost {
     return state_.services().activities->started_micros();
   }
   std::optional<std::string> setting(std::string_view name) const override {
-    return state_.settings().Show(name);
+    return state_.ShowSetting(name);
   }
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local) override {
     return state_.SetSetting(name, value, local);
@@ -45,7 +45,7 @@ class SessionHost final : public FunctionHost {
   int64_t NextRowId() override {
     return state_.row_ids().available() > 0 ? state_.row_ids().Next() : 0;
   }
-  std::vector<Setting> AllSettings() const override { return state_.settings().All(); }
+  std::vector<Setting> AllSettings() const override;
   std::vector<PreparedInfo> PreparedStatements() const override { return statements_.List(); }
   std::vector<CursorInfo> Cursors() const override { return portals_.List(statement_time()); }
   const ServerView& server() const override { return inspector_.view(); }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "sql/catalog/name_list.h"
 #include "sql/services/statistics.h"
 #include "sql/session/state/find_sequence.h"
 #include "sql/settings/ignored_settings.h"
@@ -184,11 +185,46 @@ SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value
   const bool privileged =
       setting != nullptr && setting->context == SettingDefinition::Context::kSuperuser;
   if (privileged && settings_.user().id != kRootRoleId) identity_.RequireVerification();
+  if (IsFunctionPath(name)) {
+    ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));
+    SetFunctionPath(std::move(text));
+    // Only a plain SET outlasts the function.
+    if (local) return {};
+  }
   RETURN_IF_ERROR(settings_.Set(name, value, local));
   if (std::optional<SqlError> warning = WarningIfIgnored(name, value)) {
     notices_.Warn(*std::move(warning));
   }
   return {};
+}
+
+SqlStatus SessionState::ResetSetting(std::string_view name, bool local) {
+  if (!IsFunctionPath(name)) return settings_.Reset(name, local);
+  const size_t before = settings_.Mark();
+  RETURN_IF_ERROR(settings_.Reset(name, local));
+  SetFunctionPath(settings_.Show(name).value_or(""));
+  if (local) settings_.RollbackTo(before);
+  return {};
+}
+
+void SessionState::ResetAllSettings() {
+  settings_.ResetAll();
+  if (function_path_.has_value()) SetFunctionPath(settings_.Show("search_path").value_or(""));
+}
+
+std::optional<std::string> SessionState::ShowSetting(std::string_view name) const {
+  if (IsFunctionPath(name)) return function_path_->text;
+  return settings_.Show(name);
+}
+
+bool SessionState::IsFunctionPath(std::string_view setting) const {
+  return function_path_.has_value() && CanonicalSettingName(std::string(setting)) == "search_path";
+}
+
+void SessionState::SetFunctionPath(std::string text) {
+  std::vector<std::string> schemas = SplitNames(text).value_or(std::vector<std::string>());
+  std::ranges::replace(schemas, std::string("$user"), settings_.user_name());
+  function_path_ = FunctionPath{std::move(text), std::move(schemas)};
 }
 
 SqlStatus SessionState::CheckTransactionSetting(std::string_view name,

@@ -13,6 +13,7 @@
 #include "sql/activity/activity.h"
 #include "sql/services/row_ids.h"
 #include "sql/services/sequences.h"
+#include "sql/session/state/function_path.h"
 #include "sql/session/state/identity.h"
 #include "sql/session/state/loaded_catalog.h"
 #include "sql/session/state/notices.h"
@@ -83,10 +84,16 @@ class SessionState {
   // --- Settings ---
   // As SET and set_config(). 25001 for what cannot change once the transaction has run a query.
   SqlStatus SetSetting(std::string_view name, std::string_view value, bool local);
+  // As RESET and RESET ALL.
+  SqlStatus ResetSetting(std::string_view name, bool local);
+  void ResetAllSettings();
+  // As SHOW. Returns nullopt for an unknown setting.
+  std::optional<std::string> ShowSetting(std::string_view name) const;
   // The search_path of the running function, if it has its own.
-  std::optional<std::vector<std::string>>& function_path() { return function_path_; }
+  std::optional<FunctionPath>& function_path() { return function_path_; }
+  void SetFunctionPath(std::string text);
   const std::vector<std::string>& search_path() const {
-    return function_path_.has_value() ? *function_path_ : settings_.search_path();
+    return function_path_.has_value() ? function_path_->schemas : settings_.search_path();
   }
   CatalogScope Scope() const;
 
@@ -116,6 +123,8 @@ class SessionState {
   // When transaction_timeout ends the transaction, or one that begins now; 0: never.
   int64_t TransactionEnd() const;
 
+  // Whether function_path() hides this setting.
+  bool IsFunctionPath(std::string_view setting) const;
   SqlStatus CheckTransactionSetting(std::string_view name, std::string_view value) const;
   void NoteLockWait(bool waits);
 
@@ -142,7 +151,7 @@ class SessionState {
   const std::shared_ptr<Activity> activity_;
   FunctionHost* host_ = nullptr;
   SessionRoutines* routines_ = nullptr;
-  std::optional<std::vector<std::string>> function_path_;
+  std::optional<FunctionPath> function_path_;
   FormatSettings format_;
   uint64_t format_epoch_ = 0;
   LoadedCatalogPtr names_;

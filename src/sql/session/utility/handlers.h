@@ -59,9 +59,10 @@ Task<SqlStatus> RunLockTable(const ast::LockTableStatement* lock, const Statemen
 // --- Settings ---
 Task<SqlStatus> RunSet(const ast::SetStatement* set, const StatementCall* call,
                        SessionState* state);
-SqlStatus RunReset(const ast::ResetStatement* reset, const StatementCall* call, Settings* settings);
+SqlStatus RunReset(const ast::ResetStatement* reset, const StatementCall* call,
+                   SessionState* state);
 Task<SqlStatus> RunShow(const ast::ShowStatement* show, const StatementCall* call,
-                        Settings* settings);
+                        SessionState* state);
 Task<SqlStatus> RunDiscard(const ast::DiscardStatement* discard, const StatementCall* call,
                            SessionState* state, PreparedStatements* statements, Portals* portals);
 Task<SqlStatus> RunAlterSetting(const ast::AlterSettingStatement* alter, const StatementCall* call,

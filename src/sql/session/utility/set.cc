@@ -52,7 +52,7 @@ SqlResult<std::string> TextOf(const Value& value) {
 
 SqlStatus SetVariable(const ast::SetStatement& set, SessionState* state) {
   const bool local = set.scope == ast::SetStatement::Scope::kLocal;
-  if (set.to_default) return state->settings().Reset(set.name, local);
+  if (set.to_default) return state->ResetSetting(set.name, local);
   ASSIGN_OR_RETURN(const std::string text, TextOfSetting(set, state->settings()));
   return state->SetSetting(set.name, text, local);
 }
@@ -137,21 +137,21 @@ Task<SqlStatus> RunSet(const ast::SetStatement* set, const StatementCall* call,
 }
 
 SqlStatus RunReset(const ast::ResetStatement* reset, const StatementCall* call,
-                   Settings* settings) {
-  if (!reset->name.empty()) return settings->Reset(reset->name);
-  settings->ResetAll();
+                   SessionState* state) {
+  if (!reset->name.empty()) return state->ResetSetting(reset->name, /*local=*/false);
+  state->ResetAllSettings();
   return {};
 }
 
 Task<SqlStatus> RunShow(const ast::ShowStatement* show, const StatementCall* call,
-                        Settings* settings) {
+                        SessionState* state) {
   std::vector<std::vector<std::string>> rows;
   if (show->name.empty()) {
     for (const SettingDefinition& setting : AllSettingDefinitions()) {
-      rows.push_back({setting.name, *settings->Show(setting.name), ""});
+      rows.push_back({setting.name, *state->ShowSetting(setting.name), ""});
     }
   } else {
-    const std::optional<std::string> value = settings->Show(show->name);
+    const std::optional<std::string> value = state->ShowSetting(show->name);
     if (!value.has_value()) co_return errors::UndefinedSetting(show->name);
     rows.push_back({*value});
   }

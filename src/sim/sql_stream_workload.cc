@@ -151,9 +151,10 @@ Task<bool> SqlStreamWorkload::Consume(SqlConnection* sql, int64_t changes_max) {
   }
   if (applied_ == 0) co_return true;
   // It fails if another client has advanced it further.
-  (void)co_await sql->Run(
+  const SqlAnswer advanced = co_await sql->Run(
       fmt::format("SELECT pg_replication_slot_advance('s', '{}')", applied_text_));
-  co_return true;
+  // Otherwise the next call gets the same changes, which would look like the end of the stream.
+  co_return advanced.has_value() || changes->rows.empty();
 }
 
 void SqlStreamWorkload::Apply(std::string_view line) {

@@ -200,7 +200,7 @@ TEST(SimSeeds, FullDisks) {
 
 TEST(SimSeeds, AuditsReplaceACorruptReplica) {
   Counters counted;
-  EXPECT_EQ(RunSeeds(12001, 6, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);
+  EXPECT_EQ(RunSeeds(12001, 16, {"corrupt", "split", "crash"}, {"bank"}, &counted), 0);
   EXPECT_GE(counted["audit differences"], 2U);
 }
 

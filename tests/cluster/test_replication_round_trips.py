@@ -56,6 +56,14 @@ def assert_same(what: str, original: list[str], copy: list[str]) -> None:
     assert original == copy, f"{what}:\n" + "\n".join(difflib.unified_diff(original, copy, lineterm=""))
 
 
+def files_of_latest_chain(place: pathlib.Path) -> list[pathlib.Path]:
+    """Two incremental backups may have the same base, and a restore reads only one of them."""
+    chain = [max(path.parent for path in place.glob("*/FINISHED"))]
+    while (chain[-1] / "BASE").exists():
+        chain.append(place / (chain[-1] / "BASE").read_text().strip())
+    return sorted(path for backup in chain for path in backup.iterdir())
+
+
 class RoundTrip(contextlib.ExitStack):
     def __init__(self, seed: int) -> None:
         super().__init__()
@@ -187,7 +195,7 @@ class RoundTrip(contextlib.ExitStack):
 
     @contextlib.contextmanager
     def damaged(self, place: pathlib.Path) -> Iterator[str]:
-        path = self.rng.choice(sorted(path for path in place.rglob("*") if path.is_file()))
+        path = self.rng.choice(files_of_latest_chain(place))
         intact = path.read_bytes()
         at, how = self.rng.randrange(max(len(intact), 1)), self.rng.choice(["deleted", "cut", "flipped"])
         if how == "deleted":

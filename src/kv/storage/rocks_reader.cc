@@ -7,6 +7,7 @@
 
 #include <utility>
 
+#include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_file_times.h"
 #include "kv/storage/rocks_util.h"
 
@@ -49,6 +50,10 @@ class RocksIterator final : public Iterator {
     Watch([&] {
       if (spares_ != nullptr) spare_ = spares_->Take();
       if (spare_.iterator != nullptr) return;
+      if (options_.single_key && upper_.empty()) {
+        spare_.bound = std::make_unique<SpareIterators::Bound>();
+        read.iterate_upper_bound = &spare_.bound->slice;
+      }
       spare_.iterator.reset(source.db->NewIterator(read, source.handle(cf)));
     });
   }
@@ -59,6 +64,7 @@ class RocksIterator final : public Iterator {
 
   bool Valid() const override { return iter()->Valid() && unreadable_.ok(); }
   void Seek(std::string_view key) override {
+    if (spare_.bound != nullptr) EndAfterVersionsOf(key);
     Watch([&] { iter()->Seek(ToSlice(key)); });
   }
   void SeekForPrev(std::string_view key) override {
@@ -79,6 +85,14 @@ class RocksIterator final : public Iterator {
 
  private:
   rocksdb::Iterator* iter() const { return spare_.iterator.get(); }
+
+  // Without a bound, a seek for an absent key walks over all later range tombstones of the store.
+  void EndAfterVersionsOf(std::string_view key) {
+    std::string& bytes = spare_.bound->bytes;
+    bytes.assign(MvccUserKey(key)).push_back('\0');
+    bytes.append(MvccBound(""));
+    spare_.bound->slice = ToSlice(bytes);
+  }
 
   // Whether others of the same kind differ in nothing but the state that they see.
   static bool IsReusable(Cf cf, const rocksdb::Snapshot* snapshot, const IterOptions& options) {

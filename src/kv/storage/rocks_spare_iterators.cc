@@ -33,7 +33,7 @@ SpareIterators::Spare SpareIterators::Take() {
     absl::MutexLock lock(&mutex_);
     spare.generation = generation_;
     if (spares_.empty()) return spare;
-    spare.iterator = std::move(spares_.back());
+    spare = std::move(spares_.back());
     spares_.pop_back();
   }
   if (!spare.iterator->Refresh().ok()) spare.iterator = nullptr;
@@ -43,11 +43,11 @@ SpareIterators::Spare SpareIterators::Take() {
 void SpareIterators::Put(Spare spare) {
   absl::MutexLock lock(&mutex_);
   if (spare.generation != generation_ || spares_.size() >= kSparesMax) return;
-  spares_.push_back(std::move(spare.iterator));
+  spares_.push_back(std::move(spare));
 }
 
 void SpareIterators::Drop() {
-  std::vector<std::unique_ptr<rocksdb::Iterator>> dropped;
+  std::vector<Spare> dropped;
   absl::MutexLock lock(&mutex_);
   ++generation_;
   dropped.swap(spares_);

@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -22,7 +23,13 @@ namespace steno::storage {
 
 class SpareIterators {
  public:
+  // An iterator's upper bound. RocksDB keeps a pointer to the slice, and reads it at every seek.
+  struct Bound {
+    std::string bytes;
+    rocksdb::Slice slice;
+  };
   struct Spare {
+    std::unique_ptr<Bound> bound;
     std::unique_ptr<rocksdb::Iterator> iterator;  // null: make one
     uint64_t generation = 0;                      // to give back with it
   };
@@ -41,7 +48,7 @@ class SpareIterators {
   static constexpr size_t kSparesMax = 4;
 
   absl::Mutex mutex_;
-  std::vector<std::unique_ptr<rocksdb::Iterator>> spares_ ABSL_GUARDED_BY(mutex_);
+  std::vector<Spare> spares_ ABSL_GUARDED_BY(mutex_);
   uint64_t generation_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 

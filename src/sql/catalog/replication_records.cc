@@ -4,7 +4,6 @@
 #include "kv/api/placement_records.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/catalog/streamed_tables.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -222,6 +221,10 @@ void DeleteSlot(kv::Txn* txn, const std::string& name) {
   txn->Delete(ReplicationKey("slot", name));
   txn->Delete(SlotConsumerKey(name));
   txn->Delete(SlotProtectionKey(name));
+}
+
+kv::Key CaptureKey(DescriptorId database) {
+  return kv::keys::Setting("capture/" + std::to_string(database));
 }
 
 Task<SqlResult<std::map<DescriptorId, Capture>>> LoadCaptures(kv::Txn* txn) {

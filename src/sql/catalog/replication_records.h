@@ -142,6 +142,7 @@ Task<SqlResult<std::optional<Slot>>> LockSlot(kv::Txn* txn, std::string name);
 void PutSlot(kv::Txn* txn, const Slot& slot);
 void DeleteSlot(kv::Txn* txn, const std::string& name);
 
+kv::Key CaptureKey(DescriptorId database);
 // By database. A record of kNone remains until the log is deleted.
 Task<SqlResult<std::map<DescriptorId, Capture>>> LoadCaptures(kv::Txn* txn);
 // Reads in a transaction of its own.

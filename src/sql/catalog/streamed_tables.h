@@ -28,11 +28,6 @@ inline void SetStreamed(TableDescriptor* table, bool streamed) {
   if (streamed) table->options.emplace_back(kStreamedOption, "");
 }
 
-// The record of which tables the database's slots can stream (replication_records.h).
-inline kv::Key CaptureKey(DescriptorId database) {
-  return kv::keys::Setting("capture/" + std::to_string(database));
-}
-
 // The operation logs follow all tables, with the database in the place of the index.
 inline constexpr DescriptorId kOperationLogId = kTemporaryIdsEnd;
 static_assert(kOperationLogId == kv::kOperationLogTable);

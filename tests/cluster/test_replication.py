@@ -245,6 +245,43 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, "ALTER TABLE t RENAME TO v")
         r.wait_until_equal(self.pg, self.steno, "v")
 
+    def test_swapped_tables_in(self) -> None:
+        swap = "ALTER TABLE a RENAME TO x; ALTER TABLE b RENAME TO a; ALTER TABLE x RENAME TO b;"
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        self.follow("CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int PRIMARY KEY)")
+        r.rows(self.pg, swap + "INSERT INTO a VALUES (1)")
+        self.wait_for_error('has renamed "public.b" to "public.a"')
+        with self.assertRaisesRegex(psycopg2.Error, "rows of another table"):
+            r.rows(self.steno, f"{alter} REFRESH PUBLICATION")
+        r.rows(self.steno, swap)
+        r.wait_until_equal(self.pg, self.steno, "a", "b")
+        # With a backlog, before and after a refresh has recorded the new names.
+        for row, refresh in ((2, False), (4, True)):
+            r.rows(self.steno, f"{alter} DISABLE")
+            r.rows(self.pg, f"INSERT INTO a VALUES ({row})")
+            self.both(swap)
+            r.rows(self.pg, f"INSERT INTO a VALUES ({row + 1})")
+            if refresh:
+                r.rows(self.steno, f"{alter} REFRESH PUBLICATION")
+            r.rows(self.steno, f"{alter} ENABLE")
+            r.wait_until_equal(self.pg, self.steno, "a", "b")
+        r.rows(self.steno, swap)
+        r.rows(self.pg, "INSERT INTO a VALUES (6)")
+        r.rows(self.pg, swap)
+        r.wait_until_equal(self.pg, self.steno, "a", "b")
+
+    def test_table_replaced_at_the_publisher_in(self) -> None:
+        create = "CREATE TABLE t (id int PRIMARY KEY);"
+        self.follow(create)
+        r.rows(self.pg, f"DROP TABLE t; {create} INSERT INTO t VALUES (1)")
+        r.wait_until_equal(self.pg, self.steno, "t")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
+        r.rows(self.pg, f"ALTER TABLE t RENAME TO t_old; {create} INSERT INTO t VALUES (2)")
+        self.wait_for_error("given its name to another table")
+        r.rows(self.steno, f"ALTER TABLE t RENAME TO t_old; {create}")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} REFRESH PUBLICATION")
+        r.wait_until_equal(self.pg, self.steno, "t", "t_old")
+
     def test_replaced_table_in(self) -> None:
         self.follow("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.steno, "ALTER TABLE t RENAME TO t_old; CREATE TABLE t (id int PRIMARY KEY)")
@@ -435,6 +472,13 @@ class ReplicationTest(unittest.TestCase):
         for text in ("Steno's schema has changed", "public.t grants SELECT to PUBLIC", "dropped or changed"):
             self.assertIn(text, report)
         self.migrate(0, "--cutover", "--accept-schema-changes")
+
+    def test_migrate_a_table_without_columns(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (); ALTER TABLE t REPLICA IDENTITY FULL;"
+                        "INSERT INTO t SELECT FROM generate_series(1, 3)")
+        self.migrate(0)
+        r.rows(self.pg, "DELETE FROM t WHERE ctid = '(0,1)'; INSERT INTO t SELECT FROM generate_series(1, 2)")
+        self.assertIn("public.t: 4 rows", self.migrate(0, "--cutover"))
 
     def test_migrate_refreshes_views_in_a_working_order(self) -> None:
         r.rows(self.pg, """

@@ -29,6 +29,12 @@ kv::Key SlotConsumerKey(const std::string& name) {
 kv::Key SubscriptionEpochKey(DescriptorId oid) {
   return kv::keys::Setting("replication.subscription/" + std::to_string(oid));
 }
+kv::Span SourceIdsSpan() {
+  return {kv::keys::Setting("replication.source/"), kv::keys::Setting("replication.source0")};
+}
+kv::Key SourceIdsKey(DescriptorId oid) {
+  return kv::keys::Setting("replication.source/" + std::to_string(oid));
+}
 kv::Span CaptureSpan() {
   return {kv::keys::Setting("capture/"), kv::keys::Setting("capture0")};
 }
@@ -102,6 +108,26 @@ Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
           r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table)};
 }
 
+// An entry is ignored if a node of release 0.3 has given the table another name since.
+SqlStatus AddSourceIds(std::string_view bytes, Subscription* subscription) {
+  RecordReader r(bytes);
+  r.Require(r.U8() == kReplicationVersion && r.U8() == 'i');
+  r.Id();
+  const auto entries = r.List([&] {
+    return Subscription::Table{
+        .id = r.Id(), .schema = r.String(), .name = r.String(), .source_id = r.Id()};
+  });
+  if (!r.AtEnd()) return errors::DataCorrupted("a replication record cannot be read");
+  std::map<DescriptorId, const Subscription::Table*> by_id;
+  for (const Subscription::Table& entry : entries) by_id[entry.id] = &entry;
+  for (Subscription::Table& table : subscription->tables) {
+    const Subscription::Table* const entry = by_id[table.id];
+    if (entry != nullptr && entry->schema == table.schema && entry->name == table.name)
+      table.source_id = entry->source_id;
+  }
+  return {};
+}
+
 SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* records) {
   RecordReader r(bytes);
   r.Require(r.U8() == kReplicationVersion);
@@ -157,13 +183,14 @@ kv::Span ReplicationSpan() {
 Task<SqlResult<ReplicationRecords>> LoadReplicationRecords(kv::Txn* txn) {
   ReplicationRecords records;
   const kv::Span of_consumers = SlotConsumerSpan();
-  std::map<kv::Key, std::string> consumers;
+  const kv::Span of_source_ids = SourceIdsSpan();
+  std::map<kv::Key, std::string> additions;
   for (kv::Span span = ReplicationSpan();;) {
     const auto page = co_await txn->Scan(span, kv::ScanOptions());
     if (!page.has_value()) co_return FromKvError(page.error());
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-      if (of_consumers.Contains(page->rows.key(i))) {
-        consumers.emplace(page->rows.key(i), page->rows.value(i));
+      if (of_consumers.Contains(page->rows.key(i)) || of_source_ids.Contains(page->rows.key(i))) {
+        additions.emplace(page->rows.key(i), page->rows.value(i));
       } else {
         CO_RETURN_IF_ERROR(AddReplicationRecord(page->rows.value(i), &records));
       }
@@ -172,8 +199,12 @@ Task<SqlResult<ReplicationRecords>> LoadReplicationRecords(kv::Txn* txn) {
     span.start = *page->resume;
   }
   for (Slot& slot : records.slots) {
-    const auto found = consumers.find(SlotConsumerKey(slot.name));
-    if (found != consumers.end()) CO_RETURN_IF_ERROR(AddSlotConsumer(found->second, &slot));
+    const auto found = additions.find(SlotConsumerKey(slot.name));
+    if (found != additions.end()) CO_RETURN_IF_ERROR(AddSlotConsumer(found->second, &slot));
+  }
+  for (Subscription& subscription : records.subscriptions) {
+    const auto found = additions.find(SourceIdsKey(subscription.oid));
+    if (found != additions.end()) CO_RETURN_IF_ERROR(AddSourceIds(found->second, &subscription));
   }
   co_return records;
 }
@@ -261,8 +292,15 @@ void PutCapture(kv::Txn* txn, DescriptorId database, std::optional<Capture> capt
 }
 
 Task<SqlResult<std::optional<Subscription>>> LockSubscription(kv::Txn* txn, DescriptorId oid) {
-  return GetReplicationRecord<Subscription>(txn, ReplicationKey("subscription", oid),
-                                            &ReplicationRecords::subscriptions, /*lock=*/true);
+  CO_ASSIGN_OR_RETURN(
+      std::optional<Subscription> subscription,
+      co_await GetReplicationRecord<Subscription>(txn, ReplicationKey("subscription", oid),
+                                                  &ReplicationRecords::subscriptions, true));
+  if (!subscription.has_value()) co_return subscription;
+  const auto ids = co_await txn->Get(SourceIdsKey(oid), kv::GetOptions());
+  if (!ids.has_value()) co_return FromKvError(ids.error());
+  if (ids->value.has_value()) CO_RETURN_IF_ERROR(AddSourceIds(*ids->value, &*subscription));
+  co_return subscription;
 }
 
 Task<SqlResult<std::optional<Origin>>> LockOrigin(kv::Txn* txn, DescriptorId oid) {
@@ -296,6 +334,15 @@ void PutSubscription(kv::Txn* txn, const Subscription& subscription) {
     WritePositions(w, {table.copied_lsn});
   }
   txn->Put(ReplicationKey("subscription", subscription.oid), w.Take());
+  RecordWriter ids = BeginReplicationRecord('i', subscription.oid);
+  ids.Varint(subscription.tables.size());
+  for (const Subscription::Table& table : subscription.tables) {
+    ids.Varint(table.id);
+    ids.String(table.schema);
+    ids.String(table.name);
+    ids.Varint(table.source_id);
+  }
+  txn->Put(SourceIdsKey(subscription.oid), ids.Take());
 }
 
 void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin) {
@@ -324,6 +371,7 @@ void DeleteSubscription(kv::Txn* txn, const Subscription& subscription) {
   for (const std::string_view kind : {"subscription", "origin", "worker"}) {
     txn->Delete(ReplicationKey(kind, subscription.oid));
   }
+  txn->Delete(SourceIdsKey(subscription.oid));
   txn->Delete(SubscriptionEpochKey(subscription.oid));
   DeleteSubscriptionName(txn, subscription);
 }

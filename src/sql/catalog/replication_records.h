@@ -6,7 +6,8 @@
 //   origin/OID         its Origin: written in the same transaction as the rows that it applies
 //   worker/OID         its SubscriptionWorker: the node that runs it, and statistics
 //
-// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer, and
+// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer,
+// "replication.source/OID" the `source_id` of a subscription's tables, and
 // "replication.subscription/OID" the history epoch in which a subscription was created, if any.
 //
 // A backup does not restore any of it: the other ends have moved on since. It does restore
@@ -89,6 +90,7 @@ struct Subscription {
     std::string name;
     bool copied = false;
     uint64_t copied_lsn = 0;  // the copy includes all commits before it
+    uint32_t source_id = 0;   // its OID at the source; 0 if release 0.3 has added it
   };
 
   DescriptorId oid = 0;

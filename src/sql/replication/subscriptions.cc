@@ -6,6 +6,7 @@
 #include <map>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "kv/api/history_epoch.h"
 #include "sql/replication/source.h"
 #include "sql/schema/privileges.h"
@@ -24,6 +25,14 @@ SqlError NotPrepared(std::string message) {
 
 SqlError SubscriptionChanged() {
   return NotPrepared("the subscription was changed or dropped, or another worker has advanced it");
+}
+
+SqlError SwappedAtOneEnd(const Subscription::Table& table) {
+  return NotPrepared(fmt::format("table \"{}.{}\" has the rows of another table of the publisher",
+                                 table.schema, table.name))
+      .WithHint(
+          "Rename the tables as at the publisher. To pair them by their names without changing "
+          "their rows, use copy_data = false.");
 }
 
 Task<SqlStatus> DisableIn(kv::Txn* txn, DescriptorId oid) {
@@ -169,8 +178,8 @@ class SubscriptionChange {
           SELECT inhrelid FROM pg_catalog.pg_inherits JOIN published p ON p.oid = inhparent
            WHERE relkind = 'p'
           UNION SELECT inhrelid FROM pg_catalog.pg_inherits JOIN partitions p ON p.oid = inhparent)
-        SELECT schemaname, tablename FROM published WHERE oid NOT IN (SELECT oid FROM partitions)
-         ORDER BY 1, 2)",
+        SELECT schemaname, tablename, oid FROM published
+         WHERE oid NOT IN (SELECT oid FROM partitions) ORDER BY 1, 2)",
                                     QuotedTexts(subscription_.publications));
     CO_ASSIGN_OR_RETURN(const SourceRows rows, co_await source_->Query(std::move(query)));
     const std::vector<Subscription::Table> before = std::exchange(subscription_.tables, {});
@@ -178,8 +187,16 @@ class SubscriptionChange {
       Subscription::Table entry{0, row.at(0).value_or(""), row.at(1).value_or(""),
                                 /*copied=*/!copy};
       CO_ASSIGN_OR_RETURN(entry.id, co_await FindTable(entry.schema, entry.name));
+      if (!absl::SimpleAtoi(row.at(2).value_or(""), &entry.source_id)) {
+        co_return errors::Make(sqlstate::kProtocolViolation, "the publisher sent an invalid OID");
+      }
       const auto known = std::ranges::find(before, entry.id, &Subscription::Table::id);
       if (known != before.end()) {
+        const auto fed =
+            std::ranges::find(before, entry.source_id, &Subscription::Table::source_id);
+        if (copy && known->copied && fed != before.end() && fed != known) {
+          co_return SwappedAtOneEnd(entry);
+        }
         entry.copied = known->copied;
         entry.copied_lsn = known->copied_lsn;
       }

@@ -198,14 +198,25 @@ class InitialCopy {
         QuotedTexts(job_.subscription.publications), QuotedText(table->entry.schema),
         QuotedText(table->entry.name));
     std::string query = fmt::format(
-        "SELECT attname, relkind FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE "
+        "SELECT attname FROM pg_attribute WHERE "
         "attrelid = {}::regclass AND attnum > 0 AND NOT attisdropped {} {} ORDER BY attnum",
         QuotedText(name), sends_generated ? "" : "AND attgenerated = ''",
         has_filters ? "AND attname IN (SELECT unnest(attnames) " + published + ")" : "");
     CO_ASSIGN_OR_RETURN(const SourceRows columns, co_await source->Query(std::move(query)));
-    if (columns.empty()) {
+    query = fmt::format(
+        "SELECT relkind, oid, EXISTS (SELECT {}) FROM pg_class WHERE oid = {}::regclass", published,
+        QuotedText(name));
+    CO_ASSIGN_OR_RETURN(const SourceRows found, co_await source->Query(std::move(query)));
+    if (found.empty() || (columns.empty() && found[0].at(2) != "t")) {
       co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                             "the publisher publishes no column of " + name);
+                             "the publisher does not publish " + name);
+    }
+    for (const Subscription::Table& other : job_.subscription.tables) {
+      if (other.id == table->entry.id || found[0].at(1) != std::to_string(other.source_id))
+        continue;
+      co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                             "the publisher has renamed " + SourceNameOf(other) + " to " + name)
+          .WithHint("Do the same here, and use ALTER SUBSCRIPTION ... REFRESH PUBLICATION.");
     }
     std::vector<std::string> names;
     std::string list;
@@ -221,7 +232,7 @@ class InitialCopy {
     }
     std::string condition = filters.empty() ? "true" : "false";
     for (const auto& filter : filters) condition += " OR " + filter.at(0).value_or("true");
-    const bool partitioned = columns[0].at(1) == "p";
+    const bool partitioned = found[0].at(0) == "p";
     query = fmt::format("COPY (SELECT {} FROM {}{} WHERE {}) TO STDOUT", list,
                         partitioned ? "" : "ONLY ", name, condition);
     const auto begun = co_await source->Query(std::move(query));
@@ -248,7 +259,18 @@ class InitialCopy {
     if (rows.has_value() && *rows == 0) rows = co_await session->Run("TRUNCATE " + name);
     CO_RETURN_IF_ERROR(rows);
     CopyPipe pipe(source, &job_);
-    rows = co_await session->Run("COPY " + name + " (" + copy.columns + ") FROM STDIN", &pipe);
+    if (copy.columns.empty()) {
+      // Without a list, COPY would expect the columns that only the local table has.
+      for (bool more = true; more;) {
+        const CopyInput input = co_await pipe.ReadCopyInput();
+        more = input.kind == CopyInput::Kind::kData;
+      }
+      rows = co_await session->Run(
+          fmt::format("INSERT INTO {} SELECT FROM generate_series(1, {})", name, pipe.copied_rows));
+      if (pipe.error.has_value()) rows = *pipe.error;
+    } else {
+      rows = co_await session->Run("COPY " + name + " (" + copy.columns + ") FROM STDIN", &pipe);
+    }
     if (rows.has_value()) {
       const SqlStatus committed = co_await CommitTable(table, copy.partitioned, source, session);
       if (!committed.has_value()) rows = committed.error();

@@ -58,6 +58,7 @@ class StreamApplier {
     const Subscription::Table* entry = nullptr;  // null: not part of the subscription
     bool reported = false;
     std::optional<TargetTable> table;  // set by the first change that is applied
+    LocalTable local = {};             // set with `table`
     int64_t mapped_us = 0;             // when `entry` was looked up
     uint64_t used_by = 0;              // the last transaction that changed it
   };
@@ -191,9 +192,11 @@ class StreamApplier {
     CO_RETURN_IF_ERROR(mapped);
     if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn) co_return table;
     if (!target.table.has_value()) {
-      CO_ASSIGN_OR_RETURN(const LocalTable local, co_await job_.FindTable(*target.entry));
-      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, local));
+      CO_ASSIGN_OR_RETURN(target.local, co_await job_.FindTable(*target.entry));
+      CO_ASSIGN_OR_RETURN(target.table, TargetTable::Make(target.remote, target.local));
     }
+    if (std::ranges::find(written_, target.local.table, &LocalTable::table) == written_.end())
+      written_.push_back(target.local);
     if (batch_.empty()) {
       // Each row is a statement of its own here, so a constraint need not hold after each.
       const auto begun = co_await session_.Run(std::string("BEGIN; SET CONSTRAINTS ALL DEFERRED"));
@@ -285,6 +288,8 @@ class StreamApplier {
   }
 
   Task<SqlStatus> CommitBatch() {
+    const SqlStatus named = co_await mapping_.CheckNames(std::exchange(written_, {}));
+    CO_RETURN_IF_ERROR(named);
     SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
     // A deferred constraint fails only here, and SKIP needs to know the transaction.
@@ -302,7 +307,8 @@ class StreamApplier {
   std::unique_ptr<SourceConnection> source_;
   std::map<uint32_t, Target> targets_;
   const TargetTable* inserts_into_ = nullptr;
-  std::vector<RemoteRow> inserts_;  // consecutive ones, which become one statement
+  std::vector<RemoteRow> inserts_;   // consecutive ones, which become one statement
+  std::vector<LocalTable> written_;  // by the open transaction
 
   const uint64_t failed_at_;  // how far the previous worker had read when it failed
   const bool failed_on_row_;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/numbers.h"
+#include "kv/api/keys.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -21,19 +22,95 @@ Task<SqlResult<DescriptorId>> ReadTableId(kv::Txn* txn, DescriptorId database,
   co_return is_table ? entry->id : DescriptorId{0};
 }
 
+template <typename T>
+std::optional<T> DecodeAs(const kv::GetResult& stored) {
+  if (!stored.value.has_value()) return std::nullopt;
+  std::optional<Descriptor> descriptor = DecodeDescriptor(*stored.value);
+  if (!descriptor.has_value() || !std::holds_alternative<T>(*descriptor)) return std::nullopt;
+  return std::get<T>(*std::move(descriptor));
+}
+
 }  // namespace
 
 Task<SqlResult<const Subscription::Table*>> TableMapping::Find(uint32_t remote_id,
                                                                const RemoteRelation* remote) {
   const Name name(remote->schema, remote->name);
-  CO_ASSIGN_OR_RETURN(const auto named, co_await FindByName(name));
-  if (named.has_value()) co_return *named;
-  const std::pair key(remote_id, name);
-  if (!found_at_publisher_.contains(key)) {
-    CO_ASSIGN_OR_RETURN(const auto* const entry, co_await FindAtPublisher(remote_id, name));
-    found_at_publisher_[key] = entry;
+  CO_ASSIGN_OR_RETURN(auto named, co_await FindByName(name));
+  if (!named.has_value()) {
+    const std::pair key(remote_id, name);
+    if (!found_at_publisher_.contains(key)) {
+      CO_ASSIGN_OR_RETURN(const auto* const entry, co_await FindAtPublisher(remote_id, name));
+      found_at_publisher_[key] = entry;
+    }
+    named = found_at_publisher_[key];
   }
-  co_return found_at_publisher_[key];
+  if (*named == FindBySource(remote_id)) co_return *named;
+  const std::tuple key(remote_id, name, *named);
+  if (!reconciled_.contains(key)) {
+    CO_ASSIGN_OR_RETURN(const auto* const entry, co_await Reconcile(remote_id, name, *named));
+    reconciled_[key] = entry;
+  }
+  co_return reconciled_[key];
+}
+
+Task<SqlStatus> TableMapping::CheckNames(std::vector<LocalTable> tables) const {
+  std::vector<kv::Key> keys;
+  for (const LocalTable& local : tables) {
+    keys.push_back(kv::keys::Descriptor(local.table->id));
+    keys.push_back(kv::keys::Descriptor(local.table->schema_id));
+  }
+  const std::unique_ptr<kv::Txn> txn =
+      job_.env.db->Begin({.label = "subscription", .read_only = true});
+  const auto read = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
+  co_await txn->Rollback();
+  if (!read.has_value()) co_return FromKvError(read.error());
+  for (size_t i = 0; i < tables.size(); ++i) {
+    const LocalTable& local = tables[i];
+    const auto table = DecodeAs<TableDescriptor>((*read)[2 * i]);
+    const auto schema = DecodeAs<SchemaDescriptor>((*read)[2 * i + 1]);
+    if (table.has_value() && schema.has_value() && table->name == local.table->name &&
+        table->schema_id == schema->id && schema->name == local.schema) {
+      continue;
+    }
+    co_return errors::Make(sqlstate::kSerializationFailure,
+                           "table " + local.name + " was renamed or replaced during a change");
+  }
+  co_return SqlStatus();
+}
+
+const Subscription::Table* TableMapping::FindBySource(uint32_t remote_id) const {
+  const auto found = std::ranges::find(tables_, remote_id, &Subscription::Table::source_id);
+  return found == tables_.end() ? nullptr : &*found;
+}
+
+Task<SqlResult<const Subscription::Table*>> TableMapping::Reconcile(
+    uint32_t remote_id, Name name, const Subscription::Table* named) const {
+  const Subscription::Table* const fed = FindBySource(remote_id);
+  if (fed == nullptr && named->source_id == 0) co_return named;
+  // Renamed only here, or here first.
+  if (fed != nullptr && name == Name(fed->schema, fed->name)) co_return fed;
+  CO_ASSIGN_OR_RETURN(const auto published, co_await ReadPublished());
+  if (fed == nullptr) {
+    // A table that the publisher has dropped and created again takes the place of the old one.
+    const auto old = published.find(named->source_id);
+    if (old == published.end() || old->second == name) co_return named;
+    co_return errors::Make(
+        sqlstate::kObjectNotInPrerequisiteState,
+        fmt::format("the publisher has renamed \"{}.{}\" to \"{}.{}\", and given its name to "
+                    "another table",
+                    name.first, name.second, old->second.first, old->second.second))
+        .WithHint("Do the same here, and use ALTER SUBSCRIPTION ... REFRESH PUBLICATION.");
+  }
+  CO_ASSIGN_OR_RETURN(const LocalTable local, co_await job_.FindTable(*fed));
+  const Name here(local.schema, local.table->name);
+  // The change is from before a rename that both ends have made.
+  const auto now = published.find(remote_id);
+  if (now != published.end() && now->second == here) co_return fed;
+  co_return errors::Make(
+      sqlstate::kObjectNotInPrerequisiteState,
+      fmt::format("the publisher has renamed \"{}.{}\" to \"{}.{}\", which is another table here",
+                  here.first, here.second, name.first, name.second))
+      .WithHint("Rename the tables here too.");
 }
 
 Task<SqlResult<DescriptorId>> TableMapping::FindLocalId(Name name) const {

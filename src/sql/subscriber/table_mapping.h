@@ -1,14 +1,16 @@
 // TableMapping: finds the local table for the changes of a publisher's relation.
 //
-// The name in the stream is looked up in the current catalog, as in PostgreSQL, so a subscription
-// follows tables that are renamed or swapped at both ends. Changes are skipped only if their table
-// is new to the subscription. If it may be a subscribed one that cannot be found, that is an error.
+// The name in the stream is looked up in the current catalog, as in PostgreSQL. The two ends do not
+// rename tables at the same point of the stream, so the result is checked against the publisher's
+// OIDs. Changes are skipped only if their table is new to the subscription. If it may be a
+// subscribed one that cannot be found, that is an error.
 //
 // Thread-compatible.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "sql/subscriber/job.h"
@@ -24,6 +26,9 @@ class TableMapping {
   // Returns null if the table awaits REFRESH PUBLICATION. 42P01, 55000.
   Task<SqlResult<const Subscription::Table*>> Find(uint32_t remote_id,
                                                    const RemoteRelation* remote);
+  // 40001 unless the tables still have these names. Statements name their tables, so a transaction
+  // has to ask after its writes, whose locks keep the names.
+  Task<SqlStatus> CheckNames(std::vector<LocalTable> tables) const;
 
  private:
   using Name = std::pair<std::string, std::string>;  // schema and table
@@ -35,10 +40,17 @@ class TableMapping {
   // Returns the tables that are published now, by their OID at the publisher.
   Task<SqlResult<std::map<uint32_t, Name>>> ReadPublished() const;
   Task<SqlResult<const Subscription::Table*>> FindAtPublisher(uint32_t remote_id, Name name) const;
+  // Returns the table for changes whose name leads to `named`, which has another OID or is null.
+  Task<SqlResult<const Subscription::Table*>> Reconcile(uint32_t remote_id, Name name,
+                                                        const Subscription::Table* named) const;
+  // Returns null if no table is known to come from it.
+  const Subscription::Table* FindBySource(uint32_t remote_id) const;
 
   const SubscriptionJob& job_;
   const std::vector<Subscription::Table> tables_;
   std::map<std::pair<uint32_t, Name>, const Subscription::Table*> found_at_publisher_;
+  std::map<std::tuple<uint32_t, Name, const Subscription::Table*>, const Subscription::Table*>
+      reconciled_;
 };
 
 }  // namespace steno::sql

@@ -107,6 +107,7 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, BoundStatement* st
     condition += old_row[i].text.has_value() ? " = " + AddParameter(old_row[i], statement)
                                              : std::string(" IS NULL");
   }
+  if (columns_.empty() && !key_is_unique_) condition = "true";
   if (condition.empty()) {
     return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                         "the publisher sent no replica identity for " + name_);

@@ -473,6 +473,30 @@ class ReplicationTest(unittest.TestCase):
             self.assertIn(text, report)
         self.migrate(0, "--cutover", "--accept-schema-changes")
 
+    def test_migrate_notices_changes_of_the_database(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.migrate(0)
+        revoke = f"REVOKE CONNECT ON DATABASE {self.name} FROM PUBLIC"
+        grant = f"GRANT CONNECT ON DATABASE {self.name} TO PUBLIC"
+        alter = f"ALTER DATABASE {self.name}"
+        for url, change, text, undo in (
+                (self.pg, revoke, "grants TEMPORARY to PUBLIC", grant),
+                (self.steno, revoke, "grants TEMPORARY to PUBLIC", grant),
+                (self.pg, f"{alter} SET work_mem = '8MB'", "sets work_mem=8MB", f"{alter} RESET ALL")):
+            r.rows(url, change)
+            self.assertIn(text, self.migrate(1, "--cutover"))
+            r.rows(url, undo)
+        r.rows(self.steno, f"{alter} SET work_mem = '8MB'")
+        self.migrate(0, "--cutover")
+
+    def test_migrate_lists_comments_but_no_absent_password(self) -> None:
+        r.rows(self.pg, f"""CREATE TABLE t (id int PRIMARY KEY); CREATE ROLE trusted LOGIN;
+            COMMENT ON ROLE trusted IS 'x'; COMMENT ON DATABASE {self.name} IS 'y'""")
+        report = self.migrate(0, "--check")
+        self.assertIn("comment on role trusted", report)
+        self.assertIn("comment on the database", report)
+        self.assertNotIn("password of role trusted", report)
+
     def test_migrate_a_table_without_columns(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (); ALTER TABLE t REPLICA IDENTITY FULL;"
                         "INSERT INTO t SELECT FROM generate_series(1, 3)")

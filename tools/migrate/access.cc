@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -44,6 +45,23 @@ constexpr char kDatabaseAccess[] = R"(
                             CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END), 3
       FROM d, aclexplode(datacl) WHERE grantee <> datdba
     ORDER BY 2, 1)";
+
+constexpr char kDatabasePrivileges[] = R"(
+    SELECT format('the database is owned by %s, and grants %s', datdba::regrole, coalesce(
+             (SELECT string_agg(item, ', ' ORDER BY item) FROM (
+                SELECT DISTINCT format('%s to %s%s', privilege_type,
+                         CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+                         CASE WHEN is_grantable THEN ' with grant option' END)
+                  FROM aclexplode(coalesce(datacl, acldefault('d', datdba)))
+                 WHERE grantee <> datdba) items(item)), 'nothing'))
+      FROM pg_database WHERE datname = current_database())";
+
+constexpr char kDatabaseSettings[] = R"(
+    WITH d AS (SELECT * FROM pg_database WHERE datname = current_database())
+    SELECT 'the connection limit of the database is ' || datconnlimit FROM d
+    UNION ALL SELECT format('the database sets %s%s', setting,
+                            CASE WHEN setrole <> 0 THEN ' for role ' || setrole::regrole::text END)
+      FROM d JOIN pg_db_role_setting ON setdatabase = d.oid, unnest(setconfig) setting)";
 
 // An object, and one thing that is allowed on it. It runs at both ends. Each object has a row.
 constexpr char kAllowed[] = R"(
@@ -106,14 +124,19 @@ constexpr char kIsolationLevel[] = R"(
              (SELECT oid FROM pg_database WHERE datname = current_database())) levels(level)
      ORDER BY level = 'serializable' DESC, level = 'repeatable read' DESC LIMIT 1)";
 
-// Only a superuser can read the verifiers. Returns an empty string if there is none to copy.
-absl::StatusOr<std::string> ScramVerifierOf(Database& source, const std::string& role) {
+// Only a superuser can read the verifiers. Returns an empty string if the role has no password, and
+// nullopt if it may have one that cannot be copied.
+absl::StatusOr<std::optional<std::string>> ScramVerifierOf(Database& source,
+                                                           const std::string& role) {
   ASSIGN_OR_RETURN(const std::string readable,
                    source.Value("SELECT has_table_privilege('pg_authid', 'SELECT')"));
-  if (readable != "t") return "";
-  return source.Value(
-      "SELECT rolpassword FROM pg_authid WHERE rolpassword LIKE 'SCRAM-SHA-256$%' AND rolname = " +
-      source.Literal(role));
+  std::optional<std::string> verifier;
+  if (readable != "t") return verifier;
+  ASSIGN_OR_RETURN(
+      const std::string stored,
+      source.Value("SELECT rolpassword FROM pg_authid WHERE rolname = " + source.Literal(role)));
+  if (stored.empty() || stored.starts_with("SCRAM-SHA-256$")) verifier = stored;
+  return verifier;
 }
 
 absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
@@ -127,10 +150,11 @@ absl::Status PlanRoles(Database& source, Database& target, AccessPlan* plan) {
            "It exists in Steno already, and gets the source role's privileges"});
       continue;
     }
-    ASSIGN_OR_RETURN(const std::string verifier, ScramVerifierOf(source, role[0]));
+    ASSIGN_OR_RETURN(const auto known, ScramVerifierOf(source, role[0]));
+    const std::string verifier = known.value_or("");
     plan->statements.push_back(role[1] +
                                (verifier.empty() ? "" : " PASSWORD " + target.Literal(verifier)));
-    if (!verifier.empty() || role[2] != "t") continue;
+    if (known.has_value() || role[2] != "t") continue;
     plan->omitted.push_back({"the password of role " + role[0],
                              "It has no readable SCRAM verifier. Use ALTER ROLE .. PASSWORD"});
   }
@@ -179,8 +203,16 @@ absl::StatusOr<AccessPlan> PlanAccess(Database& source, Database& target) {
   return plan;
 }
 
+absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source) {
+  ASSIGN_OR_RETURN(std::vector<std::string> lines, source.Column(kDatabaseSettings));
+  ASSIGN_OR_RETURN(lines.emplace_back(), source.Value(kDatabasePrivileges));
+  return lines;
+}
+
+// Without the database's settings, which the report asks the user to set.
 absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
   ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
+  ASSIGN_OR_RETURN(lines.emplace_back(), target.Value(kDatabasePrivileges));
   ASSIGN_OR_RETURN(const Rows allowed, target.Select(kAllowed));
   lines.reserve(lines.size() + allowed.size());
   for (const auto& row : allowed) lines.push_back(row[0] + " " + row[1]);

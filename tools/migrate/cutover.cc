@@ -169,7 +169,9 @@ absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(const bool same_rows, CompareTables());
   ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
   ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
-  const bool same_source = IsUnchanged("The source's", publication_.state().schema, statements);
+  ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
+  there.insert(there.end(), statements.begin(), statements.end());
+  const bool same_source = IsUnchanged("The source's", publication_.state().schema, there);
   const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);
   if (!same_rows) {
     return absl::FailedPreconditionError(

@@ -141,6 +141,10 @@ class Migration {
     // pg_dump would fail on tables that the role may not read.
     PrintFindings("The source needs these changes:", problems);
     ASSIGN_OR_RETURN(const auto statements, DumpSchema(source_, options_.from));
+    // Before the plan, so that the cutover notices a change between the two.
+    ASSIGN_OR_RETURN(const auto database, DescribeSourceDatabase(source_));
+    for (const std::string& line : database)
+      publication_.state().schema.insert(FingerprintOf(line));
     ASSIGN_OR_RETURN(const AccessPlan access, PlanAccess(source_, target_));
     RETURN_IF_ERROR(target_.Run("BEGIN"));
     ASSIGN_OR_RETURN(const auto unsupported, LoadAll(access.statements, statements));

@@ -89,6 +89,10 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
          AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
       UNION ALL SELECT 'the connection limit of the database', 'It is ' || datconnlimit
         FROM d JOIN pg_database USING (oid) WHERE datconnlimit <> -1
+      UNION ALL SELECT 'the comment on the database', 'Use COMMENT ON DATABASE'
+        FROM d WHERE shobj_description(oid, 'pg_database') IS NOT NULL
+      UNION ALL SELECT 'the comment on role ' || rolname, 'Use COMMENT ON ROLE' FROM pg_roles
+       WHERE rolname !~ '^pg_' AND shobj_description(oid, 'pg_authid') IS NOT NULL
       UNION ALL SELECT 'publication ' || quote_ident(pubname), 'Create it after the cutover'
         FROM pg_publication WHERE pubname !~ '^steno_migrate_'
       UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'

@@ -300,6 +300,31 @@ class BackupTest(unittest.TestCase):
         self.assertIn("no database nothing", missing.stderr)
         self.assertEqual("", self.cluster.sql("SELECT datname FROM pg_database WHERE datname LIKE 'steno%'"))
 
+    def test_functions_of_a_restored_database_find_each_other(self) -> None:
+        node = self.cluster.nodes[0]
+
+        def run(database: str, text: str) -> str:
+            return subprocess.run([c.postgres_program("psql"), "-XqAt", "-c", text,
+                                   node.url.replace("/defaultdb", f"/{database}")],
+                                  stdout=subprocess.PIPE, text=True, timeout=60, check=True).stdout.strip()
+
+        self.cluster.sql("CREATE DATABASE calls")
+        run("calls", """
+            CREATE SCHEMA app; SET search_path = app;
+            CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + 1';
+            CREATE FUNCTION g(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN f($1); END';
+            CREATE FUNCTION h(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT f($1)';
+            CREATE TABLE t (v int CHECK (g(v) > 0), w int GENERATED ALWAYS AS (g(v) + h(v)) STORED);
+            INSERT INTO t VALUES (1); CREATE MATERIALIZED VIEW m AS SELECT g(w) FROM t""")
+        steno(node, "backup", f"--to={self.place}")
+        command = ["restore", f"--from={self.place}", "--database=calls"]
+        failure = steno(node, *command, "--as=failed", check=False).stderr
+        self.assertRegex(failure, r"(?s)function f\(integer\) does not exist.*psql's error above")
+        self.cluster.sql("ALTER DATABASE calls SET search_path = app")
+        steno(node, "backup", f"--to={self.place}")
+        steno(node, *command, "--as=stored")
+        self.assertEqual("1|4|5", run("stored", "SELECT * FROM app.t, app.m"))
+
     def test_a_table_of_another_database_comes_back(self) -> None:
         """With its keys, types and collations, which are that database's."""
         node = self.cluster.nodes[0]

@@ -1,12 +1,14 @@
 #include "steno/restore_database.h"
 
 #include <fmt/format.h>
+#include <sys/wait.h>
 
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <string_view>
 #include <utility>
 
 #include "backup/restore.h"
@@ -22,12 +24,17 @@ namespace {
 
 constexpr int64_t kScratchCallMsMax = 60'000;
 
+constexpr std::string_view kClearSearchPath =
+    "SELECT pg_catalog.set_config('search_path', '', false);\n";
+
 constexpr char kSettingsOfDatabase[] = R"(
     SELECT format('the setting %s%s is left out', setting,
                   CASE WHEN setrole <> 0 THEN ' of role ' || setrole::regrole::text END)
       FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
      WHERE datname = current_database()
-       AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%'))";
+       AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
+    UNION ALL SELECT 'the comment on the database is left out' FROM pg_database
+     WHERE datname = current_database() AND shobj_description(oid, 'pg_database') IS NOT NULL)";
 
 // The first version whose catalog and pg_dump tell virtual columns from stored ones.
 constexpr int kVirtualColumnsVersion = 18;
@@ -66,33 +73,51 @@ absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
   return out->Open(options);
 }
 
-// Both programs print their own errors.
-absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version) {
+// Both programs print their own errors. `status` is that of pclose().
+absl::Status CheckExit(std::string_view program, int status) {
+  constexpr int kNotFound = 127;  // by the shell
+  if (status == 0) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      WIFEXITED(status) && WEXITSTATUS(status) == kNotFound
+          ? fmt::format("the copy needs {} in PATH", program)
+          : fmt::format("the copy has failed with {}'s error above", program));
+}
+
+// Copies the script. `set_path`, unless empty, replaces its statement that clears search_path.
+bool CopyScript(std::FILE* dump, std::FILE* load, const std::string& set_path) {
+  char buffer[1 << 16];
+  for (bool in_header = !set_path.empty(); in_header;) {
+    if (std::fgets(buffer, sizeof buffer, dump) == nullptr) break;
+    in_header = std::string_view(buffer) != kClearSearchPath;
+    if (std::fputs(in_header ? buffer : set_path.c_str(), load) < 0) return false;
+  }
+  while (const size_t size = std::fread(buffer, 1, sizeof buffer, dump)) {
+    if (std::fwrite(buffer, 1, size, load) != size) return false;
+  }
+  return true;
+}
+
+absl::Status PipeDump(migrate::Database& from, migrate::Database& to, int version,
+                      std::string_view sections, const std::string& set_path) {
   // Through the environment, so that the shell does not interpret them.
   setenv("STENO_RESTORE_FROM", from.CurrentConnectionString().c_str(), 1);
   setenv("STENO_RESTORE_TO", to.CurrentConnectionString().c_str(), 1);
   // pg_dump refuses a server that reports a newer version than its own.
   const std::string command =
       fmt::format(R"(PGOPTIONS='-c steno.postgres_version={}' )"
-                  R"(pg_dump --encoding=UTF8 --dbname="$STENO_RESTORE_FROM")",
-                  version);
+                  R"(pg_dump --encoding=UTF8 {} --dbname="$STENO_RESTORE_FROM")",
+                  version, sections);
   std::FILE* const dump = popen(command.c_str(), "r");
   if (dump == nullptr) return absl::InternalError("cannot run pg_dump");
   std::FILE* const load =
       popen(R"(psql -X -q -v ON_ERROR_STOP=1 -o /dev/null --dbname="$STENO_RESTORE_TO")", "w");
-  bool copied = load != nullptr;
-  char buffer[1 << 16];
-  while (copied) {
-    const size_t size = std::fread(buffer, 1, sizeof buffer, dump);
-    if (size == 0) break;
-    copied = std::fwrite(buffer, 1, size, load) == size;
-  }
-  const bool loaded = load != nullptr && pclose(load) == 0;
-  const bool dumped = pclose(dump) == 0;
-  if (copied && loaded && dumped) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      "the copy has failed. It needs pg_dump and psql in PATH, and the database's roles in the "
-      "cluster");
+  const bool copied = load != nullptr && CopyScript(dump, load, set_path);
+  // psql first, because pg_dump fails too when nothing reads its output.
+  absl::Status status =
+      load == nullptr ? absl::InternalError("cannot run psql") : CheckExit("psql", pclose(load));
+  status.Update(CheckExit("pg_dump", pclose(dump)));
+  if (!copied) status.Update(absl::InternalError("psql has not read the whole dump"));
+  return status;
 }
 
 absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, const std::string& name,
@@ -102,7 +127,13 @@ absl::Status FillDatabase(migrate::Database& from, const HostFlags& target, cons
   // First, so that a role that could not connect to the original never sees the rows.
   ASSIGN_OR_RETURN(const auto statements, migrate::PlanDatabase(from, to));
   for (const std::string& statement : statements) RETURN_IF_ERROR(to.Run(statement));
-  return PipeDump(from, to, version);
+  RETURN_IF_ERROR(PipeDump(from, to, version, "--section=pre-data", ""));
+  // Checks, generated columns, indexes and materialized views call functions, whose bodies may name
+  // other objects without a schema.
+  ASSIGN_OR_RETURN(const std::string path, from.Value("RESET search_path; SHOW search_path"));
+  return PipeDump(
+      from, to, version, "--section=data --section=post-data",
+      "SELECT pg_catalog.set_config('search_path', " + to.Literal(path) + ", false);\n");
 }
 
 }  // namespace

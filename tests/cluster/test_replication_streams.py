@@ -286,6 +286,17 @@ class StreamTest(unittest.TestCase):
                 self.create_slot()
                 self.assertRaises(psycopg2.errors.SerializationFailure, writer.commit)
 
+    def test_cleanup_after_a_truncate_fails_no_transaction(self) -> None:
+        self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int); CREATE PUBLICATION p FOR TABLE t")
+        self.create_slot()
+        self.sql("TRUNCATE t")
+        with contextlib.closing(psycopg2.connect(self.url)) as writer:
+            writer.cursor().execute("ALTER PUBLICATION p ADD TABLE u")
+            time.sleep(12)  # the log is maintained every 10 s
+            self.sql("SELECT FROM t")  # moves the next write
+            writer.cursor().execute("INSERT INTO t VALUES (1)")
+            writer.commit()
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

@@ -8,6 +8,7 @@
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
+#include "sql/catalog/leading_entries.h"
 #include "sql/catalog/past_access.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -59,6 +60,19 @@ Task<SqlResult<std::vector<kv::ScanReply>>> ScanWhole(kv::Txn* txn, kv::Span spa
 // Takes the scans out of what the transaction's commit validates.
 void Disregard(const std::vector<kv::ReadId>& scans, kv::Txn* txn) {
   for (const kv::ReadId scan : scans) txn->Use(scan, {.to_end = false, .last = {}, .unused = {}});
+}
+
+// They are no part of a snapshot, and are deleted in the background. `scans` have read `pages`.
+void DisregardLeadingEntries(const std::vector<kv::ReadId>& scans,
+                             const std::vector<kv::ScanReply>& pages, kv::Txn* txn) {
+  const kv::Span leading = AllLeadingEntries();
+  for (size_t page = 0; page < pages.size(); ++page) {
+    kv::UsedPart part;
+    for (size_t i = 0; i < pages[page].rows.size(); ++i) {
+      if (leading.Contains(pages[page].key(i))) part.unused.emplace_back(pages[page].key(i));
+    }
+    if (!part.unused.empty()) txn->Use(scans[page], std::move(part));
+  }
 }
 
 SqlResult<CatalogView::Loaded> DecodeRelation(DescriptorId id, const kv::GetResult& stored,
@@ -356,6 +370,8 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
   if (dependence == Dependence::kNone) {
     Disregard(scans, txn);
     txn->Use(settings_read, {.last = {}, .unused = {InitialSettingsKey()}});
+  } else {
+    DisregardLeadingEntries(scans, pages, txn);
   }
   CO_ASSIGN_OR_RETURN(std::shared_ptr<const CatalogSnapshot> snapshot,
                       snapshots_.Get(std::move(pages), std::move(settings)));

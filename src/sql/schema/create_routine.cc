@@ -206,12 +206,11 @@ class Definer {
     const SqlError error =
         errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
             .WithDetail(bound.error().message);
-    // Its caller could choose what the names mean.
-    if (out_.security_definer) {
-      return SqlError(error).WithHint("Write the body as a string, and use SET search_path.");
-    }
     // Release 0.3 accepts such a body.
-    context_.notice("WARNING", SqlError(error).WithHint("They are resolved at each call."));
+    context_.notice(
+        "WARNING",
+        SqlError(error).WithHint(
+            "They are resolved at each call, so give the function a SET search_path clause."));
     return {};
   }
 

@@ -144,9 +144,9 @@ SqlResult<std::string> WithDistinctOwnNames(
       taken.Look(*one.statement);
       if (is_old) unmarked.Look(*one.statement);
     }
-    if (HasWord(words, "ON CONFLICT")) taken.aliases.insert("excluded");
-    if (HasWord(words, "RETURNING")) taken.aliases.insert({"old", "new"});
   }
+  if (HasWord(words, "ON CONFLICT")) taken.aliases.insert("excluded");
+  if (HasWord(words, "RETURNING")) taken.aliases.insert({"old", "new"});
   std::set<std::string> own_names;
   for (const auto& [id, relation] : relations) own_names.insert(NameOf(relation));
   for (const auto& [id, relation] : relations) {

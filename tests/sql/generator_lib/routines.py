@@ -28,7 +28,7 @@ def _result(c: Context, family: str, scope: Scope) -> Node:
         value = clause(f"(SELECT count(*) FROM {JOURNAL})")
     elif scope.subquery and c.chance(0.4):
         # An aggregate of a whole table shows most changes to it.
-        table, inner = c.pick(c.schema.short_tables), Scope()
+        table, inner = c.pick(c.schema.short_tables), Scope(calls=scope.calls)
         inner.add(table, "x")
         value = clause("(SELECT ", queries.aggregate(family, inner), f" FROM {table.name} AS x)")
     elif scope.subquery and c.chance(0.7):

@@ -5,6 +5,7 @@ on both servers, with the same SQLSTATE. Types have the names that format_type()
 """
 
 import random
+import re
 
 from .nodes import Node, quoted
 
@@ -125,4 +126,7 @@ def written(choice: random.Random, type_: str) -> str:
             text.insert(at, choice.choice(list(" -+.,:01259eExa\"{}[]\\")))
         else:
             text.insert(at, choice.choice(VALUES[type_]))
+    if type_.startswith(("date", "timestamp")):
+        # PostgreSQL 15 ignores other fields beside infinity. Later versions refuse them, as Steno does.
+        return re.sub(r"[\d.:-]*[\d.:](?=-?infinity)", "", "".join(text))
     return "".join(text)

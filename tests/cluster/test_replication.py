@@ -430,7 +430,8 @@ class ReplicationTest(unittest.TestCase):
             self.assertEqual(r.rows(self.pg, query), r.rows(self.steno, query), query)
 
     def test_migrate_report(self) -> None:
-        r.rows(self.pg, "CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_read_all_data")
+        r.rows(self.pg, "CREATE ROLE mover LOGIN REPLICATION IN ROLE pg_read_all_data "
+                        f"PASSWORD 'md5{'0' * 32}'")
         r.rows(self.pg, "CREATE DATABASE sorted TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
         self.pg = self.pg.replace(self.name, "sorted")
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION feed FOR TABLE t; "

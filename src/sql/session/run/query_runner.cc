@@ -86,6 +86,12 @@ void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
   statement->plan = nullptr;
 }
 
+bool IsGuardOf(const PlannedStatement& plan, const kv::Key& key) {
+  const auto has_key = [&key](const Dependency& used) { return GuardedKey(used.id) == key; };
+  return std::ranges::any_of(plan.dependencies, has_key) ||
+         std::ranges::count(plan.name_guards, key, &kv::Guard::key) > 0;
+}
+
 SqlResult<std::vector<Datum>> ParametersFor(const PreparedStatement& statement,
                                             const std::vector<Datum>& bound, int attempt,
                                             const FormatSettings& settings) {
@@ -376,7 +382,12 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     if (DecideRetry(facts) != RetryDecision::kRetryStatement) co_return outcome;
     call->out->CutBack(output);
     txn_.Restore(checkpoint);
-    if (failure == FailureKind::kStalePlan) ForgetPlan(statement, services_.catalog);
+    if (failure == FailureKind::kStalePlan) {
+      // A trigger or function has added the guard, and the plan does not list what it uses.
+      if (!IsGuardOf(*plan, kv->error()->key)) services_.catalog->ForgetAll(services_.db->Now());
+      if (!state_.routines().is_running()) state_.routines().BeginStatement();
+      ForgetPlan(statement, services_.catalog);
+    }
     catalog_.Unload();
     kv->ForgetError();
     txn_.BeginStatement();

@@ -286,7 +286,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   const SessionEffect effect = SessionEffectOf(*statement->statement(), runner_.cursors_);
   Outcome outcome = co_await runner_.statements_.RunNested(&call);
   if (outcome.has_value() && effect != SessionEffect::kNone) {
-    state_.txn().NoteSessionChange(effect == SessionEffect::kLasting);
+    state_.txn().effects().NoteSessionChange(effect == SessionEffect::kLasting);
   }
   state_.txn().EndInner(std::move(outer));
   if (!planned) catalog_.Unload();

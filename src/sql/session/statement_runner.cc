@@ -92,7 +92,8 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     co_return state_.ErrorForClient(outcome.error());
   }
   // A statement that has waited for a lock should see what the last holder has committed.
-  if (txn_.irreversible() && *outcome == ExecuteOutcome::kComplete) co_await txn_.DropUnusedKv();
+  if (txn_.effects().irreversible() && *outcome == ExecuteOutcome::kComplete)
+    co_await txn_.DropUnusedKv();
   scope.Succeed(state_.Now());
   // Plans take more memory than trees, and a long string keeps its statements for a retry.
   if (call.simple) call.statement->plan = nullptr;

@@ -29,7 +29,7 @@ Task<Outcome> AsOutcome(Task<SqlStatus> task) {
 // Another attempt would repeat them: no rollback releases a session's advisory lock, moves a held
 // cursor back or removes a prepared statement.
 bool HasLastingEffects(SessionState* state) {
-  return state->locks().changed_session_locks() || state->txn().changed_session();
+  return state->locks().changed_session_locks() || state->txn().effects().changed_session();
 }
 
 SqlError ResultsDiffer() {
@@ -189,7 +189,7 @@ RetryFacts TxnDriver::FactsOf(FailureKind failure, RetryPhase phase,
           .coverage = nothing_to_commit ? LogCoverage::kNothing : log_.coverage(),
           .log_is_answered = log_.is_answered(),
           .results_sent = out != nullptr && out->sent(),
-          .irreversible = txn_.irreversible(),
+          .irreversible = txn_.effects().irreversible(),
           .has_savepoints = txn_.savepoints() > 0,
           .interrupted = state_.interrupt().reason() != Interrupt::Reason::kNone,
           .transaction_retries = retries_,
@@ -204,7 +204,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
     const bool repeats = next < log_.entries().size();
     const RetryPhase phase = repeats ? RetryPhase::kStatement : step->phase;
     // An implicit commit is retried although its deferred triggers have notified or taken a lock.
-    const bool was_irreversible = txn_.irreversible();
+    const bool was_irreversible = txn_.effects().irreversible();
     const auto commits = txn_.ended().commits;
     if (!repeats) {
       replay.reset();

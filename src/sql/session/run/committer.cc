@@ -70,7 +70,7 @@ Task<SqlStatus> Committer::Commit() {
 Task<SqlStatus> Committer::EndInProcedure(bool commit, bool chain) {
   const SavedModes modes = chain ? SaveModes(state_.settings()) : SavedModes();
   // From here on the client's statement must not be run again from its start.
-  txn_.NoteIrreversible();
+  txn_.effects().NoteIrreversible();
   SqlStatus ended;
   if (commit) {
     ended = co_await Commit();

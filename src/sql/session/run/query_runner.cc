@@ -217,7 +217,8 @@ void QueryRunner::AllowEarlyCommit(const StatementCall& call, Execution* executi
                         .phase = RetryPhase::kCommit,
                         .coverage = LogCoverage::kTransaction,
                         .results_sent = out->sent(),
-                        .irreversible = txn_.irreversible()}) == RetryDecision::kRetryTransaction;
+                        .irreversible = txn_.effects().irreversible()}) ==
+           RetryDecision::kRetryTransaction;
   };
 }
 

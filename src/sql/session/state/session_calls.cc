@@ -10,7 +10,7 @@
 namespace steno::sql {
 
 Task<SqlResult<int64_t>> SessionCalls::Lock(AdvisoryCall call) {
-  transaction_->NoteIrreversible();
+  transaction_->effects().NoteIrreversible();
   const SqlResult<int64_t> answer = co_await locks_->Run(call);
   const bool unlocks = call.kind == AdvisoryCall::Kind::kUnlock;
   if (unlocks && answer.has_value() && *answer == 0) {
@@ -56,12 +56,12 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
       } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
         // pg_current_wal_lsn() must not keep a transaction from being retried.
         if (asked->kind != ReplicationCall::Kind::kControlCheckpoint) {
-          transaction_->NoteIrreversible();
+          transaction_->effects().NoteIrreversible();
         }
         CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
         replication_rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       } else {
-        transaction_->NoteIrreversible();
+        transaction_->effects().NoteIrreversible();
         CoordinationCall call = *calls[0].coordination.call;
         answer = co_await coordination_->Run(std::move(call));
       }

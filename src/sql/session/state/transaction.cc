@@ -206,11 +206,11 @@ bool Transaction::CanRestart() const {
 
 Transaction::Checkpoint Transaction::Save() {
   return {settings_->Mark(), deferred_.mark(), parts_.sequences->Mark(), parts_.locks->Mark(),
-          session_changes_};
+          effects_.session_changes()};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
-  return checkpoint.session_changes == session_changes_ &&
+  return checkpoint.session_changes == effects_.session_changes() &&
          parts_.locks->CanRewind(checkpoint.locks);
 }
 
@@ -221,14 +221,8 @@ void Transaction::Restore(const Checkpoint& checkpoint) {
   deferred_.CutBack(checkpoint.deferred);
 }
 
-void Transaction::NoteSessionChange(bool lasts) {
-  ++session_changes_;
-  if (lasts) irreversible_ = changed_session_ = true;
-}
-
 void Transaction::EndMessage() {
-  changed_session_ = false;
-  irreversible_ = false;
+  effects_.EndMessage();
   parts_.locks->ForgetCalls();
 }
 

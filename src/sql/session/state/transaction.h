@@ -26,6 +26,7 @@
 #include "sql/services/dropped_rows.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/state/deferred_checks.h"
+#include "sql/session/state/lasting_effects.h"
 #include "sql/session/state/services.h"
 #include "sql/session/state/session_txn.h"
 #include "sql/settings/settings.h"
@@ -180,15 +181,8 @@ class Transaction {
   bool CanRestore(const Checkpoint& checkpoint) const;
   // REQUIRES: CanRestore.
   void Restore(const Checkpoint& checkpoint);
-  // The client's current message has had an effect that no rollback undoes: it has called an
-  // advisory lock or coordination function, or a procedure has committed. Lasts until EndMessage.
-  void NoteIrreversible() { irreversible_ = true; }
-  bool irreversible() const { return irreversible_; }
-  // A function has changed the session's cursors or prepared statements, so the statements around
-  // it cannot run again. `lasts`: the end of the transaction does not undo it either.
-  void NoteSessionChange(bool lasts);
-  // Whether the client's current message has made such a change that lasts.
-  bool changed_session() const { return changed_session_; }
+  LastingEffects& effects() { return effects_; }
+  const LastingEffects& effects() const { return effects_; }
   void EndMessage();
   // What is done from now on is what Restart undoes; otherwise all since Enter. Does nothing once a
   // statement has used the KV transaction, since Restart undoes that statement too.
@@ -281,9 +275,7 @@ class Transaction {
   OtherTime other_time_;
   std::map<kv::Timestamp, std::unique_ptr<SessionTxn>> past_kvs_;
   bool has_failed_since_commit_ = false;
-  bool irreversible_ = false;
-  bool changed_session_ = false;
-  int64_t session_changes_ = 0;
+  LastingEffects effects_;
   bool expects_query_ = false;
   bool requires_fresh_ = false;
   bool is_stale_ = false;       // kv_ is

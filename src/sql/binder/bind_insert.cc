@@ -446,30 +446,32 @@ class InsertBinder {
     return {};
   }
 
-  SqlStatus BindArbiter(const ast::OnConflict& conflict) {
-    if (!conflict.constraint.empty()) {
-      for (const ConstraintDescriptor& c : table_->constraints) {
-        if (c.name == conflict.constraint && c.index_id != 0) {
-          if (conflict.update && c.kind == ConstraintDescriptor::Kind::kExclusion) {
-            return errors::Make(sqlstate::kWrongObjectType,
-                                "ON CONFLICT DO UPDATE not supported with exclusion constraints");
-          }
-          node_->conflict_indexes.push_back(c.index_id);
-          if (context_.names != nullptr) {
-            context_.names->others.push_back(
-                {&conflict.constraint, {StoredName::Kind::kConstraint, table_->id, c.index_id}});
-          }
-          std::set<int> read;
-          for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
-          read.erase(-1);
-          target_.NoteReads(&context_, read);
-          return {};
+  SqlStatus BindArbiterConstraint(const ast::OnConflict& conflict) {
+    for (const ConstraintDescriptor& c : table_->constraints) {
+      if (c.name == conflict.constraint && c.index_id != 0) {
+        if (conflict.update && c.kind == ConstraintDescriptor::Kind::kExclusion) {
+          return errors::Make(sqlstate::kWrongObjectType,
+                              "ON CONFLICT DO UPDATE not supported with exclusion constraints");
         }
+        node_->conflict_indexes.push_back(c.index_id);
+        if (context_.names != nullptr) {
+          context_.names->others.push_back(
+              {&conflict.constraint, {StoredName::Kind::kConstraint, table_->id, c.index_id}});
+        }
+        std::set<int> read;
+        for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
+        read.erase(-1);
+        target_.NoteReads(&context_, read);
+        return {};
       }
-      return errors::Make(sqlstate::kUndefinedObject, "constraint \"" + conflict.constraint +
-                                                          "\" for table \"" + table_->name +
-                                                          "\" does not exist");
     }
+    return errors::Make(sqlstate::kUndefinedObject, "constraint \"" + conflict.constraint +
+                                                        "\" for table \"" + table_->name +
+                                                        "\" does not exist");
+  }
+
+  SqlStatus BindArbiter(const ast::OnConflict& conflict) {
+    if (!conflict.constraint.empty()) return BindArbiterConstraint(conflict);
     if (conflict.arbiter.empty()) {
       if (!conflict.update) return {};
       return errors::SyntaxError(

@@ -17,41 +17,13 @@
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/same_item.h"
+#include "sql/binder/select_parts.h"
 #include "sql/binder/sort_direction.h"
 #include "sql/binder/windows.h"
 #include "sql/expr/collate.h"
 #include "sql/parser/ast_print.h"
 
 namespace steno::sql {
-namespace {
-
-LogicalPtr FilterOf(LogicalPtr input, ExprPtr predicate) {
-  auto filter = std::make_unique<LogicalFilter>();
-  filter->columns = input->columns;
-  filter->predicate = std::move(predicate);
-  filter->inputs.push_back(std::move(input));
-  return filter;
-}
-
-// The scan that gives the column; null: none does.
-LogicalScan* ScanOf(LogicalNode* node, ColumnId column) {
-  if (node->kind == LogicalKind::kScan) {
-    auto& scan = As<LogicalScan>(*node);
-    return std::ranges::count(scan.columns, column) > 0 ? &scan : nullptr;
-  }
-  for (const LogicalPtr& input : node->inputs) {
-    if (LogicalScan* const found = ScanOf(input.get(), column)) return found;
-  }
-  return nullptr;
-}
-
-// (row).*
-bool ShowsAllFields(const ast::Expr& e) {
-  return e.kind == ast::ExprKind::kIndirection &&
-         ast::As<ast::Indirection>(e).steps.back().type == ast::Indirection::Step::Type::kStar;
-}
-
-}  // namespace
 
 class SelectBinder {
  public:

@@ -570,23 +570,6 @@ kv::Span CatalogSpan() {
   return {std::string(1, prefix), std::string(1, static_cast<char>(prefix + 1))};
 }
 
-void PutDescriptor(kv::Txn* txn, const Descriptor& descriptor) {
-  txn->Put(kv::keys::Descriptor(IdOf(descriptor)), EncodeDescriptor(descriptor));
-}
-
-void DeleteDescriptor(kv::Txn* txn, DescriptorId id) {
-  txn->Delete(kv::keys::Descriptor(id));
-}
-
-void PutNamespaceEntry(kv::Txn* txn, DescriptorId parent, std::string_view name,
-                       const NamespaceEntry& entry) {
-  txn->Put(kv::keys::Namespace(parent, name), EncodeNamespaceEntry(entry));
-}
-
-void DeleteNamespaceEntry(kv::Txn* txn, DescriptorId parent, std::string_view name) {
-  txn->Delete(kv::keys::Namespace(parent, name));
-}
-
 void PutComment(kv::Txn* txn, const CommentedObject& object,
                 const std::optional<std::string>& text) {
   if (text.has_value()) {

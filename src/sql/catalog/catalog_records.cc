@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/catalog.h"
 #include "sql/catalog/leading_entries.h"
 #include "sql/catalog/publications.h"
 #include "sql/types/errors.h"
@@ -76,3 +77,24 @@ SqlStatus AddAccess(kv::KeyView key, std::string_view bytes, StoredRoles* roles,
 }
 
 }  // namespace steno::sql::catalog_records
+
+namespace steno::sql {
+
+void PutDescriptor(kv::Txn* txn, const Descriptor& descriptor) {
+  txn->Put(kv::keys::Descriptor(IdOf(descriptor)), EncodeDescriptor(descriptor));
+}
+
+void DeleteDescriptor(kv::Txn* txn, DescriptorId id) {
+  txn->Delete(kv::keys::Descriptor(id));
+}
+
+void PutNamespaceEntry(kv::Txn* txn, DescriptorId parent, std::string_view name,
+                       const NamespaceEntry& entry) {
+  txn->Put(kv::keys::Namespace(parent, name), EncodeNamespaceEntry(entry));
+}
+
+void DeleteNamespaceEntry(kv::Txn* txn, DescriptorId parent, std::string_view name) {
+  txn->Delete(kv::keys::Namespace(parent, name));
+}
+
+}  // namespace steno::sql

@@ -35,7 +35,8 @@ class MessagesTest(unittest.TestCase):
         self.addCleanup(self.run_sql, "DROP FUNCTION m_add, m_count")
         self.run_sql("CREATE FUNCTION m_add(i int) RETURNS int LANGUAGE sql AS "
                      "'INSERT INTO m SELECT i WHERE i > 1; SELECT 1'",
-                     "CREATE FUNCTION m_count(i int) RETURNS bigint STABLE LANGUAGE sql AS 'SELECT count(*) FROM m'")
+                     "CREATE FUNCTION m_count(i int) RETURNS bigint STABLE "
+                     "LANGUAGE sql AS 'SELECT count(*) FROM m'")
         self.execute("SELECT m_add(i), m_count(i) FROM generate_series(1, 3000) i", "p", 1)
         for rows in 1, 1, 0:
             self.a.execute("p", rows)

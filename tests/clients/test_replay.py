@@ -136,7 +136,8 @@ class Replays:
 
     def test_a_statement_is_not_retried_after_its_function_has_moved_a_cursor(self):
         self.session_changes()
-        self.run_sql("BEGIN ISOLATION LEVEL READ COMMITTED", "DECLARE c CURSOR FOR SELECT generate_series(1, 5)")
+        self.run_sql("BEGIN ISOLATION LEVEL READ COMMITTED",
+                     "DECLARE c CURSOR FOR SELECT generate_series(1, 5)")
         with self.assertRaises(errors.SerializationFailure):
             self.behind_a_writer("SELECT v FROM (SELECT change('FETCH c') AS p OFFSET 0) l "
                                  "JOIN hot ON id = p FOR UPDATE OF hot")

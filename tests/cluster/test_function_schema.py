@@ -75,7 +75,8 @@ class FunctionSchemaTest(unittest.TestCase):
     def test_a_block_that_cannot_be_retried(self) -> None:
         self.change(sql_function("f", 0))
         block = "DO $$ BEGIN {} IF f() <> {} THEN RAISE 'stale'; END IF; END $$"
-        for value, sql in (1, block.format("COMMIT;", 1)), (2, f"BEGIN; SAVEPOINT s; {block.format('', 2)}; END"):
+        for value, sql in ((1, block.format("COMMIT;", 1)),
+                           (2, f"BEGIN; SAVEPOINT s; {block.format('', 2)}; END")):
             self.expect(str(value - 1), "SELECT f()")
             self.change(sql_function("f", value))
             self.assertIsNone(self.uses.simple(sql).error)
@@ -89,7 +90,8 @@ class FunctionSchemaTest(unittest.TestCase):
                 self.expect("23514", f"SELECT g{n}(-1)")
 
     def test_a_declaration_follows_its_column(self) -> None:
-        self.change("CREATE TABLE t (v int);" + plpgsql("g()", "DECLARE y t.v%TYPE := 1.5; BEGIN RETURN y; END", "text"))
+        self.change("CREATE TABLE t (v int);"
+                    + plpgsql("g()", "DECLARE y t.v%TYPE := 1.5; BEGIN RETURN y; END", "text"))
         self.expect("2", "SELECT g()")
         self.change("ALTER TABLE t ALTER v TYPE numeric")
         self.expect("1.5", "SELECT g()")
@@ -100,13 +102,15 @@ class FunctionSchemaTest(unittest.TestCase):
                     + plpgsql("thousands()", "BEGIN RETURN nextval('s') / 1000; END"))
         self.expect("{a}", "SELECT labels()")
         self.expect("0", "SELECT thousands()")
-        self.change("ALTER TYPE e ADD VALUE 'b'; ALTER SEQUENCE s RENAME TO old; CREATE SEQUENCE s START 1000")
+        self.change("ALTER TYPE e ADD VALUE 'b'; ALTER SEQUENCE s RENAME TO old; CREATE "
+                    "SEQUENCE s START 1000")
         self.expect("{a,b}", "SELECT labels()")
         self.expect("1", "SELECT thousands()")
 
     def test_a_new_name_hides_one_later_in_the_search_path(self) -> None:
         procedure = "CREATE PROCEDURE {}.p(INOUT v int) LANGUAGE plpgsql AS 'BEGIN COMMIT; v := {}; END';"
-        self.change("CREATE SCHEMA early; CREATE DOMAIN d AS int; CREATE TABLE t (v int);" + sql_function("f", 1)
+        self.change("CREATE SCHEMA early; CREATE DOMAIN d AS int; CREATE TABLE t (v int);"
+                    + sql_function("f", 1)
                     + plpgsql("calls()", "BEGIN RETURN f(); END") + procedure.format("public", 1)
                     + plpgsql("declares()", "DECLARE y d := 1.5; BEGIN RETURN y; END", "text"))
         self.uses.simple("SET search_path = early, public")
@@ -114,7 +118,8 @@ class FunctionSchemaTest(unittest.TestCase):
         self.expect("2", "SELECT declares()")
         self.expect("1", "CALL p(0)")
         self.uses.simple("COPY t FROM STDIN", b"1\n")
-        self.change("CREATE DOMAIN early.d AS numeric; CREATE TABLE early.t (v int);" + sql_function("early.f", 2)
+        self.change("CREATE DOMAIN early.d AS numeric; CREATE TABLE early.t (v int);"
+                    + sql_function("early.f", 2)
                     + procedure.format("early", 2))
         self.expect("2", "SELECT calls()")
         self.expect("1.5", "SELECT declares()")
@@ -128,7 +133,8 @@ class FunctionSchemaTest(unittest.TestCase):
         sessions = self.connect(0, "app"), self.connect(1, "app")
         for revoke in "callers FROM app", "USAGE ON SCHEMA s FROM app", "ALL ON FUNCTION s.f FROM callers":
             with self.subTest(revoke):
-                self.change("GRANT callers TO app; GRANT USAGE ON SCHEMA s TO app; GRANT ALL ON FUNCTION s.f TO callers")
+                self.change("GRANT callers TO app; GRANT USAGE ON SCHEMA s TO app; GRANT "
+                            "ALL ON FUNCTION s.f TO callers")
                 for session in sessions:
                     self.expect("1", "SELECT g()", session)
                 self.change(f"REVOKE {revoke}")
@@ -141,7 +147,9 @@ class FunctionSchemaTest(unittest.TestCase):
                     + plpgsql("naming(x int)", "DECLARE y d := abs(x); BEGIN RETURN y + f(); END"))
         for session in self.uses, self.connect(1, "app"):
             for function, most in ("plain", 0), ("naming", 1):
-                session.simple(f"PREPARE {function} AS SELECT sum({function}(i)) FROM generate_series(1, 100) i")
+                session.simple(f"PREPARE {function} AS SELECT sum({function}(i)) FROM "
+                               f"generate_series(1, 100) i")
                 self.expect("5150", f"EXECUTE {function}", session)
-                plan = json.loads(session.simple(f"EXPLAIN (ANALYZE, FORMAT JSON) EXECUTE {function}").rows[0][0])
+                plan = json.loads(
+                    session.simple(f"EXPLAIN (ANALYZE, FORMAT JSON) EXECUTE {function}").rows[0][0])
                 self.assertLessEqual(plan[0]["Range Requests"], most, function)

@@ -18,7 +18,8 @@ SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view);
 // Returns a RETURN or BEGIN ATOMIC body with markers in place of names (stored_query.h), so that
 // later DDL and settings do not change its meaning. Returns it unchanged if it names no object, and
-// an error if it has a construct that views cannot have either. REQUIRES: CheckSqlBody has accepted it.
+// an error if it has a construct that views cannot have either.
+// REQUIRES: CheckSqlBody has accepted it.
 SqlResult<std::string> BindStandardBody(const Routine& routine, std::string_view name,
                                         const FormatSettings& settings, CatalogView* view);
 // KeepJoinColumns (define_view.h) for such a body. Returns the source to store.

@@ -18,8 +18,8 @@ SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored);
 // The query of a view or of a policy.
 SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView* view);
 
-// Writes kBuiltInSchema before the bare names of built-in functions, and of the types that a user's type
-// could hide. REQUIRES: what users made is named by ids or markers.
+// Writes kBuiltInSchema before the bare names of built-in functions, and of the types that a user's
+// type could hide. REQUIRES: what users made is named by ids or markers.
 void QualifyBuiltIns(ast::Statement* statement);
 
 }  // namespace steno::sql

@@ -170,7 +170,8 @@ class SubscriptionChange {
     // names only the former, and copying both would give each row twice.
     std::string query = fmt::format(R"(
         WITH RECURSIVE published AS (
-          SELECT DISTINCT c.oid, relkind, schemaname, tablename FROM pg_catalog.pg_publication_tables
+          SELECT DISTINCT c.oid, relkind, schemaname, tablename
+            FROM pg_catalog.pg_publication_tables
             JOIN pg_catalog.pg_namespace n ON n.nspname = schemaname
             JOIN pg_catalog.pg_class c ON c.relnamespace = n.oid AND c.relname = tablename
            WHERE pubname IN ({})),

@@ -206,8 +206,8 @@ Task<SqlResult<CatalogView::Loaded>> RoutineRunner::Load(DescriptorId id, Descri
   co_return loaded;
 }
 
-// Today's body over old data, or an old body, may return what the caller could read neither then nor
-// now. Only the owner and superusers gain nothing by it.
+// Today's body over old data, or an old body, may return what the caller could read neither then
+// nor now. Only the owner and superusers gain nothing by it.
 Task<SqlResult<bool>> RoutineRunner::NeedsPresent(DescriptorId id, DescriptorId oid) {
   CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded, co_await Load(id, oid));
   const Routine& routine = *AsRoutine(*loaded.relation)->Find(oid);

@@ -4,10 +4,12 @@
 
 namespace steno::sql {
 
-// What the client's current message has done that a rollback does not undo, and a retry would repeat.
+// What the client's current message has done that a rollback does not undo, and a retry would
+// repeat.
 class LastingEffects {
  public:
-  // For example, it has called an advisory lock or coordination function, or a procedure has committed.
+  // For example, it has called an advisory lock or coordination function, or a procedure has
+  // committed.
   void NoteIrreversible() { irreversible_ = true; }
   bool irreversible() const { return irreversible_; }
 

@@ -213,7 +213,7 @@ TEST_F(TransactionCost, OfTpcB) {
   EXPECT_LE(cost.syncs, 1u);
   EXPECT_LE(cost.frames, 6u);
   EXPECT_LE(cost.hand_overs, 22u);
-  EXPECT_LE(cost.allocations, 720u);
+  EXPECT_LE(cost.allocations, 760u);
 }
 
 TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {

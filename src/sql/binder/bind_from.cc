@@ -166,9 +166,6 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   if (context_.user != kRootRoleId) context_.uses.push_back({*found, context_.user});
   if (const SequencePtr sequence = AsSequence(*found)) return BindSequence(*sequence, alias);
   if (const ViewPtr view = AsView(*found)) {
-    // Root's uses are not noted, but inside root's view a historical read is still the reader's.
-    if (context_.user == kRootRoleId)
-      RETURN_IF_ERROR(CheckUse(context_.view, {*found, kRootRoleId}));
     ASSIGN_OR_RETURN(BoundFrom shown, BindView(*view, alias, position));
     if (context_.user != kRootRoleId) {
       // FOR UPDATE goes down to the tables, and is for who may change the view, too.

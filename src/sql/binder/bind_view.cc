@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include "sql/binder/check_access.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/parse_stored.h"
 #include "sql/binder/query_binder.h"
@@ -42,6 +43,11 @@ void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* conte
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
                                            int position) {
   if (context_.views >= kViewsMax) return errors::StatementTooComplex();
+  // Root's uses are not noted, but inside root's view a historical read is still the reader's.
+  if (context_.user == kRootRoleId && context_.view->AccessOf(view.id).past != nullptr) {
+    ASSIGN_OR_RETURN(Relation relation, context_.view->FindRelation(view.id));
+    RETURN_IF_ERROR(CheckUse(context_.view, {std::move(relation), kRootRoleId}));
+  }
   ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, context_.view));
 
   const std::string& name = alias.name.empty() ? view.name : alias.name;

@@ -1,6 +1,6 @@
 // Expressions and declarations in a routine are evaluated without a read that could carry their
 // schema version checks. SchemaChecks reads the versions before they are relied on, each at most
-// once per statement of the client. A stale one is then mended on the spot, which a failed guard
+// once per statement of the client. A stale one is then reloaded at once, which a failed guard
 // could not be once the routine has committed or raised a notice. Thread-compatible.
 #pragma once
 

@@ -114,7 +114,7 @@ SqlStatus CheckMayExecute(const BindContext& context, DescriptorId user, const C
   const RelationAccess& access = context.view->AccessOf(found.all->id);
   const PastAccess* const past = access.past.get();
   if (past == nullptr && !access.columns.contains(found.routine->oid)) return {};
-  const Roles* const roles = context.view->FindRoles();
+  const Roles* const roles = context.view->FindRoles(user);
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(user)) return {};
   const auto may = [user](const Roles& of, const Routine& routine, const RelationAccess& by) {

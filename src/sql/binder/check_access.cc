@@ -83,11 +83,12 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
   const DescriptorId reader = view->scope().user;
   if (reader != kRootRoleId &&
       HasGainedPrivileges(use.relation, view->AccessOf(IdOf(use.relation)))) {
-    if (view->FindRoles() == nullptr) return NeedsLoading();
-    if (!view->FindRoles()->IsSuperuser(reader)) return Denied(use.relation);
+    const Roles* const roles = view->FindRoles(reader);
+    if (roles == nullptr) return NeedsLoading();
+    if (!roles->IsSuperuser(reader)) return Denied(use.relation);
   }
   if (use.user == kRootRoleId) return {};
-  const Roles* const roles = view->FindRoles();
+  const Roles* const roles = view->FindRoles(use.user);
   if (roles == nullptr) return NeedsLoading();
   if (roles->IsSuperuser(use.user)) return {};
   const RelationAccess& access = view->AccessOf(IdOf(use.relation));
@@ -134,7 +135,7 @@ SqlResult<std::vector<PolicySet>> PoliciesFor(const BindContext& context, Descri
   const RelationAccess& access = context.view->AccessOf(table.id);
   const PastAccess* const past = access.past.get();
   if (!access.row_security && (past == nullptr || !past->access.row_security)) return sets;
-  const Roles* const roles = context.view->FindRoles();
+  const Roles* const roles = context.view->FindRoles(user);
   if (roles == nullptr) return NeedsLoading();
   if (PoliciesHold(*roles, user, table, access)) sets.push_back({&access, roles});
   if (past != nullptr && !roles->IsSuperuser(user) &&

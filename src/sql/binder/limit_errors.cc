@@ -17,7 +17,7 @@ SqlStatus LimitErrors(CatalogView* view, const TablePtr& table, const std::set<u
                       RowRules* rules) {
   const DescriptorId user = view->scope().user;
   if (user == kRootRoleId || table->is_virtual) return {};
-  const Roles* const roles = view->FindRoles();
+  const Roles* const roles = view->FindRoles(user);
   if (roles == nullptr) return NeedsLoading();
   const RelationAccess& access = view->AccessOf(table->id);
   ToldColumns told;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/verifier.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/initial_settings.h"
@@ -21,25 +20,24 @@ using catalog_records::AddComment;
 using catalog_records::AddRoleRecord;
 using catalog_records::CommentKey;
 using catalog_records::Damaged;
-using catalog_records::kDefaultsOf;
-using catalog_records::kPlace;
 using catalog_records::kRelation;
 using catalog_records::kRole;
 using catalog_records::kRolesVersion;
-
-constexpr size_t kSecretBytes = 32;
 
 // The keys that Catalog::LoadRoles reads.
 kv::Span RolesSpan() {
   return {kv::keys::AllAccess().start, kv::keys::Access(kRelation, 0)};
 }
 
-// Roles themselves or their default privileges; not the privileges on a schema or database.
+// Roles themselves; not default privileges or the privileges on a schema or database.
 bool HasWrittenRoles(const kv::Txn& txn) {
-  const auto has_written = [&txn](char kind) {
-    return txn.HasBufferedWriteIn({kv::keys::Access(kind, 0), kv::keys::Access(kind, UINT64_MAX)});
-  };
-  return has_written(kRole) || has_written(kDefaultsOf);
+  return txn.HasBufferedWriteIn({kv::keys::Access(kRole, 0), kv::keys::Access(kRole, UINT64_MAX)});
+}
+
+// Whether the roles were read at a later time than the others, or are the same.
+bool AreAtLeastAsNew(const Roles& roles, const Roles& others) {
+  return roles.stored().changed_at >= others.stored().changed_at &&
+         roles.stored().extended_at >= others.stored().extended_at;
 }
 
 // Returns all pages of the span, and appends their reads to *reads.
@@ -323,14 +321,16 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
       uint64_t id = 0;
       if (!kv::keys::DecodeAccess(page.key(i), &kind, &id)) co_return Damaged("entry", i);
       CO_RETURN_IF_ERROR(AddRoleRecord(kind, id, page.value(i), &stored));
+      if (const auto subject = catalog_records::SubjectOfVersion(kind, id)) {
+        stored.privilege_versions[*subject] = page.rows[i].version;
+      }
     }
   }
-  const kv::Timestamp changed_at = stored.changed_at;
   auto roles = std::make_shared<const Roles>(std::move(stored));
   if (!own) {
     absl::MutexLock lock(&mu_);
     // A slow reader must not put older ones back.
-    if (roles_ == nullptr || !(changed_at < roles_->stored().changed_at)) {
+    if (roles_ == nullptr || AreAtLeastAsNew(*roles, *roles_)) {
       roles_ = roles;
       roles_old_ = txn->read_timestamp() < forgotten_at_;
     }
@@ -528,7 +528,7 @@ void Catalog::Forget(DescriptorId id) {
 
 void Catalog::ForgetKeys(const std::set<kv::Key>& keys, kv::Timestamp now) {
   const auto is_changed = [&keys](const auto& item) {
-    return keys.contains(GuardedKey(item.first));
+    return keys.contains(GuardedKey({.id = item.first}));
   };
   const auto first_of_roles = keys.lower_bound(RolesSpan().start);
   absl::MutexLock lock(&mu_);
@@ -558,11 +558,13 @@ CatalogView::Loaded Catalog::FromCache(Entry entry) {
   return loaded;
 }
 
-kv::Key GuardedKey(DescriptorId dependency) {
-  if (dependency == kRolesId) return kv::keys::Access(kRolesVersion, 0);
-  if (dependency == catalog_records::kRoleAdditionsId) return kv::keys::Access(kRolesVersion, 1);
-  const DescriptorId relation = RelationOfRowType(dependency);
-  return kv::keys::Descriptor(relation != 0 ? relation : dependency);
+kv::Key GuardedKey(const Dependency& dependency) {
+  const DescriptorId id = dependency.id;
+  if (id == kRolesId) return kv::keys::Access(kRolesVersion, 0);
+  if (id == catalog_records::kRoleAdditionsId) return kv::keys::Access(kRolesVersion, 1);
+  if (dependency.kind == Dependency::Kind::kRoles) return catalog_records::PrivilegeVersionKey(id);
+  const DescriptorId relation = RelationOfRowType(id);
+  return kv::keys::Descriptor(relation != 0 ? relation : id);
 }
 
 kv::Span CatalogSpan() {
@@ -599,93 +601,6 @@ Task<SqlStatus> DeleteComments(kv::Txn* txn, DescriptorId object) {
   CO_ASSIGN_OR_RETURN(const auto comments, co_await ReadComments(txn, object));
   for (const auto& [about, text] : comments) txn->Delete(CommentKey(about));
   co_return SqlStatus();
-}
-
-Task<SqlStatus> DependOnAllRoles(kv::Txn* txn) {
-  const auto got = co_await txn->Get(kv::keys::Access(kRolesVersion, 1), kv::GetOptions());
-  if (!got.has_value()) co_return FromKvError(got.error());
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> DependOnPlace(kv::Txn* txn, DescriptorId place) {
-  const auto got = co_await txn->Get(kv::keys::Access(kPlace, place), kv::GetOptions());
-  if (!got.has_value()) co_return FromKvError(got.error());
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> DependOnRoles(kv::Txn* txn, std::set<DescriptorId> roles) {
-  // Predefined roles cannot be dropped, and need not be stored.
-  const std::vector<DescriptorId> ids(roles.lower_bound(kFirstUserId), roles.lower_bound(kNoRole));
-  if (ids.empty()) co_return SqlStatus();
-  std::vector<kv::Key> keys;
-  keys.reserve(ids.size());
-  for (const DescriptorId id : ids) keys.push_back(kv::keys::Access(kRole, id));
-  const auto got = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
-  if (!got.has_value()) co_return FromKvError(got.error());
-  for (size_t i = 0; i < ids.size(); ++i) {
-    if ((*got)[i].value.has_value()) continue;
-    co_return errors::Make(sqlstate::kUndefinedObject,
-                           "role " + std::to_string(ids[i]) + " was concurrently dropped");
-  }
-  co_return SqlStatus();
-}
-
-Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change) {
-  kv::GetOptions options;
-  if (change != RolesChange::kAddsToPlace) {
-    CO_RETURN_IF_ERROR(co_await DependOnAllRoles(txn));
-    options.lock = kv::LockStrength::kExclusive;
-  }
-  // The first change gives the cluster its secret.
-  kv::Key key = kv::keys::Access(kRolesVersion, 0);
-  auto got = co_await txn->Get(std::move(key), options);
-  if (!got.has_value()) co_return FromKvError(got.error());
-  if (change == RolesChange::kChanges || !got->value.has_value()) {
-    txn->Put(kv::keys::Access(kRolesVersion, 0),
-             got->value.value_or(auth::RandomBytes(kSecretBytes)));
-  }
-  if (change != RolesChange::kChanges) txn->Put(kv::keys::Access(kRolesVersion, 1), "");
-  co_return SqlStatus();
-}
-
-std::vector<kv::Write> FirstRoleWrites(const RoleDescriptor& role) {
-  return {{kv::keys::Access(kRolesVersion, 0), auth::RandomBytes(kSecretBytes)},
-          {kv::keys::Access(kRole, role.id), EncodeRole(role)}};
-}
-
-void PutRole(kv::Txn* txn, const RoleDescriptor& role) {
-  txn->Put(kv::keys::Access(kRole, role.id), EncodeRole(role));
-}
-void DeleteRole(kv::Txn* txn, DescriptorId role) {
-  txn->Delete(kv::keys::Access(kRole, role));
-}
-
-void PutPlace(kv::Txn* txn, DescriptorId id, const PlaceAccess& place) {
-  txn->Put(kv::keys::Access(kPlace, id), EncodePlace(place));
-}
-void DeletePlace(kv::Txn* txn, DescriptorId id) {
-  txn->Delete(kv::keys::Access(kPlace, id));
-}
-
-void PutDefaultPrivileges(kv::Txn* txn, DescriptorId role,
-                          const std::vector<DefaultPrivileges>& defaults) {
-  if (defaults.empty()) return txn->Delete(kv::keys::Access(kDefaultsOf, role));
-  txn->Put(kv::keys::Access(kDefaultsOf, role), EncodeDefaults(defaults));
-}
-
-Task<SqlResult<RelationAccess>> ReadRelationAccess(kv::Txn* txn, DescriptorId id) {
-  kv::Key key = kv::keys::Access(kRelation, id);
-  auto got = co_await txn->Get(std::move(key), kv::GetOptions());
-  if (!got.has_value()) co_return FromKvError(got.error());
-  if (!got->value.has_value()) co_return RelationAccess();
-  auto access = DecodeRelationAccess(*got->value);
-  if (!access.has_value()) co_return Damaged("privileges on", id);
-  co_return *std::move(access);
-}
-
-void PutRelationAccess(kv::Txn* txn, DescriptorId id, const RelationAccess& access) {
-  if (access == RelationAccess()) return txn->Delete(kv::keys::Access(kRelation, id));
-  txn->Put(kv::keys::Access(kRelation, id), EncodeRelationAccess(access));
 }
 
 Task<SqlResult<DescriptorId>> AllocateDescriptorIds(kv::Db* db, uint32_t count) {

@@ -153,7 +153,7 @@ class Catalog {
 };
 
 // What a guard of the dependency looks at.
-kv::Key GuardedKey(DescriptorId dependency);
+kv::Key GuardedKey(const Dependency& dependency);
 
 // --- Writing: buffered in `txn`, so all or nothing with the rest of the transaction ---
 kv::Span CatalogSpan();
@@ -175,8 +175,8 @@ Task<SqlStatus> DeleteComments(kv::Txn* txn, DescriptorId object);
 // --- Who may do what: see access.h ---
 enum class RolesChange {
   kAdds,  // what is there already holds as before
-  // The same for one schema or database, which is new or has been passed to DependOnPlace. It does
-  // not conflict with other changes of roles.
+  // The same for one schema or database, which is new or has been passed to DependOnPlace, or for
+  // what has been passed to DependOnDefaults. It does not conflict with other changes of roles.
   kAddsToPlace,
   kChanges,  // plans that depend on roles are made anew, on every node
 };
@@ -185,11 +185,20 @@ enum class RolesChange {
 Task<SqlStatus> DependOnAllRoles(kv::Txn* txn);
 // The same for the privileges on one schema or database.
 Task<SqlStatus> DependOnPlace(kv::Txn* txn, DescriptorId place);
+// The same for one role's default privileges.
+Task<SqlStatus> DependOnDefaults(kv::Txn* txn, DescriptorId role);
+// The same for what the role may do in the database: see StoredRoles::privilege_versions.
+Task<SqlStatus> DependOnPrivilegeVersions(kv::Txn* txn, DescriptorId role, DescriptorId database);
 // Makes the transaction fail if one of the roles is dropped before it commits.
 // Returns 42704 if one is gone already.
 Task<SqlStatus> DependOnRoles(kv::Txn* txn, std::set<DescriptorId> roles);
 // Goes with every write of roles, places and default privileges.
 Task<SqlStatus> NoteRolesChange(kv::Txn* txn, RolesChange change);
+// Invalidates the plans of these roles, or in these databases, on every node. Returns false if one
+// had no version, so that only RolesChange::kChanges invalidates its plans.
+Task<SqlResult<bool>> RenewPrivilegeVersions(kv::Txn* txn, std::set<DescriptorId> subjects);
+void PutPrivilegeVersion(kv::Txn* txn, DescriptorId subject);
+void DeletePrivilegeVersion(kv::Txn* txn, DescriptorId subject);
 // Both for the first role that a cluster has, before it serves.
 std::vector<kv::Write> FirstRoleWrites(const RoleDescriptor& role);
 void PutRole(kv::Txn* txn, const RoleDescriptor& role);

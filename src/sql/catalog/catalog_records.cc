@@ -37,6 +37,17 @@ SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRo
   return {};
 }
 
+constexpr uint64_t kFirstPrivilegeVersion = uint64_t{1} << 32;
+
+kv::Key PrivilegeVersionKey(DescriptorId subject) {
+  return kv::keys::Access(kRolesVersion, kFirstPrivilegeVersion + subject);
+}
+
+std::optional<DescriptorId> SubjectOfVersion(char kind, uint64_t id) {
+  if (kind != kRolesVersion || id < kFirstPrivilegeVersion) return std::nullopt;
+  return static_cast<DescriptorId>(id - kFirstPrivilegeVersion);
+}
+
 // A part in a key: its kind above its id.
 constexpr int kPartIdBits = 32;
 

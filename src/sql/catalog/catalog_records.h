@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "sql/catalog/catalog_view.h"
@@ -10,7 +11,7 @@ namespace steno::sql::catalog_records {
 
 // Kinds of keys::Access; all but the last are read together.
 inline constexpr char kDefaultsOf = 'd';    // a role
-inline constexpr char kRolesVersion = 'e';  // 0: changes; 1: additions
+inline constexpr char kRolesVersion = 'e';  // 0: changes; 1: additions; PrivilegeVersionKey
 inline constexpr char kPlace = 'n';
 inline constexpr char kRole = 'r';
 inline constexpr char kRelation = 't';
@@ -19,6 +20,9 @@ inline constexpr char kRelation = 't';
 inline constexpr DescriptorId kRoleAdditionsId = kRolesId + 1;
 
 SqlError Damaged(std::string_view what, uint64_t id);
+// The key of StoredRoles::privilege_versions for a role or database, and its inverse.
+kv::Key PrivilegeVersionKey(DescriptorId subject);
+std::optional<DescriptorId> SubjectOfVersion(char kind, uint64_t id);
 kv::Key CommentKey(const CommentedObject& about);
 
 // These decode one record into their last argument.

@@ -111,14 +111,27 @@ const RelationAccess& CatalogSnapshot::AccessOf(DescriptorId relation) const {
   return it == access.end() ? nothing : it->second;
 }
 
-const Roles* CatalogView::FindRoles() {
+const Roles* CatalogView::FindRoles(DescriptorId user) {
   if (roles_ == nullptr) {
     need_roles_ = true;
     return nullptr;
   }
-  used_[kRolesId] = {kRolesId, roles_->stored().changed_at};
-  if (roles_cached_) used_cached_.insert(kRolesId);
+  const StoredRoles& stored = roles_->stored();
+  UseRolesVersion(kRolesId, stored.changed_at);
+  for (const DescriptorId subject : {user, scope_.database_id}) {
+    const auto version = stored.privilege_versions.find(subject);
+    if (version != stored.privilege_versions.end()) UseRolesVersion(subject, version->second);
+  }
+  // The role may be newer than the cached ones, and a member of others.
+  if (roles_->Find(user) == nullptr) {
+    UseRolesVersion(catalog_records::kRoleAdditionsId, stored.extended_at);
+  }
   return roles_.get();
+}
+
+void CatalogView::UseRolesVersion(DescriptorId id, kv::Timestamp version) {
+  used_[id] = {id, version, Dependency::Kind::kRoles};
+  if (roles_cached_) used_cached_.insert(id);
 }
 
 void CatalogView::ProvideRoles(RolesPtr roles, bool cached) {
@@ -134,7 +147,7 @@ const RelationAccess& CatalogView::AccessOf(DescriptorId relation) const {
 
 SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
   if (scope_.user == kRootRoleId || IsTemporary(SchemaOf(relation))) return true;
-  const Roles* const roles = FindRoles();
+  const Roles* const roles = FindRoles(scope_.user);
   if (roles == nullptr) return NeedsLoading();
   const auto may_use = [this](const Roles& of, DescriptorId schema) {
     return of.MayUse(scope_.user, schema, privilege::kUsage);
@@ -143,9 +156,7 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
   if (past == nullptr || roles->IsSuperuser(scope_.user)) {
     if (may_use(*roles, SchemaOf(relation))) return true;
     // After a GRANT it would hide what the search path finds next.
-    constexpr DescriptorId kAdditions = catalog_records::kRoleAdditionsId;
-    used_[kAdditions] = {kAdditions, roles->stored().extended_at};
-    if (roles_cached_) used_cached_.insert(kAdditions);
+    UseRolesVersion(catalog_records::kRoleAdditionsId, roles->stored().extended_at);
     return false;
   }
   const bool schema_is_gone =

@@ -49,13 +49,17 @@ inline constexpr DescriptorId kRolesId = 1260;
 
 // The version of a descriptor under which a plan was made.
 struct Dependency {
-  enum class Kind : uint8_t { kOther, kTable, kPartitionedTable, kDomain };
+  // With kRoles, `id` names no descriptor, but a version of privileges (StoredRoles).
+  enum class Kind : uint8_t { kOther, kTable, kPartitionedTable, kDomain, kRoles };
 
   DescriptorId id = 0;
   kv::Timestamp version;  // zero: the transaction's own change
   Kind kind = Kind::kOther;
   // A partition that matters only to executions that read or write it (plan/partition_pruning.h).
   bool prunable = false;
+
+  // Whether rows that were written under an older version may violate a newer one.
+  bool constrains_rows() const { return kind != Kind::kOther && kind != Kind::kRoles; }
   friend bool operator==(const Dependency&, const Dependency&) = default;
 };
 
@@ -145,8 +149,9 @@ class CatalogView {
   TypePtr KnownType(DescriptorId id) const;
   // The name of the schema, as far as a relation was found in it under its name; else "".
   std::string SchemaName(DescriptorId id) const;
-  // Who is who, and what they may do; null and a need while not loaded. Whoever asks depends on it.
-  const Roles* FindRoles();
+  // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
+  // do in this database, so callers must ask about no other role.
+  const Roles* FindRoles(DescriptorId user);
   // What others than its owner may do with a relation that was found here.
   const RelationAccess& AccessOf(DescriptorId relation) const;
   // The complete catalog, for constants such as 'a'::regclass; null and a need while not loaded.
@@ -207,6 +212,7 @@ class CatalogView {
   // With the types of its columns, which who reads the relation needs too.
   SqlResult<Relation> Use(const Loaded& loaded);
   SqlStatus UseTypes(const Relation& relation);
+  void UseRolesVersion(DescriptorId id, kv::Timestamp version);
   // Whether the user may look for names in the schema that it was found in. Needs roles.
   SqlResult<bool> MaySee(const Relation& relation);
   // What the name stands for in one schema; null and a need while not loaded.

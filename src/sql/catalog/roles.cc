@@ -110,6 +110,14 @@ bool Roles::Inherits(DescriptorId role, DescriptorId of) const {
   return IsSuperuser(role) || Reaches(role, of, /*by_inheritance=*/true);
 }
 
+std::set<DescriptorId> Roles::WithMembers(DescriptorId role) const {
+  std::set<DescriptorId> members = {role};
+  for (const auto& [id, other] : roles_) {
+    if (Reaches(id, role, /*by_inheritance=*/false)) members.insert(id);
+  }
+  return members;
+}
+
 bool Roles::Administers(DescriptorId role, DescriptorId of) const {
   if (IsSuperuser(role)) return true;
   for (const auto& [id, other] : roles_) {

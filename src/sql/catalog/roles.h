@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -82,6 +83,10 @@ struct StoredRoles {
   std::string secret;         // of the cluster, for who must not learn which roles there are
   kv::Timestamp changed_at;   // zero: never, or by the transaction that asks
   kv::Timestamp extended_at;  // when something was added that changes nothing for others
+  // By role: when its attributes or direct or indirect memberships last changed. By database: when
+  // a privilege on it or on one of its schemas was last revoked. A role or database from before
+  // format 7 has none until its first change, which also moves `changed_at`.
+  std::map<DescriptorId, kv::Timestamp> privilege_versions;
 };
 
 class Roles {
@@ -100,6 +105,8 @@ class Roles {
   bool IsMember(DescriptorId role, DescriptorId of) const;
   // Whether it has what the other has without that.
   bool Inherits(DescriptorId role, DescriptorId of) const;
+  // Returns the role and its direct and indirect members.
+  std::set<DescriptorId> WithMembers(DescriptorId role) const;
   // Whether it may make others members.
   bool Administers(DescriptorId role, DescriptorId of) const;
 

@@ -113,7 +113,7 @@ QuickPoint::QuickPoint(const ScanNode& scan, std::vector<int> ordinals,
       prefix_(kv::keys::IndexPrefix(table_->id, table_->primary().id)) {
   for (const Dependency& dependency : plan.dependencies) {
     if (dependency.version.empty()) continue;
-    guards_.push_back({GuardedKey(dependency.id), dependency.version, /*for_statement=*/true});
+    guards_.push_back({GuardedKey(dependency), dependency.version, /*for_statement=*/true});
   }
   for (const kv::Guard& name : plan.name_guards) {
     guards_.push_back({name.key, name.version, /*for_statement=*/true});

@@ -171,7 +171,7 @@ SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::s
 
 Task<SqlResult<bool>> RoutineRunner::IsCurrent(const CompiledRoutine* compiled) {
   for (const Dependency& use : compiled->uses.objects) {
-    if (use.id == compiled->all->id || use.id == kRolesId) continue;
+    if (use.id == compiled->all->id || use.kind == Dependency::Kind::kRoles) continue;
     if (use.version.empty()) co_return false;
     CO_ASSIGN_OR_RETURN(const auto loaded, co_await state_.txn().catalog()->LoadRelation(
                                                state_.txn().BeginKvIfNeeded(), use.id));
@@ -216,7 +216,7 @@ Task<SqlResult<bool>> RoutineRunner::NeedsPresent(DescriptorId id, DescriptorId 
     co_return false;
   bool is_superuser = false;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    const Roles* const roles = view->FindRoles();
+    const Roles* const roles = view->FindRoles(caller);
     if (roles == nullptr) return NeedsLoading();
     is_superuser = roles->IsSuperuser(caller);
     return {};

@@ -263,6 +263,7 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   }
   CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(options.source, context));
   PutDatabase(context->txn, database);
+  if (context->has_format_7) PutPrivilegeVersion(context->txn, database.id);
   CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));
   for (const SqlError& warning : options.warnings) context->notice("WARNING", warning);
   co_return std::string("CREATE DATABASE");
@@ -329,6 +330,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   DeleteNamespaceEntry(context->txn, 0, name);
   DeleteDescriptor(context->txn, id);
   DeletePlace(context->txn, id);
+  if (context->has_format_7) DeletePrivilegeVersion(context->txn, id);
   context->changes->changed = true;
   if (drop->force) context->changes->left_database = id;
   done = co_await ChangeRoles(RolesChange::kAdds, context);

@@ -239,10 +239,7 @@ Task<SqlStatus> GrantOnRelation(const Change* change, Relation relation, SchemaC
 // `kind`: "schema".
 Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId database,
                              std::string kind, std::string name, SchemaContext* context) {
-  // What is changed has to be read after this, or the commit would not validate it.
-  CO_RETURN_IF_ERROR(co_await DependOnPlace(context->txn, id));
-  context->roles = nullptr;
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesToChangePlace(id, context));
   const DescriptorId user = context->scope.user;
   PlaceAccess place = roles->PlaceOf(id);
   Acl acl = roles->AclOfPlace(id);
@@ -259,9 +256,8 @@ Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId
   place.acl = std::move(acl);
   place.database = database;
   PutPlace(context->txn, id, place);
-  const bool revokes = change->statement->revoke;
-  co_return co_await ChangeRoles(revokes ? RolesChange::kChanges : RolesChange::kAddsToPlace,
-                                 context);
+  if (change->statement->revoke) co_return co_await RestrictPlace(id, database, context);
+  co_return co_await ChangeRoles(RolesChange::kAddsToPlace, context);
 }
 
 Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement* grant,
@@ -405,6 +401,26 @@ SqlStatus ChangeOne(const Change& change, const DefaultPrivileges& usual, const 
   return {};
 }
 
+// Returns the role's default privileges, on which the transaction then depends.
+Task<SqlResult<std::vector<DefaultPrivileges>>> DefaultsToChange(DescriptorId role,
+                                                                 SchemaContext* context) {
+  CO_RETURN_IF_ERROR(co_await DependOnDefaults(context->txn, role));
+  context->roles = nullptr;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  std::vector<DefaultPrivileges> defaults = roles->stored().defaults;
+  std::erase_if(defaults, [role](const DefaultPrivileges& one) { return one.role != role; });
+  co_return defaults;
+}
+
+// Rewrites the schema's privileges, so that a concurrent DROP SCHEMA cannot miss new defaults.
+Task<SqlStatus> TouchSchema(DescriptorId schema, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesToChangePlace(schema, context));
+  PlaceAccess place = roles->PlaceOf(schema);
+  place.database = context->scope.database_id;
+  PutPlace(context->txn, schema, place);
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatement* statement,
@@ -423,16 +439,14 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
   std::vector<DescriptorId> schemas;
   for (const std::string& name : statement->schemas) {
     CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await FindSchemaOf(name, context));
+    CO_RETURN_IF_ERROR(co_await TouchSchema(schema, context));
     schemas.push_back(schema);
   }
   const DescriptorId all = AllSchemasOf(context->scope.database_id);
   if (schemas.empty()) schemas.push_back(all);
   for (const DescriptorId owner : owners) {
     CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
-    std::vector<DefaultPrivileges> defaults;
-    for (const DefaultPrivileges& one : roles->stored().defaults) {
-      if (one.role == owner) defaults.push_back(one);
-    }
+    CO_ASSIGN_OR_RETURN(auto defaults, co_await DefaultsToChange(owner, context));
     for (const DescriptorId schema : schemas) {
       // For all schemas the list is what holds; for one it is what comes on top.
       const Acl acl = schema == all ? DefaultAcl(object, owner) : Acl();
@@ -440,25 +454,27 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
     }
     PutDefaultPrivileges(context->txn, owner, defaults);
   }
-  SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
+  SqlStatus done = co_await ChangeRoles(RolesChange::kAddsToPlace, context);
   CO_RETURN_IF_ERROR(done);
   co_return std::string("ALTER DEFAULT PRIVILEGES");
 }
 
 Task<SqlStatus> DropDefaultsOf(DescriptorId place, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  std::map<DescriptorId, std::vector<DefaultPrivileges>> left;
+  // Nodes of release 0.3 do not call TouchSchema.
+  if (!context->has_format_7) CO_RETURN_IF_ERROR(co_await DependOnAllRoles(context->txn));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesToChangePlace(place, context));
+  const auto is_of_place = [place](const DefaultPrivileges& one) { return one.schema == place; };
   std::set<DescriptorId> changed;
   for (const DefaultPrivileges& one : roles->stored().defaults) {
-    if (one.schema == place) {
-      changed.insert(one.role);
-    } else {
-      left[one.role].push_back(one);
-    }
+    if (is_of_place(one)) changed.insert(one.role);
   }
   if (changed.empty()) co_return SqlStatus();
-  for (const DescriptorId role : changed) PutDefaultPrivileges(context->txn, role, left[role]);
-  co_return co_await ChangeRoles(RolesChange::kAdds, context);
+  for (const DescriptorId role : changed) {
+    CO_ASSIGN_OR_RETURN(auto defaults, co_await DefaultsToChange(role, context));
+    std::erase_if(defaults, is_of_place);
+    PutDefaultPrivileges(context->txn, role, defaults);
+  }
+  co_return co_await ChangeRoles(RolesChange::kAddsToPlace, context);
 }
 
 }  // namespace steno::sql

@@ -84,14 +84,15 @@ Task<SqlStatus> SetRelationOwner(CatalogObject object, DescriptorId owner, Schem
 
 Task<SqlStatus> SetContainerOwner(CatalogObject object, DescriptorId owner,
                                   SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles,
+                      co_await RolesToChangePlace(object.address.id, context));
   PlaceAccess access = roles->PlaceOf(object.address.id);
   if (access.owner == owner) co_return SqlStatus();
   if (access.acl.has_value()) access.acl = WithOwner(*access.acl, access.owner, owner);
   access.owner = owner;
   access.database = object.address.kind == ObjectKind::kSchema ? context->scope.database_id : 0;
   PutPlace(context->txn, object.address.id, access);
-  co_return co_await ChangeRoles(RolesChange::kChanges, context);
+  co_return co_await RestrictPlace(object.address.id, access.database, context);
 }
 
 Task<SqlStatus> ChangeOwner(std::string to, TableDescriptor* table, SchemaContext* context) {
@@ -202,7 +203,9 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     const bool elsewhere = place.database != 0 && place.database != here;
     if (elsewhere || !place.acl.has_value()) continue;
     CO_ASSIGN_OR_RETURN(place.acl, Without(*roles, place.owner, *place.acl, all));
-    if (place != before) PutPlace(context->txn, id, place);
+    if (place == before) continue;
+    PutPlace(context->txn, id, place);
+    CO_RETURN_IF_ERROR(co_await RestrictPlace(id, place.database, context));
   }
   std::map<DescriptorId, std::vector<DefaultPrivileges>> defaults;
   for (DefaultPrivileges one : all.stored().defaults) {
@@ -217,7 +220,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
     if (!std::ranges::is_permutation(one.acl, usual)) left.push_back(std::move(one));
   }
   for (const auto& [role, left] : defaults) PutDefaultPrivileges(context->txn, role, left);
-  co_return co_await ChangeRoles(RolesChange::kChanges, context);
+  co_return co_await ChangeRoles(RolesChange::kAdds, context);
 }
 
 Task<SqlStatus> DropAll(CatalogObjects objects, ast::DropBehavior behavior,

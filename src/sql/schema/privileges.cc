@@ -41,6 +41,29 @@ Task<SqlStatus> ChangeRoles(RolesChange change, SchemaContext* context) {
   return NoteRolesChange(context->txn, change);
 }
 
+Task<SqlStatus> ChangePrivilegesOf(std::set<DescriptorId> subjects, RolesChange change,
+                                   SchemaContext* context) {
+  // Nodes of release 0.3 know only the version of all roles.
+  bool is_renewed = false;
+  if (context->has_format_7) {
+    CO_ASSIGN_OR_RETURN(is_renewed,
+                        co_await RenewPrivilegeVersions(context->txn, std::move(subjects)));
+  }
+  co_return co_await ChangeRoles(is_renewed ? change : RolesChange::kChanges, context);
+}
+
+Task<SqlStatus> RestrictPlace(DescriptorId place, DescriptorId database, SchemaContext* context) {
+  if (FindLanguage(place) != nullptr) return ChangeRoles(RolesChange::kChanges, context);
+  return ChangePrivilegesOf({database != 0 ? database : place}, RolesChange::kAddsToPlace, context);
+}
+
+Task<SqlResult<RolesPtr>> RolesToChangePlace(DescriptorId place, SchemaContext* context) {
+  // What is changed has to be read after this, or the commit would not validate it.
+  CO_RETURN_IF_ERROR(co_await DependOnPlace(context->txn, place));
+  context->roles = nullptr;
+  co_return co_await RolesOf(context);
+}
+
 SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
                                  const SchemaContext& context) {
   if (name == "current_user" || name == "current_role") return context.scope.user;

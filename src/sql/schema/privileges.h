@@ -20,6 +20,13 @@ inline std::string PlainNameOf(const Relation& relation) {
 Task<SqlResult<RolesPtr>> RolesOf(SchemaContext* context);
 // To be called once roles, places or default privileges were written.
 Task<SqlStatus> ChangeRoles(RolesChange change, SchemaContext* context);
+// ChangeRoles for a change that invalidates the plans of these roles, or in these databases.
+Task<SqlStatus> ChangePrivilegesOf(std::set<DescriptorId> subjects, RolesChange change,
+                                   SchemaContext* context);
+// ChangePrivilegesOf for a schema of `database`, or else for a database or a language.
+Task<SqlStatus> RestrictPlace(DescriptorId place, DescriptorId database, SchemaContext* context);
+// Returns the roles as they are when the transaction has begun to depend on the place's privileges.
+Task<SqlResult<RolesPtr>> RolesToChangePlace(DescriptorId place, SchemaContext* context);
 // A role as statements name it: CURRENT_USER and its kin, too. 42704.
 SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
                                  const SchemaContext& context);

@@ -203,8 +203,8 @@ Task<SqlStatus> ChangeMembers(Joining joining, SchemaContext* context) {
       CO_RETURN_IF_ERROR(Join(joining, group, *roles, context, &member));
       if (member == *roles->Find(id)) continue;
       PutRole(context->txn, member);
-      SqlStatus noted = co_await ChangeRoles(RolesChange::kChanges, context);
-      CO_RETURN_IF_ERROR(noted);
+      CO_RETURN_IF_ERROR(
+          co_await ChangePrivilegesOf(roles->WithMembers(id), RolesChange::kAdds, context));
     }
   }
   co_return SqlStatus();
@@ -256,6 +256,7 @@ Task<SqlResult<std::string>> CreateRole(const ast::CreateRoleStatement* create,
   }
   CO_ASSIGN_OR_RETURN(role.id, co_await AllocateDescriptorIds(context->db, 1));
   PutRole(context->txn, role);
+  if (context->has_format_7) PutPrivilegeVersion(context->txn, role.id);
   SqlStatus done = co_await ChangeRoles(RolesChange::kAdds, context);
   CO_RETURN_IF_ERROR(done);
   CO_ASSIGN_OR_RETURN(roles, co_await RolesOf(context));
@@ -294,9 +295,11 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
     co_return errors::FeatureNotSupported("role \"root\" must stay a superuser that may log in");
   }
   PutRole(context->txn, role);
-  const RolesChange change =
-      ChangesPlans(before, role) ? RolesChange::kChanges : RolesChange::kAdds;
-  SqlStatus done = co_await ChangeRoles(change, context);
+  Task<SqlStatus> change =
+      ChangesPlans(before, role)
+          ? ChangePrivilegesOf(roles->WithMembers(id), RolesChange::kAdds, context)
+          : ChangeRoles(RolesChange::kAdds, context);
+  const SqlStatus done = co_await change;
   CO_RETURN_IF_ERROR(done);
   co_return std::string("ALTER ROLE");
 }
@@ -422,8 +425,12 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   PutComment(context->txn, {id}, std::nullopt);
   SqlStatus forgotten = co_await DropInitialSettings(context->txn, id);
   CO_RETURN_IF_ERROR(forgotten);
-  co_return co_await ChangeRoles(changes_plans ? RolesChange::kChanges : RolesChange::kAdds,
-                                 context);
+  Task<SqlStatus> change =
+      changes_plans ? ChangePrivilegesOf(roles.WithMembers(id), RolesChange::kAdds, context)
+                    : ChangeRoles(RolesChange::kAdds, context);
+  CO_RETURN_IF_ERROR(co_await change);
+  if (context->has_format_7) DeletePrivilegeVersion(context->txn, id);
+  co_return SqlStatus();
 }
 
 Task<ResolvedObject> ResolveRole(const ObjectCommand* command, const ObjectRef* ref,

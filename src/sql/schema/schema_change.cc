@@ -352,12 +352,11 @@ Task<SqlResult<std::string>> RunValidation(const ast::AlterTableStatement* alter
 
 }  // namespace
 
-// Whether it may call ChangeRoles, other than for one schema or database whose privileges it has
-// read by DependOnPlace. Those privileges are stored with roles.
+// Whether it may call ChangeRoles, other than with RolesChange::kAddsToPlace. The privileges on
+// databases are stored with roles.
 static bool MayChangeRoles(const ast::Statement& statement) {
   const auto is_stored_with_roles = [](ast::ObjectType object) {
-    return object == ast::ObjectType::kSchema || object == ast::ObjectType::kDatabase ||
-           object == ast::ObjectType::kRole;
+    return object == ast::ObjectType::kDatabase || object == ast::ObjectType::kRole;
   };
   switch (statement.kind) {
     case Kind::kDrop:
@@ -371,7 +370,6 @@ static bool MayChangeRoles(const ast::Statement& statement) {
     case Kind::kCreateRole:
     case Kind::kAlterRole:
     case Kind::kDropRole:
-    case Kind::kDefaultPrivileges:
     case Kind::kOwned:
     case Kind::kCreateDatabase:
     case Kind::kDropDatabase:
@@ -384,7 +382,12 @@ static bool MayChangeRoles(const ast::Statement& statement) {
 // The acting role, those that the statement names, and the grantees of their default privileges.
 static Task<SqlStatus> DependOnUsedRoles(SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  context->named_roles.insert(context->scope.user);
+  const CatalogScope& scope = context->scope;
+  if (scope.user != kRootRoleId) {
+    CO_RETURN_IF_ERROR(
+        co_await DependOnPrivilegeVersions(context->txn, scope.user, scope.database_id));
+  }
+  context->named_roles.insert(scope.user);
   std::set<DescriptorId> used = context->named_roles;
   for (const DefaultPrivileges& defaults : roles->stored().defaults) {
     if (!context->named_roles.contains(defaults.role)) continue;

@@ -92,7 +92,7 @@ Task<SqlStatus> Remove(std::vector<SchemaDescriptor> schemas, std::vector<Relati
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
     if (!roles->stored().places.contains(schema.id)) continue;
     DeletePlace(context->txn, schema.id);
-    SqlStatus noted = co_await ChangeRoles(RolesChange::kAdds, context);
+    SqlStatus noted = co_await ChangeRoles(RolesChange::kAddsToPlace, context);
     CO_RETURN_IF_ERROR(noted);
   }
   co_return SqlStatus();

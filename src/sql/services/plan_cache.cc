@@ -13,7 +13,7 @@ bool DependsOn(const PlannedStatement& plan, const std::set<kv::Key>& keys) {
   const auto has = [&keys](const kv::Key& key) { return keys.contains(key); };
   return std::ranges::any_of(plan.name_guards, has, &kv::Guard::key) ||
          std::ranges::any_of(plan.dependencies,
-                             [&has](const Dependency& used) { return has(GuardedKey(used.id)); });
+                             [&has](const Dependency& used) { return has(GuardedKey(used)); });
 }
 
 }  // namespace

@@ -108,7 +108,7 @@ LockStrength ModeOf(const PlannedStatement& plan, DescriptorId table) {
 }
 
 bool MustLast(const PlannedStatement& plan, const Dependency& dependency) {
-  if (plan.read_only || dependency.kind == Dependency::Kind::kOther) return false;
+  if (plan.read_only || !dependency.constrains_rows()) return false;
   return dependency.kind == Dependency::Kind::kDomain ||
          ModeOf(plan, dependency.id) != LockStrength::kTableAccessShare;
 }

@@ -60,7 +60,7 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
 Task<SqlResult<bool>> SessionCatalog::AreCurrent(std::vector<Dependency> dependencies,
                                                  std::vector<kv::Guard> names) {
   std::vector<kv::Guard> expected = std::move(names);
-  for (const Dependency& one : dependencies) expected.push_back({GuardedKey(one.id), one.version});
+  for (const Dependency& one : dependencies) expected.push_back({GuardedKey(one), one.version});
   if (expected.empty()) co_return true;
   std::vector<kv::Key> keys;
   keys.reserve(expected.size());
@@ -84,9 +84,9 @@ void SessionCatalog::AddGuards(const std::vector<Dependency>& dependencies,
     if (dependency.version.empty()) continue;
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     const bool for_statement =
-        txn_.looks_again() && (plan != nullptr ? !MustLast(*plan, dependency)
-                                               : dependency.kind == Dependency::Kind::kOther);
-    kv->AddGuard({GuardedKey(dependency.id), dependency.version, for_statement});
+        txn_.looks_again() &&
+        (plan != nullptr ? !MustLast(*plan, dependency) : !dependency.constrains_rows());
+    kv->AddGuard({GuardedKey(dependency), dependency.version, for_statement});
   }
   // A statement without dependencies need not reach any range.
   if (plan == nullptr || dependencies.empty()) return;
@@ -113,7 +113,7 @@ Task<bool> SessionCatalog::IsOutdated(const PlannedStatement* plan) {
   if (state_.interrupt().reason() != Interrupt::Reason::kNone) co_return false;
   for (const Dependency& dependency : plan->dependencies) {
     if (dependency.version.empty()) continue;
-    kv::Key key = GuardedKey(dependency.id);
+    kv::Key key = GuardedKey(dependency);
     const auto got = co_await kv->Get(std::move(key), kv::GetOptions());
     co_return !got.has_value();
   }

@@ -60,7 +60,8 @@ SqlStatus AddIndirectUses(const std::vector<Dependency>& dependencies, std::stri
   for (const Dependency& dependency : dependencies) {
     const bool is_known = std::ranges::any_of(
         *uses, [&](const AuditedRelation& use) { return IdOf(use.relation) == dependency.id; });
-    if (is_known || dependency.id == kRolesId || dependency.kind == Dependency::Kind::kTable) {
+    if (is_known || dependency.kind == Dependency::Kind::kRoles ||
+        dependency.kind == Dependency::Kind::kTable) {
       continue;
     }
     ASSIGN_OR_RETURN(const Relation relation,
@@ -77,13 +78,13 @@ SqlResult<std::vector<bool>> SelectByRole(const std::string& name,
                                           CatalogView* view) {
   std::vector<bool> selected(uses.size());
   if (name.empty()) return selected;
-  const Roles* const roles = view->FindRoles();
+  const Roles* const roles = view->FindRoles(view->scope().user);
   if (roles == nullptr) return NeedsLoading();
   const RoleDescriptor* const role = roles->Find(std::string_view(name));
   for (size_t i = 0; role != nullptr && i < uses.size(); ++i) {
     const DescriptorId id = IdOf(uses[i].relation);
     RETURN_IF_ERROR(FoundOr(view->FindRelation(id), uses[i].relation));
-    selected[i] = IsAuditedBy(*roles, role->id, uses[i], view->AccessOf(id));
+    selected[i] = IsAuditedBy(*view->FindRoles(role->id), role->id, uses[i], view->AccessOf(id));
   }
   return selected;
 }

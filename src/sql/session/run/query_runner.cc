@@ -1,11 +1,13 @@
 #include "sql/session/run/query_runner.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
 #include "sql/exec/change_queue.h"
+#include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
 #include "sql/session/retry/retry_policy.h"
 #include "sql/session/state/statement_snapshot.h"
@@ -77,17 +79,20 @@ bool MayLoadInBulk(const PlannedStatement& plan) {
 
 // The schema has changed since the plan was made; nothing was read under it. A client of simple
 // queries has not been told what they give.
-void ForgetPlan(PreparedStatement* statement, Catalog* catalog) {
+void ForgetPlan(PreparedStatement* statement, const kv::Key& changed,
+                const SessionServices& services) {
   const bool told = statement->takes_parameters && statement->shared == nullptr;
   if (!told) statement->described = false;
   for (const Dependency& dependency : statement->plan->dependencies) {
-    catalog->Forget(dependency.id);
+    services.catalog->Forget(dependency.id);
   }
+  const std::set<kv::Key> keys = {changed};
+  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(&keys);
   statement->plan = nullptr;
 }
 
 bool IsGuardOf(const PlannedStatement& plan, const kv::Key& key) {
-  const auto has_key = [&key](const Dependency& used) { return GuardedKey(used.id) == key; };
+  const auto has_key = [&key](const Dependency& used) { return GuardedKey(used) == key; };
   return std::ranges::any_of(plan.dependencies, has_key) ||
          std::ranges::count(plan.name_guards, key, &kv::Guard::key) > 0;
 }
@@ -387,7 +392,7 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
       // A trigger or function has added the guard, and the plan does not list what it uses.
       if (!IsGuardOf(*plan, kv->error()->key)) services_.catalog->ForgetAll(services_.db->Now());
       if (!state_.routines().is_running()) state_.routines().BeginStatement();
-      ForgetPlan(statement, services_.catalog);
+      ForgetPlan(statement, kv->error()->key, services_);
     }
     catalog_.Unload();
     kv->ForgetError();

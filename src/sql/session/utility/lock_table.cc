@@ -32,7 +32,7 @@ LockStrength ModeOf(std::string_view words) {
 SqlStatus CheckMayLock(const Relation& relation, LockStrength mode, DescriptorId user,
                        CatalogView* view) {
   if (user == kRootRoleId) return {};
-  const Roles* const roles = view->FindRoles();
+  const Roles* const roles = view->FindRoles(user);
   if (roles == nullptr) return NeedsLoading();
   constexpr Privileges kChanges = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
   const Privileges enough = mode == LockStrength::kTableAccessShare ? privilege::kSelect

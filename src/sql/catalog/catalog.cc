@@ -492,7 +492,14 @@ SqlError Catalog::WithNames(SqlError error, const kv::Error& failure) {
                           : errors::LockNotAvailable(table->name).message;
     return error;
   }
-  if (retry && failure.kind == kv::ErrorKind::kRetry && error.detail == failure.message) {
+  if (retry && CatalogSpan().Contains(failure.key)) {
+    const auto relation_by_id = [this](DescriptorId id) {
+      const std::optional<Entry> entry = Cached(id);
+      return entry.has_value() ? std::optional(entry->relation) : std::nullopt;
+    };
+    error.detail = "another transaction changed " +
+                   DescribeCatalogKey(failure.key, relation_by_id, CachedRoles().get());
+  } else if (retry && failure.kind == kv::ErrorKind::kRetry && error.detail == failure.message) {
     const std::string key = kv::keys::PrettyKey(failure.key);
     const std::string name = WithTableNames(key, table_by_id);
     if (name != key) error.detail += ": " + name;
@@ -500,6 +507,15 @@ SqlError Catalog::WithNames(SqlError error, const kv::Error& failure) {
     error.detail = WithTableNames(error.detail, table_by_id);
   }
   return error;
+}
+
+Task<void> Catalog::LoadNameOf(kv::Db* db, kv::Key key) {
+  const std::optional<DescriptorId> id = ObjectOfCatalogKey(key);
+  if (!id.has_value() || Cached(*id).has_value()) co_return;
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "catalog", .read_only = true});
+  // If this fails, the message has the OID instead.
+  (void)co_await LoadRelation(txn.get(), *id);
+  co_await txn->Rollback();
 }
 
 void Catalog::Remember(const CatalogScope& scope, const std::string& schema, const Entry& entry,

@@ -94,6 +94,8 @@ class Catalog {
   // `error`, of a transaction that failed so, with the table and the key that it is about in its
   // detail, where they are cached.
   SqlError WithNames(SqlError error, const kv::Error& failure) ABSL_LOCKS_EXCLUDED(mu_);
+  // Caches the relation that a key of the catalog is about, if any, so that WithNames can name it.
+  Task<void> LoadNameOf(kv::Db* db, kv::Key key) ABSL_LOCKS_EXCLUDED(mu_);
 
   // All roles and what goes with them: one read where the cached ones are the newest.
   // The transaction does not fail by a later RolesChange::kAdds, unless it has written roles.

@@ -7,6 +7,9 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "base/encoding.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/types/row_codec.h"
 
@@ -58,7 +61,71 @@ std::string Describe(std::string_view key, const TableById& tables) {
   return out + DescribeColumns(*table, *index, encoded);
 }
 
+// Returns the id that follows the two bytes of a catalog key's kind, and leaves the rest in *key.
+std::optional<DescriptorId> TakeLeadingId(kv::KeyView* key) {
+  constexpr size_t kKindBytes = 2;
+  uint64_t id = 0;
+  key->remove_prefix(std::min(kKindBytes, key->size()));
+  if (!DecodeUint64(key, &id)) return std::nullopt;
+  return static_cast<DescriptorId>(id);
+}
+
+std::string DescribeObject(DescriptorId id, const RelationById& relations, const Roles* roles) {
+  if (const std::optional<Relation> relation = relations(id)) {
+    if (const RoutinePtr routine = AsRoutine(*relation)) {
+      return "function \"" + std::string(RoutineName(*routine)) + "\"";
+    }
+    return std::string(KindOf(*relation)) + " \"" + NameOf(*relation) + "\"";
+  }
+  if (roles != nullptr && roles->Find(id) != nullptr) return "role \"" + roles->NameOf(id) + "\"";
+  return "the object with OID " + std::to_string(id);
+}
+
+std::string DescribeAccess(char kind, uint64_t id, const RelationById& relations,
+                           const Roles* roles) {
+  const std::optional<DescriptorId> subject = catalog_records::SubjectOfVersion(kind, id);
+  if (kind == catalog_records::kRolesVersion && !subject.has_value()) return "roles or privileges";
+  if (subject.has_value() && (roles == nullptr || roles->stored().places.contains(*subject))) {
+    return "the privileges on this database or one of its schemas";
+  }
+  const std::string object =
+      DescribeObject(subject.value_or(static_cast<DescriptorId>(id)), relations, roles);
+  if (kind == catalog_records::kRole) return object;
+  if (kind == catalog_records::kDefaultsOf) return "the default privileges of " + object;
+  return "the privileges of " + object;
+}
+
 }  // namespace
+
+std::optional<DescriptorId> ObjectOfCatalogKey(kv::KeyView key) {
+  char kind = 0;
+  uint64_t id = 0;
+  kv::keys::DependentId dependent;
+  if (kv::keys::DecodeAccess(key, &kind, &id)) {
+    if (kind != catalog_records::kRelation) return std::nullopt;
+    return static_cast<DescriptorId>(id);
+  }
+  const bool has_object = kv::keys::Descriptors().Contains(key) ||
+                          kv::keys::Comments().Contains(key) ||
+                          kv::keys::DecodeDependent(key, &dependent);
+  return has_object ? TakeLeadingId(&key) : std::nullopt;
+}
+
+std::string DescribeCatalogKey(kv::KeyView key, const RelationById& relations, const Roles* roles) {
+  char kind = 0;
+  uint64_t id = 0;
+  if (kv::keys::DecodeAccess(key, &kind, &id)) return DescribeAccess(kind, id, relations, roles);
+  if (const std::optional<DescriptorId> object = ObjectOfCatalogKey(key)) {
+    const char* const part = kv::keys::Descriptors().Contains(key) ? "the definition of "
+                             : kv::keys::Comments().Contains(key)  ? "a comment on "
+                                                                   : "what depends on ";
+    return part + DescribeObject(*object, relations, roles);
+  }
+  std::string name;
+  if (!TakeLeadingId(&key).has_value() || !DecodeBytes(&key, &name)) return "the catalog";
+  if (name.starts_with(kRoutinePrefix) || name.starts_with(kCollationPrefix)) name.erase(0, 1);
+  return "what the name \"" + name + "\" refers to";
+}
 
 TablePtr TableOfKey(std::string_view key, const TableById& tables) {
   if (!key.starts_with(kPrefix)) return nullptr;

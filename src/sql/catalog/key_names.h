@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -25,5 +26,13 @@ std::string WithoutKeyValues(std::string_view text);
 
 // The table that a key is of, as it is printed; null if that is not known.
 TablePtr TableOfKey(std::string_view key, const TableById& tables);
+
+// Returns the object that a key of the catalog is about, if that may be a relation.
+std::optional<DescriptorId> ObjectOfCatalogKey(kv::KeyView key);
+
+// Returns what a key of the catalog holds, such as `the definition of table "t"`. `relations` and
+// `roles`, which may be null, name the objects that they know. Others appear by their OID.
+using RelationById = std::function<std::optional<Relation>(DescriptorId)>;
+std::string DescribeCatalogKey(kv::KeyView key, const RelationById& relations, const Roles* roles);
 
 }  // namespace steno::sql

@@ -51,7 +51,9 @@ SqlError Named(SqlError error, kv::Error failure, const Settings& settings, Cata
   if (user != kRootRoleId && (roles == nullptr || !roles->IsSuperuser(user))) {
     error.detail = WithoutKeyValues(error.detail);
     failure.message = WithoutKeyValues(failure.message);
-    failure.key = kv::Key(kv::keys::IndexPrefixOf(failure.key));
+    if (!CatalogSpan().Contains(failure.key)) {
+      failure.key = kv::Key(kv::keys::IndexPrefixOf(failure.key));
+    }
   }
   return catalog->WithNames(std::move(error), failure);
 }
@@ -309,8 +311,8 @@ Task<SqlStatus> Transaction::Commit() {
   const auto changed = changes_.changed ? CatalogKeysWrittenBy(*kv_) : std::set<kv::Key>();
   kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
   has_failed_since_commit_ = !committed.has_value();
-  if (changes_.changed) ForgetChanged(changed, *services_);
   if (committed.has_value()) {
+    if (changes_.changed) ForgetChanged(changed, *services_);
     settings_->Commit();
     ++ended_.commits;
     services_->dropped_rows->ClearLater(std::move(changes_.dropped));
@@ -326,14 +328,16 @@ Task<SqlStatus> Transaction::Commit() {
   if (monitor::Monitor* const monitor = services_->cluster_view->monitor()) {
     NoteConflict(monitor, last_write_.get(), error, services_->db->Now().wall_us());
   }
-  ForgetIfOld(error.kind, *services_, settings_);
+  co_await services_->catalog->LoadNameOf(services_->db, error.key);
   settings_->Rollback();
+  SqlError shown = Named(FromKvError(error), error, *settings_, services_->catalog);
+  if (changes_.changed) ForgetChanged(changed, *services_);
+  ForgetIfOld(error.kind, *services_, settings_);
   ++ended_.rollbacks;
   // Where nobody knows whether it committed, nothing may be cleared.
   const bool known = error.kind != kv::ErrorKind::kAmbiguous;
   if (known) services_->dropped_rows->ClearNow(std::move(changes_.created));
   End();
-  SqlError shown = Named(FromKvError(error), error, *settings_, services_->catalog);
   parts_.hooks->AfterEnd(/*committed=*/false);
   co_return parts_.hooks->Explain(std::move(shown), error);
 }

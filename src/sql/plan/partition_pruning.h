@@ -32,6 +32,8 @@ class PartitionPruning {
 
   // Returns the dependencies of an execution with the parameters of `eval`.
   SqlResult<std::vector<Dependency>> DependenciesOf(EvalContext& eval) const;
+  // Those that all executions have.
+  const std::vector<Dependency>& always() const { return always_; }
 
  private:
   // A row of an INSERT whose partition key is known before the statement runs.

@@ -2,6 +2,8 @@
 // over instead of preparing it. Literals whose place a parameter could take are no part of the text
 // (parser/literals.h), so that `.. WHERE id = 5` is known by `.. WHERE id = 6`.
 //
+// Parse messages with parameters share plans by their whole text.
+//
 // A text is kept the second time that it comes. What a plan relies on is proven when it runs, as
 // for prepared statements. One a node; thread-safe.
 #pragma once

@@ -52,6 +52,22 @@ SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& optio
   return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, options, view);
 }
 
+std::string TypesInKey(const std::vector<TypeId>& types) {
+  std::string key;
+  for (const TypeId type : types) key += std::to_string(static_cast<uint32_t>(type)) + ' ';
+  return key + '\n';
+}
+
+PlanCache::Entry EntryOf(const PreparedStatement& statement) {
+  return {.parsed = statement.shared,
+          .plan = statement.plan,
+          .quick = statement.quick,
+          .types = statement.types,
+          .stats_epoch = statement.stats_epoch,
+          .for_values = statement.for_values,
+          .counts = statement.counts};
+}
+
 }  // namespace
 
 bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
@@ -78,13 +94,47 @@ SqlStatus SessionPlanner::Describe(const PlannedStatement& plan, PreparedStateme
 }
 
 Task<SqlStatus> SessionPlanner::Prepare(PreparedStatement* statement) {
-  SqlStatus planned = co_await EnsurePlan(statement, /*tells=*/true);
+  SqlStatus planned = co_await EnsureSharedPlan(statement);
   if (planned.has_value() || planned.error().sqlstate != sqlstate::kInsufficientPrivilege) {
     co_return planned;
   }
   const SqlResult<PlanPtr> unchecked =
       co_await MakePlan(statement, /*tells=*/true, nullptr, nullptr, /*checks_access=*/false);
   co_return unchecked.has_value() ? Describe(**unchecked, statement) : planned;
+}
+
+std::string SessionPlanner::SharingKeyOf(const PreparedStatement& statement) {
+  constexpr size_t kTextBytesMax = 16 << 10;
+  // A text without parameters may well come only once.
+  const bool is_repeated = !statement.from_sql && statement.parsed.parameter_count > 0 &&
+                           statement.source->size() <= kTextBytesMax;
+  const ast::Statement& tree = *statement.statement();
+  if (!is_repeated || !MayUseCache() || !IsPlanned(tree) || CursorOf(tree) != nullptr) return "";
+  return CacheScope() + "parse " + TypesInKey(statement.declared) + *statement.source;
+}
+
+Task<SqlStatus> SessionPlanner::EnsureSharedPlan(PreparedStatement* statement) {
+  const std::string key = SharingKeyOf(*statement);
+  std::optional<PlanCache::Entry> entry;
+  if (!key.empty()) entry = services_.plan_cache->Find(key);
+  const bool is_known = entry.has_value();
+  if (is_known && entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
+    // Partitions have their parent's columns, so the description does not depend on them.
+    const PlannedStatement& plan = *entry->plan;
+    std::vector<Dependency> told =
+        plan.pruning != nullptr ? plan.pruning->always() : plan.dependencies;
+    txn_.ExpectQuery(statement->statement()->kind == ast::StatementKind::kSelect);
+    CO_ASSIGN_OR_RETURN(const bool current,
+                        co_await catalog_.AreCurrent(std::move(told), plan.name_guards));
+    if (current) {
+      AdoptPlan(*std::move(entry), statement);
+      state_.types().Restore(statement->types);
+      co_return Describe(*statement->plan, statement);
+    }
+  }
+  CO_RETURN_IF_ERROR(co_await EnsurePlan(statement, /*tells=*/true));
+  if (is_known && statement->plan->cacheable) services_.plan_cache->Keep(key, EntryOf(*statement));
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool tells) {
@@ -254,16 +304,30 @@ const std::string& SessionPlanner::CacheScope() {
   return cache_scope_;
 }
 
-PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source) {
+bool SessionPlanner::MayUseCache() const {
   // What the transaction has changed in the catalog is its own.
   const bool own_catalog = txn_.is_historical() || (txn_.has_kv() && txn_.changes().changed);
-  if (services_.plan_cache == nullptr || own_catalog) return nullptr;
   // Names may stand for temporary relations, which nobody else has.
-  if (state_.temporary().has_relations()) return nullptr;
+  return services_.plan_cache != nullptr && !own_catalog && !state_.temporary().has_relations();
+}
+
+void SessionPlanner::AdoptPlan(PlanCache::Entry entry, PreparedStatement* statement) const {
+  statement->plan = std::move(entry.plan);
+  statement->quick = std::move(entry.quick);
+  statement->types = std::move(entry.types);
+  statement->plan_epoch = settings_.plan_epoch();
+  statement->planned_for = settings_.user().id;
+  statement->stats_epoch = entry.stats_epoch;
+  statement->for_values = entry.for_values;
+  statement->temporary_version = state_.temporary().version();
+}
+
+PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source) {
+  if (!MayUseCache()) return nullptr;
   std::optional<WithoutLiterals> text = TakeLiteralsOut(*source);
   if (!text.has_value()) return nullptr;
   std::string cache_key = CacheScope();
-  for (TypeId type : text->types) cache_key += std::to_string(static_cast<uint32_t>(type)) + ' ';
+  cache_key += TypesInKey(text->types);
   cache_key += text->text;
   std::optional<PlanCache::Entry> entry = services_.plan_cache->Find(cache_key);
   if (!entry.has_value() || entry->refused) return nullptr;
@@ -281,14 +345,7 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
   statement->counts = std::move(entry->counts);
   statement->declared = std::move(text->types);
   if (entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
-    statement->plan = std::move(entry->plan);
-    statement->quick = std::move(entry->quick);
-    statement->types = std::move(entry->types);
-    statement->plan_epoch = settings_.plan_epoch();
-    statement->planned_for = settings_.user().id;
-    statement->stats_epoch = entry->stats_epoch;
-    statement->for_values = entry->for_values;
-    statement->temporary_version = state_.temporary().version();
+    AdoptPlan(*std::move(entry), statement.get());
     statement->parameters = statement->plan->parameters;
     statement->returns_rows = statement->plan->returns_rows;
     if (statement->returns_rows) statement->columns = ColumnsOf(*statement->plan);
@@ -299,19 +356,12 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
 void SessionPlanner::KeepCached(const PreparedStatement& statement) {
   // Over the transaction's own changes of the catalog it is another.
   if (txn_.has_kv() && txn_.changes().changed) return;
-  PlanCache::Entry entry;
   // The plan of a change at a cursor is for the row that this one is on.
-  entry.refused = statement.plan == nullptr || !statement.plan->cacheable ||
-                  CursorOf(*statement.statement()) != nullptr;
+  const bool refused = statement.plan == nullptr || !statement.plan->cacheable ||
+                       CursorOf(*statement.statement()) != nullptr;
+  PlanCache::Entry entry = refused ? PlanCache::Entry() : EntryOf(statement);
+  entry.refused = refused;
   entry.counts = statement.counts;
-  if (!entry.refused) {
-    entry.parsed = statement.shared;
-    entry.plan = statement.plan;
-    entry.quick = statement.quick;
-    entry.types = statement.types;
-    entry.stats_epoch = statement.stats_epoch;
-    entry.for_values = statement.for_values;
-  }
   services_.plan_cache->Keep(statement.cache_key, std::move(entry));
 }
 

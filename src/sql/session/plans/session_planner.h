@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/services/plan_cache.h"
 #include "sql/session/plans/portals.h"
 #include "sql/session/plans/prepared_statement.h"
 #include "sql/session/plans/session_catalog.h"
@@ -54,6 +55,12 @@ class SessionPlanner {
   static SqlStatus Describe(const PlannedStatement& plan, PreparedStatement* statement);
   // The settings that plans depend on, as a prefix of the plan cache's keys.
   const std::string& CacheScope();
+  bool MayUseCache() const;
+  void AdoptPlan(PlanCache::Entry entry, PreparedStatement* statement) const;
+  // Returns the key of a Parse message in the plan cache, or "" if its plan is not shared.
+  std::string SharingKeyOf(const PreparedStatement& statement);
+  // EnsurePlan with `tells`, through the plan cache: many drivers parse a statement for each run.
+  Task<SqlStatus> EnsureSharedPlan(PreparedStatement* statement);
 
   SessionState& state_;
   const SessionServices& services_;

@@ -60,6 +60,7 @@ class MemoryShare {
   // Charges exactly `bytes` more, for a holder that is one of very many small ones. Returns false
   // if the pool does not have them. Resize must not be called afterwards.
   bool Add(int64_t bytes);
+  MemoryPool* pool() const { return pool_; }
   // The pool's limit; 0 without a pool.
   int64_t limit_bytes() const { return pool_ == nullptr ? 0 : pool_->limit_bytes(); }
 

@@ -53,9 +53,9 @@
 #include "server/store_front.h"
 #include "server/txn_overflow.h"
 #include "sql/catalog/catalog.h"
-#include "sql/exec/spill.h"
 #include "sql/session/factory.h"
 #include "sql/session/session.h"
+#include "sql/types/spill.h"
 
 namespace steno::sql {
 class ReplicationService;

@@ -11,7 +11,7 @@
 #include <memory>
 #include <string>
 
-#include "sql/exec/spill.h"
+#include "sql/types/spill.h"
 
 namespace steno::server {
 

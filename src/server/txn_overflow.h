@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "kv/txn/overflow.h"
-#include "sql/exec/spill.h"
+#include "sql/types/spill.h"
 
 namespace steno::server {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/exec/spill.h"
+#include "sql/types/spill.h"
 
 namespace steno::sim {
 
@@ -16,6 +16,8 @@ class MemorySpill final : public sql::SpillSpace {
     ++files_;
     return std::unique_ptr<sql::SpillFile>(std::make_unique<File>());
   }
+  int64_t buffer_bytes() const override { return buffer_bytes_; }
+  void set_buffer_bytes(int64_t bytes) { buffer_bytes_ = bytes; }
   uint64_t files() const { return files_; }
 
  private:
@@ -34,6 +36,7 @@ class MemorySpill final : public sql::SpillSpace {
   };
 
   uint64_t files_ = 0;
+  int64_t buffer_bytes_ = SpillSpace::buffer_bytes();
 };
 
 }  // namespace steno::sim

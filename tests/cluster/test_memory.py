@@ -9,8 +9,10 @@ import urllib.request
 import cluster as c
 
 POOL_MB = 192
-# Rows of a cursor WITH HOLD that takes about 60 MB: three of them fit.
-HELD = "DECLARE held CURSOR WITH HOLD FOR SELECT repeat('x', 1000) FROM generate_series(1, 60000)"
+# The inner rows of a nested loop cannot spill. These take about 60 MB, so three such cursors fit.
+HELD = ("BEGIN; DECLARE held CURSOR FOR SELECT a FROM generate_series(1, 1000000000) a,"
+        " (SELECT repeat('x', 950) || g AS s FROM generate_series(1, 60000) g OFFSET 0) b WHERE a < length(s);"
+        " MOVE held")
 # Takes more than three open cursors leave.
 SORTING = "SELECT count(*) FROM (SELECT x FROM generate_series(1, 300000) x ORDER BY x DESC OFFSET 1) y"
 # Memory of the process: the pool, what statements do not count, and the engine.
@@ -47,6 +49,7 @@ class MemoryTest(unittest.TestCase):
         self.assertRegex(late.run(HELD),
                          r"(?s)ERROR:  53200: out of memory.*DETAIL: .* 192 MiB together.*"
                          r"HINT: .*--sql-memory")
+        late.run("ROLLBACK")
         # A sort goes on, on disk.
         self.assertEqual("299999", late.run(SORTING))
         # Who has little goes on, and who has much, too.

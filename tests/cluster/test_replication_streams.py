@@ -229,6 +229,14 @@ class StreamTest(unittest.TestCase):
         self.sql("UPDATE t SET u = 5 - u")
         self.assertEqual(["t: DELETE: id:1", "t: UPDATE: id:2 u:2", "t: INSERT: id:1 u:3"], self.consume())
 
+    def test_a_statement_that_spills_moves_unique_keys(self) -> None:
+        self.sql("CREATE TABLE t (id int PRIMARY KEY, pad text);"
+                 "INSERT INTO t SELECT g, repeat('x', 20000) FROM generate_series(1, 500) g")
+        self.create_slot()
+        self.sql("UPDATE t SET id = id + 1")
+        self.assertEqual([f"t: UPDATE: old-key: id:{i} new-tuple: id:{i + 1}" for i in range(500, 0, -1)],
+                         [line.partition(" pad:")[0] for line in self.consume()])
+
     def test_truncate_keeps_its_place(self) -> None:
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int)")
         self.create_slot()

@@ -191,7 +191,8 @@ SqlError Exclusions::Violation(const Exclusion& exclusion, const Row& row, const
   return AtTable(std::move(error), *table_);
 }
 
-Task<SqlStatus> Exclusions::Check(std::span<const Row> rows, std::span<const Row> old_rows) {
+Task<SqlStatus> Exclusions::Check(std::span<const Row> rows, std::span<const Row> old_rows,
+                                  bool may_pass) {
   for (size_t i = 0; i < rows.size(); ++i) {
     const kv::Key primary = PrimaryKeyOf(*table_, rows[i]);
     for (const Exclusion& exclusion : constraints_) {
@@ -205,7 +206,9 @@ Task<SqlStatus> Exclusions::Check(std::span<const Row> rows, std::span<const Row
         continue;
       }
       CO_ASSIGN_OR_RETURN(const auto other, co_await Find(&exclusion, &rows[i], primary));
-      if (other.has_value()) co_return Violation(exclusion, rows[i], *other);
+      if (!other.has_value()) continue;
+      if (!may_pass) co_return Violation(exclusion, rows[i], *other);
+      CO_RETURN_IF_ERROR(AddPending(exclusion, rows[i]));
     }
   }
   co_return SqlStatus();

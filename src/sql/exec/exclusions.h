@@ -34,8 +34,10 @@ class Exclusions {
 
   bool idle() const { return constraints_.empty(); }
   // 23P01 where one of the rows, which are written, conflicts with another row. `old_rows`: what
-  // they were before; none: they are new.
-  Task<SqlStatus> Check(std::span<const Row> rows, std::span<const Row> old_rows = {});
+  // they were before; none: they are new. `may_pass`: the other row may still be updated, so
+  // Finish looks at a conflict again.
+  Task<SqlStatus> Check(std::span<const Row> rows, std::span<const Row> old_rows = {},
+                        bool may_pass = false);
   // The error of writing the row, if it would conflict. `arbiters`: the indexes of constraints that
   // turn it away without an error; empty: all do.
   struct Met {

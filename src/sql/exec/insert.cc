@@ -1,13 +1,14 @@
 // Insert: writes the input's rows, with ON CONFLICT and RETURNING.
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/key_set.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/returning_rows.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/types/errors.h"
@@ -26,7 +27,10 @@ class InsertCursor : public Cursor {
         triggers_(node.table, 'i', {}, context, &due_),
         update_triggers_(node.table, 'u',
                          WithGenerated(OrdinalsOf(node.on_conflict.assignments), node.rules),
-                         context, &due_) {
+                         context, &due_),
+        kept_(RowStorageOf(*context)),
+        upserted_(RowStorageOf(*context)),
+        touched_(RowStorageOf(*context)) {
     ExprList values;
     for (const Assignment& a : node.on_conflict.assignments) values.push_back(a.value);
     awaited_ = Awaited::By(values);
@@ -92,7 +96,7 @@ class InsertCursor : public Cursor {
     context_->changes->Add(
         [this] {
           writes_ = true;
-          return settled_ ? WriteSettled() : Write(std::move(kept_));
+          return WriteKept();
         },
         [this] { return Finish(); });
     co_return SqlStatus();
@@ -118,14 +122,11 @@ class InsertCursor : public Cursor {
       CO_RETURN_IF_ERROR(Return(rows));
       CO_RETURN_IF_ERROR(co_await writer_.Announce(rows, /*taken=*/true));
     }
-    co_return KeepRows(std::move(rows), &kept_);
+    co_return KeepRows(std::move(rows));
   }
 
-  SqlStatus KeepRows(std::vector<Row> rows, std::vector<Row>* kept) {
-    for (Row& row : rows) {
-      RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
-      kept->push_back(std::move(row));
-    }
+  SqlStatus KeepRows(std::vector<Row> rows) {
+    for (Row& row : rows) RETURN_IF_ERROR(kept_.Add(std::move(row)));
     return {};
   }
 
@@ -145,16 +146,25 @@ class InsertCursor : public Cursor {
     }
     CO_RETURN_IF_ERROR(Return(added));
     CO_RETURN_IF_ERROR(triggers_.NoteInserted(added));
-    co_return KeepRows(std::move(added), &kept_);
+    co_return KeepRows(std::move(added));
   }
 
-  Task<SqlStatus> WriteSettled() {
-    if (!kept_.empty()) {
-      SqlStatus written = co_await writer_.Insert(std::move(kept_));
-      CO_RETURN_IF_ERROR(written);
+  Task<SqlStatus> WriteKept() {
+    for (size_t next = 0; next < kept_.size();) {
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, kept_.TakeChunk(&next));
+      Task<SqlStatus> write = settled_ ? writer_.Insert(std::move(rows)) : Write(std::move(rows));
+      CO_RETURN_IF_ERROR(co_await write);
     }
-    if (changed_.empty()) co_return SqlStatus();
-    co_return co_await writer_.Update(met_, std::move(changed_));
+    const bool in_chunks = !upserted_.is_one_chunk();
+    if (in_chunks) writer_.BeginChunks();
+    for (size_t next = 0; next < upserted_.size();) {
+      CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, upserted_.Take(&next));
+      CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
+    }
+    if (in_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
+    co_return SqlStatus();
   }
 
   Task<SqlStatus> Write(std::vector<Row> rows) {
@@ -244,7 +254,8 @@ class InsertCursor : public Cursor {
     }
     const Row& old_row = **existing;
     const kv::Key key = PrimaryKeyOf(*node_.table, old_row);
-    if (touched_.contains(key)) co_return AffectedTwice();
+    CO_ASSIGN_OR_RETURN(const bool is_touched, touched_.Contains(key));
+    if (is_touched) co_return AffectedTwice();
     if (settled_) {
       const auto other = context_->changes->Claim(key, ChangeQueue::Change::kUpdate);
       if (other == ChangeQueue::Change::kUpdate) co_return AffectedTwice();
@@ -257,11 +268,11 @@ class InsertCursor : public Cursor {
   }
 
   Task<SqlStatus> InsertProposed(Row proposed) {
-    touched_.insert(PrimaryKeyOf(*node_.table, proposed));
+    CO_RETURN_IF_ERROR(touched_.Insert(PrimaryKeyOf(*node_.table, proposed)));
     CO_RETURN_IF_ERROR(ReturnUpserted(proposed, /*old_row=*/nullptr));
     std::vector<Row> rows(1, std::move(proposed));
     CO_RETURN_IF_ERROR(triggers_.NoteInserted(rows));
-    if (settled_) co_return KeepRows(std::move(rows), &kept_);
+    if (settled_) co_return KeepRows(std::move(rows));
     co_return co_await writer_.Insert(std::move(rows));
   }
 
@@ -302,12 +313,11 @@ class InsertCursor : public Cursor {
       CO_RETURN_IF_ERROR(computed);
     }
     CO_RETURN_IF_ERROR(update_triggers_.Note(&old_row, rows.data()));
-    touched_.insert(PrimaryKeyOf(*node_.table, rows[0]));
+    CO_RETURN_IF_ERROR(touched_.Insert(PrimaryKeyOf(*node_.table, rows[0])));
     ++updated_;
     CO_RETURN_IF_ERROR(ReturnUpserted(rows[0], &old_row));
     if (settled_) {
-      CO_RETURN_IF_ERROR(KeepRows({old_row}, &met_));
-      CO_RETURN_IF_ERROR(KeepRows(std::move(rows), &changed_));
+      CO_RETURN_IF_ERROR(upserted_.Add(std::move(old_row), std::move(rows[0])));
       co_return true;
     }
     SqlStatus written = co_await writer_.Update(std::span(&old_row, 1), std::move(rows));
@@ -353,16 +363,15 @@ class InsertCursor : public Cursor {
   RowTriggers update_triggers_;  // of ON CONFLICT DO UPDATE
   int64_t through_view_ = 0;     // rows that INSTEAD OF triggers have taken
   Awaited awaited_;              // by the assignments of ON CONFLICT
-  std::vector<Row> kept_;
-  bool settled_ = false;  // kept_ meets nobody; met_ is to become changed_
-  std::vector<Row> met_;
-  std::vector<Row> changed_;
+  RowBuffer kept_;
+  bool settled_ = false;  // kept_ meets nobody, and upserted_ has the updates
+  RowPairs upserted_;
   bool writes_ = false;  // what was kept, and has been returned
   bool begun_ = false;
   bool done_ = false;
   int64_t updated_ = 0;
   // Primary keys of the rows that ON CONFLICT DO UPDATE has put or changed.
-  std::set<kv::Key> touched_;
+  KeySet touched_;
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "base/memory_pool.h"
 #include "sql/types/batch.h"
 #include "sql/types/limits.h"
+#include "sql/types/row_memory.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -21,6 +22,7 @@ class MemoryAccount {
   // 53200 beyond a limit. It is charged all the same: the statement has it already.
   SqlStatus Charge(int64_t bytes);
   void Release(int64_t bytes);
+  MemoryPool* pool() const { return share_.pool(); }
   int64_t used_bytes() const { return used_bytes_; }
   // What was charged all the same.
   int64_t excess_bytes() const { return used_bytes_ - granted_bytes_; }
@@ -31,12 +33,5 @@ class MemoryAccount {
   int64_t granted_bytes_ = 0;  // the part that was within the limits
   MemoryShare share_;
 };
-
-// 53200: the pool of the node, which has `limit_bytes`, is used up.
-SqlError NodeOutOfMemory(int64_t limit_bytes);
-
-// What keeping a row or a batch costs, its heap objects included.
-int64_t BytesOf(const Row& row);
-int64_t BytesOf(const Batch& batch);
 
 }  // namespace steno::sql

@@ -2,14 +2,15 @@
 // read before the first row is written.
 #include <algorithm>
 #include <map>
-#include <set>
 #include <span>
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/key_set.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
 #include "sql/exec/returning_rows.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/types/errors.h"
@@ -30,6 +31,7 @@ class MergeCursor : public Cursor {
         writer_(node.table, &node.rules, node.foreign_keys, context),
         pending_(&writer_, context),
         returning_(node, context),
+        seen_(RowStorageOf(*context)),
         one_by_one_(returning_.reads_session()) {
     std::vector<int> assigned;
     for (const MergeNode::When& when : node.whens) {
@@ -90,12 +92,13 @@ class MergeCursor : public Cursor {
     SqlStatus begun = co_await Begin();
     CO_RETURN_IF_ERROR(begun);
     Batch batch;
-    Chosen chosen;
+    RowBuffer gathered(RowStorageOf(*context_));  // each row ends with the number of its WHEN
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       SqlResult<bool> more = co_await input_->Next(&batch);
       CO_RETURN_IF_ERROR(more);
       if (!*more) break;
+      Chosen chosen;
       std::vector<kv::Key> changed;
       SqlStatus given = co_await Choose(&batch, &chosen, &changed);
       CO_RETURN_IF_ERROR(given);
@@ -105,13 +108,21 @@ class MergeCursor : public Cursor {
         auto got = co_await context_->txn->MultiGet(std::move(changed), options);
         if (!got.has_value()) co_return FromKvError(got.error());
       }
-      if (one_by_one_) continue;
-      SqlStatus kept = co_await KeepTogether(std::exchange(chosen, {}));
-      CO_RETURN_IF_ERROR(kept);
+      if (!one_by_one_) {
+        CO_RETURN_IF_ERROR(co_await KeepTogether(std::move(chosen)));
+        continue;
+      }
+      for (auto& [number, row] : chosen) {
+        row.push_back(Datum::Int(static_cast<int64_t>(number)));
+        CO_RETURN_IF_ERROR(gathered.Add(std::move(row)));
+      }
     }
-    for (auto& [number, row] : chosen) {
+    for (size_t i = 0; i < gathered.size(); ++i) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      std::vector<Row> one(1, std::move(row));
+      std::vector<Row> one(1);
+      CO_ASSIGN_OR_RETURN(one[0], gathered.Take(i));
+      const auto number = static_cast<size_t>(one[0].back().as_int());
+      one[0].pop_back();
       SqlStatus kept = co_await Keep(number, std::move(one));
       CO_RETURN_IF_ERROR(kept);
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
@@ -140,7 +151,8 @@ class MergeCursor : public Cursor {
       const Action action = node_.whens[number].action;
       if (action == Action::kUpdate || action == Action::kDelete) {
         kv::Key key = PrimaryKeyOf(*node_.table, std::span(row).first(width_));
-        if (!Claim(key, action)) {
+        CO_ASSIGN_OR_RETURN(const bool is_new, Claim(key, action));
+        if (!is_new) {
           co_return errors::Make(sqlstate::kCardinalityViolation,
                                  "MERGE command cannot affect row a second time")
               .WithHint("Ensure that not more than one source row matches any one target row.");
@@ -148,15 +160,14 @@ class MergeCursor : public Cursor {
         changed->push_back(std::move(key));
       }
       if (action == Action::kNothing) continue;
-      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
       chosen->emplace_back(number, std::move(row));
     }
     co_return SqlStatus();
   }
 
   // Returns false if the statement changes the row already.
-  bool Claim(const kv::Key& key, Action action) {
-    if (context_->changes == nullptr) return seen_.insert(key).second;
+  SqlResult<bool> Claim(const kv::Key& key, Action action) {
+    if (context_->changes == nullptr) return seen_.Insert(key);
     using Change = ChangeQueue::Change;
     const Change change = action == Action::kDelete ? Change::kDelete : Change::kUpdate;
     return !context_->changes->Claim(key, change).has_value();
@@ -188,7 +199,6 @@ class MergeCursor : public Cursor {
   // REQUIRES: a single row if one_by_one_.
   Task<SqlStatus> Keep(size_t number, std::vector<Row> rows) {
     const MergeNode::When& when = node_.whens[number];
-    for (const Row& row : rows) context_->memory.Release(BytesOf(row));
     if (when.action != Action::kInsert) {
       SqlStatus checked =
           co_await writer_.CheckRows(rows, when.action == Action::kUpdate ? 'u' : 'd');
@@ -238,17 +248,9 @@ class MergeCursor : public Cursor {
   // Moves from the rows. Either may be null.
   SqlStatus AddPending(Row* old_row, Row* new_row) {
     ++affected_;
-    for (const Row* const row : {old_row, new_row}) {
-      if (row != nullptr) RETURN_IF_ERROR(context_->memory.Charge(BytesOf(*row)));
-    }
-    if (old_row == nullptr) {
-      pending_.Insert(std::move(*new_row));
-    } else if (new_row == nullptr) {
-      pending_.Delete(std::move(*old_row));
-    } else {
-      pending_.Update(std::move(*old_row), std::move(*new_row));
-    }
-    return {};
+    if (old_row == nullptr) return pending_.Insert(std::move(*new_row));
+    if (new_row == nullptr) return pending_.Delete(std::move(*old_row));
+    return pending_.Update(std::move(*old_row), std::move(*new_row));
   }
 
   // Adds the rows of the table that come of these of the input.
@@ -278,7 +280,7 @@ class MergeCursor : public Cursor {
   std::map<char, std::unique_ptr<RowTriggers>> triggers_;  // by event
   std::vector<Awaited> awaited_;                           // by the values of each WHEN
   Awaited conditions_;                                     // by the conditions of all
-  std::set<kv::Key> seen_;                                 // of rows that are changed or removed
+  KeySet seen_;                                            // of rows that are changed or removed
   bool one_by_one_;                                        // triggers or functions run for the rows
   bool done_ = false;
   int64_t affected_ = 0;

@@ -5,7 +5,9 @@
 
 #include "sql/catalog/partition_bounds.h"
 #include "sql/catalog/streamed_tables.h"
+#include "sql/exec/operators.h"
 #include "sql/exec/row_log.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/row_writer.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
@@ -227,7 +229,26 @@ Task<SqlStatus> PartitionWriter::Update(std::span<const Row> old_rows,
     done = co_await WriterOf(leaf).Update(changed.before, std::move(changed.after));
     CO_RETURN_IF_ERROR(done);
   }
-  co_return co_await Insert(arriving);
+  if (!arriving_.has_value()) co_return co_await Insert(arriving);
+  for (Row& row : arriving) CO_RETURN_IF_ERROR(arriving_->Add(std::move(row)));
+  co_return SqlStatus();
+}
+
+void PartitionWriter::BeginChunks() {
+  OpenAllLeaves();
+  for (const auto& [leaf, writer] : writers_) writer->BeginChunks();
+  arriving_.emplace(RowStorageOf(context_));
+}
+
+Task<SqlStatus> PartitionWriter::EndChunks() {
+  for (const auto& [leaf, writer] : writers_) CO_RETURN_IF_ERROR(co_await writer->EndChunks());
+  for (size_t next = 0; next < arriving_->size();) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, arriving_->TakeChunk(&next));
+    CO_RETURN_IF_ERROR(co_await Insert(rows));
+  }
+  arriving_.reset();
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> PartitionWriter::Delete(std::span<const Row> rows) {

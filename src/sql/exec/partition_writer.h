@@ -11,6 +11,7 @@
 
 #include "sql/catalog/partition_tree.h"
 #include "sql/exec/exec.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 
@@ -43,6 +44,8 @@ class PartitionWriter {
                                                    std::span<const uint32_t> index_ids);
   Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);
   Task<SqlStatus> Update(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  void BeginChunks();
+  Task<SqlStatus> EndChunks();
   Task<SqlStatus> Delete(std::span<const Row> rows);
   Task<SqlStatus> Finish();
 
@@ -68,6 +71,8 @@ class PartitionWriter {
   ExecContext& context_;
   std::map<size_t, std::unique_ptr<RowWriter>> writers_;  // by the leaf's number
   std::map<std::pair<size_t, char>, int64_t> written_;    // rows by leaf and event
+  // Between BeginChunks and EndChunks: the rows that have left their partitions.
+  std::optional<RowBuffer> arriving_;
   bool upserts_ = false;
 };
 

@@ -2,58 +2,109 @@
 
 #include "base/status_macros.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 
 PendingRows::PendingRows(RowWriter* writer, ExecContext* context)
     : writer_(*writer),
       context_(*context),
+      removed_(RowStorageOf(*context)),
+      updated_(RowStorageOf(*context)),
+      added_(RowStorageOf(*context)),
       registration_(context->writers, [this] { return WriteEarly(); }) {}
+
+Task<SqlResult<bool>> PendingRows::NeedsTakenKey() {
+  for (size_t next = 0; next < updated_.size();) {
+    CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, updated_.Get(&next));
+    const SqlResult<bool> needs = co_await writer_.NeedsTakenKey(chunk.old_rows, chunk.new_rows);
+    if (!needs.has_value() || *needs) co_return needs;
+  }
+  for (size_t next = 0; next < added_.size();) {
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, added_.GetChunk(&next));
+    const SqlResult<bool> needs = co_await writer_.NeedsTakenKey({}, rows);
+    if (!needs.has_value() || *needs) co_return needs;
+  }
+  co_return false;
+}
 
 Task<SqlStatus> PendingRows::WriteEarly() {
   // The other parts of a statement with changes in WITH still have to read the old rows.
   if (waits_for_end_ || context_.changes != nullptr) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(waits_for_end_, co_await writer_.NeedsTakenKey(old_rows_, new_rows_));
-  if (waits_for_end_) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(waits_for_end_, co_await writer_.NeedsTakenKey({}, added_));
+  CO_ASSIGN_OR_RETURN(waits_for_end_, co_await NeedsTakenKey());
   if (waits_for_end_) co_return SqlStatus();
   co_return co_await Write();
 }
 
-void PendingRows::DropOverruled() {
-  const auto overruled = [this](const Row& row) {
-    return context_.changes->IsOverruled(PrimaryKeyOf(writer_.table(), row));
-  };
-  std::erase_if(removed_, overruled);
-  std::vector<Row> old_rows = std::exchange(old_rows_, {});
-  std::vector<Row> new_rows = std::exchange(new_rows_, {});
-  for (size_t i = 0; i < old_rows.size(); ++i) {
-    if (!overruled(old_rows[i])) Update(std::move(old_rows[i]), std::move(new_rows[i]));
+bool PendingRows::IsOverruled(const Row& row) const {
+  const ChangeQueue* const changes = context_.changes;
+  return changes != nullptr && changes->has_overruled() &&
+         changes->IsOverruled(PrimaryKeyOf(writer_.table(), row));
+}
+
+void PendingRows::DropOverruled(RowPairs::Chunk* chunk) const {
+  size_t kept = 0;
+  for (size_t i = 0; i < chunk->old_rows.size(); ++i) {
+    if (IsOverruled(chunk->old_rows[i])) continue;
+    std::swap(chunk->old_rows[kept], chunk->old_rows[i]);
+    std::swap(chunk->new_rows[kept++], chunk->new_rows[i]);
   }
+  chunk->old_rows.resize(kept);
+  chunk->new_rows.resize(kept);
+}
+
+Task<SqlStatus> PendingRows::AnnounceAll(const RowBuffer* rows, bool taken) {
+  for (size_t next = 0; next < rows->size();) {
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> chunk, rows->GetChunk(&next));
+    CO_RETURN_IF_ERROR(co_await writer_.Announce(chunk, taken));
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> PendingRows::Announce() {
-  CO_RETURN_IF_ERROR(co_await writer_.Announce(removed_, /*taken=*/false));
-  CO_RETURN_IF_ERROR(co_await writer_.Announce(old_rows_, /*taken=*/false));
-  CO_RETURN_IF_ERROR(co_await writer_.Announce(new_rows_, /*taken=*/true));
-  co_return co_await writer_.Announce(added_, /*taken=*/true);
+  if (!context_.changes->tracks_keys()) co_return SqlStatus();
+  CO_RETURN_IF_ERROR(co_await AnnounceAll(&removed_, /*taken=*/false));
+  for (const bool taken : {false, true}) {
+    for (size_t next = 0; next < updated_.size();) {
+      CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, updated_.Get(&next));
+      CO_RETURN_IF_ERROR(co_await writer_.Announce(taken ? chunk.new_rows : chunk.old_rows, taken));
+    }
+  }
+  co_return co_await AnnounceAll(&added_, /*taken=*/true);
 }
 
 Task<SqlStatus> PendingRows::Write() {
-  if (context_.changes != nullptr && context_.changes->has_overruled()) DropOverruled();
   // Taken out first: a constraint that calls a function flushes this buffer again.
-  const std::vector<Row> removed = std::exchange(removed_, {});
-  const std::vector<Row> old_rows = std::exchange(old_rows_, {});
-  std::vector<Row> new_rows = std::exchange(new_rows_, {});
-  std::vector<Row> added = std::exchange(added_, {});
+  RowBuffer removed = removed_.Release();
+  RowPairs updated = updated_.Release();
+  RowBuffer added = added_.Release();
   // Deletions and updates free keys for what follows.
-  SqlStatus written;
-  if (!removed.empty()) written = co_await writer_.Delete(removed);
-  CO_RETURN_IF_ERROR(written);
-  if (!new_rows.empty()) written = co_await writer_.Update(old_rows, std::move(new_rows));
-  CO_RETURN_IF_ERROR(written);
-  if (!added.empty()) written = co_await writer_.Insert(std::move(added));
-  co_return written;
+  const bool deletes_chunks = removed.ChunkEnd(0) < removed.size();
+  if (deletes_chunks) writer_.BeginChunks();
+  for (size_t next = 0; next < removed.size();) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(std::vector<Row> rows, removed.TakeChunk(&next));
+    std::erase_if(rows, [this](const Row& row) { return IsOverruled(row); });
+    if (!rows.empty()) CO_RETURN_IF_ERROR(co_await writer_.Delete(rows));
+  }
+  if (deletes_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
+  const bool in_chunks = !updated.is_one_chunk();
+  if (in_chunks) writer_.BeginChunks();
+  for (size_t next = 0; next < updated.size();) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, updated.Take(&next));
+    DropOverruled(&chunk);
+    if (chunk.new_rows.empty()) continue;
+    CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
+  }
+  if (in_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
+  for (size_t next = 0; next < added.size();) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(std::vector<Row> rows, added.TakeChunk(&next));
+    CO_RETURN_IF_ERROR(co_await writer_.Insert(std::move(rows)));
+  }
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

@@ -125,14 +125,20 @@ Task<SqlResult<bool>> HasChild(const ForeignKey* key, Row values, ExecContext* c
   co_return false;
 }
 
-// Full rows of the child that have the values, locked.
-Task<SqlResult<std::vector<Row>>> ReadChildren(const ForeignKey* key, Row values,
-                                               ExecContext* context) {
+// Removes the values after the first `width` from the row, and returns them.
+Row CutAfter(size_t width, Row* row) {
+  Row rest(row->begin() + static_cast<ptrdiff_t>(width), row->end());
+  row->resize(width);
+  return rest;
+}
+
+// Locks the rows of the child that have the values, and adds each, followed by `suffix`.
+Task<SqlStatus> ReadChildren(const ForeignKey* key, Row values, Row suffix, ExecContext* context,
+                             RowBuffer* rows) {
   std::vector<int> ordinals;
   for (size_t i = 0; i < key->child->columns.size(); ++i) ordinals.push_back(static_cast<int>(i));
   RowSource source(key->child, key->child_index, ordinals, context);
   source.ReadNewest();
-  std::vector<Row> rows;
   std::optional<kv::Span> span = ChildSpan(*key, values);
   while (span.has_value()) {
     CO_RETURN_IF_ERROR(CheckCancel(*context));
@@ -143,11 +149,11 @@ Task<SqlResult<std::vector<Row>>> ReadChildren(const ForeignKey* key, Row values
     SqlStatus locked = co_await source.Lock(&children, {.strength = kv::LockStrength::kExclusive});
     CO_RETURN_IF_ERROR(locked);
     for (Row& row : children.rows) {
-      CO_RETURN_IF_ERROR(context->memory.Charge(BytesOf(row)));
-      rows.push_back(std::move(row));
+      row.insert(row.end(), suffix.begin(), suffix.end());
+      CO_RETURN_IF_ERROR(rows->Add(std::move(row)));
     }
   }
-  co_return rows;
+  co_return SqlStatus();
 }
 
 // Which of the keys the parent has.
@@ -161,17 +167,6 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
   std::vector<bool> present;
   for (const kv::GetResult& result : *got) present.push_back(result.value.has_value());
   co_return present;
-}
-
-// Waits for the open transactions that have made rows refer to the keys, and keeps new ones off.
-Task<SqlStatus> LockLeavingKeys(const ForeignKey* key, const std::vector<Row>* values,
-                                ExecContext* context) {
-  std::vector<kv::Key> keys;
-  for (const Row& one : *values) keys.push_back(ParentKey(*key, one));
-  const kv::GetOptions options = {.lock = kv::LockStrength::kKeyExclusive, .newest = true};
-  const auto got = co_await context->txn->MultiGet(std::move(keys), options);
-  if (!got.has_value()) co_return FromKvError(got.error());
-  co_return SqlStatus();
 }
 
 }  // namespace
@@ -219,6 +214,22 @@ Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext*
   co_return SqlStatus();
 }
 
+SqlStatus ReferenceKeeper::AddCheck(size_t key, Row values, bool parent_left) {
+  values.push_back(Datum::Int(static_cast<int64_t>(key)));
+  values.push_back(Datum::Bool(parent_left));
+  return checks_.Add(std::move(values));
+}
+
+SqlStatus ReferenceKeeper::AddLeft(size_t key, bool removed, Row values) {
+  for (Left& left : std::span(left_).subspan(write_begin_)) {
+    if (left.key == key && left.removed == removed) return left.values.Add(std::move(values));
+  }
+  // A buffer of few rows charges nothing itself, and there may be one for each row.
+  RETURN_IF_ERROR(context_.memory.Charge(static_cast<int64_t>(sizeof(Left)) + BytesOf(values)));
+  left_.push_back({key, removed, RowBuffer(RowStorageOf(context_))});
+  return left_.back().values.Add(std::move(values));
+}
+
 // Values that the parent lacks are looked at again when the statement ends.
 Task<SqlStatus> ReferenceKeeper::LookUp(size_t place, std::vector<Row> values) {
   const ForeignKey* const key = &keys_->keys[place];
@@ -239,8 +250,7 @@ Task<SqlStatus> ReferenceKeeper::LookUp(size_t place, std::vector<Row> values) {
   CO_ASSIGN_OR_RETURN(const std::vector<bool> present, co_await Present(key, &wanted, &context_));
   for (size_t i = 0; i < wanted.size(); ++i) {
     if (present[i]) continue;
-    CO_RETURN_IF_ERROR(context_.memory.Charge(BytesOf(wanted[i])));
-    checks_.push_back({keys_, place, std::move(wanted[i]), /*parent_left=*/false});
+    CO_RETURN_IF_ERROR(AddCheck(place, std::move(wanted[i]), /*parent_left=*/false));
   }
   co_return SqlStatus();
 }
@@ -274,17 +284,13 @@ Task<SqlStatus> ReferenceKeeper::Replaced(const TableDescriptor* table,
   }
   for (const size_t place : changed->second.referenced_by) {
     const std::vector<int>& ordinals = keys_->keys[place].parent_ordinals;
-    Left left{place, {}, {}};
     for (size_t i = 0; i < new_rows.size(); ++i) {
       if (Same(*table, ordinals, old_rows[i], new_rows[i])) continue;
-      Row now = ValuesOf(new_rows[i], ordinals);
-      Row then = ValuesOf(old_rows[i], ordinals);
+      const Row then = ValuesOf(old_rows[i], ordinals);
       if (HasNull(then)) continue;
-      CO_RETURN_IF_ERROR(context_.memory.Charge(BytesOf(now) + BytesOf(then)));
-      left.values.push_back(std::move(then));
-      left.now.push_back(std::move(now));
+      CO_RETURN_IF_ERROR(
+          AddLeft(place, /*removed=*/false, Concat(then, ValuesOf(new_rows[i], ordinals))));
     }
-    if (!left.values.empty()) left_.push_back(std::move(left));
   }
   co_return SqlStatus();
 }
@@ -293,14 +299,11 @@ SqlStatus ReferenceKeeper::Removed(const TableDescriptor* table, std::span<const
   const auto changed = keys_->tables.find(table->id);
   if (changed == keys_->tables.end()) return {};
   for (const size_t place : changed->second.referenced_by) {
-    Left left{place, {}, {}};
     for (const Row& row : rows) {
       Row values = ValuesOf(row, keys_->keys[place].parent_ordinals);
       if (HasNull(values)) continue;
-      RETURN_IF_ERROR(context_.memory.Charge(BytesOf(values)));
-      left.values.push_back(std::move(values));
+      RETURN_IF_ERROR(AddLeft(place, /*removed=*/true, std::move(values)));
     }
-    if (!left.values.empty()) left_.push_back(std::move(left));
   }
   return {};
 }
@@ -315,24 +318,23 @@ RowTriggers* ReferenceKeeper::TriggersOf(const ForeignKey& key, char event) {
   return triggers_.back().get();
 }
 
-Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, std::vector<Row> children) {
+Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, RowBuffer children) {
   const ChangedTable& changed = keys_->tables.at(key->child->id);
   RowWriter writer(key->child, &changed.rules, nullptr, &context_);
   RowTriggers* const triggers = TriggersOf(*key, 'd');
   SqlStatus fired = co_await triggers->Begin();
   CO_RETURN_IF_ERROR(fired);
   PendingRows pending(&writer, &context_);
-  std::vector<Row> removed;
-  for (Row& child : children) {
+  BeginWrite();
+  for (size_t i = 0; i < children.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(Row child, children.Take(i));
     CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&child, nullptr));
     if (!wanted) continue;
     CO_RETURN_IF_ERROR(triggers->Note(&child, nullptr));
-    pending.Delete(child);
-    removed.push_back(std::move(child));
+    CO_RETURN_IF_ERROR(Removed(key->child.get(), std::span(&child, 1)));
+    CO_RETURN_IF_ERROR(pending.Delete(std::move(child)));
   }
-  SqlStatus deleted = co_await pending.Write();
-  CO_RETURN_IF_ERROR(deleted);
-  co_return Removed(key->child.get(), removed);
+  co_return co_await pending.Write();
 }
 
 // The child's columns get the parent's new values, NULL or their defaults.
@@ -366,34 +368,38 @@ Task<SqlResult<Row>> ReferenceKeeper::ChildAfter(const ForeignKey* key, char act
   co_return child;
 }
 
-// `now` has the new key of each child's parent, and is empty if the parents were removed.
 Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char action,
-                                                std::vector<Row> children, std::vector<Row> now) {
+                                                RowBuffer children) {
   RowWriter writer(key->child, &keys_->tables.at(key->child->id).rules, nullptr, &context_);
   RowTriggers* const triggers = TriggersOf(*key, 'u');
   SqlStatus status = co_await triggers->Begin();
   CO_RETURN_IF_ERROR(status);
   PendingRows pending(&writer, &context_);
-  std::vector<Row> old_rows;
-  std::vector<Row> new_rows;
+  RowPairs written(RowStorageOf(context_));
   for (size_t i = 0; i < children.size(); ++i) {
-    const Row* const parent_key = now.empty() ? nullptr : &now[i];
+    CO_ASSIGN_OR_RETURN(Row child, children.Take(i));
+    const Row now = CutAfter(key->child->columns.size(), &child);
+    const Row* const parent_key = now.empty() ? nullptr : &now;
     std::vector<Row> changed(1);
-    CO_ASSIGN_OR_RETURN(changed[0], co_await ChildAfter(key, action, children[i], parent_key));
-    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&children[i], changed.data()));
+    CO_ASSIGN_OR_RETURN(changed[0], co_await ChildAfter(key, action, child, parent_key));
+    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&child, changed.data()));
     if (!wanted) continue;
     status = co_await writer.ComputeWithCalls(&changed);
     CO_RETURN_IF_ERROR(status);
-    CO_RETURN_IF_ERROR(triggers->Note(&children[i], changed.data()));
-    pending.Update(children[i], changed[0]);
-    old_rows.push_back(std::move(children[i]));
-    new_rows.push_back(std::move(changed[0]));
+    CO_RETURN_IF_ERROR(triggers->Note(&child, changed.data()));
+    CO_RETURN_IF_ERROR(pending.Update(child, changed[0]));
+    CO_RETURN_IF_ERROR(written.Add(std::move(child), std::move(changed[0])));
   }
   status = co_await pending.Write();
   CO_RETURN_IF_ERROR(status);
   status = co_await writer.Finish();
   CO_RETURN_IF_ERROR(status);
-  co_return co_await Replaced(key->child.get(), old_rows, new_rows);
+  BeginWrite();
+  for (size_t next = 0; next < written.size();) {
+    CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, written.Take(&next));
+    CO_RETURN_IF_ERROR(co_await Replaced(key->child.get(), chunk.old_rows, chunk.new_rows));
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
@@ -405,78 +411,85 @@ Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
 
 Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
   const ForeignKey* const key = &keys_->keys[left.key];
-  const bool removed = left.now.empty();
-  const char action = removed ? key->constraint.on_delete : key->constraint.on_update;
-  if (action == 'a') {
-    for (Row& values : left.values) {
-      checks_.push_back({keys_, left.key, std::move(values), /*parent_left=*/true});
-    }
-    co_return SqlStatus();
-  }
-  std::vector<Row> children;
-  std::vector<Row> now;
+  const char action = left.removed ? key->constraint.on_delete : key->constraint.on_update;
+  RowBuffer children(RowStorageOf(context_));
   for (size_t i = 0; i < left.values.size(); ++i) {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    CO_ASSIGN_OR_RETURN(Row values, left.values.Take(i));
+    Row now = CutAfter(key->parent_ordinals.size(), &values);
     if (action == 'r') {
-      CO_ASSIGN_OR_RETURN(const bool referenced, co_await HasChild(key, left.values[i], &context_));
-      if (referenced) {
-        co_return Violation({keys_, left.key, std::move(left.values[i]), /*parent_left=*/true});
-      }
-      continue;
+      CO_ASSIGN_OR_RETURN(const bool referenced, co_await HasChild(key, values, &context_));
+      if (!referenced) continue;
+      co_return Violation({keys_, left.key, std::move(values), /*parent_left=*/true});
     }
-    CO_ASSIGN_OR_RETURN(std::vector<Row> found,
-                        co_await ReadChildren(key, left.values[i], &context_));
+    const size_t before = children.size();
+    if (action != 'a') {
+      CO_RETURN_IF_ERROR(co_await ReadChildren(key, values, std::move(now), &context_, &children));
+    }
     // The default may be the very key that has left.
-    if (action == 'd' && !found.empty()) {
-      checks_.push_back({keys_, left.key, left.values[i], /*parent_left=*/true});
-    }
-    for (Row& row : found) {
-      children.push_back(std::move(row));
-      if (!removed) now.push_back(left.now[i]);
+    if (action == 'a' || (action == 'd' && children.size() > before)) {
+      CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
     }
   }
   if (children.empty()) co_return SqlStatus();
   std::function<Task<SqlStatus>()> act = [&] {
-    return action == 'c' && removed
-               ? RemoveChildren(key, std::move(children))
-               : ChangeChildren(key, action, std::move(children), std::move(now));
+    return action == 'c' && left.removed ? RemoveChildren(key, std::move(children))
+                                         : ChangeChildren(key, action, std::move(children));
   };
   co_return co_await RunAsOwnerOf(key->child.get(), std::move(act));
 }
 
-bool ReferenceKeeper::HaveSameKeys(const Left& a, const Left& b) const {
-  return std::ranges::equal(a.values, b.values, [&](const Row& x, const Row& y) {
-    return ParentKey(keys_->keys[a.key], x) == ParentKey(keys_->keys[b.key], y);
-  });
+// Waits for the open transactions that have made rows refer to the keys, and keeps new ones off.
+Task<SqlStatus> ReferenceKeeper::LockLeft(const std::vector<Left>* left) {
+  std::vector<kv::Key> locked;
+  for (const Left& one : *left) {
+    const ForeignKey& key = keys_->keys[one.key];
+    for (size_t next = 0; next < one.values.size();) {
+      CO_ASSIGN_OR_RETURN(std::vector<Row> rows, one.values.GetChunk(&next));
+      std::vector<kv::Key> keys;
+      for (Row& values : rows) {
+        values.resize(key.parent_ordinals.size());
+        keys.push_back(ParentKey(key, values));
+      }
+      // Several foreign keys mostly refer to the same keys, which are locked once.
+      if (keys == locked) continue;
+      locked = keys;
+      const kv::GetOptions options = {.lock = kv::LockStrength::kKeyExclusive, .newest = true};
+      const auto got = co_await context_.txn->MultiGet(std::move(keys), options);
+      if (!got.has_value()) co_return FromKvError(got.error());
+    }
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ReferenceKeeper::RunChecks() {
+  RowBuffer checks = checks_.Release();
+  for (size_t next = 0; next < checks.size();) {
+    CO_ASSIGN_OR_RETURN(std::vector<Row> rows, checks.TakeChunk(&next));
+    std::vector<ReferenceCheck> now;
+    for (Row& values : rows) {
+      const Row rest = CutAfter(values.size() - 2, &values);
+      ReferenceCheck check{keys_, static_cast<size_t>(rest[0].as_int()), std::move(values),
+                           rest[1].as_bool()};
+      if (context_.is_deferred && context_.is_deferred(check.constraint())) {
+        CO_RETURN_IF_ERROR(context_.defer_check(std::move(check)));
+      } else {
+        now.push_back(std::move(check));
+      }
+    }
+    CO_RETURN_IF_ERROR(co_await CheckReferences(std::move(now), &context_));
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> ReferenceKeeper::Finish() {
   while (!left_.empty()) {
     std::vector<Left> left = std::exchange(left_, {});
-    // Several foreign keys mostly refer to the same keys, which are locked once.
-    const Left* locked = nullptr;
-    for (const Left& one : left) {
-      const ForeignKey& key = keys_->keys[one.key];
-      if (locked != nullptr && HaveSameKeys(*locked, one)) continue;
-      CO_RETURN_IF_ERROR(co_await LockLeavingKeys(&key, &one.values, &context_));
-      locked = &one;
-    }
-    for (Left& one : left) {
-      SqlStatus followed = co_await Follow(std::move(one));
-      CO_RETURN_IF_ERROR(followed);
-    }
+    BeginWrite();
+    CO_RETURN_IF_ERROR(co_await LockLeft(&left));
+    for (Left& one : left) CO_RETURN_IF_ERROR(co_await Follow(std::move(one)));
   }
-  std::vector<ReferenceCheck> now;
-  for (ReferenceCheck& check : checks_) {
-    const ConstraintDescriptor& constraint = check.foreign_key().constraint;
-    if (context_.is_deferred && context_.is_deferred(constraint)) {
-      CO_RETURN_IF_ERROR(context_.defer_check(std::move(check)));
-    } else {
-      now.push_back(std::move(check));
-    }
-  }
-  checks_.clear();
-  SqlStatus checked = co_await CheckReferences(std::move(now), &context_);
-  CO_RETURN_IF_ERROR(checked);
+  if (!checks_.empty()) CO_RETURN_IF_ERROR(co_await RunChecks());
   for (const std::shared_ptr<RowTriggers>& triggers : std::exchange(triggers_, {})) {
     std::function<Task<SqlStatus>()> fire = [&] { return triggers->Finish(); };
     SqlStatus fired = co_await RunAsOwnerOf(&triggers->table(), std::move(fire));

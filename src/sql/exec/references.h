@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "sql/exec/exec.h"
+#include "sql/exec/row_storage.h"
 #include "sql/plan/foreign_keys.h"
 
 namespace steno::sql {
@@ -55,9 +56,12 @@ class ReferenceKeeper {
  public:
   // `keys` may be null: then there is nothing to keep.
   ReferenceKeeper(std::shared_ptr<const ForeignKeys> keys, ExecContext* context)
-      : keys_(std::move(keys)), context_(*context) {}
+      : keys_(std::move(keys)), context_(*context), checks_(RowStorageOf(*context)) {}
 
   bool idle() const { return keys_ == nullptr; }
+  // The rows that are replaced or removed from now on belong to a new write. The actions of one
+  // write read all children before they change one, and different writes are followed in order.
+  void BeginWrite() { write_begin_ = left_.size(); }
   // What was written to a table, in full rows. REQUIRES: !idle().
   Task<SqlStatus> Added(const TableDescriptor* table, std::span<const Row> rows);
   Task<SqlStatus> Replaced(const TableDescriptor* table, std::span<const Row> old_rows,
@@ -67,30 +71,34 @@ class ReferenceKeeper {
   Task<SqlStatus> Finish();
 
  private:
-  // Keys that have left the parent; `now` instead of them, where they were changed.
+  // Keys that have left the parent. If they were changed, each is followed by its new values.
   struct Left {
     size_t key = 0;
-    std::vector<Row> values;
-    std::vector<Row> now;  // empty: removed
+    bool removed = false;
+    RowBuffer values;
   };
 
+  SqlStatus AddLeft(size_t key, bool removed, Row values);
+  SqlStatus AddCheck(size_t key, Row values, bool parent_left);
+  Task<SqlStatus> LockLeft(const std::vector<Left>* left);
+  Task<SqlStatus> RunChecks();
   // Makes those of a table whose rows go along or change with others.
   RowTriggers* TriggersOf(const ForeignKey& key, char event);
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
   Task<SqlStatus> RunAsOwnerOf(const TableDescriptor* table, std::function<Task<SqlStatus>()> work);
-  bool HaveSameKeys(const Left& a, const Left& b) const;
   Task<SqlStatus> Follow(Left left);
-  Task<SqlStatus> RemoveChildren(const ForeignKey* key, std::vector<Row> children);
+  Task<SqlStatus> RemoveChildren(const ForeignKey* key, RowBuffer children);
   // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.
   Task<SqlResult<Row>> ChildAfter(const ForeignKey* key, char action, Row child, const Row* now);
-  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, std::vector<Row> children,
-                                 std::vector<Row> now);
+  // Each child is followed by its parent's new key, unless that was removed.
+  Task<SqlStatus> ChangeChildren(const ForeignKey* key, char action, RowBuffer children);
 
   const std::shared_ptr<const ForeignKeys> keys_;
   ExecContext& context_;
   std::vector<std::shared_ptr<RowTriggers>> triggers_;
   std::vector<Left> left_;
-  std::vector<ReferenceCheck> checks_;
+  size_t write_begin_ = 0;  // in left_
+  RowBuffer checks_;        // of a ReferenceCheck: values, key, parent_left
 };
 
 }  // namespace steno::sql

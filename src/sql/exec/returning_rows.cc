@@ -8,12 +8,6 @@
 
 namespace steno::sql {
 
-SqlStatus ReturningRows::Add(Row row) {
-  RETURN_IF_ERROR(charges_.Add(BytesOf(row)));
-  rows_.push_back(std::move(row));
-  return {};
-}
-
 bool ReturningRows::ReadsSession(const ExprList& exprs) {
   const auto reads = [](const Expr& e) {
     if (e.kind != ExprKind::kFunction) return false;
@@ -32,17 +26,18 @@ SqlResult<Row> ReturningRows::ComputeRow(const Row& row) const {
 }
 
 Task<SqlStatus> ReturningRows::ComputeIfReadsSession() {
-  for (; reads_session_ && computed_ < rows_.size(); ++computed_) {
+  if (!reads_session_) co_return SqlStatus();
+  for (size_t i = 0; i < rows_.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(const Row row, rows_.Take(i));
     Row result;
     std::function<SqlStatus()> compute = [&]() -> SqlStatus {
-      ASSIGN_OR_RETURN(result, ComputeRow(rows_[computed_]));
+      ASSIGN_OR_RETURN(result, ComputeRow(row));
       return {};
     };
     CO_RETURN_IF_ERROR(co_await ComputeAwaited(&context_, awaited_, 1, std::move(compute)));
-    CO_RETURN_IF_ERROR(charges_.Add(BytesOf(result)));
-    charges_.GiveBack(BytesOf(rows_[computed_]));
-    rows_[computed_] = std::move(result);
+    CO_RETURN_IF_ERROR(results_.Add(std::move(result)));
   }
+  rows_.Clear();
   co_return SqlStatus();
 }
 
@@ -51,18 +46,28 @@ SqlResult<size_t> ReturningRows::Compute(size_t most, Batch* out) const {
   int64_t bytes = 0;
   size_t at = next_;
   while (out->rows() < most && bytes < kComputedBytesPerBatch) {
-    ASSIGN_OR_RETURN(Row computed,
-                     at < computed_ ? SqlResult<Row>(rows_[at]) : ComputeRow(rows_[at]));
-    ++at;
+    ASSIGN_OR_RETURN(const Row* const row, rows_.Peek(at++));
+    ASSIGN_OR_RETURN(Row computed, ComputeRow(*row));
     for (const Datum& value : computed) bytes += HeapBytesOf(value);
     out->AppendRow(std::move(computed));
   }
   return at;
 }
 
+void ReturningRows::ClearIfRead(RowBuffer* rows) {
+  if (next_ < rows->size()) return;
+  rows->Clear();
+  next_ = 0;
+}
+
 Task<SqlResult<bool>> ReturningRows::Next(Batch* out) {
   if (empty()) co_return false;
   CO_RETURN_IF_ERROR(CheckCancel(context_));
+  if (!results_.empty()) {
+    CO_RETURN_IF_ERROR(results_.TakeBatch(types_, &next_, out));
+    ClearIfRead(&results_);
+    co_return true;
+  }
   const size_t at_once = awaited_.routines ? 1 : static_cast<size_t>(kBatchRows);
   const size_t most = std::min(rows_.size() - next_, at_once);
   SqlResult<size_t> end = next_;
@@ -77,14 +82,8 @@ Task<SqlResult<bool>> ReturningRows::Next(Batch* out) {
     CO_RETURN_IF_ERROR(computed);
   }
   CO_RETURN_IF_ERROR(end);
-  for (; next_ < *end; ++next_) {
-    const Row row = std::move(rows_[next_]);
-    charges_.GiveBack(BytesOf(row));
-  }
-  if (empty()) {
-    rows_.clear();
-    next_ = computed_ = 0;
-  }
+  next_ = *end;
+  ClearIfRead(&rows_);
   co_return true;
 }
 

@@ -3,10 +3,11 @@
 // Thread-compatible.
 #pragma once
 
+#include <utility>
 #include <vector>
 
-#include "sql/exec/charges.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 
@@ -21,15 +22,16 @@ class ReturningRows {
         reads_session_(ReadsSession(node.returning)),
         awaited_(Awaited::By(node.returning)),
         context_(*context),
-        charges_(context) {}
+        results_(RowStorageOf(*context)),
+        rows_(RowStorageOf(*context)) {}
 
   // Whether there is a RETURNING.
   bool wanted() const { return wanted_; }
   // Whether it reads sequences or settings, which it must see as its own row has left them.
   bool reads_session() const { return reads_session_; }
-  bool empty() const { return next_ == rows_.size(); }
-  // REQUIRES: wanted(). `row`: what the expressions are over. 53200 beyond the limit.
-  SqlStatus Add(Row row);
+  bool empty() const { return results_.empty() && rows_.empty(); }
+  // REQUIRES: wanted(). `row`: what the expressions are over.
+  SqlStatus Add(Row row) { return rows_.Add(std::move(row)); }
   // If reads_session(), computes the rows that were added, and keeps the results for Next.
   Task<SqlStatus> ComputeIfReadsSession();
   // Computes some of the rows into `out`; false where none are kept.
@@ -40,6 +42,7 @@ class ReturningRows {
   SqlResult<Row> ComputeRow(const Row& row) const;
   // Computes up to `most` rows; gives where the first one begins that was not.
   SqlResult<size_t> Compute(size_t most, Batch* out) const;
+  void ClearIfRead(RowBuffer* rows);
 
   const ExprList& exprs_;
   const std::vector<Type>& types_;
@@ -47,10 +50,9 @@ class ReturningRows {
   const bool reads_session_;
   const Awaited awaited_;
   ExecContext& context_;
-  Charges charges_;
-  std::vector<Row> rows_;
-  size_t next_ = 0;
-  size_t computed_ = 0;  // so many of rows_ have been replaced by their results
+  RowBuffer results_;  // of ComputeIfReadsSession, which come first
+  RowBuffer rows_;
+  size_t next_ = 0;  // in the first of the two that is not empty
 };
 
 }  // namespace steno::sql

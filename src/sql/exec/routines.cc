@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 
@@ -39,21 +40,23 @@ bool ReadsTables(const PhysicalNode& node) {
 class GatheredCursor final : public Cursor {
  public:
   GatheredCursor(const PhysicalNode& node, ExecContext* context)
-      : context_(*context), input_(OpenNode(node, context)), rows_(&node.types) {}
+      : types_(node.types), input_(OpenNode(node, context)), rows_(RowStorageOf(*context)) {}
 
   Task<SqlResult<bool>> Next(Batch* out) override {
-    if (!std::exchange(read_, true)) {
-      CO_ASSIGN_OR_RETURN(std::vector<Row> all, co_await ReadAll(input_.get(), &context_));
-      for (Row& row : all) rows_.Push(std::move(row));
+    for (Batch batch; !is_read_;) {
+      CO_ASSIGN_OR_RETURN(const bool more, co_await input_->Next(&batch));
+      is_read_ = !more;
+      if (more) CO_RETURN_IF_ERROR(rows_.Add(batch));
     }
-    co_return rows_.Pop(out);
+    co_return rows_.TakeBatch(types_, &next_, out);
   }
 
  private:
-  ExecContext& context_;
+  const std::vector<Type>& types_;
   const CursorPtr input_;
-  RowQueue rows_;
-  bool read_ = false;
+  RowBuffer rows_;
+  size_t next_ = 0;
+  bool is_read_ = false;
 };
 
 }  // namespace

@@ -19,6 +19,7 @@
 #include "sql/exec/sequence_tape.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/batch.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 
@@ -45,8 +46,8 @@ class RoutineHost {
   virtual Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) = 0;
   // All that a set-returning function gives, or the one value of another. `as_columns`: rows have
   // their fields for columns; else each is one value.
-  virtual Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
-                                                     bool as_columns) = 0;
+  virtual Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
+                                              bool as_columns) = 0;
 
   // Runs `work`, and the functions that it calls, as `owner`. In maintenance, such as an index
   // build, the functions cannot leave anything behind in another role's session.

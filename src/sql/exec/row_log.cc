@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/catalog/streamed_tables.h"
+#include "sql/exec/charges.h"
 #include "sql/exec/row_writer.h"
 
 namespace steno::sql {
@@ -44,23 +45,53 @@ void RowWriter::LogInserts(std::span<const Row> rows) {
   log.Flush();
 }
 
+std::vector<MovedKeys> RowWriter::MovedKeysOf(std::span<const Row> old_rows,
+                                              std::span<const Row> new_rows) const {
+  std::vector<MovedKeys> keys(new_rows.size());
+  for (UniqueEntry& old : UniqueEntriesOf(old_rows)) {
+    keys[old.row].freed.push_back(std::move(old.key));
+  }
+  for (UniqueEntry& now : UniqueEntriesOf(new_rows)) {
+    keys[now.row].taken.push_back(std::move(now.key));
+  }
+  return keys;
+}
+
 void RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
                            bool keys_move) {
   if (!IsStreamed(*table_)) return;
-  std::vector<MovedKeys> keys(new_rows.size());
-  if (keys_move) {
-    for (UniqueEntry& old : UniqueEntriesOf(old_rows)) {
-      keys[old.row].freed.push_back(std::move(old.key));
-    }
-    for (UniqueEntry& now : UniqueEntriesOf(new_rows)) {
-      keys[now.row].taken.push_back(std::move(now.key));
-    }
-  }
+  std::vector<MovedKeys> keys =
+      keys_move ? MovedKeysOf(old_rows, new_rows) : std::vector<MovedKeys>(new_rows.size());
   RowLog log(context_);
   for (const auto& [row, part] : OrderUpdates(std::move(keys))) {
     log.Add(*table_, &old_rows[row], &new_rows[row], part);
   }
   log.Flush();
+}
+
+// Ordering them takes the unique keys of all rows in memory.
+SqlStatus RowWriter::LogUpdates(const RowPairs& rows) {
+  constexpr int64_t kOrderedKeyBytes = 128;
+  if (!IsStreamed(*table_)) return {};
+  Charges charges(context_);
+  std::vector<MovedKeys> keys;
+  for (size_t next = 0; next < rows.size();) {
+    ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, rows.Get(&next));
+    for (MovedKeys& moved : MovedKeysOf(chunk.old_rows, chunk.new_rows)) {
+      for (const kv::Key& key : moved.taken) {
+        RETURN_IF_ERROR(charges.Add(kOrderedKeyBytes + (2 * std::ssize(key))));
+      }
+      keys.push_back(std::move(moved));
+    }
+  }
+  RowLog log(context_);
+  for (const auto& [row, part] : OrderUpdates(std::move(keys))) {
+    ASSIGN_OR_RETURN(const Row* const old_row, rows.old_rows().Peek(row));
+    ASSIGN_OR_RETURN(const Row* const new_row, rows.new_rows().Peek(row));
+    log.Add(*table_, old_row, new_row, part);
+  }
+  log.Flush();
+  return {};
 }
 
 }  // namespace steno::sql

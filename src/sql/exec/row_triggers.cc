@@ -8,6 +8,7 @@
 #include "sql/catalog/partition_tree.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
+#include "sql/exec/row_storage.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -116,9 +117,8 @@ Task<SqlResult<bool>> RowTriggers::BeforeInPartitions(const Row* old_row, Row* n
   wanted = co_await BeforeInLeaf((*to)->number, 'i', nullptr, new_row);
   if (wanted.has_value() && !*wanted && from != nullptr && pending != nullptr) {
     Row removed(old_row->begin(), old_row->begin() + std::ssize(table_->columns));
-    CO_RETURN_IF_ERROR(context_.memory.Charge(BytesOf(removed)));
     CO_RETURN_IF_ERROR(Note(&removed, nullptr));
-    pending->Delete(std::move(removed));
+    CO_RETURN_IF_ERROR(pending->Delete(std::move(removed)));
   }
   if (!wanted.has_value() || !*wanted) co_return wanted;
   const auto now = tree.Route(*new_row, *context_.eval);
@@ -147,9 +147,9 @@ bool RowTriggers::Has(char timing, bool each_row) const {
   });
 }
 
-bool RowTriggers::SeesWritten() const {
+bool RowTriggers::HasTransitionTables() const {
   return std::ranges::any_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
-    const bool sees = trigger.each_row || !trigger.old_table.empty() || !trigger.new_table.empty();
+    const bool sees = !trigger.old_table.empty() || !trigger.new_table.empty();
     return sees && trigger.timing == 'a' && FiresOn(trigger, event_, context_.replica);
   });
 }
@@ -171,12 +171,28 @@ Task<SqlResult<bool>> RowTriggers::Before(const Row* old_row, Row* new_row, Pend
   co_return co_await context_.routines->FireBefore(Change(), old_row, new_row);
 }
 
+SqlStatus RowTriggers::NoteDue(const Row* old_row, const Row* new_row) {
+  if (due_.sources.empty()) due_.rows = RowBuffer(RowStorageOf(context_));
+  if (source_ >= due_.sources.size() || due_.sources[source_] != this) {
+    source_ = due_.sources.size();
+    due_.sources.push_back(this);
+  }
+  // The rows may be followed by other columns of the statement's input.
+  const auto width = static_cast<ptrdiff_t>(table_->columns.size());
+  Row due;
+  due.reserve((2 * table_->columns.size()) + 1);
+  for (const Row* const row : {old_row, new_row}) {
+    if (row != nullptr) due.insert(due.end(), row->begin(), row->begin() + width);
+  }
+  due.push_back(Datum::Int(static_cast<int64_t>(source_)));
+  return due_.rows.Add(std::move(due));
+}
+
 SqlStatus RowTriggers::Note(const Row* old_row, const Row* new_row) {
   if (!idle_ && table_->tree != nullptr) RETURN_IF_ERROR(NoteInPartitions(old_row, new_row));
-  if (idle_ || !SeesWritten()) return {};
-  if (table_->tree == nullptr && Has('a', true)) {
-    due_.emplace_back(this, std::max(old_rows_.size(), new_rows_.size()));
-  }
+  if (idle_) return {};
+  if (table_->tree == nullptr && Has('a', true)) RETURN_IF_ERROR(NoteDue(old_row, new_row));
+  if (!HasTransitionTables()) return {};
   for (const auto& [row, rows] : {std::pair(old_row, &old_rows_), std::pair(new_row, &new_rows_)}) {
     if (row == nullptr) continue;
     RETURN_IF_ERROR(context_.memory.Charge(BytesOf(*row)));
@@ -192,12 +208,19 @@ SqlStatus RowTriggers::NoteInserted(const std::vector<Row>& rows) {
 }
 
 Task<SqlStatus> RowTriggers::FireAfterRows() {
-  for (const auto& [of, i] : std::exchange(due_, {})) {
+  const std::vector<RowTriggers*> sources = std::exchange(due_.sources, {});
+  RowBuffer due = due_.rows.Release();
+  for (size_t i = 0; i < due.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
-    const Row* const old_row = i < of->old_rows_.size() ? &of->old_rows_[i] : nullptr;
-    const Row* const new_row = i < of->new_rows_.size() ? &of->new_rows_[i] : nullptr;
-    SqlStatus fired = co_await context_.routines->FireAfter(of->Change(), old_row, new_row);
-    CO_RETURN_IF_ERROR(fired);
+    CO_ASSIGN_OR_RETURN(Row first, due.Take(i));
+    const RowTriggers& of = *sources[static_cast<size_t>(first.back().as_int())];
+    first.pop_back();
+    const size_t width = of.table_->columns.size();
+    const Row second(first.begin() + static_cast<ptrdiff_t>(width), first.end());
+    first.resize(width);
+    const Row* const old_row = of.event_ == 'i' ? nullptr : &first;
+    const Row* const new_row = of.event_ == 'd' ? nullptr : of.event_ == 'i' ? &first : &second;
+    CO_RETURN_IF_ERROR(co_await context_.routines->FireAfter(of.Change(), old_row, new_row));
   }
   leaves_.clear();
   co_return SqlStatus();

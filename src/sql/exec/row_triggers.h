@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "sql/exec/routines.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 
@@ -36,7 +37,11 @@ struct TriggeredChange {
 class RowTriggers {
  public:
   // The rows whose AFTER triggers are due, in the order in which they were written.
-  using DueRows = std::vector<std::pair<RowTriggers*, size_t>>;
+  // Each row has the number of its RowTriggers in `sources`.
+  struct DueRows {
+    std::vector<RowTriggers*> sources;
+    RowBuffer rows;  // the old row, the new row, the number
+  };
 
   // `event` and `assigned` as of ChangedRows. A statement with several events passes the same `due`
   // for all of them. The pointers outlive it.
@@ -61,8 +66,8 @@ class RowTriggers {
  private:
   ChangedRows Change() const { return {table_, event_, &assigned_}; }
   bool Has(char timing, bool each_row) const;
-  // Whether an AFTER trigger is shown the rows.
-  bool SeesWritten() const;
+  bool HasTransitionTables() const;
+  SqlStatus NoteDue(const Row* old_row, const Row* new_row);
   Task<SqlStatus> FireAfterRows();
   // For a partitioned table; see PartitionTree::Leaf::number.
   RowTriggers& OfLeaf(size_t leaf, char event);
@@ -80,6 +85,8 @@ class RowTriggers {
   DueRows& due_;
   std::map<std::pair<size_t, char>, std::unique_ptr<RowTriggers>> leaves_;  // by leaf and event
   std::shared_ptr<TriggeredChange> shared_;  // between Begin and Finish
+  size_t source_ = SIZE_MAX;                 // in due_.sources
+  // For transition tables.
   std::vector<Row> old_rows_;
   std::vector<Row> new_rows_;
 };

@@ -10,10 +10,12 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/inverted_index.h"
+#include "sql/catalog/streamed_tables.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/row_log.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/rule_calls.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/exec/unique_lookup.h"
@@ -22,14 +24,6 @@
 
 namespace steno::sql {
 namespace {
-
-bool Writable(const IndexDescriptor& index) {
-  return index.state != ElementState::kDeleteOnly;
-}
-
-bool IsOpen(const IndexDescriptor& index) {
-  return index.unique && index.state == ElementState::kWriteOnly;
-}
 
 SqlError AlreadyModified(bool deletes) {
   return errors::Make("27000", std::string("tuple to be ") + (deletes ? "deleted" : "updated") +
@@ -488,58 +482,62 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
     CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, new_rows[i], old_rows[i]));
   }
   // All old keys go first: a statement may exchange the keys of two rows.
-  std::vector<kv::Key> removed;
-  std::vector<OpenEntry> open;
-  bool unique_keys_change = false;
-  std::vector<std::pair<kv::Key, std::string>> puts;
-  for (size_t i = 0; i < new_rows.size(); ++i) {
-    kv::Key old_key = PrimaryKeyOf(*table_, old_rows[i]);
-    kv::Key new_key = PrimaryKeyOf(*table_, new_rows[i]);
-    bool key_changed = old_key != new_key;
-    if (key_changed) removed.push_back(std::move(old_key));
-    puts.emplace_back(std::move(new_key), PrimaryValueOf(*table_, new_rows[i]));
-    for (const IndexDescriptor& index : table_->indexes) {
-      if (index.inverted)
-        ReplaceInverted(*table_, index, old_rows[i], new_rows[i], &removed, &puts);
-      if (index.primary || index.inverted) continue;
-      const bool had = HasEntry(*table_, index, old_rows[i]);
-      const bool has = HasEntry(*table_, index, new_rows[i]);
-      IndexEntry old_entry;
-      if (had) old_entry = IndexEntryOf(*table_, index, old_rows[i]);
-      IndexEntry new_entry;
-      if (has) new_entry = IndexEntryOf(*table_, index, new_rows[i]);
-      const bool stays = old_entry.key == new_entry.key;
-      if (stays && old_entry.value == new_entry.value) continue;
-      if (had && old_entry.must_be_unique && IsOpen(index)) {
-        open.push_back({old_entry.key, std::move(old_entry.value), i, &index, stays});
-      } else if (had && !stays) {
-        removed.push_back(old_entry.key);
-      }
-      if (!stays) {
-        key_changed = key_changed || new_entry.must_be_unique;
-      }
-      if (!has || !Writable(index)) continue;
-      puts.emplace_back(std::move(new_entry.key), std::move(new_entry.value));
-    }
-    unique_keys_change = unique_keys_change || key_changed;
+  EntryChanges changes = EntryChangesOf(*table_, old_rows, new_rows);
+  for (kv::Key& key : changes.removed) context_->txn->Delete(std::move(key));
+  if (!changes.open.empty()) {
+    CO_RETURN_IF_ERROR(co_await RemoveOpen(std::move(changes.open), new_rows));
   }
-  for (kv::Key& key : removed) context_->txn->Delete(std::move(key));
-  if (!open.empty()) {
-    SqlStatus left = co_await RemoveOpen(std::move(open), new_rows);
-    CO_RETURN_IF_ERROR(left);
+  // A change stream must not show a row taking a key before the update that frees it.
+  if (in_chunks() && !postponed_->empty() && IsStreamed(*table_)) {
+    co_return Postpone(old_rows, std::move(new_rows));
   }
-  if (unique_keys_change) {
+  if (changes.moves_unique_keys) {
     SqlStatus unique = co_await CheckMoved(old_rows, new_rows);
+    const bool is_taken =
+        !unique.has_value() && unique.error().sqlstate == sqlstate::kUniqueViolation;
+    if (is_taken && in_chunks()) co_return Postpone(old_rows, std::move(new_rows));
     CO_RETURN_IF_ERROR(unique);
   }
-  for (auto& [key, value] : puts) context_->txn->Put(std::move(key), std::move(value));
-  LogUpdates(old_rows, new_rows, unique_keys_change);
+  for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+  LogUpdates(old_rows, new_rows, changes.moves_unique_keys);
+  if (exclusions_.idle() && references_.idle()) co_return SqlStatus();
+  co_return co_await CheckUpdated(old_rows, new_rows);
+}
+
+Task<SqlStatus> RowWriter::CheckUpdated(std::span<const Row> old_rows,
+                                        std::span<const Row> new_rows) {
   if (!exclusions_.idle()) {
-    SqlStatus free = co_await exclusions_.Check(new_rows, old_rows);
-    CO_RETURN_IF_ERROR(free);
+    CO_RETURN_IF_ERROR(co_await exclusions_.Check(new_rows, old_rows, /*may_pass=*/in_chunks()));
   }
   if (references_.idle()) co_return SqlStatus();
+  if (!in_chunks()) references_.BeginWrite();
   co_return co_await references_.Replaced(table_.get(), old_rows, new_rows);
+}
+
+void RowWriter::BeginChunks() {
+  if (partitions_ != nullptr) return partitions_->BeginChunks();
+  references_.BeginWrite();
+  postponed_ = std::make_unique<RowPairs>(RowStorageOf(*context_));
+}
+
+SqlStatus RowWriter::Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+  for (size_t i = 0; i < new_rows.size(); ++i) {
+    RETURN_IF_ERROR(postponed_->Add(old_rows[i], std::move(new_rows[i])));
+  }
+  return {};
+}
+
+Task<SqlStatus> RowWriter::EndChunks() {
+  if (partitions_ != nullptr) co_return co_await partitions_->EndChunks();
+  for (size_t next = 0; next < postponed_->size();) {
+    CO_RETURN_IF_ERROR(CheckCancel(*context_));
+    CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, postponed_->Get(&next));
+    CO_RETURN_IF_ERROR(co_await CheckMoved(chunk.old_rows, chunk.new_rows));
+    EntryChanges changes = EntryChangesOf(*table_, chunk.old_rows, chunk.new_rows);
+    for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+    CO_RETURN_IF_ERROR(co_await CheckUpdated(chunk.old_rows, chunk.new_rows));
+  }
+  co_return LogUpdates(*std::exchange(postponed_, nullptr));
 }
 
 // Returns the new unique keys that differ from their row's old ones.
@@ -620,6 +618,7 @@ Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
   }
   SqlStatus removed = co_await Remove(rows);
   if (!removed.has_value() || references_.idle()) co_return removed;
+  if (!in_chunks()) references_.BeginWrite();
   co_return references_.Removed(table_.get(), rows);
 }
 
@@ -628,6 +627,7 @@ Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<cons
                       co_await AsStored(old_rows, /*deletes=*/false));
   SqlStatus removed = co_await Remove(stored);
   if (!removed.has_value() || references_.idle()) co_return removed;
+  if (!in_chunks()) references_.BeginWrite();
   co_return co_await references_.Replaced(table_.get(), stored, new_rows);
 }
 

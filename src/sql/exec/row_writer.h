@@ -28,12 +28,15 @@
 #include <vector>
 
 #include "sql/catalog/table_codec.h"
+#include "sql/changes/update_order.h"
 #include "sql/exec/bulk_writer.h"
+#include "sql/exec/entry_changes.h"
 #include "sql/exec/exclusions.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/open_writers.h"
 #include "sql/exec/partition_writer.h"
 #include "sql/exec/references.h"
+#include "sql/exec/row_pairs.h"
 
 namespace steno::sql {
 
@@ -89,6 +92,10 @@ class RowWriter {
   Task<SqlResult<bool>> NeedsTakenKey(std::span<const Row> old_rows, std::span<const Row> new_rows);
   // Replaces locked rows, old[i] by new[i]. 27000 if another statement has changed one.
   Task<SqlStatus> Update(std::span<const Row> old_rows, std::vector<Row> new_rows);
+  // The calls of Update or Delete between these two act like one. Rows of different calls can
+  // exchange keys: a chunk that needs a taken key gives up its old keys, and is put at the end.
+  void BeginChunks();
+  Task<SqlStatus> EndChunks();
   // Removes locked rows. 27000 if another statement has updated one.
   Task<SqlStatus> Delete(std::span<const Row> rows);
   // The same for rows of a partition that go on in another one, as `new_rows`. To the foreign keys
@@ -113,15 +120,6 @@ class RowWriter {
     const IndexDescriptor* index;
   };
 
-  // An entry of a unique index that is being filled, where another row may have its key.
-  struct OpenEntry {
-    kv::Key key;
-    std::string value;
-    size_t row;
-    const IndexDescriptor* index;
-    bool stays;
-  };
-
   Task<SqlStatus> WithCalls(std::function<SqlStatus()> compute) const;
   SqlStatus CheckRow(const Row& row, char policy, bool is_proposed) const;
   SqlStatus CheckPolicies(const Row& row, char policy) const;
@@ -135,6 +133,9 @@ class RowWriter {
   std::vector<UniqueEntry> MovedEntriesOf(std::span<const Row> old_rows,
                                           std::span<const Row> new_rows) const;
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  // Exclusions and foreign keys.
+  Task<SqlStatus> CheckUpdated(std::span<const Row> old_rows, std::span<const Row> new_rows);
+  SqlStatus Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows);
   SqlError DuplicateError(const IndexDescriptor& index, const Row& row) const;
   Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
                                      bool writes, std::vector<bool>* free);
@@ -142,6 +143,10 @@ class RowWriter {
   void PutRow(const Row& row);
   void LogInserts(std::span<const Row> rows);
   void LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows, bool keys_move);
+  SqlStatus LogUpdates(const RowPairs& rows);
+  std::vector<MovedKeys> MovedKeysOf(std::span<const Row> old_rows,
+                                     std::span<const Row> new_rows) const;
+  bool in_chunks() const { return postponed_ != nullptr; }
   Task<SqlStatus> AddBulk(std::span<const Row> rows);
   Task<SqlStatus> Remove(std::span<const Row> rows);
 
@@ -156,8 +161,9 @@ class RowWriter {
   bool assumes_unique_ = false;
   bool logs_inserts_ = true;
   int64_t inserted_ = 0;
-  std::optional<BulkWriter> bulk_;     // once something was written so
-  std::optional<SqlStatus> bulk_end_;  // the outcome of EndBulk
+  std::optional<BulkWriter> bulk_;       // once something was written so
+  std::optional<SqlStatus> bulk_end_;    // the outcome of EndBulk
+  std::unique_ptr<RowPairs> postponed_;  // between BeginChunks and EndChunks
   OpenWriters::Writer registration_;
 };
 

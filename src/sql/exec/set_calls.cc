@@ -79,7 +79,7 @@ Task<SqlStatus> SetCalls::Start(const Row* input, ExecContext* context, bool as_
     if (none) {
       // No rows, or one of NULLs.
       if (expr->function->set_kernel == nullptr) {
-        running_[i].rows.emplace_back(static_cast<size_t>(calls_[i].columns));
+        CO_RETURN_IF_ERROR(running_[i].rows.Add(Row(static_cast<size_t>(calls_[i].columns))));
       }
       continue;
     }
@@ -106,7 +106,7 @@ SqlResult<bool> SetCalls::Next(Row* row) {
     }
     Row part;
     if (running.next < running.rows.size()) {
-      part = std::move(running.rows[running.next++]);
+      ASSIGN_OR_RETURN(part, running.rows.Take(running.next++));
       any = true;
     }
     if (running.generator != nullptr) {

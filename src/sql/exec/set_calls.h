@@ -10,6 +10,7 @@
 #include "sql/exec/exec.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 
@@ -35,7 +36,7 @@ class SetCalls {
   struct Running {
     std::unique_ptr<SetGenerator> generator;  // null: exhausted, or scalar
     std::optional<Datum> scalar;
-    std::vector<Row> rows;  // of a function that users made
+    RowBuffer rows;  // of a function that users made
     size_t next = 0;
   };
   std::vector<Running> running_;

@@ -1,6 +1,5 @@
 // Operators give the same rows whether they have memory for them or put them on disk, and whether
 // their input comes in order or not.
-#include "sql/exec/spill.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,6 +8,7 @@
 #include <string>
 
 #include "sql/exec/await_test_util.h"
+#include "sql/exec/disk_test_util.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/spilled_batches.h"
 #include "sql/expr/aggregate.h"
@@ -24,41 +24,6 @@ namespace {
 constexpr Type kIntColumn{TypeId::kInt4};
 constexpr Type kTextColumn{TypeId::kText};
 constexpr int64_t kTightBytes = 300 << 10;
-
-// A disk that has `bytes_max` bytes.
-class MemorySpill : public SpillSpace {
- public:
-  explicit MemorySpill(int64_t bytes_max = int64_t{1} << 40) : bytes_left_(bytes_max) {}
-
-  SqlResult<std::unique_ptr<SpillFile>> NewFile() override {
-    ++files_;
-    return std::unique_ptr<SpillFile>(std::make_unique<File>(this));
-  }
-  int files_open() const { return files_; }
-
- private:
-  class File : public SpillFile {
-   public:
-    explicit File(MemorySpill* owner) : owner_(*owner) {}
-    ~File() override { --owner_.files_; }
-    SqlStatus Append(std::string_view bytes) override {
-      owner_.bytes_left_ -= static_cast<int64_t>(bytes.size());
-      if (owner_.bytes_left_ < 0) return errors::Make(sqlstate::kDiskFull, "the disk is full");
-      data_.append(bytes);
-      return {};
-    }
-    SqlResult<std::string> Read(uint64_t offset, size_t bytes) const override {
-      return data_.substr(offset, bytes);
-    }
-
-   private:
-    MemorySpill& owner_;
-    std::string data_;
-  };
-
-  int64_t bytes_left_;
-  int files_ = 0;
-};
 
 struct SpillingStatement {
   explicit SpillingStatement(int64_t memory_bytes = kStatementMemoryBytesMax,
@@ -118,7 +83,7 @@ void ExpectTheSameOnDisk(const PhysicalNode& node, bool ordered) {
   SpillingStatement enough;
   std::vector<std::string> expected = Read(node, &enough.context);
   ASSERT_GT(expected.size(), 1U);
-  MemorySpill disk;
+  TestDisk disk;
   SpillingStatement tight(kTightBytes, &disk);
   std::vector<std::string> lines = Read(node, &tight.context);
   if (!ordered) {
@@ -133,7 +98,7 @@ void ExpectTheSameOnDisk(const PhysicalNode& node, bool ordered) {
 
   SpillingStatement no_disk(kTightBytes);
   EXPECT_THAT(Read(node, &no_disk.context), testing::ElementsAre("53200"));
-  MemorySpill full(100'000);
+  TestDisk full(100'000);
   SpillingStatement full_disk(kTightBytes, &full);
   EXPECT_THAT(Read(node, &full_disk.context), testing::ElementsAre("53100"));
   EXPECT_EQ(full.files_open(), 0);
@@ -159,7 +124,7 @@ TEST(Spill, SortTakesOneFile) {
   sort.keys = {{.slot = 0}};
   sort.types = {kIntColumn};
   sort.inputs.push_back(Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 59'999)}; }));
-  MemorySpill disk;
+  TestDisk disk;
   SpillingStatement tight(kTightBytes, &disk);
   const CursorPtr cursor = OpenNode(sort, &tight.context);
   Batch batch;
@@ -293,7 +258,7 @@ TEST(Spill, DistinctValuesOfACall) {
   node.aggregates[0].distinct = true;
   node.types = {node.aggregates[0].type};
   node.inputs.push_back(Table(60'000, [](int i) { return std::vector<int>{Scatter(i, 50'000)}; }));
-  MemorySpill disk;
+  TestDisk disk;
   SpillingStatement tight(kTightBytes, &disk);
   EXPECT_THAT(Read(node, &tight.context), testing::ElementsAre("50000 "));
   EXPECT_GT(tight.actuals.parts[&node].disk_bytes, 0);
@@ -331,7 +296,7 @@ TEST(Spill, GroupsThatGatherValues) {
       }
       // Only the groups of a batch are there at a time.
       SpillingStatement enough;
-      MemorySpill disk;
+      TestDisk disk;
       SpillingStatement tight(kTightBytes, &disk);
       EXPECT_EQ(Read(node, &tight.context), Read(node, &enough.context));
     }
@@ -426,7 +391,7 @@ TEST(Spill, RowValuesKeepTheNamesOfTheirFields) {
   record.names = Datum::FromArray(ArrayValue::Of(TypeId::kText, {Datum::String("a")}));
   Batch batch(std::vector<Type>{Type{TypeId::kRecord}});
   batch.AppendRow(Row{Datum::FromRecord(std::move(record))});
-  MemorySpill disk;
+  TestDisk disk;
   SpillingStatement statement(kTightBytes, &disk);
   ValuesNode node;
   SpilledBatches spilled(node, &statement.context);

@@ -3,11 +3,7 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "base/checksum.h"
 #include "sql/plan/actuals.h"
-#include "sql/types/errors.h"
-#include "sql/types/row_codec.h"
-#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
@@ -15,45 +11,13 @@ namespace {
 // Rows that wait in memory until they make a block.
 constexpr int64_t kPendingBytesMax = 128 << 10;
 
-// Tuples have no names of fields, which row values may need yet: on disk they are a last field.
-enum class Names { kInside, kOutside };
-Datum WithNames(Names place, const Datum& value) {
-  if (value.kind() == Datum::Kind::kArray && value.as_array().element == TypeId::kRecord) {
-    ArrayValue array = value.as_array();
-    for (Datum& element : array.elements) element = WithNames(place, element);
-    return Datum::FromArray(std::move(array));
-  }
-  if (value.kind() != Datum::Kind::kRecord) return value;
-  RecordValue record = value.as_record();
-  if (place == Names::kOutside) {
-    record.names = std::move(record.values.back());
-    record.values.pop_back();
-    record.types.pop_back();
-  }
-  for (Datum& field : record.values) field = WithNames(place, field);
-  if (place == Names::kInside) {
-    record.types.push_back(Type{TypeId::kTextArray});
-    record.values.push_back(std::exchange(record.names, Datum()));
-  }
-  return Datum::FromRecord(std::move(record));
-}
-bool IsPlain(const Datum& value) {
-  return value.kind() < Datum::Kind::kArray;
-}
-
 std::string Encode(const Batch& batch) {
   ByteWriter writer;
   writer.Varint(batch.rows());
   ValueEncoder encoder;
   for (size_t row = 0; row < batch.rows(); ++row) {
     for (size_t c = 0; c < batch.columns(); ++c) {
-      const Datum& value = batch.Get(c, row);
-      const auto id = static_cast<uint32_t>(c + 1);
-      if (IsPlain(value)) {
-        encoder.Add(id, value);
-      } else {
-        encoder.Add(id, WithNames(Names::kInside, value));
-      }
+      EncodeSpilled(static_cast<uint32_t>(c + 1), batch.Get(c, row), &encoder);
     }
     writer.String(encoder.Take());
   }
@@ -70,8 +34,7 @@ bool Decode(std::string_view bytes, Batch* out) {
     ValueDecoder decoder(encoded);
     for (size_t c = 0; c < out->columns(); ++c) {
       Datum value;
-      if (!decoder.Next() || !decoder.Read(&value)) return false;
-      if (!IsPlain(value)) value = WithNames(Names::kOutside, value);
+      if (!decoder.Next() || !DecodeSpilled(&decoder, &value)) return false;
       out->mutable_column(c).Append(std::move(value));
     }
   }
@@ -82,18 +45,13 @@ bool Decode(std::string_view bytes, Batch* out) {
 }  // namespace
 
 SqlStatus SpilledBatches::Add(const Batch& batch) {
-  if (file_ == nullptr) {
-    ASSIGN_OR_RETURN(std::unique_ptr<SpillFile> file, context_.spill->NewFile());
-    file_ = std::make_shared<File>();
-    file_->file = std::move(file);
-  }
+  if (file_ == nullptr) file_ = std::make_shared<BlockFile>(context_.spill);
   if (blocks_.empty()) {
     for (size_t c = 0; c < batch.columns(); ++c) types_.push_back(batch.column(c).type());
   }
   const std::string bytes = Encode(batch);
-  RETURN_IF_ERROR(file_->file->Append(bytes));
-  blocks_.push_back({file_->end, bytes.size(), Checksum(bytes)});
-  file_->end += bytes.size();
+  ASSIGN_OR_RETURN(const BlockFile::Block block, file_->Append(bytes));
+  blocks_.push_back(block);
   if (context_.actuals != nullptr) {
     context_.actuals->parts[&node_].disk_bytes += static_cast<int64_t>(bytes.size());
   }
@@ -101,12 +59,9 @@ SqlStatus SpilledBatches::Add(const Batch& batch) {
 }
 
 SqlResult<Batch> SpilledBatches::Read(size_t index) const {
-  const Block& block = blocks_[index];
-  ASSIGN_OR_RETURN(const std::string bytes, file_->file->Read(block.offset, block.size));
+  ASSIGN_OR_RETURN(const std::string bytes, file_->Read(blocks_[index]));
   Batch batch(types_);
-  if (Checksum(bytes) != block.checksum || !Decode(bytes, &batch)) {
-    return errors::DataCorrupted("a damaged temporary file");
-  }
+  if (!Decode(bytes, &batch)) return DamagedSpillFile();
   return batch;
 }
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sql/exec/exec.h"
-#include "sql/exec/spill.h"
+#include "sql/types/spill_codec.h"
 
 namespace steno::sql {
 
@@ -27,20 +27,11 @@ class SpilledBatches {
   SqlResult<Batch> Read(size_t index) const;
 
  private:
-  struct Block {
-    uint64_t offset;
-    size_t size;
-    uint64_t checksum;
-  };
-  struct File {
-    std::unique_ptr<SpillFile> file;
-    uint64_t end = 0;
-  };
   const PhysicalNode& node_;
   ExecContext& context_;
-  std::shared_ptr<File> file_;  // null: there is none yet
+  std::shared_ptr<BlockFile> file_;  // null: there is none yet
   std::vector<Type> types_;
-  std::vector<Block> blocks_;
+  std::vector<BlockFile::Block> blocks_;
 };
 
 // Rows that come from an operator's input, or from disk.

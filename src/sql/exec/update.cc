@@ -1,14 +1,15 @@
 // Update and Delete: change and remove the input's rows, which are locked first where the plan
 // below has not done it.
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/key_set.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
 #include "sql/exec/returning_rows.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/row_triggers.h"
 #include "sql/exec/row_writer.h"
 #include "sql/exec/update_program.h"
@@ -32,7 +33,8 @@ class ChangeCursor : public Cursor {
         triggers_(node.table, event, WithGenerated(std::move(assigned), node.rules), context),
         input_(OpenNode(*node.inputs[0], context)),
         change_(event == 'd' ? ChangeQueue::Change::kDelete : ChangeQueue::Change::kUpdate),
-        locked_(node.rows_locked) {}
+        locked_(node.rows_locked),
+        seen_(RowStorageOf(*context)) {}
 
   Task<SqlResult<bool>> Next(Batch* out) final {
     if (!std::exchange(done_, true)) {
@@ -82,7 +84,8 @@ class ChangeCursor : public Cursor {
       Row row = batch->GetRow(i);
       if (!table_.is_view) {
         kv::Key key = KeyOf(row);
-        if (!seen_.insert(key).second) continue;
+        CO_ASSIGN_OR_RETURN(const bool is_new, seen_.Insert(key));
+        if (!is_new) continue;
         ChangeQueue* const parts = context_->changes;
         if (parts != nullptr && parts->Claim(key, change_).has_value()) continue;
         keys.push_back(std::move(key));
@@ -103,7 +106,7 @@ class ChangeCursor : public Cursor {
     SqlStatus status = co_await triggers_.Begin();
     CO_RETURN_IF_ERROR(status);
     const bool one_by_one = CallsFunctions() || returning_.reads_session();
-    std::vector<Row> gathered;
+    RowBuffer gathered(RowStorageOf(*context_));
     for (Batch batch;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       CO_ASSIGN_OR_RETURN(const bool more, co_await input_->Next(&batch));
@@ -114,16 +117,12 @@ class ChangeCursor : public Cursor {
         CO_RETURN_IF_ERROR(status);
         continue;
       }
-      for (Row& row : rows) {
-        CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
-        gathered.push_back(std::move(row));
-      }
+      for (Row& row : rows) CO_RETURN_IF_ERROR(gathered.Add(std::move(row)));
     }
-    for (Row& row : gathered) {
+    for (size_t i = 0; i < gathered.size(); ++i) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      context_->memory.Release(BytesOf(row));
-      std::vector<Row> one;
-      one.push_back(std::move(row));
+      std::vector<Row> one(1);
+      CO_ASSIGN_OR_RETURN(one[0], gathered.Take(i));
       status = co_await Apply(std::move(one));
       CO_RETURN_IF_ERROR(status);
       CO_RETURN_IF_ERROR(co_await returning_.ComputeIfReadsSession());
@@ -144,7 +143,7 @@ class ChangeCursor : public Cursor {
   const CursorPtr input_;
   const ChangeQueue::Change change_;
   const bool locked_;
-  std::set<kv::Key> seen_;
+  KeySet seen_;
   bool done_ = false;
 };
 
@@ -237,10 +236,8 @@ class UpdateCursor final : public ChangeCursor {
     }
     if (table_.is_view) return {};
     input.resize(width);
-    RETURN_IF_ERROR(context_->memory.Charge(2 * BytesOf(changed)));
     RETURN_IF_ERROR(triggers_.Note(&input, &changed));
-    pending_.Update(std::move(input), std::move(changed));
-    return {};
+    return pending_.Update(std::move(input), std::move(changed));
   }
 
   const UpdateNode& node_;
@@ -265,9 +262,8 @@ class DeleteCursor final : public ChangeCursor {
       if (returning_.wanted()) CO_RETURN_IF_ERROR(returning_.Add(row));
       if (table_.is_view) continue;
       row.resize(table_.columns.size());
-      CO_RETURN_IF_ERROR(context_->memory.Charge(BytesOf(row)));
       CO_RETURN_IF_ERROR(triggers_.Note(&row, nullptr));
-      pending_.Delete(std::move(row));
+      CO_RETURN_IF_ERROR(pending_.Delete(std::move(row)));
     }
     co_return SqlStatus();
   }

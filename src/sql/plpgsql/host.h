@@ -49,8 +49,8 @@ class Host {
   // The setting plpgsql.check_asserts.
   virtual bool ChecksAsserts() const { return true; }
   virtual SqlStatus CheckGoOn() = 0;
-  // 53200 where there is no memory for so many bytes more; less than 0 gives them back.
-  virtual SqlStatus Charge(int64_t bytes) = 0;
+  // Where the rows that a function returns are kept.
+  virtual RowStorage row_storage() const { return {}; }
   virtual void Notice(std::string_view severity, const SqlError& notice) = 0;
   // Where the function was called from: lines of CONTEXT, or "".
   virtual std::string OuterContext() const = 0;

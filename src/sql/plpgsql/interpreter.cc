@@ -237,13 +237,12 @@ Task<Interpreter::Outcome> Interpreter::RunForNumbers(const Statement* s) {
 }
 
 Task<Interpreter::Outcome> Interpreter::RunForRows(const Statement* s) {
-  CO_ASSIGN_OR_RETURN(Rows rows, co_await RowsOf(s, 0));
+  CO_ASSIGN_OR_RETURN(const Rows rows, co_await RowsOf(s, 0));
   std::optional<Flow> left;
   for (size_t i = 0; i < rows.rows.size() && !left.has_value(); ++i) {
     at_ = s;
     SqlStatus stored = co_await StoreRow(&s->targets, &rows, i);
     CO_RETURN_IF_ERROR(stored);
-    rows.rows[i].clear();
     CO_ASSIGN_OR_RETURN(const Flow flow, co_await RunAll(&s->body));
     left = LeavesLoop(*s, flow);
   }
@@ -387,7 +386,11 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value) {
 // is.
 Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const Rows* rows,
                                       size_t row) {
+  Row values;
   const bool none = row >= rows->rows.size();
+  if (!none) {
+    CO_ASSIGN_OR_RETURN(values, rows->rows.Get(row));
+  }
   const Target* const first = &(*targets)[0];
   const bool whole = targets->size() == 1 && first->field.empty() && first->parts.empty() &&
                      SlotOf(first->variable).is_row;
@@ -397,15 +400,16 @@ Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const 
     // A single value that is a row itself is taken for the row.
     const bool nested = width == 1 && IsRowType(rows->shape->types[0].id);
     if (nested) {
-      Value value{Type{TypeId::kRecord}, none ? Datum::Null() : rows->rows[row][0]};
+      Value value{Type{TypeId::kRecord}, none ? Datum::Null() : values[0]};
       co_return Assign(&slot, std::move(value), host_.settings());
     }
-    co_return AssignRow(&slot, rows->shape, none ? Row(width) : rows->rows[row], host_.settings());
+    co_return AssignRow(&slot, rows->shape, none ? Row(width) : std::move(values),
+                        host_.settings());
   }
   for (size_t i = 0; i < targets->size(); ++i) {
     Value value;
-    if (!none && i < rows->rows[row].size()) {
-      value = {rows->shape->types[i], rows->rows[row][i]};
+    if (i < values.size()) {
+      value = {rows->shape->types[i], values[i]};
     }
     SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
     CO_RETURN_IF_ERROR(stored);
@@ -458,6 +462,7 @@ Task<SqlStatus> Interpreter::RunSql(const Statement* s) {
 Task<SqlStatus> Interpreter::RunCall(const Statement* s) {
   CO_ASSIGN_OR_RETURN(const Rows rows, co_await host_.Run(&s->sql, &frame_, 0));
   if (rows.rows.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const Row values, rows.rows.Get(0));
   for (size_t i = 0; i < rows.outputs.size(); ++i) {
     const Rows::Output& output = rows.outputs[i];
     const Target* target = nullptr;
@@ -472,7 +477,7 @@ Task<SqlStatus> Interpreter::RunCall(const Statement* s) {
                       output.name),
           0);
     }
-    SqlStatus stored = co_await Store(target, {rows.shape->types[i], rows.rows[0][i]});
+    SqlStatus stored = co_await Store(target, {rows.shape->types[i], values[i]});
     CO_RETURN_IF_ERROR(stored);
   }
   co_return SqlStatus();
@@ -505,33 +510,25 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
   co_return SqlStatus();
 }
 
-SqlStatus Interpreter::AddRow(Row row) {
-  int64_t bytes = static_cast<int64_t>(sizeof(Row));
-  for (const Datum& value : row) bytes += static_cast<int64_t>(value.HeapBytes());
-  RETURN_IF_ERROR(host_.Charge(bytes));
-  rows_.push_back(std::move(row));
-  return {};
-}
-
 SqlStatus Interpreter::AddValue(Value value) {
   if (result_.row == nullptr && result_.type.id != TypeId::kRecord) {
     ASSIGN_OR_RETURN(Datum converted, Convert(value, result_.type, host_.settings()));
-    return AddRow(Row{std::move(converted)});
+    return rows_.Add(Row{std::move(converted)});
   }
-  if (result_.row == nullptr) return AddRow(Row{std::move(value.value)});
+  if (result_.row == nullptr) return rows_.Add(Row{std::move(value.value)});
   Slot row;
   row.is_row = row.declared = true;
   row.shape = result_.row;
   RETURN_IF_ERROR(Assign(&row, std::move(value), host_.settings()));
   row.values.resize(result_.row->types.size());
-  return AddRow(std::move(row.values));
+  return rows_.Add(std::move(row.values));
 }
 
 Task<SqlStatus> Interpreter::ReturnNext(const Statement* s) {
   if (!result_.returns_value) {
     Row row;
     for (const int variable : result_.out) row.push_back(SlotOf(variable).Whole().value);
-    co_return AddRow(std::move(row));
+    co_return rows_.Add(std::move(row));
   }
   if (s->variable >= 0) co_return AddValue(SlotOf(s->variable).Whole());
   CO_ASSIGN_OR_RETURN(Value value, co_await Evaluate(&s->sql));
@@ -566,7 +563,12 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
   }
   row_count_ = static_cast<int64_t>(rows.rows.size());
   SetFound(!rows.rows.empty());
-  for (Row& row : rows.rows) {
+  if (!any && rows_.empty()) {
+    rows_ = std::move(rows.rows);
+    co_return SqlStatus();
+  }
+  for (size_t i = 0; i < rows.rows.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(Row row, rows.rows.Take(i));
     if (any) {
       Slot whole;
       whole.is_row = true;
@@ -574,7 +576,7 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
       whole.values = std::move(row);
       row = Row{whole.Whole().value};
     }
-    CO_RETURN_IF_ERROR(AddRow(std::move(row)));
+    CO_RETURN_IF_ERROR(rows_.Add(std::move(row)));
   }
   co_return SqlStatus();
 }

@@ -37,14 +37,15 @@ class Interpreter {
         name_(std::move(name)),
         result_(*result),
         frame_(*frame),
-        host_(*host) {}
+        host_(*host),
+        rows_(host->row_storage()) {}
 
   // The parameters are in the frame.
   Task<SqlStatus> Run();
 
   // After Run: what RETURN gave, unless it was a set; OUT parameters are in the frame.
   Value& value() { return value_; }
-  std::vector<Row>& rows() { return rows_; }
+  RowBuffer& rows() { return rows_; }
   // "PL/pgSQL function f(integer) line 3 at RAISE".
   std::string Where() const;
 
@@ -74,7 +75,6 @@ class Interpreter {
   Task<SqlStatus> RunReturn(const Statement* s);
   Task<SqlStatus> ReturnNext(const Statement* s);
   Task<SqlStatus> ReturnQuery(const Statement* s);
-  SqlStatus AddRow(Row row);
   SqlStatus AddValue(Value value);
   Task<SqlStatus> RunSql(const Statement* s);
   Task<SqlStatus> RunCall(const Statement* s);
@@ -133,7 +133,7 @@ class Interpreter {
   int64_t row_count_ = 0;
   int64_t steps_ = 0;
   Value value_;
-  std::vector<Row> rows_;
+  RowBuffer rows_;
 };
 
 }  // namespace steno::sql::plpgsql

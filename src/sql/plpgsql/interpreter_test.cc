@@ -70,7 +70,7 @@ class LittleHost final : public Host {
     rows.shape = RowShape::Of({"n", "t"}, {Type{TypeId::kInt4}, Type{TypeId::kText}});
     const int64_t count = most == 0 ? std::stoi(what) : std::min<int64_t>(most, std::stoi(what));
     for (int64_t i = 1; i <= count; ++i) {
-      rows.rows.push_back(Row{Datum::Int(i), Datum::String("r" + std::to_string(i))});
+      CO_RETURN_IF_ERROR(rows.rows.Add(Row{Datum::Int(i), Datum::String("r" + std::to_string(i))}));
     }
     rows.affected = count;
     co_return rows;
@@ -78,7 +78,6 @@ class LittleHost final : public Host {
   Task<SqlStatus> CheckDomain(uint32_t, Datum) override { co_return SqlStatus(); }
   const FormatSettings& settings() const override { return settings_; }
   SqlStatus CheckGoOn() override { return {}; }
-  SqlStatus Charge(int64_t) override { return {}; }
   void Notice(std::string_view severity, const SqlError& notice) override {
     log += std::string(severity) + " " + notice.sqlstate + ": " + notice.message + "\n";
   }
@@ -145,8 +144,8 @@ class RunRunner : public datadriven::Runner {
       const SqlError& error = run->error();
       return host.log + error.sqlstate + ": " + error.message + "\n" + error.context + "\n";
     }
-    for (const Row& row : interpreter.rows()) {
-      host.log += "row " + TextOf({result.type, row[0]}) + "\n";
+    for (size_t i = 0; i < interpreter.rows().size(); ++i) {
+      host.log += "row " + TextOf({result.type, interpreter.rows().Get(i)->front()}) + "\n";
     }
     if (!result.returns_set) host.log += "returns " + TextOf(interpreter.value()) + "\n";
     return host.log;

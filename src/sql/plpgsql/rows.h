@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/plpgsql/frame.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 struct PlannedStatement;
@@ -18,10 +19,9 @@ namespace steno::sql::plpgsql {
 struct Rows {
   bool returns_rows = false;
   ShapePtr shape;
-  std::vector<Row> rows;
-  int64_t affected = 0;          // rows that it has changed, or given
-  bool changes = false;          // it is an INSERT, UPDATE, DELETE or MERGE
-  std::shared_ptr<void> memory;  // what the rows are charged to, for as long as they are kept
+  RowBuffer rows;
+  int64_t affected = 0;                          // rows that it has changed, or given
+  bool changes = false;                          // it is an INSERT, UPDATE, DELETE or MERGE
   std::shared_ptr<const PlannedStatement> plan;  // for WHERE CURRENT OF
 
   // The procedure's parameter that a column of CALL is of.

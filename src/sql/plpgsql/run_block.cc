@@ -92,7 +92,7 @@ Task<Interpreter::Outcome> Interpreter::RunCaught(const Statement* s) {
   const bool caught = std::ranges::any_of(
       s->branches, [&](const Branch& handler) { return Matches(handler, error); });
   if (!host_.UndoBlock(block, &error, caught)) co_return error;
-  rows_.resize(std::min(rows, rows_.size()));
+  CO_RETURN_IF_ERROR(rows_.Truncate(rows));
   AddContext(Where(), &error.context);
   const std::string outer = host_.OuterContext();
   if (!outer.empty()) AddContext(outer, &error.context);

@@ -25,7 +25,7 @@ SqlResult<std::string> CursorNameIn(const Slot& slot, const Variable& variable) 
 
 // Returns whether the cursor is on a row afterwards.
 bool MoveCursor(std::string_view direction, int64_t count, OpenCursor* cursor) {
-  const int64_t size = std::ssize(cursor->rows.rows);
+  const int64_t size = static_cast<int64_t>(cursor->rows.rows.size());
   count = std::clamp<int64_t>(count, -size - 1, size + 1);  // further there is nothing
   int64_t to = cursor->at + count;
   if (direction == "prior") to = cursor->at - 1;
@@ -191,7 +191,10 @@ Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
     OpenCursor& cursor = own->second;
     given.shape = cursor.rows.shape;
     given.affected = MoveCursor(s->direction, count, &cursor) ? 1 : 0;
-    if (given.affected > 0) given.rows = {cursor.rows.rows[static_cast<size_t>(cursor.at - 1)]};
+    if (given.affected > 0) {
+      CO_ASSIGN_OR_RETURN(Row row, cursor.rows.rows.Get(static_cast<size_t>(cursor.at - 1)));
+      CO_RETURN_IF_ERROR(given.rows.Add(std::move(row)));
+    }
   } else {
     std::string command = (fetches ? "FETCH " : "MOVE ") + s->direction;
     if (!s->sql.text.empty()) command += fmt::format(" {}", count);

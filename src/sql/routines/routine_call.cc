@@ -31,7 +31,9 @@ using plpgsql::Value;
 // Keeps what a statement gives.
 class RowCollector final : public ResultSink {
  public:
-  RowCollector(MemoryPool* pool, ResultSink* notices) : pool_(pool), notices_(notices) {}
+  RowCollector(RowStorage storage, ResultSink* notices) : notices_(notices) {
+    rows.rows = RowBuffer(storage);
+  }
 
   void OnColumns(const std::vector<ResultColumn>& columns) override {
     std::vector<std::string> names;
@@ -44,15 +46,7 @@ class RowCollector final : public ResultSink {
     rows.shape = RowShape::Of(std::move(names), std::move(types));
   }
   Task<bool> OnRows(const Batch& batch) override {
-    if (memory_ == nullptr) {
-      memory_ = std::make_shared<MemoryAccount>();
-      memory_->DrawOn(pool_);
-      rows.memory = memory_;
-    }
-    for (size_t i = 0; i < batch.rows() && status.has_value(); ++i) {
-      rows.rows.push_back(batch.GetRow(i));
-      status = memory_->Charge(BytesOf(rows.rows.back()));
-    }
+    if (status.has_value()) status = rows.rows.Add(batch);
     co_return status.has_value();
   }
   void OnComplete(std::string_view tag) override {
@@ -76,10 +70,15 @@ class RowCollector final : public ResultSink {
   SqlStatus status;
 
  private:
-  MemoryPool* const pool_;
   ResultSink* const notices_;
-  std::shared_ptr<MemoryAccount> memory_;  // null: there are no rows yet
 };
+
+// Returns NULL if there are no rows.
+SqlResult<Datum> TakeFirstValue(RowBuffer* rows) {
+  if (rows->empty()) return Datum();
+  ASSIGN_OR_RETURN(Row row, rows->Take(0));
+  return std::move(row[0]);
+}
 
 // The expression that is all of the plan; null: it is to be run.
 ExprPtr OnlyExpression(const PlannedStatement& plan) {
@@ -254,7 +253,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
                                                 std::vector<Datum> parameters, int64_t most) {
   // A statement that is run again would undo its caller's rows along with its own.
   const OpenWriters::Seal seal(&state_.txn().writers());
-  RowCollector collector(state_.services().memory, state_.notices().client());
+  RowCollector collector(row_storage(), state_.notices().client());
   ResultBuffer out(&collector, /*simple=*/true);
   Portal portal;
   StatementCall call;
@@ -427,7 +426,8 @@ Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
     co_return errors::Make(sqlstate::kCardinalityViolation,
                            "query \"" + sql->text + "\" returned more than one row");
   }
-  co_return Value{rows->shape->types[0], rows->rows.empty() ? Datum() : rows->rows[0][0]};
+  CO_ASSIGN_OR_RETURN(Datum value, TakeFirstValue(&rows->rows));
+  co_return Value{rows->shape->types[0], std::move(value)};
 }
 
 Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
@@ -445,7 +445,7 @@ Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
     co_return std::move(value.value);
   }
   CO_ASSIGN_OR_RETURN(Rows rows, co_await RunStatement(std::move(query), std::move(parameters), 1));
-  co_return rows.rows.empty() ? Datum() : std::move(rows.rows[0][0]);
+  co_return TakeFirstValue(&rows.rows);
 }
 
 Task<SqlStatus> RoutineCall::EndTransaction(bool commit, bool chain) {

@@ -31,7 +31,7 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlResult<plpgsql::Rows>> RunOnCursor(std::string command, std::string name) override;
   const FormatSettings& settings() const override { return state_.format(); }
   SqlStatus CheckGoOn() override { return state_.CheckGoOn(); }
-  SqlStatus Charge(int64_t bytes) override { return memory_.Charge(bytes); }
+  RowStorage row_storage() const override { return runner_.row_storage(); }
   void Notice(std::string_view severity, const SqlError& notice) override;
   std::string OuterContext() const override { return runner_.OuterContext(); }
   bool ChecksAsserts() const override;
@@ -59,7 +59,7 @@ class RoutineCall final : public plpgsql::Host {
   SessionCatalog& catalog_;
   CompiledRoutine& compiled_;
   const TransitionTables* const tables_;
-  MemoryAccount memory_;
+  MemoryAccount memory_;                                  // for notices
   std::vector<std::optional<FunctionPath>> block_paths_;  // at the start of each open block
   bool may_commit_ = false;
 };

@@ -34,7 +34,8 @@ bool RoutineCursors::IsOfThisStatement(const std::string& name) const {
          portals_.Find(name)->statement->made_micros == state_.statement_micros();
 }
 
-Portal RoutineCursors::PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const {
+SqlResult<Portal> RoutineCursors::PortalAt(const std::string& name,
+                                           const plpgsql::OpenCursor& cursor) const {
   const plpgsql::RowShape& shape = *cursor.rows.shape;
   Portal portal;
   portal.name = name;
@@ -49,24 +50,24 @@ Portal RoutineCursors::PortalAt(const std::string& name, const plpgsql::OpenCurs
   for (size_t i = 0; i < shape.names.size(); ++i) {
     portal.statement->columns.push_back({.name = shape.names[i], .type = shape.types[i]});
   }
-  if (cursor.at >= 1 && cursor.at <= std::ssize(cursor.rows.rows)) {
+  if (cursor.at >= 1 && std::cmp_less_equal(cursor.at, cursor.rows.rows.size())) {
     portal.current = Batch(shape.types);
-    portal.current.AppendRow(cursor.rows.rows[static_cast<size_t>(cursor.at - 1)]);
+    ASSIGN_OR_RETURN(Row row, cursor.rows.rows.Get(static_cast<size_t>(cursor.at - 1)));
+    portal.current.AppendRow(std::move(row));
   }
   return portal;
 }
 
-void RoutineCursors::HandOver(bool succeeded) {
-  if (!succeeded) running_.open.clear();
-  for (auto& [name, cursor] : running_.open) {
-    Portal portal = PortalAt(name, cursor);
-    portal.scroll = Portal::Scroll{.rows = std::move(cursor.rows.rows),
-                                   .at = cursor.at,
-                                   .complete = true,
-                                   .memory = std::move(cursor.rows.memory)};
+SqlStatus RoutineCursors::HandOver(bool succeeded) {
+  auto open = std::exchange(running_.open, {});
+  if (!succeeded) return {};
+  for (auto& [name, cursor] : open) {
+    ASSIGN_OR_RETURN(Portal portal, PortalAt(name, cursor));
+    portal.scroll =
+        Portal::Scroll{.rows = std::move(cursor.rows.rows), .at = cursor.at, .complete = true};
     portals_.Add(std::move(portal));
   }
-  running_.open.clear();
+  return {};
 }
 
 SqlStatus RoutineCursors::Lend(const std::string& variable, const plpgsql::Slot& slot) {
@@ -78,7 +79,8 @@ SqlStatus RoutineCursors::Lend(const std::string& variable, const plpgsql::Slot&
     return errors::FeatureNotSupported(
         "WHERE CURRENT OF with a variable is supported only for cursors of running functions");
   }
-  portals_.Add(PortalAt(variable, cursor->second));
+  ASSIGN_OR_RETURN(Portal portal, PortalAt(variable, cursor->second));
+  portals_.Add(std::move(portal));
   return {};
 }
 

@@ -26,7 +26,7 @@ class RoutineCursors {
   // Whether a function has opened it within the client's current statement, as a retry would again.
   bool IsOfThisStatement(const std::string& name) const;
   // Called when the outermost function ends. Its open cursors become the session's if it succeeded.
-  void HandOver(bool succeeded);
+  SqlStatus HandOver(bool succeeded);
 
   // WHERE CURRENT OF looks for a portal with the name of the variable. This adds one, which is on
   // the same row as the variable's cursor, until TakeBack.
@@ -34,7 +34,7 @@ class RoutineCursors {
   void TakeBack(const std::string& variable) { portals_.Erase(variable); }
 
  private:
-  Portal PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const;
+  SqlResult<Portal> PortalAt(const std::string& name, const plpgsql::OpenCursor& cursor) const;
 
   SessionState& state_;
   Portals& portals_;

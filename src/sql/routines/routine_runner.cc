@@ -67,7 +67,7 @@ std::string RoutineRunner::OuterContext() const {
 
 // A function in SQL: its last statement gives what it gives.
 static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, RoutineCall* host,
-                                     std::vector<Row>* out) {
+                                     RowBuffer* out) {
   const plpgsql::ResultSpec* const result = &compiled->result;
   plpgsql::Rows rows;
   for (const plpgsql::Sql& statement : compiled->statements) {
@@ -91,13 +91,15 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
   if (result->is_void) co_return SqlStatus();
   const bool whole =
       rows.shape != nullptr && rows.shape->types.size() == 1 && IsRowType(rows.shape->types[0].id);
-  for (Row& row : rows.rows) {
+  *out = RowBuffer(host->row_storage());
+  for (size_t i = 0; i < rows.rows.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(Row row, rows.rows.Take(i));
     Slot slot;
     slot.is_row = slot.declared = true;
     slot.shape = result->row;
     if (compiled->gives.is_open) {
       Value record = whole ? Value{rows.shape->types[0], row[0]} : RecordOf(rows.shape, row);
-      out->push_back(Row{std::move(record.value)});
+      CO_RETURN_IF_ERROR(out->Add(Row{std::move(record.value)}));
       continue;
     }
     if (!compiled->gives.is_row) {
@@ -108,7 +110,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
         SqlStatus checked = co_await host->CheckDomain(result->domain, value);
         CO_RETURN_IF_ERROR(checked);
       }
-      out->push_back(Row{std::move(value)});
+      CO_RETURN_IF_ERROR(out->Add(Row{std::move(value)}));
       continue;
     }
     if (whole) {
@@ -119,7 +121,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
     }
     if (slot.values.empty() && !result->returns_set) continue;
     slot.values.resize(result->row->types.size());
-    out->push_back(std::move(slot.values));
+    CO_RETURN_IF_ERROR(out->Add(std::move(slot.values)));
   }
   co_return SqlStatus();
 }
@@ -141,7 +143,7 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   if (result->is_trigger || result->is_void) {
     // The value of type void is an empty text, not NULL.
     const bool has_value = result->is_void && !result->returns_set && !compiled->routine.procedure;
-    if (has_value) out->rows.push_back(Row{Datum::String("")});
+    if (has_value) CO_RETURN_IF_ERROR(out->rows.Add(Row{Datum::String("")}));
     if (result->out.empty()) co_return SqlStatus();
   }
   if (result->returns_set) {
@@ -153,11 +155,11 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
     for (const int variable : result->out) {
       row.push_back(frame->slots[static_cast<size_t>(variable)].Whole().value);
     }
-    out->rows.push_back(std::move(row));
+    CO_RETURN_IF_ERROR(out->rows.Add(std::move(row)));
     co_return SqlStatus();
   }
   if (result->row == nullptr) {
-    out->rows.push_back(Row{out->value.value});
+    CO_RETURN_IF_ERROR(out->rows.Add(Row{out->value.value}));
     co_return SqlStatus();
   }
   if (out->value.value.is_null()) co_return SqlStatus();
@@ -165,7 +167,7 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   slot.is_row = slot.declared = true;
   slot.shape = result->row;
   CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(out->value), host.settings()));
-  out->rows.push_back(std::move(slot.values));
+  CO_RETURN_IF_ERROR(out->rows.Add(std::move(slot.values)));
   co_return SqlStatus();
 }
 
@@ -217,7 +219,10 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   SqlStatus run = set;
   if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
   committing_ -= out->may_commit ? 1 : 0;
-  if (--depth_ == 0) cursors_.HandOver(run.has_value());
+  if (--depth_ == 0) {
+    SqlStatus handed_over = cursors_.HandOver(run.has_value());
+    if (run.has_value()) run = std::move(handed_over);
+  }
   for (const auto& [name, value] : before) {
     // A plain SET in the function outlasts it.
     if (!state_.settings().IsLocal(CanonicalSettingName(name))) continue;
@@ -295,47 +300,56 @@ Task<SqlResult<Datum>> RoutineRunner::Call(const Expr* call, std::vector<Datum> 
   CompiledPtr compiled;
   CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
   if (out.rows.empty()) co_return Datum::Null();
-  if (compiled->result.row == nullptr) co_return std::move(out.rows[0][0]);
-  co_return RecordOf(compiled->result.row, std::move(out.rows[0])).value;
+  CO_ASSIGN_OR_RETURN(Row row, out.rows.Take(0));
+  if (compiled->result.row == nullptr) co_return std::move(row[0]);
+  co_return RecordOf(compiled->result.row, std::move(row)).value;
 }
 
-Task<SqlResult<std::vector<Row>>> RoutineRunner::CallRows(const Expr* call, std::vector<Datum> args,
-                                                          bool as_columns) {
+// Returns the fields of a record, converted to the types that the caller has named.
+static SqlResult<Row> FieldsAs(const std::vector<Type>& types, const Datum& value,
+                               const FormatSettings& settings) {
+  Row fields(types.size());
+  if (value.is_null()) return fields;
+  const RecordValue& record = value.as_record();
+  if (record.types.size() != types.size()) {
+    return errors::DatatypeMismatch(
+        "function return row and query-specified return row do not match");
+  }
+  for (size_t i = 0; i < types.size(); ++i) {
+    ASSIGN_OR_RETURN(fields[i],
+                     plpgsql::Convert({record.types[i], record.values[i]}, types[i], settings));
+  }
+  return fields;
+}
+
+Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector<Datum> args,
+                                                   bool as_columns) {
   // Who names the columns of a record gives their types behind the arguments.
-  Datum columns;
+  const Datum columns = args.empty() ? Datum() : args.back();
   CompiledPtr compiled;
-  const std::vector<Datum> all = args;
   CO_ASSIGN_OR_RETURN(Output out, co_await CallWith(call, std::move(args), &compiled));
-  const bool is_one_void = compiled->result.is_void && !compiled->result.returns_set;
-  if (is_one_void && out.rows.empty()) out.rows.emplace_back(1);
-  if (compiled->gives.is_open) {
-    if (!as_columns) co_return std::move(out.rows);
-    columns = all.back();
-    const std::vector<Type>& types = columns.as_record().types;
-    for (Row& row : out.rows) {
-      Row values(types.size());
-      if (!row[0].is_null()) {
-        const RecordValue& record = row[0].as_record();
-        if (record.types.size() != types.size()) {
-          co_return errors::DatatypeMismatch(
-              "function return row and query-specified return row do not match");
-        }
-        for (size_t i = 0; i < types.size(); ++i) {
-          CO_ASSIGN_OR_RETURN(values[i], plpgsql::Convert({record.types[i], record.values[i]},
-                                                          types[i], state_.format()));
-        }
-      }
-      row = std::move(values);
-    }
-    co_return std::move(out.rows);
-  }
   const ShapePtr& shape = compiled->result.row;
-  if (as_columns && out.rows.empty() && !compiled->result.returns_set) {
-    out.rows.emplace_back(shape == nullptr ? 1 : shape->types.size());
+  const bool is_open = compiled->gives.is_open;
+  if (out.rows.empty() && !compiled->result.returns_set) {
+    if (compiled->result.is_void) {
+      CO_RETURN_IF_ERROR(out.rows.Add(Row(1)));
+    } else if (as_columns && !is_open) {
+      CO_RETURN_IF_ERROR(out.rows.Add(Row(shape == nullptr ? 1 : shape->types.size())));
+    }
   }
-  if (as_columns || shape == nullptr) co_return std::move(out.rows);
-  for (Row& row : out.rows) row = Row{RecordOf(shape, std::move(row)).value};
-  co_return std::move(out.rows);
+  const bool converts = is_open ? as_columns : !as_columns && shape != nullptr;
+  if (!converts) co_return std::move(out.rows);
+  RowBuffer converted(row_storage());
+  for (size_t i = 0; i < out.rows.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(Row row, out.rows.Take(i));
+    if (is_open) {
+      CO_ASSIGN_OR_RETURN(row, FieldsAs(columns.as_record().types, row[0], state_.format()));
+    } else {
+      row = Row{RecordOf(shape, std::move(row)).value};
+    }
+    CO_RETURN_IF_ERROR(converted.Add(std::move(row)));
+  }
+  co_return converted;
 }
 
 Task<SqlStatus> RoutineRunner::RunAs(DescriptorId owner, Purpose purpose,
@@ -376,7 +390,7 @@ Task<SqlResult<std::vector<Row>>> RoutineRunner::RunProcedure(const Expr* call,
   CompiledPtr compiled;
   CO_ASSIGN_OR_RETURN(Output out,
                       co_await CallWith(call, std::move(args), &compiled, /*may_commit=*/true));
-  co_return std::move(out.rows);
+  co_return out.rows.Take(0, out.rows.size());
 }
 
 Task<SqlStatus> RoutineRunner::RunBlock(const ast::DoStatement* block, bool may_commit) {

@@ -71,8 +71,8 @@ class RoutineRunner final : public SessionRoutines {
         checks_(&state->txn(), catalog, planner) {}
 
   Task<SqlResult<Datum>> Call(const Expr* call, std::vector<Datum> args) override;
-  Task<SqlResult<std::vector<Row>>> CallRows(const Expr* call, std::vector<Datum> args,
-                                             bool as_columns) override;
+  Task<SqlResult<RowBuffer>> CallRows(const Expr* call, std::vector<Datum> args,
+                                      bool as_columns) override;
   Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                         std::function<Task<SqlStatus>()> work) override;
   Task<SqlStatus> FireStatement(ChangedRows change, char timing, const std::vector<Row>* old_rows,
@@ -102,12 +102,15 @@ class RoutineRunner final : public SessionRoutines {
   Task<SqlResult<std::vector<Row>>> RunProcedure(const Expr* call, std::vector<Datum> args);
   // Where the function that runs was called from, as lines of CONTEXT.
   std::string OuterContext() const;
+  RowStorage row_storage() const {
+    return {.memory = state_.services().memory, .spill = state_.services().spill};
+  }
 
  private:
   friend class RoutineCall;
   // What one call has come to.
   struct Output {
-    std::vector<Row> rows;    // of the result's fields, or of its one value
+    RowBuffer rows;           // of the result's fields, or of its one value
     plpgsql::Value value;     // of a trigger: what it returns
     bool may_commit = false;  // set by the caller
   };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 
 namespace steno::sql {
 
@@ -59,20 +60,22 @@ Task<SqlResult<bool>> Execution::Next(int64_t max_rows, Batch* out) {
 
 Task<SqlResult<bool>> Execution::Take(int64_t max_rows, Batch* out) {
   CO_RETURN_IF_ERROR(CheckCancel(context_));
-  if (ready_.empty()) {
-    if (max_rows == 0) co_return co_await Pull(max_rows, out);
-    Batch batch;
-    SqlResult<bool> more = co_await Pull(max_rows, &batch);
-    CO_RETURN_IF_ERROR(more);
-    if (!*more) co_return false;
-    ready_.push_back(std::move(batch));
+  if (ready_row_ == ready_.rows()) {
+    Batch* const target = max_rows == 0 ? out : &ready_;
+    ready_ = Batch();
     ready_row_ = 0;
+    SqlResult<bool> more = gathered_.TakeBatch(gathered_types_, &gathered_row_, target);
+    if (more.has_value() && !*more) more = co_await Pull(max_rows, target);
+    if (max_rows == 0) co_return more;
+    if (!more.has_value() || !*more) {
+      ready_ = Batch();
+      co_return more;
+    }
   }
-  Batch& front = ready_.front();
+  const Batch& front = ready_;
   const size_t left = front.rows() - ready_row_;
   if (ready_row_ == 0 && (max_rows == 0 || static_cast<int64_t>(left) <= max_rows)) {
-    *out = std::move(front);
-    ready_.pop_front();
+    *out = std::exchange(ready_, Batch());
     co_return true;
   }
   const size_t take = max_rows == 0 ? left : std::min(left, static_cast<size_t>(max_rows));
@@ -86,10 +89,6 @@ Task<SqlResult<bool>> Execution::Take(int64_t max_rows, Batch* out) {
   }
   part.SetRows(take);
   ready_row_ += take;
-  if (ready_row_ == front.rows()) {
-    ready_.pop_front();
-    ready_row_ = 0;
-  }
   *out = std::move(part);
   co_return true;
 }
@@ -114,15 +113,19 @@ Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot) {
   co_return co_await Finish();
 }
 
-// Reads what is left into ready_.
+// Reads what is left into gathered_.
 Task<SqlStatus> Execution::Gather() {
   for (;;) {
     Batch batch;
     SqlResult<bool> more = co_await Pull(0, &batch);
     CO_RETURN_IF_ERROR(more);
     if (!*more) co_return SqlStatus();
-    CO_RETURN_IF_ERROR(context_.memory.Charge(BytesOf(batch)));
-    ready_.push_back(std::move(batch));
+    if (gathered_.empty()) {
+      gathered_ = RowBuffer(RowStorageOf(context_));
+      for (size_t c = 0; c < batch.columns(); ++c)
+        gathered_types_.push_back(batch.column(c).type());
+    }
+    CO_RETURN_IF_ERROR(gathered_.Add(batch));
   }
 }
 

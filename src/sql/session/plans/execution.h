@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -14,6 +13,7 @@
 #include "sql/session/state/loaded_catalog.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/format_settings.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
 
@@ -38,7 +38,7 @@ class Execution {
   Task<SqlResult<bool>> Next(int64_t max_rows, Batch* out);
   // Runs to the end and keeps the rows for Next: for changes, which a client cannot leave half
   // done, and for cursors WITH HOLD, whose transaction ends. Afterwards the transaction is not used
-  // any more. 53200 for too many rows.
+  // any more.
   Task<SqlStatus> Finish();
   // As Finish, for rows that nobody waits for yet: where it fails, Next gives the rows before the
   // failure, and then the failure. Does nothing while it gives rows: then it is a function in it
@@ -77,9 +77,12 @@ class Execution {
   bool ended_ = false;
   bool failed_ = false;
   bool running_ = false;             // somebody waits for its next rows
-  std::optional<SqlError> failure_;  // comes behind ready_
-  std::deque<Batch> ready_;
-  size_t ready_row_ = 0;  // of ready_.front(): the first that was not given
+  std::optional<SqlError> failure_;  // comes behind the gathered rows
+  Batch ready_;
+  size_t ready_row_ = 0;  // of ready_: the first that was not given
+  RowBuffer gathered_;    // comes behind ready_
+  std::vector<Type> gathered_types_;
+  size_t gathered_row_ = 0;
 };
 
 }  // namespace steno::sql

@@ -33,10 +33,9 @@ struct Portal {
   Batch current;         // of a cursor: the row that it is on; empty: none
   // SCROLL: the rows that were read so far, and where the cursor is among them.
   struct Scroll {
-    std::vector<Row> rows;
+    RowBuffer rows;
     int64_t at = 0;
     bool complete = false;
-    std::shared_ptr<void> memory = {};  // what the rows are charged to, if there is no execution
   };
   std::optional<Scroll> scroll;
   // What an EXECUTE or a FETCH gives, by what its name meant at Bind.

@@ -113,7 +113,10 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   portal.statement = statement;
   portal.is_cursor = true;
   portal.hold = declare->hold;
-  if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{};
+  if (declare->scroll.value_or(false)) {
+    const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
+    portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
+  }
   const StatementSnapshot snapshot(&state->txn(), statement->plan->needs_snapshot);
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/exec/operators.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -28,11 +29,7 @@ Task<SqlStatus> ReadScrolled(Portal* cursor, int64_t count) {
     Batch batch;
     CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(0, &batch));
     scroll.complete = !more;
-    for (size_t i = 0; more && i < batch.rows(); ++i) {
-      Row row = batch.GetRow(i);
-      CO_RETURN_IF_ERROR(cursor->execution->context().memory.Charge(BytesOf(row)));
-      scroll.rows.push_back(std::move(row));
-    }
+    if (more) CO_RETURN_IF_ERROR(scroll.rows.Add(batch));
   }
   co_return SqlStatus();
 }
@@ -92,16 +89,19 @@ Task<SqlResult<int64_t>> FetchScrolled(const ast::FetchStatement* fetch, Portal*
   const Portal::Scroll& scroll = *cursor->scroll;
   std::vector<Type> types;
   for (const ResultColumn& column : cursor->columns()) types.push_back(column.type);
-  const auto row = [&](int64_t number) { return scroll.rows[static_cast<size_t>(number - 1)]; };
+  const auto row = [&](int64_t number) { return scroll.rows.Get(static_cast<size_t>(number - 1)); };
   cursor->current = Batch();
   if (scroll.at > 0 && scroll.at <= static_cast<int64_t>(scroll.rows.size())) {
     cursor->current = Batch(types);
-    cursor->current.AppendRow(row(scroll.at));
+    CO_ASSIGN_OR_RETURN(Row current, row(scroll.at));
+    cursor->current.AppendRow(std::move(current));
   }
   for (int64_t i = 0; i < passed.count && !fetch->move;) {
     Batch batch(types);
-    for (; i < passed.count && batch.rows() < static_cast<size_t>(kBatchRows); ++i) {
-      batch.AppendRow(row(passed.first + i * passed.step));
+    for (int64_t bytes = 0; i < passed.count && !batch.full() && bytes < kComputedBytesPerBatch;) {
+      CO_ASSIGN_OR_RETURN(Row next, row(passed.first + (i++ * passed.step)));
+      bytes += BytesOf(next);
+      batch.AppendRow(std::move(next));
     }
     if (!co_await out->OnRows(batch)) {
       co_return ClientGone();

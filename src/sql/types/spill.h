@@ -28,6 +28,8 @@ class SpillSpace {
  public:
   virtual ~SpillSpace() = default;
   virtual SqlResult<std::unique_ptr<SpillFile>> NewFile() = 0;
+  // What a RowBuffer or KeySet keeps in memory before it moves here.
+  virtual int64_t buffer_bytes() const { return 4 << 20; }
 };
 
 }  // namespace steno::sql

@@ -18,7 +18,7 @@ namespace steno::server {
 struct SpillOptions {
   std::string dir;
   // What all statements put there together. Beyond: 53400.
-  int64_t bytes_max = int64_t{10} << 30;
+  int64_t bytes_max = INT64_MAX;
   // Bytes left on the disk, and how many have to stay; empty: enough. Below: 53100.
   std::function<int64_t()> free_bytes;
   int64_t reserve_bytes = 0;

@@ -1,15 +1,32 @@
 #include "sql/exec/row_source.h"
 
+#include <algorithm>
 #include <iterator>
 #include <set>
 #include <utility>
 
 #include "base/check.h"
+#include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/operators.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// What the rows behind one read of a secondary index may take.
+constexpr int64_t kFetchBytesMax = 4 << 20;
+
+// Leaves the page's entries after the first `rows` to the rest of its span.
+void CutPage(size_t rows, kv::Span span, bool reverse, RowSource::Page* page) {
+  const kv::Key first_left(page->rows.entries.key(rows));
+  (reverse ? span.end : span.start) = reverse ? first_left + '\0' : first_left;
+  page->rest = std::move(span);
+  page->rows.entries.rows.resize(rows);
+  page->rows.keys.resize(rows);
+}
+
+}  // namespace
 
 RowSource::RowSource(TablePtr table, uint32_t index_id, const std::vector<int>& ordinals,
                      ExecContext* context, std::shared_ptr<const RowReader> reader)
@@ -21,6 +38,10 @@ RowSource::RowSource(TablePtr table, uint32_t index_id, const std::vector<int>& 
       context_(context) {
   CHECK(index_ != nullptr) << "index " << index_id << " of table " << table_->name;
   if (!is_primary()) primary_.emplace(table_.get(), &table_->primary(), ordinals);
+}
+
+bool RowSource::shortens_pages() const {
+  return !direct() && fetch_rows_ < kScanPageRows;
 }
 
 SqlError RowSource::Damaged() const {
@@ -97,6 +118,7 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
   const kv::GetOptions options{.lock = will_lock_, .newest = newest_, .snapshot = snapshot()};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
+  int64_t bytes = 0;
   for (size_t i = 0; i < primary_keys.size(); ++i) {
     Row row;
     // Entry and row are written together and read at one timestamp.
@@ -104,8 +126,14 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
         !primary_->Decode(primary_keys[i], *(*got)[i].value, &row)) {
       co_return Damaged();
     }
+    bytes += std::ssize(*(*got)[i].value);
     out.rows.push_back(std::move(row));
   }
+  fetched_bytes_ += bytes;
+  const int64_t fitting = kFetchBytesMax / ((bytes / std::ssize(primary_keys)) + 1);
+  // A few small rows say little about the next thousands.
+  const int64_t grown = std::max(fetch_rows_, 16 * std::ssize(primary_keys));
+  fetch_rows_ = std::clamp<int64_t>(std::min(fitting, grown), 1, kScanPageRows);
   out.keys = std::move(primary_keys);
   out.rows_read = context_->TxnFor(*table_)->last_read();
   co_return out;
@@ -124,6 +152,9 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   kv::ScanOptions options;
   options.reverse = reverse;
   options.max_rows = max_rows;
+  if (spans.size() == 1 && shortens_pages() && (max_rows == 0 || max_rows > fetch_rows_)) {
+    options.max_rows = fetch_rows_;
+  }
   options.newest = newest_;
   options.snapshot = snapshot();
   if (is_primary()) options.will_lock = will_lock_;
@@ -134,7 +165,7 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   for (size_t i = 0; i < spans.size(); ++i) {
     Page& page = pages[i];
     if ((*read)[i].resume.has_value()) {
-      page.rest = std::move(spans[i]);
+      page.rest = spans[i];
       (reverse ? page.rest->end : page.rest->start) = *std::move((*read)[i].resume);
     }
     if (last != 0) page.rows.entries_read = last - (spans.size() - 1 - i);
@@ -142,7 +173,7 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
     if (!leaves_encoded_) CO_RETURN_IF_ERROR(Decode(page.rows.entries, &page.rows));
   }
   if (!direct()) {
-    SqlStatus fetched = co_await Fetch(&pages);
+    SqlStatus fetched = co_await Fetch(&pages, &spans, reverse);
     CO_RETURN_IF_ERROR(fetched);
   }
   co_return pages;
@@ -181,21 +212,36 @@ SqlStatus RowSource::DecodeSome(const kv::ScanReply& entries, size_t begin, size
   return {};
 }
 
-Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages) {
-  std::vector<kv::Key> keys;
-  for (Page& page : *pages) {
-    std::move(page.rows.keys.begin(), page.rows.keys.end(), std::back_inserter(keys));
-  }
-  SqlResult<Rows> rows = co_await FromEntries(std::move(keys));
-  CO_RETURN_IF_ERROR(rows);
-  size_t next = 0;
-  for (Page& page : *pages) {
-    for (kv::Key& key : page.rows.keys) {
-      key = std::move(rows->keys[next]);
-      page.rows.rows.push_back(std::move(rows->rows[next++]));
+Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans,
+                                 bool reverse) {
+  const int64_t bytes_end = fetched_bytes_ + kFetchBytesMax;
+  // The first page that lacks rows.
+  for (size_t next = 0; next < pages->size() && fetched_bytes_ < bytes_end;) {
+    std::vector<kv::Key> keys;
+    for (size_t i = next; i < pages->size(); ++i) {
+      const Rows& page = (*pages)[i].rows;
+      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < fetch_rows_; ++k) {
+        keys.push_back(page.keys[k]);
+      }
     }
+    if (keys.empty()) break;
+    CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys)));
     // How much of a read was used is told once, for the whole of it.
-    if (pages->size() == 1) page.rows.rows_read = rows->rows_read;
+    Rows& first = pages->front().rows;
+    if (pages->size() == 1 && fetched.rows.size() == first.keys.size()) {
+      first.rows = std::move(fetched.rows);
+      first.rows_read = fetched.rows_read;
+      co_return SqlStatus();
+    }
+    for (Row& row : fetched.rows) {
+      while ((*pages)[next].rows.rows.size() == (*pages)[next].rows.keys.size()) ++next;
+      (*pages)[next].rows.rows.push_back(std::move(row));
+    }
+  }
+  for (size_t i = 0; i < pages->size(); ++i) {
+    Page& page = (*pages)[i];
+    const size_t rows = page.rows.rows.size();
+    if (rows < page.rows.keys.size()) CutPage(rows, (*spans)[i], reverse, &page);
   }
   co_return SqlStatus();
 }

@@ -64,6 +64,9 @@ class RowSource {
   // `to_end` that nothing comes behind them. Rows with the primary keys `skipped` decided nothing.
   void Use(const Rows& page, size_t used, bool to_end, const std::vector<kv::Key>& skipped);
 
+  // Whether Scan now returns fewer rows than a full page, because those behind the index are large.
+  bool shortens_pages() const;
+
   bool is_primary() const { return index_->primary; }
   // Whether the index's entries have all that is wanted.
   bool direct() const { return is_primary() || reader_->covers(); }
@@ -77,8 +80,9 @@ class RowSource {
  private:
   kv::SavepointToken snapshot() const { return newest_ ? 0 : context_->ReadSnapshot(); }
   Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
-  // The rows that the keys of all pages lead to.
-  Task<SqlStatus> Fetch(std::vector<Page>* pages);
+  // Gets the rows that the keys of the pages lead to, until they fill the memory for one read. The
+  // pages are cut after the last of them.
+  Task<SqlStatus> Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans, bool reverse);
   SqlStatus Decode(const kv::ScanReply& entries, Rows* rows) const;
 
   const TablePtr table_;
@@ -87,6 +91,9 @@ class RowSource {
   std::optional<const RowReader> primary_;         // of the primary index, for secondary ones
   ExecContext* const context_;
   kv::LockStrength will_lock_ = kv::LockStrength::kNone;
+  // So many rows are fetched at once. Until their size is known, that is few enough for large ones.
+  int64_t fetch_rows_ = 512;
+  int64_t fetched_bytes_ = 0;
   bool newest_ = false;
   bool leaves_encoded_ = false;
 };

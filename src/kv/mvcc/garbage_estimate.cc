@@ -10,6 +10,8 @@
 
 namespace steno::mvcc {
 
+constexpr int64_t kAveragedValuesMax = 1024;
+
 void VersionChanges::Add(const storage::WriteBatch& command) {
   using OpKind = storage::WriteBatch::OpKind;
   command.ForEach([this](const storage::WriteBatch::Op& op) {
@@ -26,7 +28,13 @@ void VersionChanges::Add(const storage::WriteBatch& command) {
       if (key > index.last_removed) index.last_removed = key;
       return;
     }
-    index.garbage += IsTombstone(op.value) ? 2 : 1;
+    if (IsTombstone(op.value)) {
+      index.garbage += 2;
+    } else {
+      ++index.garbage;
+      ++index.values;
+      index.value_bytes += std::ssize(op.value);
+    }
     index.newest = std::max(index.newest, storage::MvccTimestamp(op.key));
   });
 }
@@ -38,9 +46,11 @@ void GarbageEstimate::Reset(kv::Span all, kv::Timestamp now) {
 }
 
 bool GarbageEstimate::Enough(const Index& index, const Written& written) const {
-  return static_cast<double>(written.garbage) >=
-         std::max(static_cast<double>(trigger_.versions),
-                  trigger_.share * static_cast<double>(index.keys));
+  if (static_cast<double>(written.garbage) < trigger_.share * static_cast<double>(index.keys)) {
+    return false;
+  }
+  return written.garbage >= trigger_.versions ||
+         written.garbage * index.average_bytes() >= trigger_.bytes;
 }
 
 void GarbageEstimate::Advance(Index* index) const {
@@ -54,6 +64,13 @@ void GarbageEstimate::Advance(Index* index) const {
 void GarbageEstimate::OnApplied(const VersionChanges& changes) {
   for (const VersionChanges::Index& change : changes.indexes) {
     Index& index = indexes_[change.prefix];
+    index.values += change.values;
+    index.value_bytes += change.value_bytes;
+    // The average follows the recent values.
+    if (index.values > kAveragedValuesMax) {
+      index.value_bytes = index.average_bytes() * (kAveragedValuesMax / 2);
+      index.values = kAveragedValuesMax / 2;
+    }
     index.gathers.garbage += change.garbage;
     index.gathers.newest = std::max(index.gathers.newest, change.newest);
     index.waits.garbage = std::max<int64_t>(index.waits.garbage - change.removed, 0);
@@ -63,11 +80,15 @@ void GarbageEstimate::OnApplied(const VersionChanges& changes) {
 
 std::optional<kv::Span> GarbageEstimate::Due(kv::Timestamp horizon) const {
   if (!unknown_until_.empty() && unknown_until_ <= horizon) return unknown_;
+  std::optional<kv::Span> due;
+  kv::Timestamp oldest;
   for (const auto& [prefix, index] : indexes_) {
-    if (index.waits.newest.empty() || index.waits.newest > horizon) continue;
-    return kv::Span{prefix, PrefixEnd(prefix)};
+    const kv::Timestamp newest = index.waits.newest;
+    if (newest.empty() || newest > horizon || (due.has_value() && newest >= oldest)) continue;
+    due = kv::Span{prefix, PrefixEnd(prefix)};
+    oldest = newest;
   }
-  return std::nullopt;
+  return due;
 }
 
 void GarbageEstimate::OnCollected(const kv::Span& span, kv::Timestamp threshold, int64_t keys) {
@@ -88,6 +109,11 @@ int64_t GarbageEstimate::versions() const {
   int64_t sum = 0;
   for (const auto& [prefix, index] : indexes_) sum += index.waits.garbage + index.gathers.garbage;
   return sum;
+}
+
+int64_t GarbageEstimate::AverageBytes(const kv::Key& prefix) const {
+  const auto index = indexes_.find(prefix);
+  return index == indexes_.end() ? 0 : index->second.average_bytes();
 }
 
 }  // namespace steno::mvcc

@@ -51,7 +51,8 @@ class EstimateRunner : public datadriven::Runner {
   void Apply(const datadriven::Command& command) {
     storage::WriteBatch batch;
     const Timestamp ts = At(command, "ts");
-    for (const std::string& key : command.ListArg("put")) Put(&batch, key, ts, "v");
+    const std::string value(command.Has("mb") ? command.IntArg("mb") << 20 : 1, 'v');
+    for (const std::string& key : command.ListArg("put")) Put(&batch, key, ts, value);
     for (const std::string& key : command.ListArg("del")) Delete(&batch, key, ts);
     for (const std::string& key : command.ListArg("k")) {
       batch.Delete(storage::Cf::kData, storage::EncodeMvccKey(key, ts));
@@ -61,7 +62,7 @@ class EstimateRunner : public datadriven::Runner {
     VersionChanges changes;
     changes.Add(batch);
     estimate_.OnApplied(changes);
-    removed_.OnApplied(changes);
+    removed_.OnApplied(changes, estimate_);
   }
 
   GarbageEstimate estimate_{{.versions = 4, .share = 0.5}};

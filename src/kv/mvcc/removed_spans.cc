@@ -5,14 +5,15 @@
 
 namespace steno::mvcc {
 
-void RemovedSpans::OnApplied(const VersionChanges& changes) {
+void RemovedSpans::OnApplied(const VersionChanges& changes, const GarbageEstimate& estimate) {
+  constexpr int64_t kVersionBytes = 8 << 10;
   for (const VersionChanges::Index& change : changes.indexes) {
     if (change.removed == 0) continue;
     Removed& removed = indexes_[change.prefix];
     const bool first = removed.versions == 0;
     if (first || change.first_removed < removed.first) removed.first = change.first_removed;
     if (first || change.last_removed > removed.last) removed.last = change.last_removed;
-    removed.versions += change.removed;
+    removed.versions += change.removed * (1 + (estimate.AverageBytes(change.prefix) / kVersionBytes));
   }
 }
 

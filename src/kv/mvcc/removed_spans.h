@@ -21,7 +21,8 @@ class RemovedSpans {
   explicit RemovedSpans(int64_t versions_min, int64_t versions_max = int64_t{1} << 20)
       : versions_min_(versions_min), versions_max_(versions_max) {}
 
-  void OnApplied(const VersionChanges& changes);
+  // A large version counts as one for each 8 KiB, by the sizes that `estimate` knows.
+  void OnApplied(const VersionChanges& changes, const GarbageEstimate& estimate);
   // A span to compact. Called now and then: what still grows is left for the next time.
   std::optional<kv::Span> Take();
 

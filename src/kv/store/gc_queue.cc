@@ -82,7 +82,7 @@ void GcQueue::OnApplied(kv::RangeId range, const mvcc::VersionChanges& changes) 
   if (changes.indexes.empty()) return;
   Range& of = Of(range);
   of.estimate.OnApplied(changes);
-  of.removed.OnApplied(changes);
+  of.removed.OnApplied(changes, of.estimate);
 }
 
 void GcQueue::Forget(kv::RangeId range) {

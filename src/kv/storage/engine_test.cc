@@ -369,6 +369,25 @@ TEST(RocksEngine, GivesTheSpaceOfClearedSpansBack) {
   EXPECT_TRUE(engine->Reclaim({Cf::kData, MvccBound("k100"), MvccBound("k500")}).ok());
 }
 
+TEST(RocksEngine, CompactsASmallSpanOfManyDeletedKeys) {
+  std::string dir = testing::TempDir() + "steno_engine_XXXXXX";
+  ASSERT_NE(mkdtemp(dir.data()), nullptr);
+  const auto engine = OpenEngine(nullptr, dir);
+  const auto delete_keys = [&engine](int from, int to) {
+    WriteBatch deleted;
+    for (int i = from; i < to; ++i) {
+      deleted.Delete(Cf::kData, EncodeMvccKey(absl::StrCat("k", 10'000 + i), Timestamp(1)));
+    }
+    ASSERT_TRUE(engine->Write(std::move(deleted)).ok());
+    ASSERT_TRUE(engine->Reclaim({Cf::kData, MvccBound("k"), MvccBound("l")}).ok());
+  };
+  delete_keys(0, 100);
+  EXPECT_EQ(engine->Stats().flush_written_bytes, 0u);
+  delete_keys(100, 2000);
+  EXPECT_GT(engine->Stats().flush_written_bytes, 0u);
+  EXPECT_EQ(engine->Stats().sst_bytes, 0u);
+}
+
 INSTANTIATE_TEST_SUITE_P(Places, SnapshotTest, testing::Bool(),
                          [](const auto& info) { return info.param ? "Disk" : "Memory"; });
 

@@ -63,6 +63,8 @@ struct RocksEngine::Rep {
   uint64_t ApproximateBytes(const EngineSpan& span, bool in_memory_too) const;
   // What `keys_max` of those in memory take; and whether they were all.
   std::pair<uint64_t, bool> CountInMemory(const EngineSpan& span, uint64_t keys_max) const;
+  // Reads the whole span, which should be small.
+  bool HasRunOfDeletedKeys(const EngineSpan& span) const;
 };
 
 namespace {
@@ -76,6 +78,8 @@ constexpr int kLevel0FilesMax = 8;
 constexpr uint64_t kSimulatedLevel0FilesMax = 8;
 // Less than this in a span is left to RocksDB's own compactions.
 constexpr uint64_t kReclaimBytesMin = 1 << 20;
+// ... unless a scan has to step over so many deleted keys in a row.
+constexpr uint64_t kDeletedKeysInARowMax = 1000;
 // So many keys in memory are counted within a millisecond or two.
 constexpr uint64_t kCountedKeysMax = 1 << 14;
 // Never reached: in a simulation only Flush() flushes.
@@ -215,6 +219,20 @@ std::pair<uint64_t, bool> RocksEngine::Rep::CountInMemory(const EngineSpan& span
     bytes += it->key().size() + it->value().size();
   }
   return {bytes, !it->Valid()};
+}
+
+bool RocksEngine::Rep::HasRunOfDeletedKeys(const EngineSpan& span) const {
+  const rocksdb::Slice end = ToSlice(span.end);
+  rocksdb::ReadOptions read;
+  read.total_order_seek = true;
+  read.fill_cache = false;
+  read.max_skippable_internal_keys = kDeletedKeysInARowMax;
+  // A dropped table is never scanned again.
+  read.ignore_range_deletions = true;
+  if (!end.empty()) read.iterate_upper_bound = &end;
+  const std::unique_ptr<rocksdb::Iterator> it(db->NewIterator(read, handle(span.cf)));
+  for (it->Seek(ToSlice(span.start)); it->Valid();) it->Next();
+  return it->status().IsIncomplete();
 }
 
 RocksEngine::RocksEngine(std::unique_ptr<Rep> rep) : rep_(std::move(rep)) {}
@@ -393,7 +411,10 @@ absl::Status RocksEngine::VerifyChecksums() {
 // What a tombstone covers counts as data when RocksDB picks files to compact, so a span that was
 // cleared would keep its files until others are written over it.
 absl::Status RocksEngine::Reclaim(const EngineSpan& span) {
-  if (rep_->simulated() || ApproximateBytes(span) < kReclaimBytesMin) return absl::OkStatus();
+  if (rep_->simulated()) return absl::OkStatus();
+  if (ApproximateBytes(span) < kReclaimBytesMin && !rep_->HasRunOfDeletedKeys(span)) {
+    return absl::OkStatus();
+  }
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
   // Files may have come to the last level as they were, with what they delete.

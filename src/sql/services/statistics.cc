@@ -257,17 +257,20 @@ void Statistics::NoteChanges(const TablePtr& table, Change change, int64_t rows)
 }
 
 Task<void> Statistics::GatherDue() {
-  for (;;) {
+  // Tables take turns, so that a busy one cannot starve the others.
+  for (DescriptorId last = 0;;) {
     co_await Sleep(kBeforeGatherNs);
     TablePtr table;
     {
       absl::MutexLock lock(&mu_);
-      const auto due =
-          std::ranges::find_if(known_, [](const auto& one) { return one.second.due(); });
+      const auto is_due = [](const auto& one) { return one.second.due(); };
+      auto due = std::find_if(known_.upper_bound(last), known_.end(), is_due);
+      if (due == known_.end()) due = std::ranges::find_if(known_, is_due);
       if (due != known_.end()) table = due->second.changed;
       gathering_ = table != nullptr;
     }
     if (table == nullptr) co_return;
+    last = table->id;
     std::function<SqlStatus()> go_on = [] { return SqlStatus(); };
     const SqlStatus read = co_await Read(table, std::move(go_on), kRestFactor);
     if (!read.has_value()) {

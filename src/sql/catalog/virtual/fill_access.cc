@@ -147,8 +147,11 @@ void FillDefaults(const VirtualContext& context, RowMaker& row) {
 std::string TextOf(const VirtualContext& context, const TableDescriptor& table,
                    const std::string& condition) {
   if (IsPolicyQuery(condition)) {
+    const std::string schema =
+        context.catalog->NameOf(TypeId::kRegNamespace, table.schema_id).value_or("");
+    const OuterTable outer{table.id, schema + "." + QuoteIdentifier(table.name)};
     const std::string query =
-        DefinitionOf(context.snapshot, PolicyQueryOf(condition), *context.catalog);
+        DefinitionOf(context.snapshot, PolicyQueryOf(condition), *context.catalog, outer);
     const size_t begin = query.find(kPolicyQueryBegin) + kPolicyQueryBegin.size();
     return "(" + query.substr(begin, query.rfind(kPolicyQueryLabel) - begin) + ")";
   }

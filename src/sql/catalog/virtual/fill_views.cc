@@ -114,7 +114,7 @@ void ForEachView(const VirtualContext& context,
 }
 
 std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& query,
-                         const RegNames& names) {
+                         const RegNames& names, const OuterTable& outer) {
   using Kind = StoredName::Kind;
   const auto find = [&](DescriptorId id) -> std::optional<Relation> {
     for (const TablePtr& table : snapshot.tables) {
@@ -129,7 +129,11 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (const VirtualTable* table = FindVirtualTable(id)) return DescriptorOf(*table);
     return std::nullopt;
   };
-  const std::string text = WithoutOwnAliases(query.text);
+  const auto name_of = [&](DescriptorId id) {
+    const std::optional<Relation> relation = find(id);
+    return relation.has_value() ? NameOf(*relation) : std::to_string(id);
+  };
+  const std::string text = WithDistinctAliases(query.text, name_of, outer);
   const std::string named = WithNames(text, [&](const StoredName& name) -> std::string {
     const std::string unknown = std::to_string(name.id);
     if (name.kind == Kind::kRelation) {

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/own_aliases.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/types/values.h"
 
@@ -75,7 +76,7 @@ void ForEachView(const VirtualContext& context,
 
 // The query as the catalog keeps it, with the names that all has now.
 std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& query,
-                         const RegNames& names);
+                         const RegNames& names, const OuterTable& outer = {});
 // The function with today's names in its RETURN or BEGIN ATOMIC body.
 Routine WithPrintedBody(const CatalogSnapshot& snapshot, Routine routine, const RegNames& names);
 

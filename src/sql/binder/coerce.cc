@@ -97,6 +97,23 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   return ExprPtr(std::move(constant));
 }
 
+// The cast of ROW(..) reads the literals in it only when it runs, with the settings of that time.
+SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target) {
+  const OwnTypes* const types = context.settings->own_types;
+  const std::vector<TypeField>* const fields = types == nullptr ? nullptr : types->FieldsOf(target);
+  if (fields == nullptr || fields->size() != row.args.size()) return {};
+  for (size_t i = 0; i < fields->size(); ++i) {
+    const ExprPtr& field = row.args[i];
+    const Type type = (*fields)[i].type;
+    if (field->kind == ExprKind::kRow) RETURN_IF_ERROR(LogFieldLiterals(context, *field, type.id));
+    const bool is_literal = IsConstant(*field) && field->type.id == TypeId::kText &&
+                            context.names->literals.contains(field->position);
+    if (!is_literal || !(IsOwnType(type.id) || ContainsDatetime(type.id))) continue;
+    RETURN_IF_ERROR(ReadLiteral(context, field, type, CastContext::kExplicit, /*implicit=*/true));
+  }
+  return {};
+}
+
 ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
   // Clients know of no collation.
   const TypeId plain = Uncollated(target.id);
@@ -135,6 +152,9 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
     auto record = std::make_shared<Expr>(*e);
     record->type = target;
     return ExprPtr(std::move(record));
+  }
+  if (context.names != nullptr && e->kind == ExprKind::kRow) {
+    RETURN_IF_ERROR(LogFieldLiterals(context, *e, target.id));
   }
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
   // Like the record that it was in release 0.3, a table's row converts to any composite type.

@@ -84,6 +84,7 @@ class LevelBinder {
   SqlResult<ExprPtr> Bind(const ast::Expr& written, bool is_condition) {
     BindContext alone = ContextOfStored(context_.view);
     alone.parameters_allowed = false;
+    alone.settings = context_.settings;  // which know the fields of composite types
     BindContext& context = HasSubquery(written) ? context_ : alone;
     Scope scope;
     scope.AddTable({.alias = alias_});

@@ -405,6 +405,11 @@ Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
                            "cannot change only the partitioned table when partitions exist")
         .WithHint("Do not specify the ONLY keyword.");
   }
+  // A check would run the parent owner's functions as whoever writes to the partition.
+  const bool adds_check =
+      type == Type::kSetNotNull ||
+      (type == Type::kAddConstraint && action->constraint.type == ast::Constraint::Type::kCheck);
+  if (adds_check && !only) CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(table, 0, context));
   if (table->partition_of != 0) {
     CO_ASSIGN_OR_RETURN(const auto parent, co_await LockTable(table->partition_of, context));
     CO_RETURN_IF_ERROR(CheckActionOnPartition(*action, parent));

@@ -263,8 +263,13 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
   std::vector<uint32_t> added;
   for (const KeyConstraint& constraint : table->constraints) {
     if (!IsForeign(constraint) || IndexBeginningWith(*table, constraint.column_ids) != 0) continue;
+    // A key may name a column twice, but the index must begin with all of its columns.
+    std::vector<uint32_t> column_ids;
+    for (const uint32_t id : constraint.column_ids) {
+      if (std::ranges::count(column_ids, id) == 0) column_ids.push_back(id);
+    }
     const auto known = std::ranges::find_if(hidden, [&](const IndexDescriptor& index) {
-      return index.columns.size() == constraint.column_ids.size() &&
+      return index.columns.size() == column_ids.size() &&
              std::ranges::all_of(index.columns, [&](const IndexColumn& column) {
                return std::ranges::count(constraint.column_ids, column.column_id) > 0;
              });
@@ -279,7 +284,7 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
     index.name = constraint.name;
     CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context->db, 1));
     index.id = index.oid;
-    for (const uint32_t id : constraint.column_ids) index.columns.push_back({id, false});
+    for (const uint32_t id : column_ids) index.columns.push_back({id, false});
     added.push_back(index.id);
     context->changes->AddIndex(table->id, index.id);
     table->indexes.push_back(std::move(index));

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <optional>
 
+#include "base/utf8.h"
 #include "sql/types/cast.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/datetime_parse.h"
@@ -106,7 +107,7 @@ class Reader {
     const bool separator = part.field == Field::kText &&
                            (absl::ascii_isspace(part.name[0]) || IsSeparator(part.name[0]));
     if (exact_) {
-      rest_.remove_prefix(std::min(part.name.size(), rest_.size()));
+      rest_.remove_prefix(utf8::PrefixBytes(rest_, utf8::CountCharacters(part.name)));
     } else if (separator) {
       --skipped_;
       if (absl::ascii_isspace(rest_[0]) || IsSeparator(rest_[0])) {
@@ -116,7 +117,7 @@ class Reader {
     } else if (skipped_ > 0) {
       --skipped_;
     } else {
-      rest_.remove_prefix(std::min(part.name.size(), rest_.size()));
+      rest_.remove_prefix(utf8::PrefixBytes(rest_, utf8::CountCharacters(part.name)));
     }
   }
 

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/check.h"
+#include "base/utf8.h"
 
 namespace steno::pgwire {
 namespace {
@@ -188,19 +189,31 @@ void BackendWriter::CopyData(std::string_view bytes) {
   End();
 }
 
+// A message may quote a part of a character, and drivers that cannot decode it lose the error.
+static std::string WithValidUtf8(std::string_view text) {
+  text = text.substr(0, text.find('\0'));
+  std::string valid;
+  for (std::string_view bad = utf8::FindInvalid(text); !bad.empty(); bad = utf8::FindInvalid(text)) {
+    const auto before = static_cast<size_t>(bad.data() - text.data());
+    valid.append(text.substr(0, before)).append("\uFFFD");
+    text.remove_prefix(before + 1);
+  }
+  return valid.append(text);
+}
+
 void BackendWriter::ErrorOrNotice(char type, const ErrorFields& fields) {
   Begin(type);
   const auto field = [this](char code, std::string_view value) {
     if (value.empty()) return;
     out_.push_back(code);
-    CString(value);
+    CString(WithValidUtf8(value));
   };
   field('S', fields.severity);
   field('V', fields.severity);
   field('C', fields.sqlstate);
   // Clients count on a message, be it an empty one.
   out_.push_back('M');
-  CString(fields.message);
+  CString(WithValidUtf8(fields.message));
   field('D', fields.detail);
   field('H', fields.hint);
   if (fields.position > 0) field('P', std::to_string(fields.position));

@@ -108,8 +108,9 @@ Task<SqlStatus> Execution::FinishAhead() {
   co_return gathered;
 }
 
-Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot) {
+Task<SqlStatus> Execution::Suspend(const StatementSnapshot* snapshot, size_t savepoints) {
   if (!needs_snapshot() || !snapshot->hides_writes()) co_return SqlStatus();
+  NoteWritesAhead(savepoints);
   co_return co_await Finish();
 }
 

@@ -47,8 +47,14 @@ class Execution {
   // Whether it still reads, and has to do that in a StatementSnapshot.
   bool needs_snapshot() const { return cursor_ != nullptr && plan_->needs_snapshot; }
   // Called before `snapshot` ends while rows are left. Finishes if they must not see what has been
-  // written in it.
-  Task<SqlStatus> Suspend(const StatementSnapshot* snapshot);
+  // written in it. `savepoints`: how many are open.
+  Task<SqlStatus> Suspend(const StatementSnapshot* snapshot, size_t savepoints);
+  // Its functions have written for rows that it has not given yet, inside so many savepoints.
+  void NoteWritesAhead(size_t savepoints) { written_ahead_in_ = savepoints; }
+  size_t written_ahead_in() const { return written_ahead_in_; }
+  bool has_rows_left() const {
+    return ready_row_ < ready_.rows() || gathered_row_ < gathered_.size();
+  }
   // Whether Next or Finish has failed: rows may be lost then, and it must not go on.
   bool failed() const { return failed_; }
   // What Next gave has not arrived.
@@ -78,6 +84,7 @@ class Execution {
   bool failed_ = false;
   bool running_ = false;             // somebody waits for its next rows
   std::optional<SqlError> failure_;  // comes behind the gathered rows
+  size_t written_ahead_in_ = 0;
   Batch ready_;
   size_t ready_row_ = 0;  // of ready_: the first that was not given
   RowBuffer gathered_;    // comes behind ready_

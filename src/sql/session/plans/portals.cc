@@ -58,7 +58,11 @@ Task<SqlStatus> Portals::FinishOthers(const Portal* running) {
     if (&portal == running || portal.execution == nullptr || portal.active()) continue;
     const auto active = portal.Activate();
     const StatementSnapshot snapshot(&txn_, portal.execution->needs_snapshot());
+    const int64_t written = txn_.BeginKvIfNeeded()->written_bytes();
     SqlStatus finished = co_await portal.execution->FinishAhead();
+    if (txn_.BeginKvIfNeeded()->written_bytes() != written) {
+      portal.execution->NoteWritesAhead(txn_.savepoints());
+    }
     if (finished.has_value()) continue;
     CO_RETURN_IF_ERROR(interrupt_.Check());
     if (txn_.BeginKvIfNeeded()->error().has_value()) co_return finished;
@@ -105,6 +109,9 @@ void Portals::BeforeEnd(Transaction::Ends ends) {
 void Portals::AfterRelease() {
   for (auto& [name, portal] : portals_) {
     portal.savepoints = std::min(portal.savepoints, txn_.savepoints());
+    if (Execution* const execution = portal.execution.get()) {
+      execution->NoteWritesAhead(std::min(execution->written_ahead_in(), txn_.savepoints()));
+    }
   }
 }
 
@@ -112,6 +119,12 @@ void Portals::AfterRollbackTo(size_t savepoints) {
   std::erase_if(portals_, [&](const auto& entry) {
     return !entry.second.held && entry.second.savepoints >= savepoints;
   });
+  // The remaining rows would be returned without what their functions wrote.
+  for (auto& [name, portal] : portals_) {
+    const Execution* const execution = portal.execution.get();
+    if (portal.held || execution == nullptr || !execution->has_rows_left()) continue;
+    portal.spent = portal.spent || execution->written_ahead_in() >= savepoints;
+  }
 }
 
 }  // namespace steno::sql

@@ -245,7 +245,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
     if (call->max_rows > 0 && given == call->max_rows) {
       // A function does not come back for the other rows of its statement.
       const bool may_resume = call->totals != nullptr;
-      if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot));
+      if (may_resume) CO_RETURN_IF_ERROR(co_await execution->Suspend(snapshot, txn_.savepoints()));
       call->portal->rows += given;
       auditor_.NoteRows(given);
       co_return ExecuteOutcome::kSuspended;

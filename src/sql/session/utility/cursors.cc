@@ -121,7 +121,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
   CO_RETURN_IF_ERROR(execution);
-  CO_RETURN_IF_ERROR(co_await (*execution)->Suspend(&snapshot));
+  CO_RETURN_IF_ERROR(co_await (*execution)->Suspend(&snapshot, state->txn().savepoints()));
   // What it shows is decided now, though it may be read much later.
   if (state->txn().looks_again() && co_await catalog->IsOutdated(statement->plan.get())) {
     co_return FromKvError(*state->txn().BeginKvIfNeeded()->error());
@@ -159,7 +159,7 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
     CO_ASSIGN_OR_RETURN(given, co_await FetchRows(fetch, &cursor, call->out));
   }
   if (cursor.execution != nullptr)
-    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(&snapshot));
+    CO_RETURN_IF_ERROR(co_await cursor.execution->Suspend(&snapshot, txn->savepoints()));
   call->out->OnComplete(fmt::format("{} {}", fetch->move ? "MOVE" : "FETCH", given));
   co_return ExecuteOutcome::kComplete;
 }

@@ -417,6 +417,11 @@ Task<Outcome> QueryRunner::RunCached(const StatementCall* cached) {
   StatementCall call = *cached;
   const PreparedPtr statement = call.statement;
   const PlanPtr known = statement->plan;
+  // No read carries its guards, and another node may have created an overload that fits better.
+  if (known != nullptr && known->dependencies.empty() && !known->name_guards.empty()) {
+    CO_ASSIGN_OR_RETURN(const bool current, co_await catalog_.AreCurrent({}, known->name_guards));
+    if (!current) statement->plan = nullptr;
+  }
   const bool was_for_values = statement->for_values.wanted();
   const SqlStatus planned = co_await planner_.EnsurePlan(statement.get());
   SqlResult<std::vector<Datum>> literals =

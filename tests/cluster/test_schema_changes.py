@@ -12,6 +12,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "sql"))
 import wire  # noqa: E402 (found by the path above)
 
 
+def sqlstate(result):
+    return result.error["C"] if result.error else ""
+
+
 class SchemaChangesTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -21,9 +25,9 @@ class SchemaChangesTest(unittest.TestCase):
             cls.cluster.wait_serving(node)
         cls.changes, cls.uses = cls.cluster.nodes[0], cls.cluster.nodes[1]
 
-    def connect(self, node):
+    def connect(self, node, user="root", database="defaultdb"):
         url = urllib.parse.urlparse(node.url)
-        connection = wire.Connection(url.port, user="root", database="defaultdb")
+        connection = wire.Connection(url.port, user=user, database=database)
         self.addCleanup(connection.close)
         return connection
 
@@ -68,6 +72,13 @@ class SchemaChangesTest(unittest.TestCase):
             self.changes.sql("DROP SCHEMA skipped; ALTER SCHEMA taker RENAME TO skipped")
             self.assertEqual("taker", client.run("SELECT v FROM behind"))
 
+    def test_a_new_overload_reaches_a_cached_statement_without_tables(self):
+        client = self.connect(self.uses)
+        for _ in range(4):  # to reach the plan cache
+            self.assertEqual([["2"]], client.simple("SELECT sqrt(4)").rows)
+        self.changes.sql("CREATE FUNCTION sqrt(int) RETURNS float8 RETURN 7")
+        self.assertEqual([["7"]], client.simple("SELECT sqrt(4)").rows)
+
     def test_explain_notices_a_revoke(self):
         self.changes.sql("CREATE ROLE explainer; CREATE TABLE explained (id INT PRIMARY KEY)")
         with c.Client(self.uses) as client:
@@ -78,6 +89,78 @@ class SchemaChangesTest(unittest.TestCase):
                     self.assertNotIn("ERROR", client.run(sql))
                     self.changes.sql("REVOKE ALL ON explained FROM explainer")
                     self.assertIn("42501", client.run(sql))
+
+    def test_cached_plans_notice_a_change_of_a_group_or_a_views_owner(self):
+        self.changes.sql("""
+            CREATE ROLE top; CREATE ROLE middle IN ROLE top; CREATE ROLE viewer IN ROLE middle;
+            CREATE ROLE guest; CREATE SCHEMA shown; GRANT ALL ON SCHEMA shown TO PUBLIC;
+            CREATE TABLE shown.t (id INT PRIMARY KEY); INSERT INTO shown.t VALUES (1);
+            GRANT SELECT ON shown.t TO top; CREATE VIEW shown.v AS TABLE shown.t;
+            ALTER VIEW shown.v OWNER TO viewer; GRANT SELECT ON shown.v TO guest""")
+        for role, relation in ("viewer", "t"), ("guest", "v"):
+            for change, undo in (
+                    ("REVOKE top FROM middle", "GRANT top TO middle"),
+                    ("ALTER ROLE middle NOINHERIT", "ALTER ROLE middle INHERIT"),
+                    ("DROP ROLE middle", "CREATE ROLE middle IN ROLE top ROLE viewer"),
+                    ("REVOKE ALL ON SCHEMA shown FROM PUBLIC", "GRANT ALL ON SCHEMA shown TO PUBLIC")):
+                with self.subTest(role=role, change=change):
+                    client = self.connect(self.uses)
+                    client.simple(f"SET ROLE {role}")
+                    sql = f"SELECT id FROM shown.{relation} WHERE id = "
+                    for _ in range(4):  # to reach the plan cache
+                        self.assertEqual([["1"]], client.simple(sql + "1").rows)
+                        self.assertEqual([["1"]], client.extended(sql + "$1", parameters=("1",)).rows)
+                    self.changes.sql(change)
+                    self.assertEqual("42501", sqlstate(client.extended(sql + "$1", parameters=("1",))))
+                    self.assertEqual("42501", sqlstate(client.simple(sql + "1")))
+                    self.changes.sql(undo)
+
+    def test_a_migration_outlasts_changes_of_other_roles_and_databases(self):
+        self.changes.sql("CREATE ROLE staff; CREATE ROLE migrator LOGIN IN ROLE staff; CREATE ROLE other")
+        self.changes.sql("CREATE DATABASE migrated OWNER migrator")
+        self.changes.sql("CREATE DATABASE elsewhere")
+        migration = self.connect(self.uses, user="migrator", database="migrated")
+        elsewhere = self.connect(self.changes, database="elsewhere")
+        for number, change in enumerate((
+                "CREATE ROLE newcomer IN ROLE staff", "GRANT staff TO other", "REVOKE staff FROM other",
+                "ALTER ROLE other BYPASSRLS", "DROP ROLE newcomer", "REVOKE ALL ON SCHEMA public FROM PUBLIC",
+                "CREATE SCHEMA s; ALTER SCHEMA s OWNER TO other", "DROP OWNED BY other",
+                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO staff", "ALTER DATABASE elsewhere OWNER TO other")):
+            with self.subTest(change):
+                # The time makes the transaction impossible to replay.
+                for sql in ("BEGIN", f"CREATE SCHEMA s{number}", f"CREATE TABLE s{number}.t (id INT)",
+                            f"ALTER DEFAULT PRIVILEGES IN SCHEMA s{number} GRANT SELECT ON TABLES TO staff",
+                            f"INSERT INTO s{number}.t VALUES (1) RETURNING clock_timestamp()",
+                            f"REVOKE ALL ON SCHEMA s{number} FROM staff", f"DROP SCHEMA s{number} CASCADE"):
+                    self.assertEqual("", sqlstate(migration.simple(sql)), sql)
+                self.assertEqual("", sqlstate(elsewhere.simple(change)))
+                self.assertEqual("", sqlstate(migration.simple("COMMIT")))
+
+    def test_a_conflict_about_the_schema_names_the_object(self):
+        self.changes.sql("CREATE ROLE team; CREATE ROLE member LOGIN IN ROLE team;"
+                         "CREATE TABLE consulted (id INT); CREATE TABLE journal (at timestamptz);"
+                         "GRANT ALL ON consulted, journal TO team")
+        client = self.connect(self.uses, user="member")
+        for change, detail in (("ALTER TABLE consulted ADD v INT", 'the definition of table "consulted"'),
+                               ("GRANT pg_monitor TO team", 'the privileges of role "member"')):
+            with self.subTest(change):
+                client.simple("BEGIN; INSERT INTO journal VALUES (clock_timestamp()) RETURNING at")
+                client.simple("SELECT FROM journal WHERE EXISTS (TABLE consulted) AND false")
+                client.simple("SELECT 1")
+                self.changes.sql(change)
+                self.changes.sql("TABLE journal")
+                self.assertIn(detail, str(client.simple("COMMIT").error))
+
+    def test_parse_messages_share_plans_until_the_schema_changes(self):
+        self.changes.sql("CREATE TABLE reparsed (id INT PRIMARY KEY, v INT)")
+        client = self.connect(self.uses)
+        insert, select = "INSERT INTO reparsed VALUES ($1, $2)", "SELECT * FROM reparsed WHERE id > $1"
+        for i in range(4):
+            self.assertEqual("", sqlstate(client.extended(insert, parameters=(str(i), "1"))))
+            self.assertEqual([[str(i), "1"]], client.extended(select, parameters=(str(i - 1),)).rows)
+        self.changes.sql("ALTER TABLE reparsed ALTER v TYPE text, ADD w INT DEFAULT 7")
+        self.assertEqual("", sqlstate(client.extended(insert, parameters=("4", "text"))))
+        self.assertEqual([["4", "text", "7"]], client.extended(select, parameters=("3",)).rows)
 
     def test_cached_plans_notice_a_change_of_one_partition(self):
         self.changes.sql("CREATE TABLE parted (k INT PRIMARY KEY, v INT) PARTITION BY RANGE (k);" + "".join(

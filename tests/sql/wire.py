@@ -38,7 +38,7 @@ def _cstring(text: str) -> bytes:
 
 
 def _fields(body: bytes) -> dict:
-    return {chr(f[0]): f[1:].decode() for f in body.split(b"\0") if f}
+    return {chr(f[0]): f[1:].decode(errors="replace") for f in body.split(b"\0") if f}
 
 
 def _columns(body: bytes) -> list:

@@ -21,6 +21,7 @@ _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable")
+_CASTS_OF_18 = re.compile("cannot cast type (bytea to (small|big)?int(eger)?|(small|big)?int(eger)? to bytea)")
 _LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
 _INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
                        r"(?:([-+])?(\d+):(\d+):([\d.]+))?")
@@ -101,6 +102,11 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL cannot run it"
     if steno.message.startswith("conflicting row is not visible through view"):
         return "an upsert does not update a row that its view hides"
+    if peer.state == "42846" and _CASTS_OF_18.fullmatch(peer.message):
+        return "PostgreSQL 18 has the cast"
+    if not steno.state and peer.state == "23514" and " FOR VALUES " in str(step.statement) and (
+            peer.message.startswith("value for domain")):
+        return "a partition's bound need not be a value of the key's domain"
     if peer.state == "42P18":
         return "a parameter without a type is text"
     if all(state.startswith(_OF_ROWS) for state in states) and not (
@@ -108,6 +114,10 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
         return "another error comes first"
     if step.exact_errors:
         return ""
+    if all(state.startswith("42") for state in states) and {"42501", "42P10"} & set(states):
+        return "another error comes first"
+    if not steno.state and peer.state == "55006" and peer.message.startswith("cannot CREATE INDEX"):
+        return "cursors and deferred triggers do not block CREATE INDEX"
     for answer in (steno, peer):
         # Only a row that is computed can fail, and only a function that is called.
         if answer.state.startswith("22") or _PER_ROW.search(answer.message) or (
@@ -121,6 +131,8 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
 def judge(step: Step, steno: Answer, peer: Answer) -> Verdict:
     if steno.state in (LOST, INTERNAL) and steno.state != peer.state:
         return Verdict(fault=steno.state)
+    if "\ufffd" in steno.message:
+        return Verdict(fault="a message that is not UTF-8")
     for one, two in zip(steno.results, peer.results):
         if fault := _difference(step, one, two):
             return Verdict(fault=fault)

@@ -15,6 +15,7 @@
 #include "server/health_service.h"
 #include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
+#include "sql/catalog/changed_columns.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/session/factory.h"
 #include "sql/subscriber/replication_service.h"
@@ -205,6 +206,7 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.readers = seams_.readers;
   store.collector = seams_.collector;
   store.messenger = messenger_.get();
+  store.compare_columns = sql::ChangedColumns;
   store.on_fatal = seams_.on_fatal;
   store.on_replaced = seams_.on_replaced;
   store.on_replica = seams_.on_replica;

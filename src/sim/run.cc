@@ -109,6 +109,8 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
 void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
   constexpr uint64_t kKinds = 7;
   ClusterOptions& cluster = drawn->cluster;
+  if (Chosen(options.workloads, "all") && seed % 5 == 2)
+    drawn->workloads.emplace_back("sql_columns");
   const std::string& full_disk = FaultNames()[static_cast<size_t>(Fault::kFullDisk)];
   cluster.disks_fill =
       Chosen(options.faults, "all") ? seed % kKinds == 3 : Chosen(options.faults, full_disk);

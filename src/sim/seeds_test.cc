@@ -127,6 +127,13 @@ TEST(SimSeeds, WeakerLevels) {
   }
 }
 
+TEST(SimSeeds, ConflictsByColumn) {
+  const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(17001, 12, faults, {"sql_columns"}, &counted), 0);
+  EXPECT_GE(counted["sql_columns: transactions"], 600U);
+}
+
 // Ranges that are split between the rows of registers, while everything else may happen.
 TEST(SimSeeds, Splits) {
   const Names faults = {"split", "crash", "pause", "partition", "slowdisk", "weather", "drain"};

@@ -13,6 +13,7 @@
 #include "sim/sql_append_workload.h"
 #include "sim/sql_bank_workload.h"
 #include "sim/sql_bulk_workload.h"
+#include "sim/sql_columns_workload.h"
 #include "sim/sql_index_workload.h"
 #include "sim/sql_predicate_workload.h"
 #include "sim/sql_register_workload.h"
@@ -82,6 +83,7 @@ const std::vector<std::string>& WorkloadNames() {
 const std::vector<std::string>& SpecialWorkloadNames() {
   static const auto& names = *new std::vector<std::string>{"sql_append_repeatable_read",
                                                            "sql_append_read_committed",
+                                                           "sql_columns",
                                                            "unfenced",
                                                            "keys_unchecked",
                                                            "watch_forgetful",
@@ -124,6 +126,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   }
   if (name == "sql_register") return std::make_unique<SqlRegisterWorkload>(keys, std::move(fail));
   if (name == "sql_unique") return std::make_unique<SqlUniqueWorkload>(std::move(fail));
+  if (name == "sql_columns") return std::make_unique<SqlColumnsWorkload>(keys, std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
   if (name == "sql_stream" || name == "sql_stream_skipping") {

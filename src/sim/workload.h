@@ -62,7 +62,7 @@ Task<bool> WriteRows(kv::Db* db, uint64_t table, int rows, std::function<std::st
 // A workload of WorkloadNames(); null for any other name. `keys`: how many rows.
 std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload::Fail fail);
 const std::vector<std::string>& WorkloadNames();
-// Workloads that run only where they are asked for by name.
+// Workloads that run where they are asked for by name, and are not drawn.
 const std::vector<std::string>& SpecialWorkloadNames();
 
 }  // namespace steno::sim

@@ -18,6 +18,7 @@ enum class Feature : uint8_t {
   kPlacement,      // the planner moves and merges ranges, and idle ranges are quiesced
   kClosedTime,     // leaseholders close timestamps, and followers serve reads below them
   kLeaderRepairs,  // the format is known to be older, so each leader repairs its own range
+  kColumnReads,    // reads that rely on some columns only
 };
 
 // Thread-safe.

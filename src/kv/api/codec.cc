@@ -13,16 +13,16 @@ constexpr uint8_t kVersion = 1;
 // Has ScanReply::computed and the fields that NeedsExtension looks at. It is used only if one of
 // them is set, because nodes before cluster format 6 cannot read it.
 constexpr uint8_t kExtendedVersion = 2;
+// Also has column masks, which nodes before cluster format 7 cannot read.
+constexpr uint8_t kColumnsVersion = 3;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
 class Encoder {
  public:
-  explicit Encoder(bool extended) : extended_(extended) {
-    Tag(extended ? kExtendedVersion : kVersion);
-  }
+  explicit Encoder(uint8_t version) : version_(version) { Tag(version); }
 
-  bool extended() const { return extended_; }
+  uint8_t version() const { return version_; }
   void Value(const bool& v) { w_.U8(v); }
   void Value(const uint32_t& v) { w_.Varint(v); }
   void Value(const uint64_t& v) { w_.Varint(v); }
@@ -37,19 +37,18 @@ class Encoder {
   std::string Take() { return w_.Take(); }
 
  private:
-  const bool extended_;
+  const uint8_t version_;
   ByteWriter w_;
 };
 
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    const uint8_t version = Tag(kExtendedVersion + 1);
-    ok_ = version >= kVersion;
-    extended_ = version == kExtendedVersion;
+    version_ = Tag(kColumnsVersion + 1);
+    ok_ = version_ >= kVersion;
   }
 
-  bool extended() const { return extended_; }
+  uint8_t version() const { return version_; }
   void Value(bool& v) {
     const uint8_t byte = Tag(2);
     v = byte == 1;
@@ -98,7 +97,7 @@ class Decoder {
  private:
   ByteReader r_;
   bool ok_ = true;
-  bool extended_ = false;
+  uint8_t version_ = 0;
 };
 
 // Every message type M has Fields(A&, M&), where M is const for an Encoder.
@@ -123,12 +122,10 @@ STENO_FIELDS(TxnMeta, m.id, m.read_ts, m.uncertainty_limit, m.can_forward_read_t
 STENO_FIELDS(Guard, m.key, m.version)
 STENO_FIELDS(Write, m.key, m.value)
 STENO_FIELDS(HeldKeys, m.keys, m.since)
-STENO_FIELDS(GetRequest, m.key, m.lock, m.wait)
+STENO_FIELDS(ColumnRead, m.key, m.columns)
 STENO_FIELDS(ScanRequest, m.span, m.reverse, m.max_rows, m.max_bytes)
 STENO_FIELDS(ExportRequest, m.span, m.after)
 STENO_FIELDS(ExportPage, m.versions, m.resume, m.cleared)
-STENO_FIELDS(RefreshRequest, m.spans, m.from)
-STENO_FIELDS(CommitRequest, m.writes, m.reads, m.expires_at)
 STENO_FIELDS(BulkWriteRequest, m.writes, m.must_be_absent)
 STENO_FIELDS(ClearSpanRequest, m.span)
 STENO_FIELDS(SplitRequest, m.key, m.right)
@@ -216,16 +213,37 @@ template <typename A, typename M>
 void Fields(A&, M&) {}
 
 template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, GetRequest>
+void Fields(A& a, M& m) {
+  All(a, m.key, m.lock, m.wait);
+  if (a.version() >= kColumnsVersion) Put(a, m.columns);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, RefreshRequest>
+void Fields(A& a, M& m) {
+  All(a, m.spans, m.from);
+  if (a.version() >= kColumnsVersion) Put(a, m.column_reads);
+}
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, CommitRequest>
+void Fields(A& a, M& m) {
+  All(a, m.writes, m.reads, m.expires_at);
+  if (a.version() >= kColumnsVersion) Put(a, m.column_reads);
+}
+
+template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, ScanReply>
 void Fields(A& a, M& m) {
   All(a, m.arena, m.rows, m.resume);
-  if (a.extended()) Put(a, m.computed);
+  if (a.version() >= kExtendedVersion) Put(a, m.computed);
 }
 
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, BatchRequest>
 void Fields(A& a, M& m) {
-  if (a.extended()) {
+  if (a.version() >= kExtendedVersion) {
     All(a, m.txn.background, m.txn.can_pass_newer, m.program, m.locks_rows, m.anchor.range,
         m.anchor.leaseholder);
   }
@@ -353,9 +371,18 @@ bool NeedsExtension(const BatchRequest& request) {
          request.locks_rows != LockStrength::kNone || request.anchor.range.valid();
 }
 
+bool HasColumnMask(const Request& request) {
+  if (const auto* get = std::get_if<GetRequest>(&request)) return get->columns != kAllColumns;
+  if (const auto* commit = std::get_if<CommitRequest>(&request)) {
+    return !commit->column_reads.empty();
+  }
+  const auto* refresh = std::get_if<RefreshRequest>(&request);
+  return refresh != nullptr && !refresh->column_reads.empty();
+}
+
 template <typename M>
-std::string Encode(const M& message, bool extended = false) {
-  Encoder a(extended);
+std::string Encode(const M& message, uint8_t version = kVersion) {
+  Encoder a(version);
   Put(a, message);
   return a.Take();
 }
@@ -371,7 +398,8 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
-  return Encode(request, NeedsExtension(request));
+  if (std::ranges::any_of(request.requests, HasColumnMask)) return Encode(request, kColumnsVersion);
+  return Encode(request, NeedsExtension(request) ? kExtendedVersion : kVersion);
 }
 bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
   return Decode(bytes, request);
@@ -383,7 +411,8 @@ std::string EncodeResponse(const BatchResponse& response) {
     return scan != nullptr && !scan->computed.empty();
   };
   const auto* replies = std::get_if<std::vector<Reply>>(&response.result);
-  return Encode(response, replies != nullptr && std::ranges::any_of(*replies, is_computed));
+  const bool extended = replies != nullptr && std::ranges::any_of(*replies, is_computed);
+  return Encode(response, extended ? kExtendedVersion : kVersion);
 }
 std::string EncodeRange(const RangeInfo& range) {
   return Encode(range);

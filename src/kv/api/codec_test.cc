@@ -243,6 +243,26 @@ TEST(Codec, OnlyPushdownAndBackgroundNeedTheSecondVersion) {
   EXPECT_EQ(std::get<ScanReply>(response.replies()[0]).computed, "sums");
 }
 
+TEST(Codec, OnlyColumnMasksNeedTheThirdVersion) {
+  const ColumnMask mask = kPresence | MaskOfColumn(62);
+  BatchRequest request;
+  BatchRequest decoded;
+  request.requests = {GetRequest{.key = "a"}, GetRequest{.key = "b", .columns = mask}};
+  EXPECT_EQ(EncodeRequest(request)[0], 3);
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(std::get<GetRequest>(decoded.requests[0]).columns, kAllColumns);
+  EXPECT_EQ(std::get<GetRequest>(decoded.requests[1]).columns, mask);
+
+  request.requests = {RefreshRequest{.spans = {}, .from = {}, .column_reads = {{"a", mask}}}};
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(std::get<RefreshRequest>(decoded.requests[0]).column_reads.at(0).columns, mask);
+
+  request.requests = {CommitRequest{.present = {"p"}, .column_reads = {{"a", mask}}}};
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(std::get<CommitRequest>(decoded.requests[0]).column_reads.at(0).key, "a");
+  EXPECT_EQ(std::get<CommitRequest>(decoded.requests[0]).present.at(0), "p");
+}
+
 TEST(Codec, CutAndDamagedBytesAreRefusedOrDecodeToSomethingElse) {
   const std::string request = EncodeRequest(SampleRequest());
   const std::string response = EncodeResponse(SampleResponse());

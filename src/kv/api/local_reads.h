@@ -13,6 +13,7 @@
 #include <string>
 
 #include "kv/api/access.h"
+#include "kv/api/columns.h"
 #include "kv/api/types.h"
 
 namespace steno::kv {
@@ -26,6 +27,7 @@ struct LocalRead {
   Timestamp read_ts;  // with `txn`
   // Not served at a later time.
   Timestamp until = Timestamp::Max();
+  ColumnMask columns = kAllColumns;  // as in GetRequest
 };
 
 struct LocalValue {

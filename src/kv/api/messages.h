@@ -29,6 +29,7 @@
 #include <vector>
 
 #include "kv/api/access.h"
+#include "kv/api/columns.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
 #include "kv/api/versions.h"
@@ -60,6 +61,8 @@ struct GetRequest {
   Key key;
   LockStrength lock = LockStrength::kNone;
   WaitPolicy wait = WaitPolicy::kBlock;
+  // What the reader relies on; the reply has the whole value. Feature::kColumnReads.
+  ColumnMask columns = kAllColumns;
 };
 
 struct ScanRequest {
@@ -92,6 +95,8 @@ struct RefreshRequest {
   std::vector<Span> spans;
   Timestamp from;
   HeldKeys held = {};
+  // These keys may have newer versions, if the columns are the same. Feature::kColumnReads.
+  std::vector<ColumnRead> column_reads = {};
 };
 
 // Alone in its batch.
@@ -104,7 +109,7 @@ struct CommitRequest {
   // Keys that must have a value, whatever it is: what foreign keys refer to.
   std::vector<Key> present = {};
   // Commits at header.txn.read_ts or not at all (NoPlace): what the transaction has read, here and
-  // in other ranges, was proven up to there. `reads` and `present` are empty then.
+  // in other ranges, was proven up to there. It lists no reads then.
   bool exact = false;
   // Commits at or below it, or not at all (NoPlace): up to there what it rests on is known to hold
   // (HoldRequest). Empty: at any time.
@@ -113,6 +118,7 @@ struct CommitRequest {
   // Refuse with TxnAborted if a RecordRequest at the first written key has aborted the transaction.
   // Not sent: only the node that serves a forwarded update sets it.
   bool abortable = false;
+  std::vector<ColumnRead> column_reads = {};  // as in RefreshRequest
 };
 
 // Ends the transaction's claims: locks, queued waits. Alone in its batch. Also for transactions

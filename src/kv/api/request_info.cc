@@ -51,13 +51,18 @@ struct Visitor {
   void Held(const HeldKeys& held) const {
     for (const Guard& key : held.keys) visit(key.key, {});
   }
+  void Rows(const std::vector<ColumnRead>& reads) const {
+    for (const ColumnRead& read : reads) visit(read.key, {});
+  }
   void operator()(const RefreshRequest& r) const {
     Spans(r.spans);
+    Rows(r.column_reads);
     Held(r.held);
   }
   void operator()(const CommitRequest& r) const {
     Keys(r.writes);
     Spans(r.reads);
+    Rows(r.column_reads);
     for (const Key& key : r.present) visit(key, {});
     Held(r.held);
   }

@@ -36,6 +36,7 @@
 
 #include "kv/api/access.h"
 #include "kv/api/changes.h"
+#include "kv/api/columns.h"
 #include "kv/api/error.h"
 #include "kv/api/sorted_rows.h"
 #include "kv/api/types.h"
@@ -65,6 +66,9 @@ struct GetOptions {
   // If set, the read ignores the transaction's own writes since this savepoint, except for bulk
   // writes. REQUIRES: the keys belong to tables.
   SavepointToken snapshot = 0;
+  // The caller looks only at these columns of the values, so others may change the rest. Without
+  // effect on locking reads, and at the weaker levels.
+  ColumnMask columns = kAllColumns;
 };
 
 struct GetResult {
@@ -152,8 +156,9 @@ class Txn {
   // A Get without a lock that is answered before it returns, or not at all (nullopt): where others
   // have to be waited for or another node asked, or anything is out of the ordinary. Gives whether
   // the key has a value, which goes to *value. `guards` are proven with it, as if added before.
-  virtual std::optional<bool> TryGet(KeyView /*key*/, std::span<const Guard> /*guards*/,
-                                     std::string* /*value*/) {
+  // `columns`: as in GetOptions.
+  virtual std::optional<bool> TryGet(KeyView /*key*/, ColumnMask /*columns*/,
+                                     std::span<const Guard> /*guards*/, std::string* /*value*/) {
     return std::nullopt;
   }
   // The keys' values in the order of `keys`, in as few rounds as possible.

@@ -42,6 +42,24 @@ void TimestampCache::AddRead(SpanView span, Timestamp ts, const TxnId& txn) {
   }
 }
 
+void TimestampCache::AddRead(KeyView key, kv::ColumnMask columns, Timestamp ts, const TxnId& txn) {
+  if (columns == kv::kAllColumns) return AddRead(SpanView::Point(key), ts, txn);
+  if (ts <= low_water_) return;
+  RotateIfFull();
+  Page& page = pages_[0];
+  page.max_ts = std::max(page.max_ts, ts);
+  const uint64_t fingerprint = Checksum(key);
+  auto& marks = page.rows[fingerprint];
+  const auto same = std::ranges::find(marks, columns, &ColumnMark::columns);
+  if (same != marks.end()) return Raise(&same->mark, ts, txn);
+  const ColumnMark added{columns, {ts, txn}};
+  if (marks.size() < kMasksPerKeyMax) return marks.push_back(added);
+  const auto oldest =
+      std::ranges::min_element(marks, {}, [](const ColumnMark& one) { return one.mark.ts; });
+  Raise(&page.points[fingerprint], oldest->mark.ts, oldest->mark.txn);
+  *oldest = added;
+}
+
 void TimestampCache::AddRange(Page* page, SpanView span, Timestamp ts, const TxnId& txn) {
   auto& ranges = page->ranges;
   // The mark that holds just before a boundary, which a new boundary there inherits.
@@ -80,19 +98,31 @@ Timestamp TimestampCache::MaxInRanges(const Page& page, SpanView span, const Txn
 }
 
 Timestamp TimestampCache::GetMaxRead(SpanView span, const TxnId& txn) const {
+  if (span.point()) return GetMaxRead(span.start, kv::kAllColumns, txn);
   Timestamp max = low_water_;
-  const uint64_t fingerprint = span.point() ? Checksum(span.start) : 0;
   for (const Page& page : pages_) {
     if (page.max_ts <= max) continue;
-    if (span.point()) {
-      const auto it = page.points.find(fingerprint);
-      if (it != page.points.end()) max = std::max(max, SeenBy(it->second, txn));
-    } else if (!page.points.empty()) {
-      // Fingerprints do not say which keys they stand for.
-      max = page.max_ts;
-      continue;
+    // Fingerprints do not say which keys they stand for.
+    const bool has_points = !page.points.empty() || !page.rows.empty();
+    max = has_points ? page.max_ts : std::max(max, MaxInRanges(page, span, txn));
+  }
+  return max;
+}
+
+Timestamp TimestampCache::GetMaxRead(KeyView key, kv::ColumnMask changed, const TxnId& txn) const {
+  Timestamp max = low_water_;
+  const uint64_t fingerprint = Checksum(key);
+  for (const Page& page : pages_) {
+    if (page.max_ts <= max) continue;
+    if (const auto it = page.points.find(fingerprint); it != page.points.end()) {
+      max = std::max(max, SeenBy(it->second, txn));
     }
-    max = std::max(max, MaxInRanges(page, span, txn));
+    if (const auto it = page.rows.find(fingerprint); it != page.rows.end()) {
+      for (const ColumnMark& one : it->second) {
+        if ((one.columns & changed) != 0) max = std::max(max, SeenBy(one.mark, txn));
+      }
+    }
+    max = std::max(max, MaxInRanges(page, SpanView::Point(key), txn));
   }
   return max;
 }

@@ -15,6 +15,9 @@
 // dropped, and the low-water mark rises to the highest timestamp in it: forgetting is always
 // towards "has been read". So memory is bounded, and a mark lives for at least half the bound.
 //
+// A read of some columns of a key leaves a mark with its mask, which binds only writes that change
+// one of them. A key has a few such marks; to make room, the oldest becomes one for all columns.
+//
 // The answer never falls, for any key, over the life of the cache (but for a transaction's own
 // marks). Pure. Thread-compatible.
 #pragma once
@@ -24,6 +27,8 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/inlined_vector.h"
+#include "kv/api/columns.h"
 #include "kv/api/types.h"
 #include "kv/concurrency/request.h"
 
@@ -36,8 +41,11 @@ class TimestampCache {
 
   // `txn` read `span` at `ts`. An invalid `txn` is nobody's.
   void AddRead(SpanView span, Timestamp ts, const TxnId& txn);
+  void AddRead(KeyView key, kv::ColumnMask columns, Timestamp ts, const TxnId& txn);
   // `txn` may write into `span` above this. For a range the answer may be higher than need be.
   Timestamp GetMaxRead(SpanView span, const TxnId& txn) const;
+  // The same for a write that changes only these columns of the key.
+  Timestamp GetMaxRead(KeyView key, kv::ColumnMask changed, const TxnId& txn) const;
 
   // From now on at least `ts` is the answer for every key. Never lowers.
   void SetLowWater(Timestamp ts);
@@ -52,11 +60,19 @@ class TimestampCache {
     TxnId txn;
     friend bool operator==(const Mark&, const Mark&) = default;
   };
+  struct ColumnMark {
+    kv::ColumnMask columns = 0;
+    Mark mark;
+  };
+  static constexpr size_t kMasksPerKeyMax = 4;
   struct Page {
     absl::flat_hash_map<uint64_t, Mark> points;
+    absl::flat_hash_map<uint64_t, absl::InlinedVector<ColumnMark, 1>> rows;
     absl::btree_map<Key, Mark> ranges;  // boundary -> mark up to the next boundary
     Timestamp max_ts;
-    int64_t entries() const { return static_cast<int64_t>(points.size() + ranges.size()); }
+    int64_t entries() const {
+      return static_cast<int64_t>(points.size() + rows.size() + ranges.size());
+    }
   };
 
   static void Raise(Mark* mark, Timestamp ts, const TxnId& txn);

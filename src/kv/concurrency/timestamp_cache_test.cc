@@ -118,5 +118,21 @@ TEST(TimestampCache, ForgetsOnlyUpwards) {
   }
 }
 
+TEST(TimestampCacheColumns, AMarkBindsOnlyWritesThatChangeItsColumns) {
+  TimestampCache cache(100);
+  const TxnId writer{1, 1};
+  for (uint32_t column = 1; column <= 4; ++column) {
+    cache.AddRead("k", kv::kPresence | kv::MaskOfColumn(column), Timestamp(column * 10), {2, 2});
+  }
+  EXPECT_EQ(cache.GetMaxRead("k", kv::MaskOfColumn(2), writer), Timestamp(20));
+  EXPECT_EQ(cache.GetMaxRead("k", kv::MaskOfColumn(9), writer), Timestamp());
+  EXPECT_EQ(cache.GetMaxRead(SpanView::Point("k"), writer), Timestamp(40));
+  EXPECT_EQ(cache.GetMaxRead(SpanView{"a", "z"}, writer), Timestamp(40));
+  // The oldest mark makes room, and binds everybody from then on.
+  cache.AddRead("k", kv::kPresence | kv::MaskOfColumn(5), Timestamp(50), {2, 2});
+  EXPECT_EQ(cache.GetMaxRead("k", kv::MaskOfColumn(9), writer), Timestamp(10));
+  EXPECT_EQ(cache.GetMaxRead("k", kv::MaskOfColumn(5), writer), Timestamp(50));
+}
+
 }  // namespace
 }  // namespace steno::concurrency

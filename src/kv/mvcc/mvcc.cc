@@ -54,6 +54,18 @@ absl::StatusOr<std::optional<Version>> LatestVersion(const storage::Reader& read
   return std::move(part.found);
 }
 
+absl::Status VisitVersions(const storage::Reader& reader, KeyView key, Timestamp upto,
+                           VisitVersion visit) {
+  const auto iter = reader.NewIterator(Cf::kData, {.single_key = true});
+  for (iter->Seek(storage::EncodeMvccKey(key, upto)); iter->Valid(); iter->Next()) {
+    const std::string_view bytes = iter->value();
+    RETURN_IF_ERROR(CheckVersionBytes(bytes));
+    const auto value = IsValue(bytes) ? std::optional(bytes.substr(1)) : std::nullopt;
+    if (!visit(storage::MvccTimestamp(iter->key()), value)) break;
+  }
+  return iter->status();
+}
+
 absl::StatusOr<PartSearched> FindVersionIn(const storage::Reader& reader, const kv::Span& span,
                                            Timestamp from, Timestamp to, int64_t max_keys) {
   PartSearched part;

@@ -23,6 +23,7 @@
 #include <string_view>
 #include <variant>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "kv/api/messages.h"
@@ -96,6 +97,12 @@ struct Version {
 
 // The newest version of `key`, whatever its timestamp; nullopt if there never was one.
 absl::StatusOr<std::optional<Version>> LatestVersion(const storage::Reader& reader, KeyView key);
+
+// Calls `visit` for the versions of `key` at or below `upto`, newest first, until it returns false.
+// A deletion has no value.
+using VisitVersion = absl::FunctionRef<bool(Timestamp ts, std::optional<std::string_view> value)>;
+absl::Status VisitVersions(const storage::Reader& reader, KeyView key, Timestamp upto,
+                           VisitVersion visit);
 
 // Looks in `span` for a version with a timestamp in (from, to]: the first key that has one, and its
 // newest such version. For proving that reads made at `from` hold at `to` as well. Looks at no more

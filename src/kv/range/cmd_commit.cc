@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
+#include "kv/range/column_conflicts.h"
 #include "kv/range/eval.h"
 #include "kv/range/span_search.h"
 #include "kv/range/state.h"
@@ -64,23 +65,22 @@ class CommitEvaluation : public Evaluation {
     return kv::Refusal(kv::Ambiguous{"commit expired; an earlier attempt may have committed"});
   }
 
-  // The timestamp is above every read that was served of the keys, and above every version of them,
-  // those included that were collected.
+  // The timestamp is above every read that the writes would change, and above every version of the
+  // keys, those included that were collected.
   MaybeAnswer Pick(const EvalContext& context, int64_t* steps) {
     if (!context.state->gc_threshold().empty()) {
       commit_ts_ = std::max(commit_ts_, context.state->gc_threshold().Next());
     }
     for (; picked_ < request_.writes.size() && *steps > 0; ++picked_, --*steps) {
       const kv::Write& write = request_.writes[picked_];
-      const auto point = concurrency::SpanView::Point(write.key);
-      const kv::Timestamp read = context.timestamps->GetMaxRead(point, context.txn->id);
+      ASSIGN_OR_RETURN(const kv::Timestamp read, MaxReadAgainst(write, commit_ts_, context));
       commit_ts_ = std::max({commit_ts_, read.Next(), QuietUntil(write.key, context).Next()});
       if (IsBelow(write.key, context)) continue;
       ASSIGN_OR_RETURN(const NewestVersions::Newest newest, NewestOf(write.key, context));
       commit_ts_ = std::max(commit_ts_, newest.ts.Next());
       newest_.emplace(write.key, newest);
       if (request_.exact) {
-        ASSIGN_OR_RETURN(const kv::Timestamp floor, FloorOf(write.key, context));
+        ASSIGN_OR_RETURN(const kv::Timestamp floor, FloorOf(write, context));
         if (floor <= context.txn->read_ts) continue;
         RefuseForEver(write.key, floor, context);
         if (!no_place_.has_value() || no_place_->floor < floor) {
@@ -159,20 +159,35 @@ class CommitEvaluation : public Evaluation {
       if (!changed.has_value()) continue;
       return kv::Refusal(kv::RefreshFailed{std::move(changed->key), changed->ts});
     }
+    for (; column_reads_ < request_.column_reads.size(); ++column_reads_) {
+      if (*steps <= 0) return std::nullopt;
+      const kv::Timestamp from = context.txn->read_ts;
+      if (auto refusal = WhyBelowThreshold(from, context)) return *std::move(refusal);
+      const kv::ColumnRead& read = request_.column_reads[column_reads_];
+      ASSIGN_OR_RETURN(auto changed, FindColumnChange(read, from, commit_ts_, context, steps));
+      if (changed.has_value()) return kv::Refusal(*std::move(changed));
+    }
     checked_ = true;
-    // What it read is read as of the commit: nobody may write there below it any more.
+    MarkReads(context);
+    return std::nullopt;
+  }
+
+  // What it read is read as of the commit: nobody may change that below it any more.
+  void MarkReads(const EvalContext& context) const {
+    for (const kv::ColumnRead& read : request_.column_reads) {
+      context.timestamps->AddRead(read.key, read.columns, commit_ts_, context.txn->id);
+    }
     for (const kv::Span& span : request_.reads) {
       context.timestamps->AddRead(concurrency::SpanView::Of(span), commit_ts_, context.txn->id);
     }
     for (const kv::Key& key : request_.present) {
-      context.timestamps->AddRead(concurrency::SpanView::Point(key), commit_ts_, context.txn->id);
+      context.timestamps->AddRead(key, kv::kPresence, commit_ts_, context.txn->id);
     }
     for (const kv::Guard& key : request_.held.keys) {
       if (newest_.contains(key.key)) continue;
       context.timestamps->AddRead(concurrency::SpanView::Point(key.key), commit_ts_,
                                   context.txn->id);
     }
-    return std::nullopt;
   }
 
   // Most of what was read is known still, or is written too: then the engine need not be asked.
@@ -238,6 +253,7 @@ class CommitEvaluation : public Evaluation {
   std::optional<kv::NoPlace> no_place_;  // of an exact commit: the highest floor
   size_t present_ = 0;                   // of request_.present: the first that was not looked at
   size_t held_ = 0;                      // of request_.held.keys, likewise
+  size_t column_reads_ = 0;              // of request_.column_reads, likewise
   SpanSearch search_;
   bool checked_ = false;
   size_t filled_ = 0;

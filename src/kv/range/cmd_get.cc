@@ -89,7 +89,7 @@ EvalResult EvalGet(const kv::GetRequest& request, const EvalContext& context) {
     return kv::Refusal(std::move(*uncertain));
   }
   if (auto* newer = std::get_if<kv::WriteTooOld>(&read)) return kv::Refusal(std::move(*newer));
-  context.timestamps->AddRead(concurrency::SpanView::Point(request.key), txn.read_ts, txn.id);
+  context.timestamps->AddRead(request.key, request.columns, txn.read_ts, txn.id);
   return kv::Reply(std::get<kv::GetReply>(std::move(read)));
 }
 

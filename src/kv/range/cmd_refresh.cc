@@ -3,6 +3,7 @@
 
 #include "base/status_macros.h"
 #include "kv/mvcc/mvcc.h"
+#include "kv/range/column_conflicts.h"
 #include "kv/range/eval.h"
 #include "kv/range/span_search.h"
 
@@ -45,6 +46,14 @@ class RefreshEvaluation : public Evaluation {
       if (!changed.has_value()) continue;
       return kv::Refusal(kv::RefreshFailed{std::move(changed->key), changed->ts});
     }
+    for (; column_reads_ < request_.column_reads.size(); ++column_reads_) {
+      if (steps <= 0) return std::nullopt;
+      if (auto refusal = WhyBelowThreshold(request_.from, context)) return *std::move(refusal);
+      const kv::ColumnRead& read = request_.column_reads[column_reads_];
+      ASSIGN_OR_RETURN(auto changed,
+                       FindColumnChange(read, request_.from, txn.read_ts, context, &steps));
+      if (changed.has_value()) return kv::Refusal(*std::move(changed));
+    }
     for (; looked_at_ < request_.held.keys.size(); ++looked_at_, --steps) {
       if (steps <= 0) return std::nullopt;
       const kv::Guard& key = request_.held.keys[looked_at_];
@@ -53,6 +62,9 @@ class RefreshEvaluation : public Evaluation {
     }
     for (const kv::Span& span : request_.spans) {
       context.timestamps->AddRead(concurrency::SpanView::Of(span), txn.read_ts, txn.id);
+    }
+    for (const kv::ColumnRead& read : request_.column_reads) {
+      context.timestamps->AddRead(read.key, read.columns, txn.read_ts, txn.id);
     }
     for (const kv::Guard& key : request_.held.keys) {
       context.timestamps->AddRead(concurrency::SpanView::Point(key.key), txn.read_ts, txn.id);
@@ -77,7 +89,8 @@ class RefreshEvaluation : public Evaluation {
 
   const kv::RefreshRequest& request_;
   SpanSearch search_;
-  size_t looked_at_ = 0;  // of request_.held.keys
+  size_t looked_at_ = 0;     // of request_.held.keys
+  size_t column_reads_ = 0;  // of request_.column_reads
   bool has_begun_ = false;
 };
 

@@ -34,7 +34,7 @@ class StageEvaluation : public Evaluation {
       if (context.state->intents().HasSpanOf(context.txn->id, key)) {
         return kv::Refusal(kv::TxnAborted{"an earlier attempt to commit left span intents"});
       }
-      RETURN_IF_ERROR(LookAt(key, context));
+      RETURN_IF_ERROR(LookAt(request_.writes[looked_at_], context));
     }
     if (refusal_.has_value()) return kv::Refusal(*std::move(refusal_));
     for (; filled_ < request_.writes.size(); ++filled_, --steps) {
@@ -68,11 +68,12 @@ class StageEvaluation : public Evaluation {
     return nullptr;
   }
 
-  absl::Status LookAt(const kv::Key& key, const EvalContext& context) {
+  absl::Status LookAt(const kv::Write& write, const EvalContext& context) {
+    const kv::Key& key = write.key;
     const kv::Timestamp ts = context.txn->read_ts;
     const IntentTable::Held* const held = FindOwn(key, context);
     if (held != nullptr && held->ts == ts) return absl::OkStatus();
-    ASSIGN_OR_RETURN(kv::Timestamp floor, FloorOf(key, context));
+    ASSIGN_OR_RETURN(kv::Timestamp floor, FloorOf(write, context));
     if (held != nullptr) floor = std::max(floor, held->ts);
     if (floor <= ts) return absl::OkStatus();
     RefuseForEver(key, floor, context);

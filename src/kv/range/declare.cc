@@ -39,8 +39,12 @@ struct Declarer {
   void Held(const kv::HeldKeys& held) {
     for (const kv::Guard& key : held.keys) Read(SpanView::Point(key.key), kv::Timestamp::Max());
   }
+  void Rows(const std::vector<kv::ColumnRead>& reads) {
+    for (const kv::ColumnRead& read : reads) Read(SpanView::Point(read.key), kv::Timestamp::Max());
+  }
   void operator()(const kv::RefreshRequest& refresh) {
     for (const kv::Span& span : refresh.spans) Read(SpanView::Of(span), kv::Timestamp::Max());
+    Rows(refresh.column_reads);
     Held(refresh.held);
   }
   void operator()(const kv::CommitRequest& commit) {
@@ -50,6 +54,7 @@ struct Declarer {
     }
     for (const kv::Span& span : commit.reads) Read(SpanView::Of(span), kv::Timestamp::Max());
     for (const kv::Key& key : commit.present) Read(SpanView::Point(key), kv::Timestamp::Max());
+    Rows(commit.column_reads);
     Held(commit.held);
   }
   void operator()(const kv::BulkWriteRequest& bulk) {

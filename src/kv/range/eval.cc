@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
+#include "kv/range/column_conflicts.h"
 #include "kv/storage/mvcc_key.h"
 
 namespace steno::range {
@@ -86,10 +87,10 @@ absl::Status NoteAbsent(kv::KeyView key, const EvalContext& context) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<kv::Timestamp> FloorOf(kv::KeyView key, const EvalContext& context) {
+absl::StatusOr<kv::Timestamp> FloorOf(const kv::Write& write, const EvalContext& context) {
+  const kv::Key& key = write.key;
   ASSIGN_OR_RETURN(const NewestVersions::Newest newest, NewestOf(key, context));
-  const auto point = concurrency::SpanView::Point(key);
-  const kv::Timestamp read = context.timestamps->GetMaxRead(point, context.txn->id);
+  ASSIGN_OR_RETURN(const kv::Timestamp read, MaxReadAgainst(write, context.txn->read_ts, context));
   const kv::Timestamp floor = std::max({newest.ts, read, QuietUntil(key, context)}).Next();
   // What is written below the threshold may be under a removal that is on its way.
   return context.state->gc_threshold().empty()

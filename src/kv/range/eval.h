@@ -55,6 +55,8 @@ struct EvalContext {
   int64_t now_ns = 0;
   // The end of this slice of the strand's time.
   mvcc::Deadline deadline = {};
+  // If null, every write changes all columns.
+  kv::ColumnComparer compare_columns = nullptr;
 };
 
 // A failed Status is damage or a failing disk: the request is refused, nothing is known of its
@@ -119,8 +121,8 @@ EvalResult EvalGuard(const kv::Guard& guard, const EvalContext& context);
 EvalResult EvalHold(const kv::HoldRequest& request, const EvalContext& context);
 EvalResult EvalProbe(const kv::ProbeRequest& request, const EvalContext& context);
 
-// The lowest timestamp at which the transaction may write the key.
-absl::StatusOr<kv::Timestamp> FloorOf(kv::KeyView key, const EvalContext& context);
+// The lowest timestamp at which the transaction may make the write, if that is above txn.read_ts.
+absl::StatusOr<kv::Timestamp> FloorOf(const kv::Write& write, const EvalContext& context);
 // What is written to the key has to stand above that time; and why it has to wait, if it has.
 kv::Timestamp QuietUntil(kv::KeyView key, const EvalContext& context);
 std::optional<kv::Refusal> WhyQuiet(kv::KeyView key, const EvalContext& context);

@@ -21,6 +21,7 @@
 //     [expires=T]
 //   stage-spans txn=N ts=T spans=(K-K ...) [expires=T] | bulk txn=N ts=T put=(K=V ...) staged
 //   probe txn=N ts=T spans=(K K-K ...) | resolve txn=N ts=T spans=(K K-K ...) [commit]
+//   get, refresh and commit [columns=x-]         of `k`, it reads only the letters at an x
 //   intents
 //   read k=K txn=N                               the highest read that others must respect
 //   dump | records
@@ -49,6 +50,7 @@
 #include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_engine.h"
 #include "testing/datadriven.h"
+#include "testing/letter_columns.h"
 
 namespace steno::range {
 namespace {
@@ -156,7 +158,8 @@ class EvalRunner : public datadriven::Runner {
             .timestamps = &timestamps_,
             .lease_began = lease_began_,
             .now = now_,
-            .until = until_};
+            .until = until_,
+            .compare_columns = ChangedLetters};
   }
 
   // Evaluates one key a piece; `pieces=N` says how many pieces there should be at least.
@@ -221,6 +224,7 @@ class EvalRunner : public datadriven::Runner {
     if (command.name == "get") {
       kv::GetRequest get{.key = command.Arg("k")};
       if (command.Flag("lock")) get.lock = kv::LockStrength::kExclusive;
+      if (command.Has("columns")) get.columns = ColumnReadOf(command).columns;
       return EvalGet(get, Context());
     }
     if (command.name == "scan") {
@@ -238,8 +242,12 @@ class EvalRunner : public datadriven::Runner {
     }
     if (command.name != "refresh") command.Fail("unknown command");
     const kv::Span span{command.Arg("k"), command.Arg("end", "")};
-    const kv::RefreshRequest refresh{
+    kv::RefreshRequest refresh{
         .spans = {span}, .from = ParseTs(command.Arg("from", "0")), .held = HeldOf(command)};
+    if (command.Has("columns")) {
+      refresh.spans.clear();
+      refresh.column_reads = {ColumnReadOf(command)};
+    }
     return InPieces(command, EvaluateRefresh(&refresh));
   }
 
@@ -280,10 +288,15 @@ class EvalRunner : public datadriven::Runner {
     kv::CommitRequest commit{.writes = WritesOf(command)};
     for (const std::string& read : command.ListArg("read")) commit.reads.push_back(SpanOf(read));
     commit.present = command.ListArg("present");
+    if (command.Has("columns")) commit.column_reads = {ColumnReadOf(command)};
     commit.exact = command.Flag("exact");
     commit.held = HeldOf(command);
     commit.expires_at = ParseTs(command.Arg("expires", "900"));
     return InPieces(command, EvaluateCommit(&commit, batch));
+  }
+
+  static kv::ColumnRead ColumnReadOf(const Command& command) {
+    return {command.Arg("k"), MaskOfLetters(command.Arg("columns"))};
   }
 
   static kv::HeldKeys HeldOf(const Command& command) {

@@ -131,7 +131,8 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .max_offset_us = parts_.clock().max_offset_us(),
       .wall_us = clock.WallUs(),
       .now_ns = now_ns,
-      .deadline = mvcc::Deadline(&clock, now_ns + SliceNsOf(pending.request.txn))};
+      .deadline = mvcc::Deadline(&clock, now_ns + SliceNsOf(pending.request.txn)),
+      .compare_columns = options.compare_columns};
 }
 
 std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {

@@ -88,7 +88,7 @@ bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::Loca
   }
   if (CheckRead(parts, ts).has_value()) return false;
   concurrency::TimestampCache& timestamps = parts.concurrency.timestamps();
-  timestamps.AddRead(concurrency::SpanView::Point(read.key), ts, read.txn);
+  timestamps.AddRead(read.key, read.columns, ts, read.txn);
   for (const kv::Guard& guard : read.guards) {
     timestamps.AddRead(concurrency::SpanView::Point(guard.key), ts, read.txn);
   }

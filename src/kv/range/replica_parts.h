@@ -62,6 +62,7 @@ struct ReplicaOptions {
   // How long nothing is written before followers get read leases, at least.
   int64_t read_lease_quiet_ns = kReadLeaseQuietNs;
   PrefetchMode prefetch = PrefetchMode::kNever;
+  kv::ColumnComparer compare_columns = nullptr;  // see EvalContext
   raft::Config raft;
 };
 

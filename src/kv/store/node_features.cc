@@ -19,6 +19,8 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kClosedTime:
     case kv::Feature::kLeaderRepairs:
       return kv::ClusterFormat::kPlacement;
+    case kv::Feature::kColumnReads:
+      return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
       break;
@@ -50,6 +52,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kIntentTraces:
     case kv::Feature::kPlacement:
     case kv::Feature::kClosedTime:
+    case kv::Feature::kColumnReads:
       break;  // they rule out a downgrade
   }
   return false;
@@ -59,8 +62,10 @@ bool NodeFeatures::Has(kv::Feature feature) const {
   if (feature == kv::Feature::kLeaderRepairs) {
     return settings_->known() && !kv::HasFormat(*settings_, FormatThatIncludes(feature));
   }
-  return kv::HasFormat(*settings_, FormatThatIncludes(feature)) ||
-         PeersAllow(feature, messenger_->Peers());
+  const kv::ClusterFormat format = FormatThatIncludes(feature);
+  if (kv::HasFormat(*settings_, format)) return true;
+  // Peers announce nothing of the later formats, and every read may ask.
+  return format < kv::ClusterFormat::kPlacement && PeersAllow(feature, messenger_->Peers());
 }
 
 }  // namespace steno::store

@@ -161,6 +161,7 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   options.sst_bytes_min = parts_.options.tuning.sst_bytes_min;
   options.read_lease_quiet_ns = parts_.options.tuning.read_lease_quiet_ns;
   if (!parts_.options.readers.empty()) options.prefetch = parts_.options.tuning.prefetch;
+  options.compare_columns = parts_.options.compare_columns;
   options.raft.id = id;
   options.raft.now_ns = parts_.NowNs();
   options.raft.tick_ns = parts_.options.tick_ns;

@@ -92,6 +92,8 @@ struct StoreOptions {
   // Somebody waits for an intent: the gateway of its transaction is to know. Must not block. May
   // be empty: the gateway settles what it has committed all the same, some milliseconds later.
   std::function<void(const kv::IntentMet&)> on_intent_met;
+  // If null, every write changes all columns of its key.
+  kv::ColumnComparer compare_columns = nullptr;
 };
 
 }  // namespace steno::store

@@ -303,8 +303,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
 Task<KvResult<bool>> Coordinator::MoveTo(ReadViewPtr view, Timestamp ts) {
   if (ts <= view->time.read_ts()) co_return Fail(ReplyOfWrongKind());
   if (view->has_reads()) {
-    const KvResult<bool> same =
-        co_await Refresh(view->ReadSpans(), view->time.read_ts(), ts, &view->time);
+    const KvResult<bool> same = co_await Refresh(view->ToRefresh(), ts, &view->time);
     if (!same.has_value()) {
       const bool again = same.error().kind == kv::ErrorKind::kOldView && view != checks_;
       co_return again ? same.error() : Fail(AsRetry(same.error()));
@@ -314,16 +313,15 @@ Task<KvResult<bool>> Coordinator::MoveTo(ReadViewPtr view, Timestamp ts) {
   co_return true;
 }
 
-Task<KvResult<bool>> Coordinator::Refresh(std::vector<Span> spans, Timestamp from, Timestamp to,
-                                          ReadTime* time) {
+Task<KvResult<bool>> Coordinator::Refresh(kv::RefreshRequest reads, Timestamp to, ReadTime* time) {
   if (!own_.empty()) {
-    spans = WithoutOwn(std::move(spans));
-    if (spans.empty()) co_return true;
+    reads.spans = WithoutOwn(std::move(reads.spans));
+    if (reads.spans.empty()) co_return true;
   }
   kv::BatchRequest batch;
   batch.txn = Meta();
   batch.txn.read_ts = batch.txn.uncertainty_limit = to;
-  batch.requests.emplace_back(kv::RefreshRequest{.spans = std::move(spans), .from = from});
+  batch.requests.emplace_back(std::move(reads));
   const RoutedResponse response = co_await context_->router->Send(batch);
   if (response.ok()) {
     for (const auto& [range, clock] : response.clocks) {
@@ -376,16 +374,24 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   return GetResult{.value = std::move(get->value), .version = get->version};
 }
 
+kv::ColumnMask Coordinator::ColumnsOf(const kv::GetOptions& options) const {
+  const kv::ColumnMask columns = kv::kPresence | (options.only_presence ? 0 : options.columns);
+  const bool narrows = columns != kv::kAllColumns && options.lock == LockStrength::kNone &&
+                       !is_weak() && context_->features->Has(kv::Feature::kColumnReads);
+  return narrows ? columns : kv::kAllColumns;
+}
+
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   options = WithRoomForPresence(Limited(options, 1), 1);
   LogLock(key, options);
+  const kv::ColumnMask columns = ColumnsOf(options);
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = writes_.Find(key, options.snapshot))
       co_return FromBuffer(*write);
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
-    if (!options.only_presence && !options.newest && TryRead(key, {}, &read)) {
+    if (!options.only_presence && !options.newest && TryRead(key, columns, {}, &read)) {
       if (!read.found) co_return GetResult{};
       co_return GetResult{.value = std::move(bytes), .version = read.version};
     }
@@ -394,7 +400,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
     for (Future<bool>& release : std::exchange(locks_.releases, {})) co_await std::move(release);
   }
   std::vector<kv::Request> requests;
-  requests.emplace_back(kv::GetRequest{.key = key, .lock = options.lock, .wait = options.wait});
+  requests.emplace_back(kv::GetRequest{key, options.lock, options.wait, columns});
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
@@ -403,7 +409,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   bool counts = false;
   KvResult<GetResult> result = TakeGet(*view, key, options, &replies[0], &counts);
   if (writes_.failure()) co_return Fail(*writes_.failure());
-  if (counts) view->reads.Add(Span::Point(std::move(key)));
+  if (counts) view->AddKey(std::move(key), columns);
   co_return result;
 }
 
@@ -439,13 +445,13 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
   }
   // One read, however many batches it takes.
-  view->recent.AddKeys();
+  const kv::ColumnMask columns = ColumnsOf(options);
+  view->recent.AddKeys(columns);
   for (size_t begin = 0; begin < asked.size(); begin += context_->thresholds.batch_keys) {
     const size_t end = std::min(begin + context_->thresholds.batch_keys, asked.size());
     std::vector<kv::Request> requests;
     for (size_t i = begin; i < end; ++i) {
-      requests.emplace_back(
-          kv::GetRequest{.key = keys[asked[i]], .lock = options.lock, .wait = options.wait});
+      requests.emplace_back(kv::GetRequest{keys[asked[i]], options.lock, options.wait, columns});
     }
     Task<KvResult<std::vector<Reply>>> send =
         at_once ? LockAtOnce(view, std::move(requests)) : SendReads(view, std::move(requests));

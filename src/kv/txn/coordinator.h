@@ -122,8 +122,8 @@ class Coordinator final : public kv::Txn {
   ~Coordinator() override;
 
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override;
-  std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
-                             std::string* value) override;
+  std::optional<bool> TryGet(kv::KeyView key, kv::ColumnMask columns,
+                             std::span<const kv::Guard> guards, std::string* value) override;
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override;
   Task<kv::KvResult<kv::ScanPage>> Scan(kv::Span span, kv::ScanOptions options) override;
@@ -215,8 +215,11 @@ class Coordinator final : public kv::Txn {
   kv::TxnMeta Meta(const ReadView& view) const;
   kv::TxnMeta Meta() const { return Meta(*view_); }
 
+  // Returns the columns that a read with these options relies on.
+  kv::ColumnMask ColumnsOf(const kv::GetOptions& options) const;
   // See TryGet. False: nothing was read.
-  bool TryRead(kv::KeyView key, std::span<const kv::Guard> guards, kv::LocalValue* value);
+  bool TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
+               kv::LocalValue* value);
   // Sends reads, moving the view's time as needed; gives one reply a request.
   // `locks_rows`: see kv::BatchRequest.
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(
@@ -236,9 +239,9 @@ class Coordinator final : public kv::Txn {
   static bool MaySkip(const ReadView& view, const RoutedResponse& routed,
                       const std::vector<kv::Request>& requests);
   Task<kv::KvResult<bool>> MoveTo(ReadViewPtr view, kv::Timestamp ts);
-  // Nothing of it has changed between the two.
-  Task<kv::KvResult<bool>> Refresh(std::vector<kv::Span> spans, kv::Timestamp from,
-                                   kv::Timestamp to, ReadTime* time = nullptr);
+  // Proves that nothing of it has changed up to `to`.
+  Task<kv::KvResult<bool>> Refresh(kv::RefreshRequest reads, kv::Timestamp to,
+                                   ReadTime* time = nullptr);
   kv::Error ErrorOf(const kv::Refusal& refusal) const;
   // Where keys are read for a constraint, at the weaker levels: as they are now.
   Task<kv::KvResult<ReadViewPtr>> ViewFor(kv::GetOptions options);

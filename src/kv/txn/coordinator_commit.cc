@@ -182,7 +182,9 @@ Task<KvResult<Timestamp>> Coordinator::Commit() {
     if (!highest_read_.empty()) batch.txn.read_ts = highest_read_;
     batch.txn.uncertainty_limit = batch.txn.read_ts;
   } else {
-    commit.reads = view_->ReadSpans();
+    kv::RefreshRequest reads = view_->ToRefresh();
+    commit.reads = std::move(reads.spans);
+    commit.column_reads = std::move(reads.column_reads);
     commit.held = held_.ToProve(/*proves_locks=*/false);
     commit.held.keys.insert(commit.held.keys.end(), guards.begin(), guards.end());
   }

@@ -122,8 +122,7 @@ Task<KvResult<bool>> Coordinator::CatchUp(Span kept) {
   if (now <= view_->time.read_ts()) co_return true;
   // What REPEATABLE READ has seen stays, if it is not the same by now.
   if (view_->has_reads()) {
-    const KvResult<bool> same =
-        co_await Refresh(view_->ReadSpans(), view_->time.read_ts(), now, &view_->time);
+    const KvResult<bool> same = co_await Refresh(view_->ToRefresh(), now, &view_->time);
     if (!same.has_value()) co_return true;
   }
   view_->time.MoveTo(now);
@@ -169,7 +168,8 @@ Task<KvResult<SpanSet>> Coordinator::Prove(std::vector<PastReads> parts, Timesta
     std::vector<Span> spans = reads.ToSpans();
     for (const Span& span : spans) all.Add(span);
     if (spans.empty() || from >= at) continue;
-    const KvResult<bool> same = co_await Refresh(std::move(spans), from, at);
+    kv::RefreshRequest refresh{.spans = std::move(spans), .from = from};
+    const KvResult<bool> same = co_await Refresh(std::move(refresh), at);
     if (!same.has_value()) co_return AsRetry(same.error());
   }
   co_return all;

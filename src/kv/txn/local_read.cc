@@ -77,8 +77,8 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
 }
 
 // As Get, SendReads and AbsorbReply do it for a read that is sent.
-bool Coordinator::TryRead(kv::KeyView key, std::span<const kv::Guard> guards,
-                          kv::LocalValue* value) {
+bool Coordinator::TryRead(kv::KeyView key, kv::ColumnMask columns,
+                          std::span<const kv::Guard> guards, kv::LocalValue* value) {
   // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
   const bool can = context_->local != nullptr && !chunk_.has_value() &&
                    writes_.Find(key) == nullptr && !CheckUsable();
@@ -92,24 +92,28 @@ bool Coordinator::TryRead(kv::KeyView key, std::span<const kv::Guard> guards,
   all.insert(all.end(), guards_.begin(), guards_.end());
   all.insert(all.end(), guards.begin(), guards.end());
   context_->guard_holds->Take(read_ts, &all, &known_guards_);
-  const kv::LocalRead read{
-      .range = here->range, .key = key, .guards = all, .txn = id_, .read_ts = read_ts};
+  const kv::LocalRead read{.range = here->range,
+                           .key = key,
+                           .guards = all,
+                           .txn = id_,
+                           .read_ts = read_ts,
+                           .columns = columns};
   if (!context_->local->TryRead(read, value)) return false;
   guards_.clear();
   relied_.clear();
   view_->time.Observe(here->range, value->observed_now);
   highest_read_ = std::max(highest_read_, read_ts);
   for (const kv::Guard& guard : all) NoteGuard(view_.get(), guard);
-  view_->reads.Add(kv::Span::Point(kv::Key(key)));
+  view_->AddKey(kv::Key(key), columns);
   ++costs_.requests;
   has_read_ = true;
   return true;
 }
 
-std::optional<bool> Coordinator::TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
-                                        std::string* value) {
+std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
+                                        std::span<const kv::Guard> guards, std::string* value) {
   kv::LocalValue found{.bytes = value};
-  if (!TryRead(key, guards, &found)) return std::nullopt;
+  if (!TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
   return found.found;
 }
 

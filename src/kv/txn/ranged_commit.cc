@@ -53,6 +53,7 @@ RangedCommit::RangedCommit(const TxnContext* context, kv::BatchRequest batch, Ti
   commit.exact = true;
   commit.latest = {};
   reads_ = std::exchange(commit.reads, {});
+  column_reads_ = std::exchange(commit.column_reads, {});
   held_ = std::exchange(commit.held, {});
   present_ = std::exchange(commit.present, {});
   ts_ = batch_.txn.read_ts;
@@ -136,7 +137,11 @@ Task<std::optional<Error>> RangedCommit::ProvePresent() {
   batch.txn = batch_.txn;
   batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;
   batch.txn.can_forward_read_ts = false;
-  for (const kv::Key& key : present_) batch.requests.emplace_back(kv::GetRequest{.key = key});
+  const kv::ColumnMask columns =
+      context_->features->Has(kv::Feature::kColumnReads) ? kv::kPresence : kv::kAllColumns;
+  for (const kv::Key& key : present_) {
+    batch.requests.emplace_back(kv::GetRequest{.key = key, .columns = columns});
+  }
   RoutedResponse routed = co_await context_->router->Send(batch);
   if (!routed.ok()) co_return ToError(routed.refusal());
   for (size_t i = 0; i < present_.size(); ++i) {
@@ -231,12 +236,12 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::AskAndMove(Timestamp to
 // Leaves `ts_` as it is where something that was read has changed.
 Task<std::optional<Error>> RangedCommit::Move(Timestamp to) {
   if (known_.until() < to) HoldKnown();
-  if (!reads_.empty() || !held_.keys.empty()) {
+  if (!reads_.empty() || !column_reads_.empty() || !held_.keys.empty()) {
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
     batch.txn.read_ts = batch.txn.uncertainty_limit = to;
     batch.txn.can_forward_read_ts = false;
-    batch.requests.emplace_back(kv::RefreshRequest{.spans = reads_, .from = ts_, .held = held_});
+    batch.requests.emplace_back(kv::RefreshRequest{reads_, ts_, held_, column_reads_});
     const RoutedResponse routed = co_await context_->router->Send(batch);
     if (!routed.ok()) {
       read_changed_ = std::holds_alternative<kv::RefreshFailed>(routed.refusal());
@@ -250,6 +255,7 @@ Task<std::optional<Error>> RangedCommit::Move(Timestamp to) {
 kv::BatchRequest RangedCommit::Unwritten() && {
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
   commit.reads = std::move(reads_);
+  commit.column_reads = std::move(column_reads_);
   commit.present = std::move(present_);
   return std::move(batch_);
 }

@@ -104,6 +104,7 @@ class RangedCommit {
   const TxnContext* const context_;
   kv::BatchRequest batch_;  // what is sent: a CommitRequest, then a StageRequest
   std::vector<kv::Span> reads_;
+  std::vector<kv::ColumnRead> column_reads_;
   kv::HeldKeys held_;
   KnownGuards known_;
   std::vector<kv::Key> present_;

@@ -5,9 +5,12 @@
 // too: they concern what is there now. Thread-compatible.
 #pragma once
 
+#include <utility>
 #include <vector>
 
+#include "kv/api/messages.h"
 #include "kv/api/txn.h"
+#include "kv/txn/column_reads.h"
 #include "kv/txn/open_reads.h"
 #include "kv/txn/read_time.h"
 #include "kv/txn/recent_reads.h"
@@ -18,16 +21,33 @@ namespace steno::txn {
 struct ReadView final : kv::View {
   // `last_read` counts the reads of all views of the transaction, and outlives them.
   ReadView(kv::Timestamp now, int64_t max_offset_us, int64_t spans_max, kv::ReadId* last_read)
-      : time(now, max_offset_us), reads(spans_max), recent(&reads, last_read) {}
+      : time(now, max_offset_us),
+        reads(spans_max),
+        column_reads(spans_max),
+        recent(&reads, &column_reads, last_read) {}
 
-  std::vector<kv::Span> ReadSpans() const {
-    return recent.empty() ? reads.ToSpans() : AllReads().ToSpans();
+  void AddKey(kv::Key key, kv::ColumnMask columns) {
+    column_reads.Add(std::move(key), columns, &reads);
   }
-  bool has_reads() const { return !reads.empty() || !recent.empty(); }
+  bool has_reads() const { return !reads.empty() || !column_reads.empty() || !recent.empty(); }
+  // In these two all columns of every key count.
+  std::vector<kv::Span> ReadSpans() const {
+    return recent.empty() && column_reads.empty() ? reads.ToSpans() : AllReads().ToSpans();
+  }
   SpanSet AllReads() const {
     SpanSet all = reads;
-    recent.AddTo(&all);
+    ColumnReads columns = column_reads;
+    recent.AddTo(&all, &columns);
+    columns.AddKeysTo(&all);
     return all;
+  }
+  // Returns what must be unchanged for the view to move to a later time.
+  kv::RefreshRequest ToRefresh() const {
+    if (recent.empty()) return {reads.ToSpans(), time.read_ts(), {}, column_reads.Outside(reads)};
+    SpanSet whole = reads;
+    ColumnReads columns = column_reads;
+    recent.AddTo(&whole, &columns);
+    return {whole.ToSpans(), time.read_ts(), {}, columns.Outside(whole)};
   }
 
   bool has_begun = false;     // its time is that of the first thing that is sent
@@ -39,6 +59,7 @@ struct ReadView final : kv::View {
   OpenReads::Pin pin;
   ReadTime time;
   SpanSet reads;
+  ColumnReads column_reads;
   RecentReads recent;
 };
 

@@ -13,13 +13,15 @@ void RecentReads::AddScan(Span span, bool reverse) {
   Add({.id = 0, .is_scan = true, .span = std::move(span), .reverse = reverse, .keys = {}});
 }
 
-void RecentReads::AddKeys() {
-  Add(Read());
+void RecentReads::AddKeys(kv::ColumnMask columns) {
+  Read read;
+  read.columns = columns;
+  Add(std::move(read));
 }
 
 void RecentReads::Add(Read read) {
   if (open_.size() == kOpenMax) {
-    AddWhole(open_.front(), &settled_);
+    AddWhole(open_.front(), &settled_, &settled_columns_);
     open_.pop_front();
   }
   read.id = ++last_;
@@ -30,8 +32,8 @@ bool RecentReads::empty() const {
   return std::ranges::all_of(open_, [](const Read& r) { return !r.is_scan && r.keys.empty(); });
 }
 
-void RecentReads::AddWhole(const Read& read, SpanSet* spans) {
-  for (const Key& key : read.keys) spans->Add(Span::Point(key));
+void RecentReads::AddWhole(const Read& read, SpanSet* spans, ColumnReads* columns) {
+  for (const Key& key : read.keys) columns->Add(key, read.columns, spans);
   if (read.is_scan) spans->Add(read.span);
 }
 
@@ -43,7 +45,7 @@ void RecentReads::Use(kv::ReadId id, const kv::UsedPart& part) {
   const std::set<Key> unused(part.unused.begin(), part.unused.end());
   if (!read.is_scan) {
     for (const Key& key : read.keys) {
-      if (!unused.contains(key)) settled_.Add(Span::Point(key));
+      if (!unused.contains(key)) settled_columns_.Add(key, read.columns, &settled_);
     }
     return;
   }
@@ -65,8 +67,8 @@ void RecentReads::Use(kv::ReadId id, const kv::UsedPart& part) {
   if (span.start < span.end) settled_.Add(span);
 }
 
-void RecentReads::AddTo(SpanSet* spans) const {
-  for (const Read& read : open_) AddWhole(read, spans);
+void RecentReads::AddTo(SpanSet* spans, ColumnReads* columns) const {
+  for (const Read& read : open_) AddWhole(read, spans, columns);
 }
 
 }  // namespace steno::txn

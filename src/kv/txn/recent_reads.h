@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
+#include "kv/txn/column_reads.h"
 #include "kv/txn/span_set.h"
 
 namespace steno::txn {
@@ -23,11 +24,12 @@ class RecentReads {
   static constexpr size_t kOpenMax = 16;
 
   // `last` is the id of the last read, of this or of others; all outlive it.
-  RecentReads(SpanSet* settled, kv::ReadId* last) : settled_(*settled), last_(*last) {}
+  RecentReads(SpanSet* settled, ColumnReads* settled_columns, kv::ReadId* last)
+      : settled_(*settled), settled_columns_(*settled_columns), last_(*last) {}
 
   void AddScan(kv::Span span, bool reverse);
   // A read of single keys, which AddKey then names.
-  void AddKeys();
+  void AddKeys(kv::ColumnMask columns);
   // REQUIRES: the last read was begun by AddKeys.
   void AddKey(kv::Key key) { open_.back().keys.push_back(std::move(key)); }
 
@@ -36,7 +38,7 @@ class RecentReads {
 
   void Clear() { open_.clear(); }
   bool empty() const;
-  void AddTo(SpanSet* spans) const;
+  void AddTo(SpanSet* spans, ColumnReads* columns) const;
 
  private:
   struct Read {
@@ -45,11 +47,13 @@ class RecentReads {
     kv::Span span;
     bool reverse = false;
     std::vector<kv::Key> keys;
+    kv::ColumnMask columns = kv::kAllColumns;  // of `keys`
   };
-  static void AddWhole(const Read& read, SpanSet* spans);
+  static void AddWhole(const Read& read, SpanSet* spans, ColumnReads* columns);
   void Add(Read read);
 
   SpanSet& settled_;
+  ColumnReads& settled_columns_;
   std::deque<Read> open_;
   kv::ReadId& last_;
 };

@@ -70,6 +70,10 @@ class Cutter {
         Own<kv::RefreshRequest>(part, {.spans = {}, .from = r.from}).spans.push_back(piece);
       });
     }
+    for (const kv::ColumnRead& read : r.column_reads) {
+      Own<kv::RefreshRequest>(&PartOf(read.key), {.spans = {}, .from = r.from})
+          .column_reads.push_back(read);
+    }
     for (const kv::Guard& key : r.held.keys) {
       auto& own = Own<kv::RefreshRequest>(&PartOf(key.key), {.spans = {}, .from = r.from});
       own.held.keys.push_back(key);

@@ -3,6 +3,7 @@
 //   seed K=V ...                      versions written before everything else
 //   begin T [read-only] [level=rc|rr]
 //   get T K [lock=shared|exclusive] [wait=error|skip] [presence] [newest]
+//   get and multiget [columns=x-]     it looks only at the letters of the value at an x
 //   multiget T K ... [lock=exclusive] scan T FROM..TO [reverse] [max=N] [newest]
 //   multiscan T FROM..TO ... [max=N]  prefetch T FROM..TO
 //   view T [keep=V] (begins one)      to-view T V
@@ -99,13 +100,21 @@ struct DescribeRequest {
   std::string operator()(const kv::ScanRequest& r) const {
     return absl::StrCat("scan ", r.span.ToString());
   }
+  static std::string Columns(const std::vector<kv::ColumnRead>& reads) {
+    std::string out;
+    for (const auto& [key, columns] : reads) {
+      absl::StrAppend(&out, ", of ", key, " ");
+      for (const int bit : {1, 2}) out += (columns >> bit & 1) != 0 ? 'x' : '-';
+    }
+    return out;
+  }
   static std::string Held(const kv::HeldKeys& held) {
     std::string out = held.keys.empty() ? "" : held.since.empty() ? ", seen" : ", locked";
     for (const kv::Guard& key : held.keys) absl::StrAppend(&out, " ", key.key);
     return out;
   }
   std::string operator()(const kv::RefreshRequest& r) const {
-    return "refresh" + Spans(r.spans) + Held(r.held);
+    return "refresh" + Spans(r.spans) + Columns(r.column_reads) + Held(r.held);
   }
   std::string operator()(const kv::CommitRequest& r) const {
     std::string out = "commit";
@@ -113,7 +122,7 @@ struct DescribeRequest {
       absl::StrAppend(&out, " ", write.key, "=", write.value ? *write.value : "-");
     }
     if (r.exact) return out + ", exactly";
-    out += ", reads" + (r.reads.empty() ? " none" : Spans(r.reads));
+    out += ", reads" + (r.reads.empty() ? " none" : Spans(r.reads)) + Columns(r.column_reads);
     for (const kv::Key& key : r.present) absl::StrAppend(&out, ", with ", key);
     out += Held(r.held);
     return out;
@@ -370,6 +379,7 @@ class TxnRunner : public datadriven::Runner {
     if (wait == "skip") options.wait = kv::WaitPolicy::kSkip;
     options.only_presence = c.Flag("presence");
     options.newest = c.Flag("newest");
+    if (c.Has("columns")) options.columns = MaskOfLetters(c.Arg("columns"));
     return options;
   }
 

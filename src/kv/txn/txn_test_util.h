@@ -20,6 +20,7 @@
 #include "kv/txn/router.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
+#include "testing/letter_columns.h"
 #include "testing/virtual_time.h"
 
 namespace steno::txn {
@@ -406,6 +407,25 @@ class FakeCluster : public NodeSender {
     }
     return std::nullopt;
   }
+  // Its writers go above all reads, whatever their columns.
+  std::optional<kv::Refusal> Changed(const std::vector<kv::ColumnRead>& reads, kv::Timestamp from,
+                                     const kv::TxnId& txn, kv::Timestamp to) {
+    for (const auto& [key, columns] : reads) {
+      const auto intent = intents.find(key);
+      if (intent != intents.end() && intent->second.txn != txn && intent->second.ts <= to) {
+        return kv::RefreshFailed{key, intent->second.ts};
+      }
+      const Version* const seen = Newest(key, from).second;
+      for (const auto& [ts, version] : data[key]) {
+        if (ts <= from || ts > to) continue;
+        const bool same = seen != nullptr && seen->value && version.value &&
+                          (ChangedLetters(*seen->value, *version.value) & columns) == 0;
+        if (!same) return kv::RefreshFailed{key, ts};
+      }
+      reads_.push_back({kv::Span::Point(key), to, txn});
+    }
+    return std::nullopt;
+  }
   std::optional<kv::Refusal> NotHeld(const kv::HeldKeys& held) {
     const kv::Timestamp began = FindRange(asked_)->second.lease_began;
     for (const kv::Guard& key : held.keys) {
@@ -418,6 +438,7 @@ class FakeCluster : public NodeSender {
   }
   Result Evaluate(const kv::TxnMeta& txn, const kv::RefreshRequest& r) {
     if (auto refusal = Changed(r.spans, r.from, txn.read_ts)) return *refusal;
+    if (auto refusal = Changed(r.column_reads, r.from, txn.id, txn.read_ts)) return *refusal;
     if (auto refusal = NotHeld(r.held)) return *refusal;
     for (const kv::Guard& key : r.held.keys) {
       const auto intent = intents.find(key.key);
@@ -481,6 +502,7 @@ class FakeCluster : public NodeSender {
     }
     if (!r.latest.empty() && at > r.latest) return kv::Refusal(kv::NoPlace{r.writes[0].key, at});
     if (auto refusal = Changed(r.reads, txn.read_ts, at)) return *refusal;
+    if (auto refusal = Changed(r.column_reads, txn.read_ts, txn.id, at)) return *refusal;
     if (auto refusal = NotHeld(r.held)) return *refusal;
     for (const kv::Guard& key : r.held.keys) {
       reads_.push_back({kv::Span::Point(key.key), at, txn.id});

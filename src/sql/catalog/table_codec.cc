@@ -164,6 +164,14 @@ RowReader::RowReader(const TableDescriptor* table, const IndexDescriptor* index,
   }
 }
 
+kv::ColumnMask RowReader::ColumnsRead() const {
+  // PrimaryKey looks at more of a secondary entry. And a mask of all columns only adds work.
+  if (!index_->primary || positions_.size() == table_->columns.size()) return kv::kAllColumns;
+  kv::ColumnMask columns = kv::kPresence;
+  for (const uint32_t id : value_ids_) columns |= kv::MaskOfColumn(id);
+  return columns;
+}
+
 // Most keys are integers, and most of those are there.
 bool RowReader::DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum* value) {
   constexpr char kNotNull = '\x01';

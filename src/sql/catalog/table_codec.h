@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "kv/api/access.h"
+#include "kv/api/columns.h"
 #include "kv/api/types.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/batch.h"
@@ -65,6 +66,8 @@ class RowReader {
 
   // Whether the index alone holds all wanted columns (always true of the primary).
   bool covers() const { return covers_; }
+  // The columns of a value that its results depend on, for kv::GetOptions.
+  kv::ColumnMask ColumnsRead() const;
   // Decodes an entry of the index; `row` gets one value a wanted ordinal; columns that the entry
   // lacks are NULL. False: damaged.
   bool Decode(std::string_view key, std::string_view value, Row* row) const;

@@ -33,9 +33,10 @@ class PointReadCursor : public Cursor {
     const kv::Key& key = spans->front().start;
     std::string value;
     kv::Txn* const txn = context_->TxnFor(*scan_.table);
-    std::optional<bool> found = txn->TryGet(key, {}, &value);
+    const kv::ColumnMask columns = scan_.reader->ColumnsRead();
+    std::optional<bool> found = txn->TryGet(key, columns, {}, &value);
     if (!found.has_value()) {
-      auto got = co_await txn->Get(key, {.snapshot = context_->ReadSnapshot()});
+      auto got = co_await txn->Get(key, {.snapshot = context_->ReadSnapshot(), .columns = columns});
       if (!got.has_value()) co_return FromKvError(got.error());
       found = got->value.has_value();
       if (*found) value = *std::move(got->value);

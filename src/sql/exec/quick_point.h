@@ -35,6 +35,7 @@ class QuickPoint {
   bool Decode(kv::KeyView key, std::string_view value, Row* row) const {
     return reader_.Decode(key, value, row);
   }
+  kv::ColumnMask columns() const { return reader_.ColumnsRead(); }
   std::span<const kv::Guard> guards() const { return guards_; }
   std::span<const Type> types() const { return types_; }
 

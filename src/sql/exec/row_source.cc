@@ -49,7 +49,7 @@ SqlError RowSource::Damaged() const {
 }
 
 Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
-  kv::GetOptions options{.snapshot = snapshot()};
+  kv::GetOptions options{.snapshot = snapshot(), .columns = reader_->ColumnsRead()};
   if (is_primary()) {
     options.lock = lock.strength;
     options.wait = lock.wait;
@@ -91,7 +91,8 @@ Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockM
 Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<kv::Key> keys) {
   std::vector<std::optional<Row>> out(keys.size());
   if (keys.empty()) co_return out;
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, {.snapshot = snapshot()});
+  const kv::GetOptions options{.snapshot = snapshot(), .columns = reader_->ColumnsRead()};
+  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<kv::Key> primary_keys;
   std::vector<size_t> places;  // of the rows that the entries lead to
@@ -115,7 +116,10 @@ Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<
 Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
-  const kv::GetOptions options{.lock = will_lock_, .newest = newest_, .snapshot = snapshot()};
+  const kv::GetOptions options{.lock = will_lock_,
+                               .newest = newest_,
+                               .snapshot = snapshot(),
+                               .columns = primary_->ColumnsRead()};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   int64_t bytes = 0;

@@ -372,10 +372,10 @@ class TemporaryTxn final : public kv::Txn {
     if (!reads_here_) return txn_->Get(std::move(key), options);
     return Give<kv::GetResult>(kv::GetResult{.value = store_.Get(key, options.snapshot)});
   }
-  std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
-                             std::string* value) override {
+  std::optional<bool> TryGet(kv::KeyView key, kv::ColumnMask columns,
+                             std::span<const kv::Guard> guards, std::string* value) override {
     reads_here_ = false;
-    return store_.Owns(key) ? std::nullopt : txn_->TryGet(key, guards, value);
+    return store_.Owns(key) ? std::nullopt : txn_->TryGet(key, columns, guards, value);
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override {

@@ -94,6 +94,8 @@ class ValueDecoder {
   uint32_t column_id() const { return id_; }
   // The current column's value; false on damage. At most once per Next.
   bool Read(Datum* value);
+  // The same without decoding it.
+  bool ReadEncoded(uint8_t* tag, std::string_view* payload);
   bool ok() const { return ok_; }
 
  private:

@@ -348,6 +348,17 @@ bool ValueDecoder::Next() {
   return true;
 }
 
+bool ValueDecoder::ReadEncoded(uint8_t* tag, std::string_view* payload) {
+  CHECK(pending_) << "Read without Next";
+  pending_ = false;
+  ByteReader reader(in_);
+  ok_ = SkipPayload(tag_, &reader);
+  *tag = tag_;
+  *payload = in_.substr(0, in_.size() - reader.rest().size());
+  in_ = reader.rest();
+  return ok_;
+}
+
 bool ValueDecoder::Read(Datum* value) {
   CHECK(pending_) << "Read without Next";
   pending_ = false;

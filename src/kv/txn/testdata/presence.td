@@ -13,7 +13,7 @@ n1: get parent;
 committed
 n1: commit child=x, reads none, with parent;
 
-# A key that is not there is read like any other.
+# A key that is not there is validated like any other read.
 begin T
 get T missing presence
 put T child x
@@ -24,7 +24,7 @@ log
 -
 n1: get missing;
 committed
-n1: commit child=x, reads missing;
+n1: commit child=x, reads none, of missing --;
 
 # Who deletes the key is in the way.
 begin T

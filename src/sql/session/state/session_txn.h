@@ -41,9 +41,10 @@ class SessionTxn final : public kv::Txn {
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
     return RunLocking(options, txn_->Get(std::move(key), options));
   }
-  std::optional<bool> TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
+  std::optional<bool> TryGet(kv::KeyView key, kv::ColumnMask columns,
+                             std::span<const kv::Guard> guards,
                              std::string* value) noexcept override {
-    return abandoned_ ? std::nullopt : txn_->TryGet(key, guards, value);
+    return abandoned_ ? std::nullopt : txn_->TryGet(key, columns, guards, value);
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override {

@@ -132,6 +132,7 @@ TEST(SimSeeds, ConflictsByColumn) {
   Counters counted;
   EXPECT_EQ(RunSeeds(17001, 12, faults, {"sql_columns"}, &counted), 0);
   EXPECT_GE(counted["sql_columns: transactions"], 600U);
+  EXPECT_GE(counted["reservation waits"], 5U);
 }
 
 // Ranges that are split between the rows of registers, while everything else may happen.

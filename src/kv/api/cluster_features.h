@@ -19,6 +19,7 @@ enum class Feature : uint8_t {
   kClosedTime,     // leaseholders close timestamps, and followers serve reads below them
   kLeaderRepairs,  // the format is known to be older, so each leader repairs its own range
   kColumnReads,    // reads that rely on some columns only
+  kReservations,   // ReserveRequest
 };
 
 // Thread-safe.

@@ -144,6 +144,7 @@ STENO_FIELDS(SettleRequest, m.parts)
 STENO_FIELDS(CommittedRequest, m.spans, m.unused)
 STENO_FIELDS(KeyModes, m.key, m.modes)
 STENO_FIELDS(UnlockRequest, m.keys)
+STENO_FIELDS(ReserveRequest, m.spans, m.patience_us, m.hold_us)
 
 // What came to some messages later ends the batch, and is left out where it says nothing: nodes
 // that do not know it understand all others.

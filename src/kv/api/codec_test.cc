@@ -44,6 +44,7 @@ BatchRequest SampleRequest() {
                      {{3, 4}, Timestamp(5), ResolveRequest{{Span{"a", "b"}}, true}}}},
       CommittedRequest{{Span::Point("a")}, true},
       UnlockRequest{{{"a", 6}}},
+      ReserveRequest{{Span{"a", "b"}}, 1000, 250},
   };
   return request;
 }

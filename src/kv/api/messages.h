@@ -138,6 +138,16 @@ struct UnlockRequest {
   std::vector<KeyModes> keys;
 };
 
+// Asks others that reserve these spans to wait until the transaction ends (ADR 20). It is a hint:
+// the range answers after `patience_us` at the latest. The count is 1 if the spans were written
+// while it waited. A span goes to the range of its first key. Alone in its batch.
+// Feature::kReservations.
+struct ReserveRequest {
+  std::vector<Span> spans;
+  int64_t patience_us = 0;
+  int64_t hold_us = 0;  // the reservation lapses after this time
+};
+
 // "I am alive": keeps the transaction's locks.
 struct HeartbeatRequest {
   std::vector<Span> locks = {};  // likewise
@@ -286,7 +296,7 @@ using Request =
                  HeartbeatRequest, BulkWriteRequest, ClearSpanRequest, SplitRequest,
                  DescribeRequest, StageRequest, RecordRequest, ProbeRequest, ResolveRequest,
                  WaitsRequest, WantsRequest, ExportRequest, HoldRequest, StageSpansRequest,
-                 SettleRequest, CommittedRequest, UnlockRequest>;
+                 SettleRequest, CommittedRequest, UnlockRequest, ReserveRequest>;
 
 // BatchRequest::locks_rows locks nothing if the page has more rows.
 inline constexpr int64_t kScanLockRowsMax = 64;

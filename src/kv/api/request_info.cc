@@ -32,6 +32,7 @@ constexpr RequestInfo kInfos[] = {
     {"settle", true, true, true, Repetition::kSame},
     {"committed", true, false, true, Repetition::kSame},
     {"unlock", true, false, true, Repetition::kSame},
+    {"reserve", true, false, false, Repetition::kSame},
 };
 static_assert(std::size(kInfos) == std::variant_size_v<Request>);
 
@@ -96,6 +97,9 @@ struct Visitor {
     for (const Settlement& part : r.parts) std::visit(*this, part.request);
   }
   void operator()(const CommittedRequest& r) const { Spans(r.spans); }
+  void operator()(const ReserveRequest& r) const {
+    for (const Span& span : r.spans) visit(span.start, {});
+  }
   void operator()(const UnlockRequest& r) const {
     for (const KeyModes& one : r.keys) visit(one.key, {});
   }

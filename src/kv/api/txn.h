@@ -190,6 +190,10 @@ class Txn {
     return {std::move(span)};
   }
 
+  // The next reads belong to this statement; 0: to none. If its reads have lately made transactions
+  // fail, it queues behind others that read the same, for `patience_us` at most (ADR 20).
+  virtual void NameStatement(uint64_t /*fingerprint*/, int64_t /*patience_us*/) {}
+
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
   // view; otherwise this changes nothing.
   virtual ViewPtr BeginView() = 0;

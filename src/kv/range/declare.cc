@@ -149,6 +149,7 @@ struct Declarer {
   void operator()(const kv::WantsRequest&) {}
   void operator()(const kv::CommittedRequest&) {}
   void operator()(const kv::UnlockRequest&) {}
+  void operator()(const kv::ReserveRequest&) {}
 };
 
 }  // namespace

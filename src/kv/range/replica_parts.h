@@ -27,6 +27,7 @@ struct ReplicaStats {
   uint64_t refresh_failures = 0;
   uint64_t deadlocks = 0;
   uint64_t lock_waits = 0;
+  uint64_t reservation_waits = 0;
   uint64_t read_lease_recalls = 0;
   uint64_t applied_entries = 0;
   uint64_t leaderships = 0;

@@ -45,6 +45,13 @@ std::vector<kv::Reply> OneReply(kv::Reply reply) {
 
 }  // namespace
 
+RequestPath::RequestPath(const ReplicaParts& parts, Proposer* proposer)
+    : parts_(parts),
+      proposer_(proposer),
+      evaluator_(parts),
+      follower_reads_(parts),
+      reservations_([this](const kv::TxnId& txn) { return parts_.concurrency.WaitsFrom(txn); }) {}
+
 void RequestPath::Execute(kv::BatchRequest request, PendingRequest::Done done) {
   if (const char* why = Malformed(request)) {
     return done({.result = kv::Refusal(kv::Unavailable{why})});
@@ -107,6 +114,10 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
     parts_.concurrency.Unlock(txn.id, *unlock);
     Respond(id, OneReply(kv::EmptyReply{}));
     DrainResumed();
+  } else if (const auto* reserve = std::get_if<kv::ReserveRequest>(&first)) {
+    if (reservations_.Reserve(id, txn.id, *reserve, parts_.NowNs())) {
+      Respond(id, OneReply(kv::CountReply{0}));
+    }
   } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
     for (const kv::Span& span : committed->spans) {
       parts_.state.intents().Learn(txn.id, txn.read_ts, span,
@@ -365,9 +376,13 @@ void RequestPath::CompleteProposals(std::span<const raft::Entry> entries) {
       for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
         parts_.concurrency.LetGo(txn, write->key);
       }
+      reservations_.NoteWrites(stage->writes);
+      ReleaseReservations(txn);  // the next reader waits for the intents instead
+    } else if (const auto* commit = std::get_if<kv::CommitRequest>(&pending.first())) {
+      reservations_.NoteWrites(commit->writes);
     }
     Respond(proposal.request, OneReply(*std::move(pending.reply)));
-    if (ends_txn) parts_.concurrency.FinishTxn(txn);
+    if (ends_txn) EndTxn(txn);
   }
   DrainResumed();
 }
@@ -384,6 +399,7 @@ void RequestPath::OnLeadershipChanged(uint64_t term) {
   if (leader_term_ != 0) {
     AbandonProposals();
     parts_.concurrency.Clear();
+    AnswerReservations(reservations_.Clear());
     WakeAll();  // to be told who leads now
     DrainResumed();
   }
@@ -393,6 +409,7 @@ void RequestPath::OnLeadershipChanged(uint64_t term) {
 void RequestPath::Close() {
   follower_reads_.Close();
   AbandonProposals();
+  reservations_.Clear();
   parked_.WakeDue(INT64_MAX);
   while (parked_.has_woken()) {
     std::unique_ptr<PendingRequest> pending = parked_.TakeWoken();
@@ -416,6 +433,7 @@ bool RequestPath::IsEvaluatingWrite() const {
 
 void RequestPath::Tick(int64_t now_ns) {
   parts_.concurrency.Tick(now_ns);
+  if (!reservations_.empty()) AnswerReservations(reservations_.Tick(now_ns));
   if (parked_.has_parked() || !parts_.state.intents().empty()) WakeDue(now_ns);
   DrainResumed();
 }
@@ -424,7 +442,7 @@ void RequestPath::Finish(RequestId id, Result result, bool ends_txn) {
   parts_.concurrency.Finish(id);
   const kv::TxnId txn = ends_txn ? requests_.at(id)->request.txn.id : kv::TxnId();
   Respond(id, std::move(result));
-  if (ends_txn) parts_.concurrency.FinishTxn(txn);
+  if (ends_txn) EndTxn(txn);
   DrainResumed();
 }
 
@@ -461,8 +479,30 @@ void RequestPath::Rollback(const kv::TxnId& txn) {
     requests_[id] = std::move(pending);
     Respond(id, kv::Refusal(kv::TxnAborted{"the transaction has ended"}));
   }
-  parts_.concurrency.FinishTxn(txn);
+  EndTxn(txn);
   DrainResumed();
+}
+
+void RequestPath::EndTxn(const kv::TxnId& txn) {
+  parts_.concurrency.FinishTxn(txn);
+  ReleaseReservations(txn);
+}
+
+void RequestPath::ReleaseReservations(const kv::TxnId& txn) {
+  if (!reservations_.empty()) AnswerReservations(reservations_.Release(txn, parts_.NowNs()));
+}
+
+void RequestPath::AnswerReservations(
+    const std::vector<concurrency::ReservationTable::Woken>& woken) {
+  for (const auto& [id, saw_write] : woken) {
+    // The gateway moves its read timestamp to this node's clock, so that must be a good one.
+    if (auto refusal = CheckRead(parts_, requests_.at(id)->request)) {
+      Respond(id, *std::move(refusal));
+    } else {
+      ++parts_.stats.reservation_waits;
+      Respond(id, OneReply(kv::CountReply{saw_write ? 1U : 0U}));
+    }
+  }
 }
 
 void RequestPath::WakeDue(int64_t now_ns) {

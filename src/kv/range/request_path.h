@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "kv/concurrency/reservation_table.h"
 #include "kv/range/evaluator.h"
 #include "kv/range/follower_reads.h"
 #include "kv/range/pending_request.h"
@@ -35,8 +36,7 @@ namespace steno::range {
 
 class RequestPath {
  public:
-  RequestPath(const ReplicaParts& parts, Proposer* proposer)
-      : parts_(parts), proposer_(proposer), evaluator_(parts), follower_reads_(parts) {}
+  RequestPath(const ReplicaParts& parts, Proposer* proposer);
 
   // Calls `done` exactly once, possibly before returning.
   void Execute(kv::BatchRequest request, PendingRequest::Done done);
@@ -90,6 +90,11 @@ class RequestPath {
   void Respond(RequestId id, Result result);
   std::unique_ptr<PendingRequest> Take(RequestId id);
   void Rollback(const kv::TxnId& txn);
+  // Releases the transaction's locks and reservations.
+  void EndTxn(const kv::TxnId& txn);
+  void ReleaseReservations(const kv::TxnId& txn);
+  // Answers requests that have waited for a reservation.
+  void AnswerReservations(const std::vector<concurrency::ReservationTable::Woken>& woken);
   void WakeDue(int64_t now_ns);
   void DrainResumed();
   void DrainSlice();
@@ -103,7 +108,8 @@ class RequestPath {
   uint64_t next_request_ = 1;
   absl::flat_hash_map<RequestId, std::unique_ptr<PendingRequest>> requests_;
   ParkedRequests parked_;
-  std::map<uint64_t, Proposal> proposals_;  // by log index
+  concurrency::ReservationTable reservations_;  // its waiters are in requests_
+  std::map<uint64_t, Proposal> proposals_;      // by log index
   // Admitted or refused after a wait. Those from next_resumed_ on have yet to continue.
   std::vector<concurrency::Resumed> resumed_;
   size_t next_resumed_ = 0;

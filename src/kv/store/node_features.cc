@@ -20,6 +20,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kLeaderRepairs:
       return kv::ClusterFormat::kPlacement;
     case kv::Feature::kColumnReads:
+    case kv::Feature::kReservations:
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -53,6 +54,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kPlacement:
     case kv::Feature::kClosedTime:
     case kv::Feature::kColumnReads:
+    case kv::Feature::kReservations:
       break;  // they rule out a downgrade
   }
   return false;

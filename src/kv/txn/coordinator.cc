@@ -87,6 +87,13 @@ bool GoesOn(const Reply& reply) {
   return page != nullptr && page->resume.has_value();
 }
 
+std::vector<Span> PointsOf(std::span<const Key> keys) {
+  std::vector<Span> points;
+  points.reserve(keys.size());
+  for (const Key& key : keys) points.push_back(Span::Point(key));
+  return points;
+}
+
 GetResult FromBuffer(const std::optional<std::string>& write) {
   return GetResult{.value = write};
 }
@@ -99,6 +106,7 @@ Coordinator::Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions
       options_(std::move(options)),
       view_(NewView()),
       held_(static_cast<size_t>(context->thresholds.locks)),
+      sites_(context->contended),
       writes_({.space = context->overflow, .memory_bytes_max = context->thresholds.memory_bytes}) {}
 
 Coordinator::~Coordinator() {
@@ -118,6 +126,7 @@ std::optional<Error> Coordinator::CheckUsable() const {
 Error Coordinator::Fail(Error error) {
   if (EndsTxn(error.kind) && !failure_) {
     failure_ = error;
+    if (error.kind == kv::ErrorKind::kRetry) sites_.OnConflict(error.key);
     // The client may take its time to hear of it.
     ReleaseLocks();
   }
@@ -389,6 +398,7 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (options.lock == LockStrength::kNone) {
     if (const std::optional<std::string>* write = writes_.Find(key, options.snapshot))
       co_return FromBuffer(*write);
+    if (!options.only_presence && sites_.NoteRead(key)) co_await Reserve(PointsOf({&key, 1}));
     std::string bytes;
     kv::LocalValue read{.bytes = &bytes};
     if (!options.only_presence && !options.newest && TryRead(key, columns, {}, &read)) {
@@ -439,6 +449,8 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
     // One order for all: two such reads cannot wait for each other.
     std::sort(asked.begin(), asked.end(),
               [&keys](size_t a, size_t b) { return std::tie(keys[a], a) < std::tie(keys[b], b); });
+  } else if (!asked.empty() && !options.only_presence && sites_.NoteRead(keys[0])) {
+    co_await Reserve(PointsOf(keys));
   }
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
@@ -497,6 +509,7 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
   const std::string program = ProgramFor(spans, options);
+  if (count > 0 && sites_.NoteRead(spans[0].start)) co_await Reserve(spans);
   ReadViewPtr view = view_;
   if (options.newest && is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewForChecks());
@@ -548,11 +561,13 @@ void Coordinator::RelyOnGuards() {
 
 void Coordinator::Put(Key key, std::string value) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) view_->defines = true;
+  sites_.NoteWrite(key);
   writes_.Write(std::move(key), std::move(value));
 }
 
 void Coordinator::Delete(Key key) {
   if (key.starts_with(kv::keys::kCatalogPrefix)) view_->defines = true;
+  sites_.NoteWrite(key);
   writes_.Write(std::move(key), std::nullopt);
 }
 

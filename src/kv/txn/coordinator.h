@@ -58,6 +58,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
+#include "kv/txn/contention.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
@@ -99,6 +100,7 @@ struct TxnContext {
   CommitNews* commit_news = nullptr;
   SettleTogether* settle_together = nullptr;
   LoadSplitter* loads = nullptr;
+  ContendedSites* contended = nullptr;
   const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;
@@ -136,6 +138,7 @@ class Coordinator final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
+  void NameStatement(uint64_t fingerprint, int64_t patience_us) override;
   kv::ViewPtr BeginView() override;
   void UseView(kv::ViewPtr view) override;
   kv::ReadId last_read() const override { return last_read_; }
@@ -303,6 +306,10 @@ class Coordinator final : public kv::Txn {
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);
 
+  // --- coordinator_reserve.cc ---
+  // Waits for others that have reserved the spans, and tries to move past their writes.
+  Task<void> Reserve(std::vector<kv::Span> spans);
+
   // --- coordinator_levels.cc ---
   // Returns the options for reading `keys` more keys. If present_ has no room for them, their read
   // must be one that the commit validates.
@@ -351,6 +358,7 @@ class Coordinator final : public kv::Txn {
   std::set<kv::Key> own_;
   HeldKeys held_;
   LockedRows locked_rows_;
+  ReadSites sites_;
   PrefetchedScans prefetched_;
   kv::Timestamp highest_read_;
   kv::TxnCosts costs_;

@@ -199,9 +199,11 @@ Task<KvResult<Timestamp>> Coordinator::Commit() {
   if (is_load) co_await SplitAhead(context_->loads, &commit.writes);
   batch.requests.emplace_back(std::move(commit));
   KvResult<Timestamp> committed = co_await SendCommit(std::move(batch), present_at);
+  if (committed.has_value()) sites_.OnCommitted();
   if (committed.has_value() || committed.error().kind != kv::ErrorKind::kRetry) co_return committed;
-  // It would fail again with what is cached.
   const kv::Key key = committed.error().key;
+  sites_.OnConflict(key);
+  // It would fail again with what is cached.
   const bool outdated = std::ranges::find(guards, key, &kv::Guard::key) != guards.end();
   co_return outdated ? KvResult<Timestamp>(ReliedGuardFailed(key)) : std::move(committed);
 }

@@ -139,6 +139,7 @@ Task<KvResult<Timestamp>> Coordinator::FixReadTime() {
       std::min(context_->clock->Now(), view->time.uncertainty_limit(kv::RangeId()));
   if (certain > view->time.read_ts()) CO_RETURN_IF_ERROR(co_await MoveTo(view, certain));
   view->time = ReadTime(view->time.read_ts(), /*max_offset_us=*/0);
+  view->is_fixed = true;
   co_return view->time.read_ts();
 }
 

@@ -70,6 +70,8 @@ kv::GetOptions Coordinator::Limited(kv::GetOptions options, size_t keys) {
 void Coordinator::LogLock(const kv::Key& key, const kv::GetOptions& options) {
   if (options.lock != LockStrength::kNone) {
     locks_.log.Add(key, options.lock);
+    sites_.NoteWrite(key);
+    if (options.wait != kv::WaitPolicy::kBlock) sites_.NoteImpatient();
   } else if (options.only_presence && is_weak()) {
     locks_.log.Add(key, LockStrength::kKeyShare);
   }

@@ -95,6 +95,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   GuardHolds guard_holds_;
   OpenReads open_reads_;
   OpenCommits open_commits_;
+  ContendedSites contended_;
   CommitNews commit_news_;
   SettleTogether settle_together_;
   ClockExchange clock_exchange_;

@@ -112,6 +112,7 @@ bool Coordinator::TryRead(kv::KeyView key, kv::ColumnMask columns,
 
 std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
                                         std::span<const kv::Guard> guards, std::string* value) {
+  if (sites_.NoteRead(key)) return std::nullopt;  // it may have to wait
   kv::LocalValue found{.bytes = value};
   if (!TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
   return found.found;

@@ -52,6 +52,7 @@ struct ReadView final : kv::View {
 
   bool has_begun = false;     // its time is that of the first thing that is sent
   bool asked_clocks = false;  // clock_round.h; once is enough
+  bool is_fixed = false;      // see kv::Txn::FixReadTime
   bool is_long = false;       // a scan has read a large page, and has more to read
   // Whether a schema change reads in it, and the rows whose reads its commit validates.
   bool defines = false;

@@ -162,6 +162,7 @@ struct DescribeRequest {
     }
     return out;
   }
+  std::string operator()(const kv::ReserveRequest& r) const { return "reserve" + Spans(r.spans); }
   std::string operator()(const kv::UnlockRequest&) const { return "unlock"; }
   std::string operator()(const kv::CommittedRequest& r) const {
     return "committed" + Spans(r.spans);

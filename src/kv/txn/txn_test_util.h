@@ -674,6 +674,9 @@ class FakeCluster : public NodeSender {
   Result Evaluate(const kv::TxnMeta&, const kv::UnlockRequest&) {
     return kv::Refusal(kv::Unavailable{"this range keeps locks until their transaction ends"});
   }
+  Result Evaluate(const kv::TxnMeta&, const kv::ReserveRequest&) {
+    return kv::Reply(kv::CountReply{});
+  }
   Result Evaluate(const kv::TxnMeta&, const kv::CommittedRequest&) {
     return kv::Reply(kv::EmptyReply{});
   }

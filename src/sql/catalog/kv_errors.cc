@@ -1,4 +1,5 @@
 // The SQL errors for failures of the key-value map.
+#include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/types/errors.h"
 
@@ -7,6 +8,13 @@ namespace steno::sql {
 SqlError FromKvError(const kv::Error& error) {
   switch (error.kind) {
     case kv::ErrorKind::kRetry:
+      if (!error.key.starts_with(kv::keys::kTablePrefix)) {
+        return errors::SerializationFailure(error.message);
+      }
+      return errors::SerializationFailure(error.message)
+          .WithHint(
+              "Run the transaction again from BEGIN. To wait for other writers instead, read the "
+              "rows with FOR UPDATE first, or use READ COMMITTED.");
     case kv::ErrorKind::kOldView:
     case kv::ErrorKind::kReliedGuardFailed:
       return errors::SerializationFailure(error.message);

@@ -433,6 +433,9 @@ class TemporaryTxn final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const override {
     return txn_->CutAtRanges(std::move(span), parts);
   }
+  void NameStatement(uint64_t fingerprint, int64_t patience_us) override {
+    txn_->NameStatement(fingerprint, patience_us);
+  }
   kv::ViewPtr BeginView() override { return txn_->BeginView(); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }

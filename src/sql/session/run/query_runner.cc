@@ -357,6 +357,11 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
                         ParametersFor(*statement, call->parameters, retries, state_.format()));
     if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
+    // A function's reads count as its caller's. A query by itself has no writes to protect.
+    if (!state_.routines().is_running()) {
+      const bool may_write = txn_.is_explicit() || !plan->read_only;
+      kv->NameStatement(may_write ? statement->fingerprint() : 0, INT64_MAX);
+    }
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));
     // A failed attempt's writes are undone, also those of the functions that a SELECT calls.
     // Triggers and functions add guards, which may fail after the statement has written.

@@ -46,6 +46,18 @@ Task<kv::KvResult<std::optional<std::string>>> SessionTxn::ForwardUpdate(kv::Key
   co_return result;
 }
 
+void SessionTxn::NameStatement(uint64_t fingerprint, int64_t patience_us) noexcept {
+  // A range ends waits only with its ticks, so it cannot keep a shorter bound.
+  constexpr int64_t kPatienceMinUs = 100'000;
+  constexpr int64_t kPatienceUsPerTimeoutMs = 100;
+  if (abandoned_) return;
+  const Timeouts& timeouts = settings_.timeouts();
+  for (const int64_t ms : {timeouts.statement_ms, timeouts.lock_ms, timeouts.transaction_ms}) {
+    if (ms > 0) patience_us = std::min(patience_us, ms * kPatienceUsPerTimeoutMs);
+  }
+  txn_->NameStatement(fingerprint, patience_us < kPatienceMinUs ? 0 : patience_us);
+}
+
 Task<void> SessionTxn::Rollback() {
   co_await txn_->Rollback();
 }

@@ -74,6 +74,8 @@ class SessionTxn final : public kv::Txn {
   std::vector<kv::Span> CutAtRanges(kv::Span span, size_t parts) const noexcept override {
     return txn_->CutAtRanges(std::move(span), parts);
   }
+  // Also keeps the wait well within the session's timeouts.
+  void NameStatement(uint64_t fingerprint, int64_t patience_us) noexcept override;
   kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
   void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));

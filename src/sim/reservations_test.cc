@@ -1,0 +1,139 @@
+// Transactions that read and then write the same rows learn to queue instead of failing (ADR 20).
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/three_nodes_test_util.h"
+
+namespace steno::sim {
+namespace {
+
+struct ReadThenWrite {
+  std::string read;                           // returns one integer
+  std::function<std::string(int64_t)> write;  // makes the next read return another one
+};
+
+class Reservations : public ThreeNodesTest {
+ protected:
+  static constexpr int kClients = 8;
+
+  Reservations() {
+    Sql(0,
+        "CREATE TABLE counters (id int PRIMARY KEY, n int); INSERT INTO counters VALUES (1, 0);"
+        "CREATE TABLE items (id serial PRIMARY KEY, list int, position int);"
+        "CREATE INDEX ON items (list)");
+  }
+
+  static ReadThenWrite Counter() {
+    return {"SELECT n FROM counters WHERE id = 1", [](int64_t n) {
+              return absl::StrCat("UPDATE counters SET n = ", n + 1, " WHERE id = 1");
+            }};
+  }
+  static ReadThenWrite Position() {
+    return {"SELECT coalesce(max(position), 0) FROM items WHERE list = 1", [](int64_t n) {
+              return absl::StrCat("INSERT INTO items (list, position) VALUES (1, ", n + 1, ")");
+            }};
+  }
+
+  // Returns how many transactions have failed. The clients are spread over the nodes.
+  int Contend(const ReadThenWrite& txn, int clients, int rounds) {
+    failed_ = 0;
+    running_ = clients;
+    for (int client = 0; client < clients; ++client) {
+      const int node = client % cluster_.size();
+      cluster_.SpawnClient(node, Repeat(cluster_.gateway(node, 10 + client).sql, txn, rounds));
+    }
+    while (running_ > 0) scheduler_.RunNext();
+    return failed_;
+  }
+
+  void ExpectQueueing(const ReadThenWrite& txn) {
+    EXPECT_GT(Contend(txn, kClients, 5), 0);
+    EXPECT_EQ(Contend(txn, kClients, 20), 0);
+    EXPECT_EQ(Sql(0, txn.read), absl::StrCat(committed_));
+  }
+
+  // Leaves a transaction open at node 1 that has read the counter.
+  void HoldCounter() {
+    Sql(1, "BEGIN");
+    Sql(1, Counter().read);
+  }
+  // Returns how long reading the counter takes at node 0, in a block that starts with `begin`.
+  int64_t ReadMs(const std::string& begin) {
+    Sql(0, begin);
+    const int64_t began_ns = scheduler_.now_ns();
+    EXPECT_EQ(Sql(0, Counter().read), absl::StrCat(committed_));
+    const int64_t took_ns = scheduler_.now_ns() - began_ns;
+    Sql(0, "ROLLBACK");
+    return took_ns / kNsPerMs;
+  }
+
+ private:
+  Task<void> Repeat(SqlConnection* sql, ReadThenWrite txn, int rounds) {
+    for (int round = 0; round < rounds; ++round) {
+      SqlAnswer answer = co_await sql->Run("BEGIN");
+      answer = co_await sql->Run(txn.read);
+      co_await Sleep(kNsPerMs);
+      if (answer.has_value()) answer = co_await sql->Run(txn.write(answer->Int(0, 0)));
+      if (answer.has_value()) answer = co_await sql->Run("COMMIT");
+      ++(answer.has_value() ? committed_ : failed_);
+      if (!answer.has_value()) EXPECT_NE(answer.error().hint.find("FOR UPDATE"), std::string::npos);
+      co_await sql->Reset();
+    }
+    --running_;
+  }
+
+  int running_ = 0;
+  int committed_ = 0;
+  int failed_ = 0;
+};
+
+TEST_F(Reservations, OfARow) {
+  ExpectQueueing(Counter());
+}
+
+TEST_F(Reservations, OfASpan) {
+  ExpectQueueing(Position());
+}
+
+TEST_F(Reservations, WithCommitsOverRanges) {
+  Sql(0, "ALTER TABLE items SPLIT AT VALUES (2000000000)");
+  ExpectQueueing(Position());
+}
+
+TEST_F(Reservations, AnIdleHolderDelaysOthersBriefly) {
+  Contend(Counter(), kClients, 10);
+  HoldCounter();
+  for (const char* begin :
+       {"BEGIN READ ONLY", "BEGIN ISOLATION LEVEL READ COMMITTED",
+        "BEGIN; SET LOCAL statement_timeout = 100", "BEGIN; SET LOCAL lock_timeout = 20"}) {
+    EXPECT_LT(ReadMs(begin), 20) << begin;
+  }
+  const int64_t waited_ms = ReadMs("BEGIN");
+  EXPECT_GT(waited_ms, 100);
+  EXPECT_LT(waited_ms, 400);
+}
+
+TEST_F(Reservations, HoldBackNeitherLocksNorWrites) {
+  Contend(Counter(), kClients, 10);
+  HoldCounter();
+  const int64_t began_ns = scheduler_.now_ns();
+  EXPECT_EQ(Sql(0, "SELECT id FROM counters FOR UPDATE SKIP LOCKED"), "1");
+  EXPECT_EQ(Sql(0, "SELECT id FROM counters WHERE id = 1 FOR UPDATE NOWAIT"), "1");
+  EXPECT_EQ(Sql(0, "UPDATE counters SET n = n + 1"), "UPDATE 1");
+  EXPECT_LT(scheduler_.now_ns() - began_ns, 100 * kNsPerMs);
+}
+
+TEST_F(Reservations, EndWithTheContention) {
+  Contend(Counter(), kClients, 10);
+  Contend(Counter(), 1, txn::ContendedSites::kCreditMax);
+  HoldCounter();
+  EXPECT_LT(ReadMs("BEGIN"), 20);
+}
+
+}  // namespace
+}  // namespace steno::sim

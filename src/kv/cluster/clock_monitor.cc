@@ -7,6 +7,16 @@
 #include "absl/strings/str_cat.h"
 
 namespace steno::cluster {
+namespace {
+
+// Whether the sample took clearly longer than a recent one, and allows the same offset.
+bool IsHeldUp(const ClockSample& sample, const ClockSample& earlier) {
+  return sample.at_ns - earlier.at_ns <= ClockMonitor::kSampleLifeNs &&
+         sample.rtt_us > earlier.rtt_us + earlier.rtt_us / 4 &&
+         std::abs(sample.offset_us - earlier.offset_us) <= (sample.rtt_us + earlier.rtt_us) / 2;
+}
+
+}  // namespace
 
 void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
   if (!started_) started_at_ns_ = monotonic_ns;
@@ -76,32 +86,44 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
   int off = 0;
   int64_t worst_us = 0;
   const int64_t allowed_us = max_offset_us_ / 2;
-  for (const auto& [peer, sample] : samples_) {
-    if (now_ns - sample.at_ns > kSampleLifeNs) continue;
+  for (const auto& [node, peer] : samples_) {
+    if (now_ns - peer.latest.at_ns > kSampleLifeNs) continue;
     ++fresh;
-    // The true offset is within half a round trip of the measured one: judge by the nearest.
-    const int64_t at_least_us = std::abs(sample.offset_us) - sample.rtt_us / 2;
-    if (at_least_us > allowed_us) {
+    const ClockSample& precise = peer.precise;
+    const int64_t at_least_us = std::abs(peer.latest.offset_us) - peer.latest.rtt_us / 2;
+    const int64_t at_most_us = std::abs(precise.offset_us) + precise.rtt_us / 2;
+    if (at_least_us > allowed_us || (precise.rtt_us <= allowed_us && at_most_us > allowed_us)) {
       ++off;
-      worst_us = std::max(worst_us, at_least_us);
+      worst_us = std::max(worst_us, at_most_us);
     }
   }
   if (2 * off <= fresh) return true;
-  reason_ = absl::StrCat("the clock is off by at least ", worst_us / 1000, " ms from ", off, " of ",
-                         fresh, " peers; at most ", allowed_us / 1000,
-                         " ms, half of --max-offset, are allowed");
+  reason_ =
+      absl::StrCat("the clock is off by up to ", worst_us / 1000, " ms from ", off, " of ", fresh,
+                   " peers; at most ", allowed_us / 1000, " ms, half of --max-offset, are allowed");
   return false;
 }
 
 void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns) {
   absl::MutexLock lock(&mu_);
   heard_ = true;
-  samples_[peer] = ClockSample{offset_us, rtt_us, now_ns};
+  const ClockSample sample{offset_us, rtt_us, now_ns};
+  const auto [it, is_first] = samples_.try_emplace(peer);
+  it->second.latest = sample;
+  if (is_first || !IsHeldUp(sample, it->second.precise)) it->second.precise = sample;
+  int64_t farthest_us = 0;
+  for (const auto& [node, other] : samples_) {
+    if (now_ns - other.latest.at_ns > kSampleLifeNs) continue;
+    farthest_us = std::max(farthest_us, other.precise.rtt_us);
+  }
+  farthest_us_.store(std::min(farthest_us, kRoundTripMaxUs), std::memory_order_relaxed);
 }
 
 std::map<kv::NodeId, ClockSample> ClockMonitor::Samples() const {
   absl::MutexLock lock(&mu_);
-  return samples_;
+  std::map<kv::NodeId, ClockSample> latest;
+  for (const auto& [node, peer] : samples_) latest.emplace(node, peer.latest);
+  return latest;
 }
 
 kv::NodeId ClockMonitor::Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const {
@@ -111,10 +133,10 @@ kv::NodeId ClockMonitor::Nearest(const std::vector<kv::NodeId>& nodes, int64_t n
   int64_t shortest_us = INT64_MAX;
   for (const kv::NodeId node : nodes) {
     const auto it = samples_.find(node);
-    if (it == samples_.end() || now_ns - it->second.at_ns > kLatelyNs) continue;
-    if (it->second.rtt_us >= shortest_us) continue;
+    if (it == samples_.end() || now_ns - it->second.latest.at_ns > kLatelyNs) continue;
+    if (it->second.latest.rtt_us >= shortest_us) continue;
     nearest = node;
-    shortest_us = it->second.rtt_us;
+    shortest_us = it->second.latest.rtt_us;
   }
   return nearest;
 }

@@ -7,11 +7,13 @@
 //            max_offset is seen at the next look, before any request is served with it.
 //   start    a node that knows of others serves only once one of them has answered a ping, or none
 //            has for kAloneNs: its clock may have gone wrong while it was down.
-//   peers    pings measure the offset to each peer, to within half of the round trip. Off by more
-//            than half of max_offset from more than half of the peers that answered lately: it is
-//            this clock that is wrong. Two nodes that serve then have a clock in common that both
-//            are within half of max_offset of, so they are within max_offset of each other, though
-//            they may never have heard of each other.
+//   peers    pings measure the offset to each peer, to within half of the round trip, and that
+//            error counts against this node. Off by more than half of max_offset from more than
+//            half of the peers that answered lately: it is this clock that is wrong. Two nodes that
+//            serve then have a clock in common that both are within half of max_offset of, so they
+//            are within max_offset of each other, though they may never have heard of each other.
+//            A ping that was held up does not replace a faster one that it agrees with. If all take
+//            longer than half of max_offset, they count only where they prove the clock wrong.
 //
 // While the verdict is bad the node serves nothing that relies on its clock: it gives leadership
 // away, does not campaign, begins no transaction; it goes on to replicate, and comes back by itself
@@ -26,6 +28,7 @@
 // Pure: times come in. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -63,7 +66,11 @@ class ClockMonitor {
   std::map<kv::NodeId, ClockSample> Samples() const;
   // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
   kv::NodeId Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const;
+  // The round trip to the farthest peer that answers, for timeouts that grow with the distance.
+  int64_t FarthestRoundTripUs() const { return farthest_us_.load(std::memory_order_relaxed); }
 
+  // A longer round trip means overload, not distance.
+  static constexpr int64_t kRoundTripMaxUs = 250'000;
   // Samples older than this count no more.
   static constexpr int64_t kSampleLifeNs = 5'000'000'000;
   static constexpr int64_t kSettleNs = 2'000'000'000;
@@ -79,7 +86,12 @@ class ClockMonitor {
 
   const int64_t max_offset_us_;
   mutable absl::Mutex mu_;
-  std::map<kv::NodeId, ClockSample> samples_ ABSL_GUARDED_BY(mu_);
+  struct Peer {
+    ClockSample latest;
+    ClockSample precise;  // the latest that was not held up
+  };
+  std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
+  std::atomic<int64_t> farthest_us_ = 0;
   bool started_ ABSL_GUARDED_BY(mu_) = false;
   int64_t started_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   bool has_peers_ ABSL_GUARDED_BY(mu_) = false;

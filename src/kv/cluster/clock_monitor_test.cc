@@ -45,17 +45,32 @@ TEST(ClockMonitor, OffFromBothPeersIsThisClock) {
   monitor.Observe(kv::NodeId(2), 900'000, 1000, clocks.ns);
   monitor.Observe(kv::NodeId(3), 901'000, 1000, clocks.ns);
   EXPECT_FALSE(clocks.Check(&monitor));
-  EXPECT_NE(clocks.Why(&monitor).find("900 ms"), std::string::npos) << clocks.Why(&monitor);
+  EXPECT_NE(clocks.Why(&monitor).find("901 ms"), std::string::npos) << clocks.Why(&monitor);
 }
 
-TEST(ClockMonitor, HalfOfTheBoundIsAllowedAndTheRoundTripCountsInFavour) {
+TEST(ClockMonitor, HalfOfTheBoundIsAllowedAndTheRoundTripCountsAgainst) {
+  const auto serves = [](int64_t offset_us, int64_t rtt_us) {
+    ClockMonitor monitor(kOffsetUs);
+    const Clocks clocks;
+    monitor.Observe(kv::NodeId(2), offset_us, rtt_us, clocks.ns);
+    return clocks.Check(&monitor);
+  };
+  EXPECT_TRUE(serves(-250'000, 0));
+  EXPECT_TRUE(serves(200'000, 100'000));
+  EXPECT_FALSE(serves(-201'000, 100'000));
+  // So slow a ping can only prove a clock wrong.
+  EXPECT_TRUE(serves(400'000, 800'000));
+  EXPECT_FALSE(serves(700'000, 800'000));
+}
+
+TEST(ClockMonitor, APingThatWasHeldUpChangesNothingUnlessItDisagrees) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;
-  monitor.Observe(kv::NodeId(2), -250'000, 0, clocks.ns);
+  monitor.Observe(kv::NodeId(2), 100'000, 30'000, clocks.ns);
+  monitor.Observe(kv::NodeId(2), 190'000, 210'000, clocks.ns);
   EXPECT_TRUE(clocks.Check(&monitor));
-  monitor.Observe(kv::NodeId(2), 350'000, 250'000, clocks.ns);
-  EXPECT_TRUE(clocks.Check(&monitor));
-  monitor.Observe(kv::NodeId(2), 350'000, 150'000, clocks.ns);
+  EXPECT_EQ(monitor.FarthestRoundTripUs(), 30'000);
+  monitor.Observe(kv::NodeId(2), 240'000, 60'000, clocks.ns);
   EXPECT_FALSE(clocks.Check(&monitor));
 }
 

@@ -167,7 +167,8 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
           .factor_of =
               [this](kv::KeyView key) {
                 return options_.factor_of ? options_.factor_of(key) : factors_.Of(key);
-              }};
+              },
+          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); }};
 }
 
 // Dropped tables are history too, but a DROP must still free a disk that is filling up. What a

@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/column_conflicts.h"
@@ -101,7 +102,8 @@ absl::StatusOr<kv::Timestamp> FloorOf(const kv::Write& write, const EvalContext&
 void RefuseForEver(kv::KeyView key, kv::Timestamp floor, const EvalContext& context) {
   // Nobody's read: it binds the transaction as well.
   context.timestamps->AddRead(concurrency::SpanView::Point(key), context.txn->read_ts, kv::TxnId());
-  context.state->intents().Reserve(key, floor, context.txn->id, context.now_ns);
+  const int64_t until_ns = context.now_ns + kv::AtDistance(kReservedNs, context.round_trip_ns);
+  context.state->intents().Reserve(key, floor, context.txn->id, until_ns);
 }
 
 bool IsStill(const kv::Guard& guard, const NewestVersions::Newest& newest) {

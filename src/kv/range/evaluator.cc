@@ -132,7 +132,8 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .wall_us = clock.WallUs(),
       .now_ns = now_ns,
       .deadline = mvcc::Deadline(&clock, now_ns + SliceNsOf(pending.request.txn)),
-      .compare_columns = options.compare_columns};
+      .compare_columns = options.compare_columns,
+      .round_trip_ns = parts_.host().RoundTripNs()};
 }
 
 std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {

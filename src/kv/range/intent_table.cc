@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/range/staged.h"
@@ -254,8 +255,17 @@ std::optional<std::pair<kv::Key, kv::Timestamp>> IntentTable::FindOther(const kv
 }
 
 void IntentTable::Reserve(kv::KeyView key, kv::Timestamp floor, const kv::TxnId& txn,
-                          int64_t now_ns) {
-  reserved_[kv::Key(key)] = {floor, txn, now_ns + kReservedNs};
+                          int64_t until_ns) {
+  reserved_[kv::Key(key)] = {floor, txn, until_ns};
+}
+
+void IntentTable::DropReservedBy(const kv::TxnId& txn,
+                                 absl::FunctionRef<void(const kv::Key&)> dropped) {
+  absl::erase_if(reserved_, [&](const auto& entry) {
+    if (entry.second.txn != txn) return false;
+    dropped(entry.first);
+    return true;
+  });
 }
 
 void IntentTable::DropReserved(int64_t now_ns) {
@@ -316,7 +326,8 @@ std::optional<IntentTable::Wait> IntentTable::WhyHeldBack(const kv::BatchRequest
 
 std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& batch,
                                                       kv::Timestamp limit, Passing passing,
-                                                      int64_t arrived_ns, int64_t now_ns) const {
+                                                      int64_t arrived_ns, int64_t now_ns,
+                                                      int64_t round_trip_ns) const {
   if (Passes(batch.requests[0])) return std::nullopt;
   const Entry* found = nullptr;
   for (const kv::Guard& guard : batch.guards) {
@@ -338,9 +349,9 @@ std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& ba
     // Recovery leaves a live large commit alone, so only yielding ends a cycle of two of them.
     const bool both_large =
         std::holds_alternative<kv::StageSpansRequest>(batch.requests[0]) && !held.end.empty();
-    const int64_t yield_ns = arrived_ns + kYieldNs;
+    const int64_t yield_ns = arrived_ns + kv::AtDistance(kYieldNs, round_trip_ns);
     if (younger) wait.until_ns = both_large ? yield_ns : std::min(wait.until_ns, yield_ns);
-    yields = younger && arrived_ns + kYieldNs <= now_ns;
+    yields = younger && yield_ns <= now_ns;
   }
   if (wait.until_ns <= now_ns) {
     wait.refusal = kv::IntentInWay{key, held.txn, held.ts, held.owner, yields};

@@ -43,6 +43,7 @@ namespace steno::range {
 
 // How long an intent may be in the way before its transaction counts as left behind.
 inline constexpr int64_t kIntentPatienceNs = 1'000'000'000;
+// These two grow with the distance between the nodes (kv/api/distance.h).
 // How long a commit waits for that of an older transaction.
 inline constexpr int64_t kYieldNs = 50'000'000;
 // How long reads are held back for who has to come again: some round trips.
@@ -125,13 +126,15 @@ class IntentTable {
                                                              kv::Timestamp to) const;
 
   // Reads of the key by others, at `floor` and above, are held back for a while.
-  void Reserve(kv::KeyView key, kv::Timestamp floor, const kv::TxnId& txn, int64_t now_ns);
+  void Reserve(kv::KeyView key, kv::Timestamp floor, const kv::TxnId& txn, int64_t until_ns);
   void DropReserved(int64_t now_ns);
+  // The transaction will not come again. Calls dropped(key) for what it has reserved.
+  void DropReservedBy(const kv::TxnId& txn, absl::FunctionRef<void(const kv::Key&)> dropped);
 
   // What the batch has to wait for. `limit`: up to where its reads are uncertain, not below its
   // read timestamp; `arrived_ns`: since when it is here.
   std::optional<Wait> WhyWait(const kv::BatchRequest& batch, kv::Timestamp limit, Passing passing,
-                              int64_t arrived_ns, int64_t now_ns) const;
+                              int64_t arrived_ns, int64_t now_ns, int64_t round_trip_ns = 0) const;
 
  private:
   struct Reserved {

@@ -79,6 +79,8 @@ class ReplicaHost {
   virtual bool IsInstallingSnapshot() { return false; }
   virtual void SendReadLease(kv::NodeId /*to*/, const ReadLeaseMessage& /*message*/) {}
   virtual void OnFollowerRead() {}
+  // To the farthest node.
+  virtual int64_t RoundTripNs() { return 0; }
   // The node is about to end: it serves on, hands leadership over, and does not ask for it again.
   virtual bool Leaves() = 0;
   // Whether `node` could serve at once if it led, as far as is known.

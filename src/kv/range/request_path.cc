@@ -176,8 +176,8 @@ bool RequestPath::WaitsForIntent(PendingRequest* pending) {
   const auto passing = parts_.host().Has(kv::Feature::kIntentTraces)
                            ? IntentTable::Passing::kSettles
                            : IntentTable::Passing::kWaits;
-  std::optional<IntentTable::Wait> wait =
-      intents.WhyWait(pending->request, limit, passing, pending->arrived_ns, now_ns);
+  std::optional<IntentTable::Wait> wait = intents.WhyWait(
+      pending->request, limit, passing, pending->arrived_ns, now_ns, parts_.host().RoundTripNs());
   if (!wait.has_value()) return false;
   if (wait->refusal.has_value()) {
     Finish(pending->id, kv::Refusal(*std::move(wait->refusal)));
@@ -485,6 +485,7 @@ void RequestPath::Rollback(const kv::TxnId& txn) {
 
 void RequestPath::EndTxn(const kv::TxnId& txn) {
   parts_.concurrency.FinishTxn(txn);
+  parts_.state.intents().DropReservedBy(txn, [this](const kv::Key& key) { parked_.Wake(key); });
   ReleaseReservations(txn);
 }
 

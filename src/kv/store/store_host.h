@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "kv/cluster/clock_monitor.h"
 #include "kv/store/gc_queue.h"
 #include "kv/store/raft_scheduler.h"
 #include "kv/store/read_lease_broker.h"
@@ -75,6 +76,7 @@ class StoreHost final : public range::ReplicaHost {
   void SendReadLease(kv::NodeId to, const range::ReadLeaseMessage& message) override {
     services_.followers.leases.Send(to, message);
   }
+  int64_t RoundTripNs() override { return options().clock_monitor->FarthestRoundTripUs() * 1000; }
   bool Leaves() override { return health().draining(); }
   bool MayLead(kv::NodeId node) override;
 

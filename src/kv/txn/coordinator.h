@@ -112,6 +112,7 @@ struct TxnContext {
   kv::LocalReads* local = nullptr;
   // See GatewayOptions.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
+  std::function<int64_t()> round_trip_us = nullptr;
   Executor* executor = nullptr;  // for what goes on in the background
   TaskScope* background = nullptr;
 };

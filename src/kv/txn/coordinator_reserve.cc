@@ -12,6 +12,7 @@ namespace {
 // Enough for a short transaction of an application, and little for those that wait behind one that
 // has gone idle.
 constexpr int64_t kReservationHoldUs = 250'000;
+constexpr int64_t kRoundTripsHeld = 8;
 constexpr int64_t kHoldsWaitedMax = 4;
 
 }  // namespace
@@ -31,7 +32,7 @@ Task<void> Coordinator::Reserve(std::vector<kv::Span> spans) {
   for (const kv::Span& span : spans) starts.push_back(span.start);
   // Whatever releases the transaction's locks then reaches these ranges too.
   MayLock(starts);
-  const int64_t hold_us = kReservationHoldUs;
+  const int64_t hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
   const int64_t patience_us = std::min(sites_.patience_us(), kHoldsWaitedMax * hold_us);
   kv::BatchRequest batch;
   batch.txn = Meta();

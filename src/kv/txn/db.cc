@@ -60,6 +60,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .node = options.node,
                .local = options.local,
                .factor_of = options.factor_of,
+               .round_trip_us = options.round_trip_us,
                .executor = executor,
                .background = &background_},
       earlier_context_(ForEarlierRelease(context_)),

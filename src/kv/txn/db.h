@@ -43,6 +43,8 @@ struct GatewayOptions {
   LoadSplitOptions loads = {};
   // Returns the replication factor of a key. If empty, all keys have the same.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
+  // Returns the round trip to the farthest node.
+  std::function<int64_t()> round_trip_us = [] { return int64_t{0}; };
 };
 
 class GatewayDb final : public kv::Db, public kv::Exporter {

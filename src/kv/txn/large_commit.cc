@@ -9,6 +9,7 @@
 // meets an intent before that asks this gateway whether the commit goes on (open_commits.h), and
 // settles it where it does not. Others wait meanwhile who read at T or later in these spans, or
 // write there.
+#include <algorithm>
 #include <deque>
 #include <utility>
 #include <variant>
@@ -28,9 +29,10 @@ using kv::KvResult;
 using kv::Timestamp;
 
 constexpr int kPartMovesMax = 100;
-// How far ahead of this clock the first attempt is: the intents have to stand before others reach
-// it.
+// How far ahead of this clock the first attempt is, beyond a round trip: the intents have to stand
+// before others reach it. The lead doubles after each refusal.
 constexpr int64_t kAheadUs = 50'000;
+constexpr int64_t kLeadMaxUs = 800'000;
 // How long it may take, and for each MiB.
 constexpr int64_t kExpiryUs = 60'000'000;
 constexpr int64_t kExpiryUsPerMib = 2'000'000;
@@ -48,8 +50,9 @@ Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError>
 
 Task<MaybeError> RangedCommit::StageSpans() {
   Timestamp at;
+  int64_t lead_us = context_->round_trip_us() + kAheadUs;
   for (int moves = 0; moves <= kPartMovesMax; ++moves) {
-    at = std::max(at, context_->clock->Now().Plus(kAheadUs));
+    at = std::max(at, context_->clock->Now().Plus(lead_us));
     kv::BatchRequest batch;
     batch.txn = batch_.txn;
     batch.txn.read_ts = batch.txn.uncertainty_limit = at;
@@ -57,6 +60,9 @@ Task<MaybeError> RangedCommit::StageSpans() {
     batch.requests.emplace_back(kv::StageSpansRequest{owner_, writes_.spans});
     const RoutedResponse routed = co_await context_->router->Send(batch);
     if (routed.ok()) {
+      // The writes move the leaseholders' clocks to `at`, which must not take them far ahead.
+      const int64_t early_us = at.wall_us() - context_->clock->Now().wall_us() - kAheadUs;
+      if (early_us > 0) co_await Sleep(early_us * 1000);
       if (MaybeError error = co_await Move(at)) co_return error;
       co_return co_await ProvePresent();
     }
@@ -68,6 +74,7 @@ Task<MaybeError> RangedCommit::StageSpans() {
     const auto* const no_place = std::get_if<kv::NoPlace>(&routed.refusal());
     if (no_place == nullptr) co_return ToError(routed.refusal());
     at = no_place->floor;
+    lead_us = std::min(2 * lead_us, kLeadMaxUs);
   }
   co_return TooManyMoves();
 }

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "kv/api/cluster_features.h"
+#include "kv/api/distance.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/settle_together.h"
 #include "kv/txn/txn_ids.h"
@@ -101,7 +102,8 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed) {
     if (record->state != RecordState::kNone) co_return OutcomeOf(*record);
   }
   const Timestamp now = context_->clock->Now();
-  if (now.wall_us() - ts_.wall_us() > kFreshUs || !held_.keys.empty()) {
+  const int64_t fresh_us = kv::AtDistance(kFreshUs, context_->round_trip_us());
+  if (now.wall_us() - ts_.wall_us() > fresh_us || !held_.keys.empty()) {
     const Timestamp to = std::max(now, ts_);
     if (std::optional<Error> error = co_await Move(to)) {
       locks_lost_ = read_changed_ && !held_.since.empty();

@@ -9,17 +9,18 @@
 namespace steno::kv {
 
 enum class Feature : uint8_t {
-  kSeveralRanges,  // splits, and intents for whole spans
-  kWeakIsolation,  // CommitRequest::held, and write buffers that spill to disk
-  kSortedRows,     // SortedRows in bulk writes, and SettleRequest
-  kCommitNews,     // CommittedRequest
-  kSstsInLog,      // SSTs as Raft commands
-  kIntentTraces,   // traces of intents that another transaction has resolved
-  kPlacement,      // the planner moves and merges ranges, and idle ranges are quiesced
-  kClosedTime,     // leaseholders close timestamps, and followers serve reads below them
-  kLeaderRepairs,  // the format is known to be older, so each leader repairs its own range
-  kColumnReads,    // reads that rely on some columns only
-  kReservations,   // ReserveRequest
+  kSeveralRanges,   // splits, and intents for whole spans
+  kWeakIsolation,   // CommitRequest::held, and write buffers that spill to disk
+  kSortedRows,      // SortedRows in bulk writes, and SettleRequest
+  kCommitNews,      // CommittedRequest
+  kSstsInLog,       // SSTs as Raft commands
+  kIntentTraces,    // traces of intents that another transaction has resolved
+  kPlacement,       // the planner moves and merges ranges, and idle ranges are quiesced
+  kClosedTime,      // leaseholders close timestamps, and followers serve reads below them
+  kLeaderRepairs,   // the format is known to be older, so each leader repairs its own range
+  kColumnReads,     // reads that rely on some columns only
+  kReservations,    // ReserveRequest
+  kSnapshotWindow,  // several chunks of a snapshot in flight
 };
 
 // Thread-safe.

@@ -21,6 +21,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
       return kv::ClusterFormat::kPlacement;
     case kv::Feature::kColumnReads:
     case kv::Feature::kReservations:
+    case kv::Feature::kSnapshotWindow:
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -55,6 +56,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kClosedTime:
     case kv::Feature::kColumnReads:
     case kv::Feature::kReservations:
+    case kv::Feature::kSnapshotWindow:
       break;  // they rule out a downgrade
   }
   return false;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "kv/cluster/clock_monitor.h"
 #include "kv/range/key_bounds.h"
 
 namespace steno::store {
@@ -14,6 +15,8 @@ namespace {
 constexpr int64_t kWaitForSplitNs = 10'000'000'000;
 constexpr size_t kStreamsMax = 2;
 constexpr int kSilentSecondsMax = 5;
+// Bytes a second that the window is sized for at most. It bounds the memory of a stream.
+constexpr int64_t kWindowRateMax = 64 << 20;
 
 }  // namespace
 
@@ -30,7 +33,16 @@ void SnapshotExchange::Send(range::Replica* replica, const raft::Message& reques
       WillSplitItself(*replica, request.to)) {
     return replica->Step(SnapshotSenders::StatusOf(request, /*reject=*/true));
   }
-  senders_.Start(*replica, request, to, parts_.NowNs());
+  senders_.Start(*replica, request, to, parts_.NowNs(), Window());
+}
+
+// As many chunks as the rate allows in one round trip.
+uint64_t SnapshotExchange::Window() const {
+  if (!parts_.options.features->Has(kv::Feature::kSnapshotWindow)) return 1;
+  const int64_t limit = parts_.options.snapshot_rate ? parts_.options.snapshot_rate() : 0;
+  const int64_t rate = limit > 0 ? std::min(limit, kWindowRateMax) : kWindowRateMax;
+  const int64_t bytes = rate * parts_.options.clock_monitor->FarthestRoundTripUs() / 1'000'000;
+  return static_cast<uint64_t>(1 + bytes / storage::kSnapshotChunkBytes);
 }
 
 // Whether the follower only has yet to apply the split that created the range. The leader does not
@@ -90,11 +102,15 @@ void SnapshotExchange::OnChunk(kv::NodeId from, SnapshotChunk chunk) {
     next_chunk_ns_ =
         std::max(next_chunk_ns_, now_ns) + std::ssize(chunk.data) * 1'000'000'000 / rate;
   }
-  if (delay_ns <= 0) return Receive(from, std::move(chunk));
-  // Each stream has one chunk in flight, so few wait here.
-  parts_.options.executor->PostAfter(delay_ns, [this, from, chunk = std::move(chunk)]() mutable {
-    parts_.strand.Dispatch(
-        [this, from, chunk = std::move(chunk)]() mutable { Receive(from, std::move(chunk)); });
+  if (delay_ns <= 0 && delayed_.empty()) return Receive(from, std::move(chunk));
+  // Timers may fire out of order, and the chunks of a stream must not.
+  delayed_.emplace_back(from, std::move(chunk));
+  parts_.options.executor->PostAfter(std::max<int64_t>(delay_ns, 0), [this] {
+    parts_.strand.Dispatch([this] {
+      auto [sender, first] = std::move(delayed_.front());
+      delayed_.pop_front();
+      Receive(sender, std::move(first));
+    });
   });
 }
 

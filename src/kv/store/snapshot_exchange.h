@@ -5,6 +5,9 @@
 // of steno.snapshot_rate. A sender that is turned away tries again. On the store's strand.
 #pragma once
 
+#include <deque>
+#include <utility>
+
 #include "kv/store/replica_marker.h"
 #include "kv/store/snapshots.h"
 #include "kv/store/store_parts.h"
@@ -33,6 +36,7 @@ class SnapshotExchange {
 
  private:
   void Receive(kv::NodeId from, SnapshotChunk chunk);
+  uint64_t Window() const;
   bool WillSplitItself(const range::Replica& leader, raft::ReplicaId follower);
   bool MayAccept(const range::Replica& replica, const SnapshotChunk& chunk,
                  const std::optional<range::RangeDescriptor>& descriptor) const;
@@ -42,6 +46,7 @@ class SnapshotExchange {
   SnapshotSenders senders_;
   SnapshotReceivers receivers_;
   int64_t next_chunk_ns_ = 0;
+  std::deque<std::pair<kv::NodeId, SnapshotChunk>> delayed_;  // in the order of arrival
 };
 
 }  // namespace steno::store

@@ -23,8 +23,9 @@ std::vector<storage::EngineSpan> SnapshotSpans(const range::RangeDescriptor& des
 }
 
 void SnapshotSenders::Start(const range::Replica& replica, raft::Message request, kv::NodeId to,
-                            int64_t now_ns) {
+                            int64_t now_ns, uint64_t window) {
   Stream stream;
+  stream.window = window;
   stream.id = next_stream_++;
   stream.message = std::move(request);
   stream.reader = engine_->NewSnapshot();
@@ -83,12 +84,16 @@ std::optional<raft::Message> SnapshotSenders::OnAck(kv::NodeId from, const Snaps
   const auto it = streams_.find({ack.range, from});
   if (it == streams_.end() || it->second.id != ack.stream) return std::nullopt;
   Stream& stream = it->second;
-  if (ack.accepted && ack.sequence + 1 != stream.sequence) return std::nullopt;  // a repetition
+  const bool is_in_flight = ack.sequence >= stream.acked && ack.sequence < stream.sequence;
+  if (ack.accepted && !is_in_flight) return std::nullopt;  // a repetition
   stream.last_sign_ns = now_ns;
-  const bool failed = !ack.accepted;
-  if (!failed && !stream.all_sent && SendNext(it->first, &stream)) return std::nullopt;
-  const bool complete = !failed && stream.all_sent;
-  raft::Message status = StatusOf(stream.message, /*reject=*/!complete);
+  stream.acked = ack.sequence + 1;  // the receiver accepts chunks only in order
+  bool ok = ack.accepted;
+  while (ok && !stream.all_sent && stream.sequence - stream.acked < stream.window) {
+    ok = SendNext(it->first, &stream);
+  }
+  if (ok && stream.acked < stream.sequence) return std::nullopt;
+  raft::Message status = StatusOf(stream.message, /*reject=*/!ok);
   streams_.erase(it);
   return status;
 }

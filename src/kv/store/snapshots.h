@@ -4,7 +4,7 @@
 //   leader                                    follower
 //   raft asks: kSnapshot ─► Start             chunk 0..n staged beside the data
 //     chunk k ───────────────────────────────►│
-//     ◄─────────────────────────────── ack k  │ one in flight; no ack: given up after kTimeoutNs
+//     ◄─────────────────────────────── ack k  │ a few in flight; no ack: given up after kTimeoutNs
 //     last chunk ────────────────────────────►│ complete: the message is stepped into raft, whose
 //   status ─► raft                            │ Ready.snapshot makes the store swap the data in
 //
@@ -38,7 +38,9 @@ class SnapshotSenders {
       : engine_(engine), messenger_(messenger), next_stream_(rng.Next() >> 8) {}
 
   // Begins to send the replica's present state for `request`, a kSnapshot message of its raft node.
-  void Start(const range::Replica& replica, raft::Message request, kv::NodeId to, int64_t now_ns);
+  // Once the receiver has accepted the first chunk, `window` chunks are in flight.
+  void Start(const range::Replica& replica, raft::Message request, kv::NodeId to, int64_t now_ns,
+             uint64_t window = 1);
   // The status to step into the replica's raft node, if the stream is over.
   std::optional<raft::Message> OnAck(kv::NodeId from, const SnapshotAck& ack, int64_t now_ns);
   // How the stream for `request` ended, for raft; `reject`: it came to nothing.
@@ -58,7 +60,9 @@ class SnapshotSenders {
     std::unique_ptr<storage::Reader> reader;
     std::unique_ptr<storage::SnapshotExporter> exporter;
     std::optional<std::string> next;  // read ahead, to know which chunk is the last
-    uint64_t sequence = 0;
+    uint64_t sequence = 0;            // of the next chunk
+    uint64_t acked = 0;               // chunks
+    uint64_t window = 1;
     bool all_sent = false;
     int64_t last_sign_ns = 0;
   };

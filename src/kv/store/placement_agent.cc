@@ -181,10 +181,15 @@ void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,
   if (!maintenance_is_due && cluster::IsFullyReplicated(descriptor)) return;
   if (!replica->ServesNow()) return;
   const kv::ClusterFeatures& features = *parts_.options.features;
-  auto* const stuck = &parts_.replicas.RecordOf(replica->range()).stuck_learners;
+  RangeRecord& record = parts_.replicas.RecordOf(replica->range());
+  auto* const stuck = &record.stuck_learners;
   MoveStep step;
   if (features.Has(kv::Feature::kPlacement)) {
-    if (descriptor.FindLearner() != nullptr) step = NextMoveStep(replica->View(), cluster, stuck);
+    if (descriptor.FindLearner() != nullptr) {
+      const range::RangeView view = replica->View();
+      const uint64_t recent_commit = record.recent_commit.Update(view.commit, cluster.now_ns);
+      step = NextMoveStep(view, cluster, recent_commit, stuck);
+    }
   } else if (features.Has(kv::Feature::kLeaderRepairs)) {
     step.change = PlanReplicaChange(replica->View(), cluster, stuck);
   }

@@ -28,6 +28,7 @@
 #include "kv/range/replica.h"
 #include "kv/range/split.h"
 #include "kv/store/quiescence.h"
+#include "kv/store/replication.h"
 #include "runtime/strand.h"
 
 namespace steno::store {
@@ -85,6 +86,7 @@ struct RangeRecord {
   // when learners are on nodes that cannot take them.
   std::map<raft::ReplicaId, int64_t> asked_for_state;
   std::map<raft::ReplicaId, int64_t> stuck_learners;
+  RecentCommit recent_commit;
   PublishedDescriptor published;
   // When the replica was created or woken, or last had a message; once it is initialized, only a
   // leader's messages count.

@@ -77,8 +77,17 @@ std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_n
   return nodes;
 }
 
+uint64_t RecentCommit::Update(uint64_t commit, int64_t now_ns) {
+  constexpr int64_t kRecentNs = 1'000'000'000;
+  if (now_ns >= until_ns_) {
+    index_ = commit;
+    until_ns_ = now_ns + kRecentNs;
+  }
+  return index_;
+}
+
 MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
-                      std::map<raft::ReplicaId, int64_t>* stuck_learners) {
+                      uint64_t recent_commit, std::map<raft::ReplicaId, int64_t>* stuck_learners) {
   const range::ReplicaDescriptor* const learner = view.descriptor->FindLearner();
   const range::FollowerView* const follower = learner ? view.Follower(learner->id) : nullptr;
   if (follower == nullptr) return {};
@@ -91,7 +100,7 @@ MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
   }
   stuck_learners->clear();
   // A voter that has yet to catch up would make every write wait for it.
-  if (follower->match == 0 || follower->match + kPromoteLagMax < view.commit) return {};
+  if (follower->match == 0 || follower->match + kPromoteLagMax < recent_commit) return {};
   const auto could_lead = [&](const range::ReplicaDescriptor& other) {
     const auto status = cluster.peers.find(other.node);
     return other.is_voter() && HasLiveFollowerOn(view, other.node, cluster.now_ns) &&

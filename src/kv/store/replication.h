@@ -31,6 +31,18 @@ bool HasQuorumWithout(const range::RangeView& view, raft::ReplicaId removed, int
 // The nodes of the replicas that do not answer the leader, or are far behind it.
 std::vector<kv::NodeId> LaggingNodes(const range::RangeView& view, int64_t now_ns);
 
+// A commit index of less than a second ago. A distant learner of a busy range is always many
+// entries behind, so its lag is measured against this.
+class RecentCommit {
+ public:
+  // Takes the present commit index, and returns the recent one.
+  uint64_t Update(uint64_t commit, int64_t now_ns);
+
+ private:
+  uint64_t index_ = 0;
+  int64_t until_ns_ = 0;
+};
+
 // How a leader goes on with a learner that the planner has added: it promotes the learner once that
 // has caught up, and drops it if its node cannot take it for some time. `stuck_learners` keeps,
 // between calls, since when that is so.
@@ -40,7 +52,7 @@ struct MoveStep {
   bool transfers_lease = false;
 };
 MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
-                      std::map<raft::ReplicaId, int64_t>* stuck_learners);
+                      uint64_t recent_commit, std::map<raft::ReplicaId, int64_t>* stuck_learners);
 
 // Before cluster format 6. `stuck_learners` keeps, between calls, since when each learner's node
 // has lost data.

@@ -7,8 +7,9 @@
 namespace steno::server {
 namespace {
 
-// Short, because every start waits for it if a peer's machine is down.
-constexpr int64_t kTwinTimeoutMs = 300;
+// Every start waits for it if a peer's machine is down. But a call with its TCP, TLS and HTTP/2
+// handshakes takes five round trips, which may be to another region.
+constexpr int64_t kTwinTimeoutMs = 1'000;
 
 }  // namespace
 

@@ -14,8 +14,9 @@ namespace {
 
 // Clocks may be off by this much from true time: any two differ by less than half of the bound, so
 // that each of them counts as good.
-constexpr int64_t SkewMaxUs(int64_t max_offset_us) {
-  return max_offset_us / 4 * 24 / 25;
+int64_t SkewMaxUs(const NemesisOptions& options) {
+  // Half of a round trip counts as offset, and two clocks share that.
+  return options.max_offset_us / 4 * 24 / 25 - options.round_trip_max_us / 4;
 }
 
 Task<bool> SplitAt(kv::Db* db, kv::Key key) {
@@ -95,7 +96,7 @@ void Nemesis::StopAll() {
     if (stalled_.contains(n) && cluster_->running(n)) cluster_->Crash(n, CrashKind::kPowerCut);
     // One that is about to end leaves all leading to others.
     if (Drains(n)) cluster_->Crash(n, CrashKind::kProcess);
-    const int64_t skew_max_us = SkewMaxUs(options_.max_offset_us);
+    const int64_t skew_max_us = SkewMaxUs(options_);
     if (std::abs(cluster_->clock(n).skew_us()) > skew_max_us) cluster_->clock(n).SetSkewUs(0);
     if (!cluster_->running(n)) cluster_->Restart(n);
     cluster_->Resume(n);
@@ -268,7 +269,7 @@ void Nemesis::StrikeWeather() {
 }
 
 void Nemesis::StrikeSkew() {
-  const int64_t max_us = SkewMaxUs(options_.max_offset_us);
+  const int64_t max_us = SkewMaxUs(options_);
   const int victim = Victim();
   const int64_t skew_us = rng_.Between(-max_us, max_us);
   Begin(Fault::kSkew, fmt::format("clock of n{} off by {} us", victim + 1, skew_us));

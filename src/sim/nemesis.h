@@ -56,6 +56,7 @@ struct NemesisOptions {
   int64_t pause_min_ms = 300;
   int64_t pause_max_ms = 4'000;
   int64_t max_offset_us = 500'000;
+  int64_t round_trip_max_us = 0;
 };
 
 class Nemesis {

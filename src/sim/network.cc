@@ -73,9 +73,16 @@ bool SimNetwork::Send(const Stream& stream, ProcessId process, std::string frame
   return true;
 }
 
+int64_t SimNetwork::DistanceNs(kv::NodeId from, kv::NodeId to) const {
+  const size_t a = from.value() % round_trips_us_.size();
+  const size_t b = to.value() % round_trips_us_.size();
+  return a == b ? 0 : round_trips_us_[0 + 1 + 2 - a - b] * kNsPerUs / 2;
+}
+
 void SimNetwork::Launch(const Stream& stream, std::string frame) {
   int64_t at_ns =
       scheduler_->now_ns() + rng_.Between(weather_.delay_min_us, weather_.delay_max_us) * kNsPerUs;
+  at_ns += DistanceNs(std::get<0>(stream), std::get<1>(stream));
   int64_t& last_ns = last_arrival_ns_[stream];
   if (rng_.Chance(weather_.reorder, kPerMille)) {
     // Late by as much again as the slowest frame: those behind it overtake it.

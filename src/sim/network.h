@@ -9,6 +9,7 @@
 // Thread-compatible.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -36,6 +37,10 @@ struct NetworkWeather {
   uint64_t reorder = 0;
 };
 
+// Nodes are spread over three regions in turn. Element i is the round trip between the two regions
+// other than i. It adds to the weather's delay, and stays when the faults end.
+using RegionRoundTripsUs = std::array<int64_t, 3>;
+
 struct NetworkCounters {
   uint64_t delivered = 0;
   uint64_t delivered_bytes = 0;
@@ -60,6 +65,7 @@ class SimNetwork {
   void Detach(kv::NodeId node);
 
   void SetWeather(const NetworkWeather& weather) { weather_ = weather; }
+  void SetDistances(const RegionRoundTripsUs& round_trips) { round_trips_us_ = round_trips; }
   // A larger reply is refused, as by a link, and reported to `on_refused`. Other frames are as
   // large as their writes, which workloads do not scale down.
   void LimitReplies(int64_t bytes_max, std::function<void(std::string)> on_refused) {
@@ -98,6 +104,7 @@ class SimNetwork {
   using Stream = std::tuple<kv::NodeId, kv::NodeId, kv::Urgency>;
 
   bool Send(const Stream& stream, ProcessId process, std::string frame);
+  int64_t DistanceNs(kv::NodeId from, kv::NodeId to) const;
   void TellLost(kv::NodeId from, kv::NodeId to);
   void Launch(const Stream& stream, std::string frame);
   void Arrive(kv::NodeId from, kv::NodeId to, std::string frame);
@@ -106,6 +113,7 @@ class SimNetwork {
   SimScheduler* const scheduler_;
   Rng rng_;
   NetworkWeather weather_;
+  RegionRoundTripsUs round_trips_us_ = {};
   int64_t reply_bytes_max_ = INT64_MAX;
   std::function<void(std::string)> on_refused_;
   std::map<kv::NodeId, std::shared_ptr<Attached>> ends_;

@@ -40,6 +40,7 @@ struct Drawn {
   int64_t think_max_ms = 0;
   int borders = 0;  // between rows, when the faults begin
   int64_t reply_bytes_max = INT64_MAX;
+  RegionRoundTripsUs round_trips_us = {};
   ClusterOptions cluster;
 };
 
@@ -126,6 +127,16 @@ void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn
   drawn->reply_bytes_max = kPagesPerFrame * cluster.tuning.sizes.page_bytes;
 }
 
+// Three seeds in four stay in one region, where the same time holds far more transactions.
+RegionRoundTripsUs DrawDistances(uint64_t seed, Rng* rng) {
+  constexpr int64_t kFarthestUs = 100'000;
+  RegionRoundTripsUs round_trips_us = {};
+  if (seed % 4 != 0) return round_trips_us;
+  for (int64_t& us : round_trips_us)
+    us = seed % 8 == 0 ? kFarthestUs : rng->Between(0, kFarthestUs);
+  return round_trips_us;
+}
+
 Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
   Drawn drawn;
   const bool all_workloads = Chosen(options.workloads, "all");
@@ -187,6 +198,7 @@ Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {
     drawn.cluster.thresholds.load_range_bytes = rng.Between(200, 1'000);
   }
   DrawLimitsAndJobs(options, seed, &rng, &drawn);
+  drawn.round_trips_us = DrawDistances(seed, &rng);
   return drawn;
 }
 
@@ -210,11 +222,14 @@ class Run {
         network_(&scheduler_, rng.Fork()),
         cluster_(&scheduler_, &network_, drawn.cluster, rng.Fork(),
                  [this](std::string what) { Violation(std::move(what)); }),
-        nemesis_(&scheduler_, &network_, &cluster_, {.faults = drawn.faults}, rng.Fork(),
-                 options.trace),
+        nemesis_(
+            &scheduler_, &network_, &cluster_,
+            {.faults = drawn.faults, .round_trip_max_us = std::ranges::max(drawn.round_trips_us)},
+            rng.Fork(), options.trace),
         clients_(&scheduler_, &cluster_,
                  {.clients = drawn.clients, .ops = options.ops, .think_max_ms = drawn.think_max_ms},
                  rng.Fork()) {
+    network_.SetDistances(drawn.round_trips_us);
     network_.LimitReplies(drawn.reply_bytes_max,
                           [this](std::string what) { Violation(std::move(what)); });
     for (const std::string& name : drawn.workloads) {
@@ -398,6 +413,9 @@ SimReport RunSeed(const SimOptions& options, uint64_t seed) {
                 static_cast<unsigned long long>(seed), absl::StrJoin(drawn.workloads, ",").c_str(),
                 drawn.keys, drawn.clients, static_cast<long long>(drawn.think_max_ms),
                 drawn.fault_names.empty() ? "none" : absl::StrJoin(drawn.fault_names, ",").c_str());
+    if (drawn.round_trips_us != RegionRoundTripsUs()) {
+      std::printf("  round trips of %s us\n", absl::StrJoin(drawn.round_trips_us, ", ").c_str());
+    }
     std::fflush(stdout);
   }
   const std::string replay = ReplayLine(options, seed) + "\n";

@@ -18,14 +18,13 @@ SimOptions Quiet() {
   return options;
 }
 
-TEST(Sim, HealthyClusterViolatesNothing) {
+void ExpectEveryWorkloadToProgress(uint64_t seed) {
   SimOptions options = Quiet();
   options.faults = {"none"};
   options.workloads = WorkloadNames();
   options.ops = 50 * static_cast<int>(options.workloads.size());
-  const SimReport report = RunSeed(options, 1);
+  const SimReport report = RunSeed(options, seed);
   EXPECT_THAT(report.violations, IsEmpty());
-  // Every workload has done something.
   for (const char* what : {"bank: transfers",
                            "ring: moves",
                            "append: transactions",
@@ -47,9 +46,23 @@ TEST(Sim, HealthyClusterViolatesNothing) {
                            "sql_replace: given up",
                            "ssts taken in",
                            "sql_replace: touched",
-                           "sql_replace: looked"}) {
+                           "sql_replace: looked",
+                           "sql_bulk: increments",
+                           "keys: operations",
+                           "fence: written",
+                           "watch: seen",
+                           "history: reads"}) {
     EXPECT_TRUE(report.counters.contains(what)) << what;
   }
+}
+
+TEST(Sim, HealthyClusterViolatesNothing) {
+  ExpectEveryWorkloadToProgress(1);
+}
+
+// This seed has round trips of 100 ms.
+TEST(Sim, HealthyClusterMakesProgressAtDistance) {
+  ExpectEveryWorkloadToProgress(8);
 }
 
 // A fault that no seed of few operations may draw, and last for long enough.

@@ -5,6 +5,7 @@ import subprocess
 import unittest
 import unittest.mock
 
+import fair
 import pgbench
 import procstat
 import report
@@ -86,6 +87,19 @@ class PeersTest(unittest.TestCase):
     def test_median_of_rounds(self):
         rounds = [pgbench.Result(tps, 1, 1, 1, 9 - tps, 0) for tps in (3, 1, 2)]
         self.assertEqual((2, 7), (pgbench.median(rounds).tps, pgbench.median(rounds).cpu_ms_per_txn))
+
+    def test_fair_rate_is_half_of_the_slower_peak(self) -> None:
+        def rounds(*counts: int) -> list[pgbench.Result]:
+            return [pgbench.Result(1, 1, 1, 1, 1, 0, transactions=count, seconds=2) for count in counts]
+        self.assertEqual(50, fair.common_rate([rounds(900, 800, 700), rounds(100, 200, 900)]))
+
+    def test_fair_round_gives_each_zone_its_share(self) -> None:
+        def run_zone(zone: fair.Zone, rate: float) -> pgbench.Result:
+            latency = float(zone.urls[0])
+            return pgbench.Result(1, 1, latency, 2 * latency, 0, 0, transactions=int(rate), seconds=1)
+        with unittest.mock.patch("procstat.cpu_ms", side_effect=[10, 10, 70, 40]):
+            measured = fair.run("s", ["1", "2", "3"], [1, 2], 30, run_zone)
+        self.assertEqual(["s", 30, "1 / 2 / 3", "2 / 4 / 6", 2, 3], fair.row("s", [measured]))
 
     def test_table_aligns(self):
         self.assertEqual("a     bb\n--------\nlong   1\nx     23",

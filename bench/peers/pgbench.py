@@ -36,6 +36,9 @@ class Result:
     p99_ms: float
     cpu_ms_per_txn: float
     failed: int
+    # How many committed, in how long. Only --fair needs them, so they do not count for equality.
+    transactions: int = dataclasses.field(default=0, compare=False)
+    seconds: float = dataclasses.field(default=0, compare=False)
 
 
 def median(results) -> Result:
@@ -75,10 +78,12 @@ def run_load(system, scale: int) -> Result:
 
 
 def run(system, scenario: str, *, clients: int, seconds: int, mode: str, isolation: str,
-        scale: int) -> Result:
+        scale: int, rate: float = 0) -> Result:
+    """`rate`: arrivals a second at each gateway; latency then counts from the arrival."""
     if scenario == "load":
         return run_load(system, scale)
-    return run_script(system, ["-D", f"scale={scale}", *SCENARIOS[scenario]], clients=clients,
+    paced = [f"--rate={rate}"] if rate else []
+    return run_script(system, ["-D", f"scale={scale}", *paced, *SCENARIOS[scenario]], clients=clients,
                       seconds=seconds, mode=mode, isolation=isolation)
 
 
@@ -111,7 +116,8 @@ def run_script(system, arguments, *, clients: int, seconds: int, mode: str,
                   p50_ms=percentile(latencies_us, 0.50) / 1000,
                   p99_ms=percentile(latencies_us, 0.99) / 1000,
                   cpu_ms_per_txn=cpu / processed,
-                  failed=sum(p["failed"] for p in parsed))
+                  failed=sum(p["failed"] for p in parsed),
+                  transactions=processed, seconds=seconds)
 
 
 def parse(output: str):

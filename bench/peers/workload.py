@@ -37,7 +37,7 @@ def url_of_all(urls: list[str], warehouses: int = 1) -> str:
 
 
 def run(system, scenario: str, *, clients: int, seconds: int, isolation: str,
-        warehouses: int = 1) -> pgbench.Result:
+        warehouses: int = 1, rate: float = 0) -> pgbench.Result:
     """`tps` is what the workload counts: new orders a minute for tpcc. Latencies are those of its
     first operation, `failed` how often a transaction had to begin again."""
     with tempfile.TemporaryDirectory(prefix="steno-workload.") as directory:
@@ -46,7 +46,7 @@ def run(system, scenario: str, *, clients: int, seconds: int, isolation: str,
         url = url_of_all(system.urls, warehouses if scenario == "tpcc" else 1)
         _run("run", scenario, f"--url={url}", f"--clients={clients}",
              f"--duration={seconds}", "--warmup=0", f"--isolation={isolation or 'serializable'}",
-             f"--output={report}")
+             f"--output={report}", *([f"--rate={rate}"] if rate else []))
         cpu = procstat.cpu_ms(system.roots) - cpu_before
         return parse(json.loads(report.read_text()), cpu)
 
@@ -61,7 +61,8 @@ def parse(report, cpu_ms: float) -> pgbench.Result:
                           p50_ms=operations[0]["p50_ms"],
                           p99_ms=operations[0]["p99_ms"],
                           cpu_ms_per_txn=cpu_ms / done,
-                          failed=sum(operation["retries"] for operation in operations))
+                          failed=sum(operation["retries"] for operation in operations),
+                          transactions=done, seconds=report["seconds"])
 
 
 def _run(*arguments: str):

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <random>
 #include <utility>
 
 #include "base/status_macros.h"
@@ -63,7 +64,8 @@ absl::Status Driver::Run() {
   begin_ = Clock::now() + options_.warmup;
   end_ = begin_ + options_.duration;
   for (const auto& client : clients_) {
-    client->thread = std::thread([this, &client] { Work(*client); });
+    client->thread =
+        std::thread([this, &client] { options_.rate > 0 ? WorkAtRate(*client) : Work(*client); });
   }
   Watch();
   patience_.EndAfter(kGrace);
@@ -111,13 +113,23 @@ void Driver::Work(Client& client) {
     const size_t operation = client.terminal->Draw();
     const Pauses pauses = options_.think_time ? client.terminal->DrawPauses() : Pauses();
     if (options_.think_time && !Pause(pauses.before)) return;
-    if (!Finish(client, operation)) return;
+    if (!Finish(client, operation, Clock::now())) return;
     if (options_.think_time && !Pause(pauses.after)) return;
   }
 }
 
-bool Driver::Finish(Client& client, size_t operation) {
-  const Clock::time_point begin = Clock::now();
+void Driver::WorkAtRate(Client& client) {
+  std::mt19937_64 random(Rng::FromEntropy().Next());
+  std::exponential_distribution<double> gap_seconds(options_.rate / options_.clients);
+  for (Clock::time_point arrival = Clock::now();;) {
+    arrival +=
+        std::chrono::round<Clock::duration>(std::chrono::duration<double>(gap_seconds(random)));
+    if (stopped_.WaitForNotificationWithTimeout(absl::FromChrono(arrival - Clock::now()))) return;
+    if (!Finish(client, client.terminal->Draw(), arrival)) return;
+  }
+}
+
+bool Driver::Finish(Client& client, size_t operation, Clock::time_point begin) {
   while (!stopping_) {
     absl::Status status = client.terminal->Run(client.session);
     const Clock::time_point now = Clock::now();

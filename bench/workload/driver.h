@@ -28,6 +28,9 @@ struct DriverOptions {
   std::chrono::seconds warmup{0};
   std::chrono::seconds duration{0};
   bool think_time = false;
+  // If set, so many transactions a second arrive at random times, whether or not earlier ones have
+  // ended. Their latency counts from the arrival.
+  double rate = 0;
 };
 
 class Driver {
@@ -49,8 +52,9 @@ class Driver {
   struct Client;
 
   void Work(Client& client);
+  void WorkAtRate(Client& client);
   // Does what was drawn, again and again if need be. False: the client is at its end.
-  bool Finish(Client& client, size_t operation);
+  bool Finish(Client& client, size_t operation, Clock::time_point begin);
   bool Reconnect(Client& client);
   void Fail(const Client& client, const absl::Status& status);
   void Watch();

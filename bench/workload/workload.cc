@@ -125,7 +125,8 @@ DriverOptions DriverOptionsOf(const RunOptions& options, const Scenario& scenari
                        .clients = options.clients,
                        .warmup = std::chrono::seconds(options.warmup_seconds),
                        .duration = std::chrono::seconds(options.seconds),
-                       .think_time = options.think_time};
+                       .think_time = options.think_time,
+                       .rate = options.rate};
   if (driver.clients == 0) {
     driver.clients = options.think_time ? scenario.terminals() : kDefaultClients;
   }

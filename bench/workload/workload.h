@@ -34,6 +34,7 @@ struct RunOptions : CommonOptions {
   int seconds = 60;
   int warmup_seconds = 5;
   bool think_time = false;
+  double rate = 0;  // see DriverOptions
   std::string isolation = "serializable";
   std::vector<std::string> outputs;  // files; their endings say in which form
 };

@@ -66,6 +66,13 @@ class WorkloadTest(unittest.TestCase):
                 self.assertRegex(out, r"[1-9][\d,.]* operations a second")
                 self.workload("check", name)
 
+    def test_rate(self) -> None:
+        self.workload("init", "kv", "--rows=1000", "--drop")
+        self.workload("run", "kv", "--duration=2", "--warmup=0", "--rate=50", "--output=run.json")
+        operations = json.loads((self.directory / "run.json").read_text())["operations"]
+        self.assertTrue(30 < sum(operation["done"] for operation in operations) < 170, operations)
+        self.sql("DROP SCHEMA kv CASCADE")
+
     def test_tpch(self) -> None:
         self.workload("init", "tpch", "--rows=1500", "--drop")
         # Each client begins with another report.
@@ -99,6 +106,7 @@ class WorkloadTest(unittest.TestCase):
     def test_wrong_use(self) -> None:
         for arguments, text in ((["run", "kv", "--output=a.pdf"], "ends in none of"),
                                 (["run", "kv", "--think-time"], "only tpcc"),
+                                (["run", "tpcc", "--think-time", "--rate=5"], "either"),
                                 (["init", "tpcc", "--rows=7"], "--warehouses"),
                                 (["run", "tpcx"], "tpcx"),
                                 (["run", "kv", "--output=nowhere/a.csv"], "nowhere/a.csv")):

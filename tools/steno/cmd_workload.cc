@@ -65,6 +65,11 @@ void AddRunFlags(CLI::App* command, WorkloadFlags* flags) {
       ->capture_default_str();
   command->add_flag("--think-time", run.think_time,
                     "Add the keying and think times of the TPC-C standard (tpcc only)");
+  command
+      ->add_option(
+          "--rate", run.rate,
+          "Start this many transactions a second, and count latency from their scheduled start")
+      ->check(CLI::Range(0.01, 1e7));
   command->add_option("--isolation", run.isolation, "Isolation level of the transactions")
       ->check(CLI::IsMember(
           std::vector<std::string>{"serializable", "repeatable-read", "read-committed"}))
@@ -105,6 +110,10 @@ int Run(const WorkloadFlags& flags) {
   if (const int code = Complete(flags, &options); code != 0) return code;
   if (options.think_time && options.scenario != "tpcc") {
     std::fprintf(stderr, "steno workload: only tpcc has a --think-time\n");
+    return kExitUsage;
+  }
+  if (options.think_time && options.rate > 0) {
+    std::fprintf(stderr, "steno workload: use either --think-time or --rate\n");
     return kExitUsage;
   }
   std::ranges::replace(options.isolation, '-', ' ');

@@ -30,6 +30,8 @@ constexpr int kWarmUpRounds = 3;
 struct Cost {
   uint64_t iterators = 0;    // of the leader's engine
   uint64_t syncs = 0;        // of the leader's log
+  uint64_t reads = 0;        // requests that the leader has served
+  uint64_t entries = 0;      // of the leader's log
   uint64_t frames = 0;       // between all nodes
   uint64_t hand_overs = 0;   // pieces of work that wait for a thread, of all nodes
   uint64_t allocations = 0;  // of all nodes; none under sanitizers
@@ -91,12 +93,16 @@ class TransactionCost : public testing::Test {
       if (round < kWarmUpRounds) continue;
       costs.push_back({.iterators = after.iterators - before.iterators,
                        .syncs = after.syncs - before.syncs,
+                       .reads = after.reads - before.reads,
+                       .entries = after.entries - before.entries,
                        .frames = after.frames - before.frames,
                        .hand_overs = after.hand_overs - before.hand_overs,
                        .allocations = after.allocations - before.allocations});
     }
     return {.iterators = Median(costs, &Cost::iterators),
             .syncs = Median(costs, &Cost::syncs),
+            .reads = Median(costs, &Cost::reads),
+            .entries = Median(costs, &Cost::entries),
             .frames = Median(costs, &Cost::frames),
             .hand_overs = Median(costs, &Cost::hand_overs),
             .allocations = Median(costs, &Cost::allocations)};
@@ -139,8 +145,14 @@ class TransactionCost : public testing::Test {
   }
 
   Cost Count(int leader) {
+    // Asking for the status allocates, which is no cost of the transaction.
+    const uint64_t allocated = allocations;
+    const store::RangeStatus status = cluster_.Status(leader).value_or(store::RangeStatus());
+    allocations = allocated;
     return {.iterators = cluster_.engine(leader).Stats().iterators,
             .syncs = cluster_.log(leader).Stats().syncs,
+            .reads = status.stats.reads,
+            .entries = status.last_index,
             .frames = network_.counters().delivered,
             .hand_overs = steps_,
             .allocations = allocations};
@@ -197,23 +209,92 @@ TEST_F(TransactionCost, OfAnUpdateOfAnIndexedColumn) {
   EXPECT_LE(cost.frames, 6u);
 }
 
+Transaction TpcB(int round) {
+  const int64_t account = round;
+  return Transaction{
+      {"BEGIN", {}},
+      {"UPDATE accounts SET balance = balance + $1 WHERE aid = $2", {int64_t{5}, account}},
+      {"SELECT balance FROM accounts WHERE aid = $1", {account}},
+      {"UPDATE tellers SET balance = balance + $1 WHERE tid = $2", {int64_t{5}, int64_t{1}}},
+      {"UPDATE branches SET balance = balance + $1 WHERE bid = $2", {int64_t{5}, int64_t{1}}},
+      {"INSERT INTO history (tid, bid, aid, delta) VALUES (1, 1, $1, $2)", {account, int64_t{5}}},
+      {"COMMIT", {}}};
+}
+
 TEST_F(TransactionCost, OfTpcB) {
-  const Cost cost = CostOf([](int round) {
-    const int64_t account = round;
-    return Transaction{
-        {"BEGIN", {}},
-        {"UPDATE accounts SET balance = balance + $1 WHERE aid = $2", {int64_t{5}, account}},
-        {"SELECT balance FROM accounts WHERE aid = $1", {account}},
-        {"UPDATE tellers SET balance = balance + $1 WHERE tid = $2", {int64_t{5}, int64_t{1}}},
-        {"UPDATE branches SET balance = balance + $1 WHERE bid = $2", {int64_t{5}, int64_t{1}}},
-        {"INSERT INTO history (tid, bid, aid, delta) VALUES (1, 1, $1, $2)", {account, int64_t{5}}},
-        {"COMMIT", {}}};
-  });
+  const Cost cost = CostOf(TpcB);
   EXPECT_EQ(cost.iterators, 0u);  // tables grow where nothing is
   EXPECT_LE(cost.syncs, 1u);
   EXPECT_LE(cost.frames, 6u);
   EXPECT_LE(cost.hand_overs, 22u);
   EXPECT_LE(cost.allocations, 760u);
+  EXPECT_LE(cost.reads, 4u);
+  EXPECT_EQ(cost.entries, 1u);
+  EXPECT_LE(RemoteRoundTripsOf(TpcB), 6);
+}
+
+// The statements of TPC-C that use keys, with two lines in an order.
+class TpcCCost : public TransactionCost {
+ protected:
+  TpcCCost() {
+    for (const char* text :
+         {"CREATE TABLE warehouse (w INT PRIMARY KEY, tax INT, ytd INT)",
+          "CREATE TABLE district (d INT PRIMARY KEY, next_order INT, ytd INT)",
+          "CREATE TABLE customer (c INT PRIMARY KEY, discount INT, balance INT)",
+          "CREATE TABLE item (i INT PRIMARY KEY, price INT)",
+          "CREATE TABLE stock (i INT PRIMARY KEY, quantity INT)",
+          "CREATE TABLE orders (o INT PRIMARY KEY)", "CREATE TABLE new_order (o INT PRIMARY KEY)",
+          "CREATE TABLE order_line (o INT, i INT, PRIMARY KEY (o, i))",
+          "INSERT INTO warehouse VALUES (1, 5, 0)", "INSERT INTO district VALUES (1, 1, 0)",
+          "INSERT INTO customer VALUES (1, 3, 0)", "INSERT INTO item VALUES (1, 9), (2, 9)",
+          "INSERT INTO stock VALUES (1, 99), (2, 99)"}) {
+      Execute({{text, {}}});
+    }
+  }
+
+  Transaction NewOrder() {
+    const int64_t order = ++orders_;
+    Transaction all = {
+        {"BEGIN", {}},
+        {"SELECT discount, tax FROM customer, warehouse WHERE w = 1 AND c = 1", {}},
+        {"UPDATE district SET next_order = next_order + 1 WHERE d = 1 RETURNING next_order", {}},
+        {"INSERT INTO orders VALUES ($1)", {order}},
+        {"INSERT INTO new_order VALUES ($1)", {order}}};
+    for (const int64_t item : {1, 2}) {
+      all.push_back({"SELECT price FROM item WHERE i = $1", {item}});
+      all.push_back({"SELECT quantity FROM stock WHERE i = $1 FOR UPDATE", {item}});
+      all.push_back({"UPDATE stock SET quantity = quantity - 1 WHERE i = $1", {item}});
+      all.push_back({"INSERT INTO order_line VALUES ($1, $2)", {order, item}});
+    }
+    all.push_back({"COMMIT", {}});
+    return all;
+  }
+  static Transaction Payment(int) {
+    return {{"BEGIN", {}},
+            {"UPDATE warehouse SET ytd = ytd + 1 WHERE w = 1", {}},
+            {"UPDATE district SET ytd = ytd + 1 WHERE d = 1", {}},
+            {"UPDATE customer SET balance = balance - 1 WHERE c = 1", {}},
+            {"INSERT INTO history (tid, bid, aid, delta) VALUES (1, 1, 1, 1)", {}},
+            {"COMMIT", {}}};
+  }
+
+ private:
+  int64_t orders_ = 0;
+};
+
+TEST_F(TpcCCost, OfANewOrder) {
+  const auto make = [this](int) { return NewOrder(); };
+  const Cost cost = CostOf(make);
+  EXPECT_LE(cost.reads, 13u);
+  EXPECT_EQ(cost.entries, 1u);
+  EXPECT_LE(RemoteRoundTripsOf(make), 13);
+}
+
+TEST_F(TpcCCost, OfAPayment) {
+  const Cost cost = CostOf(Payment);
+  EXPECT_LE(cost.reads, 3u);
+  EXPECT_EQ(cost.entries, 1u);
+  EXPECT_LE(RemoteRoundTripsOf(Payment), 5);
 }
 
 TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {

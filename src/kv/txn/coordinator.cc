@@ -242,7 +242,7 @@ Task<KvResult<std::vector<Reply>>> Coordinator::SendReads(ReadViewPtr view,
                                                           std::vector<kv::Request> requests,
                                                           std::string program,
                                                           LockStrength locks_rows) {
-  if (chunk_.has_value() && MayRead(requests, chunk_->span)) {
+  if (bulk_.IsSendingTo(requests)) {
     CO_RETURN_IF_ERROR(co_await ChunkArrived());
   }
   BeginTime(view.get());
@@ -323,8 +323,8 @@ Task<KvResult<bool>> Coordinator::MoveTo(ReadViewPtr view, Timestamp ts) {
 }
 
 Task<KvResult<bool>> Coordinator::Refresh(kv::RefreshRequest reads, Timestamp to, ReadTime* time) {
-  if (!own_.empty()) {
-    reads.spans = WithoutOwn(std::move(reads.spans));
+  if (bulk_.has_own()) {
+    reads.spans = bulk_.WithoutOwn(std::move(reads.spans));
     if (reads.spans.empty()) co_return true;
   }
   kv::BatchRequest batch;
@@ -490,7 +490,7 @@ std::string Coordinator::ProgramFor(const std::vector<Span>& spans,
 void Coordinator::PrefetchScan(std::vector<Span> spans, kv::ScanOptions options) {
   if (CheckUsable().has_value() || !view_->has_begun || options.newest) return;
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
-  if (chunk_.has_value() && MayRead(requests, chunk_->span)) return;
+  if (bulk_.IsSendingTo(requests)) return;
   prefetched_.Start(context_->router, context_->executor, context_->background, *view_,
                     {{}, Meta(), {}, std::move(requests), ProgramFor(spans, options)});
 }

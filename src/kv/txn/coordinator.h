@@ -58,6 +58,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
+#include "kv/txn/bulk_writes.h"
 #include "kv/txn/contention.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/guard_holds.h"
@@ -256,7 +257,6 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<bool>> ChunkArrived();
   // The same before a commit, which also checks the backup fence.
   Task<kv::KvResult<bool>> FinishBulkWrites();
-  bool MayRead(const std::vector<kv::Request>& requests, const kv::Span& span) const;
   Task<kv::KvResult<bool>> CheckPendingGuards();
   Task<kv::KvResult<bool>> CheckKnownGuards();
   void AbsorbReply(ReadView* view, const RoutedResponse& routed,
@@ -306,8 +306,6 @@ class Coordinator final : public kv::Txn {
   void KeepScanLocks(const kv::BatchRequest& batch, kv::BatchResponse* response);
   // The guard was proven in the view.
   void NoteGuard(ReadView* view, const kv::Guard& guard);
-
-  // --- coordinator_reserve.cc ---
   // Waits for others that have reserved the spans, and tries to move past their writes.
   Task<void> Reserve(std::vector<kv::Span> spans);
 
@@ -326,10 +324,6 @@ class Coordinator final : public kv::Txn {
   Task<kv::KvResult<SpanSet>> Prove(std::vector<PastReads> parts, kv::Timestamp at);
   // All that was read is as it was at `at`, too; gives it.
   Task<kv::KvResult<SpanSet>> ProveAll(kv::Timestamp at);
-  // The spans without the indexes in own_, which nobody else can have changed.
-  std::vector<kv::Span> WithoutOwn(std::vector<kv::Span> spans) const;
-  // Notes that the rows are loaded into indexes that only this transaction knows.
-  void NoteOwn(const kv::SortedRows& rows);
   kv::HeldKeys KeysToProve() const;
   // The locks of a transaction without writes, whose answers rest on them.
   Task<kv::KvResult<bool>> ProveLocks();
@@ -354,9 +348,6 @@ class Coordinator final : public kv::Txn {
   // What constraints have read, which has to stand until the commit; and in which view last.
   ReadViewPtr checks_;
   int64_t checks_of_ = 0;
-  // The indexes that rows were loaded into, at times of their own: for what was read there before,
-  // these are changes. Only at the weaker levels.
-  std::set<kv::Key> own_;
   HeldKeys held_;
   LockedRows locked_rows_;
   ReadSites sites_;
@@ -373,17 +364,7 @@ class Coordinator final : public kv::Txn {
   // Proven up to their time without having been asked for.
   KnownGuards known_guards_;
   kv::Timestamp began_;  // the first read timestamp
-  struct Chunk {
-    kv::Span span;
-    Future<RoutedResponse> response;
-    kv::Timestamp written_at;
-  };
-  std::optional<Chunk> chunk_;
-  struct BulkTimes {
-    kv::Timestamp oldest;  // empty: there was no bulk write
-    kv::Timestamp floor;   // the commit must not be below it
-  };
-  BulkTimes bulk_;
+  BulkWrites bulk_;
   kv::Timestamp forwarded_at_;  // when ForwardUpdate has committed, if it has
   bool has_read_ = false;
   Locks locks_;

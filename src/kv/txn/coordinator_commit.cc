@@ -9,7 +9,6 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
-#include "kv/api/request_info.h"
 #include "kv/txn/backup_fence.h"
 #include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
@@ -354,7 +353,7 @@ Task<KvResult<bool>> Coordinator::BulkWrite(kv::SortedRows rows, bool must_be_ab
   if (auto error = CheckUsable()) co_return Fail(*std::move(error));
   if (rows.empty()) co_return co_await ChunkArrived();
   locked_rows_.Clear();
-  if (is_weak()) NoteOwn(rows);
+  if (is_weak()) bulk_.NoteOwn(rows);
   co_await SplitAhead(context_->loads, &rows);
   const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
   // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
@@ -382,52 +381,32 @@ Task<KvResult<bool>> Coordinator::SendChunk(kv::BulkWriteRequest chunk) {
   BeginTime();
   kv::BatchRequest batch;
   batch.txn = Meta();
-  if (bulk_.oldest.empty() || batch.txn.read_ts < bulk_.oldest) bulk_.oldest = batch.txn.read_ts;
   kv::Span span = chunk.rows.empty()
                       ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
                       : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
   span.end.push_back('\0');
   prefetched_.Drop(span);
   batch.requests.emplace_back(std::move(chunk));
-  Promise<RoutedResponse> response;
-  chunk_.emplace(Chunk{std::move(span), response.GetFuture(), batch.txn.read_ts});
+  Promise<RoutedResponse> response = bulk_.BeginChunk(std::move(span), batch.txn.read_ts);
   context_->background->Spawn(context_->executor,
                               send(context_->router, std::move(batch), std::move(response)));
   co_return true;
 }
 
 Task<KvResult<bool>> Coordinator::ChunkArrived() {
-  if (!chunk_.has_value()) co_return true;
-  Future<RoutedResponse> future = std::move(chunk_->response);
-  const Timestamp written_at = chunk_->written_at;
-  chunk_.reset();
-  const RoutedResponse response = co_await std::move(future);
-  if (!response.ok()) co_return Fail(HiddenRefusalToError(response.refusal()));
-  // The range had closed that time, so its followers have these rows only for later reads.
-  if (response.response.read_ts > written_at) {
-    bulk_.floor = std::max(bulk_.floor, response.response.read_ts);
-  }
+  const std::optional<kv::Refusal> refusal = co_await bulk_.AwaitChunk();
+  if (refusal.has_value()) co_return Fail(HiddenRefusalToError(*refusal));
   co_return true;
 }
 
 Task<KvResult<bool>> Coordinator::FinishBulkWrites() {
-  if (bulk_.oldest.empty()) co_return true;
+  if (bulk_.oldest().empty()) co_return true;
   CO_RETURN_IF_ERROR(co_await ChunkArrived());
-  if (!is_weak() && !writes_.empty() && bulk_.floor > view_->time.read_ts()) {
-    CO_RETURN_IF_ERROR(co_await MoveTo(view_, bulk_.floor));
+  if (!is_weak() && !writes_.empty() && bulk_.floor() > view_->time.read_ts()) {
+    CO_RETURN_IF_ERROR(co_await MoveTo(view_, bulk_.floor()));
   }
-  highest_read_ = std::max(highest_read_, bulk_.floor);
-  co_return co_await CheckBackupFence(context_->db, bulk_.oldest);
-}
-
-bool Coordinator::MayRead(const std::vector<kv::Request>& requests, const kv::Span& span) const {
-  bool reads = false;
-  for (const kv::Request& request : requests) {
-    kv::VisitSpans(request, [&](kv::KeyView start, kv::KeyView end) {
-      reads = reads || (end.empty() ? span.Contains(start) : start < span.end && span.start < end);
-    });
-  }
-  return reads;
+  highest_read_ = std::max(highest_read_, bulk_.floor());
+  co_return co_await CheckBackupFence(context_->db, bulk_.oldest());
 }
 
 Task<KvResult<bool>> Coordinator::ClearSpan(kv::Span span) {

@@ -4,7 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "base/encoding.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/txn/coordinator.h"
@@ -13,8 +12,6 @@
 namespace steno::txn {
 namespace {
 
-using kv::Key;
-using kv::KeyView;
 using kv::KvResult;
 using kv::LockStrength;
 using kv::Span;
@@ -188,7 +185,7 @@ Task<KvResult<SpanSet>> Coordinator::ProveAll(Timestamp at) {
 Task<KvResult<std::vector<Span>>> Coordinator::ReadsToProve() {
   if (held_.full()) {
     CO_ASSIGN_OR_RETURN(const SpanSet all, co_await ProveAll(highest_read_));
-    co_return WithoutOwn(all.ToSpans());
+    co_return bulk_.WithoutOwn(all.ToSpans());
   }
   if (writes_.HasIn(SchemaSpan())) {
     std::vector<PastReads> parts = past_.definitions;
@@ -198,43 +195,13 @@ Task<KvResult<std::vector<Span>>> Coordinator::ReadsToProve() {
     if (view_->defines) parts.push_back(DefinitionReads(*view_));
     if (checks_ != nullptr) parts.push_back({checks_->time.read_ts(), checks_->AllReads()});
     CO_ASSIGN_OR_RETURN(const SpanSet all, co_await Prove(std::move(parts), highest_read_));
-    co_return WithoutOwn(all.ToSpans());
+    co_return bulk_.WithoutOwn(all.ToSpans());
   }
   if (checks_ == nullptr) co_return std::vector<Span>();
   if (checks_->time.read_ts() < highest_read_) {
     CO_RETURN_IF_ERROR(co_await MoveTo(checks_, highest_read_));
   }
-  co_return WithoutOwn(checks_->ReadSpans());
-}
-
-void Coordinator::NoteOwn(const kv::SortedRows& rows) {
-  const KeyView last = kv::keys::IndexPrefixOf(rows.last());
-  own_.emplace(last);
-  if (kv::keys::IndexPrefixOf(rows.first()) == last) return;
-  kv::SortedRows::Reader reader(rows);
-  KeyView key;
-  std::string_view value;
-  while (reader.Next(&key, &value)) own_.emplace(kv::keys::IndexPrefixOf(key));
-}
-
-std::vector<Span> Coordinator::WithoutOwn(std::vector<Span> spans) const {
-  for (const Key& index : own_) {
-    const Key end = PrefixEnd(index);
-    std::vector<Span> rest;
-    for (Span& span : spans) {
-      const bool apart =
-          span.point() ? !span.start.starts_with(index) : span.end <= index || span.start >= end;
-      if (apart) {
-        rest.push_back(std::move(span));
-        continue;
-      }
-      if (span.point()) continue;
-      if (span.start < index) rest.push_back({span.start, index});
-      if (end < span.end) rest.push_back({end, std::move(span.end)});
-    }
-    spans = std::move(rest);
-  }
-  return spans;
+  co_return bulk_.WithoutOwn(checks_->ReadSpans());
 }
 
 kv::HeldKeys Coordinator::KeysToProve() const {

@@ -1,4 +1,5 @@
-// Which locks a transaction takes, and how it gives some up before it ends.
+// Which locks and reservations (ADR 20) a transaction takes, and how it gives locks up before it
+// ends.
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -17,6 +18,12 @@ using kv::LockStrength;
 
 // A conflict makes all of them wasted work.
 constexpr size_t kLocksAtOnceMax = 32;
+
+// Enough for a short transaction of an application, and little for those that wait behind one that
+// has gone idle.
+constexpr int64_t kReservationHoldUs = 250'000;
+constexpr int64_t kRoundTripsHeld = 8;
+constexpr int64_t kHoldsWaitedMax = 4;
 
 struct LocksAt final : kv::LockMark {
   // Copying more for each savepoint would make a loop over savepoints quadratic.
@@ -198,6 +205,50 @@ Task<void> Coordinator::StopWaiting() {
   std::vector<kv::KeyModes> keys;
   for (kv::Key& key : context_->deadlocks->Wants(id_)) keys.push_back({std::move(key), 0});
   co_await SendUnlock(context_->router, id_, std::move(keys), context_->thresholds.batch_keys, {});
+}
+
+void Coordinator::NameStatement(uint64_t fingerprint, int64_t patience_us) {
+  const bool may_reserve =
+      !is_weak() && !options_.read_only && context_->features->Has(kv::Feature::kReservations);
+  sites_.BeginStatement(may_reserve ? fingerprint : 0, patience_us);
+}
+
+// Ignores all failures: the read that follows meets them again, or does not need what has failed.
+Task<void> Coordinator::Reserve(std::vector<kv::Span> spans) {
+  const ReadViewPtr view = view_;
+  if (view->is_fixed || !sites_.TakeReservation(spans)) co_return;
+  std::vector<kv::Key> starts;
+  starts.reserve(spans.size());
+  for (const kv::Span& span : spans) starts.push_back(span.start);
+  // Whatever releases the transaction's locks then reaches these ranges too.
+  MayLock(starts);
+  const int64_t hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
+  const int64_t patience_us = std::min(sites_.patience_us(), kHoldsWaitedMax * hold_us);
+  kv::BatchRequest batch;
+  batch.txn = Meta();
+  batch.txn.background = false;
+  batch.requests.emplace_back(kv::ReserveRequest{std::move(spans), patience_us, hold_us});
+  const Clock& clock = context_->clock->clock();
+  const int64_t sent_ns = clock.MonotonicNs();
+  RoutedResponse routed = co_await context_->router->Send(batch);
+  CountCosts(routed, sent_ns, /*locks=*/true);
+  if (GivenUp(starts) || !routed.ok()) co_return;
+  const auto* const writes = std::get_if<kv::CountReply>(routed.response.replies().data());
+  sites_.NoteWait(starts[0], (clock.MonotonicNs() - sent_ns) / 1000,
+                  writes != nullptr && writes->count > 0);
+
+  // The read has to see what the previous holder has written.
+  kv::Timestamp to;
+  for (const auto& [range, observed] : routed.clocks) to = std::max(to, observed);
+  if (to <= view->time.read_ts()) co_return;
+  kv::RefreshRequest reads = view->ToRefresh();
+  // Otherwise a schema change would fail the transaction after it has moved.
+  if (known_guards_.until() < to) reads.held.keys = KnownGuards(known_guards_).TakeAll();
+  if (view->has_reads() || !reads.held.keys.empty()) {
+    const kv::KvResult<bool> same = co_await Refresh(std::move(reads), to, &view->time);
+    if (!same.has_value()) co_return;
+  }
+  view->time.MoveTo(to);
 }
 
 }  // namespace steno::txn

@@ -75,7 +75,7 @@ Task<kv::KvResult<ForwardedOutcome>> SendForwardedUpdate(Router* router, kv::Nod
 
 bool Coordinator::MayForwardUpdate(kv::KeyView key) const {
   const bool is_untouched = writes_.empty() && locks_.asked == 0 && checks_ == nullptr &&
-                            present_.empty() && bulk_.oldest.empty() && !held_.full();
+                            present_.empty() && bulk_.oldest().empty() && !held_.full();
   return is_untouched && !CheckUsable() && context_->node.valid() &&
          context_->router->ranges().FindServedApart(context_->node, key).has_value() &&
          context_->features->Has(kv::Feature::kPlacement);

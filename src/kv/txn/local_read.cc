@@ -80,7 +80,7 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
 bool Coordinator::TryRead(kv::KeyView key, kv::ColumnMask columns,
                           std::span<const kv::Guard> guards, kv::LocalValue* value) {
   // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
-  const bool can = context_->local != nullptr && !chunk_.has_value() &&
+  const bool can = context_->local != nullptr && !bulk_.is_sending() &&
                    writes_.Find(key) == nullptr && !CheckUsable();
   if (!can) return false;
   const auto here = FindLocal(*context_, key);

@@ -495,6 +495,17 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
   return {};
 }
 
+SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table, CatalogView* view,
+                                                   DescriptorId sponsor) {
+  std::vector<Assignment> values;
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    if (!table.columns[i].only_in_indexes()) continue;
+    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
+    values.push_back({static_cast<int>(i), std::move(value)});
+  }
+  return values;
+}
+
 SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,
                                  DescriptorId sponsor) {
   RowRules rules;
@@ -504,10 +515,22 @@ SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view
     }
     return rules;
   }
-  for (size_t i = 0; i < table.columns.size(); ++i) {
-    if (!table.columns[i].only_in_indexes()) continue;
-    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
-    rules.indexed.push_back({static_cast<int>(i), std::move(value)});
+  ASSIGN_OR_RETURN(rules.indexed, IndexedValuesOf(table, view, sponsor));
+  const auto computed = [&](uint32_t column_id) {
+    return std::ranges::find(rules.indexed, table.OrdinalOf(column_id), &Assignment::ordinal);
+  };
+  // An expression may fail for the rows that its partial index leaves out.
+  for (const IndexDescriptor& index : table.indexes) {
+    const auto predicate = computed(index.predicate_column);
+    for (const IndexColumn& part : index.columns) {
+      const auto column = computed(part.column_id);
+      if (predicate == rules.indexed.end() || column == rules.indexed.end()) continue;
+      auto guarded = std::make_shared<Expr>();
+      guarded->kind = ExprKind::kCase;
+      guarded->type = column->value->type;
+      guarded->args = {predicate->value, column->value, MakeNull(guarded->type)};
+      column->value = std::move(guarded);
+    }
   }
   return rules;
 }

@@ -143,6 +143,9 @@ SqlResult<RowRules> RulesOf(const ChangeTarget& target, CatalogView* view);
 // Only what indexes are about: all that a row needs to be found in them.
 SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,
                                  DescriptorId sponsor = kRootRoleId);
+// RowRules::indexed as written, without the guards of partial indexes.
+SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table, CatalogView* view,
+                                                   DescriptorId sponsor = kRootRoleId);
 
 // 428C9 of a column that is GENERATED ALWAYS: `what` names the attempt.
 SqlError GeneratedAlways(const ColumnDescriptor& column, std::string what);

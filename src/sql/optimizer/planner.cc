@@ -45,8 +45,8 @@ void PrepareScans(PhysicalNode* node) {
 SqlStatus AddIndexed(const TableDescriptor& table, CatalogView* view, IndexedColumns* out) {
   const bool has = std::ranges::any_of(table.columns, &ColumnDescriptor::only_in_indexes);
   if (!has || out->contains({table.id, table.as_of})) return {};
-  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view->ViewOf(table)));
-  out->emplace(std::pair(table.id, table.as_of), std::move(rules.indexed));
+  ASSIGN_OR_RETURN(auto values, IndexedValuesOf(table, view->ViewOf(table)));
+  out->emplace(std::pair(table.id, table.as_of), std::move(values));
   return {};
 }
 

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
-"""Finds the programs that Debian lacks (Kubernetes, an S3 store, PostgreSQL 18), or fetches conda-forge's.
+"""Finds the programs that Debian lacks (Kubernetes, an S3 store, PostgreSQL 18, pgvector), or fetches
+conda-forge's.
 
     tests/deploy/programs.py NAME...    fetches these programs if they are missing
 """
@@ -16,6 +17,8 @@ PACKAGES = {
     "kubernetes": ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16"],
     "s3": ["seaweedfs=4.18"],
     "postgres18": ["postgresql=18.6"],
+    "pgvector": ["postgresql=18.6", "pgvector=0.8.1", "pgvector-python=0.4.2", "asyncpg=0.31.0",
+                 "psycopg=3.3.3", "psycopg2=2.9.11"],
 }
 
 
@@ -32,6 +35,12 @@ def postgres_18() -> pathlib.Path | None:
     """The directory of PostgreSQL 18's programs, or None. STENO_POSTGRES_18 may name it."""
     places = [os.environ.get("STENO_POSTGRES_18"), FETCHED / "postgres18/bin", "/usr/lib/postgresql/18/bin"]
     return next((pathlib.Path(one) for one in places if one and shutil.which("postgres", path=one)), None)
+
+
+def pgvector() -> pathlib.Path | None:
+    """The directory of a PostgreSQL that has pgvector, and of a Python that has its client; or None."""
+    directory = FETCHED / "pgvector/bin"
+    return directory if shutil.which("postgres", path=directory) else None
 
 
 def _fetch(name: str, group: str) -> None:
@@ -51,7 +60,8 @@ def find(name: str) -> str:
 
 if __name__ == "__main__":
     for program in sys.argv[1:]:
-        if program != "postgres18":
+        directory_of = {"postgres18": postgres_18, "pgvector": pgvector}.get(program)
+        if directory_of is None:
             find(program)
-        elif postgres_18() is None:
+        elif directory_of() is None:
             _fetch(program, program)

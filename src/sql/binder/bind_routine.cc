@@ -30,6 +30,7 @@
 #include "sql/types/coercion.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
 namespace {
@@ -492,7 +493,9 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   // The keys of WITHIN GROUP are among `args`, but not in `call`.
   SqlResult<ResolvedAggregate> built_in =
       errors::UndefinedFunction(direct >= 0 ? e.name.back() : TextOf(call, args));
-  if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0])) &&
+  // Dumps name the aggregates of vectors where PostgreSQL has them.
+  const bool of_vectors = e.name[0] == "public" && std::ranges::any_of(types, IsVectorType);
+  if ((e.name.size() == 1 || IsBuiltInSchema(e.name[0]) || of_vectors) &&
       !FindAggregates(e.name.back()).empty()) {
     built_in = ResolveAggregate(e.name.back(), types, e.star, direct);
   }

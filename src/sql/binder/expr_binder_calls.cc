@@ -201,6 +201,17 @@ ExprList ExprsOf(const AggregateCall& call) {
   return exprs;
 }
 
+namespace {
+
+// The extension vector has aggregates too.
+bool MayBeOfExtension(const std::string& name) {
+  const auto builtins = FindFunctions(name);
+  return name == "avg" || name == "sum" || name == "gen_random_uuid" ||
+         (!builtins.empty() && builtins[0]->of_extension);
+}
+
+}  // namespace
+
 SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   if (e.name.size() > 2) return Unsupported("functions of other databases are", e.position);
@@ -223,10 +234,8 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
     if (routine != nullptr) return routine;
     // Dumps name extensions' functions where PostgreSQL has them: public.uuid_generate_v4().
-    const auto builtins = FindFunctions(name);
-    const bool of_extension =
-        !builtins.empty() && (builtins[0]->of_extension || name == "gen_random_uuid");
-    return of_extension && e.name[0] == "public" ? BindFunction(e, name) : NoneInSchema(e);
+    if (e.name[0] != "public" || !MayBeOfExtension(name)) return NoneInSchema(e);
+    if (FindAggregates(name).empty()) return BindFunction(e, name);
   }
   if (e.name == ast::Names{"grouping"}) return BindGrouping(e);
   if (e.variadic) {

@@ -107,11 +107,13 @@ struct IndexDescriptor {
   std::vector<uint32_t> included;  // INCLUDE: columns that entries hold beside the key
   // A partial index has the rows for which this hidden column is true; 0: it has all.
   uint32_t predicate_column = 0;
-  // Has an entry for each token of a value, and no order (inverted_index.h).
+  // Has no order: an entry for each token of a value (inverted_index.h), or an index of vectors.
   bool inverted = false;
   bool nulls_not_distinct = false;
   // In a partition: the OID of the partitioned table's index that this one is attached to.
   DescriptorId inherited_from = 0;
+  // WITH (m = 16). Only indexes of vectors keep theirs.
+  std::vector<std::pair<std::string, std::string>> options = {};
 
   bool partial() const { return predicate_column != 0; }
 

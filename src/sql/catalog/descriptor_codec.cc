@@ -10,6 +10,7 @@
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/index_method.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/templates.h"
 #include "sql/types/multirange.h"
@@ -135,6 +136,7 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
   w.Bool(index.inverted);
   w.Bool(index.nulls_not_distinct);
   w.Varint(index.inherited_from);
+  if (IsVectorMethod(MethodOf(index).name)) WriteOptions(w, index.options);
 }
 
 void WriteQuery(RecordWriter& w, const StoredQuery& query) {
@@ -204,11 +206,7 @@ void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
   for (const IndexDescriptor& i : t.indexes) WriteIndex(w, version, i);
   w.Varint(t.constraints.size());
   for (const ConstraintDescriptor& c : t.constraints) WriteConstraint(w, version, c);
-  w.Varint(t.options.size());
-  for (const auto& [name, value] : t.options) {
-    w.String(name);
-    w.String(value);
-  }
+  WriteOptions(w, t.options);
   if (version >= 2) w.Ids(t.referencing_tables);
   if (version < 3) return;
   WriteQuery(w, t.query);
@@ -389,6 +387,7 @@ class Reader : public RecordReader {
     index.inverted = Bool();
     index.nulls_not_distinct = Bool();
     index.inherited_from = Id();
+    if (IsVectorMethod(MethodOf(index).name)) index.options = ReadOptions(*this);
     return index;
   }
   ConstraintDescriptor Constraint() {
@@ -424,11 +423,7 @@ class Reader : public RecordReader {
     t.columns = List([&] { return Column(); });
     t.indexes = List([&] { return Index(); });
     t.constraints = List([&] { return Constraint(); });
-    t.options = List([&] {
-      std::string name = String();
-      std::string value = String();
-      return std::pair(std::move(name), std::move(value));
-    });
+    t.options = ReadOptions(*this);
     if (version_ >= 2) t.referencing_tables = Ids();
     if (version_ >= 3) {
       t.query = Query();

@@ -92,6 +92,23 @@ void ReadReplication(RecordReader& r, TableDescriptor* table) {
   table->truncations = r.Id();
 }
 
+void WriteOptions(RecordWriter& w,
+                  const std::vector<std::pair<std::string, std::string>>& options) {
+  w.Varint(options.size());
+  for (const auto& [name, value] : options) {
+    w.String(name);
+    w.String(value);
+  }
+}
+
+std::vector<std::pair<std::string, std::string>> ReadOptions(RecordReader& r) {
+  return r.List([&] {
+    std::string name = r.String();
+    std::string value = r.String();
+    return std::pair(std::move(name), std::move(value));
+  });
+}
+
 bool UsesNewMeanings(const TableDescriptor& table) {
   const auto is_jsonb = [&](const IndexColumn& part) {
     const int ordinal = table.OrdinalOf(part.column_id);

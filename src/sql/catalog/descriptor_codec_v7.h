@@ -10,6 +10,9 @@ void WritePartitioning(RecordWriter& w, const TableDescriptor& table);
 void ReadPartitioning(RecordReader& r, TableDescriptor* table);
 void WriteReplication(RecordWriter& w, const TableDescriptor& table);
 void ReadReplication(RecordReader& r, TableDescriptor* table);
+// The options of a table, or of an index of vectors.
+void WriteOptions(RecordWriter& w, const std::vector<std::pair<std::string, std::string>>& options);
+std::vector<std::pair<std::string, std::string>> ReadOptions(RecordReader& r);
 
 // Returns whether the table combines older fields in a way that older readers would misread.
 bool UsesNewMeanings(const TableDescriptor& table);

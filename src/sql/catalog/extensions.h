@@ -34,6 +34,7 @@ inline constexpr Extension kExtensions[] = {
     {"pgcrypto", 13903, "1.3", "cryptographic functions"},
     {"unaccent", 13907, "1.1", "text search dictionary that removes accents"},
     {"uuid-ossp", 13904, "1.1", "generate universally unique identifiers (UUIDs)"},
+    {"vector", 0x7fff'ff04, "0.8.1", "vector data type and ivfflat and hnsw access methods"},
 };
 
 // Null: there is none of that name, or number.

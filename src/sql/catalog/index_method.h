@@ -15,8 +15,16 @@ struct IndexMethod {
   std::string_view name;
   DescriptorId oid;  // in pg_am
 };
+// The methods of the extension vector.
+inline constexpr IndexMethod kIvfflatMethod = {"ivfflat", 13940};
+inline constexpr IndexMethod kHnswMethod = {"hnsw", 13941};
+inline bool IsVectorMethod(std::string_view name) {
+  return name == kIvfflatMethod.name || name == kHnswMethod.name;
+}
+
 inline constexpr IndexMethod kIndexMethods[] = {{"btree", 403}, {"hash", 405},  {"gist", 783},
-                                                {"gin", 2742},  {"brin", 3580}, {"spgist", 4000}};
+                                                {"gin", 2742},  {"brin", 3580}, {"spgist", 4000},
+                                                kIvfflatMethod, kHnswMethod};
 
 inline const IndexMethod& MethodOf(const IndexDescriptor& index) {
   const std::string_view text =

@@ -222,6 +222,9 @@ bool IsOperatorAmong(std::string_view op, std::initializer_list<std::string_view
 
 Tokenizer TokenizerOf(const TableDescriptor& table, const IndexColumn& part) {
   const TypeId type = TypeOfPart(table, part).id;
+  if (IsVectorMethod(part.operator_class.substr(0, part.operator_class.find(' ')))) {
+    return Tokenizer::kNone;
+  }
   if (OperatorClassOf(part).ends_with("_trgm_ops")) return Tokenizer::kTrigrams;
   if (type == kTsVectorType) return Tokenizer::kLexemes;
   if (type == kHstoreType) return Tokenizer::kHstore;

@@ -188,8 +188,8 @@ class SnapshotCatalog final : public SystemCatalog {
                                              bool pretty) const override {
     const auto it = index_->indexes.find(index_oid);
     if (it == index_->indexes.end()) return std::nullopt;
-    return Shown(
-        IndexDefinitionOf(snapshot_, *it->second.first, *it->second.second, column, pretty));
+    return Shown(IndexDefinitionOf(snapshot_, *it->second.first, *it->second.second, column, pretty,
+                                   IsTypeVisible(static_cast<uint32_t>(kVectorType))));
   }
 
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,

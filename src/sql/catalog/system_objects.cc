@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "absl/strings/ascii.h"
+#include "sql/catalog/vector_classes.h"
 #include "sql/types/multirange.h"
 #include "sql/types/text/text_util.h"
 
@@ -219,6 +220,7 @@ std::span<const OperatorClass> OperatorClasses() {
 }
 
 uint32_t OperatorClassFor(uint32_t method, std::string_view name, TypeId type) {
+  if (const OperatorClass* const one = FindVectorClass(method, name, type)) return one->oid;
   for (const TypeId wanted : {type, TypeOfClass(type)}) {
     for (const OperatorClass& one : OperatorClasses()) {
       if (one.method != method) continue;

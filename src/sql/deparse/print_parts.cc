@@ -8,6 +8,7 @@
 #include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
 #include "sql/types/own_types.h"
+#include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
 
@@ -137,6 +138,10 @@ void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const auto own = log_.aggregates.find(&call);
   const bool json = IsJsonAggregate(bound.aggregate);
   const bool pairs = bound.aggregate == JsonAggregate(/*object=*/true);
+  // Where PostgreSQL has them, so that it can restore a dump.
+  const bool of_vectors = own == log_.aggregates.end() && bound.aggregate != nullptr &&
+                          IsVectorType(bound.aggregate->result);
+  if (of_vectors) out_ += "public.";
   Add(json                           ? std::string(bound.aggregate->name)
       : own != log_.aggregates.end() ? own->second
                                      : QuoteIdentifier(call.name.back()),

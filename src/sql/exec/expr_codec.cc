@@ -8,6 +8,7 @@
 #include "sql/exec/exec.h"
 #include "sql/expr/function.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
 namespace {
@@ -32,8 +33,10 @@ const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
 }
 
 bool IsPortableFunction(const FunctionDef& f) {
+  // Tables have vectors only once every node knows their functions.
+  const bool is_known = !f.is_recent || std::ranges::any_of(f.params, IsVectorType);
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
-         !f.is_recent && !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
+         is_known && !f.needs_catalog && !f.asks_sequences && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&
          FindBySignature(f.name, f.is_operator, f.params) == &f;
 }
@@ -142,6 +145,7 @@ bool IsPortable(TypeId type) {
       kBool,   kInt2,  kInt4, kInt8, kFloat4, kFloat8,    kNumeric,     kText,     kVarchar,
       kBpchar, kBytea, kUuid, kDate, kTime,   kTimestamp, kTimestampTz, kInterval, kJsonb};
   if (IsOwnType(type) || IsCollated(type)) return false;
+  if (IsOfVectors(type)) return true;
   return std::ranges::any_of(kTypes,
                              [type](TypeId id) { return id == type || ArrayOf(id) == type; });
 }

@@ -38,6 +38,7 @@ class Aggregates {
     AddRangeAggregates(&list_);
     const size_t first_recent = list_.size();
     AddMoreAggregates(&list_);
+    AddVectorAggregates(&list_);
     for (size_t i = first_recent; i < list_.size(); ++i) list_[i].is_recent = true;
     uint32_t oid = kFirstAggregateOid;
     for (AggregateDef& def : list_) {

@@ -19,5 +19,6 @@ void AddJsonAggregates(AggregateList* out);        // json_agg, json_object_agg,
 void AddOrderedSetAggregates(AggregateList* out);  // those with WITHIN GROUP
 void AddRangeAggregates(AggregateList* out);       // range_agg, range_intersect_agg
 void AddMoreAggregates(AggregateList* out);        // any_value, and the basic ones for more types
+void AddVectorAggregates(AggregateList* out);
 
 }  // namespace steno::sql

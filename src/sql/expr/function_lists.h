@@ -60,6 +60,7 @@ void AddUuidFunctions(FunctionList* out);
 void AddLocalTimeFunctions(FunctionList* out);
 void AddInputFunctions(FunctionList* out);
 void AddIdentityFunctions(FunctionList* out);
+void AddVectorFunctions(FunctionList* out);
 
 inline FunctionDef Fn(std::string_view name, std::vector<TypeId> params, TypeId result,
                       Kernel kernel, Volatility volatility = Volatility::kImmutable) {

@@ -332,7 +332,7 @@ void AddRows(FunctionList* out, std::string_view name, std::vector<TypeId> param
   out->push_back(std::move(def));
 }
 
-void AddVectorFunctions(FunctionList* out) {
+void AddTsVectorFunctions(FunctionList* out) {
   out->push_back(Fn("length", {kVector}, kInt4, Call<kernels::TsLength>));
   out->push_back(Fn("strip", {kVector}, kVector, Call<kernels::TsStrip>));
   out->push_back(Fn("setweight", {kVector, kChar}, kVector, Call<kernels::TsSetWeight>));
@@ -377,7 +377,7 @@ void AddSearchFunctions(FunctionList* out) {
   AddHeadline<kText>(out);
   AddHeadline<kJson>(out);
   AddHeadline<kJsonb>(out);
-  AddVectorFunctions(out);
+  AddTsVectorFunctions(out);
   AddQueryOperations(out);
   for (const std::string_view sign : {"@@", "@@@"}) {
     out->push_back(Op(sign, {kVector, kQuery}, kBool, VectorMatches, sign));

@@ -37,6 +37,7 @@ void AddRecentFunctions(FunctionList* out) {
   AddLocalTimeFunctions(out);
   AddInputFunctions(out);
   AddIdentityFunctions(out);
+  AddVectorFunctions(out);
   for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
 }
 

@@ -5,6 +5,7 @@
 
 #include "sql/types/bit_string.h"
 #include "sql/types/errors.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -50,6 +51,15 @@ SqlResult<int32_t> BitsModifier(TypeId id, const std::vector<int>& modifiers) {
   return modifiers[0];
 }
 
+SqlResult<int32_t> DimensionsModifier(TypeId id, const std::vector<int>& modifiers) {
+  const std::string subject = "dimensions for type " + FormatType(id);
+  if (modifiers.size() != 1) return errors::InvalidParameterValue("invalid type modifier");
+  if (modifiers[0] < 1) return errors::InvalidParameterValue(subject + " must be at least 1");
+  if (modifiers[0] <= vec::DimensionsMax(id)) return modifiers[0];
+  return errors::InvalidParameterValue(subject + " cannot exceed " +
+                                       std::to_string(vec::DimensionsMax(id)));
+}
+
 SqlResult<int32_t> NumericModifier(const std::vector<int>& modifiers) {
   const int precision = modifiers[0];
   const int scale = modifiers.size() > 1 ? modifiers[1] : 0;
@@ -81,6 +91,7 @@ SqlResult<int32_t> TypeModifierOf(TypeId id, const ast::TypeName& name) {
   }
   if (name.modifiers.empty()) return -1;
   if (IsBitString(id)) return BitsModifier(id, name.modifiers);
+  if (IsVectorType(id)) return DimensionsModifier(id, name.modifiers);
   switch (id) {
     case TypeId::kVarchar:
     case TypeId::kBpchar:

@@ -10,6 +10,7 @@
 
 #include "sql/binder/collations.h"
 #include "sql/binder/computed.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/result_name.h"
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/inverted_index.h"
@@ -21,6 +22,7 @@
 #include "sql/schema/online_index.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/vector_definition.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
 #include "sql/types/range.h"
@@ -58,6 +60,10 @@ class IndexBuilder {
   }
 
   SqlStatus Build() {
+    if (IsVectorMethod(create_.method)) {
+      RETURN_IF_ERROR(CheckNewSyntax(view_, "access method " + create_.method));
+      ASSIGN_OR_RETURN(index.options, VectorIndexOptions(create_));
+    }
     for (const ast::IndexElement& element : create_.elements) RETURN_IF_ERROR(Add(element));
     RETURN_IF_ERROR(Include(create_.include, table_, &index));
     names_.insert(names_.end(), create_.include.begin(), create_.include.end());
@@ -116,7 +122,11 @@ class IndexBuilder {
            "It is stored as an ordered index, which serves equality and order only.");
     }
     const std::string given = element.operator_class.empty() ? "" : element.operator_class.back();
-    if (NeedsInverted(create_.method, given, column.type.id)) {
+    if (IsVectorMethod(create_.method)) {
+      index.inverted = true;
+      ASSIGN_OR_RETURN(part.operator_class, VectorIndexClass(create_.method, given, column.type));
+      Warn("will not speed up searches", "Queries give exact results, and read the table.");
+    } else if (NeedsInverted(create_.method, given, column.type.id)) {
       index.inverted = true;
       if (IsGeometric(column.type.id) || (create_.method == "gist" && IsOfLtree(column.type.id))) {
         Warn("will not speed up searches by the operators of type " + FormatType(column.type.id),

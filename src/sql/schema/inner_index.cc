@@ -5,6 +5,7 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/inverted_index.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/vector_definition.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
 #include "sql/types/recent_types.h"
@@ -93,7 +94,9 @@ SqlStatus CheckIndexesOver(const TableDescriptor& table, const ColumnDescriptor&
   for (const IndexDescriptor& index : table.indexes) {
     for (const IndexColumn& part : index.columns) {
       if (part.column_id != column.id) continue;
-      if (index.inverted || IsUnfilledInverted(table, index)) {
+      if (IsVectorMethod(MethodOf(index).name)) {
+        RETURN_IF_ERROR(VectorIndexClass(MethodOf(index).name, OperatorClassOf(part), column.type));
+      } else if (index.inverted || IsUnfilledInverted(table, index)) {
         RETURN_IF_ERROR(InvertedClass(MethodOf(index).name, OperatorClassOf(part), column.type.id));
       } else {
         RETURN_IF_ERROR(CheckKeyType(column));

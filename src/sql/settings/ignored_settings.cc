@@ -21,9 +21,11 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "default_transaction_isolation",
                                                    "default_transaction_read_only",
                                                    "extra_float_digits",
+                                                   "hnsw.ef_search",
                                                    "idle_in_transaction_session_timeout",
                                                    "idle_session_timeout",
                                                    "IntervalStyle",
+                                                   "ivfflat.probes",
                                                    "lock_timeout",
                                                    "log_min_duration_statement",
                                                    "role",
@@ -68,6 +70,8 @@ bool DescribesSteno(const SettingDefinition& setting, const std::string& value) 
     return value == "C" || value == "POSIX" || value.starts_with("C.") ||
            (english && value.starts_with("en_"));
   }
+  // A search of vectors always goes on until it has enough rows, and sorts them.
+  if (name.ends_with(".iterative_scan")) return true;
   // A commit always waits for a majority, and is visible on every node.
   if (name == "synchronous_commit") return value != "off";
   if (name == "default_tablespace" || name == "temp_tablespaces") return value == "pg_default";

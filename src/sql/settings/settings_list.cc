@@ -149,6 +149,10 @@ gin_pending_list_limit|integer|kB|user|4096|64|2147483647|
 gss_accept_delegation|bool||sighup|off|||
 hash_mem_multiplier|real||user|2|1|1000|
 hba_file|string||postmaster||||
+hnsw.ef_search|integer||user|40|1|1000|
+hnsw.iterative_scan|enum||user|off|||off,relaxed_order,strict_order
+hnsw.max_scan_tuples|integer||user|20000|1|2147483647|
+hnsw.scan_mem_multiplier|real||user|1|1|1000|
 hot_standby|bool||postmaster|on|||
 hot_standby_feedback|bool||sighup|off|||
 huge_page_size|integer|kB|postmaster|0|0|2147483647|
@@ -172,6 +176,9 @@ io_max_concurrency|integer||postmaster|-1|-1|1024|
 io_method|enum||postmaster|worker|||sync,worker,io_uring
 io_workers|integer||sighup|3|1|32|
 is_superuser|bool||internal|on|||
+ivfflat.iterative_scan|enum||user|off|||off,relaxed_order
+ivfflat.max_probes|integer||user|32768|1|32768|
+ivfflat.probes|integer||user|1|1|32768|
 jit|bool||user|on|||
 jit_above_cost|real||user|100000|-1|1.79769e+308|
 jit_debugging_support|bool||superuser-backend|off|||

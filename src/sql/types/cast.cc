@@ -14,6 +14,7 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -152,6 +153,10 @@ SqlResult<Datum> ApplyTypmod(Type type, Datum value, CastContext context) {
   }
   if (type.typmod < 0) return value;
   if (IsBitString(type.id)) return FitBits(type, std::move(value), context == kExplicit);
+  if (IsVectorType(type.id)) {
+    RETURN_IF_ERROR(vec::CheckDimensions(type, vec::DimensionsOf(type.id, value)));
+    return value;
+  }
   const int precision = TimePrecisionOf(type).value_or(kTimePrecisionMax);
   switch (type.id) {
     case TypeId::kNumeric: {

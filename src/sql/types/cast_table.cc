@@ -20,6 +20,7 @@
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql::casts {
 namespace {
@@ -218,6 +219,16 @@ SqlResult<Datum> JsonbToScalar(const Datum& value, const CastArgs& args) {
 
 constexpr bool kStable = true;
 
+SqlResult<Datum> ArrayToVector(const Datum& value, const CastArgs& args) {
+  return vec::FromArray(value, args.to);
+}
+SqlResult<Datum> VectorToArray(const Datum& value, const CastArgs& args) {
+  return vec::ToArray(args.from.id, value);
+}
+SqlResult<Datum> VectorToVector(const Datum& value, const CastArgs& args) {
+  return vec::Convert(args.from.id, value, args.to);
+}
+
 constexpr Cast kCasts[] = {
     {T::kBool, T::kInt4, kExplicit, BoolToInt},
     {T::kBool, T::kText, kAssignment, BoolToText},
@@ -348,6 +359,26 @@ constexpr Cast kCasts[] = {
     {T::kBytea, T::kInt4, kExplicit, BytesToInt},
     {T::kInt8, T::kBytea, kExplicit, IntToBytes},
     {T::kBytea, T::kInt8, kExplicit, BytesToInt},
+    {T::kInt4Array, kVectorType, kAssignment, ArrayToVector},
+    {T::kFloat4Array, kVectorType, kAssignment, ArrayToVector},
+    {T::kFloat8Array, kVectorType, kAssignment, ArrayToVector},
+    {T::kNumericArray, kVectorType, kAssignment, ArrayToVector},
+    {T::kInt4Array, kHalfvecType, kAssignment, ArrayToVector},
+    {T::kFloat4Array, kHalfvecType, kAssignment, ArrayToVector},
+    {T::kFloat8Array, kHalfvecType, kAssignment, ArrayToVector},
+    {T::kNumericArray, kHalfvecType, kAssignment, ArrayToVector},
+    {T::kInt4Array, kSparsevecType, kAssignment, ArrayToVector},
+    {T::kFloat4Array, kSparsevecType, kAssignment, ArrayToVector},
+    {T::kFloat8Array, kSparsevecType, kAssignment, ArrayToVector},
+    {T::kNumericArray, kSparsevecType, kAssignment, ArrayToVector},
+    {kVectorType, kHalfvecType, kImplicit, VectorToVector},
+    {kVectorType, kSparsevecType, kImplicit, VectorToVector},
+    {kHalfvecType, kVectorType, kAssignment, VectorToVector},
+    {kHalfvecType, kSparsevecType, kImplicit, VectorToVector},
+    {kSparsevecType, kVectorType, kAssignment, VectorToVector},
+    {kSparsevecType, kHalfvecType, kAssignment, VectorToVector},
+    {kVectorType, T::kFloat4Array, kImplicit, VectorToArray},
+    {kHalfvecType, T::kFloat4Array, kAssignment, VectorToArray},
 };
 
 }  // namespace

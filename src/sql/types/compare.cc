@@ -25,6 +25,7 @@
 #include "sql/types/text/ts_query.h"
 #include "sql/types/text/ts_vector.h"
 #include "sql/types/values.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -201,6 +202,7 @@ enum class Family {
   kRecord,
   kJsonb,
   kSearch,
+  kVector,
   kNone,
 };
 
@@ -257,6 +259,7 @@ Family FamilyOf(TypeId type) {
   if (IsEnum(type) || IsNetwork(type) || IsMacAddress(type)) return Family::kString;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Family::kString;
   if (type == kLtreeType) return Family::kString;
+  if (IsVectorType(type)) return Family::kVector;
   if (IsRange(type)) return Family::kRange;
   if (IsMultirange(type)) return Family::kMultirange;
   if (IsComposite(type)) return Family::kRecord;
@@ -348,6 +351,8 @@ CompareFn ComparatorFor(TypeId type) {
       return CompareJsonb;
     case Family::kSearch:
       return CompareSearch;
+    case Family::kVector:
+      return vec::Compare;
     case Family::kNone:
       break;
   }
@@ -411,6 +416,8 @@ size_t Hash(TypeId type, const Datum& value) {
     }
     case Family::kSearch:
       return type == kTsQueryType ? HashTsQuery(value) : HashString(value.as_string());
+    case Family::kVector:
+      return HashString(vec::KeyOf(type, value));
     case Family::kNone:
       break;
   }

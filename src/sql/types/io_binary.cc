@@ -28,6 +28,7 @@
 #include "sql/types/text/ts_query.h"
 #include "sql/types/text/ts_vector.h"
 #include "sql/types/values.h"
+#include "sql/types/vector/vector.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
@@ -338,6 +339,7 @@ SqlResult<Datum> BinaryIn(Type type, std::string_view bytes, const FormatSetting
   if (type.id == kHstoreType) return HstoreFromWire(bytes);
   if (IsGeometric(type.id)) return geo::ShapeFromWire(type.id, bytes);
   if (IsOfLtree(type.id)) return LtreeIn(type.id, bytes);
+  if (IsVectorType(type.id)) return vec::FromWire(type, bytes);
   if (IsRange(type.id)) return RangeFromWire(bytes, type.id, settings);
   if (IsMultirange(type.id)) return MultirangeFromWire(bytes, type.id, settings);
   if (type.id == kTsVectorType) return TsVectorFromWire(bytes);
@@ -351,6 +353,10 @@ namespace {
 void StringToWire(Type type, const Datum& value, const FormatSettings& settings, std::string* out) {
   if (IsBitString(type.id)) {
     BitsToWire(value.as_string(), out);
+    return;
+  }
+  if (IsVectorType(type.id)) {
+    vec::ToWire(type.id, value, out);
     return;
   }
   if (type.id == kHstoreType) {

@@ -24,6 +24,7 @@
 #include "sql/types/text/text_util.h"
 #include "sql/types/text/ts_query.h"
 #include "sql/types/text/ts_vector.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -244,6 +245,7 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
   if (type.id == kMoneyType) return ParseMoney(text);
   if (IsGeometric(type.id)) return geo::ParseShape(type.id, text);
   if (IsOfLtree(type.id)) return ltree::Parse(type.id, text);
+  if (IsVectorType(type.id)) return vec::Parse(type, text);
   if (IsRange(type.id)) return ParseRange(text, type.id, settings);
   if (IsMultirange(type.id)) return ParseMultirange(text, type.id, settings);
   if (IsSearchName(type.id)) return SearchNameIn(type.id, text);
@@ -298,6 +300,8 @@ SqlStatus StringOut(TypeId type, const Datum& datum, const FormatSettings& setti
     out->append(LsnText(datum));
   } else if (IsGeometric(type)) {
     geo::AppendShape(geo::ToShape(type, datum), settings.extra_float_digits, out);
+  } else if (IsVectorType(type)) {
+    vec::AppendText(type, datum, out);
   } else if (type == kLtreeType) {
     out->append(ltree::TextOf(datum));
   } else if (IsEnum(type)) {

@@ -5,6 +5,7 @@
 #include "sql/types/geometry/shape.h"
 #include "sql/types/money.h"
 #include "sql/types/text/ltree.h"
+#include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
 
@@ -14,7 +15,8 @@ inline constexpr TypeId kRefcursorType{1790};
 // True for their arrays, too.
 inline bool IsRecentType(TypeId type) {
   if (IsTrueArray(type)) type = ElementOf(type);
-  return IsGeometric(type) || IsOfLtree(type) || type == kMoneyType || type == kRefcursorType;
+  return IsGeometric(type) || IsOfLtree(type) || IsVectorType(type) || type == kMoneyType ||
+         type == kRefcursorType;
 }
 
 }  // namespace steno::sql

@@ -27,6 +27,7 @@
 #include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
+#include "sql/types/vector/vector.h"
 
 namespace steno::sql {
 namespace {
@@ -50,6 +51,7 @@ enum class Form {
   kInterval,
   kTimeTz,
   kJsonb,
+  kVector,
   kArray,
   kNone
 };
@@ -100,6 +102,7 @@ Form FormOf(TypeId type) {
   if (IsEnum(type) || IsNetwork(type) || IsRange(type) || IsMultirange(type)) return Form::kBytes;
   if (IsMacAddress(type) || type == kLtreeType) return Form::kBytes;
   if (IsBitString(type) || type == kLsnType || type == kHstoreType) return Form::kBytes;
+  if (IsVectorType(type)) return Form::kVector;
   const TypeId element = ElementOf(type);
   if (element != TypeId::kInvalid && FormOf(element) != Form::kNone) return Form::kArray;
   return Form::kNone;
@@ -201,6 +204,8 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
       CHECK(document.has_value());
       return EncodeJsonKey(*document, out);
     }
+    case Form::kVector:
+      return EncodeBytes(vec::KeyOf(type, value), out);
     case Form::kArray:
       EncodeArray(type, value.as_array(), out);
       return;
@@ -314,6 +319,18 @@ bool DecodeCollated(Type type, std::string_view* in, Datum* value) {
   return true;
 }
 
+bool DecodeBoolKey(std::string_view* in, Datum* value) {
+  char c = 0;
+  if (!DecodeByte(in, &c) || (c != '\x00' && c != '\x01')) return false;
+  *value = Datum::Bool(c == '\x01');
+  return true;
+}
+
+bool DecodeVectorKey(TypeId type, std::string_view* in, Datum* value) {
+  std::string key;
+  return DecodeBytes(in, &key) && vec::FromKey(type, key, value);
+}
+
 bool DecodeJsonb(std::string_view* in, Datum* value) {
   std::string text;
   if (!DecodeJsonKey(in, &text)) return false;
@@ -324,12 +341,8 @@ bool DecodeJsonb(std::string_view* in, Datum* value) {
 bool DecodePayload(Type type, std::string_view* in, Datum* value) {
   type.id = KeyTypeOf(type.id);
   switch (FormOf(type.id)) {
-    case Form::kBool: {
-      char c;
-      if (!DecodeByte(in, &c) || (c != '\x00' && c != '\x01')) return false;
-      *value = Datum::Bool(c == '\x01');
-      return true;
-    }
+    case Form::kBool:
+      return DecodeBoolKey(in, value);
     case Form::kInt: {
       int64_t v;
       if (!DecodeInt64(in, &v)) return false;
@@ -353,6 +366,8 @@ bool DecodePayload(Type type, std::string_view* in, Datum* value) {
     }
     case Form::kCollated:
       return DecodeCollated(type, in, value);
+    case Form::kVector:
+      return DecodeVectorKey(type.id, in, value);
     case Form::kCitext: {
       std::string v;
       if (!DecodeBytes(in, &v)) return false;
@@ -464,6 +479,7 @@ bool KeyMayLose(Type type) {
     case Form::kArray:
     case Form::kCitext:
     case Form::kJsonb:
+    case Form::kVector:
       return true;
     case Form::kCollated:
       return !IsDeterministic(CollationOf(type.id)) || Uncollated(type.id) == TypeId::kBpchar;
@@ -490,6 +506,8 @@ bool KeyLosesDatum(Type type, const Datum& value) {
     case Form::kCollated:
       if (!IsDeterministic(CollationOf(type.id))) return true;
       return Uncollated(type.id) == TypeId::kBpchar && LosesBlanks(type, value.as_string());
+    case Form::kVector:
+      return vec::HasNegativeZero(type.id, value);
     case Form::kDouble:
       return value.as_double() == 0 && std::signbit(value.as_double());
     case Form::kBytes: {

@@ -10,6 +10,7 @@
 #include "sql/types/own_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
 namespace {
@@ -110,7 +111,7 @@ std::string FormatType(Type type) {
   if (info == nullptr) return "???";
   if (IsTrueArray(type.id)) return FormatType(Type{ElementOf(type.id), type.typmod}) + "[]";
   if (IsOwnType(type.id)) return TypeMarker(type.id);
-  if (IsBitString(type.id) && type.typmod >= 0)
+  if ((IsBitString(type.id) || IsVectorType(type.id)) && type.typmod >= 0)
     return StrCat(info->sql_name, "(", type.typmod, ")");
   switch (type.id) {
     case TypeId::kVarchar:

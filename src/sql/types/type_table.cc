@@ -195,6 +195,12 @@ constexpr TypeInfo kTypes[] = {
     {kLqueryArrayType, "_lquery", "lquery[]", -1, false, 'i', 'x', 'b', C::kArray, false, kLqueryType, T::kInvalid},
     {kLtxtqueryType, "ltxtquery", "ltxtquery", -1, false, 'i', 'x', 'b', C::kUser, false, T::kInvalid, kLtxtqueryArrayType},
     {kLtxtqueryArrayType, "_ltxtquery", "ltxtquery[]", -1, false, 'i', 'x', 'b', C::kArray, false, kLtxtqueryType, T::kInvalid},
+    {kVectorType, "vector", "vector", -1, false, 'i', 'e', 'b', C::kUser, false, T::kInvalid, kVectorArrayType},
+    {kVectorArrayType, "_vector", "vector[]", -1, false, 'i', 'x', 'b', C::kArray, false, kVectorType, T::kInvalid},
+    {kHalfvecType, "halfvec", "halfvec", -1, false, 'i', 'e', 'b', C::kUser, false, T::kInvalid, kHalfvecArrayType},
+    {kHalfvecArrayType, "_halfvec", "halfvec[]", -1, false, 'i', 'x', 'b', C::kArray, false, kHalfvecType, T::kInvalid},
+    {kSparsevecType, "sparsevec", "sparsevec", -1, false, 'i', 'e', 'b', C::kUser, false, T::kInvalid, kSparsevecArrayType},
+    {kSparsevecArrayType, "_sparsevec", "sparsevec[]", -1, false, 'i', 'x', 'b', C::kArray, false, kSparsevecType, T::kInvalid},
     // clang-format on
 };
 

@@ -50,9 +50,9 @@ bool IsForeign(const ConstraintDescriptor& c) {
   return c.kind == ConstraintDescriptor::Kind::kForeignKey;
 }
 
-Datum OptionsOf(const TableDescriptor& table) {
+Datum OptionsOf(const std::vector<std::pair<std::string, std::string>>& options) {
   std::vector<Datum> texts;
-  for (const auto& [name, value] : table.options) {
+  for (const auto& [name, value] : options) {
     if (name != kStreamedOption) texts.push_back(Datum::String(name + "=" + value));
   }
   if (texts.empty()) return Datum::Null();
@@ -81,6 +81,7 @@ void FillIndexClasses(const TableDescriptor& table, RowMaker& row) {
         .Int("relowner", table.owner)
         .Int("relam", MethodOf(index).oid)
         .Int("relfilenode", index.oid)
+        .Set("reloptions", OptionsOf(index.options))
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
         .Char("relkind", table.is_partitioned() ? 'I' : 'i')
         .Bool("relispartition", index.inherited_from != 0)
@@ -142,7 +143,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
         // some.
         .Bool("relhastriggers", !table.referencing_tables.empty() || !table.triggers.empty() ||
                                     std::ranges::any_of(table.constraints, IsForeign))
-        .Set("reloptions", OptionsOf(table))
+        .Set("reloptions", OptionsOf(table.options))
         .Emit();
     FillIndexClasses(table, row);
   });

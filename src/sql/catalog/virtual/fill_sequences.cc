@@ -6,6 +6,7 @@
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/type_names.h"
+#include "sql/catalog/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
@@ -188,7 +189,19 @@ void EmitKeys(const VirtualContext& context, const TableDescriptor& table, RowMa
   }
 }
 
+void EmitVectorClasses(const VirtualContext& context, RowMaker& row) {
+  constexpr int64_t kOperatorClassClass = 2616;
+  constexpr int64_t kOperatorFamilyClass = 2753;
+  const Extension& owner = *FindExtension(ExtensionOfType(kVectorType));
+  if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) return;
+  for (const OperatorClass& one : VectorClasses()) {
+    EmitDependency({kOperatorClassClass, one.oid}, {kExtensionClass, owner.oid}, 'e', row);
+    EmitDependency({kOperatorFamilyClass, one.family}, {kExtensionClass, owner.oid}, 'e', row);
+  }
+}
+
 void FillDepend(const VirtualContext& context, RowMaker& row) {
+  EmitVectorClasses(context, row);
   for (const TypeId element : kExtensionTypes) {
     const Extension& owner = *FindExtension(ExtensionOfType(element));
     if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) continue;

@@ -165,7 +165,8 @@ Datum OidVector(const std::vector<int64_t>& oids) {
 }
 
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
-                              const IndexDescriptor& index, int column, bool pretty) {
+                              const IndexDescriptor& index, int column, bool pretty,
+                              bool sees_public) {
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
     if (at < index.columns.size()) return IndexColumnText(table, index.columns[at], false, pretty);
@@ -175,6 +176,10 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   std::string columns;
   for (const IndexColumn& part : index.columns) {
     columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, part, true, pretty);
+  }
+  if (!sees_public && IsVectorMethod(MethodOf(index).name)) {
+    const size_t class_size = OperatorClassOf(index.columns[0]).size();
+    if (class_size > 0) columns.insert(columns.size() - class_size, "public.");
   }
   // Pretty printing leaves out the schema of what the search path finds.
   std::string relation = QuoteIdentifier(table.name);
@@ -186,6 +191,11 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   if (pretty) predicate = PrettyText(predicate);
   if (!predicate.empty()) predicate = " WHERE " + predicate;
   if (index.nulls_not_distinct) predicate.insert(0, " NULLS NOT DISTINCT");
+  std::string options;
+  for (const auto& [name, value] : index.options) {
+    options += fmt::format("{}{}='{}'", options.empty() ? "" : ", ", name, value);
+  }
+  if (!options.empty()) predicate.insert(0, " WITH (" + options + ")");
   return fmt::format("CREATE {}INDEX {} ON {} USING {} ({}){}{}",
                      IsShownUnique(table, index) ? "UNIQUE " : "", QuoteIdentifier(index.name),
                      relation, MethodOf(index).name, columns, IncludeText(table, &index),

@@ -8,6 +8,7 @@
 #include "sql/catalog/languages.h"
 #include "sql/catalog/system_objects.h"
 #include "sql/catalog/type_names.h"
+#include "sql/catalog/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
@@ -247,9 +248,10 @@ void FillOperator(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void FillAm(const VirtualContext&, RowMaker& row) {
+void FillAm(const VirtualContext& context, RowMaker& row) {
   row.Int("oid", 2).Text("amname", "heap").Char("amtype", 't').Emit();
   for (const IndexMethod& method : kIndexMethods) {
+    if (IsVectorMethod(method.name) && IsHiddenType(context, kVectorType)) continue;
     row.Int("oid", method.oid).Text("amname", method.name).Char("amtype", 'i').Emit();
   }
 }
@@ -297,30 +299,38 @@ void FillRange(const VirtualContext&, RowMaker& row) {
   }
 }
 
-void FillOperatorFamily(const VirtualContext&, RowMaker& row) {
-  for (const OperatorFamily& family : OperatorFamilies()) {
+void FillOperatorFamily(const VirtualContext& context, RowMaker& row) {
+  const auto emit = [&](const OperatorFamily& family, DescriptorId schema) {
     row.Int("oid", family.oid)
         .Int("opfmethod", family.method)
         .Text("opfname", family.name)
-        .Int("opfnamespace", kPgCatalogId)
+        .Int("opfnamespace", schema)
         .Int("opfowner", kRootRoleId)
         .Emit();
+  };
+  for (const OperatorFamily& family : OperatorFamilies()) emit(family, kPgCatalogId);
+  if (IsHiddenType(context, kVectorType)) return;
+  for (const OperatorClass& one : VectorClasses()) {
+    emit({one.family, one.method, one.name}, SchemaOfExtensions(context));
   }
 }
 
-void FillOperatorClass(const VirtualContext&, RowMaker& row) {
-  for (const OperatorClass& one : OperatorClasses()) {
+void FillOperatorClass(const VirtualContext& context, RowMaker& row) {
+  const auto emit = [&](const OperatorClass& one, DescriptorId schema) {
     row.Int("oid", one.oid)
         .Int("opcmethod", one.method)
         .Text("opcname", one.name)
-        .Int("opcnamespace", kPgCatalogId)
+        .Int("opcnamespace", schema)
         .Int("opcowner", kRootRoleId)
         .Int("opcfamily", one.family)
         .Int("opcintype", static_cast<int64_t>(one.type))
         .Bool("opcdefault", one.is_default)
         .Int("opckeytype", static_cast<int64_t>(one.key_type))
         .Emit();
-  }
+  };
+  for (const OperatorClass& one : OperatorClasses()) emit(one, kPgCatalogId);
+  if (IsHiddenType(context, kVectorType)) return;
+  for (const OperatorClass& one : VectorClasses()) emit(one, SchemaOfExtensions(context));
 }
 
 void FillExtension(const VirtualContext& context, RowMaker& row) {

@@ -152,7 +152,8 @@ Datum OidVector(const std::vector<int64_t>& oids);
 
 // CREATE UNIQUE INDEX .. / PRIMARY KEY (..): the texts of pg_get_indexdef and pg_get_constraintdef.
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
-                              const IndexDescriptor& index, int column, bool pretty);
+                              const IndexDescriptor& index, int column, bool pretty,
+                              bool sees_public);
 std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                                    const ConstraintDescriptor& constraint, bool pretty,
                                    const RegNames& names);

@@ -541,7 +541,11 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
     Span covered = spans[i];
     if (page->resume) (options.reverse ? covered.start : covered.end) = *page->resume;
     view->is_long = view->is_long || (is_whole && IsLongPage(*page));
-    view->recent.AddScan(std::move(covered), options.reverse);
+    if (i == 0) {
+      view->recent.AddScan(std::move(covered), options.reverse);
+    } else {
+      view->recent.AddNextSpan(std::move(covered), options.reverse);
+    }
     pages.push_back(writes_.Overlay(spans[i], options.reverse, options.max_rows, std::move(*page),
                                     options.snapshot));
   }

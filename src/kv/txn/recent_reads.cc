@@ -13,6 +13,11 @@ void RecentReads::AddScan(Span span, bool reverse) {
   Add({.id = 0, .is_scan = true, .span = std::move(span), .reverse = reverse, .keys = {}});
 }
 
+void RecentReads::AddNextSpan(Span span, bool reverse) {
+  open_.push_back(
+      {.id = ++last_, .is_scan = true, .span = std::move(span), .reverse = reverse, .keys = {}});
+}
+
 void RecentReads::AddKeys(kv::ColumnMask columns) {
   Read read;
   read.columns = columns;
@@ -20,7 +25,7 @@ void RecentReads::AddKeys(kv::ColumnMask columns) {
 }
 
 void RecentReads::Add(Read read) {
-  if (open_.size() == kOpenMax) {
+  while (open_.size() >= kOpenMax) {
     AddWhole(open_.front(), &settled_, &settled_columns_);
     open_.pop_front();
   }

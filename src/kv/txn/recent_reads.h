@@ -28,6 +28,8 @@ class RecentReads {
       : settled_(*settled), settled_columns_(*settled_columns), last_(*last) {}
 
   void AddScan(kv::Span span, bool reverse);
+  // Another span of the same MultiScan. All of them stay open until the next read.
+  void AddNextSpan(kv::Span span, bool reverse);
   // A read of single keys, which AddKey then names.
   void AddKeys(kv::ColumnMask columns);
   // REQUIRES: the last read was begun by AddKeys.

@@ -199,6 +199,13 @@ TEST(SimSeeds, StreamsKeepACopy) {
   EXPECT_GE(counted["sql_stream: maintained"], 5U);
 }
 
+TEST(SimSeeds, VectorIndexesMatchTheirRows) {
+  Counters counted;
+  EXPECT_EQ(RunSeeds(17001, 6, {"all"}, {"sql_vector"}, &counted), 0);
+  EXPECT_GE(counted["sql_vector: row changes"], 200U);
+  EXPECT_GE(counted["sql_vector: searches"], 100U);
+}
+
 TEST(SimSeeds, FullDisks) {
   Counters counted;
   EXPECT_EQ(

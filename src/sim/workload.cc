@@ -20,6 +20,7 @@
 #include "sim/sql_replace_workload.h"
 #include "sim/sql_stream_workload.h"
 #include "sim/sql_unique_workload.h"
+#include "sim/sql_vector_workload.h"
 #include "sim/unique_workload.h"
 #include "sim/watch_workload.h"
 
@@ -91,7 +92,8 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "history_mistimed",
                                                            "append_impatient",
                                                            "sql_stream",
-                                                           "sql_stream_skipping"};
+                                                           "sql_stream_skipping",
+                                                           "sql_vector"};
   return names;
 }
 
@@ -132,6 +134,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_stream" || name == "sql_stream_skipping") {
     return std::make_unique<SqlStreamWorkload>(name != "sql_stream", std::move(fail));
   }
+  if (name == "sql_vector") return std::make_unique<SqlVectorWorkload>(std::move(fail));
   if (name == "sql_bulk") return std::make_unique<SqlBulkWorkload>(std::move(fail));
   if (name == "sql_predicate") return std::make_unique<SqlPredicateWorkload>(std::move(fail));
   if (name == "keys" || name == "keys_unchecked") {

@@ -11,8 +11,10 @@ inline constexpr uint32_t kSessionMask = (1u << kSessionBits) - 1;
 inline constexpr uint32_t kNodeMask = 0x7ff;
 // Numbers above it are for sessions of the node itself, such as those of its console.
 inline constexpr uint32_t kClientSessionsMax = kSessionMask - 1024;
-// The console uses those below it, subscriptions the others.
+// The console uses those below it, subscriptions the others below kCellUpkeepSession.
 inline constexpr uint32_t kFirstWorkerSession = kSessionMask - 512;
+// For the upkeep of indexes of vectors. The last number is for index builds.
+inline constexpr uint32_t kCellUpkeepSession = kSessionMask - 1;
 
 // What is added to the number of a session on that node.
 constexpr uint32_t ProcessIdBase(uint32_t node) {

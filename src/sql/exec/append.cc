@@ -28,6 +28,7 @@ class AppendCursor : public Cursor {
     co_return false;
   }
   void Want(int64_t rows) override { wanted_ = rows; }
+  void WantTop(const TopRows& top) override { top_ = top; }
   void Close() override {
     for (const Input& input : inputs_) {
       if (input.cursor != nullptr) input.cursor->Close();
@@ -49,7 +50,9 @@ class AppendCursor : public Cursor {
       wanted = PartitionsIn(*node_.table, spans);
     }
     for (size_t i = 0; i < node_.inputs.size(); ++i) {
-      if (wanted[node_.partitions[i]]) inputs_.push_back({OpenNode(*node_.inputs[i], context_)});
+      if (!wanted[node_.partitions[i]]) continue;
+      inputs_.push_back({OpenNode(*node_.inputs[i], context_)});
+      if (top_.rows > 0) inputs_.back().cursor->WantTop(top_);
     }
     return {};
   }
@@ -91,6 +94,7 @@ class AppendCursor : public Cursor {
   RowQueue queue_;
   size_t next_ = 0;
   int64_t wanted_ = 0;
+  TopRows top_;
   bool opened_ = false;
 };
 

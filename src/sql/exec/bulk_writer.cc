@@ -9,6 +9,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/inverted_index.h"
+#include "sql/catalog/vector_index.h"
 
 namespace steno::sql {
 namespace {
@@ -62,7 +63,11 @@ SqlStatus BulkWriter::Add(std::span<const Datum> row) {
   for (Index& index : indexes_) {
     if (!HasEntry(*table_, *index.descriptor, row)) continue;
     const int64_t before = index.entries.bytes();
-    if (index.descriptor->inverted) {
+    if (const auto vectors = VectorIndex::Of(*table_, *index.descriptor)) {
+      for (const IndexEntry& entry : vectors->DefaultEntriesOf(row)) {
+        index.entries.Add(entry.key, entry.value);
+      }
+    } else if (index.descriptor->inverted) {
       for (const kv::Key& key : InvertedKeysOf(*table_, *index.descriptor, row)) {
         index.entries.Add(key, {});
       }

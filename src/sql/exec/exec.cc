@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/measured.h"
+#include "sql/exec/nearest_scan.h"
 #include "sql/exec/operators.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"
@@ -87,6 +88,8 @@ CursorPtr MakeCursor(const PhysicalNode& node, ExecContext* context) {
     case PhysicalKind::kValues:
       return MakeValues(As<ValuesNode>(node), context);
     case PhysicalKind::kScan:
+      if (As<ScanNode>(node).nearest != nullptr)
+        return MakeNearestScan(As<ScanNode>(node), context);
       return MakeScan(As<ScanNode>(node), context);
     case PhysicalKind::kVirtualScan:
       return MakeVirtualScan(As<VirtualScanNode>(node), context);

@@ -47,6 +47,7 @@ struct PlanActuals;  // sql/plan/actuals.h
 struct ReferenceCheck;
 class RowSieve;          // row_sieve.h
 struct TriggeredChange;  // row_triggers.h
+class VectorIndexes;     // vector_indexes.h
 struct WorkTable;
 
 // steno.pushdown: whether scans run on the nodes that have their rows (scan_program.h).
@@ -110,6 +111,8 @@ struct ExecContext {
   std::function<Task<SqlStatus>(int64_t calls)> reserve_row_ids;
   // Null: nextval() and its kin cannot be called.
   SequenceSource* sequences = nullptr;
+  // What the node knows of indexes of vectors; null: nothing is kept between statements.
+  VectorIndexes* vector_indexes = nullptr;
   // Runs functions that users made, and triggers; null: there are none.
   RoutineHost* routines = nullptr;
   // session_replication_role = replica: foreign keys and ordinary triggers are off.

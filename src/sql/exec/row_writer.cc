@@ -11,6 +11,7 @@
 #include "sql/catalog/entry_size.h"
 #include "sql/catalog/inverted_index.h"
 #include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/vector_index.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
@@ -19,6 +20,7 @@
 #include "sql/exec/rule_calls.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/exec/unique_lookup.h"
+#include "sql/exec/vector_writer.h"
 #include "sql/plan/told_columns.h"
 #include "sql/types/errors.h"
 
@@ -132,60 +134,6 @@ Task<SqlStatus> RowWriter::CheckRows(std::span<const Row> rows, char policy,
   co_return SqlStatus();
 }
 
-SqlStatus RowWriter::CheckPolicies(const Row& row, char policy) const {
-  const bool is_there = policy == 'u' || policy == 'd';
-  for (const CheckConstraint& check : rules_->checks) {
-    if (check.policy != policy) continue;
-    ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*check.predicate, row, *context_->eval));
-    if (!holds.is_null() && holds.as_bool()) continue;
-    if (policy == 'v') {
-      return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
-                          "conflicting row is not visible through view \"" + check.view + "\"");
-    }
-    // INSERT .. ON CONFLICT calls the row that it meets a new one.
-    return errors::InsufficientPrivilege(
-        std::string(is_there && !reads_own_rows_ ? "target" : "new") +
-        " row violates row-level security policy " +
-        (check.name.empty() ? "" : "\"" + check.name + "\" ") +
-        (is_there ? "(USING expression) " : "") + "for table \"" + table_->name + "\"");
-  }
-  return {};
-}
-
-SqlStatus RowWriter::CheckRow(const Row& row, char policy, bool is_proposed) const {
-  // Before all else, which could tell of what the row is compared with.
-  RETURN_IF_ERROR(CheckPolicies(row, policy));
-  if (policy == 'u' || policy == 'd' || policy == 'v') return {};
-  const auto failing = [&](SqlError error) {
-    error.detail = DescribeFailingRow(*rules_, *table_, row);
-    return error;
-  };
-  for (size_t i = 0; partitions_ == nullptr && i < table_->columns.size(); ++i) {
-    const ColumnDescriptor& column = table_->columns[i];
-    if (column.not_null && row[i].is_null()) {
-      return AtTable(failing(errors::NotNullViolation(table_->name, column.name, "")), *table_);
-    }
-  }
-  for (const CheckConstraint& check : rules_->checks) {
-    if (!IsCondition(check) || check.policy != 0 || (is_proposed && !check.view.empty())) continue;
-    ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*check.predicate, row, *context_->eval));
-    if (!check.view.empty()) {
-      // Unlike a constraint it wants to hear that the row is in the view.
-      if (!holds.is_null() && holds.as_bool()) continue;
-      return failing(
-          errors::Make("44000", "new row violates check option for view \"" + check.view + "\""));
-    }
-    if (!holds.is_null() && !holds.as_bool()) {
-      return AtTable(failing(errors::CheckViolation(table_->name, check.name, "")), *table_);
-    }
-  }
-  ASSIGN_OR_RETURN(const bool in_bounds, IsInBounds(rules_->bounds, row, *context_->eval));
-  if (in_bounds) return {};
-  const std::string message =
-      "new row for relation \"" + table_->name + "\" violates partition constraint";
-  return AtTable(failing(errors::Make(sqlstate::kCheckViolation, message)), *table_);
-}
-
 SqlError RowWriter::DuplicateError(const IndexDescriptor& index, const Row& row) const {
   SqlError error = DuplicateKeyError(*table_, index, row);
   std::vector<int> ordinals;
@@ -276,6 +224,9 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
     SqlStatus absent = co_await CheckAbsent(rows);
     CO_RETURN_IF_ERROR(absent);
     for (const Row& row : rows) PutRow(row);
+    if (HasVectorIndex(*table_)) {
+      CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), {}, rows, context_));
+    }
     LogInserts(rows);
     if (!exclusions_.idle()) {
       SqlStatus free = co_await exclusions_.Check(rows);
@@ -333,6 +284,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
   // A row meets those before it that were inserted, not those that were left out.
   std::unordered_set<std::string_view> taken;
   inserted->assign(rows.size(), true);
+  const bool has_vectors = HasVectorIndex(*table_);
   std::vector<Row> added;
   size_t end = 0;
   for (size_t i = 0; i < rows.size(); ++i) {
@@ -370,9 +322,11 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     LogInserts(rows.subspan(i, 1));
     ++inserted_;
     if (!exclusions_.idle()) CO_RETURN_IF_ERROR(exclusions_.NoteDeferrable(rows[i]));
-    if (!references_.idle()) added.push_back(rows[i]);
+    if (!references_.idle() || has_vectors) added.push_back(rows[i]);
   }
-  if (added.empty()) co_return SqlStatus();
+  if (has_vectors)
+    CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), {}, added, context_));
+  if (added.empty() || references_.idle()) co_return SqlStatus();
   co_return co_await references_.Added(table_.get(), added);
 }
 
@@ -489,16 +443,19 @@ Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row
   }
   // A change stream must not show a row taking a key before the update that frees it.
   if (in_chunks() && !postponed_->empty() && IsStreamed(*table_)) {
-    co_return Postpone(old_rows, std::move(new_rows));
+    co_return co_await Postpone(old_rows, std::move(new_rows));
   }
   if (changes.moves_unique_keys) {
     SqlStatus unique = co_await CheckMoved(old_rows, new_rows);
     const bool is_taken =
         !unique.has_value() && unique.error().sqlstate == sqlstate::kUniqueViolation;
-    if (is_taken && in_chunks()) co_return Postpone(old_rows, std::move(new_rows));
+    if (is_taken && in_chunks()) co_return co_await Postpone(old_rows, std::move(new_rows));
     CO_RETURN_IF_ERROR(unique);
   }
   for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+  if (HasVectorIndex(*table_)) {
+    CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), old_rows, new_rows, context_));
+  }
   LogUpdates(old_rows, new_rows, changes.moves_unique_keys);
   if (exclusions_.idle() && references_.idle()) co_return SqlStatus();
   co_return co_await CheckUpdated(old_rows, new_rows);
@@ -520,11 +477,12 @@ void RowWriter::BeginChunks() {
   postponed_ = std::make_unique<RowPairs>(RowStorageOf(*context_));
 }
 
-SqlStatus RowWriter::Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+Task<SqlStatus> RowWriter::Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows) {
+  CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), old_rows, {}, context_));
   for (size_t i = 0; i < new_rows.size(); ++i) {
-    RETURN_IF_ERROR(postponed_->Add(old_rows[i], std::move(new_rows[i])));
+    CO_RETURN_IF_ERROR(postponed_->Add(old_rows[i], std::move(new_rows[i])));
   }
-  return {};
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> RowWriter::EndChunks() {
@@ -535,6 +493,7 @@ Task<SqlStatus> RowWriter::EndChunks() {
     CO_RETURN_IF_ERROR(co_await CheckMoved(chunk.old_rows, chunk.new_rows));
     EntryChanges changes = EntryChangesOf(*table_, chunk.old_rows, chunk.new_rows);
     for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
+    CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), {}, chunk.new_rows, context_));
     CO_RETURN_IF_ERROR(co_await CheckUpdated(chunk.old_rows, chunk.new_rows));
   }
   co_return LogUpdates(*std::exchange(postponed_, nullptr));
@@ -650,6 +609,9 @@ Task<SqlStatus> RowWriter::Remove(std::span<const Row> rows) {
     }
   }
   log.Flush();
+  if (HasVectorIndex(*table_)) {
+    CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), rows, {}, context_));
+  }
   if (open.empty()) co_return SqlStatus();
   co_return co_await RemoveOpen(std::move(open), rows);
 }
@@ -665,6 +627,7 @@ Task<SqlStatus> RowWriter::AddBulk(std::span<const Row> rows) {
         [this](const IndexDescriptor& index, const Row& row) { return DuplicateError(index, row); },
         &context_->memory);
   }
+  NoteBulkVectors(*table_, rows.size(), context_);
   for (const Row& row : rows) {
     CO_RETURN_IF_ERROR(bulk_->Add(row));
     if (!bulk_->full()) continue;

@@ -135,7 +135,7 @@ class RowWriter {
   Task<SqlStatus> CheckMoved(std::span<const Row> old_rows, std::span<const Row> new_rows);
   // Exclusions and foreign keys.
   Task<SqlStatus> CheckUpdated(std::span<const Row> old_rows, std::span<const Row> new_rows);
-  SqlStatus Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows);
+  Task<SqlStatus> Postpone(std::span<const Row> old_rows, std::vector<Row> new_rows);
   SqlError DuplicateError(const IndexDescriptor& index, const Row& row) const;
   Task<SqlStatus> TakeUnlessConflict(std::span<const Row> rows, std::span<const uint32_t> arbiters,
                                      bool writes, std::vector<bool>* free);

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "sql/optimizer/cost.h"
+#include "sql/optimizer/nearest_selection.h"
 #include "sql/optimizer/physical_builder.h"
+#include "sql/types/limits.h"
 
 namespace steno::sql {
 namespace {
@@ -86,6 +88,10 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   out->types = std::move(types);
   out->rows = rows;
   out->inputs.push_back(std::move(input.node));
+  const bool wants_few = below.rows > 0 && below.rows <= kBatchRows;
+  if (out->kind == PhysicalKind::kTopN && wants_few && Enabled("SelectIndex")) {
+    ChooseNearest(static_cast<TopNNode*>(out.get()), indexed_);
+  }
   const size_t ordered = sorts ? KeysGiven(node.keys, demand) : input.ordered;
   return {std::move(out), std::move(input.layout), ordered};
 }

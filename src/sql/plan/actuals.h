@@ -23,7 +23,8 @@ struct PlanActuals {
   };
 
   std::function<int64_t()> now_ns;
-  // By the plan's node; of what a LookupJoinNode reads: by its range.
+  // By the plan's node; of what a LookupJoinNode reads: by its range. By a NearestSearch: `rows`
+  // are index entries, `removed_rows` fetched rows, and `loops` ordinary scans that ran instead.
   std::unordered_map<const void*, Part> parts;
 };
 

@@ -6,6 +6,7 @@
 #include "fmt/format.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/plan/nearest_search.h"
 
 namespace steno::sql {
 namespace {
@@ -402,6 +403,17 @@ class TreeMaker {
   }
 
   void DescribeScan(const ScanNode& scan, ExplainNode* out) const {
+    if (scan.nearest != nullptr) {
+      NameScan(*scan.table, scan.nearest->index_id, scan.alias, false, false, out);
+      AddCondition("Order By", scan.nearest->distance, out);
+      AddCondition("Max Distance", scan.nearest->radius, out);
+      if (const PlanActuals::Part* const work = PartOf(scan.nearest.get())) {
+        out->details.push_back({"Index Entries Read", {std::to_string(work->rows)}});
+        out->details.push_back({"Rows Fetched", {std::to_string(work->removed_rows)}});
+        out->details.push_back({"Exact Scans", {std::to_string(work->loops)}});
+      }
+      return AddCondition(kFilter, scan.nearest->filter, out);
+    }
     const bool searches = scan.search.has_value();
     const IndexSearch* first = searches ? &*scan.search : nullptr;
     while (searches && first->value == nullptr) first = first->parts.data();

@@ -32,6 +32,7 @@
 namespace steno::sql {
 
 struct ForeignKeys;      // foreign_keys.h
+struct NearestSearch;    // nearest_search.h
 class PartitionPruning;  // partition_pruning.h
 class RowReader;         // sql/catalog/table_codec.h
 
@@ -172,6 +173,8 @@ struct ScanNode final : PhysicalNodeOf<PhysicalKind::kScan> {
   // candidates, unless that takes more than `search_entries_max` entries. `filter` rechecks them.
   std::optional<IndexSearch> search;
   int64_t search_entries_max = 0;
+  // If set, the first rows of the sort above may be found through an index of vectors instead.
+  std::shared_ptr<const NearestSearch> nearest;
   // For the index's entries and `ordinals` but for unread ones. Null: whoever scans makes one.
   std::shared_ptr<const RowReader> reader;
 };

@@ -190,7 +190,7 @@ class DatabaseCopy {
     kv::SortedRows rows;
     for (size_t i = 0; i < page->rows.size(); ++i) {
       const kv::Key key = prefix + std::string(page->key(i).substr(skipped));
-      if (!has_types) {
+      if (!has_types || table->FindIndex(index)->inverted) {
         rows.Add(key, page->value(i));
         continue;
       }

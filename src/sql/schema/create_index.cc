@@ -15,6 +15,7 @@
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/inverted_index.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/vector_index.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
@@ -125,7 +126,10 @@ class IndexBuilder {
     if (IsVectorMethod(create_.method)) {
       index.inverted = true;
       ASSIGN_OR_RETURN(part.operator_class, VectorIndexClass(create_.method, given, column.type));
-      Warn("will not speed up searches", "Queries give exact results, and read the table.");
+      if (!MetricOfVectorClass(part.operator_class).has_value()) {
+        Warn("will not speed up searches", "With operator class " + part.operator_class +
+                                               ", queries give exact results, and read the table.");
+      }
     } else if (NeedsInverted(create_.method, given, column.type.id)) {
       index.inverted = true;
       if (IsGeometric(column.type.id) || (create_.method == "gist" && IsOfLtree(column.type.id))) {
@@ -255,6 +259,21 @@ void DropUnusedComputed(TableDescriptor* table) {
 
 namespace {
 
+void ReportIndexLimits(const IndexBuilder& builder, SchemaContext* context) {
+  const IndexDescriptor& index = builder.index;
+  for (const auto& [what, why] : builder.limits) {
+    context->notice(
+        "WARNING",
+        errors::Make("01000", fmt::format("index \"{}\" {}", index.name, what)).WithDetail(why));
+  }
+  for (const auto& [name, value] : index.options) {
+    if (name != "m" && name != "ef_construction") continue;
+    context->notice("NOTICE",
+                    errors::Make("00000", "option \"" + name + "\" has no effect")
+                        .WithDetail("Steno groups vectors into cells, not into a graph."));
+  }
+}
+
 // `online`: it is to be filled later. Index 0: there is one of the name, which is no error.
 Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bool online,
                                      SchemaContext* context) {
@@ -292,11 +311,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
     context->notice("NOTICE", exists);
     co_return IndexBuild();
   }
-  for (const auto& [what, why] : builder->limits) {
-    context->notice(
-        "WARNING",
-        errors::Make("01000", fmt::format("index \"{}\" {}", index.name, what)).WithDetail(why));
-  }
+  ReportIndexLimits(*builder, context);
   CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context->db, 1));
   index.id = index.oid;
   const IndexBuild made = {

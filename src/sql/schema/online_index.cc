@@ -17,6 +17,7 @@
 #include "sql/schema/index_expressions.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/vector_build.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -91,7 +92,7 @@ class Filler {
  public:
   // `taken_over`: from a session that may only have been waiting, and then goes on itself.
   Filler(IndexBuild* build, bool taken_over, SchemaContext* context)
-      : build_(*build), taken_over_(taken_over), context_(*context) {}
+      : build_(*build), taken_over_(taken_over), context_(*context), vector_build_(context) {}
 
   Task<SqlStatus> Run() {
     while (!finished_) {
@@ -156,8 +157,14 @@ class Filler {
     if (index->state == ElementState::kPublic) co_return SqlStatus();
     kv::Span span = kv::keys::IndexSpan(table->id, table->primary().id);
     if (!build_.next.empty() && span.Contains(build_.next)) span.start = build_.next;
+    const std::optional<VectorIndex> vectors = VectorIndex::Of(*table, *index);
+    if (vectors.has_value()) {
+      next_ = build_.next;
+      CO_ASSIGN_OR_RETURN(const bool has_cells, co_await vector_build_.Train(&*vectors));
+      if (!has_cells) co_return SqlStatus();
+    }
     // An earlier release was not made for bulk writes into keys that others write.
-    if (!index->unique && context_.has_format_6) {
+    if (!index->unique && !vectors.has_value() && context_.has_format_6) {
       co_return co_await FillFromSnapshot(table, index, std::move(span));
     }
     kv::ScanOptions options;
@@ -167,6 +174,7 @@ class Filler {
     filled_ = static_cast<int64_t>(page->rows.rows.size());
     next_ = page->resume;
     CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+    if (vectors.has_value()) co_return co_await vector_build_.Add(&*vectors, &rows);
     co_return co_await Write(table, index, &rows);
   }
 
@@ -285,6 +293,7 @@ class Filler {
   IndexBuild& build_;
   const bool taken_over_;
   SchemaContext& context_;
+  OnlineVectorBuild vector_build_;
   std::optional<kv::Key> next_;
   int64_t filled_ = 0;
   int64_t rows_ = kMostRows;

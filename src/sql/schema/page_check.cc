@@ -11,6 +11,7 @@
 #include "sql/exec/references.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/vector_check.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -69,6 +70,10 @@ Task<SqlStatus> PageCheck::Validate(const IndexDescriptor* index, std::vector<En
 }
 
 Task<SqlStatus> PageCheck::Entries(const IndexDescriptor* index, const kv::ScanReply* page) {
+  if (const std::optional<VectorIndex> vectors = VectorIndex::Of(table_, *index)) {
+    VectorCheck check(&*vectors, repairs_, &context_, &damage_);
+    co_return co_await check.FindStray(page);
+  }
   std::vector<Entry> entries(page->rows.size());
   for (size_t i = 0; i < entries.size(); ++i) {
     entries[i].key = page->key(i);
@@ -97,6 +102,10 @@ Task<SqlStatus> PageCheck::Entries(const IndexDescriptor* index, const kv::ScanR
 }
 
 Task<SqlStatus> PageCheck::FindMissing(const IndexDescriptor* index, const std::vector<Row>* rows) {
+  if (const std::optional<VectorIndex> vectors = VectorIndex::Of(table_, *index)) {
+    VectorCheck check(&*vectors, repairs_, &context_, &damage_);
+    co_return co_await check.FindMissing(rows);
+  }
   std::vector<std::pair<const Row*, IndexEntry>> wanted;
   std::vector<kv::Key> keys;
   for (const Row& row : *rows) {

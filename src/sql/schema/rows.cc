@@ -12,6 +12,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/index_expressions.h"
 #include "sql/schema/statements.h"
+#include "sql/schema/vector_build.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -93,6 +94,11 @@ Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* 
   const RowReader reader(from, &from->primary(), AllOrdinals(*from));
   std::vector<const IndexDescriptor*> indexes;
   for (uint32_t id : index_ids) indexes.push_back(to->FindIndex(id));
+  // A rewrite cannot map its rows twice, so it leaves finding the cells to their upkeep.
+  if (indexes.size() == 1 && from->primary().id == to->primary().id) {
+    const std::optional<VectorIndex> vectors = VectorIndex::Of(*to, *indexes[0]);
+    if (vectors.has_value()) co_return co_await FillVectorIndex(from, &*vectors, context);
+  }
   MemoryAccount memory;
   memory.DrawOn(context->memory);
   CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(to, context));

@@ -9,6 +9,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/table_check.h"
+#include "sql/schema/vector_upkeep.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -201,6 +202,11 @@ Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, Schem
     CO_ASSIGN_OR_RETURN(
         const TableCheck::Findings findings,
         co_await RunOnTable(&targets, i, /*repairs=*/true, reindex->verbose, context));
+    const UpkeepTarget& target = targets.all[i];
+    // Other transactions do this work, and would not see what the caller's has written.
+    if (context->alone && context->txn->buffered_bytes() == 0 && !IsTemporary(target.table->id)) {
+      CO_RETURN_IF_ERROR(co_await TendAllCells(target.table.get(), target.index, context));
+    }
     for (const auto& [about, finding] : findings) {
       const bool stray = about.second == Damage::Kind::kStrayEntry;
       context->notice(

@@ -22,8 +22,10 @@ struct VectorOption {
   int lowest;
   int highest;
 };
-constexpr VectorOption kVectorOptions[] = {
-    {"hnsw", "m", 2, 100}, {"hnsw", "ef_construction", 4, 1000}, {"ivfflat", "lists", 1, 32768}};
+constexpr VectorOption kVectorOptions[] = {{"hnsw", "m", 2, 100},
+                                           {"hnsw", "ef_construction", 4, 1000},
+                                           {"ivfflat", "lists", 1, 32768},
+                                           {"", "cell_size", 2, 8192}};
 
 SqlResult<int> VectorOptionValue(std::string_view method, const ast::Option& option) {
   const auto* const known = std::ranges::find_if(kVectorOptions, [&](const VectorOption& one) {
@@ -103,7 +105,7 @@ SqlResult<std::vector<std::pair<std::string, std::string>>> VectorIndexOptions(
     ASSIGN_OR_RETURN(values[option.name], VectorOptionValue(create.method, option));
     options.emplace_back(option.name, std::to_string(values[option.name]));
   }
-  // The options have no effect, but a dump has to load into pgvector.
+  // These two have no effect, but a dump has to load into pgvector.
   if (values["ef_construction"] < 2 * values["m"]) {
     return errors::InvalidParameterValue("ef_construction must be greater than or equal to 2 * m");
   }

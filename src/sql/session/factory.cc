@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "sql/activity/process_id.h"
 #include "sql/catalog/templates.h"
+#include "sql/exec/vector_indexes.h"
 #include "sql/schema/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
@@ -26,6 +27,8 @@ std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
 
 constexpr int64_t kInitialSettingsNs = 300'000'000;
 constexpr int64_t kSettingsPollNs = 5'000'000;
+// After a failure, which the next report would probably meet again.
+constexpr int64_t kTendAgainNs = 2'000'000'000;
 
 Task<void> ReadInitialSettings(kv::Db* db, Promise<std::optional<InitialSettings>> read) {
   const std::unique_ptr<kv::Txn> txn = BeginStartup(db);
@@ -42,6 +45,35 @@ std::string WhyNoPassword(const RoleDescriptor* role, int64_t now) {
   if (role->password.empty()) return "the role has no password";
   if (role->valid_until.has_value() && *role->valid_until < now) return "the password has expired";
   return "";
+}
+
+struct OwnSession {
+  DescriptorId database = 0;
+  std::string application_name;
+  uint32_t process_id = 0;
+  Rng rng;
+};
+using OwnWork = std::function<Task<SqlStatus>(SessionState*)>;
+
+// Does nothing if the database is gone.
+Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own, OwnWork work) {
+  const std::unique_ptr<kv::Txn> txn = BeginStartup(services->db);
+  const auto found = co_await Catalog::ReadDescriptor(txn.get(), own.database, /*lock=*/false);
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(found);
+  const auto* const database =
+      found->has_value() ? std::get_if<DatabaseDescriptor>(&**found) : nullptr;
+  if (database == nullptr) co_return SqlStatus();
+  SessionOptions options;
+  options.user = kRootRole;
+  options.database = database->name;
+  options.settings = {{"application_name", own.application_name}};
+  options.process_id = static_cast<int32_t>(own.process_id);
+  SessionImpl session(services, std::move(options), *database, {}, own.rng);
+  SqlStatus done = session.Start({});
+  if (done.has_value()) done = co_await work(&session.state());
+  co_await session.Close();
+  co_return done;
 }
 
 }  // namespace
@@ -65,6 +97,9 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                    &scope_,
                    [this](NodeClaims told) { return cluster_view_.TellClaims(std::move(told)); }),
       notifications_(options.memory),
+      vector_indexes_(std::make_shared<VectorIndexes>(
+          options.executor, &own_sessions_, options.memory,
+          [this](CrowdedCells cells) { return TendCells(std::move(cells)); })),
       process_id_base_(options.cluster == nullptr ? 0
                                                   : sql::ProcessIdBase(options.cluster->node())),
       cluster_view_({.access = options.cluster,
@@ -89,6 +124,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .table_locks = &table_locks_,
                 .notifications = &notifications_,
                 .cluster_view = &cluster_view_,
+                .vector_indexes = vector_indexes_.get(),
                 .memory = options.memory,
                 .spill = options.spill,
                 .cluster_settings = options.cluster_settings,
@@ -102,32 +138,33 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                        [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
 }
 
+Rng SessionFactoryImpl::ForkRng() {
+  absl::MutexLock lock(&mu_);
+  return rng_.Fork();
+}
+
 Task<void> SessionFactoryImpl::ContinueIndexBuild(IndexBuild build) {
-  const std::unique_ptr<kv::Txn> txn = BeginStartup(services_.db);
-  const auto found = co_await Catalog::ReadDescriptor(txn.get(), build.database, /*lock=*/false);
-  co_await txn->Rollback();
-  if (!found.has_value() || !found->has_value()) co_return;
-  const auto* const database = std::get_if<DatabaseDescriptor>(&**found);
-  if (database == nullptr) co_return;
-  Rng rng(0);
-  {
-    absl::MutexLock lock(&mu_);
-    rng = rng_.Fork();
-  }
-  SessionOptions options;
-  options.user = kRootRole;
-  options.database = database->name;
-  options.settings = {{"application_name", "index build"}};
-  options.process_id = static_cast<int32_t>(process_id_base_ | kSessionMask);
-  SessionImpl session(&services_, std::move(options), *database, {}, rng);
-  SqlStatus built = session.Start({});
   const uint32_t index = build.index;
-  if (built.has_value())
-    built = co_await sql::ContinueIndexBuild(std::move(build), &session.state());
+  OwnSession own{build.database, "index build", process_id_base_ | kSessionMask, ForkRng()};
+  OwnWork work = [&](SessionState* state) {
+    return sql::ContinueIndexBuild(std::move(build), state);
+  };
+  const SqlStatus built = co_await RunInOwnSession(&services_, std::move(own), std::move(work));
   if (!built.has_value()) {
     LOG_INFO("sql: an index is not built index={} error={}", index, built.error().message);
   }
-  co_await session.Close();
+}
+
+Task<void> SessionFactoryImpl::TendCells(CrowdedCells cells) {
+  const DescriptorId table = cells.table;
+  OwnSession own{cells.database, "vector index upkeep", process_id_base_ | kCellUpkeepSession,
+                 ForkRng()};
+  OwnWork work = [&](SessionState* state) { return TendCrowdedCells(std::move(cells), state); };
+  const SqlStatus tended = co_await RunInOwnSession(&services_, std::move(own), std::move(work));
+  if (tended.has_value()) co_return;
+  LOG_INFO("sql: cells of a vector index are not split table={} error={}", table,
+           tended.error().message);
+  co_await Sleep(kTendAgainNs);
 }
 
 Task<SqlResult<LoginSecret>> SessionFactoryImpl::FindSecret(std::string user) {

@@ -25,7 +25,8 @@
 
 namespace steno::sql {
 
-struct IndexBuild;  // schema/online_index.h
+struct IndexBuild;    // schema/online_index.h
+struct CrowdedCells;  // exec/vector_indexes.h
 
 struct SessionFactoryOptions {
   Rng rng{0};
@@ -74,6 +75,9 @@ class SessionFactoryImpl final : public SessionFactory {
 
   // Goes on with it in a session of the node's own.
   Task<void> ContinueIndexBuild(IndexBuild build);
+  // The same for the upkeep of an index of vectors.
+  Task<void> TendCells(CrowdedCells cells);
+  Rng ForkRng();
 
   // What sessions begin with that did not wait for their roles, as root's: as of now, or where
   // nobody can tell soon, as it was known last. Who comes to see what is wrong has to get in.
@@ -91,6 +95,7 @@ class SessionFactoryImpl final : public SessionFactory {
   StatementStats statement_stats_;
   TableLocks table_locks_;
   SharedNotifications notifications_;
+  std::shared_ptr<VectorIndexes> vector_indexes_;
   const uint32_t process_id_base_;
   ClusterView cluster_view_;
   const SessionServices services_;

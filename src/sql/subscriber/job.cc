@@ -30,7 +30,7 @@ Task<SqlResult<std::shared_ptr<const T>>> ReadCurrent(kv::Db* db, DescriptorId i
 
 std::shared_ptr<const int32_t> WorkerProcesses::Take() {
   absl::MutexLock lock(&mu_);
-  for (uint32_t number = kFirstWorkerSession; number < kSessionMask; ++number) {
+  for (uint32_t number = kFirstWorkerSession; number < kCellUpkeepSession; ++number) {
     const auto id = static_cast<int32_t>(base_ | number);
     if (!taken_[id].expired()) continue;
     auto taken = std::make_shared<const int32_t>(id);

@@ -27,6 +27,7 @@ class SourceConnector;
 class StatementStats;
 class Statistics;
 class SharedNotifications;
+class VectorIndexes;
 
 // What the sessions of a node share. All outlive them.
 struct SessionServices {
@@ -48,6 +49,7 @@ struct SessionServices {
   TableLocks* table_locks = nullptr;
   SharedNotifications* notifications = nullptr;
   ClusterView* cluster_view = nullptr;
+  VectorIndexes* vector_indexes = nullptr;
   // For statements and what transactions buffer; null: no limit.
   MemoryPool* memory = nullptr;
   // For rows that statements have no memory for; null: those fail.

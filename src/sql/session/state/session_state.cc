@@ -302,6 +302,7 @@ void SessionState::PrepareExec(ExecContext* context) {
   context->session = host_;
   context->memory.DrawOn(services_.memory);
   context->spill = services_.spill;
+  context->vector_indexes = services_.vector_indexes;
   const std::string_view pushdown = settings_.pushdown();
   context->pushdown = pushdown == "off"  ? Pushdown::kOff
                       : pushdown == "on" ? Pushdown::kOn

@@ -7,6 +7,7 @@
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/statement_samples.h"
 #include "sql/catalog/key_names.h"
+#include "sql/exec/vector_indexes.h"
 #include "sql/replication/closing.h"
 #include "sql/services/plan_cache.h"
 #include "sql/services/sequences.h"
@@ -285,6 +286,7 @@ void Transaction::End() {
   changes_ = {};
   deferred_.Clear();
   services_->dropped_rows->ClearNow(std::exchange(garbage_, {}));
+  services_->vector_indexes->EndTransaction(&writers_);
   savepoints_.clear();
   restart_ = {};
   data_statements_ = 0;

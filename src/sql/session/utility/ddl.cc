@@ -7,6 +7,7 @@
 
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/schema_change.h"
+#include "sql/schema/vector_upkeep.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/statistics.h"
 #include "sql/session/utility/handlers.h"
@@ -135,10 +136,9 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
   context->report = [call](std::string text) { return ReportProgress(std::move(text), call->out); };
 }
 
-}  // namespace
-
-Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state) {
-  const SessionServices& services = state->services();
+// Runs work that consists of transactions of its own, in a session without a client.
+Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> work,
+                                 SessionState* state) {
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
   BuildProgress progress(&state->activity());
@@ -150,10 +150,27 @@ Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state) {
   context.view = &view;
   const SessionTypes::Following following(&state->types(), &context.view);
   context.notice = [](std::string_view, const SqlError&) {};
-  SqlStatus built = co_await ContinueBuild(std::move(build), &context);
-  services.dropped_rows->ClearNow(std::move(changes.created));
-  services.catalog->ForgetAll(services.db->Now());
+  SqlStatus done = co_await work(&context);
+  state->services().dropped_rows->ClearNow(std::move(changes.created));
+  co_return done;
+}
+
+}  // namespace
+
+Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state) {
+  std::function<Task<SqlStatus>(SchemaContext*)> work = [&](SchemaContext* context) {
+    return ContinueBuild(std::move(build), context);
+  };
+  SqlStatus built = co_await RunWithoutClient(std::move(work), state);
+  state->services().catalog->ForgetAll(state->services().db->Now());
   co_return built;
+}
+
+Task<SqlStatus> TendCrowdedCells(CrowdedCells cells, SessionState* state) {
+  std::function<Task<SqlStatus>(SchemaContext*)> work = [&](SchemaContext* context) {
+    return TendCells(std::move(cells), state->services().vector_indexes, context);
+  };
+  co_return co_await RunWithoutClient(std::move(work), state);
 }
 
 Task<Outcome> RunDdl(const ast::Statement* statement, const StatementCall* call,

@@ -5,7 +5,11 @@
 
 namespace steno::sql {
 
+struct CrowdedCells;  // exec/vector_indexes.h
+
 // Continues an index build whose session has ended, in a session of the node itself.
 Task<SqlStatus> ContinueIndexBuild(IndexBuild build, SessionState* state);
+// Splits cells of an index of vectors, likewise.
+Task<SqlStatus> TendCrowdedCells(CrowdedCells cells, SessionState* state);
 
 }  // namespace steno::sql

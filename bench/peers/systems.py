@@ -56,7 +56,8 @@ class PostgreSql:
 
     With `rtt_us`, the standbys and two of three gateways are in other zones than the primary."""
 
-    def __init__(self, standbys: int = 0, rtt_us: int = 0):
+    def __init__(self, standbys: int = 0, rtt_us: int = 0, programs: pathlib.Path = PG_BIN):
+        self._programs = programs
         self._rtt_us = rtt_us
         self._relay: Relay | None = None
         self.name = f"PostgreSQL ANY 1 of {standbys}" if standbys else "PostgreSQL"
@@ -131,7 +132,7 @@ class PostgreSql:
                   *command)
 
     def _run(self, program, *arguments):
-        command = [str(PG_BIN / program), *map(str, arguments)]
+        command = [str(self._programs / program), *map(str, arguments)]
         if os.getuid() == 0:  # the server refuses to run as root
             command = ["runuser", "-u", "postgres", "--", *command]
         # Without pipes: the server would inherit them and keep them open.

@@ -1,4 +1,4 @@
-// The keys of an index of vectors (ADR 20). Rows are grouped into cells around centroids:
+// The keys of an index of vectors (ADR 21). Rows are grouped into cells around centroids:
 //
 //   keys::IndexPrefix + 'c' + cell                 ->  its centroid
 //                     + 'e' + cell + primary key   ->  the row's code (types/vector/quantizer.h)

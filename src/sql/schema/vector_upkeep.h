@@ -1,4 +1,4 @@
-// Splits the crowded cells of an index of vectors (ADR 20), in short transactions of its own:
+// Splits the crowded cells of an index of vectors (ADR 21), in short transactions of its own:
 //
 //   1. Entries that have a nearer cell by now move there.
 //   2. If too many stay, k-means finds new centroids among them, and these are added.

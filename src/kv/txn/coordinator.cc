@@ -11,6 +11,7 @@
 #include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/clock_round.h"
+#include "kv/txn/deadlock_watch.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/scan_requests.h"
 

@@ -60,7 +60,6 @@
 #include "kv/api/txn.h"
 #include "kv/txn/bulk_writes.h"
 #include "kv/txn/contention.h"
-#include "kv/txn/deadlock_watch.h"
 #include "kv/txn/guard_holds.h"
 #include "kv/txn/heartbeater.h"
 #include "kv/txn/held_keys.h"
@@ -84,6 +83,7 @@ struct LocalValue;
 namespace steno::txn {
 
 class CommitNews;
+class DeadlockWatch;
 class LoadSplitter;
 class OpenCommits;
 class SettleTogether;

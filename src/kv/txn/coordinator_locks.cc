@@ -10,6 +10,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/lock_modes.h"
 #include "kv/txn/coordinator.h"
+#include "kv/txn/deadlock_watch.h"
 
 namespace steno::txn {
 namespace {

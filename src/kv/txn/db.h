@@ -22,6 +22,7 @@
 #include "kv/txn/clock_exchange.h"
 #include "kv/txn/commit_news.h"
 #include "kv/txn/coordinator.h"
+#include "kv/txn/deadlock_watch.h"
 #include "kv/txn/load_splitter.h"
 #include "kv/txn/open_commits.h"
 #include "kv/txn/settle_together.h"

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/txn/coordinator.h"
+#include "kv/txn/deadlock_watch.h"
 #include "kv/txn/errors.h"
 
 namespace steno::txn {

@@ -128,6 +128,29 @@ TEST_F(Reservations, HoldBackNeitherLocksNorWrites) {
   EXPECT_LT(scheduler_.now_ns() - began_ns, 100 * kNsPerMs);
 }
 
+// An empty queue has no row to lock, so only the plan tells that the statement must not wait.
+TEST_F(Reservations, AreNotLearnedWithSkipLocked) {
+  const std::string take =
+      "SELECT count(*) FROM (SELECT FROM items WHERE list = 2 FOR UPDATE SKIP LOCKED) jobs";
+  for (const int winner : {0, 1}) {
+    for (const int node : {0, 1}) {
+      Sql(node, "BEGIN; SAVEPOINT s");
+      EXPECT_EQ(Sql(node, take), "0");
+      Sql(node, "INSERT INTO items (list) VALUES (2)");
+    }
+    Sql(winner, "COMMIT");
+    Sql(1 - winner, "COMMIT");
+    EXPECT_EQ(Sql(0, "DELETE FROM items"), "DELETE 1");
+  }
+
+  const int64_t began_ns = scheduler_.now_ns();
+  for (const int node : {0, 1}) {
+    Sql(node, "BEGIN");
+    EXPECT_EQ(Sql(node, take), "0");
+  }
+  EXPECT_LT(scheduler_.now_ns() - began_ns, 100 * kNsPerMs);
+}
+
 TEST_F(Reservations, EndWithTheContention) {
   Contend(Counter(), kClients, 10);
   Contend(Counter(), 1, txn::ContendedSites::kCreditMax);

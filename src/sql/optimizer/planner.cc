@@ -88,6 +88,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot;
+  planned->never_waits = effects.never_waits;
   MarkReadColumns(planned->root.get());
   PrepareScans(planned->root.get());
   return planned;

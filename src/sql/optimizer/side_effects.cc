@@ -23,6 +23,10 @@ class EffectFinder {
     switch (node.kind) {
       case LogicalKind::kScan:
         scanned_.push_back(As<LogicalScan>(node).table.get());
+        Add(As<LogicalScan>(node).lock);
+        break;
+      case LogicalKind::kLock:
+        for (const LogicalLock::Target& target : As<LogicalLock>(node).targets) Add(target.lock);
         break;
       case LogicalKind::kInsert:
         AddChange(As<LogicalInsert>(node));
@@ -68,7 +72,8 @@ class EffectFinder {
     const bool writes = routines_write_ || !changed_.empty();
     const bool reads = routines_read_ || rereads || (routines_write_ && !scanned_.empty());
     return {.any = !read_only || routines_write_ || calls_services_,
-            .needs_snapshot = writes && reads};
+            .needs_snapshot = writes && reads,
+            .never_waits = never_waits_};
   }
 
  private:
@@ -86,6 +91,8 @@ class EffectFinder {
     for (const PartitionTree::Leaf& leaf : table.tree->leaves()) AddTriggers(*leaf.table);
   }
 
+  void Add(const LockMode& lock) { never_waits_ |= lock.wait != kv::WaitPolicy::kBlock; }
+
   void Add(const RowRules& rules) {
     for (const CheckConstraint& check : rules.checks) Add(*check.predicate);
     for (const RowRules& leaf : rules.leaves) Add(leaf);
@@ -97,6 +104,7 @@ class EffectFinder {
   bool routines_write_ = false;  // volatile ones, whose statements have their own snapshots
   bool routines_read_ = false;   // the others, which read in this statement's snapshot
   bool calls_services_ = false;  // sequences, advisory locks, coordination, replication slots
+  bool never_waits_ = false;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@ namespace steno::sql {
 struct SideEffects {
   bool any = false;             // PlannedStatement::has_side_effects
   bool needs_snapshot = false;  // PlannedStatement::needs_snapshot
+  bool never_waits = false;     // PlannedStatement::never_waits
 };
 
 SideEffects SideEffectsOf(const LogicalStatement& statement);

@@ -549,6 +549,7 @@ struct PlannedStatement {
   bool has_side_effects = false;
   // It, or a function that it calls, may read a table after it has been written by either.
   bool needs_snapshot = false;
+  bool never_waits = false;  // it locks rows with NOWAIT or SKIP LOCKED
   // The plan reads pg_catalog or calls functions that do: load a snapshot for the EvalContext.
   bool needs_system_catalog = false;
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)

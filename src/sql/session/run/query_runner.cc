@@ -358,7 +358,9 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     if (ChangesRows(*plan)) CO_RETURN_IF_ERROR(co_await portals_.FinishOthers(call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
     // A function's reads count as its caller's. A query by itself has no writes to protect.
-    if (!state_.routines().is_running()) {
+    if (plan->never_waits) {
+      kv->NameStatement(0, 0);
+    } else if (!state_.routines().is_running()) {
       const bool may_write = txn_.is_explicit() || !plan->read_only;
       kv->NameStatement(may_write ? statement->fingerprint() : 0, INT64_MAX);
     }

@@ -112,7 +112,10 @@ class IndexBuildsTest(unittest.TestCase):
         self.check_index()
 
     def test_the_builder_is_killed(self):
-        build = self.begin(f"CREATE INDEX CONCURRENTLY big_v ON big (v, {SLOW})")
+        # The node that takes over has no client's transaction in which to call a function.
+        self.looks.sql("CREATE FUNCTION slow(v text) RETURNS text LANGUAGE plpgsql IMMUTABLE "
+                       f"AS 'BEGIN RETURN {SLOW}; END'")
+        build = self.begin("CREATE INDEX CONCURRENTLY big_v ON big (v, slow(v))")
         c.wait_until(lambda: self.progress() == "CREATE INDEX CONCURRENTLY|t", 60, "progress")
         self.builds.kill()
         build.join()

@@ -92,6 +92,17 @@ class VectorIndexTest(unittest.TestCase):
         self.assertEqual(self.cluster.sql(past.format(f"cosine_distance(v, '{query}')")),
                          self.cluster.sql(past.format(f"v <=> '{query}'")))
 
+    def test_a_split_may_call_user_defined_functions(self) -> None:
+        self.create("called")
+        self.cluster.sql("""CREATE FUNCTION checked(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$
+            BEGIN RETURN (SELECT sum(n + 0 / (n % 2)) FROM generate_series(1, 2));
+            EXCEPTION WHEN division_by_zero THEN RETURN -n; END $$""")
+        self.cluster.sql("CREATE UNIQUE INDEX ON called (checked(id));"
+                         "CREATE INDEX ON called USING hnsw (v vector_cosine_ops) WITH (cell_size = 16)")
+        self.cluster.sql(ROWS.format("called", 1, 1000))
+        c.wait_until(lambda: 0 < self.entries_read("called") < 900, 60, "a search of some cells")
+        self.assertEqual("", self.cluster.sql("CHECK TABLE called"))
+
     def test_equal_and_huge_vectors_only_cost_time(self) -> None:
         self.create("odd")
         self.cluster.sql("CREATE INDEX ON odd USING hnsw (v vector_l2_ops)")

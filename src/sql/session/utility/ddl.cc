@@ -139,6 +139,8 @@ void JoinTransaction(const StatementCall* call, SessionState* state, SchemaConte
 // Runs work that consists of transactions of its own, in a session without a client.
 Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> work,
                                  SessionState* state) {
+  // The functions in index expressions run in the session's transaction.
+  state->txn().Enter(state->Now());
   const FormatSettings settings = state->format();
   EvalContext eval = state->NewEval(&settings);
   BuildProgress progress(&state->activity());

@@ -594,8 +594,9 @@ class SnapshotCatalog final : public SystemCatalog {
 
   // A stored expression with the names that are in it now.
   std::string Shown(const std::string& text) const {
-    std::string shown = WithOwnNames(WithRoutineNames(text, this), *this, MarkerContext::kSql);
-    return WithCitextShown(std::move(shown), IsTypeVisible(static_cast<uint32_t>(kCitextType)));
+    const std::string shown =
+        WithCitextShown(text, IsTypeVisible(static_cast<uint32_t>(kCitextType)));
+    return WithOwnNames(WithRoutineNames(shown, this), *this, MarkerContext::kSql);
   }
 
   std::optional<std::string> TypeNameOf(TypeId id) const {

@@ -18,28 +18,32 @@ bool StartsWithExtensionName(std::string_view text) {
   });
 }
 
-std::string WithPublicExtensionNames(std::string_view expr) {
-  std::string out;
-  for (size_t at = 0; at < expr.size(); ++at) {
-    out.push_back(expr[at]);
-    if (!StartsWithExtensionName(expr.substr(at))) continue;
-    if (expr[at] == ':') out.push_back(expr[++at]);
-    out += "public.";
-  }
-  return out;
+// The length of the string literal or quoted identifier at the start of `text`, else 1. A doubled
+// quote reads as the end of one and the start of the next.
+size_t UnitLength(std::string_view text) {
+  if (text[0] != '\'' && text[0] != '"') return 1;
+  return std::min(text.find(text[0], 1), text.size() - 1) + 1;
 }
 
 }  // namespace
 
-std::string WithCitextShown(std::string expr, bool visible) {
+std::string WithCitextShown(std::string_view expr, bool visible) {
   constexpr std::string_view kOperator = "OPERATOR(public.";
-  if (!visible) return WithPublicExtensionNames(expr);
-  for (size_t at = expr.find(kOperator); at != std::string::npos; at = expr.find(kOperator, at)) {
-    expr.erase(at, kOperator.size());
-    const size_t end = expr.find(')', at);
-    if (end != std::string::npos) expr.erase(end, 1);
+  std::string out;
+  while (!expr.empty()) {
+    size_t length = UnitLength(expr);
+    if (visible && expr.starts_with(kOperator) && expr.find(')') != std::string_view::npos) {
+      length = expr.find(')') + 1;
+      out += expr.substr(kOperator.size(), length - kOperator.size() - 1);
+    } else if (!visible && StartsWithExtensionName(expr)) {
+      length = expr[0] == ':' ? 2 : 1;
+      out.append(expr.substr(0, length)).append("public.");
+    } else {
+      out += expr.substr(0, length);
+    }
+    expr.remove_prefix(length);
   }
-  return expr;
+  return out;
 }
 
 }  // namespace steno::sql

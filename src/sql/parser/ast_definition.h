@@ -219,6 +219,7 @@ struct CreateSchemaStatement final : StatementNode<StatementKind::kCreateSchema>
 struct CreateExtensionStatement final : StatementNode<StatementKind::kCreateExtension> {
   bool if_not_exists = false;
   std::string name;
+  std::string schema;  // empty without WITH SCHEMA
 };
 
 // CREATE COLLATION name (options), or FROM another one.

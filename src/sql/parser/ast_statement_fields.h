@@ -195,7 +195,7 @@ void Fields(const RefreshStatement& n, V&& v) {
 }
 template <typename V>
 void Fields(const CreateExtensionStatement& n, V&& v) {
-  v("if-not-exists", n.if_not_exists), v("name", n.name);
+  v("if-not-exists", n.if_not_exists), v("name", n.name), v("schema", n.schema);
 }
 template <typename V>
 void Fields(const CreateCollationStatement& n, V&& v) {

@@ -61,6 +61,9 @@ ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
     auto node = MakeNode<ast::CreateExtensionStatement>(0);
     node->if_not_exists = c->extension->exists != nullptr;
     node->name = Word(c->extension->name);
+    for (auto* option : c->extension->extensionOption()) {
+      if (option->colId() != nullptr) node->schema = Word(option->colId());
+    }
     statement = std::move(node);
   } else if (c->schema != nullptr) {
     auto node = MakeNode<ast::CreateSchemaStatement>(0);

@@ -363,6 +363,10 @@ void SqlPrinter::Node(const ast::CreateSequenceStatement& n) {
 void SqlPrinter::Node(const ast::CreateExtensionStatement& n) {
   out_ += n.if_not_exists ? "CREATE EXTENSION IF NOT EXISTS " : "CREATE EXTENSION ";
   Identifier(n.name);
+  if (!n.schema.empty()) {
+    out_ += " WITH SCHEMA ";
+    Identifier(n.schema);
+  }
 }
 
 void SqlPrinter::Node(const ast::CreateCollationStatement& n) {

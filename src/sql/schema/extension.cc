@@ -107,6 +107,12 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
   } else {
     PutComment(context->txn, MarkOf(*extension, context->scope.database_id),
                std::string(extension->comment));
+    if (!create->schema.empty() && create->schema != "public" && create->schema != "pg_catalog") {
+      SqlError warning = errors::FeatureNotSupported(
+          "extension \"" + create->name + "\" is not created in schema \"" + create->schema + "\"");
+      warning.hint = "Its types and functions are in schema \"public\".";
+      context->notice("WARNING", warning);
+    }
   }
   co_return std::string("CREATE EXTENSION");
 }

@@ -180,7 +180,8 @@ server::NodeSeams SimCluster::SeamsOf(int n, Life* life) {
     scheduler_->After(0, kWorld, [this, n] { Lose(n); });
   };
   // Row buffers shrink together with the transactions' write buffers.
-  life->spill.set_buffer_bytes(std::min(life->spill.buffer_bytes(), options_.thresholds.memory_bytes));
+  life->spill.set_buffer_bytes(
+      std::min(life->spill.buffer_bytes(), options_.thresholds.memory_bytes));
   seams.spill = &life->spill;
   if (options_.disks_fill) {
     seams.free_bytes = [this, n] { return FreeBytesAt(machines_[n]->disk_level); };

@@ -125,7 +125,8 @@ class SchemaChangesTest(unittest.TestCase):
                 "CREATE ROLE newcomer IN ROLE staff", "GRANT staff TO other", "REVOKE staff FROM other",
                 "ALTER ROLE other BYPASSRLS", "DROP ROLE newcomer", "REVOKE ALL ON SCHEMA public FROM PUBLIC",
                 "CREATE SCHEMA s; ALTER SCHEMA s OWNER TO other", "DROP OWNED BY other",
-                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO staff", "ALTER DATABASE elsewhere OWNER TO other")):
+                "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO staff",
+                "ALTER DATABASE elsewhere OWNER TO other")):
             with self.subTest(change):
                 # The time makes the transaction impossible to replay.
                 for sql in ("BEGIN", f"CREATE SCHEMA s{number}", f"CREATE TABLE s{number}.t (id INT)",

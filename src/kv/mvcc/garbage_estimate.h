@@ -28,9 +28,9 @@ namespace steno::mvcc {
 // The versions that some commands write and remove, index by index.
 struct VersionChanges {
   struct Index {
-    kv::Key prefix;        // keys::IndexPrefixOf
-    int64_t garbage = 0;   // that is made by them, at most
-    int64_t values = 0;    // versions that are no deletions
+    kv::Key prefix;       // keys::IndexPrefixOf
+    int64_t garbage = 0;  // that is made by them, at most
+    int64_t values = 0;   // versions that are no deletions
     int64_t value_bytes = 0;
     kv::Timestamp newest;  // of what is written
     int64_t removed = 0;
@@ -67,7 +67,7 @@ class GarbageEstimate {
   void OnCollected(const kv::Span& span, kv::Timestamp threshold, int64_t keys);
   // To be collected, now or later, at most.
   int64_t versions() const;
-  // Of the values that were written to the index; 0 if none were.
+  // The mean size of the values that were written to the index; 0 if none were.
   int64_t AverageBytes(const kv::Key& prefix) const;
 
  private:

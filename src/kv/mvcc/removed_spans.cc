@@ -13,7 +13,8 @@ void RemovedSpans::OnApplied(const VersionChanges& changes, const GarbageEstimat
     const bool first = removed.versions == 0;
     if (first || change.first_removed < removed.first) removed.first = change.first_removed;
     if (first || change.last_removed > removed.last) removed.last = change.last_removed;
-    removed.versions += change.removed * (1 + (estimate.AverageBytes(change.prefix) / kVersionBytes));
+    removed.versions +=
+        change.removed * (1 + (estimate.AverageBytes(change.prefix) / kVersionBytes));
   }
 }
 

@@ -193,7 +193,8 @@ void BackendWriter::CopyData(std::string_view bytes) {
 static std::string WithValidUtf8(std::string_view text) {
   text = text.substr(0, text.find('\0'));
   std::string valid;
-  for (std::string_view bad = utf8::FindInvalid(text); !bad.empty(); bad = utf8::FindInvalid(text)) {
+  for (std::string_view bad = utf8::FindInvalid(text); !bad.empty();
+       bad = utf8::FindInvalid(text)) {
     const auto before = static_cast<size_t>(bad.data() - text.data());
     valid.append(text.substr(0, before)).append("\uFFFD");
     text.remove_prefix(before + 1);

@@ -265,16 +265,16 @@ TEST(ReturningRows, MakesFewLongValuesAtATime) {
   node.returning = {MakeColumn(0, kInt), MakeFunction(&kMakeLong, kText, {})};
   node.has_returning = true;
   Statement statement;
-    ReturningRows rows(node, &statement.context);
-    for (int i = 0; i < 1000; ++i) ASSERT_TRUE(rows.Add({Datum::Int(i)}).has_value());
-    Batch batch;
-    int64_t next = 0;
-    while (*Await(rows.Next(&batch))) {
-      EXPECT_LE(batch.rows(), 16U);
-      for (size_t i = 0; i < batch.rows(); ++i) EXPECT_EQ(batch.Get(0, i).as_int(), next++);
-    }
-    EXPECT_EQ(next, 1000);
-    EXPECT_TRUE(rows.empty());
+  ReturningRows rows(node, &statement.context);
+  for (int i = 0; i < 1000; ++i) ASSERT_TRUE(rows.Add({Datum::Int(i)}).has_value());
+  Batch batch;
+  int64_t next = 0;
+  while (*Await(rows.Next(&batch))) {
+    EXPECT_LE(batch.rows(), 16U);
+    for (size_t i = 0; i < batch.rows(); ++i) EXPECT_EQ(batch.Get(0, i).as_int(), next++);
+  }
+  EXPECT_EQ(next, 1000);
+  EXPECT_TRUE(rows.empty());
 }
 
 TEST(ReturningRows, AreCharged) {

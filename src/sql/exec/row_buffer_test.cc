@@ -28,7 +28,7 @@ Row BufferedRow(int64_t number) {
 std::string TextOfBufferedRow(const Row& row) {
   std::string text;
   for (const Datum& value : row) {
-    text += value.is_null()                       ? "NULL"
+    text += value.is_null()                        ? "NULL"
             : value.kind() == Datum::Kind::kString ? std::string(value.as_string())
                                                    : std::to_string(value.as_int());
     text += ',';
@@ -97,7 +97,8 @@ TEST(KeySet, AgreesWithASet) {
     for (int step = 0; step < 3000; ++step) {
       const int64_t number = rng.Between(0, 2000);
       // Some keys fill a page.
-      const std::string key = std::to_string(number) + std::string(number % 50 == 0 ? 5000 : 0, 'x');
+      const std::string key =
+          std::to_string(number) + std::string(number % 50 == 0 ? 5000 : 0, 'x');
       ASSERT_EQ(*keys.Contains(key), expected.contains(key));
       ASSERT_EQ(*keys.Insert(key), expected.insert(key).second);
     }

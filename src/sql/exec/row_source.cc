@@ -224,7 +224,8 @@ Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv:
     std::vector<kv::Key> keys;
     for (size_t i = next; i < pages->size(); ++i) {
       const Rows& page = (*pages)[i].rows;
-      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < fetch_rows_; ++k) {
+      for (size_t k = page.rows.size(); k < page.keys.size() && std::ssize(keys) < fetch_rows_;
+           ++k) {
         keys.push_back(page.keys[k]);
       }
     }

@@ -221,7 +221,8 @@ class ScanCursor : public Cursor {
   bool MayReadEarly() const { return ReadsAll() && node_.lock.strength == kv::LockStrength::kNone; }
 
   void PrefetchRest() {
-    if (!rest_.has_value() || !MayReadEarly() || page_rows_ != 0 || source_.shortens_pages()) return;
+    if (!rest_.has_value() || !MayReadEarly() || page_rows_ != 0 || source_.shortens_pages())
+      return;
     if (may_push_down_ && IsLongByNow()) return;  // the next request will be another
     context_->TxnFor(*node_.table)->PrefetchScan({*rest_}, {.reverse = node_.reverse});
   }

@@ -32,7 +32,7 @@ class PartitionPruning {
 
   // Returns the dependencies of an execution with the parameters of `eval`.
   SqlResult<std::vector<Dependency>> DependenciesOf(EvalContext& eval) const;
-  // Those that all executions have.
+  // The dependencies that all executions have.
   const std::vector<Dependency>& always() const { return always_; }
 
  private:

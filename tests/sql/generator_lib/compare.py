@@ -21,7 +21,8 @@ _MISSING = ("42883", "42704")  # a function, operator or type
 # Errors of a particular row. If several rows fail, the plan decides which one is first.
 _OF_ROWS = ("21", "22", "23", "27", "44", "P0", "42501")
 _PER_ROW = re.compile("more than one row returned by a subquery|does not support deferrable")
-_CASTS_OF_18 = re.compile("cannot cast type (bytea to (small|big)?int(eger)?|(small|big)?int(eger)? to bytea)")
+_CASTS_OF_18 = re.compile(
+    "cannot cast type (bytea to (small|big)?int(eger)?|(small|big)?int(eger)? to bytea)")
 _LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
 _INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
                        r"(?:([-+])?(\d+):(\d+):([\d.]+))?")

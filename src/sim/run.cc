@@ -339,7 +339,7 @@ class Run {
       auto read = [w = workload.get()](Gateway gateway) { return w->ReadFinal(gateway); };
       if (!convergence.RunUntilTrue(convergence.first(), read, scheduler_.now_ns() + kRecoveryNs)) {
         Violation(fmt::format("{}: the last state cannot be read", workload->name()));
-        continue;
+        return;  // the read may still be running in the session that the other checks use
       }
       for (std::string& what : workload->Check()) Violation(std::move(what));
     }

@@ -180,7 +180,8 @@ Task<bool> SqlStreamWorkload::ReadFinal(Gateway gateway) {
   const SqlAnswer before = co_await gateway.sql->Run(kSelect);
   bool consumed = true;
   for (int64_t applied = -1; consumed && std::exchange(applied, applied_) != applied_;) {
-    consumed = co_await Consume(gateway.sql, 20);
+    // Each call takes dozens of round trips, which is seconds between distant nodes.
+    consumed = co_await Consume(gateway.sql, 200);
   }
   const SqlAnswer table = co_await gateway.sql->Run(kSelect);
   if (!consumed || !before.has_value() || !table.has_value() || before->rows != table->rows) {

@@ -28,7 +28,7 @@ Datum VectorDistance(CallFrame& f) {
   return distance.has_value() ? Datum::Double(*distance) : f.Fail(distance.error());
 }
 Datum SphericalDistance(CallFrame& f) {
-  const Datum product = VectorDistance<vec::Metric::kProduct>(f);
+  Datum product = VectorDistance<vec::Metric::kProduct>(f);
   if (product.is_null()) return product;
   return Datum::Double(std::acos(std::clamp(product.as_double(), -1.0, 1.0)) / std::numbers::pi);
 }

@@ -41,35 +41,43 @@ Task<SqlStatus> FinishVectorKeys(kv::RowSorter* keys, kv::Txn* txn) {
   co_return co_await SendVectorKeys(keys, txn);
 }
 
-Task<SqlStatus> ForEachVectorPage(const TableDescriptor* from, const VectorIndex* index,
-                                  SchemaContext* context,
-                                  std::function<Task<SqlStatus>(VectorRows)> visit) {
+using VectorVisitor = std::function<Task<SqlStatus>(VectorRows)>;
+
+Task<SqlStatus> VisitVectors(std::vector<Row> rows, const VectorIndex* index,
+                             IndexExpressions* expressions, SchemaContext* context,
+                             const VectorVisitor* visit) {
   constexpr size_t kRowsAtOnce = 256;
-  IndexExpressions expressions(&index->table(), context);
-  std::function<Task<SqlStatus>(std::vector<Row>)> visit_page =
-      [&](std::vector<Row> rows) -> Task<SqlStatus> {
-    for (Row& row : rows) row.resize(index->table().columns.size());
-    CO_RETURN_IF_ERROR(co_await expressions.Compute(rows));
-    for (size_t first = 0; first < rows.size(); first += kRowsAtOnce) {
-      CO_RETURN_IF_ERROR(context->check_cancel());
-      VectorRows some;
-      for (size_t i = first; i < std::min(first + kRowsAtOnce, rows.size()); ++i) {
-        some.Add(*index, rows[i]);
-      }
-      CO_RETURN_IF_ERROR(co_await visit(std::move(some)));
+  for (Row& row : rows) row.resize(index->table().columns.size());
+  CO_RETURN_IF_ERROR(co_await expressions->Compute(rows));
+  for (size_t first = 0; first < rows.size(); first += kRowsAtOnce) {
+    CO_RETURN_IF_ERROR(context->check_cancel());
+    VectorRows some;
+    for (size_t i = first; i < std::min(first + kRowsAtOnce, rows.size()); ++i) {
+      some.Add(*index, rows[i]);
     }
-    co_return SqlStatus();
+    CO_RETURN_IF_ERROR(co_await (*visit)(std::move(some)));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ForEachVectorPage(const TableDescriptor* from, const VectorIndex* index,
+                                  SchemaContext* context, VectorVisitor visit) {
+  IndexExpressions expressions(&index->table(), context);
+  std::function<Task<SqlStatus>(std::vector<Row>)> visit_page = [&](std::vector<Row> rows) {
+    return VisitVectors(std::move(rows), index, &expressions, context, &visit);
   };
   co_return co_await ForEachPage(from, context, std::move(visit_page));
+}
+
+Task<SqlStatus> AddToSample(VectorRows rows, CellTrainer* trainer) {
+  for (vec::Point& point : rows.points) trainer->Add(std::move(point));
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> WriteFirstCells(const TableDescriptor* from, const VectorIndex* index,
                                 SchemaContext* context) {
   CellTrainer trainer(context->memory);
-  std::function<Task<SqlStatus>(VectorRows)> sample = [&](VectorRows rows) -> Task<SqlStatus> {
-    for (vec::Point& point : rows.points) trainer.Add(std::move(point));
-    co_return SqlStatus();
-  };
+  VectorVisitor sample = [&](VectorRows rows) { return AddToSample(std::move(rows), &trainer); };
   CO_RETURN_IF_ERROR(co_await ForEachVectorPage(from, index, context, std::move(sample)));
   CO_RETURN_IF_ERROR(co_await trainer.Train(index, VectorCells(), context));
   kv::RowSorter keys;
@@ -187,6 +195,7 @@ Task<SqlStatus> OnlineVectorBuild::Add(const VectorIndex* index, const std::vect
   // Before the locks, which keep writers waiting.
   std::vector<IndexEntry> entries = all.Entries(*index, cells_);
   std::vector<kv::Key> keys;
+  keys.reserve(all.ids.size());
   for (const std::string& id : all.ids) keys.push_back(index->RowKey(id));
   const auto known =
       co_await context_.txn->MultiGet(std::move(keys), {.lock = kv::LockStrength::kExclusive});

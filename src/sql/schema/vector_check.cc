@@ -32,6 +32,7 @@ void VectorCheck::Report(Damage::Kind kind, std::string_view row_id) {
 
 Task<SqlResult<std::vector<std::optional<CellId>>>> VectorCheck::Verify(const VectorRows* rows) {
   std::vector<kv::Key> keys;
+  keys.reserve(rows->ids.size());
   for (const std::string& id : rows->ids) keys.push_back(index_.RowKey(id));
   CO_ASSIGN_OR_RETURN(const auto named, co_await Get(keys, /*lock=*/false));
   std::vector<std::optional<CellId>> cells;

@@ -66,12 +66,14 @@ class CellKeeper {
 
   // Runs `work` in a transaction, with the index and its cells as they are then.
   Task<SqlStatus> InStep(SchemaStep work) {
-    SchemaStep step = [&]() -> Task<SqlStatus> {
-      CO_RETURN_IF_ERROR(co_await Reload());
-      if (is_gone_ || !work) co_return SqlStatus();
-      co_return co_await work();
-    };
+    SchemaStep step = [&] { return ReloadAndRun(&work); };
     co_return co_await CommitAtLast(std::move(step), {}, &context_);
+  }
+
+  Task<SqlStatus> ReloadAndRun(const SchemaStep* work) {
+    CO_RETURN_IF_ERROR(co_await Reload());
+    if (is_gone_ || !*work) co_return SqlStatus();
+    co_return co_await (*work)();
   }
 
   Task<SqlStatus> Reload() {
@@ -100,18 +102,20 @@ class CellKeeper {
   // Returns 0 if the cell may have that many entries.
   Task<SqlResult<int64_t>> CountIfCrowded(CellId cell) {
     int64_t excess = 0;
-    SchemaStep count = [&]() -> Task<SqlStatus> {
-      int64_t entries = 0;
-      for (std::optional<kv::Span> rest = index_->CellSpan(cell); rest.has_value();) {
-        CO_ASSIGN_OR_RETURN(const auto page, co_await NextPageUnvalidated(context_.txn, &rest));
-        entries += std::ssize(page.rows);
-      }
-      const int64_t allowed = cell == kDefaultCell && cells_.last() > 0 ? 0 : index_->cell_size();
-      excess = entries > allowed && cell <= cells_.last() ? entries : 0;
-      co_return SqlStatus();
-    };
+    SchemaStep count = [&] { return CountExcess(cell, &excess); };
     CO_RETURN_IF_ERROR(co_await InStep(std::move(count)));
     co_return is_gone_ ? 0 : excess;
+  }
+
+  Task<SqlStatus> CountExcess(CellId cell, int64_t* excess) {
+    int64_t entries = 0;
+    for (std::optional<kv::Span> rest = index_->CellSpan(cell); rest.has_value();) {
+      CO_ASSIGN_OR_RETURN(const auto page, co_await NextPageUnvalidated(context_.txn, &rest));
+      entries += std::ssize(page.rows);
+    }
+    const int64_t allowed = cell == kDefaultCell && cells_.last() > 0 ? 0 : index_->cell_size();
+    *excess = entries > allowed && cell <= cells_.last() ? entries : 0;
+    co_return SqlStatus();
   }
 
   // Returns the centroids that it has tried to add.
@@ -121,17 +125,20 @@ class CellKeeper {
     CO_RETURN_IF_ERROR(co_await trainer.Train(&*index_, cells_, &context_));
     const std::vector<vec::Point> added = UsefulCentroids(trainer, cells_.centroid(cell));
     const CellId last_seen = cells_.last();
-    SchemaStep add = [&]() -> Task<SqlStatus> {
-      if (cells_.last() > last_seen) {
-        // Another node may have split the same cell meanwhile.
-        const int64_t staying = std::ranges::count(cells_.Place(trainer.sample()), cell);
-        if (4 * staying < 3 * std::ssize(trainer.sample())) co_return SqlStatus();
-      }
-      CO_RETURN_IF_ERROR(co_await cells_.Add(&*index_, added, context_.txn));
-      co_return SqlStatus();
-    };
+    SchemaStep add = [&] { return AddUnlessSplit(cell, last_seen, &trainer, &added); };
     if (!added.empty()) CO_RETURN_IF_ERROR(co_await InStep(std::move(add)));
     co_return added;
+  }
+
+  // Another node may have split the same cell since `last_seen` was the last one.
+  Task<SqlStatus> AddUnlessSplit(CellId cell, CellId last_seen, const CellTrainer* trainer,
+                                 const std::vector<vec::Point>* added) {
+    if (cells_.last() > last_seen) {
+      const int64_t staying = std::ranges::count(cells_.Place(trainer->sample()), cell);
+      if (4 * staying < 3 * std::ssize(trainer->sample())) co_return SqlStatus();
+    }
+    CO_RETURN_IF_ERROR(co_await cells_.Add(&*index_, *added, context_.txn));
+    co_return SqlStatus();
   }
 
   Task<SqlStatus> Split(CellId cell) {

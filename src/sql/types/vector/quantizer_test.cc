@@ -73,6 +73,7 @@ TEST(Clustering, SeparatesWhatIsApartAndNothingElse) {
   constexpr size_t kGroups = 40;
   Rng rng(2);
   std::vector<Point> points;
+  points.reserve(kGroups * 20);
   for (size_t i = 0; i < kGroups * 20; ++i) {
     points.push_back(VectorAround(static_cast<float>(i % kGroups * 50), 64, &rng));
   }

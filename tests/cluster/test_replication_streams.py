@@ -295,6 +295,11 @@ class StreamTest(unittest.TestCase):
                 self.assertRaises(psycopg2.errors.SerializationFailure, writer.commit)
 
     def test_cleanup_after_a_truncate_fails_no_transaction(self) -> None:
+        # ALTER PUBLICATION depends on the tables of all databases, and those of earlier tests change
+        # in the background after their slots are dropped.
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        self.url = r.new_database(cluster.nodes[0].url, self.slot)
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int); CREATE PUBLICATION p FOR TABLE t")
         self.create_slot()
         self.sql("TRUNCATE t")

@@ -11,7 +11,7 @@ import cluster as c
 POOL_MB = 192
 # The inner rows of a nested loop cannot spill. These take about 60 MB, so three such cursors fit.
 HELD = ("BEGIN; DECLARE held CURSOR FOR SELECT a FROM generate_series(1, 1000000000) a,"
-        " (SELECT repeat('x', 950) || g AS s FROM generate_series(1, 60000) g OFFSET 0) b"
+        " (SELECT repeat('x', 950) || g AS s FROM generate_series(1, 57000) g OFFSET 0) b"
         " WHERE a < length(s);"
         " MOVE held")
 # Takes more than three open cursors leave.

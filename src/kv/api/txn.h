@@ -87,6 +87,8 @@ struct ScanOptions {
   std::shared_ptr<const std::string> program = nullptr;
   // Run it even for a single span that this node serves.
   bool runs_program_locally = false;
+  // The spans of a MultiScan share so many pages.
+  uint8_t pages = 1;
   // The caller will lock every row of the page with this strength, waiting if it has to. The scan
   // may take the locks that are free, which saves that call its round trip.
   LockStrength will_lock = LockStrength::kNone;

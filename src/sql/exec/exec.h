@@ -39,8 +39,9 @@ namespace steno::sql {
 class VirtualRows;  // sql/catalog/virtual/virtual_rows.h
 class ChangeQueue;  // change_queue.h
 class CteBuffer;
-class OpenWriters;  // open_writers.h
-class RoutineHost;  // routines.h
+class DistanceCutoff;  // distance_cutoff.h
+class OpenWriters;     // open_writers.h
+class RoutineHost;     // routines.h
 class SequenceSource;
 class SpillSpace;    // spill.h
 struct PlanActuals;  // sql/plan/actuals.h
@@ -92,6 +93,8 @@ struct ExecContext {
   ChangeQueue* changes = nullptr;
   // What the rounds of recursive unions that are under way read, by RecursiveUnionNode::work_table.
   std::map<int, std::shared_ptr<const WorkTable>> work_tables;
+  // The cutoff of each top-N that is reading from searches for vectors.
+  std::map<const TopNNode*, std::shared_ptr<const DistanceCutoff>> distance_cutoffs;
   // Where operators put rows that they have no memory for; null: they fail with 53200.
   SpillSpace* spill = nullptr;
   // What each operator does, for EXPLAIN ANALYZE; null: nobody asks.

@@ -266,6 +266,7 @@ struct TopNNode final : PhysicalNodeOf<PhysicalKind::kTopN> {
   size_t sorted_keys = 0;  // as of SortNode
   ExprPtr limit;
   ExprPtr offset;
+  bool has_searches = false;  // scans below it have a ScanNode::nearest for its first key
 };
 
 // Window functions. The input is ordered by the partition's slots, then by `order`. Output: the
@@ -350,6 +351,8 @@ struct LookupJoinNode final : PhysicalNodeOf<PhysicalKind::kLookupJoin> {
   PhysicalPtr whole;        // every row of `table` that may match, as `ordinals`; null: none
   ExprList left_keys;       // over the input's slots
   ExprList right_keys;      // over `ordinals`
+  // Collects small input batches before it looks them up, to save round trips.
+  bool gathers_input = true;
 };
 
 // For each row of the left input: puts the values of `bindings` into exec_params, runs the right

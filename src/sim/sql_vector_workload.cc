@@ -22,6 +22,9 @@ constexpr std::array kVectorSchemaChanges = {
     "REINDEX INDEX points_l2",
 };
 constexpr std::array kVectorLevels = {"SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"};
+// The subquery drops rows above the scan, which then has to search again.
+constexpr std::array kVectorFilters = {
+    "true", "true", "n % 2 = 0", "(SELECT count(*) FROM generate_series(1, abs(id) % 4)) = 1"};
 
 // From a small grid, so that some are equal.
 std::string VectorLiteral(Rng* rng) {
@@ -108,7 +111,7 @@ Task<SqlAnswer> SqlVectorWorkload::Search(SqlConnection* sql, Rng rng) {
 Task<SqlAnswer> SqlVectorWorkload::Compare(SqlConnection* sql, Rng* rng) {
   const std::string distance =
       fmt::format("v {} ", rng->Chance(1, 2) ? "<->" : "<#>") + VectorLiteral(rng);
-  const char* const filter = rng->Chance(1, 3) ? "n % 2 = 0" : "true";
+  const char* const filter = kVectorFilters.at(rng->Below(kVectorFilters.size()));
   const int64_t limit = rng->Between(1, 40);
   const auto query = [&](std::string_view addend) {
     return fmt::format("SELECT id FROM points WHERE {} ORDER BY ({}){}, id LIMIT {}", filter,

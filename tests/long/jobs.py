@@ -16,6 +16,8 @@ JOBS = [
     Job("round_trips", "env -C tests/cluster STENO_ROUND_TRIP_SEED={seed} STENO_ROUND_TRIP_SECONDS={seconds} "
         "/usr/bin/python3 -B -m unittest test_replication_round_trips"),
     Job("stream_seeds", "build/release/steno sim --workload=sql_stream --seed={seed} --seeds=50"),
+    Job("vectors", "env STENO_VECTOR_SEED={seed} ctest --test-dir build/release --output-on-failure "
+        "--no-tests=error -R '^sql_vectors$'"),
     Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
     Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),
     Job("tests", "ctest --test-dir build/release --output-on-failure --no-tests=error -R '^{test}$'",

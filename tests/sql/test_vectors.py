@@ -10,6 +10,7 @@ import unittest
 
 import logic_servers
 import programs
+import vector_searches
 import wire
 from prerequisites import requires
 from vector_generator import TYPES, Generator
@@ -69,13 +70,32 @@ class VectorsTest(unittest.TestCase):
         self.failures += results[0].error is not None
         theirs, ours = map(outcome, results)
         if theirs != ours:
-            self.differences.append(f"{sql[:300]} {data[25:]!r}\n  pgvector: {theirs}\n  Steno: {ours}"[:900])
+            self.differences.append(f"{sql[:600]} {data[25:]!r}\n  pgvector: {theirs}\n  Steno: {ours}"[:999])
 
     def test_expressions(self) -> None:
         generator = Generator(SEED)
         for _ in range(STATEMENTS):
             self.compare(generator.statement())
         self.assertTrue(STATEMENTS / 5 < self.failures < STATEMENTS * 0.6, self.failures)
+
+    def test_searches_return_the_rows_of_a_scan(self) -> None:
+        steno = self.connections[1]
+        self.compare(vector_searches.TABLES)
+        self.compare("ANALYZE")
+        for index in vector_searches.INDEXES:
+            self.assertIsNone(steno.simple(index).error)
+        self.addCleanup(self.compare, "RESET ROLE")
+        numbers = random.Random(SEED)
+        plans = []
+        for _ in range(STATEMENTS // 12):
+            self.compare(numbers.choice(("RESET ROLE", "RESET ROLE", "SET ROLE searcher")))
+            query = vector_searches.search(numbers)
+            self.compare(query)
+            plans.append(str(steno.simple("EXPLAIN ANALYZE " + query).rows))
+        self.assertEqual(0, self.failures)
+        for join in ("Nested Loop", "Hash Join", "Append"):
+            for end in ("Exact Scans: 0", "Exact Scans: 1"):
+                self.assertTrue(any(join in plan and end in plan for plan in plans), (join, end))
 
     def test_limits(self) -> None:
         for kind in TYPES:

@@ -80,7 +80,8 @@ class LookupJoinCursor : public Cursor {
     if (input_ended_) co_return false;
     CO_ASSIGN_OR_RETURN(const bool more, co_await input_.Next(RowsAtATime(), &batch_));
     const auto all = static_cast<size_t>(kBatchRows);
-    while (more && wanted_ == 0 && !whole_ready_ && !input_ended_ && batch_.rows() < all / 4) {
+    const bool gathers = node_.gathers_input && wanted_ == 0 && !whole_ready_;
+    while (more && gathers && !input_ended_ && batch_.rows() < all / 4) {
       Batch next;
       CO_ASSIGN_OR_RETURN(const bool goes_on, co_await input_.Next(all - batch_.rows(), &next));
       input_ended_ = !goes_on;

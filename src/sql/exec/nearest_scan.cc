@@ -1,294 +1,118 @@
 #include "sql/exec/nearest_scan.h"
 
-#include <algorithm>
 #include <cmath>
-#include <limits>
-#include <map>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "base/status_macros.h"
-#include "sql/catalog/index_method.h"
-#include "sql/exec/cell_prober.h"
-#include "sql/exec/measured.h"
+#include "sql/exec/charges.h"
+#include "sql/exec/distance_cutoff.h"
+#include "sql/exec/nearest_searcher.h"
 #include "sql/exec/operators.h"
-#include "sql/exec/row_source.h"
-#include "sql/exec/vector_indexes.h"
+#include "sql/plan/actuals.h"
 #include "sql/plan/nearest_search.h"
 
 namespace steno::sql {
 namespace {
 
-constexpr double kAnyDistance = std::numeric_limits<double>::infinity();
-// A search may always fetch so many rows. Beyond, this part of the table costs as much as its scan.
-constexpr double kFetchedRowsMin = 2048;
-constexpr double kFetchedPartMax = 0.125;
-constexpr size_t kFirstFetch = 32;
-constexpr size_t kFetchMax = 256;
-
-// How hard a search tries.
-struct SearchEffort {
-  double cells = 0;  // to probe without a filter
-  float margin = 0;  // see vec::Estimator
-};
-
-double NumberSetting(const ExecContext& context, std::string_view name, double otherwise) {
-  const auto text = context.session == nullptr ? std::nullopt : context.session->setting(name);
-  double value = 0;
-  return text.has_value() && absl::SimpleAtod(*text, &value) ? value : otherwise;
-}
-
-SearchEffort EffortOf(const VectorIndex& index, CellId cells, const ExecContext& context) {
-  constexpr double kDefaultEfSearch = 40;
-  const double usual = std::max(12.0, 1.5 * std::sqrt(cells));
-  double factor = NumberSetting(context, "hnsw.ef_search", kDefaultEfSearch) / kDefaultEfSearch;
-  if (MethodOf(index.descriptor()).name == kIvfflatMethod.name) {
-    const double part = NumberSetting(context, "ivfflat.probes", 1) /
-                        static_cast<double>(index.Option("lists", 100));
-    // As in pgvector, probing all lists gives the exact answer.
-    if (part >= 1) return {cells + 1.0, std::numeric_limits<float>::infinity()};
-    factor = std::max(1.0, part * cells / usual);
-  }
-  return {usual * factor, static_cast<float>(std::min(1 + std::sqrt(factor), 4.0))};
-}
-
-// For EXPLAIN ANALYZE: see PlanActuals::parts.
-void CountSearchWork(const ScanNode& scan, int64_t PlanActuals::Part::* counter, int64_t count,
-                     ExecContext* context) {
-  if (context->actuals != nullptr) context->actuals->parts[scan.nearest.get()].*counter += count;
-}
-
-// One attempt, at one read timestamp.
-class NearestSearcher {
- public:
-  enum class Outcome : uint8_t { kFound, kReadTimeMoved, kNeedsScan };
-
-  NearestSearcher(const ScanNode* scan, const VectorIndex* index, const TopRows& top, double radius,
-                  ExecContext* context)
-      : scan_(*scan),
-        search_(*scan->nearest),
-        index_(*index),
-        wanted_(static_cast<size_t>(top.rows)),
-        keeps_ties_(top.keys.size() > 1),
-        context_(*context),
-        source_(scan->table, scan->table->primary().id, scan->ordinals, context),
-        radius_(radius) {}
-  NearestSearcher(const NearestSearcher&) = delete;
-  ~NearestSearcher() { context_.memory.Release(charged_bytes_); }
-
-  Task<SqlResult<Outcome>> Run(vec::Point query) {
-    kv::Txn* const txn = context_.TxnFor(*scan_.table);
-    CO_ASSIGN_OR_RETURN(auto cells,
-                        co_await VectorIndexes::Load(context_.vector_indexes, &index_, txn));
-    if (!cells.has_value()) co_return Outcome::kNeedsScan;
-    const kv::Timestamp read_at = txn->read_timestamp();
-    effort_ = EffortOf(index_, cells->last(), context_);
-    CellProber prober(&index_, *std::move(cells), std::move(query), effort_.margin, &context_);
-    for (size_t fetch = std::max(kFirstFetch, 2 * wanted_);;) {
-      CO_RETURN_IF_ERROR(CheckCancel(context_));
-      if (!Charge(prober.bytes())) co_return Outcome::kNeedsScan;
-      if (const size_t missing = CellsMissing(prober); missing > 0) {
-        const int64_t before = prober.entries();
-        CO_RETURN_IF_ERROR(co_await prober.Probe(missing, WorstScore()));
-        CountSearchWork(scan_, &PlanActuals::Part::rows, prober.entries() - before, &context_);
-        // An entry that was moved in between could be missed.
-        if (txn->read_timestamp() != read_at) co_return Outcome::kReadTimeMoved;
-        continue;
-      }
-      auto candidates = prober.Take(std::min(fetch, kFetchMax), WorstScore());
-      if (!candidates.empty()) {
-        if (CostsTooMuch(prober)) co_return Outcome::kNeedsScan;
-        CO_RETURN_IF_ERROR(co_await Fetch(std::move(candidates)));
-        fetch = kFetchMax;
-        continue;
-      }
-      const bool has_enough = best_.size() >= wanted_ || search_.radius != nullptr;
-      goal_ = has_enough ? CellsToConfirm() : 2 * prober.probed();
-      if (prober.probed() >= std::min(goal_, prober.cells())) {
-        co_return has_enough ? Outcome::kFound : Outcome::kNeedsScan;
-      }
-    }
-  }
-
-  void MoveRowsTo(RowQueue* queue) {
-    NoteRemoved(scan_, refused_, &context_);
-    for (Neighbor& neighbor : best_) queue->Push(std::move(neighbor.row));
-  }
-
- private:
-  struct Neighbor {
-    double distance = 0;
-    size_t rank = 0;  // of its cell
-    Row row;
-  };
-
-  bool Charge(int64_t of_prober) {
-    int64_t bytes = of_prober + fetched_bytes_;
-    for (const Neighbor& neighbor : best_) bytes += BytesOf(neighbor.row);
-    if (bytes <= charged_bytes_) return true;
-    return context_.memory.Charge(bytes - std::exchange(charged_bytes_, bytes)).has_value();
-  }
-
-  // The fewer rows pass the filter, the farther away the nearest of them are.
-  double CellsForFilter() const {
-    return effort_.cells * std::cbrt(1 + static_cast<double>(refused_) / (passed_ + 1));
-  }
-
-  size_t CellsMissing(const CellProber& prober) const {
-    // Nearly empty cells do not count as whole ones.
-    const double entries_min = std::max(effort_.cells * static_cast<double>(index_.cell_size()) / 4,
-                                        16 * static_cast<double>(wanted_));
-    size_t goal = std::max(goal_, static_cast<size_t>(CellsForFilter()) + 1);
-    if (prober.probed() >= goal && static_cast<double>(prober.entries()) < entries_min) {
-      goal = prober.probed() + (prober.probed() + 1) / 2;
-    }
-    goal = std::min(goal, prober.cells());
-    if (goal > prober.probed()) return goal - prober.probed();
-    return prober.has_open_cells() ? 1 : 0;
-  }
-
-  // A result from one of the last cells suggests that there are more behind them.
-  size_t CellsToConfirm() const {
-    size_t farthest = 0;
-    for (const Neighbor& neighbor : best_) farthest = std::max(farthest, neighbor.rank);
-    return std::min(3 * farthest, static_cast<size_t>(4 * CellsForFilter()));
-  }
-
-  bool CostsTooMuch(const CellProber& prober) const {
-    const double rows = static_cast<double>(prober.entries()) *
-                        static_cast<double>(prober.cells()) / static_cast<double>(prober.probed());
-    const auto wanted = static_cast<double>(wanted_);
-    const double budget = std::max(
-        {kFetchedRowsMin, 8 * wanted, std::min(rows * kFetchedPartMax, search_.fetched_rows_max)});
-    const auto fetched = static_cast<double>(fetched_.size());
-    const bool is_hopeless = search_.radius == nullptr &&
-                             wanted * static_cast<double>(refused_) > budget * (passed_ + 1);
-    return fetched > budget || is_hopeless;
-  }
-
-  // The highest score, in the terms of vec::Estimator, that can still get a row a place.
-  double WorstScore() const {
-    constexpr double kCosineRounding = 1e-6;
-    const double distance = best_.size() < wanted_ ? radius_ : best_[wanted_ - 1].distance;
-    if (index_.metric() == vec::Metric::kL2) return distance * distance;
-    return index_.metric() == vec::Metric::kCosine ? 2 * distance + kCosineRounding : distance;
-  }
-
-  Task<SqlStatus> Fetch(std::vector<CellProber::Candidate> candidates) {
-    constexpr int64_t kBytesPerKey = 96;
-    std::vector<kv::Key> keys;
-    for (const CellProber::Candidate& candidate : candidates) {
-      kv::Key key = index_.PrimaryKey(candidate.row_id);
-      fetched_bytes_ += kBytesPerKey + std::ssize(key);
-      // An old snapshot may show a row's entry from before it moved, beside the own new one.
-      if (fetched_.emplace(key, candidate.rank).second) keys.push_back(std::move(key));
-    }
-    CountSearchWork(scan_, &PlanActuals::Part::removed_rows, std::ssize(keys), &context_);
-    CO_ASSIGN_OR_RETURN(RowSource::Rows rows, co_await source_.Get(std::move(keys), LockMode()));
-    for (size_t i = 0; i < rows.rows.size(); ++i) {
-      CO_RETURN_IF_ERROR(Consider(std::move(rows.rows[i]), fetched_.at(rows.keys[i])));
-    }
-    std::ranges::stable_sort(best_, {}, &Neighbor::distance);
-    size_t kept = std::min(wanted_, best_.size());
-    while (keeps_ties_ && kept < best_.size() && best_[kept].distance == best_[kept - 1].distance) {
-      ++kept;
-    }
-    best_.resize(kept);
-    co_return SqlStatus();
-  }
-
-  SqlStatus Consider(Row row, size_t rank) {
-    if (search_.filter != nullptr) {
-      ASSIGN_OR_RETURN(const Datum passes, EvaluateOn(*search_.filter, row, *context_.eval));
-      if (passes.is_null() || !passes.as_bool()) {
-        ++refused_;
-        return {};
-      }
-    }
-    ++passed_;
-    ASSIGN_OR_RETURN(const Datum measured, EvaluateOn(*search_.distance, row, *context_.eval));
-    if (measured.is_null()) return {};
-    const double distance = measured.as_double();
-    if (distance < radius_ || (distance == radius_ && search_.includes_radius)) {
-      best_.push_back({distance, rank, std::move(row)});
-    }
-    return {};
-  }
-
-  const ScanNode& scan_;
-  const NearestSearch& search_;
-  const VectorIndex& index_;
-  const size_t wanted_;
-  const bool keeps_ties_;  // for the sort's other keys
-  ExecContext& context_;
-  RowSource source_;
-  const double radius_;
-  SearchEffort effort_;
-  size_t goal_ = 0;                    // cells to probe
-  std::map<kv::Key, size_t> fetched_;  // with the ranks of their cells
-  double passed_ = 0;
-  int64_t refused_ = 0;
-  std::vector<Neighbor> best_;  // by distance
-  int64_t fetched_bytes_ = 0;
-  int64_t charged_bytes_ = 0;
-};
+// Each search reads its cells anew, so the searches are few.
+constexpr size_t kSearchGrowth = 6;
+constexpr size_t kSearchedRowsMax = 8192;
 
 class NearestScanCursor : public Cursor {
  public:
   NearestScanCursor(const ScanNode& node, ExecContext* context)
-      : node_(node), context_(context), scan_(MakeScan(node, context)), found_(&node.types) {}
+      : node_(node), search_(*node.nearest), context_(context), found_(&node.types) {}
 
   Task<SqlResult<bool>> Next(Batch* out) override {
-    if (!has_found_.has_value()) {
-      CO_ASSIGN_OR_RETURN(has_found_, co_await Search());
-      CountSearchWork(node_, &PlanActuals::Part::loops, *has_found_ ? 0 : 1, context_);
-    }
-    if (*has_found_) co_return found_.Pop(out);
+    if (!std::exchange(opened_, true) && !Prepare()) OpenScan();
+    if (scan_ == nullptr && found_.empty() && NeedsMore()) CO_RETURN_IF_ERROR(co_await Search());
+    if (scan_ == nullptr) co_return found_.Pop(out);
     co_return co_await scan_->Next(out);
   }
-  void Want(int64_t rows) override { scan_->Want(rows); }
-  void Sift(const RowSieve* sieve) override { scan_->Sift(sieve); }
-  void WantTop(const TopRows& top) override {
-    top_ = top;
-    scan_->WantTop(top);
+  void WantTop(const TopRows& top) override { top_ = top; }
+  void Sift(const RowSieve* sieve) override {
+    sieve_ = sieve;
+    if (scan_ != nullptr) scan_->Sift(sieve);
   }
-  void Close() override { scan_->Close(); }
+  void Close() override {
+    if (scan_ != nullptr) scan_->Close();
+  }
 
  private:
   // Returns false if the ordinary scan has to answer. That also reports what is wrong with a query.
-  Task<SqlResult<bool>> Search() {
-    constexpr int kAttemptsMax = 3;
-    const NearestSearch& search = *node_.nearest;
+  bool Prepare() {
+    const auto cutoff = context_->distance_cutoffs.find(search_.top);
     const bool is_off =
         context_->session != nullptr && context_->session->setting("enable_indexscan") == "off";
-    if (is_off || top_.rows == 0 || node_.lock.strength != kv::LockStrength::kNone) co_return false;
-    const auto index = VectorIndex::Of(*node_.table, *node_.table->FindIndex(search.index_id));
-    const SqlResult<Datum> query = EvaluateConstant(*search.query, *context_->eval);
-    SqlResult<Datum> radius = Datum::Double(kAnyDistance);
-    if (search.radius != nullptr) radius = EvaluateConstant(*search.radius, *context_->eval);
-    if (!index.has_value() || !query.has_value() || query->is_null() || !radius.has_value() ||
-        radius->is_null() || (search.radius != nullptr && !std::isfinite(radius->as_double()))) {
-      co_return false;
+    if (is_off || cutoff == context_->distance_cutoffs.end() ||
+        node_.lock.strength != kv::LockStrength::kNone) {
+      return false;
     }
-    const std::optional<vec::Point> point = index->PointOf(*query);
-    if (!point.has_value() || !vec::IsMeasurable(*point)) co_return false;
-    for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-      NearestSearcher searcher(&node_, &*index, top_, radius->as_double(), context_);
-      CO_ASSIGN_OR_RETURN(const NearestSearcher::Outcome outcome, co_await searcher.Run(*point));
-      if (outcome == NearestSearcher::Outcome::kReadTimeMoved) continue;
-      if (outcome == NearestSearcher::Outcome::kNeedsScan) break;
-      searcher.MoveRowsTo(&found_);
-      co_return true;
+    cutoff_ = cutoff->second;
+    request_.limit = cutoff_->rows();
+    if (search_.radius != nullptr) {
+      const SqlResult<Datum> radius = EvaluateConstant(*search_.radius, *context_->eval);
+      if (!radius.has_value() || radius->is_null() || !std::isfinite(radius->as_double())) {
+        return false;
+      }
+      request_.radius = radius->as_double();
+      request_.includes_radius = search_.includes_radius;
     }
-    co_return false;
+    index_ = VectorIndex::Of(*node_.table, *node_.table->FindIndex(search_.index_id));
+    const SqlResult<Datum> query = EvaluateConstant(*search_.query, *context_->eval);
+    if (!index_.has_value() || !query.has_value() || query->is_null()) return false;
+    std::optional<vec::Point> point = index_->PointOf(*query);
+    if (!point.has_value() || !vec::IsMeasurable(*point)) return false;
+    request_.query = *std::move(point);
+    return true;
+  }
+
+  bool NeedsMore() const { return !reached_.has_value() || *reached_ < cutoff_->distance(); }
+
+  Task<SqlStatus> Search() {
+    request_.rows = request_.rows == 0 ? request_.limit : request_.rows * kSearchGrowth;
+    if (cutoff_->distance() < request_.radius) {
+      request_.radius = cutoff_->distance();
+      request_.includes_radius = true;
+    }
+    charges_.GiveBackAll();
+    std::optional<std::vector<Neighbor>> neighbors;
+    if (request_.rows <= kSearchedRowsMax) {
+      CO_ASSIGN_OR_RETURN(neighbors, co_await FindNeighbors(&node_, &*index_, &request_, context_));
+    }
+    if (!neighbors.has_value()) {
+      OpenScan();
+      co_return SqlStatus();
+    }
+    reached_ = neighbors->size() < request_.rows ? INFINITY : neighbors->back().distance;
+    for (Neighbor& neighbor : *neighbors) {
+      CO_RETURN_IF_ERROR(charges_.AddBeyond(BytesOf(neighbor.row)));
+      request_.skipped.insert(std::move(neighbor.key));
+      found_.Push(std::move(neighbor.row));
+    }
+    co_return SqlStatus();
+  }
+
+  void OpenScan() {
+    if (context_->actuals != nullptr) ++context_->actuals->parts[&search_].loops;
+    scan_ = MakeScan(node_, context_, request_.skipped.empty() ? nullptr : &request_.skipped);
+    scan_->WantTop(top_);
+    scan_->Sift(sieve_);
   }
 
   const ScanNode& node_;
+  const NearestSearch& search_;
   ExecContext* const context_;
-  const CursorPtr scan_;
-  TopRows top_;
-  std::optional<bool> has_found_;
+  Charges charges_{context_};
+  TopRows top_;  // only if no join or filter lies between this and the sort
+  const RowSieve* sieve_ = nullptr;
+  bool opened_ = false;
+  std::shared_ptr<const DistanceCutoff> cutoff_;
+  std::optional<VectorIndex> index_;
+  NeighborRequest request_;
+  std::optional<double> reached_;  // the searches have found the rows up to this distance
   RowQueue found_;
+  CursorPtr scan_;  // if set, it gives all other rows
 };
 
 }  // namespace

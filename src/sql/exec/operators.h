@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -12,7 +13,9 @@
 namespace steno::sql {
 
 CursorPtr MakeValues(const ValuesNode& node, ExecContext* context);
-CursorPtr MakeScan(const ScanNode& node, ExecContext* context);
+// Leaves out the rows whose primary keys are in `except`, which outlives the cursor.
+CursorPtr MakeScan(const ScanNode& node, ExecContext* context,
+                   const std::set<kv::Key>* except = nullptr);
 CursorPtr MakeVirtualScan(const VirtualScanNode& node, ExecContext* context);
 CursorPtr MakeFunctionScan(const FunctionScanNode& node, ExecContext* context);
 CursorPtr MakeCteScan(const CteScanNode& node, ExecContext* context);

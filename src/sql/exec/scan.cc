@@ -39,14 +39,15 @@ constexpr size_t kSpansPerScan = 128;
 
 class ScanCursor : public Cursor {
  public:
-  ScanCursor(const ScanNode& node, ExecContext* context)
+  ScanCursor(const ScanNode& node, ExecContext* context, const std::set<kv::Key>* except)
       : node_(node),
         context_(context),
+        except_(except),
         source_(node.table, node.index_id, OrdinalsRead(node), context, node.reader),
         queue_(&node.types),
         points_(node.points),
         by_column_(source_.direct() && !node.points && node.first_of == 0 &&
-                   node.lock.strength == kv::LockStrength::kNone),
+                   node.lock.strength == kv::LockStrength::kNone && except == nullptr),
         rows_at_once_(node.filter == nullptr ? static_cast<size_t>(kBatchRows)
                                              : RowsAtOnce({&node.filter, 1})) {
     if (by_column_) source_.LeaveEncoded();
@@ -349,6 +350,7 @@ class ScanCursor : public Cursor {
     for (; HasPage() && taken < most; ++page_row_) {
       if (page_row_ % rows_at_once_ == 0) CO_RETURN_IF_ERROR(CheckCancel(*context_));
       if (node_.first_of > 0 && IsOfLastKey(page_row_)) continue;
+      if (except_ != nullptr && except_->contains(page_.keys[page_row_])) continue;
       Row& row = page_.rows[page_row_];
       CO_ASSIGN_OR_RETURN(const bool passes, Passes(row));
       if (!passes) continue;
@@ -431,6 +433,7 @@ class ScanCursor : public Cursor {
 
   const ScanNode& node_;
   ExecContext* const context_;
+  const std::set<kv::Key>* const except_;
   RowSource source_;
   ArrayLookups lookups_;
   RowQueue queue_;
@@ -458,7 +461,7 @@ class ScanCursor : public Cursor {
   std::vector<kv::Key> skipped_;  // of the page: primary keys of rows that others hold
   int64_t wanted_ = 0;
   TopRows top_;
-  bool may_push_down_ = true;
+  bool may_push_down_ = except_ == nullptr;
   bool pushes_whole_filter_ = false;
   const Expr* filter_ = node_.filter.get();  // of the page; null if its node has applied it
   std::unique_ptr<PushedScan> pushed_;       // if set, it has all spans that are left
@@ -466,8 +469,8 @@ class ScanCursor : public Cursor {
 
 }  // namespace
 
-CursorPtr MakeScan(const ScanNode& node, ExecContext* context) {
-  return std::make_unique<ScanCursor>(node, context);
+CursorPtr MakeScan(const ScanNode& node, ExecContext* context, const std::set<kv::Key>* except) {
+  return std::make_unique<ScanCursor>(node, context, except);
 }
 
 }  // namespace steno::sql

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/exec/distance_cutoff.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/sorter.h"
 
@@ -13,12 +14,12 @@ namespace {
 class SortCursor : public Cursor {
  public:
   // `limit`, `offset`: null where all rows are wanted.
-  SortCursor(const PhysicalNode& node, const std::vector<SortKey>& keys, size_t sorted_keys,
-             ExprPtr limit, ExprPtr offset, ExecContext* context)
+  SortCursor(const PhysicalNode& node, CursorPtr input, const std::vector<SortKey>& keys,
+             size_t sorted_keys, ExprPtr limit, ExprPtr offset, ExecContext* context)
       : keys_(keys),
         types_(node.types),
         context_(context),
-        input_(OpenNode(*node.inputs[0], context)),
+        input_(std::move(input)),
         limit_(std::move(limit)),
         offset_(std::move(offset)),
         sorts_parts_(sorted_keys > 0),
@@ -151,12 +152,15 @@ class SortCursor : public Cursor {
 }  // namespace
 
 CursorPtr MakeSort(const SortNode& node, ExecContext* context) {
-  return std::make_unique<SortCursor>(node, node.keys, node.sorted_keys, nullptr, nullptr, context);
+  return std::make_unique<SortCursor>(node, OpenNode(*node.inputs[0], context), node.keys,
+                                      node.sorted_keys, nullptr, nullptr, context);
 }
 
 CursorPtr MakeTopN(const TopNNode& node, ExecContext* context) {
-  return std::make_unique<SortCursor>(node, node.keys, node.sorted_keys, node.limit, node.offset,
-                                      context);
+  CursorPtr input = OpenNode(*node.inputs[0], context);
+  if (node.has_searches) input = WithDistanceCutoff(node, std::move(input), context);
+  return std::make_unique<SortCursor>(node, std::move(input), node.keys, node.sorted_keys,
+                                      node.limit, node.offset, context);
 }
 
 }  // namespace steno::sql

@@ -68,6 +68,11 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   if (sorts) below = {.order = node.keys};
   below.rows = RowsWanted(node);
   if (!Enabled("UseIndexOrder")) below.order.clear();
+  const bool may_search = sorts && !node.keys[0].descending && !node.keys[0].nulls_first &&
+                          below.rows > 0 && below.rows <= kBatchRows && Enabled("SelectIndex") &&
+                          statement_.columns.Get(node.keys[0].column).type.id == TypeId::kFloat8;
+  below.distance = may_search ? statement_.columns.Ref(node.keys[0].column) : nullptr;
+  below.nearest_rows = below.rows;
   BuiltNode input = BuildNode(*node.inputs[0], below);
   const double rows = below.rows == 0 ? input.node->rows : std::min(input.node->rows, below.rows);
   std::vector<Type> types = input.node->types;
@@ -88,8 +93,7 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   out->types = std::move(types);
   out->rows = rows;
   out->inputs.push_back(std::move(input.node));
-  const bool wants_few = below.rows > 0 && below.rows <= kBatchRows;
-  if (out->kind == PhysicalKind::kTopN && wants_few && Enabled("SelectIndex")) {
+  if (may_search && input.ordered == 0) {
     ChooseNearest(static_cast<TopNNode*>(out.get()), indexed_);
   }
   const size_t ordered = sorts ? KeysGiven(node.keys, demand) : input.ordered;

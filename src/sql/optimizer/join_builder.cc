@@ -6,6 +6,7 @@
 #include "sql/catalog/key_versions.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/cost.h"
+#include "sql/optimizer/nearest_selection.h"
 #include "sql/optimizer/restrictions.h"
 
 namespace steno::sql {
@@ -48,6 +49,9 @@ BuiltNode JoinBuilder::Build() {
   JoinGraph other_graph;
   double other_cost = cost;
   JoinTreePtr other = TryDistinct(&other_graph, &other_cost);
+  if (const JoinTreePtr nearest = TryNearestFirst(tree->rows, other_cost)) {
+    return BuildTree(*nearest);
+  }
   std::optional<FirstRelation> first;
   if (demand_.rows > 0 || !demand_.order.empty()) first = TryPipelines(&tree, &cost);
   if (other == nullptr || other_cost >= cost) {
@@ -273,6 +277,26 @@ std::optional<JoinBuilder::FirstRelation> JoinBuilder::TryPipelines(JoinTreePtr*
     out = FirstRelation{i, std::move(first)};
   }
   return out;
+}
+
+JoinTreePtr JoinBuilder::TryNearestFirst(double rows, double cost) {
+  if (demand_.distance == nullptr || IsCheapToMeasure(rows, cost)) return nullptr;
+  for (size_t i = 0; i < relations_.size(); ++i) {
+    const BuiltNode& first = relations_[i];
+    const bool needs_others = AnyNode(*demand_.distance, [&](const Expr& e) {
+      return e.kind == ExprKind::kColumn && !owner_.IsOuterValue(e) &&
+             std::ranges::count(first.layout, e.index) == 0;
+    });
+    if (needs_others || graph_.relations[i].type != JoinType::kInner) continue;
+    const ExprPtr distance = owner_.Resolve(demand_.distance, first.layout);
+    if (!CanSearchNearest(first.node.get(), distance, owner_.indexed_)) continue;
+    const double part = std::min(demand_.nearest_rows / std::max(rows, 1.0), 1.0);
+    JoinTreePtr tree = FindPipeline(DescribeProblem(), i, part);
+    if (tree == nullptr) continue;
+    const double of_joins = (tree->cost - tree->fixed_cost - first.node->cost) * part;
+    if (SearchCost(first.node->rows * part) + of_joins + tree->fixed_cost < cost) return tree;
+  }
+  return nullptr;
 }
 
 BuiltNode JoinBuilder::BuildLeaf(size_t relation) {

@@ -65,6 +65,9 @@ class JoinBuilder {
   };
   // None: no pipeline costs less than *cost.
   std::optional<FirstRelation> TryPipelines(JoinTreePtr* best, double* cost);
+  // A pipeline that begins with a search in an index of vectors; null if none costs less than
+  // `cost`, that of all `rows`.
+  JoinTreePtr TryNearestFirst(double rows, double cost);
   BuiltNode BuildLeaf(size_t relation);
   BuiltNode BuildTree(const JoinTree& tree);
   std::optional<BuiltNode> BuildMerge(const JoinTree& tree);

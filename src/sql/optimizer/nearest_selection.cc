@@ -14,7 +14,6 @@
 namespace steno::sql {
 namespace {
 
-// If another index leaves fewer rows at a lower cost, measuring them all is as fast, and exact.
 constexpr double kExactRowsMax = 3000;
 constexpr double kExactCostMax = kExactRowsMax * (1 + kGetCost);
 
@@ -132,42 +131,112 @@ class NearestFinder {
   ExprList conditions_;
 };
 
-void ChooseNearestIn(ScanNode* scan, const ExprPtr& distance, const IndexedColumns& indexed) {
-  if (scan->points || scan->first_of > 0 || !HasVectorIndex(*scan->table)) return;
-  const bool is_narrowed = !scan->ranges.empty() || scan->search.has_value();
-  if (is_narrowed && scan->rows < kExactRowsMax && scan->cost < kExactCostMax) return;
-  const std::shared_ptr<NearestSearch> search = NearestFinder(*scan, indexed).Find(distance);
-  if (search == nullptr) return;
+std::shared_ptr<NearestSearch> SearchFor(const ScanNode& scan, const ExprPtr& distance,
+                                         const IndexedColumns& indexed) {
+  if (scan.points || scan.first_of > 0 || !HasVectorIndex(*scan.table)) return nullptr;
+  const bool is_narrowed = !scan.ranges.empty() || scan.search.has_value();
+  if (is_narrowed && IsCheapToMeasure(scan.rows, scan.cost)) return nullptr;
+  std::shared_ptr<NearestSearch> search = NearestFinder(scan, indexed).Find(distance);
+  if (search == nullptr) return nullptr;
   search->fetched_rows_max =
-      is_narrowed ? scan->cost / kGetCost : std::numeric_limits<double>::infinity();
-  scan->nearest = search;
+      is_narrowed ? scan.cost / kGetCost : std::numeric_limits<double>::infinity();
+  return search;
 }
 
+// How many of the node's inputs, the first ones, have rows that it handles one by one and in any
+// order.
+size_t RowWiseInputs(const PhysicalNode& node) {
+  const auto of_join = [](JoinType type) -> size_t {
+    return type == JoinType::kRight || type == JoinType::kFull ? 0 : 1;
+  };
+  switch (node.kind) {
+    case PhysicalKind::kProject:
+    case PhysicalKind::kFilter:
+    case PhysicalKind::kLookupJoin:
+    case PhysicalKind::kApply:
+      return 1;
+    case PhysicalKind::kHashJoin:
+      return of_join(As<HashJoinNode>(node).type);
+    case PhysicalKind::kNestedLoopJoin:
+      return of_join(As<NestedLoopJoinNode>(node).type);
+    case PhysicalKind::kAppend:
+      return node.inputs.size();
+    case PhysicalKind::kSetOp:
+      return As<SetOpNode>(node).op == SetOpNode::Op::kUnion && As<SetOpNode>(node).all ? 2 : 0;
+    default:
+      return 0;
+  }
+}
+
+struct SearchPaths {
+  std::vector<std::pair<ScanNode*, std::shared_ptr<NearestSearch>>> searches;
+  std::vector<LookupJoinNode*> lookups;  // above them
+};
+
 // `key` is over the node's output.
-void ChooseNearestBelow(PhysicalNode* node, ExprPtr key, const IndexedColumns& indexed) {
+void FindSearches(PhysicalNode* node, ExprPtr key, const IndexedColumns& indexed,
+                  SearchPaths* found) {
   if (node->kind == PhysicalKind::kScan) {
-    return ChooseNearestIn(static_cast<ScanNode*>(node), key, indexed);
+    auto* const scan = static_cast<ScanNode*>(node);
+    if (auto search = SearchFor(*scan, key, indexed)) found->searches.emplace_back(scan, search);
+    return;
   }
   if (node->kind == PhysicalKind::kProject) {
     const ExprList& exprs = As<ProjectNode>(*node).exprs;
-    if (!std::ranges::all_of(exprs, CanRepeat)) return;
     key = Rewrite(key, [&exprs](const ExprPtr& e) {
       return e->kind == ExprKind::kColumn ? exprs[static_cast<size_t>(e->index)] : nullptr;
     });
-  } else if (node->kind != PhysicalKind::kAppend) {
-    return;
+    if (!MayBeDistance(*key)) return;
   }
-  for (const PhysicalPtr& input : node->inputs) ChooseNearestBelow(input.get(), key, indexed);
+  const size_t before = found->searches.size();
+  for (const PhysicalPtr& input : std::span(node->inputs).first(RowWiseInputs(*node))) {
+    const bool needs_right_side = AnyNode(*key, [&input](const Expr& e) {
+      return e.kind == ExprKind::kColumn && e.index >= std::ssize(input->types);
+    });
+    if (!needs_right_side) FindSearches(input.get(), key, indexed, found);
+  }
+  if (node->kind == PhysicalKind::kLookupJoin && found->searches.size() > before) {
+    found->lookups.push_back(static_cast<LookupJoinNode*>(node));
+  }
 }
 
 }  // namespace
 
+bool MayBeDistance(const Expr& e) {
+  using enum vec::Metric;
+  const auto is_its = [&e](vec::Metric metric) {
+    return e.function->name == OperatorOfMetric(metric);
+  };
+  return e.kind == ExprKind::kColumn ||
+         (IsBinaryOperator(e) && (is_its(kL2) || is_its(kCosine) || is_its(kNegativeProduct)));
+}
+
+bool IsCheapToMeasure(double rows, double cost) {
+  return rows < kExactRowsMax && cost < kExactCostMax;
+}
+
+double SearchCost(double rows) {
+  constexpr double kFetchedPerRow = 3;
+  return kRoundTripCost + rows * kFetchedPerRow * kGetCost;
+}
+
+bool CanSearchNearest(PhysicalNode* node, const ExprPtr& distance, const IndexedColumns& indexed) {
+  SearchPaths found;
+  FindSearches(node, distance, indexed, &found);
+  return !found.searches.empty();
+}
+
 void ChooseNearest(TopNNode* top, const IndexedColumns& indexed) {
-  const SortKey& key = top->keys[0];
-  const Type type = top->inputs[0]->types[static_cast<size_t>(key.slot)];
-  if (type.id != TypeId::kFloat8 || key.descending || key.nulls_first || top->sorted_keys > 0)
-    return;
-  ChooseNearestBelow(top->inputs[0].get(), MakeColumn(key.slot, type), indexed);
+  SearchPaths found;
+  FindSearches(top->inputs[0].get(), MakeColumn(top->keys[0].slot, Type{TypeId::kFloat8}), indexed,
+               &found);
+  top->has_searches = !found.searches.empty();
+  for (const auto& [scan, search] : found.searches) {
+    search->top = top;
+    scan->nearest = search;
+  }
+  // A search goes on until its rows have reached the sort.
+  for (LookupJoinNode* const lookup : found.lookups) lookup->gathers_input = false;
 }
 
 }  // namespace steno::sql

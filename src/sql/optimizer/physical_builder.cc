@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/optimizer/nearest_selection.h"
 #include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
@@ -34,7 +35,8 @@ Demand DemandOn(const std::vector<ColumnId>& input, const Demand& demand) {
     return std::find(input.begin(), input.end(), key.column) != input.end();
   });
   // Who sorts by something else needs all rows.
-  return known ? demand : Demand();
+  if (known) return demand;
+  return {.order = {}, .distance = demand.distance, .nearest_rows = demand.nearest_rows};
 }
 
 PhysicalBuilder::PhysicalBuilder(LogicalStatement* statement, const std::set<std::string>* disabled,
@@ -257,6 +259,14 @@ BuiltNode PhysicalBuilder::BuildProject(const LogicalProject& node, const Demand
   for (LogicalSortKey& key : below.order) {
     const Expr& e = *node.exprs[static_cast<size_t>(SlotOf(node.columns, key.column))];
     key.column = e.kind == ExprKind::kColumn ? e.index : -1;
+  }
+  if (below.distance != nullptr) {
+    below.distance = Rewrite(below.distance, [&node](const ExprPtr& e) -> ExprPtr {
+      const auto column = std::ranges::find(node.columns, e->index);
+      if (e->kind != ExprKind::kColumn || column == node.columns.end()) return nullptr;
+      return node.exprs[static_cast<size_t>(column - node.columns.begin())];
+    });
+    if (!MayBeDistance(*below.distance)) below.distance = nullptr;
   }
   BuiltNode input = BuildNode(*node.inputs[0], DemandOn(node.inputs[0]->columns, below));
   const bool identity = node.columns == input.layout &&

@@ -36,6 +36,10 @@ struct Demand {
   std::vector<LogicalSortKey> order;  // empty: any
   double rows = 0;                    // estimated; 0: all
   OrderUse use = OrderUse::kSort;     // of the order
+  // The reader wants only the `nearest_rows` rows with the smallest `distance`, so a join may begin
+  // with a search in an index of vectors (nearest_selection.h). Null: it does not.
+  ExprPtr distance = nullptr;
+  double nearest_rows = 0;
 
   // Whether rows in the order of the first `keys` need no more work.
   bool IsMetBy(size_t keys) const { return keys == order.size(); }

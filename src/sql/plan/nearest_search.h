@@ -7,7 +7,10 @@
 
 namespace steno::sql {
 
+struct TopNNode;
+
 struct NearestSearch {
+  const TopNNode* top = nullptr;  // the sort that the rows are for
   uint32_t index_id = 0;
   ExprPtr distance;  // over the scan's output
   ExprPtr query;     // its row independent operand

@@ -13,9 +13,9 @@ std::vector<kv::Request> ScanRequests(std::vector<kv::Span>* spans, kv::ScanOpti
   const auto count = static_cast<int64_t>(spans->size());
   int64_t max_bytes = 0;
   if (count > 1 && options->program == nullptr) {
-    const int64_t fair = std::max<int64_t>(kScanPageRows / count, 1);
+    const int64_t fair = std::max<int64_t>(options->pages * kScanPageRows / count, 1);
     options->max_rows = options->max_rows > 0 ? std::min(options->max_rows, fair) : fair;
-    max_bytes = std::max<int64_t>(kScanPageBytes / count, 1);
+    max_bytes = std::max<int64_t>(options->pages * kScanPageBytes / count, 1);
   }
   std::vector<kv::Request> requests;
   requests.reserve(spans->size());

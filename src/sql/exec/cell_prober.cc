@@ -1,10 +1,12 @@
 #include "sql/exec/cell_prober.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "base/status_macros.h"
 #include "kv/api/limits.h"
+#include "sql/exec/charges.h"
 #include "sql/exec/vector_indexes.h"
 
 namespace steno::sql {
@@ -17,22 +19,35 @@ CellProber::CellProber(const VectorIndex* index, VectorCells cells, vec::Point q
       by_product_(index->metric() == vec::Metric::kNegativeProduct),
       margin_(margin),
       context_(*context),
-      order_(cells_.Rank(query_, by_product_)) {
-  order_.insert(order_.begin(), kDefaultCell);
-}
+      order_(cells_.Rank(query_, by_product_)) {}
 
 int64_t CellProber::bytes() const {
-  return static_cast<int64_t>(heap_.capacity() * sizeof(Entry) + ids_.capacity());
+  return static_cast<int64_t>(candidates_.capacity() * sizeof(Entry) + ids_.capacity());
+}
+
+// A cell that is waiting for its split should not cost another round.
+double CellProber::PagesPerCell() const {
+  constexpr size_t kUsualKeyBytes = 24;
+  const auto bytes = static_cast<double>(vec::CodeBytes(query_.size()) + kUsualKeyBytes);
+  return 2 * static_cast<double>(index_.cell_size()) *
+         std::max(1.0 / kScanPageRows, bytes / kScanPageBytes);
 }
 
 Task<SqlStatus> CellProber::Probe(size_t count, double worst) {
-  // The spans of a read share one page.
-  const auto at_once =
-      static_cast<size_t>(std::clamp<int64_t>(kScanPageRows / index_.cell_size(), 1, /*hi=*/128));
-  const size_t end = std::min(probed_ + std::min(count, at_once), order_.size());
-  for (size_t rank = probed_ + open_.size(); rank < end; ++rank) {
-    const CellId cell = order_[rank];
-    open_.push_back({static_cast<uint32_t>(rank),
+  constexpr size_t kCellsMax = 192;
+  constexpr double kPagesMax = 12;
+  count = std::clamp(count, open_.size(), kCellsMax);
+  double page_count = std::min(std::ceil(static_cast<double>(count) * PagesPerCell()), kPagesMax);
+  // Like every scan, it gets one page without asking.
+  Charges reply(&context_);
+  if (!reply.Add(static_cast<int64_t>(page_count - 1) * kScanPageBytes).has_value()) {
+    reply.GiveBackAll();
+    page_count = 1;
+  }
+  count = std::min(count, static_cast<size_t>(std::ceil(page_count / PagesPerCell())));
+  for (size_t rank = probed_ + open_.size(); rank < std::min(probed_ + count, cells()); ++rank) {
+    const CellId cell = rank == 0 ? kDefaultCell : order_.At(rank - 1);
+    open_.push_back({cell, static_cast<uint32_t>(rank),
                      vec::Estimator(query_, cells_.centroid(cell), by_product_, margin_),
                      index_.CellSpan(cell)});
   }
@@ -40,7 +55,8 @@ Task<SqlStatus> CellProber::Probe(size_t count, double worst) {
   spans.reserve(open_.size());
   for (const OpenCell& cell : open_) spans.push_back(cell.rest);
   kv::Txn* const txn = context_.TxnFor(index_.table());
-  const kv::ScanOptions options{.snapshot = context_.ReadSnapshot()};
+  const kv::ScanOptions options{.pages = static_cast<uint8_t>(page_count),
+                                .snapshot = context_.ReadSnapshot()};
   CO_ASSIGN_OR_RETURN(auto pages, co_await ScanUnvalidated(txn, std::move(spans), options));
   std::vector<OpenCell> unfinished;
   for (size_t i = 0; i < pages.size(); ++i) {
@@ -65,8 +81,7 @@ SqlStatus CellProber::AddPage(const kv::ScanReply& page, double worst, OpenCell*
     const float bound = cell->estimator.LowerBound(page.value(i));
     if (bound > worst) continue;
     const std::string_view id = page.key(i).substr(prefix_size);
-    heap_.push_back({bound, cell->rank, ids_.size(), id.size()});
-    std::push_heap(heap_.begin(), heap_.end());
+    candidates_.push_back({bound, cell->rank, ids_.size(), id.size()});
     ids_.append(id);
   }
   cell->entries += std::ssize(page.rows);
@@ -75,19 +90,21 @@ SqlStatus CellProber::AddPage(const kv::ScanReply& page, double worst, OpenCell*
 }
 
 void CellProber::Close(const OpenCell& cell) const {
-  const CellId id = order_[cell.rank];
-  const int64_t allowed = id == kDefaultCell && cells_.last() > 0 ? 0 : index_.cell_size();
+  const int64_t allowed = cell.id == kDefaultCell && cells_.last() > 0 ? 0 : index_.cell_size();
   if (cell.entries <= allowed || context_.vector_indexes == nullptr) return;
-  context_.vector_indexes->NoteCrowded(index_, id, cell.entries);
+  context_.vector_indexes->NoteCrowded(index_, cell.id, cell.entries);
 }
 
 std::vector<CellProber::Candidate> CellProber::Take(size_t count, double worst) {
+  std::erase_if(candidates_, [worst](const Entry& entry) { return entry.bound > worst; });
+  const auto end =
+      candidates_.begin() + static_cast<std::ptrdiff_t>(std::min(count, candidates_.size()));
+  std::partial_sort(candidates_.begin(), end, candidates_.end());
   std::vector<Candidate> taken;
-  while (taken.size() < count && !heap_.empty() && heap_.front().bound <= worst) {
-    std::pop_heap(heap_.begin(), heap_.end());
-    taken.push_back({ids_.substr(heap_.back().id_offset, heap_.back().id_size), heap_.back().rank});
-    heap_.pop_back();
+  for (const Entry& best : std::span(candidates_.begin(), end)) {
+    taken.push_back({ids_.substr(best.id_offset, best.id_size), best.rank});
   }
+  candidates_.erase(candidates_.begin(), end);
   return taken;
 }
 

@@ -63,6 +63,21 @@ Task<SqlResult<kv::ScanReply>> NextPageUnvalidated(kv::Txn* txn, std::optional<k
   co_return std::move(pages[0].rows);
 }
 
+CellId CellRanking::At(size_t rank) {
+  constexpr size_t kFirstSorted = 256;
+  if (rank >= sorted_) {
+    const auto is_better = [](const Scored& a, const Scored& b) {
+      return a.score != b.score ? a.score < b.score : a.cell < b.cell;
+    };
+    const auto begin = cells_.begin() + static_cast<std::ptrdiff_t>(sorted_);
+    sorted_ = std::min(std::max(4 * rank, kFirstSorted), cells_.size());
+    const auto end = cells_.begin() + static_cast<std::ptrdiff_t>(sorted_);
+    std::nth_element(begin, end, cells_.end(), is_better);
+    std::sort(begin, end, is_better);
+  }
+  return cells_[rank].cell;
+}
+
 Task<SqlResult<std::optional<VectorCells>>> VectorCells::TryLoad(const VectorIndex* index,
                                                                  VectorCells known, kv::Txn* txn,
                                                                  MemoryPool* memory) {
@@ -154,7 +169,7 @@ std::vector<CellId> VectorCells::Place(std::span<const vec::Point> points) const
   return cells;
 }
 
-std::vector<CellId> VectorCells::Rank(const vec::Point& query, bool by_product) const {
+CellRanking VectorCells::Rank(const vec::Point& query, bool by_product) const {
   const vec::Kernels& kernels = vec::FastestKernels();
   std::vector<float> scores(count_);
   if (by_product) {
@@ -164,14 +179,9 @@ std::vector<CellId> VectorCells::Rank(const vec::Point& query, bool by_product) 
   } else {
     kernels.squared_l2_to_each(query.data(), centroids(), query.size(), scores.data());
   }
-  std::vector<std::pair<float, CellId>> ranked(count_);
-  for (CellId i = 0; i < count_; ++i) ranked[i] = {scores[i], i + 1};
-  std::ranges::sort(ranked, [](const auto& a, const auto& b) {
-    return a.first != b.first ? a.first < b.first : a.second < b.second;
-  });
-  std::vector<CellId> cells(count_);
-  std::ranges::transform(ranked, cells.begin(), [](const auto& one) { return one.second; });
-  return cells;
+  std::vector<CellRanking::Scored> scored(count_);
+  for (CellId i = 0; i < count_; ++i) scored[i] = {scores[i], i + 1};
+  return CellRanking(std::move(scored));
 }
 
 std::vector<IndexEntry> VectorCells::KeysToAdd(const VectorIndex& index,

@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/memory_pool.h"
@@ -18,6 +19,24 @@
 #include "sql/types/vector/clustering.h"
 
 namespace steno::sql {
+
+// Cells by their scores, the lowest first. It sorts only as far as it is read.
+class CellRanking {
+ public:
+  struct Scored {
+    float score;
+    CellId cell;
+  };
+
+  explicit CellRanking(std::vector<Scored> cells) : cells_(std::move(cells)) {}
+
+  size_t size() const { return cells_.size(); }
+  CellId At(size_t rank);
+
+ private:
+  std::vector<Scored> cells_;
+  size_t sorted_ = 0;
+};
 
 // The cells that an index has at some time. Immutable and cheap to copy.
 class VectorCells {
@@ -49,7 +68,7 @@ class VectorCells {
   // The best cell for each point.
   std::vector<CellId> Place(std::span<const vec::Point> points) const;
   // All cells but the default one, the most promising for the query first.
-  std::vector<CellId> Rank(const vec::Point& query, bool by_product) const;
+  CellRanking Rank(const vec::Point& query, bool by_product) const;
   // The keys to write, ascending, so that these cells follow.
   std::vector<IndexEntry> KeysToAdd(const VectorIndex& index,
                                     std::span<const vec::Point> added) const;

@@ -149,9 +149,9 @@ class CellKeeper {
     CO_RETURN_IF_ERROR(co_await Move(cell, {}, nullptr));
     std::set<CellId> neighbors;
     for (size_t i = 0; i < std::min(added.size(), kCentroidsWithNeighbors); ++i) {
-      const std::vector<CellId> ranked = before.Rank(added[i], /*by_product=*/false);
+      CellRanking ranked = before.Rank(added[i], /*by_product=*/false);
       for (size_t j = 0; j < std::min(ranked.size(), kNeighborCells); ++j) {
-        if (ranked[j] != cell) neighbors.insert(ranked[j]);
+        if (ranked.At(j) != cell) neighbors.insert(ranked.At(j));
       }
     }
     for (const CellId neighbor : neighbors) {

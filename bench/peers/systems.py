@@ -56,7 +56,9 @@ class PostgreSql:
 
     With `rtt_us`, the standbys and two of three gateways are in other zones than the primary."""
 
-    def __init__(self, standbys: int = 0, rtt_us: int = 0, programs: pathlib.Path = PG_BIN):
+    def __init__(self, standbys: int = 0, rtt_us: int = 0, programs: pathlib.Path = PG_BIN,
+                 settings: str = ""):
+        self._settings = settings
         self._programs = programs
         self._rtt_us = rtt_us
         self._relay: Relay | None = None
@@ -126,6 +128,7 @@ class PostgreSql:
     def _configure(self, i: int):
         with open(self._data(i) / "postgresql.conf", "a") as file:
             file.write(PG_CONFIGURATION.format(port=self._ports[i], directory=self._directory))
+            file.write(self._settings)
 
     def _control(self, i: int, *command):
         self._run("pg_ctl", "-D", self._data(i), "-l", self._directory / f"node{i + 1}.log", "-w",

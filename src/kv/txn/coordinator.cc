@@ -236,6 +236,8 @@ Error Coordinator::FailRead(const kv::Refusal& refusal, const std::vector<kv::Gu
   const bool too_late = std::ranges::count(relied, failed->key, &kv::Guard::key) > 0;
   if (too_late) return Fail(ReliedGuardFailed(failed->key));
   guards_.clear();
+  // An index build may have written locked keys in bulk before it changed the schema.
+  locked_rows_.Clear();
   return Fail(ToError(refusal));
 }
 

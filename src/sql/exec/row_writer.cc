@@ -549,6 +549,8 @@ Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
 }
 
 // Entries that go, unless they are those of other rows; and those that stay, which then cannot.
+// A key that a row leaves always gets a new version, because the build may yet write that row's
+// entry at an earlier timestamp (schema/online_index.h).
 Task<SqlStatus> RowWriter::RemoveOpen(std::vector<OpenEntry> entries, std::span<const Row> rows) {
   std::vector<kv::Key> keys;
   keys.reserve(entries.size());
@@ -556,15 +558,19 @@ Task<SqlStatus> RowWriter::RemoveOpen(std::vector<OpenEntry> entries, std::span<
   auto got = co_await context_->txn->MultiGet(
       std::move(keys), {.lock = kv::LockStrength::kExclusive, .newest = true});
   if (!got.has_value()) co_return FromKvError(got.error());
+  std::vector<kv::Key> removed;
   for (size_t i = 0; i < entries.size(); ++i) {
     const std::optional<std::string>& value = (*got)[i].value;
     OpenEntry& entry = entries[i];
-    const bool own = value.has_value() && *value == entry.value;
-    if (entry.stays && value.has_value() && !own) {
-      co_return DuplicateError(*entry.index, rows[entry.row]);
+    if (value.has_value() && *value != entry.value) {
+      if (entry.stays) co_return DuplicateError(*entry.index, rows[entry.row]);
+      context_->txn->Put(std::move(entry.key), *value);
+    } else if (!entry.stays) {
+      removed.push_back(std::move(entry.key));
     }
-    if (!entry.stays && own) context_->txn->Delete(std::move(entry.key));
   }
+  // Last, because the other row may be among these.
+  for (kv::Key& key : removed) context_->txn->Delete(std::move(key));
   co_return SqlStatus();
 }
 

@@ -21,6 +21,7 @@ constexpr std::array kSchemaChanges = {
     "CREATE INDEX IF NOT EXISTS items_a ON items (a)",
     "CREATE INDEX CONCURRENTLY IF NOT EXISTS items_b ON items (b DESC)",
     "CREATE UNIQUE INDEX IF NOT EXISTS items_c ON items (c)",
+    "CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS items_c ON items (c)",
     "DROP INDEX IF EXISTS items_a",
     "DROP INDEX IF EXISTS items_b",
     "DROP INDEX IF EXISTS items_c",
@@ -111,8 +112,9 @@ Task<SqlAnswer> SqlIndexWorkload::Compare(SqlConnection* sql) {
     if (answer->rows == table->rows) continue;
     differs += fmt::format(" {} rows by {}, or others;", answer->rows.size(), column);
   }
-  const SqlAnswer unique =
-      co_await sql->Run("SELECT count(*) FROM pg_class WHERE relname = 'items_c'");
+  const SqlAnswer unique = co_await sql->Run(
+      "SELECT count(*) FROM pg_class c JOIN pg_index ON indexrelid = c.oid"
+      " WHERE relname = 'items_c' AND indisvalid");
   if (!unique.has_value()) co_return unique;
   answer = co_await sql->Run("COMMIT");
   if (!answer.has_value()) co_return answer;

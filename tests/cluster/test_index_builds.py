@@ -74,6 +74,21 @@ class IndexBuildsTest(unittest.TestCase):
     def progress(self) -> str:
         return self.looks.sql("SELECT command, tuples_done > 0 FROM pg_stat_progress_create_index")
 
+    def begin_unique(self) -> threading.Thread:
+        """Returns when the first rows are read, and most likely before their entries are written."""
+        build = self.begin(f"CREATE UNIQUE INDEX big_v ON big (v, {SLOW})")
+        c.wait_until(lambda: self.progress() == "CREATE INDEX|t", 60, "progress")
+        return build
+
+    def try_write(self, statement: str) -> bool:
+        """Returns False if the statement is refused as a duplicate."""
+        try:
+            self.writes.sql(statement)
+        except c.SqlError as error:
+            self.assertIn("23505", str(error))
+            return False
+        return True
+
     def check_index(self):
         """The index has what the table has."""
         by_index = "SELECT count(*), min(v), max(v) FROM big WHERE v >= ''"
@@ -90,14 +105,40 @@ class IndexBuildsTest(unittest.TestCase):
 
     def test_unique_while_others_write(self):
         writer = Writer(self.writes, ROWS)
-        build = self.begin("CREATE UNIQUE INDEX big_v ON big (v)")
-        c.wait_until(lambda: self.progress() == "CREATE INDEX|t", 60, "progress")
+        build = self.begin_unique()
         build.join()
         writer.stop()
         self.assertEqual(([], ""), (writer.errors, self.answer))
         self.assertGreater(writer.statements, 10)
         self.assertEqual("", self.progress())
         self.check_index()
+
+    def test_a_duplicate_fails_its_writer_or_the_build(self) -> None:
+        build = self.begin_unique()
+        written = self.try_write("INSERT INTO big VALUES (-1, 'v10')")
+        # An entry that stayed behind would make up for the hidden one in the count.
+        self.writes.sql("DELETE FROM big WHERE id = 20")
+        build.join()
+        self.assertRegex(self.answer, "23505" if written else "^$")
+
+    def test_a_deleted_duplicate_hides_no_entry(self) -> None:
+        self.looks.sql("DELETE FROM big WHERE id >= 30000")
+        build = self.begin_unique()
+        self.try_write("INSERT INTO big VALUES (-1, 'v10'), (-2, 'v20')")
+        self.writes.sql("DELETE FROM big WHERE id IN (-1, -2, 20)")
+        build.join()
+        self.assertEqual("", self.answer)
+        self.check_index()
+
+    def test_the_next_builder_finds_a_duplicate_among_the_first_rows(self) -> None:
+        build = self.begin_unique()
+        written = self.try_write("INSERT INTO big VALUES (-1, 'v10')")
+        time.sleep(2.5)  # for the first step to be on record
+        self.builds.kill()
+        build.join()
+        valid = "SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('big_v')"
+        c.wait_until(lambda: self.looks.sql(valid) != "f", TAKE_OVER_S, "another builder")
+        self.assertEqual("" if written else "t", self.looks.sql(valid))
 
     def test_from_snapshots_while_others_write(self):
         writer = Writer(self.writes, ROWS)

@@ -83,78 +83,178 @@ SqlError Gone() {
   return errors::Make(sqlstate::kUndefinedObject, "the index was dropped while it was built");
 }
 
+bool IsUndecided(const SqlStatus& status) {
+  return !status.has_value() && status.error().sqlstate == sqlstate::kStatementCompletionUnknown;
+}
+
 const IndexDescriptor* Find(const TableDescriptor& table, DescriptorId index) {
   const auto found = std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
   return found == table.indexes.end() ? nullptr : &*found;
+}
+
+// Returns the build's record, unless it has ended.
+Task<SqlResult<std::optional<IndexBuild>>> ReadRecord(kv::Txn* txn, const IndexBuild* build,
+                                                      kv::LockStrength lock) {
+  const auto got = co_await txn->Get(KeyOf(*build), {.lock = lock});
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return got->value.has_value() ? Decode(*got->value) : std::nullopt;
+}
+
+Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild* build) {
+  CO_ASSIGN_OR_RETURN(std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(txn, build->table, /*lock=*/false));
+  auto* const table = descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
+  if (table == nullptr || Find(*table, build->index) == nullptr) co_return Gone();
+  co_return std::move(*table);
 }
 
 class Filler {
  public:
   // `taken_over`: from a session that may only have been waiting, and then goes on itself.
   Filler(IndexBuild* build, bool taken_over, SchemaContext* context)
-      : build_(*build), taken_over_(taken_over), context_(*context), vector_build_(context) {}
+      : build_(*build),
+        taken_over_(taken_over),
+        context_(*context),
+        vector_build_(context),
+        unique_in_bulk_(!taken_over && context->has_format_7) {}
 
   Task<SqlStatus> Run() {
-    while (!finished_) {
-      Step fill = [this] { return FillSome(); };
-      // The fewer rows, the less is in the way of others, and they of it.
-      std::function<void()> fewer = [this] { rows_ = std::max<int64_t>(rows_ / 4, 1); };
-      SqlStatus filled = co_await CommitAtLast(std::move(fill), std::move(fewer), &context_);
-      // Whether these rows are done nobody knows: they may be done twice.
-      if (!filled.has_value() && filled.error().sqlstate == sqlstate::kStatementCompletionUnknown)
-        continue;
-      CO_RETURN_IF_ERROR(filled);
-      rows_ = std::min(rows_ * 2, kMostRows);
-      build_.rows_done += filled_;
-      if (context_.tell_progress) context_.tell_progress(build_);
-      finished_ = !next_.has_value();
-      build_.next = next_.value_or(kv::Key());
-      const bool due = context_.db->Now().wall_us() - build_.seen_us > kNoteEveryUs;
-      if (finished_ || !due) continue;
-      Step note = [this] { return Note(); };
-      SqlStatus noted = co_await CommitAtLast(std::move(note), {}, &context_);
-      if (!noted.has_value() && noted.error().sqlstate == sqlstate::kStatementCompletionUnknown)
-        continue;
-      CO_RETURN_IF_ERROR(noted);
+    SqlStatus filled = co_await Fill();
+    if (!filled.has_value() || !unverified_) co_return filled;
+    if (unique_in_bulk_) {
+      CO_ASSIGN_OR_RETURN(const bool complete, co_await Verify());
+      if (complete) co_return SqlStatus();
     }
-    co_return SqlStatus();
+    unique_in_bulk_ = unverified_ = false;
+    build_.next.clear();
+    build_.rows_done = 0;
+    co_return co_await Fill();
   }
 
   // Whether the session that it was taken from goes on itself, so that it is not to be touched.
   bool lost() const { return lost_; }
 
  private:
+  // Runs steps up to the last row, or until the bulk steps of a unique index are given up.
+  Task<SqlStatus> Fill() {
+    for (;;) {
+      Step fill = [this] { return FillSome(); };
+      std::function<void()> on_retry = [this] {
+        // The fewer rows, the less is in the way of others, and they of it.
+        rows_ = std::max<int64_t>(rows_ / 4, 1);
+        // The failed step's entries could arrive during the verification.
+        if (unverified_) unique_in_bulk_ = false;
+      };
+      SqlStatus filled = co_await CommitAtLast(std::move(fill), on_retry, &context_);
+      // Whether these rows are done nobody knows: they may be done twice.
+      if (IsUndecided(filled)) {
+        on_retry();
+        continue;
+      }
+      CO_RETURN_IF_ERROR(filled);
+      rows_ = std::min(rows_ * 2, kMostRows);
+      build_.rows_done += filled_;
+      if (context_.tell_progress) context_.tell_progress(build_);
+      if (!next_.has_value()) co_return SqlStatus();
+      build_.next = *next_;
+      CO_RETURN_IF_ERROR(co_await NoteIfDue());
+    }
+  }
+
+  // Returns whether every row is known to have an entry of its own.
+  Task<SqlResult<bool>> Verify() {
+    Step fence = [this] { return ShutOutWriters(); };
+    SqlStatus fenced = co_await CommitAtLast(std::move(fence), {}, &context_);
+    if (IsUndecided(fenced)) co_return false;
+    CO_RETURN_IF_ERROR(fenced);
+    bool equal = false;
+    Step compare = [this, &equal] { return CompareCounts(&equal); };
+    SqlStatus compared = co_await CommitAtLast(std::move(compare), {}, &context_);
+    CO_RETURN_IF_ERROR(compared);
+    co_return equal;
+  }
+
+  Task<SqlStatus> ShutOutWriters() {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build_.table, &context_));
+    PutTable(std::move(table), &context_);
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> CompareCounts(bool* equal) {
+    const auto fixed = co_await context_.txn->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+    CO_ASSIGN_OR_RETURN(const TableDescriptor table,
+                        co_await ReadIndexedTable(context_.txn, &build_));
+    const IndexDescriptor* const index = Find(table, build_.index);
+    const IndexDescriptor* const partial = index->partial() ? index : nullptr;
+    CO_ASSIGN_OR_RETURN(const int64_t rows, co_await Count(&table, &table.primary(), partial));
+    CO_ASSIGN_OR_RETURN(const int64_t entries, co_await Count(&table, index, nullptr));
+    *equal = rows == entries;
+    co_return SqlStatus();
+  }
+
+  // Counts the keys of `index`; with `partial`, only the rows that belong in that index.
+  Task<SqlResult<int64_t>> Count(const TableDescriptor* table, const IndexDescriptor* index,
+                                 const IndexDescriptor* partial) {
+    int64_t count = 0;
+    for (kv::Span span = kv::keys::IndexSpan(table->id, index->id);;) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(co_await NoteIfDue());
+      auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
+      if (!page.has_value()) co_return FromKvError(page.error());
+      if (partial == nullptr) {
+        count += std::ssize(page->rows.rows);
+      } else {
+        CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+        for (const Row& row : rows) count += HasEntry(*table, *partial, row) ? 1 : 0;
+      }
+      if (!page->resume.has_value()) co_return count;
+      span.start = *page->resume;
+    }
+  }
+
+  Task<SqlStatus> NoteIfDue() {
+    if (context_.db->Now().wall_us() - build_.seen_us <= kNoteEveryUs) co_return SqlStatus();
+    Step note = [this] { return Note(); };
+    SqlStatus noted = co_await CommitAtLast(std::move(note), {}, &context_);
+    if (IsUndecided(noted)) co_return SqlStatus();
+    co_return noted;
+  }
+
   Task<SqlStatus> Note() {
-    const auto got =
-        co_await context_.txn->Get(KeyOf(build_), {.lock = kv::LockStrength::kExclusive});
-    if (!got.has_value()) co_return FromKvError(got.error());
-    const std::optional<IndexBuild> known =
-        got->value.has_value() ? Decode(*got->value) : std::nullopt;
+    CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                        co_await ReadRecord(context_.txn, &build_, kv::LockStrength::kExclusive));
     // Another one has ended it: the next rows will tell how.
     if (!known.has_value()) co_return SqlStatus();
-    lost_ = taken_over_ && known->process_id != build_.process_id;
+    if (known->process_id != build_.process_id) {
+      unique_in_bulk_ = false;
+      lost_ = taken_over_;
+    }
     if (lost_) {
       co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                              "the index is built by another session by now");
     }
     build_.seen_us = context_.db->Now().wall_us();
-    context_.txn->Put(KeyOf(build_), Encode(build_));
+    IndexBuild record = build_;
+    if (unverified_) {
+      record.next.clear();
+      record.rows_done = 0;
+    }
+    context_.txn->Put(KeyOf(record), Encode(record));
     co_return SqlStatus();
   }
 
   Task<SqlStatus> FillSome() {
     // The table may have changed since the last time.
-    CO_ASSIGN_OR_RETURN(const std::optional<Descriptor> descriptor,
-                        co_await Catalog::ReadDescriptor(context_.txn, build_.table,
-                                                         /*lock=*/false));
-    const auto* const table =
-        descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
-    const IndexDescriptor* const index = table == nullptr ? nullptr : Find(*table, build_.index);
-    if (index == nullptr) co_return Gone();
+    CO_ASSIGN_OR_RETURN(const TableDescriptor current,
+                        co_await ReadIndexedTable(context_.txn, &build_));
+    const TableDescriptor* const table = &current;
+    const IndexDescriptor* const index = Find(current, build_.index);
     filled_ = 0;
     next_.reset();
     // By another one, while this one was waiting.
     if (index->state == ElementState::kPublic) co_return SqlStatus();
+    if (unverified_ && !unique_in_bulk_) co_return SqlStatus();
     kv::Span span = kv::keys::IndexSpan(table->id, table->primary().id);
     if (!build_.next.empty() && span.Contains(build_.next)) span.start = build_.next;
     const std::optional<VectorIndex> vectors = VectorIndex::Of(*table, *index);
@@ -164,7 +264,7 @@ class Filler {
       if (!has_cells) co_return SqlStatus();
     }
     // An earlier release was not made for bulk writes into keys that others write.
-    if (!index->unique && !vectors.has_value() && context_.has_format_6) {
+    if ((!index->unique || unique_in_bulk_) && !vectors.has_value() && context_.has_format_6) {
       co_return co_await FillFromSnapshot(table, index, std::move(span));
     }
     kv::ScanOptions options;
@@ -183,11 +283,20 @@ class Filler {
     // Otherwise concurrent writes would keep moving the snapshot.
     const auto fixed = co_await context_.txn->FixReadTime();
     if (!fixed.has_value()) co_return FromKvError(fixed.error());
+    if (index->unique) {
+      // The snapshot has to precede the transactions of a node that takes over.
+      CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                          co_await ReadRecord(context_.txn, &build_, kv::LockStrength::kNone));
+      unverified_ = true;
+      unique_in_bulk_ = known.has_value() && known->process_id == build_.process_id;
+      if (!unique_in_bulk_) co_return SqlStatus();
+    }
     MemoryAccount memory(context_.memory == nullptr ? kStatementMemoryBytesMax
                                                     : context_.memory->limit_bytes() / 4);
     memory.DrawOn(context_.memory);
     CO_ASSIGN_OR_RETURN(kv::SortedRows entries,
                         co_await ReadEntries(table, index, std::move(span), &memory));
+    if (entries.empty()) co_return SqlStatus();
     std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(entries), kEntryChunkBytes);
     for (kv::SortedRows& chunk : chunks) {
       CO_RETURN_IF_ERROR(context_.check_cancel());
@@ -230,8 +339,10 @@ class Filler {
     }
     std::optional<kv::Key> duplicate;
     kv::SortedRows sorted = entries.Sort(&duplicate);
-    if (duplicate.has_value()) co_return errors::Internal("two rows have the same index entry");
-    co_return sorted;
+    if (!duplicate.has_value()) co_return sorted;
+    if (!index->unique) co_return errors::Internal("two rows have the same index entry");
+    unique_in_bulk_ = false;
+    co_return kv::SortedRows();
   }
 
   // The rows of the page, with what indexes compute of them.
@@ -276,9 +387,10 @@ class Filler {
     if (!got.has_value()) co_return FromKvError(got.error());
     for (size_t i = 0; i < keys.size(); ++i) {
       const std::optional<std::string>& known = (*got)[i].value;
-      // Its writer was faster.
-      if (known.has_value() && *known == values[i].second) continue;
-      if (known.has_value()) co_return co_await DuplicateKey(table, index, values[i].first);
+      if (known.has_value() && *known != values[i].second) {
+        co_return co_await DuplicateKey(table, index, values[i].first);
+      }
+      // Even if it is there: only a new version conflicts with a writer that missed a bulk step's.
       context_.txn->Put(std::move(keys[i]), std::move(values[i].second));
     }
     co_return SqlStatus();
@@ -297,7 +409,8 @@ class Filler {
   std::optional<kv::Key> next_;
   int64_t filled_ = 0;
   int64_t rows_ = kMostRows;
-  bool finished_ = false;
+  bool unique_in_bulk_;      // a unique index may take bulk steps
+  bool unverified_ = false;  // it has, so build_.next says nothing of duplicates
   bool lost_ = false;
 };
 
@@ -441,11 +554,8 @@ Task<SqlStatus> ContinueBuild(IndexBuild build, SchemaContext* context) {
   bool taken = false;
   IndexBuild next_build;
   Step take = [&]() -> Task<SqlStatus> {
-    const auto got =
-        co_await context->txn->Get(KeyOf(build), {.lock = kv::LockStrength::kExclusive});
-    if (!got.has_value()) co_return FromKvError(got.error());
-    const std::optional<IndexBuild> known =
-        got->value.has_value() ? Decode(*got->value) : std::nullopt;
+    CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                        co_await ReadRecord(context->txn, &build, kv::LockStrength::kExclusive));
     taken = known.has_value() && known->seen_us == build.seen_us;
     if (!taken) co_return SqlStatus();
     IndexBuild now = *known;

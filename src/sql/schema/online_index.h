@@ -7,9 +7,16 @@
 //
 // A step reads rows at one timestamp, sorts their entries, and writes them in bulk at that same
 // timestamp. A later change of a row has written or deleted its entry at a higher timestamp, which
-// hides the step's version, so there is nothing to catch up with and no conflict. Writers of a
-// unique index read its entries, and would not notice one that appears in their past. Its steps are
-// therefore ordinary, small transactions.
+// hides the step's version, so there is nothing to catch up with and no conflict.
+//
+// Writers of a unique index read its entries, and do not notice one that appears in their past. So
+// an entry can hide that of another row, but every visible entry belongs to a row that has its key.
+// After the last step, a new version of the table shuts out the writers that read too early. If one
+// snapshot then has as many entries as rows, each row has its own, and writers keep it so.
+//
+// Otherwise, or if a step fails or another node takes over, the unique index is filled again from
+// the first row, in small transactions that lock their keys. These report the duplicate if there is
+// one. They write every entry above the timestamps of all bulk steps, so a late one does no harm.
 //
 // Whoever builds may end in between: another node finds a record that nobody keeps up any more, and
 // goes on where it says (session/index_builds.h). Rows may be done twice.

@@ -192,8 +192,10 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
 }
 
 Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
-  size_t place = 0;
-  while (const auto due = state_.txn().deferred().TakeDue(&place, at_commit)) {
+  for (size_t place = 0;;) {
+    CO_ASSIGN_OR_RETURN(const std::optional<DeferredTrigger> due,
+                        state_.txn().deferred().TakeDue(&place, at_commit));
+    if (!due.has_value()) break;
     CO_RETURN_IF_ERROR(state_.CheckGoOn());
     std::function<Task<SqlStatus>()> fire = [&]() -> Task<SqlStatus> {
       const ChangedRows change = {due->table, due->event, nullptr};

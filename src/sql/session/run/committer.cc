@@ -24,8 +24,8 @@ SqlStatus BeginBlockWith(const SavedModes& modes, int64_t start_micros, SessionS
   return {};
 }
 
-Task<SqlStatus> Committer::CheckDeferred(std::vector<ReferenceCheck> checks) {
-  if (checks.empty()) co_return SqlStatus();
+Task<SqlStatus> Committer::CheckDeferred(bool at_commit) {
+  if (txn_.deferred().check_count() == 0) co_return SqlStatus();
   txn_.BeginStatement();
   const FormatSettings format = state_.format();
   EvalContext eval = state_.NewEval(&format);
@@ -34,9 +34,13 @@ Task<SqlStatus> Committer::CheckDeferred(std::vector<ReferenceCheck> checks) {
   context.eval = &eval;
   context.memory.DrawOn(state_.services().memory);
   context.check_cancel = [this] { return state_.CheckGoOn(); };
-  SqlStatus checked = co_await CheckReferences(std::move(checks), &context);
-  if (!checked.has_value()) co_return state_.types().WithNames(std::move(checked).error());
-  co_return checked;
+  for (size_t place = 0; place < txn_.deferred().check_count();) {
+    CO_ASSIGN_OR_RETURN(std::vector<ReferenceCheck> checks,
+                        txn_.deferred().DueChecks(&place, at_commit));
+    SqlStatus checked = co_await CheckReferences(std::move(checks), &context);
+    if (!checked.has_value()) co_return state_.types().WithNames(std::move(checked).error());
+  }
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> Committer::Prepare() {
@@ -46,7 +50,7 @@ Task<SqlStatus> Committer::Prepare() {
     SqlStatus fired = co_await state_.routines().FireDeferred(/*at_commit=*/true);
     if (!fired.has_value()) co_return state_.ErrorForClient(std::move(fired).error());
   }
-  SqlStatus checked = co_await CheckDeferred(txn_.deferred().all());
+  SqlStatus checked = co_await CheckDeferred(/*at_commit=*/true);
   CO_RETURN_IF_ERROR(checked);
   SqlStatus held = co_await portals_.Hold();
   CO_RETURN_IF_ERROR(held);

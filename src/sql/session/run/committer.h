@@ -28,7 +28,8 @@ class Committer {
   Task<SqlStatus> Commit();
   // COMMIT or ROLLBACK in PL/pgSQL. Begins the next transaction, also if it fails.
   Task<SqlStatus> EndInProcedure(bool commit, bool chain);
-  Task<SqlStatus> CheckDeferred(std::vector<ReferenceCheck> checks);
+  // Runs the checks that are not deferred any more; `at_commit`: all.
+  Task<SqlStatus> CheckDeferred(bool at_commit);
 
  private:
   Task<SqlStatus> Prepare();

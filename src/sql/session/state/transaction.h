@@ -52,7 +52,7 @@ class Transaction {
         interrupt_(std::move(interrupt)),
         label_(std::move(label)),
         before_end_(std::move(before_end)),
-        deferred_(services->memory) {}
+        deferred_(RowStorage{services->memory, services->spill}) {}
 
   // The other parts of the session that take part in its transactions.
   struct Parts {

@@ -77,7 +77,7 @@ Task<SqlStatus> RunSetConstraints(const ast::SetConstraintsStatement* set,
   if (!set->deferred) {
     SqlStatus fired = co_await state->routines().FireDeferred(/*at_commit=*/false);
     CO_RETURN_IF_ERROR(fired);
-    SqlStatus checked = co_await committer->CheckDeferred(state->txn().deferred().Due());
+    SqlStatus checked = co_await committer->CheckDeferred(/*at_commit=*/false);
     CO_RETURN_IF_ERROR(checked);
   }
   co_return SqlStatus();

@@ -51,6 +51,21 @@ class SpillingTest(unittest.TestCase):
         self.assertIn("23505", self.client.run("SET CONSTRAINTS ALL IMMEDIATE"))
         self.expect("ROLLBACK TO s; DELETE FROM t WHERE id % 2 = 0; COMMIT; SELECT count(*) FROM t", 5)
 
+    def test_temporary_table(self) -> None:
+        self.expect("CREATE TEMP TABLE t (g int PRIMARY KEY, u int UNIQUE, pad text)")
+        for first in range(20):
+            self.expect(f"INSERT INTO t SELECT g, -g, {PAD}"
+                        f" FROM generate_series({first}, {ROWS - 1}, 20) g")
+        whole = f"SELECT count(*) FROM t WHERE u = -g AND pad = {PAD}"
+        self.expect(whole, ROWS)
+        self.assertIn("23505", self.client.run("INSERT INTO t VALUES (20, 1, '')"))
+        self.expect("BEGIN; DELETE FROM t WHERE g % 4 = 3; SAVEPOINT s; UPDATE t SET u = g")
+        self.expect(whole, 1)
+        self.expect(f"ROLLBACK TO s; COMMIT; {whole}", ROWS * 3 // 4)
+        self.expect("SELECT g FROM t ORDER BY g DESC OFFSET 300 LIMIT 1", ROWS - 402)
+        self.expect("DROP TABLE t")
+        self.assertEqual(0, self.node.metric("steno_sql_spilled_bytes"))
+
 
 if __name__ == "__main__":
     unittest.main()

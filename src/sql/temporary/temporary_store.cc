@@ -4,8 +4,10 @@
 #include <set>
 
 #include "base/encoding.h"
+#include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/temporary/temporary_rows.h"
 
 namespace steno::sql {
 namespace {
@@ -44,6 +46,10 @@ int64_t BytesOf(const kv::Key& key, std::string_view value) {
   return static_cast<int64_t>(key.size() + value.size() + kNodeBytes);
 }
 
+kv::Error UnreadableRows(const SqlError& error) {
+  return {.kind = kv::ErrorKind::kInternal, .message = error.message};
+}
+
 // Walks the keys of a map that lie in a span, in either direction.
 template <typename Map>
 class KeyCursor {
@@ -65,6 +71,23 @@ class KeyCursor {
 };
 
 }  // namespace
+
+TemporaryStore::TemporaryStore(RowStorage storage)
+    : rows_(std::make_unique<TemporaryRows>(storage)), memory_(storage.memory) {}
+
+TemporaryStore::~TemporaryStore() = default;
+
+int64_t TemporaryStore::pending_bytes() const {
+  const int64_t of_rows = row_writes_ == 0 ? 0 : row_writes_ + rows_->uncharged_bytes();
+  return bytes_ + undo_bytes_ - charged_bytes_ + of_rows;
+}
+
+size_t TemporaryStore::DepthOf(kv::SavepointToken snapshot) const {
+  if (snapshot == 0) return 1 + savepoints_.size();
+  const auto savepoint = std::ranges::find(savepoints_, snapshot, &Savepoint::token);
+  CHECK(savepoint != savepoints_.end());
+  return 1 + static_cast<size_t>(savepoint - savepoints_.begin());
+}
 
 void TemporaryStore::Open(DescriptorId database_id) {
   if (is_open()) return;
@@ -118,16 +141,26 @@ const TemporaryStore::FirstChanges& TemporaryStore::ChangesSince(
   return savepoint->first_changes;
 }
 
-std::optional<std::string> TemporaryStore::Get(const kv::Key& key,
-                                               kv::SavepointToken snapshot) const {
+kv::KvResult<kv::GetResult> TemporaryStore::Get(const kv::Key& key,
+                                                kv::SavepointToken snapshot) const {
+  if (AllSpans().rows.Contains(key)) {
+    auto row = rows_->Get(key, DepthOf(snapshot));
+    if (!row.has_value()) return UnreadableRows(row.error());
+    return kv::GetResult{.value = *std::move(row)};
+  }
   const FirstChanges& changes = ChangesSince(snapshot);
-  if (const auto it = changes.find(key); it != changes.end()) return undo_[it->second].before;
+  if (const auto it = changes.find(key); it != changes.end()) {
+    return kv::GetResult{.value = undo_[it->second].before};
+  }
   const auto it = entries_.find(key);
-  if (it == entries_.end()) return std::nullopt;
-  return it->second;
+  return it == entries_.end() ? kv::GetResult() : kv::GetResult{.value = it->second};
 }
 
 void TemporaryStore::Write(const kv::Key& key, std::optional<std::string> value) {
+  if (AllSpans().rows.Contains(key)) {
+    ++row_writes_;
+    return rows_->Write(key, std::move(value), DepthOf(0));
+  }
   NoteChange(key);
   const auto it = entries_.find(key);
   Change change = {key, std::nullopt};
@@ -145,13 +178,14 @@ void TemporaryStore::Write(const kv::Key& key, std::optional<std::string> value)
   }
 }
 
-void TemporaryStore::Clear(const kv::Span& span) {
-  std::vector<kv::Key> gone;
-  for (auto it = entries_.lower_bound(span.start); it != entries_.end() && it->first < span.end;
-       ++it) {
-    gone.push_back(it->first);
+kv::KvResult<bool> TemporaryStore::Clear(kv::Span span) {
+  for (;;) {
+    ASSIGN_OR_RETURN(const kv::ScanPage page, Scan(span, {}));
+    for (size_t i = 0; i < page.rows.rows.size(); ++i)
+      Write(kv::Key(page.rows.key(i)), std::nullopt);
+    if (!page.resume.has_value()) return true;
+    span.start = *page.resume;
   }
-  for (const kv::Key& key : gone) Write(key, std::nullopt);
 }
 
 void TemporaryStore::DropAll() {
@@ -162,9 +196,16 @@ void TemporaryStore::DropAll() {
   for (const kv::Key& key : gone) Write(key, std::nullopt);
 }
 
-kv::ScanPage TemporaryStore::Scan(const kv::Span& span, kv::ScanOptions options) const {
+kv::KvResult<kv::ScanPage> TemporaryStore::Scan(const kv::Span& span,
+                                                kv::ScanOptions options) const {
   kv::ScanPage page;
   const auto most = static_cast<size_t>(options.max_rows > 0 ? options.max_rows : kPageRows);
+  if (AllSpans().rows.Contains(span.start)) {
+    auto rows =
+        rows_->Scan({span.start, EndOf(span)}, options.reverse, most, DepthOf(options.snapshot));
+    if (!rows.has_value()) return UnreadableRows(rows.error());
+    return *std::move(rows);
+  }
   KeyCursor current(entries_, span, options.reverse);
   KeyCursor changed(ChangesSince(options.snapshot), span, options.reverse);
   while (!current.done() || !changed.done()) {
@@ -217,6 +258,8 @@ void TemporaryStore::RollbackTo(kv::SavepointToken token) {
   const auto mark = std::ranges::find(savepoints_, token, &Savepoint::token);
   if (mark == savepoints_.end()) return;
   const size_t size = mark->undo_size;
+  row_writes_ = mark->row_writes;
+  rows_->RollBackTo(DepthOf(token));
   savepoints_.erase(mark + 1, savepoints_.end());
   Undo(size);
 }
@@ -224,6 +267,19 @@ void TemporaryStore::RollbackTo(kv::SavepointToken token) {
 void TemporaryStore::Release(kv::SavepointToken token) {
   const auto mark = std::ranges::find(savepoints_, token, &Savepoint::token);
   savepoints_.erase(mark, savepoints_.end());
+  rows_->ReleaseTo(DepthOf(0));
+}
+
+void TemporaryStore::Rollback() {
+  Undo(0);
+  savepoints_.clear();
+  row_writes_ = 0;
+  rows_->RollBackTo(0);
+}
+
+void TemporaryStore::DropRows(DescriptorId table) {
+  const kv::Span span = keys::TableSpan(table);
+  rows_->DropIndexes([&](const kv::Key& prefix) { return span.Contains(prefix); });
 }
 
 void TemporaryStore::Erase(const kv::Span& span) {
@@ -277,7 +333,7 @@ void TemporaryStore::Drop(DescriptorId relation) {
   const Spans& spans = AllSpans();
   const std::set<DescriptorId> gone = GoWith(relation);
   for (const DescriptorId id : gone) {
-    Erase(keys::TableSpan(id));
+    DropRows(id);
     Erase(keys::CommentsOn(id));
     Erase({keys::Descriptor(id), keys::Descriptor(id + 1)});
   }
@@ -316,13 +372,7 @@ void TemporaryStore::CollectGarbage() {
       live.insert(keys::IndexPrefix(table->id, index.id));
     }
   }
-  for (auto it = entries_.lower_bound(AllSpans().rows.start);
-       it != entries_.end() && it->first < AllSpans().rows.end;) {
-    const kv::Key prefix(keys::IndexPrefixOf(it->first));
-    const kv::Span span = {prefix, PrefixEnd(prefix)};
-    if (!live.contains(prefix)) Erase(span);
-    it = entries_.lower_bound(span.end);
-  }
+  rows_->DropIndexes([&](const kv::Key& prefix) { return !live.contains(prefix); });
 }
 
 void TemporaryStore::Commit() {
@@ -334,11 +384,13 @@ void TemporaryStore::Commit() {
   std::erase_if(on_commit_, [&](const auto& entry) {
     const auto& [table, action] = entry;
     if (!entries_.contains(keys::Descriptor(table))) return true;
-    if (action == OnCommit::kDeleteRows) Erase(keys::TableSpan(table));
+    if (action == OnCommit::kDeleteRows) DropRows(table);
     if (action == OnCommit::kDrop) Drop(table);
     return action == OnCommit::kDrop;
   });
   if (defined) CollectGarbage();
+  row_writes_ = 0;
+  rows_->ReleaseTo(0);
   // It was the transaction's share before; where there is no more, the next one to ask hears of it.
   if (memory_.Resize(bytes_)) charged_bytes_ = bytes_;
 }
@@ -370,7 +422,7 @@ class TemporaryTxn final : public kv::Txn {
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
     reads_here_ = store_.Owns(key);
     if (!reads_here_) return txn_->Get(std::move(key), options);
-    return Give<kv::GetResult>(kv::GetResult{.value = store_.Get(key, options.snapshot)});
+    return Give<kv::GetResult>(store_.Get(key, options.snapshot));
   }
   std::optional<bool> TryGet(kv::KeyView key, kv::ColumnMask columns,
                              std::span<const kv::Guard> guards, std::string* value) override {
@@ -389,7 +441,9 @@ class TemporaryTxn final : public kv::Txn {
     std::vector<size_t> places;
     for (size_t i = 0; i < keys.size(); ++i) {
       if (owned(keys[i])) {
-        results[i].value = store_.Get(keys[i], options.snapshot);
+        auto got = store_.Get(keys[i], options.snapshot);
+        if (!got.has_value()) return Give<std::vector<kv::GetResult>>(got.error());
+        results[i] = *std::move(got);
       } else {
         places.push_back(i);
         others.push_back(std::move(keys[i]));
@@ -416,7 +470,11 @@ class TemporaryTxn final : public kv::Txn {
     if (!reads_here_) return txn_->MultiScan(std::move(spans), options);
     std::vector<kv::ScanPage> pages;
     pages.reserve(spans.size());
-    for (const kv::Span& span : spans) pages.push_back(store_.Scan(span, options));
+    for (const kv::Span& span : spans) {
+      auto page = store_.Scan(span, options);
+      if (!page.has_value()) return Give<std::vector<kv::ScanPage>>(page.error());
+      pages.push_back(*std::move(page));
+    }
     return Give<std::vector<kv::ScanPage>>(std::move(pages));
   }
   void PrefetchScan(std::vector<kv::Span> spans, kv::ScanOptions options) override {
@@ -471,7 +529,10 @@ class TemporaryTxn final : public kv::Txn {
     kv::KeyView key;
     std::string_view value;
     while (reader.Next(&key, &value)) {
-      if (must_be_absent && store_.Get(kv::Key(key)).has_value()) {
+      kv::KvResult<kv::GetResult> known = kv::GetResult();
+      if (must_be_absent) known = store_.Get(kv::Key(key));
+      if (!known.has_value()) return Give<bool>(known.error());
+      if (known->value.has_value()) {
         kv::Error error{.kind = kv::ErrorKind::kDuplicateKey};
         error.key = key;
         return Give<bool>(std::move(error));
@@ -482,8 +543,7 @@ class TemporaryTxn final : public kv::Txn {
   }
   Task<kv::KvResult<bool>> ClearSpan(kv::Span span) override {
     if (!store_.Owns(span.start)) return txn_->ClearSpan(std::move(span));
-    store_.Clear(span);
-    return Give<bool>(true);
+    return Give<bool>(store_.Clear(std::move(span)));
   }
   Task<kv::KvResult<bool>> CatchUp(kv::Span kept) override {
     return txn_->CatchUp(std::move(kept));

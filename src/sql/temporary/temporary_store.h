@@ -1,5 +1,5 @@
 // TemporaryStore: the temporary relations of a session: descriptors, names and rows, under the keys
-// that they would have in the replicated map.
+// that they would have in the replicated map. Rows may spill to disk (temporary_rows.h).
 //
 // TemporaryTxn, which the session puts around each KV transaction, sends every operation here whose
 // key belongs to one of them (sql/catalog/temporary.h), so that whoever defines, plans, reads and
@@ -21,16 +21,19 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/temporary.h"
+#include "sql/types/row_buffer.h"
 
 namespace steno::sql {
+
+class TemporaryRows;  // temporary_rows.h
 
 class TemporaryStore {
  public:
   enum class OnCommit { kKeep, kDeleteRows, kDrop };
   using Entries = std::map<kv::Key, std::string, std::less<>>;
 
-  // `memory` may be null: no limit.
-  explicit TemporaryStore(MemoryPool* memory) : memory_(memory) {}
+  explicit TemporaryStore(RowStorage storage);
+  ~TemporaryStore();
 
   // Makes the schema, once. Before that there is nothing here.
   void Open(DescriptorId database_id);
@@ -49,27 +52,27 @@ class TemporaryStore {
   // Whether the key belongs to a temporary relation.
   bool Owns(kv::KeyView key) const;
   // `snapshot`: as in kv::GetOptions.
-  std::optional<std::string> Get(const kv::Key& key, kv::SavepointToken snapshot = 0) const;
+  kv::KvResult<kv::GetResult> Get(const kv::Key& key, kv::SavepointToken snapshot = 0) const;
   // No value: delete.
   void Write(const kv::Key& key, std::optional<std::string> value);
-  void Clear(const kv::Span& span);
+  kv::KvResult<bool> Clear(kv::Span span);
   // Drops all relations.
   void DropAll();
-  kv::ScanPage Scan(const kv::Span& span, kv::ScanOptions options) const;
+  kv::KvResult<kv::ScanPage> Scan(const kv::Span& span, kv::ScanOptions options) const;
   // What is here of a part of the catalog; of all other spans: nothing.
   Entries CatalogEntries(const kv::Span& span) const;
 
-  void MarkSavepoint(kv::SavepointToken token) { savepoints_.push_back({token, undo_.size()}); }
+  void MarkSavepoint(kv::SavepointToken token) {
+    savepoints_.push_back({token, undo_.size(), row_writes_});
+  }
   void RollbackTo(kv::SavepointToken token);
   void Release(kv::SavepointToken token);
   void Commit();
-  void Rollback() {
-    Undo(0);
-    savepoints_.clear();
-  }
+  void Rollback();
 
-  // What the transaction that is open has added to the memory that is accounted for.
-  int64_t pending_bytes() const { return bytes_ + undo_bytes_ - charged_bytes_; }
+  // What the open transaction has added to the memory that is accounted for. Rows are charged by
+  // themselves, but each write counts as a byte: callers tell by this whether anything was written.
+  int64_t pending_bytes() const;
 
  private:
   struct Change {
@@ -81,12 +84,16 @@ class TemporaryStore {
   struct Savepoint {
     kv::SavepointToken token = 0;
     size_t undo_size = 0;
+    int64_t row_writes = 0;
     // Filled on demand by the reads that use the savepoint as their snapshot.
     mutable FirstChanges first_changes = {};
     mutable size_t indexed = undo_size;
   };
 
   const FirstChanges& ChangesSince(kv::SavepointToken snapshot) const;
+  // The depth of the rows that a read sees; without a snapshot, also of writes.
+  size_t DepthOf(kv::SavepointToken snapshot) const;
+  void DropRows(DescriptorId table);
   void NoteChange(const kv::Key& key);
   void Undo(size_t size);
   void Erase(const kv::Span& span);
@@ -95,7 +102,9 @@ class TemporaryStore {
   // Rows of tables and indexes that are there no more.
   void CollectGarbage();
 
-  Entries entries_;
+  const std::unique_ptr<TemporaryRows> rows_;
+  int64_t row_writes_ = 0;  // of the open transaction
+  Entries entries_;         // the catalog
   std::vector<Change> undo_;
   std::vector<Savepoint> savepoints_;
   std::map<DescriptorId, OnCommit> on_commit_;

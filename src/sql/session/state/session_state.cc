@@ -73,7 +73,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       deadline_(interrupt_, services->executor, Interrupt::Reason::kTimeout),
       lock_deadline_(interrupt_, services->executor, Interrupt::Reason::kLockTimeout),
       settings_(options_.user, services->cluster_settings),
-      temporary_(services->memory),
+      temporary_(RowStorage{services->memory, services->spill}),
       txn_(services, &settings_, interrupt_, LabelOf(options_), std::move(callbacks.before_end)),
       identity_(services, &settings_, &txn_, options_.user),
       notices_(&settings_),

@@ -310,6 +310,15 @@ class StreamTest(unittest.TestCase):
             writer.cursor().execute("INSERT INTO t VALUES (1)")
             writer.commit()
 
+    def test_roles_are_sent_by_the_names_of_their_time(self) -> None:
+        self.sql("CREATE TABLE t (who regrole); CREATE ROLE ann")
+        self.create_slot()
+        for sql in ["INSERT INTO t VALUES ('ann')", "ALTER ROLE ann RENAME TO anna",
+                    "INSERT INTO t VALUES ('anna'); CREATE ROLE bob; INSERT INTO t VALUES ('bob')",
+                    "DROP ROLE anna, bob"]:
+            self.sql(sql)
+        self.assertEqual([f"t: INSERT: who:'{name}'" for name in ("ann", "anna", "bob")], self.consume())
+
     def test_slot_outlives_row_versions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE gone (id int)")
         self.create_slot()

@@ -1,4 +1,4 @@
-// The stored records of roles, privileges and comments. Internal to the module.
+// The stored records of roles, privileges and comments.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@
 
 namespace steno::sql {
 
-// The kind of keys::Access. DecodingCatalogSpan begins with the publications.
+// The kind of keys::Access. Like the publications, it lies in DecodingCatalogSpan.
 inline constexpr char kLeadingEntriesKind = 'v';
 static_assert(kLeadingEntriesKind > kPublicationsKind);
 

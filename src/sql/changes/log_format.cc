@@ -4,6 +4,7 @@
 
 #include "base/encoding.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/streamed_tables.h"
@@ -88,7 +89,9 @@ kv::Key LogStateKey(DescriptorId database) {
 }
 
 kv::Span DecodingCatalogSpan() {
-  return {kv::keys::Access(kPublicationsKind, 0), kv::keys::Descriptors().end};
+  // Values of regrole need the names of roles.
+  static_assert(catalog_records::kRole < kPublicationsKind);
+  return {kv::keys::Access(catalog_records::kRole, 0), kv::keys::Descriptors().end};
 }
 
 }  // namespace steno::sql

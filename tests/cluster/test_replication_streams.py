@@ -294,12 +294,21 @@ class StreamTest(unittest.TestCase):
                 self.create_slot()
                 self.assertRaises(psycopg2.errors.SerializationFailure, writer.commit)
 
+    def test_a_publication_depends_only_on_its_tables(self) -> None:
+        self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int); CREATE SCHEMA s; CREATE TABLE s.v ()")
+        self.create_slot()
+        elsewhere = r.new_database(self.node.url, "elsewhere")
+        for number, (tables, url) in enumerate([("TABLE u", self.url), ("TABLES IN SCHEMA s", self.url),
+                                                ("ALL TABLES", elsewhere)]):
+            with self.subTest(tables), contextlib.closing(psycopg2.connect(self.url)) as writer:
+                # The server cannot replay a transaction whose client has seen a random number.
+                writer.cursor().execute(f"CREATE PUBLICATION p{number} FOR {tables}; SELECT random()")
+                r.rows(url, f"CREATE TABLE unrelated{number} ()")
+                self.sql("SELECT FROM t")  # moves the next write
+                writer.cursor().execute("INSERT INTO t VALUES (1)")
+                writer.commit()
+
     def test_cleanup_after_a_truncate_fails_no_transaction(self) -> None:
-        # ALTER PUBLICATION depends on the tables of all databases, and those of earlier tests change
-        # in the background after their slots are dropped.
-        cluster = self.enterContext(c.Cluster(nodes=1))
-        cluster.start()
-        self.url = r.new_database(cluster.nodes[0].url, self.slot)
         self.sql("CREATE TABLE t (id int); CREATE TABLE u (id int); CREATE PUBLICATION p FOR TABLE t")
         self.create_slot()
         self.sql("TRUNCATE t")

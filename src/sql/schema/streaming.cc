@@ -1,6 +1,8 @@
 #include "sql/schema/streaming.h"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 #include "kv/api/keys.h"
@@ -93,6 +95,42 @@ Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, Capture captur
   co_return marked;
 }
 
+// What publications name. With FOR ALL TABLES, that is the database.
+std::set<DescriptorId> PublishedObjects(const Publications& publications, DescriptorId database) {
+  std::set<DescriptorId> ids;
+  for (const Publication& publication : publications) {
+    if (publication.all_tables) ids.insert(database);
+    for (const Publication::Schema& entry : publication.schemas) ids.insert(entry.schema);
+    for (const Publication::Table& entry : publication.tables) ids.insert(entry.table);
+  }
+  return ids;
+}
+
+// Returns the tables without a mark among these databases, schemas and tables and what is in them.
+// It reads nothing else, so that other DDL does not fail the transaction.
+Task<SqlResult<std::vector<DescriptorId>>> FindUnmarked(std::vector<DescriptorId> ids,
+                                                        kv::Txn* txn) {
+  std::set<DescriptorId> unmarked;
+  while (!ids.empty()) {
+    const DescriptorId id = ids.back();
+    ids.pop_back();
+    CO_ASSIGN_OR_RETURN(const auto stored,
+                        co_await Catalog::ReadDescriptor(txn, id, /*lock=*/false));
+    if (!stored.has_value()) continue;
+    if (const auto* const table = std::get_if<TableDescriptor>(&*stored)) {
+      if (IsPublishable(*table) && !IsStreamed(*table)) unmarked.insert(id);
+      for (const Partition& partition : table->partitioning.partitions) ids.push_back(partition.id);
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(const auto entries, co_await Catalog::ReadEntries(txn, id));
+    for (const NamespaceEntry& entry : entries) {
+      using Kind = NamespaceEntry::Kind;
+      if (entry.kind == Kind::kSchema || entry.kind == Kind::kTable) ids.push_back(entry.id);
+    }
+  }
+  co_return std::vector<DescriptorId>(unmarked.begin(), unmarked.end());
+}
+
 // Returns false if `entry` has to go to the operation log.
 bool AppendLeadingEntry(kv::Txn* txn, DescriptorId database, std::string_view entry) {
   constexpr size_t kLeadingBytesMax = 256 << 10;
@@ -147,9 +185,13 @@ Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* c
   const DescriptorId database = context->scope.database_id;
   CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(context->db, database));
   if (capture == Capture::kNone) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto snapshot, co_await context->catalog->LoadSnapshot(context->txn));
-  Mismarked tables = MismarkedTables(*snapshot, database, capture);
-  co_return co_await MarkWithPartitions(std::move(tables.unmarked), capture, before, context);
+  CO_ASSIGN_OR_RETURN(const Publications publications,
+                      co_await ReadPublications(database, /*lock=*/false, context->txn));
+  std::vector<DescriptorId> added;
+  std::ranges::set_difference(PublishedObjects(publications, database),
+                              PublishedObjects(*before, database), std::back_inserter(added));
+  CO_ASSIGN_OR_RETURN(auto tables, co_await FindUnmarked(std::move(added), context->txn));
+  co_return co_await MarkWithPartitions(std::move(tables), capture, before, context);
 }
 
 void LogTruncate(const ast::TruncateStatement& statement,

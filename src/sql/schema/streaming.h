@@ -11,7 +11,7 @@ namespace steno::sql {
 // Called after a statement has written descriptors, and before it writes rows: marks the tables
 // among them that a slot can stream now. Marks are removed only in replication/log_maintenance.h.
 Task<SqlStatus> MarkStreamedTables(SchemaContext* context);
-// The same for the whole database, after a statement has changed its publications from `before`.
+// The same for the tables that a statement has added to the publications, which were `before`.
 Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context);
 
 void LogTruncate(const ast::TruncateStatement& statement,

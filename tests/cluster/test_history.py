@@ -51,6 +51,27 @@ class HistoryTest(unittest.TestCase):
             stale.run(f"INSERT INTO t VALUES ({row}, 1)")
             self.assertEqual("1", stale.run(statement.format(row)), statement)
 
+    def test_a_dropped_table_keeps_what_its_last_transaction_changed(self) -> None:
+        self.cluster.sql("CREATE ROLE reader")
+        reader = self.client(1)
+        reader.run("SET ROLE reader")
+        grant = "GRANT SELECT ON s.u TO reader"
+        reads = []
+        for allow, change, expected in [
+                (grant, "REVOKE SELECT ON s.u FROM reader", "42501"),
+                (grant, "ALTER TABLE s.u ENABLE ROW LEVEL SECURITY", "^0$"),
+                (grant, "REVOKE USAGE ON SCHEMA s FROM reader", "42501"),
+                (grant, "DROP TABLE s.u; COMMIT; BEGIN; REVOKE USAGE ON SCHEMA s FROM reader", "42501"),
+                ("ALTER TABLE s.u OWNER TO reader", "ALTER TABLE s.u OWNER TO root", "42501"),
+                (grant, "GRANT INSERT ON s.u TO reader", "^1$")]:
+            self.cluster.sql("CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader;"
+                             f"CREATE TABLE s.u AS SELECT 1; {allow}")
+            reads.append((self.cluster.sql("SELECT hlc_timestamp()"), change, expected))
+            self.cluster.sql(f"BEGIN; {change}; DROP SCHEMA s CASCADE; COMMIT")
+        for time, change, expected in reads:
+            with self.subTest(change):
+                self.assertRegex(reader.run(f"SELECT count(*) FROM s.u AS OF SYSTEM TIME {time}"), expected)
+
     def test_the_past_outlives_a_drop_and_a_failover(self):
         before = self.cluster.sql("SELECT hlc_timestamp()")
         self.cluster.sql("DELETE FROM t WHERE id > 10")

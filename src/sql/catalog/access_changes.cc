@@ -6,6 +6,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/final_access.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -117,6 +118,7 @@ void PutPlace(kv::Txn* txn, DescriptorId id, const PlaceAccess& place) {
   txn->Put(kv::keys::Access(kPlace, id), EncodePlace(place));
 }
 void DeletePlace(kv::Txn* txn, DescriptorId id) {
+  RecordFinalPlace(txn, id);
   txn->Delete(kv::keys::Access(kPlace, id));
 }
 

@@ -5,6 +5,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/final_access.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/leading_entries.h"
@@ -71,6 +72,19 @@ void DisregardLeadingEntries(const std::vector<kv::ReadId>& scans,
     }
     if (!part.unused.empty()) txn->Use(scans[page], std::move(part));
   }
+}
+
+// Returns the last time at which a descriptor existed. Ids are never reused, so it can bisect.
+Task<SqlResult<kv::Timestamp>> LastTimeOf(DescriptorId id, kv::Timestamp existed,
+                                          kv::Timestamp gone, kv::Db* db) {
+  while (existed.Next() < gone) {
+    const kv::Timestamp at(existed.raw() + (gone.raw() - existed.raw()) / 2);
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "privileges", .as_of = at});
+    CO_ASSIGN_OR_RETURN(const auto stored,
+                        co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false));
+    (stored.has_value() ? existed : gone) = at;
+  }
+  co_return existed;
 }
 
 SqlResult<CatalogView::Loaded> DecodeRelation(DescriptorId id, const kv::GetResult& stored,
@@ -255,21 +269,28 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadLastVersion(DescriptorId id, k
   const std::unique_ptr<kv::Txn> present = BeginPresent();
   CO_ASSIGN_OR_RETURN(CatalogView::Loaded loaded, co_await ReadStored(present.get(), id));
   if (loaded.relation.has_value()) co_return loaded;
-  // Ids are never reused, so a binary search finds the last time at which the relation existed.
-  uint64_t existed = since.raw();
-  uint64_t dropped = std::max(present->read_timestamp(), present_->Now()).raw();
-  for (;;) {
-    const kv::Timestamp at(existed + (dropped - existed) / 2);
-    const std::unique_ptr<kv::Txn> txn = present_->Begin({.label = "privileges", .as_of = at});
-    CO_ASSIGN_OR_RETURN(loaded, co_await ReadStored(txn.get(), id));
-    if (at.raw() != existed) {
-      (loaded.relation.has_value() ? existed : dropped) = at.raw();
-      continue;
-    }
-    if (!loaded.relation.has_value()) co_return Damaged("history of relation", id);
-    CO_ASSIGN_OR_RETURN(*last_roles, co_await past_roles_->LoadRoles(txn.get()));
-    co_return loaded;
+  const auto begin = [this](kv::Timestamp at) {
+    return present_->Begin({.label = "privileges", .as_of = at});
+  };
+  const kv::Timestamp now = std::max(present->read_timestamp(), present_->Now());
+  CO_ASSIGN_OR_RETURN(kv::Timestamp last, co_await LastTimeOf(id, since, now, present_));
+  std::unique_ptr<kv::Txn> txn = begin(last);
+  CO_ASSIGN_OR_RETURN(loaded, co_await ReadStored(txn.get(), id));
+  if (!loaded.relation.has_value()) co_return Damaged("history of relation", id);
+  txn = begin(last.Next());
+  CO_ASSIGN_OR_RETURN(loaded, co_await WithFinalAccess(loaded, txn.get()));
+  // Its schema may have been dropped later, with other privileges.
+  const DescriptorId schema = SchemaOf(*loaded.relation);
+  CO_ASSIGN_OR_RETURN(const auto today,
+                      co_await ReadDescriptor(present.get(), schema, /*lock=*/false));
+  if (!today.has_value()) {
+    CO_ASSIGN_OR_RETURN(last, co_await LastTimeOf(schema, last, now, present_));
   }
+  txn = begin(last);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await past_roles_->LoadRoles(txn.get()));
+  txn = begin(last.Next());
+  CO_ASSIGN_OR_RETURN(*last_roles, co_await WithFinalPlace(roles, schema, txn.get()));
+  co_return loaded;
 }
 
 Task<SqlResult<CatalogView::Loaded>> Catalog::ReadStored(kv::Txn* txn, DescriptorId id) {

@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/final_access.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/stored_relations.h"
@@ -239,6 +240,7 @@ void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Rela
 
 void DeleteRelation(kv::Txn* txn, const Relation& relation) {
   for (const DependencyEntry& entry : DependenciesOf(relation)) txn->Delete(KeyOf(entry));
+  RecordFinalAccess(txn, relation);
   DeleteDescriptor(txn, IdOf(relation));
   PutRelationAccess(txn, IdOf(relation), RelationAccess());
 }

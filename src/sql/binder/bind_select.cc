@@ -57,7 +57,7 @@ class SelectBinder {
     RETURN_IF_ERROR(AddProjection());
     RETURN_IF_ERROR(AddDistinctAndSort());
     AddLock();
-    if (tail_ != nullptr) RETURN_IF_ERROR(queries_.AddLimit(*tail_, &plan_));
+    if (tail_ != nullptr) RETURN_IF_ERROR(queries_.AddLimit(*tail_, from_.scope, &plan_));
     Trim();
     return BoundQuery{std::move(plan_), std::move(names_)};
   }

@@ -192,9 +192,11 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   if (e.star) return BindWholeRow(e);
-  if (scope_ == nullptr) {
+  if (scope_ == nullptr || options_.prefers_variables) {
     ASSIGN_OR_RETURN(ExprPtr variable, FindVariable(e.names, e.position));
     if (variable != nullptr) return variable;
+  }
+  if (scope_ == nullptr) {
     return errors::FeatureNotSupported("cannot use column reference in " +
                                        std::string(options_.construct))
         .At(e.position);

@@ -98,6 +98,8 @@ class ExprBinder {
     // Where it is refused: why.
     enum class Windows { kAllowed, kRefused, kInAggregate, kInWindow, kInDefinition };
     Windows windows = Windows::kRefused;
+    // A variable hides a column of its name. Release 0.3 saw no columns in these places.
+    bool prefers_variables = false;
   };
   // `queries` null: subqueries are refused. All must outlive the binder.
   ExprBinder(BindContext* context, const Scope* scope, QueryBinder* queries, Pending* pending,
@@ -114,6 +116,8 @@ class ExprBinder {
   SqlResult<ExprPtr> BindBool(const ast::Expr& e, std::string_view construct);
   // With unknown resolved to text.
   SqlResult<ExprPtr> BindTyped(const ast::Expr& e);
+  // The argument of LIMIT, OFFSET or a frame bound. 42P10 if it uses a column of its own query.
+  SqlResult<ExprPtr> BindRowIndependent(const ast::Expr& e);
   // Checks a member of the WINDOW clause that may have no call over it.
   SqlStatus CheckWindow(const ast::WindowSpec& window);
 

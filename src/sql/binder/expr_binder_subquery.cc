@@ -41,6 +41,15 @@ bool HasEffects(const LogicalNode& node) {
          std::ranges::any_of(node.inputs, [](const LogicalPtr& in) { return HasEffects(*in); });
 }
 
+// Includes the hidden columns that system columns are computed from.
+bool HasColumn(const Scope& scope, ColumnId id) {
+  return std::ranges::count(scope.columns(), id, &ScopeColumn::id) > 0 ||
+         std::ranges::any_of(scope.tables(), [id](const ScopeTable& table) {
+           return id == table.present || (table.stored != nullptr && id >= table.first &&
+                                          id - table.first < std::ssize(table.stored->columns));
+         });
+}
+
 SqlError NoSubqueryIn(std::string_view construct, int position) {
   const bool several = construct.ends_with(" expressions") || construct.ends_with(" constraints") ||
                        construct.ends_with(" predicates");
@@ -73,6 +82,25 @@ SqlResult<BoundQuery> ExprBinder::BindInside(const ast::Query& query) {
   SqlResult<BoundQuery> bound = queries_->BindQuery(query, scope_);
   context_.places.pop_back();
   return bound;
+}
+
+SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
+  options_.prefers_variables = true;
+  ASSIGN_OR_RETURN(ExprPtr bound, Bind(e));
+  const auto is_own = [this](ColumnId id) { return scope_ != nullptr && HasColumn(*scope_, id); };
+  int position = 0;
+  const bool varies = AnyNode(*bound, [&](const Expr& node) {
+    if (node.kind != ExprKind::kColumn) return false;
+    position = node.position;
+    const auto subquery = pending_->subqueries.find(node.index);
+    if (subquery == pending_->subqueries.end()) return is_own(node.index);
+    return std::ranges::any_of(FreeColumns(*subquery->second.plan), is_own);
+  });
+  if (!varies) return bound;
+  return errors::Make(
+             sqlstate::kInvalidColumnReference,
+             "argument of " + std::string(options_.construct) + " must not contain variables")
+      .At(position);
 }
 
 SqlStatus ExprBinder::CheckSubqueryWidth(size_t width, size_t wanted, int position) {

@@ -271,15 +271,12 @@ SqlStatus ExprBinder::BindFrameOffset(const ast::FrameBound& bound, PendingWindo
   if (bound.offset == nullptr) return {};
   static constexpr const char* kUnits[] = {"ROWS", "RANGE", "GROUPS"};
   const char* unit = kUnits[static_cast<int>(window->frame.unit)];
-  ExprBinder binder(&context_, nullptr, queries_, pending_, {.construct = unit});
-  SqlResult<ExprPtr> bound_offset = binder.Bind(*bound.offset);
-  if (!bound_offset.has_value() &&
-      bound_offset.error().message.starts_with("cannot use column reference")) {
-    return errors::Make(sqlstate::kInvalidColumnReference,
-                        "argument of " + std::string(unit) + " must not contain variables")
-        .At(bound_offset.error().position);
+  Pending pending;
+  ExprBinder binder(&context_, scope_, queries_, &pending, {.construct = unit});
+  ASSIGN_OR_RETURN(ExprPtr offset, binder.BindRowIndependent(*bound.offset));
+  if (!pending.subqueries.empty()) {
+    return Unsupported("a correlated subquery in a frame offset is", bound.offset->position);
   }
-  ASSIGN_OR_RETURN(ExprPtr offset, std::move(bound_offset));
   if (window->frame.unit != WindowFrame::Unit::kRange) {
     ASSIGN_OR_RETURN(*out, CoerceToInt8(context_, std::move(offset), unit));
     return {};

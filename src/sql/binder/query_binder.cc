@@ -67,7 +67,7 @@ SqlResult<BoundQuery> QueryBinder::BindClauses(const ast::Query& query, const Sc
           (values ? "cannot be applied to VALUES" : "is not allowed with UNION/INTERSECT/EXCEPT"));
     }
     RETURN_IF_ERROR(OrderByOutput(query, &body));
-    RETURN_IF_ERROR(AddLimit(query, &body.plan));
+    RETURN_IF_ERROR(AddLimit(query, Scope(parent), &body.plan));
     return body;
   }();
   if (!bound.has_value()) return bound;
@@ -201,30 +201,40 @@ SqlStatus QueryBinder::OrderByOutput(const ast::Query& query, BoundQuery* bound)
   return {};
 }
 
-SqlStatus QueryBinder::AddLimit(const ast::Query& query, LogicalPtr* plan) {
+SqlStatus QueryBinder::AddLimit(const ast::Query& query, const Scope& scope, LogicalPtr* plan) {
   if (query.limit == nullptr && query.offset == nullptr) return {};
   auto node = std::make_unique<LogicalLimit>();
   Pending pending;
   const auto bind = [&](const ast::Expr& e, std::string_view name, ExprPtr* out) -> SqlStatus {
-    ExprBinder binder(&context_, nullptr, this, &pending, {.construct = name});
-    SqlResult<ExprPtr> bound = binder.Bind(e);
-    if (!bound.has_value() && bound.error().message.starts_with("cannot use column reference")) {
-      return errors::Make(sqlstate::kInvalidColumnReference,
-                          "argument of " + std::string(name) + " must not contain variables")
-          .At(bound.error().position);
-    }
-    ASSIGN_OR_RETURN(ExprPtr value, std::move(bound));
+    ExprBinder binder(&context_, &scope, this, &pending, {.construct = name});
+    ASSIGN_OR_RETURN(ExprPtr value, binder.BindRowIndependent(e));
     ASSIGN_OR_RETURN(*out, CoerceToInt8(context_, std::move(value), name));
     return {};
   };
   if (query.limit != nullptr) RETURN_IF_ERROR(bind(*query.limit, "LIMIT", &node->limit));
   if (query.offset != nullptr) RETURN_IF_ERROR(bind(*query.offset, "OFFSET", &node->offset));
+  ExprList counts = {node->limit, node->offset};
+  std::erase(counts, nullptr);
   if (query.with_ties) {
-    return AddLimitWithTies(&context_, std::move(node->limit), std::move(node->offset), plan);
+    RETURN_IF_ERROR(AddLimitWithTies(&context_, node->limit, node->offset, plan));
+  } else {
+    node->columns = (*plan)->columns;
+    node->inputs.push_back(std::move(*plan));
+    *plan = std::move(node);
   }
-  node->columns = (*plan)->columns;
-  node->inputs.push_back(std::move(*plan));
-  *plan = std::move(node);
+  if (pending.subqueries.empty()) return {};
+  // Correlated subqueries are computed in a single row, to which the query is joined laterally.
+  auto values = std::make_unique<LogicalValues>();
+  values->rows.emplace_back();
+  LogicalPtr row = std::move(values);
+  RETURN_IF_ERROR(Attach(&pending, &row, counts));
+  auto project = std::make_unique<LogicalProject>();
+  project->columns = (*plan)->columns;
+  for (const ColumnId id : project->columns) project->exprs.push_back(context_.columns.Ref(id));
+  Pending none;
+  ASSIGN_OR_RETURN(project->inputs.emplace_back(), JoinSides(JoinType::kInner, std::move(row),
+                                                             std::move(*plan), nullptr, &none, 0));
+  *plan = std::move(project);
   return {};
 }
 

@@ -117,7 +117,7 @@ class QueryBinder {
   SqlResult<BoundQuery> BindValues(const ast::Values& values, const Scope* parent, Options options);
   SqlResult<BoundQuery> BindSetOperation(const ast::SetOperation& operation, const Scope* parent);
   SqlStatus OrderByOutput(const ast::Query& query, BoundQuery* bound);
-  SqlStatus AddLimit(const ast::Query& query, LogicalPtr* plan);
+  SqlStatus AddLimit(const ast::Query& query, const Scope& scope, LogicalPtr* plan);
 
   SqlResult<BoundFrom> BindTableRef(const ast::TableRef& ref, const Scope* outer,
                                     const Scope* lateral);

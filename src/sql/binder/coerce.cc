@@ -67,6 +67,7 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   if (has_names) {
     // Names of objects are looked up when the statement runs.
     constant->type = Type{TypeId::kText};
+    constant->flag = true;  // see IsObjectLiteral
     const std::optional<Cast> cast = FindCast(TypeId::kText, target.id);
     if (!cast.has_value()) return errors::CannotCast(constant->type, target).At(e->position);
     return MakeCast(context, std::move(constant), *cast, target, cast_context, implicit);

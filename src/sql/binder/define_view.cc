@@ -240,6 +240,7 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
   for (const NameLog::Type& type : log.types) uses[type.id];
   for (const NameLog::Collation& collation : log.collations) uses[collation.id];
   for (const DescriptorId constant : log.constants) uses[constant];
+  for (const auto& [all, oid] : log.routine_constants) uses[all].insert(oid);
   for (const NameLog::Routine& routine : log.routines) uses[routine.all].insert(routine.oid);
   const auto add = [&](const StoredColumn& column) {
     if (column.number != 0) uses[column.relation].insert(column.number);

@@ -309,6 +309,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   ASSIGN_OR_RETURN(ExprPtr value, ExplicitCast(context_, std::move(operand), type, e.position));
   if (context_.names != nullptr && type.id == TypeId::kRegClass) {
     ASSIGN_OR_RETURN(value, LookUpRelation(context_, std::move(value)));
+  } else if (context_.names != nullptr && domain == nullptr) {
+    RETURN_IF_ERROR(LogObjectLiteral(context_, *value));
   }
   if (context_.log != nullptr) {
     return domain == nullptr ? value : context_.log->NoteDomain(e, domain->id, value);

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sql/binder/scope.h"
@@ -117,6 +118,7 @@ struct NameLog {
   std::map<int, const ast::Literal*> literals;  // strings, by their positions
   std::vector<Value> values;
   std::vector<DescriptorId> constants;  // relations that literals name
+  std::vector<std::pair<DescriptorId, DescriptorId>> routine_constants;  // descriptor and OID
 };
 
 // The numbers of the relation's visible columns; none for sequences and system relations.

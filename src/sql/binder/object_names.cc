@@ -5,10 +5,12 @@
 namespace steno::sql {
 namespace {
 
-bool MayPrintArgument(const Expr& e, const OwnTypes* own) {
+bool MayUseNames(const Expr& e, const OwnTypes* own) {
   const bool converts =
       e.kind == ExprKind::kFunction || e.kind == ExprKind::kCast || e.kind == ExprKind::kRow;
   const TypeId result = e.type.id;
+  // A default is bound apart from its statement, and may look a name up.
+  if (e.kind == ExprKind::kCast && IsReg(result) && IsStringType(e.args[0]->type.id)) return true;
   if (!converts || result == TypeId::kBool || result == TypeId::kOid || IsInteger(result)) {
     return false;
   }
@@ -24,7 +26,7 @@ bool PlanPrintsObjectNames(const LogicalNode& node, const OwnTypes* own) {
   ForEachExpr(node, [&](const ExprPtr& e) {
     if (prints || e == nullptr) return;
     prints = (calls && HoldsObjectIds(e->type.id, own)) ||
-             AnyNode(*e, [own](const Expr& part) { return MayPrintArgument(part, own); });
+             AnyNode(*e, [own](const Expr& part) { return MayUseNames(part, own); });
   });
   return prints || std::ranges::any_of(node.inputs, [own](const LogicalPtr& input) {
            return PlanPrintsObjectNames(*input, own);

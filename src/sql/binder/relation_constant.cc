@@ -6,8 +6,13 @@
 #include <vector>
 
 #include "sql/binder/name_log.h"
+#include "sql/catalog/no_session.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
+#include "sql/catalog/type_names.h"
+#include "sql/catalog/virtual/virtual_table.h"
+#include "sql/expr/object_literals.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -32,6 +37,7 @@ SqlResult<Found> FindIndex(const std::string& schema, const std::string& name, C
       const auto place =
           std::ranges::find(catalog->schemas, table->schema_id, &SchemaDescriptor::id);
       if (place == catalog->schemas.end() || place->name != candidate) continue;
+      RETURN_IF_ERROR(view->FindRelation(table->id));
       return Found{index->oid, table->id};
     }
   }
@@ -56,7 +62,58 @@ SqlStatus LogOid(const Expr& constant, BindContext& context) {
   return relation.error();
 }
 
+// Returns the descriptor that holds a user-defined type or function; 0 for a built-in one, whose
+// name does not change.
+DescriptorId HolderOf(TypeId reg_type, DescriptorId oid, const CatalogSnapshot& catalog) {
+  if (reg_type == TypeId::kRegType) {
+    const DescriptorId element = oid - oid % kOwnTypeStep;
+    const bool exists = RelationOfRowType(oid) >= kFirstUserId ||
+                        std::ranges::any_of(catalog.types, [element](const TypePtr& type) {
+                          return type->id == element;
+                        });
+    return exists ? element : 0;
+  }
+  for (const RoutinePtr& all : catalog.routines) {
+    if (all->Find(oid) != nullptr) return all->id;
+  }
+  return 0;
+}
+
 }  // namespace
+
+SqlStatus LogObjectLiteral(BindContext& context, const Expr& e) {
+  const TypeId type = e.type.id;
+  const bool is_routine = type == TypeId::kRegProc || type == TypeId::kRegProcedure;
+  if (!is_routine && type != TypeId::kRegType && type != TypeId::kRegNamespace) return {};
+  const bool is_named = IsObjectLiteral(e);
+  const Expr& constant = is_named ? *e.args[0] : e;
+  NameLog& log = *context.names;
+  const auto literal = log.literals.find(constant.position);
+  if (!IsConstant(constant) || constant.value.is_null() || literal == log.literals.end()) return {};
+  // A node of release 0.3 would dump the digits, and would not maintain a dependency on a schema.
+  if (context.view == nullptr || !context.view->scope().allows_new_syntax) return {};
+  if (is_named && constant.value.as_string() == "-") return {};
+  const CatalogSnapshot* const catalog = context.view->Snapshot();
+  if (catalog == nullptr) return NeedsLoading();
+  DescriptorId oid = is_named ? 0 : static_cast<DescriptorId>(constant.value.as_int());
+  if (is_named) {
+    const NoSession session(context.view->scope().database_id, context.view->scope().search_path);
+    ASSIGN_OR_RETURN(oid,
+                     MakeSystemCatalog(catalog, &session)->OidOf(type, constant.value.as_string()));
+  }
+  if (type == TypeId::kRegNamespace) {
+    const bool is_stored = std::ranges::count(catalog->schemas, oid, &SchemaDescriptor::id) > 0;
+    if (is_stored && !IsTemporary(oid))
+      log.values.push_back({literal->second, std::to_string(oid)});
+    return {};
+  }
+  const DescriptorId holder = HolderOf(type, oid, *catalog);
+  if (holder == 0) return {};
+  RETURN_IF_ERROR(context.view->FindRelation(holder));
+  LogLiteral(constant.position, {oid, holder}, &log);
+  if (is_routine) log.routine_constants.emplace_back(holder, oid);
+  return {};
+}
 
 SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
   if (context.names != nullptr && context.view != nullptr && e->kind == ExprKind::kConstant &&
@@ -68,6 +125,9 @@ SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
                      IsConstant(*e->args[0]) && e->args[0]->type.id == TypeId::kText &&
                      !e->args[0]->value.is_null();
   if (!named || context.view == nullptr) return e;
+  // A definition keeps the name in nextval('s'::text). Each plan that uses it looks it up.
+  const bool is_text = !IsObjectLiteral(*e);
+  if (is_text && (context.stored || context.names != nullptr)) return e;
   std::vector<std::string> parts = SplitRelationName(e->args[0]->value.as_string());
   if (parts.size() > 3) return e;
   parts.insert(parts.begin(), 3 - parts.size(), std::string());
@@ -81,6 +141,12 @@ SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
     found = std::move(relation).error();
   }
   if (!found.has_value()) {
+    if (is_text && !IsNeedsLoading(found.error())) {
+      // The cast reports it if it ever runs, and its position may be one in a stored text.
+      auto cast = std::make_shared<Expr>(*e);
+      cast->position = 0;
+      return ExprPtr(std::move(cast));
+    }
     const int position = e->args[0]->position;
     return IsNeedsLoading(found.error()) ? std::move(found).error()
                                          : Positioned(std::move(found).error(), position);

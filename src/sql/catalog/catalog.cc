@@ -167,8 +167,9 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     view->ProvideRoles(std::move(roles), cached);
   }
   if (view->needs_snapshot()) {
+    // The binder depends on what it finds there by looking it up again by its id.
     CO_ASSIGN_OR_RETURN(std::shared_ptr<const CatalogSnapshot> snapshot,
-                        co_await LoadSnapshot(txn));
+                        co_await LoadSnapshot(txn, Dependence::kNone));
     view->ProvideSnapshot(std::move(snapshot));
   }
   co_return SqlStatus();

@@ -12,6 +12,7 @@
 #include "sql/catalog/final_access.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/object_literals.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 
@@ -39,7 +40,16 @@ void AddCalls(std::string_view expr, DependencyKind kind, DescriptorId dependent
   }
 }
 
+// The schemas that regnamespace literals name.
+void AddSchemas(std::string_view text, DependencyKind kind, DescriptorId dependent, uint32_t part,
+                std::vector<DependencyEntry>* out) {
+  for (const DescriptorId schema : ObjectsIn(text, TypeId::kRegNamespace)) {
+    out->push_back({schema, 0, kind, dependent, part});
+  }
+}
+
 void AddQuery(const StoredQuery& query, DescriptorId view, std::vector<DependencyEntry>* out) {
+  AddSchemas(query.text, DependencyKind::kView, view, 0, out);
   for (const StoredQuery::Use& use : query.uses) {
     for (const uint32_t column : use.column_ids) {
       out->push_back({use.relation, column, DependencyKind::kView, view, 0});
@@ -61,9 +71,11 @@ void AddTriggers(const std::vector<TriggerDescriptor>& triggers, DescriptorId re
 
 // What the markers of a RETURN or BEGIN ATOMIC body name.
 void AddBody(DescriptorId all, const Routine& routine, std::vector<DependencyEntry>* out) {
+  AddSchemas(routine.source, DependencyKind::kSignature, all, routine.oid, out);
   WithNames(routine.source, [&](const StoredName& name) {
-    const bool has_part =
-        name.kind == StoredName::Kind::kColumn || name.kind == StoredName::Kind::kRoutine;
+    const bool has_part = name.kind == StoredName::Kind::kColumn ||
+                          name.kind == StoredName::Kind::kRoutine ||
+                          (name.kind == StoredName::Kind::kRegClass && name.column != name.id);
     if (name.id >= kFirstUserId) {
       out->push_back(
           {name.id, has_part ? name.column : 0, DependencyKind::kSignature, all, routine.oid});
@@ -251,6 +263,7 @@ static void AddUses(const std::string& condition, DescriptorId table, uint32_t p
   if (!IsPolicyQuery(condition)) {
     return AddCalls(condition, DependencyKind::kPolicy, table, policy, out);
   }
+  AddSchemas(condition, DependencyKind::kPolicy, table, policy, out);
   for (const StoredQuery::Use& use : PolicyQueryOf(condition).uses) {
     if (use.relation == table) continue;
     std::vector<uint32_t> parts = use.column_ids;

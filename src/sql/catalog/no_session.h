@@ -1,10 +1,11 @@
-// NoSession: for printing names outside a session. All of them are written with their schemas.
+// NoSession: for reading and printing names outside a session.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sql/catalog/descriptor.h"
@@ -14,12 +15,13 @@ namespace steno::sql {
 
 class NoSession final : public FunctionHost {
  public:
-  explicit NoSession(DescriptorId database) : database_(database) {}
+  explicit NoSession(DescriptorId database, std::vector<std::string> search_path = {})
+      : database_(database), search_path_(std::move(search_path)) {}
   std::string database() const override { return ""; }
   uint32_t database_id() const override { return database_; }
   std::string current_user() const override { return kRootRole; }
   std::string session_user() const override { return kRootRole; }
-  std::vector<std::string> search_path() const override { return {}; }
+  std::vector<std::string> search_path() const override { return search_path_; }
   int32_t process_id() const override { return 0; }
   int64_t transaction_time() const override { return 0; }
   int64_t statement_time() const override { return 0; }
@@ -32,6 +34,7 @@ class NoSession final : public FunctionHost {
 
  private:
   const DescriptorId database_;
+  const std::vector<std::string> search_path_;
 };
 
 }  // namespace steno::sql

@@ -6,6 +6,7 @@
 
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/type_names.h"
+#include "sql/expr/object_literals.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -120,8 +121,13 @@ void Renumbering::Change(std::string* stored_text) {
       const std::string_view rest = std::string_view(text).substr(end);
       const bool argument =
           EndsWithSequenceCall(std::string_view(text).substr(0, at - 1)) && rest.starts_with('\'');
-      if (rest.starts_with("'::regclass") || rest.starts_with("'::pg_catalog.regclass") ||
-          (argument && sequences_.contains(id))) {
+      const std::optional<ObjectLiteral> literal = ObjectLiteralAt(text, at);
+      if (literal.has_value() && literal->type == TypeId::kRegNamespace && id < kFirstUserId &&
+          groups_.contains(id)) {
+        *stored_text += std::to_string(PlaceId(id));
+        at = end;
+      } else if ((literal.has_value() && literal->type != TypeId::kRegRole) ||
+                 (argument && sequences_.contains(id))) {
         replace();
       }
     }

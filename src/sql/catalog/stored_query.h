@@ -10,8 +10,8 @@
 //   b 0          kBuiltInSchema before a built-in function or type, in the body of a function
 //   p 1          in the body of a function: its parameter $1
 //   x 16390.2    in the body of a function: the constraint of a table, by the id of its index
-//   v 16390.16393   in a regclass literal in the body of a function: a relation, and its own OID or
-//                that of its index. Views have the digits of the OID instead.
+//   v 16390.16393   in a literal of regclass or its kin in the body of a function: a descriptor
+//                and the OID in it. Views have the digits of the OID instead.
 //
 // Labels of enums stand in it as types/own_types.h has them, and so do labels and types in other
 // stored expressions (defaults, checks).

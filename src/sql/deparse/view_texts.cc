@@ -6,6 +6,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/type_names.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
@@ -47,6 +48,9 @@ class SnapshotTexts final : public QueryTexts {
       CatalogView::Loaded loaded;
       const auto found = relations_.find(id);
       if (found != relations_.end()) loaded.relation = found->second;
+      if (const auto of = relations_.find(RelationOfRowType(id)); of != relations_.end()) {
+        if (const TypePtr type = RowTypeOf(of->second)) loaded.relation = type;
+      }
       view->Provide(id, std::move(loaded));
     }
     const auto names = view->needed_names();

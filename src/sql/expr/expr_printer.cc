@@ -8,6 +8,7 @@
 #include "sql/expr/collate.h"
 #include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
+#include "sql/expr/object_literals.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
@@ -404,6 +405,7 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     Add(" COLLATE ", CollationNameIn(e));
     return Close();
   }
+  if (IsObjectLiteral(e)) return Add(Quoted(arg.value.as_string()), "::", TypeInExpression(e.type));
   if (e.implicit && !implicit) return PrintIn(e, arg, false);
   if (e.flag) return Add(UpperCase(arg.function->name), fmt::format("({})", e.type.typmod));
   if (!e.name.empty()) return Call(e.name, e);

@@ -264,7 +264,13 @@ Task<SqlStatus> DropSchemas(const ObjectCommand* drop, CatalogObjects objects,
     std::ranges::move(inside, std::back_inserter(relations));
     schemas.push_back(*schema);
   }
-  co_return co_await Remove(std::move(schemas), std::move(relations), std::move(told), context);
+  CO_RETURN_IF_ERROR(co_await Remove(schemas, std::move(relations), std::move(told), context));
+  // Definitions in other schemas may have regnamespace literals.
+  for (const SchemaDescriptor& schema : schemas) {
+    CO_RETURN_IF_ERROR(co_await DropUsersOf(schema.id, 0, "schema " + schema.name,
+                                            schemas.size() == 1, drop->behavior, context));
+  }
+  co_return SqlStatus();
 }
 
 }  // namespace

@@ -85,20 +85,29 @@ void EmitDependency(const Address& dependent, const Address& object, char type, 
       .Emit();
 }
 
-void EmitDependencies(const VirtualContext& context, const Relation& relation, RowMaker& row) {
+Address ReferencedObject(const VirtualContext& context, const DependencyEntry& entry) {
   const auto is_routine = [&](DescriptorId id) {
     return std::ranges::any_of(context.snapshot.routines,
                                [&](const RoutinePtr& all) { return all->id == id; });
   };
+  Address object = {kRelationClass, entry.object, entry.object_part};
+  const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
+  if (used != context.snapshot.types.end()) {
+    object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id()), entry.object_part};
+  }
+  if (is_routine(entry.object)) object = {kRoutineClass, entry.object_part};
+  if (std::ranges::binary_search(context.snapshot.schemas, entry.object, {},
+                                 &SchemaDescriptor::id)) {
+    object = {kSchemaClass, entry.object};
+  }
+  // The relation makes its row type.
+  if (const DescriptorId of = RelationOfRowType(entry.object)) object = {kRelationClass, of};
+  return object;
+}
+
+void EmitDependencies(const VirtualContext& context, const Relation& relation, RowMaker& row) {
   for (const DependencyEntry& entry : DependenciesOf(relation)) {
-    Address object = {kRelationClass, entry.object, entry.object_part};
-    const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
-    if (used != context.snapshot.types.end()) {
-      object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id()), entry.object_part};
-    }
-    if (is_routine(entry.object)) object = {kRoutineClass, entry.object_part};
-    // The relation makes its row type.
-    if (const DescriptorId of = RelationOfRowType(entry.object)) object = {kRelationClass, of};
+    const Address object = ReferencedObject(context, entry);
     const Address table = {kRelationClass, entry.dependent, entry.dependent_part};
     switch (entry.kind) {
       case DependencyKind::kView:

@@ -5,6 +5,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
+#include "sql/expr/object_literals.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -146,6 +147,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
       return names.NameOf(TypeId::kRegProc, name.column).value_or(unknown);
     }
     if (name.kind == Kind::kRegClass) {
+      // The argument of nextval() has no cast that WithObjectNames would find.
       const std::optional<std::string> found = names.NameOf(TypeId::kRegClass, name.column);
       return absl::StrReplaceAll(found.value_or(std::to_string(name.column)), {{"'", "''"}});
     }
@@ -154,7 +156,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (!relation.has_value()) return unknown;
     return NameInRelation(*relation, name);
   });
-  return " " + WithOwnNames(named, names, MarkerContext::kSql) + ";";
+  return " " + WithOwnNames(WithObjectNames(named, names), names, MarkerContext::kSql) + ";";
 }
 
 // A parameter is shown by its number if a column that the body sees has its name.

@@ -10,6 +10,7 @@
 #include "sql/types/arithmetic.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/lookup3.h"
 #include "sql/types/network.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/normalize.h"
@@ -143,50 +144,15 @@ Datum WithTexts(CallFrame& f) {
   return Give(f, kKernel(f.arg(0), *texts));
 }
 
-// PostgreSQL's own hash (Bob Jenkins' lookup3): people name advisory locks by it.
+// Applications name advisory locks by these, so they return PostgreSQL's values.
 Datum HashText(CallFrame& f) {
   const std::string_view text = f.arg(0).as_string();
-  const auto size = static_cast<uint32_t>(text.size());
-  uint32_t a = 0x9e3779b9 + size + 3923095;
-  uint32_t b = a;
-  uint32_t c = a;
-  constexpr size_t kBlockBytes = 12;
-  size_t at = 0;
-  const auto byte = [&](size_t i) {
-    return i < text.size() ? uint32_t{static_cast<uint8_t>(text[i])} : 0;
-  };
-  const auto word = [&](size_t i) {
-    return byte(i) | byte(i + 1) << 8 | byte(i + 2) << 16 | byte(i + 3) << 24;
-  };
-  for (; text.size() - at >= kBlockBytes; at += kBlockBytes) {
-    a += word(at);
-    b += word(at + 4);
-    c += word(at + 8);
-    a = (a - c) ^ std::rotl(c, 4);
-    c += b;
-    b = (b - a) ^ std::rotl(a, 6);
-    a += c;
-    c = (c - b) ^ std::rotl(b, 8);
-    b += a;
-    a = (a - c) ^ std::rotl(c, 16);
-    c += b;
-    b = (b - a) ^ std::rotl(a, 19);
-    a += c;
-    c = (c - b) ^ std::rotl(b, 4);
-    b += a;
-  }
-  a += word(at);
-  b += word(at + 4);
-  // Its lowest byte is the length's.
-  c += word(at + 8) << 8;
-  c = (c ^ b) - std::rotl(b, 14);
-  a = (a ^ c) - std::rotl(c, 11);
-  b = (b ^ a) - std::rotl(a, 25);
-  c = (c ^ b) - std::rotl(b, 16);
-  a = (a ^ c) - std::rotl(c, 4);
-  b = (b ^ a) - std::rotl(a, 14);
-  c = (c ^ b) - std::rotl(b, 24);
-  return Datum::Int(static_cast<int32_t>(c));
+  return Datum::Int(static_cast<int32_t>(Lookup3(text.size(), 0).Hash(text)));
+}
+Datum HashTextWithSeed(CallFrame& f) {
+  const std::string_view text = f.arg(0).as_string();
+  const auto seed = static_cast<uint64_t>(f.arg(1).as_int());
+  return Datum::Int(static_cast<int64_t>(Lookup3(text.size(), seed).Hash(text)));
 }
 
 void AddParts(FunctionList* out) {
@@ -230,6 +196,8 @@ void AddEncodings(FunctionList* out) {
   out->push_back(Fn("decode", {kText, kText}, kBytea, Call<kernels::Decode>));
   out->push_back(Fn("md5", {kText}, kText, Call<kernels::Md5>));
   out->push_back(Fn("hashtext", {kText}, kInt4, HashText));
+  out->emplace_back(Fn("hashtextextended", {kText, kInt8}, kInt8, HashTextWithSeed)).is_recent =
+      true;
   out->push_back(Fn("md5", {kBytea}, kText, Call<kernels::Md5>));
   out->push_back(Fn("sha256", {kBytea}, kBytea, Call<kernels::Sha256>));
   out->push_back(Fn("sha512", {kBytea}, kBytea, Call<kernels::Sha512>));

@@ -2,6 +2,7 @@
 // sql/types/crypto_functions.h.
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/types/cipher.h"
 #include "sql/types/crypto_functions.h"
 #include "sql/types/values.h"
 
@@ -25,6 +26,17 @@ Datum CryptInTurn(CallFrame& f) {
   return GoesOn(f) ? Call<kernels::Crypt>(f) : Datum::Null();
 }
 
+template <bool kEncrypts>
+Datum Cipher(CallFrame& f) {
+  const SqlResult<std::string> result =
+      RunCipher({.encrypts = kEncrypts,
+                 .data = f.arg(0).as_string(),
+                 .key = f.arg(1).as_string(),
+                 .iv = f.size == 4 ? f.arg(2).as_string() : std::string_view(),
+                 .method = f.arg(f.size - 1).as_string()});
+  return result.has_value() ? Datum::String(*result) : f.Fail(result.error());
+}
+
 }  // namespace
 
 void AddCryptoFunctions(FunctionList* out) {
@@ -45,6 +57,13 @@ void AddCryptoFunctions(FunctionList* out) {
   out->push_back(Fn("uuid_ns_url", {}, kUuid, Space<0x11>));
   out->push_back(Fn("uuid_ns_oid", {}, kUuid, Space<0x12>));
   out->push_back(Fn("uuid_ns_x500", {}, kUuid, Space<0x14>));
+  for (const FunctionDef& def :
+       {Fn("encrypt", {kBytea, kBytea, kText}, kBytea, Cipher<true>),
+        Fn("decrypt", {kBytea, kBytea, kText}, kBytea, Cipher<false>),
+        Fn("encrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<true>),
+        Fn("decrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<false>)}) {
+    out->emplace_back(def).is_recent = true;
+  }
   for (size_t i = first; i < out->size(); ++i) (*out)[i].of_extension = true;
 }
 

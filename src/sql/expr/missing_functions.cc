@@ -14,8 +14,8 @@ namespace {
 // that only PostgreSQL itself calls.
 constexpr char kNames[] = R"(
 aclcontains aclinsert aclremove armor bit bool bpchar char cidr cursor_to_xml cursor_to_xmlschema
-database_to_xml database_to_xml_and_xmlschema database_to_xmlschema date dearmor decrypt decrypt_iv
-encrypt encrypt_iv fips_mode first_value float4 float8 getpgusername
+database_to_xml database_to_xml_and_xmlschema database_to_xmlschema date dearmor
+fips_mode first_value float4 float8 getpgusername
 has_foreign_data_wrapper_privilege has_largeobject_privilege has_parameter_privilege
 has_server_privilege hstore_to_json_loose hstore_to_jsonb_loose inet_server_addr
 inet_server_port int2 int4 int8 interval isdefined isexists json_agg_strict json_object_agg_strict

@@ -1,4 +1,5 @@
 // Aggregates that make JSON of all values: json_agg, json_object_agg and jsonb's.
+#include <set>
 #include <string>
 #include <utility>
 
@@ -42,12 +43,15 @@ class JsonText : public Accumulator {
   bool is_jsonb_;
 };
 
+template <bool kSkipsNulls>
 class JsonAgg final : public JsonText {
  public:
   using JsonText::JsonText;
   SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
-    const bool first = text_.empty();
-    text_ += first ? "[" : ", ";
+    if (text_.empty()) text_ = "[";
+    if (kSkipsNulls && args[0].is_null()) return {};
+    const bool first = text_ == "[";
+    if (!first) text_ += ", ";
     const bool structured = !args[0].is_null() && (args[0].kind() == Datum::Kind::kRecord ||
                                                    args[0].kind() == Datum::Kind::kArray);
     if (structured && !first) text_ += "\n ";
@@ -58,21 +62,34 @@ class JsonAgg final : public JsonText {
   const char* closing() const override { return "]"; }
 };
 
+template <bool kSkipsNulls, bool kUniqueKeys>
 class JsonObjectAgg final : public JsonText {
  public:
   using JsonText::JsonText;
   SqlStatus Add(std::span<const Datum> args, EvalContext& context) override {
     if (args[0].is_null()) return errors::InvalidParameterValue("field name must not be null");
-    text_ += text_.empty() ? "{ " : ", ";
+    if (text_.empty()) text_ = "{ ";
     std::string key;
     RETURN_IF_ERROR(AppendText(types_[0], args[0], *context.settings, &key));
+    if (kUniqueKeys) {
+      if (!keys_.insert(key).second)
+        return errors::Make("22030", "duplicate JSON object key value: \"" + key + "\"");
+      key_bytes_ += key.size() + 2 * sizeof(std::string);
+    }
+    if (kSkipsNulls && args[1].is_null()) return {};
+    if (text_ != "{ ") text_ += ", ";
     AppendJsonString(key, &text_);
     text_ += " : ";
     return AppendAsJson(types_[1], args[1], *context.settings, &text_);
   }
+  size_t HeapBytes() const override { return JsonText::HeapBytes() + key_bytes_; }
 
  protected:
   const char* closing() const override { return " }"; }
+
+ private:
+  std::set<std::string> keys_;
+  size_t key_bytes_ = 0;
 };
 
 template <typename T>
@@ -83,10 +100,24 @@ AccumulatorPtr Make(Types types, Type result) {
 }  // namespace
 
 void AddJsonAggregates(AggregateList* out) {
-  out->push_back({"json_agg", {kAny}, kJson, Make<JsonAgg>});
-  out->push_back({"jsonb_agg", {kAny}, kJsonb, Make<JsonAgg>});
-  out->push_back({"json_object_agg", {kAny, kAny}, kJson, Make<JsonObjectAgg>});
-  out->push_back({"jsonb_object_agg", {kAny, kAny}, kJsonb, Make<JsonObjectAgg>});
+  out->push_back({"json_agg", {kAny}, kJson, Make<JsonAgg<false>>});
+  out->push_back({"jsonb_agg", {kAny}, kJsonb, Make<JsonAgg<false>>});
+  out->push_back({"json_object_agg", {kAny, kAny}, kJson, Make<JsonObjectAgg<false, false>>});
+  out->push_back({"jsonb_object_agg", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<false, false>>});
+  const size_t first_recent = out->size();
+  out->push_back({"json_agg_strict", {kAny}, kJson, Make<JsonAgg<true>>});
+  out->push_back({"json_object_agg_strict", {kAny, kAny}, kJson, Make<JsonObjectAgg<true, false>>});
+  out->push_back({"json_object_agg_unique", {kAny, kAny}, kJson, Make<JsonObjectAgg<false, true>>});
+  out->push_back(
+      {"json_object_agg_unique_strict", {kAny, kAny}, kJson, Make<JsonObjectAgg<true, true>>});
+  out->push_back({"jsonb_agg_strict", {kAny}, kJsonb, Make<JsonAgg<true>>});
+  out->push_back(
+      {"jsonb_object_agg_strict", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<true, false>>});
+  out->push_back(
+      {"jsonb_object_agg_unique", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<false, true>>});
+  out->push_back(
+      {"jsonb_object_agg_unique_strict", {kAny, kAny}, kJsonb, Make<JsonObjectAgg<true, true>>});
+  for (size_t i = first_recent; i < out->size(); ++i) (*out)[i].is_recent = true;
 }
 
 }  // namespace steno::sql

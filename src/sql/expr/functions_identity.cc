@@ -3,7 +3,9 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/row_list.h"
+#include "sql/expr/type_facts.h"
 #include "sql/types/errors.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
@@ -49,9 +51,58 @@ Datum BaseType(CallFrame& f) {
   return base == kInvalid ? Datum::Null() : Datum::Int(static_cast<int64_t>(base));
 }
 
+template <std::optional<int64_t> TypeFacts::* kFact>
+Datum TypeFact(CallFrame& f) {
+  const Type type{static_cast<TypeId>(f.arg(0).as_int()), static_cast<int32_t>(f.arg(1).as_int())};
+  const std::optional<int64_t> fact = TypeFactsOf(type).*kFact;
+  return fact.has_value() ? Datum::Int(*fact) : Datum::Null();
+}
+
+// Returns null unless the row has such a field.
+const Datum* TypedField(const Datum& row, std::string_view name, TypeId type) {
+  const RecordValue& record = row.as_record();
+  if (record.names.is_null()) return nullptr;
+  const std::vector<Datum>& names = record.names.as_array().elements;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (names[i].as_string() == name && record.types[i].id == type) return &record.values[i];
+  }
+  return nullptr;
+}
+
+// The type (oid) or modifier (int4) of a column, or of the base type if the column has a domain.
+template <TypeId kResult>
+Datum TrueTypeOfColumn(CallFrame& f) {
+  const Datum* const own =
+      TypedField(f.arg(0), kResult == kOid ? "atttypid" : "atttypmod", kResult);
+  const Datum* const base = TypedField(f.arg(1), "typbasetype", kOid);
+  const Datum* const of_base = kResult == kOid ? base : TypedField(f.arg(1), "typtypmod", kInt4);
+  if (own == nullptr || base == nullptr || of_base == nullptr) {
+    return f.Fail(
+        errors::DatatypeMismatch("the arguments must be rows of pg_attribute and pg_type"));
+  }
+  return base->is_null() || base->as_int() == 0 ? *own : *of_base;
+}
+
+void AddInformationSchemaFunctions(FunctionList* out) {
+  const auto add = [out](std::string_view name, Kernel kernel) {
+    out->push_back(Fn(name, {kOid, kInt4}, kInt4, kernel));
+  };
+  add("information_schema._pg_char_max_length", TypeFact<&TypeFacts::characters>);
+  add("information_schema._pg_char_octet_length", TypeFact<&TypeFacts::octets>);
+  add("information_schema._pg_numeric_precision", TypeFact<&TypeFacts::precision>);
+  add("information_schema._pg_numeric_precision_radix", TypeFact<&TypeFacts::radix>);
+  add("information_schema._pg_numeric_scale", TypeFact<&TypeFacts::scale>);
+  add("information_schema._pg_datetime_precision", TypeFact<&TypeFacts::datetime_precision>);
+  out->push_back(
+      Fn("information_schema._pg_truetypid", {kRecord, kRecord}, kOid, TrueTypeOfColumn<kOid>));
+  out->push_back(
+      Fn("information_schema._pg_truetypmod", {kRecord, kRecord}, kInt4, TrueTypeOfColumn<kInt4>));
+}
+
 }  // namespace
 
 void AddIdentityFunctions(FunctionList* out) {
+  AddInformationSchemaFunctions(out);
   FunctionDef identify = Fn("pg_identify_object", {kOid, kOid, kInt4}, kRecord, nullptr);
   identify.param_names = {"classid", "objid", "objsubid"};
   identify.set_kernel = IdentifyObject;

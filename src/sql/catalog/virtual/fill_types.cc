@@ -173,9 +173,11 @@ void EmitProc(RowMaker& row, uint32_t oid, std::string_view name, const std::vec
   std::vector<Datum> types;
   for (TypeId type : params) types.push_back(Datum::Int(static_cast<int64_t>(type)));
   constexpr char kLetters[] = {'i', 's', 'v'};
+  constexpr std::string_view kStandardPrefix = "information_schema.";
+  const bool is_standard = name.starts_with(kStandardPrefix);
   row.Int("oid", oid)
-      .Text("proname", name)
-      .Int("pronamespace", kPgCatalogId)
+      .Text("proname", is_standard ? name.substr(kStandardPrefix.size()) : name)
+      .Int("pronamespace", is_standard ? kInformationSchemaId : kPgCatalogId)
       .Int("proowner", kRootRoleId)
       .Int("prolang", 12)
       .Char("prokind", kind)

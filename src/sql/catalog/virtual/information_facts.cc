@@ -2,47 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "sql/types/bit_string.h"
+#include "sql/expr/type_facts.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
-namespace {
-
-void SetNumberFacts(RowMaker& row, Type type) {
-  const auto set = [&](int64_t precision, int64_t radix) {
-    row.Int("numeric_precision", precision).Int("numeric_precision_radix", radix);
-  };
-  switch (type.id) {
-    case TypeId::kInt2:
-      set(16, 2);
-      break;
-    case TypeId::kInt4:
-      set(32, 2);
-      break;
-    case TypeId::kInt8:
-      set(64, 2);
-      break;
-    case TypeId::kFloat4:
-      return set(24, 2);
-    case TypeId::kFloat8:
-      return set(53, 2);
-    case TypeId::kNumeric: {
-      row.Int("numeric_precision_radix", 10);
-      const std::optional<PrecisionScale> facts = PrecisionScaleOf(type);
-      if (!facts.has_value()) return;
-      set(facts->precision, 10);
-      row.Int("numeric_scale", facts->scale);
-      return;
-    }
-    default:
-      return;
-  }
-  row.Int("numeric_scale", 0);
-}
-
-}  // namespace
 
 const TypeDescriptor* FindOwnType(const VirtualContext& context, DescriptorId id) {
   const TypeDescriptor* found = nullptr;
@@ -81,24 +46,16 @@ void SetTypeFacts(const VirtualContext& context, Type type, DescriptorId domain,
   const bool own = IsExtensionType(type.id);
   row.Text("data_type", array ? "ARRAY" : own ? "USER-DEFINED" : FormatType(type.id));
   row.Text("udt_name", info == nullptr ? "" : info->name);
-  if (IsBitString(type.id) && type.typmod >= 0) row.Int("character_maximum_length", type.typmod);
-  const bool character = type.id == TypeId::kVarchar || type.id == TypeId::kBpchar;
-  if (character) {
-    const std::optional<int> length = LengthOf(type);
-    if (length.has_value()) {
-      row.Int("character_maximum_length", *length)
-          .Int("character_octet_length", int64_t{*length} * 4);
-    } else {
-      row.Int("character_octet_length", 1 << 30);
-    }
-  } else if (type.id == TypeId::kText) {
-    row.Int("character_octet_length", 1 << 30);
-  }
-  SetNumberFacts(row, type);
-  if (IsDatetime(type.id)) {
-    const int64_t precision = type.id == TypeId::kDate ? 0 : TimePrecisionOf(type).value_or(6);
-    row.Int("datetime_precision", precision);
-  }
+  const TypeFacts facts = TypeFactsOf(type);
+  const auto set = [&row](const char* column, std::optional<int64_t> value) {
+    if (value.has_value()) row.Int(column, *value);
+  };
+  set("character_maximum_length", facts.characters);
+  set("character_octet_length", facts.octets);
+  set("numeric_precision", facts.precision);
+  set("numeric_precision_radix", facts.radix);
+  set("numeric_scale", facts.scale);
+  set("datetime_precision", facts.datetime_precision);
 }
 
 void SetCollation(const VirtualContext& context, TypeId type, DescriptorId declared,

@@ -31,18 +31,26 @@ std::set<kv::Key> CatalogKeysWrittenBy(const kv::Txn& txn) {
   return keys;
 }
 
+void ForgetCatalog(const SessionServices& services, Settings* settings) {
+  services.catalog->ForgetAll(services.db->Now());
+  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(nullptr);
+  settings->ForgetPlans();
+}
+
 // Spares this node's statements the failed schema version check by which other nodes find out.
-void ForgetChanged(const std::set<kv::Key>& keys, const SessionServices& services) {
+void ForgetChanged(const std::set<kv::Key>& keys, const SessionServices& services,
+                   Settings* settings) {
+  // An online index build has written its keys in transactions of its own.
+  if (keys.empty()) return ForgetCatalog(services, settings);
   services.catalog->ForgetKeys(keys, services.db->Now());
   if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(&keys);
+  // A kept plan that only inserts would find out at the commit, when a retry may be impossible.
+  settings->ForgetPlans();
 }
 
 // A cached descriptor was stale, and so are the plans that were made from it.
 void ForgetIfOld(kv::ErrorKind kind, const SessionServices& services, Settings* settings) {
-  if (!IsOldCatalog(kind)) return;
-  services.catalog->ForgetAll(services.db->Now());
-  if (services.plan_cache != nullptr) services.plan_cache->ForgetPlans(nullptr);
-  settings->ForgetPlans();
+  if (IsOldCatalog(kind)) ForgetCatalog(services, settings);
 }
 
 // With names in place of keys; roles that may not read everything are told no values of them.
@@ -314,7 +322,7 @@ Task<SqlStatus> Transaction::Commit() {
   kv::KvResult<kv::Timestamp> committed = co_await CommitKv();
   has_failed_since_commit_ = !committed.has_value();
   if (committed.has_value()) {
-    if (changes_.changed) ForgetChanged(changed, *services_);
+    if (changes_.changed) ForgetChanged(changed, *services_, settings_);
     settings_->Commit();
     ++ended_.commits;
     services_->dropped_rows->ClearLater(std::move(changes_.dropped));
@@ -333,7 +341,7 @@ Task<SqlStatus> Transaction::Commit() {
   co_await services_->catalog->LoadNameOf(services_->db, error.key);
   settings_->Rollback();
   SqlError shown = Named(FromKvError(error), error, *settings_, services_->catalog);
-  if (changes_.changed) ForgetChanged(changed, *services_);
+  if (changes_.changed) ForgetChanged(changed, *services_, settings_);
   ForgetIfOld(error.kind, *services_, settings_);
   ++ended_.rollbacks;
   // Where nobody knows whether it committed, nothing may be cleared.

@@ -77,15 +77,23 @@ std::optional<kv::Span> ChildSpan(const ForeignKey& key, const Row& values) {
     const auto at = static_cast<size_t>(key.child_ordinals[i]);
     if (std::ranges::find(later, key.child_ordinals[i]) == later.end()) {
       ++columns;
-    } else if (Compare(key.child->columns[at].type.id, values[i], row[at]) != 0) {
+    } else if (!values[i].is_null() &&
+               Compare(key.child->columns[at].type.id, values[i], row[at]) != 0) {
       return std::nullopt;
     }
   }
   return EntriesWith(*key.child, *key.child->FindIndex(key.child_index), row, columns);
 }
 
+SqlError MixedNulls(const ForeignKey& key) {
+  SqlError mixed = errors::ForeignKeyMissing(key.child->name, key.constraint.name, "", "", "");
+  mixed.detail = "MATCH FULL does not allow mixing of null and nonnull key values.";
+  return AtTable(std::move(mixed), *key.child);
+}
+
 SqlError Violation(const ReferenceCheck& check) {
   const ForeignKey& key = check.foreign_key();
+  if (HasNull(check.values)) return MixedNulls(key);
   const TableDescriptor& shown = check.parent_left ? *key.parent : *key.child;
   const std::vector<int>& ordinals = check.parent_left ? key.parent_ordinals : key.child_ordinals;
   std::string columns;
@@ -205,9 +213,11 @@ Task<SqlStatus> CheckReferences(std::vector<ReferenceCheck> checks, ExecContext*
     }
     ++next;
     const ForeignKey* const key = &check.foreign_key();
-    const std::vector<Row> values = {check.values};
-    CO_ASSIGN_OR_RETURN(const std::vector<bool> present, co_await Present(key, &values, context));
-    if (present[0]) continue;
+    if (!HasNull(check.values)) {
+      const std::vector<Row> values = {check.values};
+      CO_ASSIGN_OR_RETURN(const std::vector<bool> present, co_await Present(key, &values, context));
+      if (present[0]) continue;
+    }
     CO_ASSIGN_OR_RETURN(const bool referenced, co_await HasChild(key, check.values, context));
     if (referenced) co_return Violation(check);
   }
@@ -239,10 +249,10 @@ Task<SqlStatus> ReferenceKeeper::LookUp(size_t place, std::vector<Row> values) {
     if (HasNull(one)) {
       const bool some = std::ranges::any_of(one, [](const Datum& v) { return !v.is_null(); });
       if (!key->constraint.match_full || !some) continue;
-      SqlError mixed =
-          errors::ForeignKeyMissing(key->child->name, key->constraint.name, "", "", "");
-      mixed.detail = "MATCH FULL does not allow mixing of null and nonnull key values.";
-      co_return AtTable(std::move(mixed), *key->child);
+      if (!context_.is_deferred || !context_.is_deferred(key->constraint))
+        co_return MixedNulls(*key);
+      CO_RETURN_IF_ERROR(AddCheck(place, std::move(one), /*parent_left=*/false));
+      continue;
     }
     if (seen.insert(ParentKey(*key, one)).second) wanted.push_back(std::move(one));
   }

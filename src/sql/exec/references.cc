@@ -441,7 +441,10 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
       CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
     }
   }
-  if (children.empty()) co_return SqlStatus();
+  // An action fires statement triggers even if it finds no row.
+  const bool fires = action != 'a' && action != 'r' && key->child->partition_of == 0 &&
+                     !std::ranges::all_of(key->child->triggers, &TriggerDescriptor::each_row);
+  if (children.empty() && !fires) co_return SqlStatus();
   std::function<Task<SqlStatus>()> act = [&] {
     return action == 'c' && left.removed ? RemoveChildren(key, std::move(children))
                                          : ChangeChildren(key, action, std::move(children));

@@ -295,8 +295,9 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
   co_return co_await FillIndexes(before, table, std::move(added), std::move(same), context);
 }
 
-Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId constraint_oid,
-                                SchemaContext* context) {
+static Task<SqlResult<std::shared_ptr<ForeignKeys>>> LoadOneKey(const TableDescriptor* table,
+                                                                DescriptorId constraint_oid,
+                                                                SchemaContext* context) {
   const auto child = std::make_shared<const TableDescriptor>(*table);
   const KeyConstraint* constraint = nullptr;
   for (const KeyConstraint& one : child->constraints) {
@@ -325,10 +326,50 @@ Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId const
   ChangedTable& changed = keys->tables[child->id];
   changed.table = child;
   changed.references = {0};
+  co_return keys;
+}
+
+static void ReadThrough(const SchemaContext& context, ExecContext* exec) {
+  exec->txn = context.txn;
+  exec->eval = context.eval;
+  exec->check_cancel = context.check_cancel;
+}
+
+Task<SqlStatus> CheckNotReferenced(const TableDescriptor* table, DescriptorId constraint_oid,
+                                   DescriptorId detached, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto keys, co_await LoadOneKey(table, constraint_oid, context));
+  const ForeignKey& key = keys->keys[0];
   ExecContext exec;
-  exec.txn = context->txn;
-  exec.eval = context->eval;
-  exec.check_cancel = context->check_cancel;
+  ReadThrough(*context, &exec);
+  for (std::vector<DescriptorId> ids(1, detached); !ids.empty();) {
+    CO_ASSIGN_OR_RETURN(const TableDescriptor part, co_await LockTable(ids.back(), context));
+    ids.pop_back();
+    for (const Partition& below : part.partitioning.partitions) ids.push_back(below.id);
+    if (part.is_partitioned()) continue;
+    std::function<Task<SqlStatus>(std::vector<Row>)> visit = [&](const std::vector<Row>& rows) {
+      std::vector<ReferenceCheck> checks;
+      for (const Row& row : rows) {
+        Row values;
+        for (const int ordinal : key.parent_ordinals) {
+          const std::string_view name = key.parent->columns[static_cast<size_t>(ordinal)].name;
+          values.push_back(row[static_cast<size_t>(part.OrdinalOf(name))]);
+        }
+        if (std::ranges::any_of(values, &Datum::is_null)) continue;
+        checks.push_back({keys, 0, std::move(values), /*parent_left=*/true});
+      }
+      return CheckReferences(std::move(checks), &exec);
+    };
+    CO_RETURN_IF_ERROR(co_await ForEachPage(&part, context, std::move(visit)));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId constraint_oid,
+                                SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto keys, co_await LoadOneKey(table, constraint_oid, context));
+  const TablePtr child = keys->keys[0].child;
+  ExecContext exec;
+  ReadThrough(*context, &exec);
   ReferenceKeeper keeper(std::move(keys), &exec);
   std::function<Task<SqlStatus>(std::vector<Row>)> visit =
       [&](std::vector<Row> rows) -> Task<SqlStatus> {

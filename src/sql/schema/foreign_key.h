@@ -29,6 +29,9 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
 // 23503 where a row refers to nothing.
 Task<SqlStatus> CheckForeignKey(const TableDescriptor* table, DescriptorId constraint_oid,
                                 SchemaContext* context);
+// 23503 if a row refers to one in a partition that has been detached from the key's parent.
+Task<SqlStatus> CheckNotReferenced(const TableDescriptor* table, DescriptorId constraint_oid,
+                                   DescriptorId detached, SchemaContext* context);
 // Removes the constraint from *table, and the table from the parent's list if it was the last.
 // `parent`: the parent, if the caller is changing it or it goes as well.
 Task<SqlStatus> RemoveForeignKey(TableDescriptor* table, DescriptorId constraint_oid,

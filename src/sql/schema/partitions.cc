@@ -163,15 +163,20 @@ Task<SqlResult<TableDescriptor>> LockNamedPartition(const AlterAction* action,
 }
 
 // 23503 if a row refers to one that has left the table, or a table above it, with a partition.
-Task<SqlStatus> CheckReferencesInto(DescriptorId id, SchemaContext* context) {
+Task<SqlStatus> CheckReferencesInto(DescriptorId id, DescriptorId detached,
+                                    SchemaContext* context) {
   while (id != 0) {
     CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(id, context));
     for (const DescriptorId child_id : table.referencing_tables) {
       CO_ASSIGN_OR_RETURN(const TableDescriptor child, co_await LockTable(child_id, context));
       for (const ConstraintDescriptor& key : child.constraints) {
-        if (key.referenced_table != id || !key.validated) continue;
-        SqlStatus checked = co_await CheckForeignKey(&child, key.oid, context);
-        CO_RETURN_IF_ERROR(checked);
+        if (key.referenced_table != id) continue;
+        if (key.validated) {
+          CO_RETURN_IF_ERROR(co_await CheckForeignKey(&child, key.oid, context));
+        } else if (!child.is_partitioned()) {
+          // Its older rows may refer to nothing already.
+          CO_RETURN_IF_ERROR(co_await CheckNotReferenced(&child, key.oid, detached, context));
+        }
       }
     }
     id = table.partition_of;
@@ -248,7 +253,7 @@ Task<SqlStatus> DetachPartition(const AlterAction* action, TableDescriptor paren
   PutTable(std::move(table), context);
   SqlStatus synced = co_await SyncPartitions(id, context);
   CO_RETURN_IF_ERROR(synced);
-  co_return co_await CheckReferencesInto(parent_id, context);
+  co_return co_await CheckReferencesInto(parent_id, id, context);
 }
 
 Task<SqlResult<std::vector<DescriptorId>>> TablesReferringTo(TableDescriptor table,

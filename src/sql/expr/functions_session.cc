@@ -253,7 +253,14 @@ Datum FormatTypeFunction(CallFrame& f) {
   if (oid == 0) return Datum::String("-");
   const auto typmod = static_cast<int32_t>(f.arg(1).is_null() ? -1 : f.arg(1).as_int());
   const std::string name = FormatType(Type{TypeId{oid}, typmod});
-  if (TypeId{oid} == kBitType && typmod < 0 && !f.arg(1).is_null()) return Datum::String("\"bit\"");
+  if (typmod < 0 && !f.arg(1).is_null()) {
+    // The standard's names would mean a length of 1.
+    for (const auto& [type, unlimited] :
+         {std::pair(kBitType, "\"bit\""), std::pair(TypeId::kBpchar, "bpchar")}) {
+      if (TypeId{oid} == type) return Datum::String(unlimited);
+      if (TypeId{oid} == ArrayOf(type)) return Datum::String(std::string(unlimited) + "[]");
+    }
+  }
   if (IsExtensionType(TypeId{oid}) && f.context.catalog != nullptr &&
       !f.context.catalog->IsTypeVisible(oid)) {
     return Datum::String("public." + name);

@@ -1,5 +1,6 @@
 // SET CONSTRAINTS: when foreign keys are checked, and constraint triggers fire.
 #include <algorithm>
+#include <map>
 
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"
@@ -28,6 +29,16 @@ SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snaps
   if (!deferrable) {
     return errors::Make(sqlstate::kWrongObjectType,
                         "constraint \"" + name + "\" is not deferrable");
+  }
+  // The copies in partitions may have other names and schemas.
+  std::multimap<DescriptorId, DescriptorId> copies;
+  for (const TablePtr& table : snapshot.tables) {
+    if (found.empty() || table->partition_of == 0) continue;
+    for (const auto& copy : table->constraints) copies.emplace(copy.inherited_from, copy.oid);
+    for (const auto& copy : table->triggers) copies.emplace(copy.inherited_from, copy.oid);
+  }
+  for (size_t i = 0; i < found.size(); ++i) {
+    while (const auto copy = copies.extract(found[i])) found.push_back(copy.mapped());
   }
   return found;
 }

@@ -302,7 +302,7 @@ class NumberPrinter {
         ++place_;
         return;
       case Part::kPoint:
-        if (!digits_.fraction.empty()) Emit('.');
+        if (too_long_ || !digits_.fraction.empty()) Emit('.');
         return;
       case Part::kComma:
         if (in_number_) {

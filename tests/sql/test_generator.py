@@ -98,6 +98,11 @@ class CompareTest(unittest.TestCase):
         self.assertEqual("rows", self.fault("SELECT a FROM t", rows("1", "1", "2"), rows("1", "2", "2")))
         self.assertEqual("rows", self.fault("SELECT a FROM t", rows(None), rows("")))
 
+    def test_an_order_that_postgres_has_lost_is_not_compared(self) -> None:
+        sql = "SELECT a FROM t GROUP BY CUBE (a, b) ORDER BY 1"
+        self.assertEqual("", self.fault(sql, rows("1", None, None), rows(None, "1", None)))
+        self.assertEqual("rows", self.fault(sql, rows(None, "1", None), rows("1", None, None)))
+
     def test_types_and_tags(self):
         self.assertEqual("types", self.fault("", rows(), rows(type_="int8")))
         self.assertEqual("tag", self.fault("", rows(), rows(tag="INSERT 0 1")))

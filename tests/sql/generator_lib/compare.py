@@ -7,6 +7,7 @@ equal values (1.0 or 1.00, '1 day' or '24 hours'), values compare by equality in
 import collections
 import dataclasses
 import decimal
+import itertools
 import json
 import re
 from collections.abc import Callable
@@ -24,6 +25,7 @@ _PER_ROW = re.compile("more than one row returned by a subquery|does not support
 _CASTS_OF_18 = re.compile(
     "cannot cast type (bytea to (small|big)?int(eger)?|(small|big)?int(eger)? to bytea)")
 _LOOSE = re.compile(r"\b(DISTINCT|GROUP BY|UNION|INTERSECT|EXCEPT|min|max|LIMIT|OFFSET|FETCH FIRST|USING)\b")
+_GROUPING_SETS = re.compile("GROUP BY (ROLLUP|CUBE|GROUPING SETS)")
 _INTERVAL = re.compile(r"(?:([-+]?\d+) years? ?)?(?:([-+]?\d+) mons? ?)?(?:([-+]?\d+) days? ?)?"
                        r"(?:([-+])?(\d+):(\d+):([\d.]+))?")
 
@@ -79,13 +81,20 @@ def _same_rows(one: list[Row], two: list[Row], ordered: bool) -> bool:
     return _multiset(one) == _multiset(two)
 
 
+def _is_unsorted(sql: str, peer: Result) -> bool:
+    """PostgreSQL 15 does not sort by a key of grouping sets that WHERE equates with a constant. Queries
+    order by all their columns, so equal rows that are apart prove it."""
+    rows = _canonical_rows(peer) if _GROUPING_SETS.search(sql) else []
+    return sum(1 for _ in itertools.groupby(rows)) > len(_multiset(rows))
+
+
 def _difference(step: Step, steno: Result, peer: Result) -> str:
     if [name for name, _ in steno.columns] != [name for name, _ in peer.columns]:
         return "names"
     if steno.columns != peer.columns:
         return "types"
     sql = str(step.statement)
-    ordered = step.effect == Effect.READ and is_ordered(sql)
+    ordered = step.effect == Effect.READ and is_ordered(sql) and not _is_unsorted(sql, peer)
     same = _same_rows(steno.rows, peer.rows, ordered) or bool(
         (" ORDER BY " in sql or _LOOSE.search(sql))
         and _same_rows(_canonical_rows(steno), _canonical_rows(peer), ordered))
@@ -113,6 +122,8 @@ def _excuse(step: Step, steno: Answer, peer: Answer) -> str:
     if all(state.startswith(_OF_ROWS) for state in states) and not (
             step.exact_errors and str(step.statement).startswith("SELECT '")):
         return "another error comes first"
+    if peer.state == "55006" and re.match("cannot ALTER TABLE .* pending trigger events", peer.message):
+        return "deferred triggers do not block ALTER TABLE"
     if step.exact_errors:
         return ""
     if all(state.startswith("42") for state in states) and {"42501", "42P10"} & set(states):

@@ -54,6 +54,20 @@ bool MaySkipInserts(const PartitionTree::Leaf& leaf) {
   });
 }
 
+// An update may also change generated columns, and a BEFORE trigger may change any column.
+void AddUnassignedChanges(const TableDescriptor& table, TableChange* change) {
+  if (change->assigned.empty()) return;
+  const bool has_trigger =
+      std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
+        return trigger.updates && trigger.each_row && trigger.timing == 'b';
+      });
+  for (size_t i = 0; i < table.columns.size(); ++i) {
+    const ColumnDescriptor& column = table.columns[i];
+    if (!column.hidden && (has_trigger || column.computed))
+      change->assigned.insert(static_cast<int>(i));
+  }
+}
+
 class Gatherer {
  public:
   explicit Gatherer(CatalogView* view) : view_(*view) {}
@@ -127,6 +141,7 @@ class Gatherer {
     while (!open.empty()) {
       const DescriptorId id = open.back();
       open.pop_back();
+      AddUnassignedChanges(*tables_.at(id), &changes_.at(id));
       const TableChange change = changes_.at(id);
       const auto visit = [&](const TablePtr& child, const Constraint& constraint, bool moves) {
         TableChange& next = changes_[child->id];

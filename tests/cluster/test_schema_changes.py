@@ -79,6 +79,13 @@ class SchemaChangesTest(unittest.TestCase):
         self.changes.sql("CREATE FUNCTION sqrt(int) RETURNS float8 RETURN 7")
         self.assertEqual([["7"]], client.simple("SELECT sqrt(4)").rows)
 
+    def test_a_change_of_no_rows_notices_a_schema_change(self) -> None:
+        self.changes.sql("CREATE TABLE untouched (id INT PRIMARY KEY, v INT)")
+        with c.Client(self.uses) as client:
+            client.run("SELECT FROM untouched")
+            self.changes.sql("ALTER TABLE untouched DROP v")
+            self.assertIn("42703", client.run("UPDATE untouched SET v = 1 WHERE id = NULL"))
+
     def test_explain_notices_a_revoke(self):
         self.changes.sql("CREATE ROLE explainer; CREATE TABLE explained (id INT PRIMARY KEY)")
         with c.Client(self.uses) as client:

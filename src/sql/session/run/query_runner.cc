@@ -334,8 +334,9 @@ Task<Outcome> QueryRunner::Execute(const StatementCall* call, PlanPtr plan,
   sampler.Finish(*plan, state_.types(), outcome.has_value(), kv->error(), services_.db);
   monitor_.NotePlan(plan, costs_before, kv->costs());
   // A statement that has only called a function may have lost the privilege to. A commit checks the
-  // guards of a change.
-  const bool commit_checks = changes && !(txn_.looks_again() && txn_.is_explicit()) &&
+  // guards of a change, unless it has nothing to write.
+  const bool commit_checks = changes && kv->buffered_bytes() > 0 &&
+                             !(txn_.looks_again() && txn_.is_explicit()) &&
                              !state_.routines().NeedsValidation(plan);
   const bool unchecked = !commit_checks && kv->costs().requests == costs_before.requests;
   if ((unchecked || !outcome.has_value()) && co_await catalog_.IsOutdated(plan.get())) {

@@ -70,15 +70,21 @@ class JsonObjectAgg final : public JsonText {
     if (args[0].is_null()) return errors::InvalidParameterValue("field name must not be null");
     if (text_.empty()) text_ = "{ ";
     std::string key;
-    RETURN_IF_ERROR(AppendText(types_[0], args[0], *context.settings, &key));
+    SqlStatus scalar = AppendJsonKey(types_[0], args[0], *context.settings, &key);
+    if (!scalar.has_value()) {
+      // The aggregates of release 0.3 take the text of any value as a key.
+      if (kSkipsNulls || kUniqueKeys) return scalar;
+      ASSIGN_OR_RETURN(const std::string text, TextOut(types_[0], args[0], *context.settings));
+      AppendJsonString(text, &key);
+    }
     if (kUniqueKeys) {
       if (!keys_.insert(key).second)
-        return errors::Make("22030", "duplicate JSON object key value: \"" + key + "\"");
+        return errors::Make("22030", "duplicate JSON object key value: " + key);
       key_bytes_ += key.size() + 2 * sizeof(std::string);
     }
     if (kSkipsNulls && args[1].is_null()) return {};
     if (text_ != "{ ") text_ += ", ";
-    AppendJsonString(key, &text_);
+    text_ += key;
     text_ += " : ";
     return AppendAsJson(types_[1], args[1], *context.settings, &text_);
   }

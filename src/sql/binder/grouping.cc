@@ -180,6 +180,8 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   if (e->args.empty()) return e;
   auto copy = std::make_shared<Expr>(*e);
   for (ExprPtr& arg : copy->args) {
+    // A constant that happens to be a key too does not become NULL with it.
+    if (IsConstant(*arg)) continue;
     ASSIGN_OR_RETURN(arg, Replace(arg));
   }
   return ExprPtr(std::move(copy));

@@ -181,6 +181,14 @@ void JoinSieve::Sift(const Batch& batch, std::vector<uint32_t>* rows) const {
   });
 }
 
+std::optional<std::vector<Datum>> JoinSieve::Values(size_t most) const {
+  if (slots_.empty() || table_.size() > most) return std::nullopt;
+  std::vector<Datum> values;
+  values.reserve(table_.size());
+  for (size_t entry = 0; entry < table_.size(); ++entry) values.push_back(table_.first_key(entry));
+  return values;
+}
+
 JoinProbe::JoinProbe(JoinType type, const ExprList& left_keys, const Expr* residual,
                      const PhysicalNode& node, size_t right_width, JoinTable* table,
                      ExecContext* context)

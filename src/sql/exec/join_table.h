@@ -73,6 +73,7 @@ class JoinTable {
   size_t size() const { return rows_.size(); }
   // The row's values, and behind them those of its keys that are not among them.
   std::span<const Datum> row(size_t entry) const { return rows_[entry]; }
+  const Datum& first_key(size_t entry) const { return rows_[entry][key_slots_[0]]; }
   size_t hash(size_t entry) const { return hashes_[entry]; }
   bool matched(size_t entry) const { return matched_[entry]; }
   void SetMatched(size_t entry) { matched_[entry] = true; }
@@ -116,6 +117,7 @@ class JoinSieve final : public RowSieve {
 
   std::span<const size_t> slots() const override { return slots_; }
   void Sift(const Batch& batch, std::vector<uint32_t>* rows) const override;
+  std::optional<std::vector<Datum>> Values(size_t most) const override;
 
  private:
   const JoinTable& table_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -18,6 +19,8 @@ class RowSieve {
   // Takes the rows out of *rows that are not wanted; other columns than `slots` may be empty. May
   // refuse more each time.
   virtual void Sift(const Batch& batch, std::vector<uint32_t>* rows) const = 0;
+  // Returns the values that a wanted row can have in the first slot, if there are at most `most`.
+  virtual std::optional<std::vector<Datum>> Values(size_t /*most*/) const { return std::nullopt; }
 };
 
 }  // namespace steno::sql

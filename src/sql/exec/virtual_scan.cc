@@ -1,17 +1,30 @@
-// VirtualScan: rows of a relation of pg_catalog or information_schema, looked up by an equality of
-// its filter if there is one.
+// VirtualScan: rows of a relation of pg_catalog or information_schema. They are looked up if the
+// filter or a hash join above leaves few values for a column.
 #include <algorithm>
 #include <optional>
 
+#include "absl/strings/ascii.h"
 #include "base/check.h"
 #include "sql/catalog/virtual/virtual_rows.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/row_sieve.h"
 #include "sql/exec/sequence_tape.h"
+#include "sql/expr/array_lookups.h"
 #include "sql/expr/function.h"
 #include "sql/types/errors.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
+
+// Returns the only text that a regular expression of psql's form `^(name)$` matches.
+std::optional<Datum> OnlyMatchOf(std::string_view pattern) {
+  if (!pattern.starts_with("^(") || !pattern.ends_with(")$")) return std::nullopt;
+  const std::string_view name = pattern.substr(2, pattern.size() - 4);
+  const auto is_literal = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  if (!std::ranges::all_of(name, is_literal)) return std::nullopt;
+  return Datum::String(name);
+}
 
 class VirtualScanCursor : public Cursor {
  public:
@@ -22,8 +35,9 @@ class VirtualScanCursor : public Cursor {
     if (rows_ == nullptr) {
       CO_RETURN_IF_ERROR(co_await Fill());
       if (node_.filter != nullptr) LookUp();
+      if (sieve_ != nullptr) LookUpJoined();
     }
-    const size_t count = candidates_.has_value() ? candidates_->size() : rows_->size();
+    const size_t count = candidate_count();
     while (next_ < count) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       std::vector<uint32_t> rows;
@@ -34,14 +48,14 @@ class VirtualScanCursor : public Cursor {
       *out = Gather(rows);
       if (node_.filter == nullptr) co_return true;
       CO_ASSIGN_OR_RETURN(std::vector<uint32_t> passed,
-                          EvaluateFilter(*node_.filter, *out, *context_->eval));
+                          EvaluateFilter(*node_.filter, *out, *context_->eval, &arrays_));
       if (passed.empty()) continue;
-      for (uint32_t& row : passed) row = rows[row];
-      if (passed.size() < rows.size()) *out = Gather(passed);
+      if (passed.size() < rows.size()) *out = Select(*out, passed);
       co_return true;
     }
     co_return false;
   }
+  void Sift(const RowSieve* sieve) override { sieve_ = sieve; }
 
  private:
   // What pg_sequences shows of each sequence is not in the catalog.
@@ -86,27 +100,34 @@ class VirtualScanCursor : public Cursor {
     co_return SqlStatus();
   }
 
-  // Narrows the scan to the fewest rows that one equality of the filter leaves.
+  enum class Match : uint8_t { kValue, kElement, kPattern };
+
+  // Narrows the scan to the fewest rows that one condition of the filter leaves.
   void LookUp() {
     ExprList conjuncts;
     SplitConjuncts(node_.filter, &conjuncts);
-    for (const ExprPtr& conjunct : conjuncts) {
-      const bool is_equality = conjunct->kind == ExprKind::kFunction &&
-                               conjunct->function != nullptr && conjunct->function->name == "=" &&
-                               conjunct->args.size() == 2;
-      if (!is_equality) continue;
-      LookUp(*conjunct->args[0], *conjunct->args[1]);
-      LookUp(*conjunct->args[1], *conjunct->args[0]);
+    for (const ExprPtr& e : conjuncts) {
+      if (e->function == nullptr || e->args.size() != 2) continue;
+      const bool is_equal = e->function->name == "=";
+      if (e->kind == ExprKind::kArrayOp && is_equal && !e->flag) {
+        LookUp(*e->args[0], Match::kElement, *e->args[1]);
+      } else if (e->kind == ExprKind::kFunction && is_equal) {
+        LookUp(*e->args[0], Match::kValue, *e->args[1]);
+        LookUp(*e->args[1], Match::kValue, *e->args[0]);
+      } else if (e->kind == ExprKind::kFunction && e->function->name == "~") {
+        LookUp(*e->args[0], Match::kPattern, *e->args[1]);
+      }
     }
   }
 
-  void LookUp(const Expr& compared, const Expr& value) {
+  void LookUp(const Expr& compared, Match match, const Expr& value) {
     // Casts among the numbers, and from name to text, keep the value.
     const bool is_cast = compared.kind == ExprKind::kCast && compared.type.id != TypeId::kName;
     const Expr& column = is_cast ? *compared.args[0] : compared;
+    const TypeId type = match == Match::kElement ? ElementOf(value.type.id) : value.type.id;
     if (column.kind != ExprKind::kColumn ||
         !VirtualRows::CanLookUp(column.type.id, compared.type.id) ||
-        !VirtualRows::CanLookUp(column.type.id, value.type.id)) {
+        !VirtualRows::CanLookUp(column.type.id, type)) {
       return;
     }
     const auto reads_row = [](const Expr& e) { return e.kind == ExprKind::kColumn; };
@@ -114,11 +135,41 @@ class VirtualScanCursor : public Cursor {
     // If the value has an error, the filter reports it for a row that reaches this condition.
     const SqlResult<Datum> wanted = EvaluateConstant(value, *context_->eval);
     if (!wanted.has_value()) return;
-    const auto ordinal = static_cast<size_t>(node_.ordinals[static_cast<size_t>(column.index)]);
+    const auto slot = static_cast<size_t>(column.index);
+    if (match == Match::kValue || wanted->is_null()) {
+      Narrow(slot, {*wanted});
+    } else if (match == Match::kElement) {
+      Narrow(slot, wanted->as_array().elements);
+    } else if (const std::optional<Datum> name = OnlyMatchOf(wanted->as_string())) {
+      Narrow(slot, {*name});
+    }
+  }
+
+  void LookUpJoined() {
+    // A lookup costs about as much as scanning so many rows.
+    constexpr size_t kRowsPerLookup = 8;
+    const auto values = sieve_->Values(candidate_count() / kRowsPerLookup);
+    if (!values.has_value()) return;
+    const size_t slot = sieve_->slots()[0];
+    const TypeId type = node_.types[slot].id;
+    if (VirtualRows::CanLookUp(type, type)) Narrow(slot, *values);
+  }
+
+  void Narrow(size_t slot, const std::vector<Datum>& values) {
     std::vector<uint32_t> rows;
-    if (!wanted->is_null()) rows = rows_->LookUp(ordinal, *wanted);
-    if (!candidates_.has_value() || rows.size() < candidates_->size())
-      candidates_ = std::move(rows);
+    for (const Datum& value : values) {
+      if (value.is_null()) continue;
+      const auto found = rows_->LookUp(static_cast<size_t>(node_.ordinals[slot]), value);
+      rows.insert(rows.end(), found.begin(), found.end());
+      if (rows.size() >= candidate_count()) return;
+    }
+    std::ranges::sort(rows);
+    rows.erase(std::unique(rows.begin(), rows.end()), rows.end());
+    candidates_ = std::move(rows);
+  }
+
+  size_t candidate_count() const {
+    return candidates_.has_value() ? candidates_->size() : rows_->size();
   }
 
   Batch Gather(const std::vector<uint32_t>& rows) const {
@@ -138,6 +189,8 @@ class VirtualScanCursor : public Cursor {
   std::shared_ptr<const VirtualRows> rows_;          // null until the first Next
   std::optional<std::vector<uint32_t>> candidates_;  // nullopt: all rows
   size_t next_ = 0;
+  const RowSieve* sieve_ = nullptr;
+  ArrayLookups arrays_;
   std::map<DescriptorId, int64_t> last_values_;
 };
 

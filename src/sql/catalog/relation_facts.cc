@@ -18,13 +18,8 @@ namespace {
 
 class SnapshotFacts final : public RelationFacts {
  public:
-  explicit SnapshotFacts(const CatalogSnapshot* snapshot) : snapshot_(*snapshot) {
-    for (const TablePtr& table : snapshot_.tables) {
-      tables_[table->id] = table.get();
-      for (const IndexDescriptor& index : table->indexes)
-        indexes_[index.oid] = {table.get(), &index};
-    }
-  }
+  SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index)
+      : snapshot_(*snapshot), index_(*index) {}
 
   std::optional<std::vector<Row>> PublicationTables(uint32_t database,
                                                     std::string_view name) const override {
@@ -53,8 +48,8 @@ class SnapshotFacts final : public RelationFacts {
   }
 
   std::optional<TreePlace> PlaceInTree(uint32_t oid) const override {
-    const auto index = indexes_.find(oid);
-    const bool is_index = index != indexes_.end();
+    const auto index = index_.indexes.find(oid);
+    const bool is_index = index != index_.indexes.end();
     const TableDescriptor* const table = is_index ? index->second.first : Find(oid);
     if (table == nullptr) return std::nullopt;
     TreePlace place;
@@ -63,7 +58,7 @@ class SnapshotFacts final : public RelationFacts {
     if (place.is_leaf && place.parent == 0) return std::nullopt;
     for (const Partition& partition : table->partitioning.partitions) {
       if (!is_index) place.children.push_back(partition.id);
-      for (const IndexDescriptor& below : tables_.at(partition.id)->indexes) {
+      for (const IndexDescriptor& below : Find(partition.id)->indexes) {
         if (below.inherited_from == oid) place.children.push_back(below.oid);
       }
     }
@@ -81,7 +76,7 @@ class SnapshotFacts final : public RelationFacts {
                                                 const FormatSettings& settings) const override {
     std::vector<std::string> parts;
     for (const TableDescriptor* table = Find(oid); table != nullptr && table->partition_of != 0;) {
-      const TableDescriptor& parent = *tables_.at(table->partition_of);
+      const TableDescriptor& parent = *Find(table->partition_of);
       const auto own = std::ranges::find(parent.partitioning.partitions, table->id, &Partition::id);
       std::string condition = BoundCondition(parent, *own, settings);
       if (!condition.empty()) parts.insert(parts.begin(), std::move(condition));
@@ -123,8 +118,8 @@ class SnapshotFacts final : public RelationFacts {
 
   std::optional<bool> IndexProperty(uint32_t oid, int column,
                                     std::string_view property) const override {
-    const auto found = indexes_.find(oid);
-    if (found == indexes_.end()) return std::nullopt;
+    const auto found = index_.indexes.find(oid);
+    if (found == index_.indexes.end()) return std::nullopt;
     const IndexDescriptor& index = *found->second.second;
     const bool ordered = MethodOf(index).name == "btree";
     std::map<std::string_view, bool> known = {{"clusterable", ordered},
@@ -157,19 +152,19 @@ class SnapshotFacts final : public RelationFacts {
 
  private:
   const TableDescriptor* Find(uint32_t oid) const {
-    const auto found = tables_.find(oid);
-    return found == tables_.end() ? nullptr : found->second;
+    const auto found = index_.by_id.find(oid);
+    return found == index_.by_id.end() ? nullptr : AsTable(found->second).get();
   }
 
   const CatalogSnapshot& snapshot_;
-  std::map<uint32_t, const TableDescriptor*> tables_;
-  std::map<uint32_t, std::pair<const TableDescriptor*, const IndexDescriptor*>> indexes_;
+  const SnapshotIndex& index_;
 };
 
 }  // namespace
 
-std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot) {
-  return std::make_unique<SnapshotFacts>(snapshot);
+std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
+                                                 const SnapshotIndex* index) {
+  return std::make_unique<SnapshotFacts>(snapshot, index);
 }
 
 }  // namespace steno::sql

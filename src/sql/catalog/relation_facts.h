@@ -4,11 +4,13 @@
 #include <memory>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/snapshot_index.h"
 #include "sql/expr/relation_facts.h"
 
 namespace steno::sql {
 
-// `snapshot` outlives the result.
-std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot);
+// Both outlive the result.
+std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
+                                                 const SnapshotIndex* index);
 
 }  // namespace steno::sql

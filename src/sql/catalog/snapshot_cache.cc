@@ -92,6 +92,15 @@ std::vector<const CatalogRecord*> TakeUnchanged(const std::vector<CatalogRecord>
   return gone;
 }
 
+bool HaveSameRecords(const kv::ScanReply& a, const kv::ScanReply& b) {
+  using Record = kv::ScanReply::Row;
+  return a.arena == b.arena &&
+         std::ranges::equal(a.rows, b.rows, [](const Record& x, const Record& y) {
+           return x.key_offset == y.key_offset && x.key_size == y.key_size &&
+                  x.value_offset == y.value_offset && x.value_size == y.value_size;
+         });
+}
+
 // Which databases some changed records concern.
 class ChangedDatabases {
  public:
@@ -150,13 +159,16 @@ struct SnapshotCache::Entry {
   std::shared_ptr<const CatalogSnapshot> snapshot;
   std::unique_ptr<CacheBudget::Charge> charge;
 
-  // Makes the snapshot from the records. `before` may be null.
+  // Makes the snapshot from the pages. `before` may be null.
   SqlStatus Decode(const Entry* before, InitialSettings settings, const CacheBudget& budget);
   int64_t bytes() const;
 };
 
 SqlStatus SnapshotCache::Entry::Decode(const Entry* before, InitialSettings settings,
                                        const CacheBudget& budget) {
+  for (const kv::ScanReply& page : pages) {
+    for (size_t i = 0; i < page.rows.size(); ++i) records.push_back({page.key(i), page.value(i)});
+  }
   ChangedDatabases changed;
   if (before != nullptr) {
     for (const CatalogRecord* const old : TakeUnchanged(before->records, &records)) {
@@ -190,17 +202,13 @@ SqlResult<std::shared_ptr<const CatalogSnapshot>> SnapshotCache::Get(
     std::vector<kv::ScanReply> pages, InitialSettings settings) {
   auto read = std::make_shared<Entry>();
   read->pages = std::move(pages);
-  for (const kv::ScanReply& page : read->pages) {
-    for (size_t i = 0; i < page.rows.size(); ++i)
-      read->records.push_back({page.key(i), page.value(i)});
-  }
   std::vector<std::shared_ptr<const Entry>> recent;
   {
     absl::MutexLock lock(&mu_);
     recent = recent_;
   }
   const auto same = std::ranges::find_if(recent, [&](const std::shared_ptr<const Entry>& entry) {
-    return entry->records == read->records &&
+    return std::ranges::equal(entry->pages, read->pages, HaveSameRecords) &&
            entry->snapshot->initial_settings->Encode() == settings.Encode();
   });
   const bool is_new = same == recent.end();

@@ -432,7 +432,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   const RelationFacts* relation_facts() const override {
-    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_);
+    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_, index_.get());
     return facts_.get();
   }
 

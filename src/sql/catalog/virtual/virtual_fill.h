@@ -37,11 +37,11 @@ class RowMaker {
   void Emit();
 
  private:
-  void Reset();
-
   const VirtualTable& table_;
   const std::function<void(Row)>& emit_;
+  Row blank_;
   Row row_;
+  size_t last_set_ = 0;
 };
 
 using Filler = void (*)(const VirtualContext& context, RowMaker& row);

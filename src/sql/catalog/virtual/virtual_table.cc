@@ -141,13 +141,19 @@ Datum ZeroOf(TypeId type) {
 
 RowMaker::RowMaker(const VirtualTable& table, const std::function<void(Row)>& emit)
     : table_(table), emit_(emit) {
-  Reset();
+  const Registered& entry = *VirtualTables::Get().Find(table_.id);
+  for (size_t i = 0; i < table_.columns.size(); ++i) {
+    blank_.push_back(entry.never_null[i] ? ZeroOf(table_.columns[i].type) : Datum::Null());
+  }
+  row_ = blank_;
 }
 
 RowMaker& RowMaker::Set(std::string_view column, Datum value) {
-  for (size_t i = 0; i < table_.columns.size(); ++i) {
-    if (table_.columns[i].name != column) continue;
-    row_[i] = std::move(value);
+  // Fillers mostly set the columns in their order.
+  for (size_t tried = 0; tried < row_.size(); ++tried) {
+    if (++last_set_ >= row_.size()) last_set_ = 0;
+    if (table_.columns[last_set_].name != column) continue;
+    row_[last_set_] = std::move(value);
     return *this;
   }
   CHECK(false) << table_.name << " has no column " << column;
@@ -156,15 +162,7 @@ RowMaker& RowMaker::Set(std::string_view column, Datum value) {
 
 void RowMaker::Emit() {
   emit_(std::move(row_));
-  Reset();
-}
-
-void RowMaker::Reset() {
-  const Registered& entry = *VirtualTables::Get().Find(table_.id);
-  row_.clear();
-  for (size_t i = 0; i < table_.columns.size(); ++i) {
-    row_.push_back(entry.never_null[i] ? ZeroOf(table_.columns[i].type) : Datum::Null());
-  }
+  row_ = blank_;
 }
 
 bool ShowsLastValues(const VirtualTable& table) {

@@ -36,6 +36,15 @@ using HalfLanes = uint16_t __attribute__((ext_vector_type(kLanes)));
   *lanes = __builtin_bit_cast(FloatLanes, result);
 }
 
+// For instruction sets that convert halves in hardware. Both conversions are exact.
+[[gnu::always_inline, maybe_unused]] inline void LoadLanes(const _Float16* from, size_t count,
+                                                           FloatLanes* lanes) {
+  using NativeLanes = _Float16 __attribute__((ext_vector_type(kLanes)));
+  NativeLanes halves = {};
+  std::memcpy(&halves, from, count * sizeof(_Float16));
+  *lanes = __builtin_convertvector(halves, FloatLanes);
+}
+
 [[gnu::always_inline]] inline float SumOfLanes(const FloatLanes& lanes) {
   const auto eight = lanes.lo + lanes.hi;
   const auto four = eight.lo + eight.hi;
@@ -87,22 +96,24 @@ template <Term kTerm, size_t kRows, typename Element>
   for (size_t row = 0; row < kRows; ++row) out[row] = SumOfLanes(sums[row]);
 }
 
-template <Term kTerm, typename Element>
+// `Loaded` has the bits of `Element`, and selects the LoadLanes.
+template <Term kTerm, typename Element, typename Loaded = Element>
 [[gnu::always_inline]] inline float PairLoop(const Element* a, const Element* b, size_t count) {
   float sum = 0;
-  SumTerms<kTerm, 1>(a, &b, count, &sum);
+  const auto* const row = reinterpret_cast<const Loaded*>(b);
+  SumTerms<kTerm, 1>(reinterpret_cast<const Loaded*>(a), &row, count, &sum);
   return sum;
 }
 
-template <typename Element>
+template <typename Element, typename Loaded>
 [[gnu::always_inline]] inline CosineSums CosineLoop(const Element* a, const Element* b,
                                                     size_t count) {
   FloatLanes sums[3] = {};
   ForEachGroup(count, [&](size_t first, size_t lanes) __attribute__((always_inline)) {
     FloatLanes x;
     FloatLanes y;
-    LoadLanes(a + first, lanes, &x);
-    LoadLanes(b + first, lanes, &y);
+    LoadLanes(reinterpret_cast<const Loaded*>(a) + first, lanes, &x);
+    LoadLanes(reinterpret_cast<const Loaded*>(b) + first, lanes, &y);
     AddTerm<Term::kProduct>(x, y, &sums[0]);
     AddTerm<Term::kProduct>(x, x, &sums[1]);
     AddTerm<Term::kProduct>(y, y, &sums[2]);
@@ -142,6 +153,7 @@ template <typename Element>
 
 // Run<kLoop> is the loop compiled for an instruction set.
 struct BaselineSet {
+  using Half = uint16_t;
   template <auto kLoop, typename... Arguments>
   static auto Run(Arguments... arguments) -> decltype(kLoop(arguments...)) {
     return kLoop(arguments...);
@@ -149,13 +161,15 @@ struct BaselineSet {
 };
 #if defined(__x86_64__)
 struct Avx2Set {
+  using Half = _Float16;
   template <auto kLoop, typename... Arguments>
-  [[gnu::target("avx2,popcnt")]] static auto Run(Arguments... arguments)
+  [[gnu::target("avx2,f16c,popcnt")]] static auto Run(Arguments... arguments)
       -> decltype(kLoop(arguments...)) {
     return kLoop(arguments...);
   }
 };
 struct Avx512Set {
+  using Half = _Float16;
   template <auto kLoop, typename... Arguments>
   [[gnu::target("avx512f,popcnt")]] static auto Run(Arguments... arguments)
       -> decltype(kLoop(arguments...)) {
@@ -164,19 +178,19 @@ struct Avx512Set {
 };
 #endif
 
-template <typename Set, typename Element>
+template <typename Set, typename Element, typename Loaded = Element>
 PairKernels<Element> PairKernelsFor() {
-  return {.product = &Set::template Run<PairLoop<Term::kProduct, Element>>,
-          .squared_l2 = &Set::template Run<PairLoop<Term::kSquaredDifference, Element>>,
-          .l1 = &Set::template Run<PairLoop<Term::kAbsoluteDifference, Element>>,
-          .cosine = &Set::template Run<CosineLoop<Element>>};
+  return {.product = &Set::template Run<PairLoop<Term::kProduct, Element, Loaded>>,
+          .squared_l2 = &Set::template Run<PairLoop<Term::kSquaredDifference, Element, Loaded>>,
+          .l1 = &Set::template Run<PairLoop<Term::kAbsoluteDifference, Element, Loaded>>,
+          .cosine = &Set::template Run<CosineLoop<Element, Loaded>>};
 }
 
 template <typename Set>
 Kernels KernelsFor(std::string_view name) {
   return {.name = name,
           .floats = PairKernelsFor<Set, float>(),
-          .halves = PairKernelsFor<Set, uint16_t>(),
+          .halves = PairKernelsFor<Set, uint16_t, typename Set::Half>(),
           .squared_l2_to_each = &Set::template Run<EachRowLoop>,
           .sum_bits = &Set::template Run<BitLoop>};
 }
@@ -187,7 +201,9 @@ std::span<const Kernels> SupportedKernels() {
   static const auto* const supported = [] {
     auto* const all = new std::vector{KernelsFor<BaselineSet>("baseline")};
 #if defined(__x86_64__)
-    if (__builtin_cpu_supports("avx2")) all->push_back(KernelsFor<Avx2Set>("AVX2"));
+    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("f16c")) {
+      all->push_back(KernelsFor<Avx2Set>("AVX2"));
+    }
     if (__builtin_cpu_supports("avx512f")) all->push_back(KernelsFor<Avx512Set>("AVX-512"));
 #endif
     return all;

@@ -93,6 +93,7 @@ Task<SqlResult<std::optional<VectorCells>>> VectorCells::TryLoad(const VectorInd
   // What is known may be of another index with the same keys, such as a temporary one.
   std::vector<VectorCells> starts = {std::move(known), VectorCells()};
   for (VectorCells& cells : starts) {
+    if (cells.count_ != last) cells.finder_ = nullptr;
     cells.count_ = std::min(cells.count_, last);
     if (cells.count_ < last) {
       CO_ASSIGN_OR_RETURN(const bool fits, co_await cells.Extend(index, last, txn, memory));
@@ -159,10 +160,20 @@ std::optional<std::string> VectorCells::Head() const {
   return EncodeCellsHead(count_, digest());
 }
 
+VectorCells VectorCells::ForManyPoints() const {
+  VectorCells cells = *this;
+  if (finder_ != nullptr || count_ == 0) return cells;
+  cells.finder_ =
+      std::make_shared<vec::CentroidFinder>(centroids(), list_->owners[0]->point.size());
+  return cells;
+}
+
 std::vector<CellId> VectorCells::Place(std::span<const vec::Point> points) const {
   if (count_ == 0 || points.empty()) return std::vector(points.size(), kDefaultCell);
-  std::vector<CellId> cells =
-      vec::NearestCentroids(vec::RefsOf(points), centroids(), points[0].size());
+  const vec::PointRefs refs = vec::RefsOf(points);
+  std::vector<CellId> cells = finder_ != nullptr
+                                  ? finder_->Find(refs)
+                                  : vec::NearestCentroids(refs, centroids(), points[0].size());
   for (size_t i = 0; i < cells.size(); ++i) {
     cells[i] = vec::IsMeasurable(points[i]) ? cells[i] + 1 : kDefaultCell;
   }

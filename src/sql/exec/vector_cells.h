@@ -65,6 +65,8 @@ class VectorCells {
   int64_t bytes() const;
   bool SharesListWith(const VectorCells& other) const { return list_ == other.list_; }
 
+  // Returns the same cells, prepared for a build: Place is faster, and may pick a nearly best cell.
+  VectorCells ForManyPoints() const;
   // The best cell for each point.
   std::vector<CellId> Place(std::span<const vec::Point> points) const;
   // All cells but the default one, the most promising for the query first.
@@ -96,6 +98,7 @@ class VectorCells {
 
   std::shared_ptr<const List> list_;
   CellId count_ = 0;
+  std::shared_ptr<const vec::CentroidFinder> finder_;  // of exactly these cells, or null
 };
 
 // Reads that the commit does not validate. What they find may only decide where to look or write.

@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-constexpr int64_t kSampleBytesMax = 64 << 20;
+constexpr int64_t kSampleBytesMax = 192 << 20;
 // Fewer sampled points would make poor centroids. Cells that turn out too large are split later.
 constexpr size_t kPointsPerCentroidMin = 8;
 constexpr int64_t kTrainingStepUs = 1'000'000;
@@ -134,8 +134,9 @@ Task<SqlStatus> FillVectorIndex(const TableDescriptor* from, const VectorIndex* 
                                 SchemaContext* context) {
   CO_RETURN_IF_ERROR(co_await WriteFirstCells(from, index, context));
   CO_ASSIGN_OR_RETURN(
-      const VectorCells cells,
+      const VectorCells stored,
       co_await VectorCells::Load(index, VectorCells(), context->txn, context->memory));
+  const VectorCells cells = stored.ForManyPoints();
   kv::RowSorter keys;
   std::function<Task<SqlStatus>(VectorRows)> add = [&](const VectorRows& rows) {
     return AddVectorKeys(rows.Entries(*index, cells), &keys, context->txn);
@@ -192,6 +193,7 @@ Task<SqlStatus> OnlineVectorBuild::Add(const VectorIndex* index, const std::vect
   VectorRows all;
   for (const Row& row : *rows) all.Add(*index, row);
   if (all.ids.empty()) co_return SqlStatus();
+  cells_ = cells_.ForManyPoints();
   // Before the locks, which keep writers waiting.
   std::vector<IndexEntry> entries = all.Entries(*index, cells_);
   std::vector<kv::Key> keys;

@@ -1,6 +1,7 @@
 #include "sql/types/vector/clustering.h"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -14,6 +15,10 @@ constexpr size_t kPointsPerBranch = 128;
 constexpr int kLloydIterations = 8;
 constexpr int kRefiningPasses = 2;
 constexpr size_t kElementsPerStep = 1 << 28;
+// More points hardly improve the centroids.
+constexpr size_t kPointsPerCentroidMax = 40;
+constexpr size_t kGroupedCentroidsMin = 2048;
+constexpr size_t kGroupsPerSearched = 10;
 
 // Leaves out groups without points.
 std::vector<PointRefs> GroupBy(std::span<const float* const> points,
@@ -72,11 +77,70 @@ std::vector<uint32_t> NearestCentroids(std::span<const float* const> points,
   return nearest;
 }
 
+CentroidFinder::CentroidFinder(std::span<const float* const> centroids, size_t width)
+    : width_(width), centroids_(centroids.begin(), centroids.end()) {
+  if (centroids.size() < kGroupedCentroidsMin) return;
+  // Clustering puts near centroids next to each other, so the means of runs are good centers.
+  const auto run = static_cast<uint32_t>(std::sqrt(centroids.size()) / 4);
+  std::vector<uint32_t> numbers(centroids.size());
+  for (uint32_t i = 0; i < numbers.size(); ++i) numbers[i] = i / run;
+  for (int pass = 0; pass < 2; ++pass) {
+    centers_ = MeansOf(GroupBy(centroids, numbers), width);
+    numbers = NearestCentroids(centroids, RefsOf(centers_), width);
+  }
+  groups_.resize(centers_.size());
+  for (uint32_t i = 0; i < numbers.size(); ++i) {
+    groups_[numbers[i]].centroids.push_back(centroids[i]);
+    groups_[numbers[i]].positions.push_back(i);
+  }
+}
+
+std::vector<std::vector<uint32_t>> CentroidFinder::PointsByGroup(
+    std::span<const float* const> points) const {
+  const PointRefs centers = RefsOf(centers_);
+  std::vector<std::vector<uint32_t>> by_group(centers.size());
+  std::vector<float> distances(centers.size());
+  std::vector<float> ordered;
+  for (uint32_t p = 0; p < points.size(); ++p) {
+    FastestKernels().squared_l2_to_each(points[p], centers, width_, distances.data());
+    if (std::isnan(distances[0])) continue;  // then all are
+    ordered = distances;
+    const auto last = ordered.begin() + static_cast<ptrdiff_t>(ordered.size() / kGroupsPerSearched);
+    std::ranges::nth_element(ordered, last);
+    for (size_t group = 0; group < centers.size(); ++group) {
+      if (distances[group] <= *last) by_group[group].push_back(p);
+    }
+  }
+  return by_group;
+}
+
+std::vector<uint32_t> CentroidFinder::Find(std::span<const float* const> points) const {
+  if (centers_.empty()) return NearestCentroids(points, centroids_, width_);
+  const std::vector<std::vector<uint32_t>> by_group = PointsByGroup(points);
+  std::vector<uint32_t> nearest(points.size());
+  std::vector<float> best(points.size(), std::numeric_limits<float>::infinity());
+  for (size_t number = 0; number < groups_.size(); ++number) {
+    const Group& group = groups_[number];
+    std::vector<float> distances(group.centroids.size());
+    for (const uint32_t p : by_group[number]) {
+      FastestKernels().squared_l2_to_each(points[p], group.centroids, width_, distances.data());
+      for (size_t c = 0; c < distances.size(); ++c) {
+        if (distances[c] >= best[p]) continue;
+        best[p] = distances[c];
+        nearest[p] = group.positions[c];
+      }
+    }
+  }
+  return nearest;
+}
+
 Clustering::Clustering(PointRefs points, size_t width, size_t wanted)
     : width_(width),
       points_(std::move(points)),
       passes_left_(wanted > kBranchesMax ? kRefiningPasses : 0) {
   for (size_t i = points_.size(); i > 1; --i) std::swap(points_[i - 1], points_[rng_.Below(i)]);
+  const size_t enough = std::max(wanted * kPointsPerCentroidMax, kBranchesMax * kPointsPerBranch);
+  points_.resize(std::min(points_.size(), enough));
   groups_.push_back({points_, wanted});
 }
 
@@ -133,11 +197,13 @@ void Clustering::Divide(const Group& group) {
 void Clustering::Refine() {
   const size_t count = std::min(kElementsPerStep / (centroids_.size() * width_) + 1,
                                 points_.size() - nearest_.size());
-  const std::vector<uint32_t> more = NearestCentroids(
-      std::span(points_).subspan(nearest_.size(), count), RefsOf(centroids_), width_);
+  if (!finder_.has_value()) finder_.emplace(RefsOf(centroids_), width_);
+  const std::vector<uint32_t> more =
+      finder_->Find(std::span(points_).subspan(nearest_.size(), count));
   nearest_.insert(nearest_.end(), more.begin(), more.end());
   if (nearest_.size() < points_.size()) return;
   centroids_ = MeansOf(GroupBy(points_, std::exchange(nearest_, {})), width_);
+  finder_.reset();
   --passes_left_;
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -19,6 +20,30 @@ PointRefs RefsOf(std::span<const Point> points);
 // REQUIRES: there is a centroid.
 std::vector<uint32_t> NearestCentroids(std::span<const float* const> points,
                                        std::span<const float* const> centroids, size_t width);
+
+// NearestCentroids for very many points. If there are thousands of centroids, it groups them and
+// searches only the groups near a point, so it may return a centroid that is almost the nearest.
+class CentroidFinder {
+ public:
+  // The centroids outlive it. It is most accurate if they are in the order of Clustering.
+  CentroidFinder(std::span<const float* const> centroids, size_t width);
+
+  std::vector<uint32_t> Find(std::span<const float* const> points) const;
+
+ private:
+  struct Group {
+    PointRefs centroids;
+    std::vector<uint32_t> positions;
+  };
+
+  // Returns for each group the points that have to search it.
+  std::vector<std::vector<uint32_t>> PointsByGroup(std::span<const float* const> points) const;
+
+  size_t width_;
+  PointRefs centroids_;
+  std::vector<Point> centers_;  // of the groups; empty: there are too few centroids
+  std::vector<Group> groups_;
+};
 
 // Works in steps of some milliseconds. It divides the points again and again into a few groups,
 // and then lets all centroids compete for all points.
@@ -48,7 +73,8 @@ class Clustering {
   std::vector<Group> groups_;
   std::vector<Point> centroids_;
   int passes_left_ = 0;
-  std::vector<uint32_t> nearest_;  // of the first points, in this pass
+  std::optional<CentroidFinder> finder_;  // of this pass
+  std::vector<uint32_t> nearest_;         // of the first points, in this pass
 };
 
 }  // namespace steno::sql::vec

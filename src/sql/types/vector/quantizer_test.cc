@@ -91,5 +91,25 @@ TEST(Clustering, SeparatesWhatIsApartAndNothingElse) {
   EXPECT_EQ(count, 1);
 }
 
+TEST(CentroidFinder, FindsTheNearestOfThousandsForNearlyAllPoints) {
+  constexpr size_t kWidth = 6;
+  Rng rng(3);
+  std::vector<Point> points(12'000);
+  for (Point& point : points) point = VectorAround(0, kWidth, &rng);
+  Clustering clustering(RefsOf(points), kWidth, 3000);
+  while (!clustering.done()) clustering.Step();
+  const PointRefs centroids = RefsOf(clustering.centroids());
+  ASSERT_GT(centroids.size(), 2500);
+  points.resize(1000);
+  for (Point& point : points) point = VectorAround(0, kWidth, &rng);
+  points[0][0] = NAN;
+  points[1][0] = INFINITY;
+  const std::vector<uint32_t> exact = NearestCentroids(RefsOf(points), centroids, kWidth);
+  const std::vector<uint32_t> found = CentroidFinder(centroids, kWidth).Find(RefsOf(points));
+  int missed = 0;
+  for (size_t i = 0; i < points.size(); ++i) missed += exact[i] == found[i] ? 0 : 1;
+  EXPECT_LT(missed, 20);
+}
+
 }  // namespace
 }  // namespace steno::sql::vec

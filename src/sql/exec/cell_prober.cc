@@ -89,8 +89,9 @@ SqlStatus CellProber::AddPage(const kv::ScanReply& page, double worst, OpenCell*
   return {};
 }
 
+// Writers report cells sooner. A build leaves some a little too large, which is not worth a split.
 void CellProber::Close(const OpenCell& cell) const {
-  const int64_t allowed = cell.id == kDefaultCell && cells_.last() > 0 ? 0 : index_.cell_size();
+  const int64_t allowed = cell.id == kDefaultCell && cells_.last() > 0 ? 0 : 2 * index_.cell_size();
   if (cell.entries <= allowed || context_.vector_indexes == nullptr) return;
   context_.vector_indexes->NoteCrowded(index_, cell.id, cell.entries);
 }

@@ -204,7 +204,13 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   RETURN_IF_ERROR(CheckQualifiers(context_.view, e));
   SqlResult<const ScopeColumn*> found = scope_->Find(e);
   if (context_.variables != nullptr) {
-    ASSIGN_OR_RETURN(ExprPtr variable, ChooseVariable(e, found.has_value()));
+    const auto is_hidden = [&](const SubqueryPlace& place) {
+      if (place.scope == nullptr || !place.binder->options_.prefers_variables) return false;
+      const SqlResult<const ScopeColumn*> outside = place.scope->Find(e);
+      return outside.has_value() && *outside == *found;
+    };
+    const bool is_column = found.has_value() && std::ranges::none_of(context_.places, is_hidden);
+    ASSIGN_OR_RETURN(ExprPtr variable, ChooseVariable(e, is_column));
     if (variable != nullptr) return variable;
   }
   // In a stored query, a column that has been renamed to a table's name does not hide its row.

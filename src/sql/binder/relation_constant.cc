@@ -98,8 +98,11 @@ SqlStatus LogObjectLiteral(BindContext& context, const Expr& e) {
   DescriptorId oid = is_named ? 0 : static_cast<DescriptorId>(constant.value.as_int());
   if (is_named) {
     const NoSession session(context.view->scope().database_id, context.view->scope().search_path);
-    ASSIGN_OR_RETURN(oid,
-                     MakeSystemCatalog(catalog, &session)->OidOf(type, constant.value.as_string()));
+    const auto found =
+        MakeSystemCatalog(catalog, &session)->OidOf(type, constant.value.as_string());
+    // The object may be created later. Until then, the cast reports the error when it runs.
+    if (!found.has_value()) return {};
+    oid = *found;
   }
   if (type == TypeId::kRegNamespace) {
     const bool is_stored = std::ranges::count(catalog->schemas, oid, &SchemaDescriptor::id) > 0;
@@ -111,6 +114,11 @@ SqlStatus LogObjectLiteral(BindContext& context, const Expr& e) {
   if (holder == 0) return {};
   RETURN_IF_ERROR(context.view->FindRelation(holder));
   LogLiteral(constant.position, {oid, holder}, &log);
+  // A dependency on a row type would keep the table's columns from changing.
+  if (!is_routine && RelationOfRowType(holder) >= kFirstUserId) {
+    log.constants.back() = RelationOfRowType(holder);
+    RETURN_IF_ERROR(context.view->FindRelation(log.constants.back()));
+  }
   if (is_routine) log.routine_constants.emplace_back(holder, oid);
   return {};
 }
@@ -125,9 +133,8 @@ SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e) {
                      IsConstant(*e->args[0]) && e->args[0]->type.id == TypeId::kText &&
                      !e->args[0]->value.is_null();
   if (!named || context.view == nullptr) return e;
-  // A definition keeps the name in nextval('s'::text). Each plan that uses it looks it up.
+  // As in release 0.3, a definition binds nextval('s'::text) too if the sequence exists.
   const bool is_text = !IsObjectLiteral(*e);
-  if (is_text && (context.stored || context.names != nullptr)) return e;
   std::vector<std::string> parts = SplitRelationName(e->args[0]->value.as_string());
   if (parts.size() > 3) return e;
   parts.insert(parts.begin(), 3 - parts.size(), std::string());

@@ -39,6 +39,19 @@ class SpillingTest(unittest.TestCase):
         self.expect("ROLLBACK TO s; TABLE fired", 0)
         self.expect("COMMIT; TABLE fired", 300)
 
+    def test_transition_tables(self) -> None:
+        self.expect("CREATE TABLE t (gone int, g int PRIMARY KEY, pad text); ALTER TABLE t DROP gone;"
+                    "CREATE TABLE seen (n int);"
+                    "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN"
+                    " IF pg_trigger_depth() = 1 THEN UPDATE t SET pad = pad WHERE g <= 3; END IF;"
+                    f" INSERT INTO seen SELECT count(*) FROM o WHERE lower(pad) = {PAD}"
+                    f" AND g IN (SELECT g FROM n WHERE pad = upper({PAD})); RETURN NULL; END';"
+                    "CREATE TRIGGER note AFTER UPDATE ON t REFERENCING OLD TABLE o NEW TABLE n"
+                    " EXECUTE FUNCTION note()")
+        self.expect(f"INSERT INTO t SELECT g, {PAD} FROM generate_series(1, {ROWS // 2}) g")
+        self.expect("UPDATE t SET pad = upper(pad)")
+        self.expect("SELECT array_agg(n ORDER BY n) FROM seen", f"{{3,{ROWS // 2}}}")
+
     def test_deferred_checks(self) -> None:
         self.expect("CREATE TABLE t (id int PRIMARY KEY, u int UNIQUE INITIALLY DEFERRED, pad text)")
         self.expect("BEGIN")

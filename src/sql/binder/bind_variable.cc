@@ -70,7 +70,7 @@ SqlResult<std::optional<BoundFrom>> QueryBinder::BindVariableRows(const ast::Tab
   std::optional<VariableNames::Rows> rows;
   if (context_.variables != nullptr) rows = context_.variables->FindRows(ref.name.name);
   if (!rows.has_value()) return std::optional<BoundFrom>();
-  UseParameters(*rows->records, &context_);
+  UseParameters(*rows->number, &context_);
   const std::string& alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
   auto scan = std::make_unique<LogicalFunctionScan>();
   scan->alias = alias;
@@ -78,8 +78,9 @@ SqlResult<std::optional<BoundFrom>> QueryBinder::BindVariableRows(const ast::Tab
     scan->columns.push_back(
         context_.columns.Add({.name = rows->names[i], .table = alias, .type = rows->types[i]}));
   }
-  scan->calls.push_back({MakeFunction(RecordRowsFunction(), Type{TypeId::kRecord}, {rows->records}),
-                         static_cast<int>(rows->names.size())});
+  scan->calls.push_back(
+      {MakeFunction(TransitionRowsFunction(), Type{TypeId::kRecord}, {rows->number}),
+       static_cast<int>(rows->names.size())});
   ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(scan), std::move(rows->names)},
                                           alias, ref.alias.columns, ref.position));
   return std::optional(std::move(out));

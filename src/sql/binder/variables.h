@@ -26,7 +26,7 @@ class VariableNames {
 
   // Rows that are found by a name, like a table.
   struct Rows {
-    ExprPtr records;  // an array
+    ExprPtr number;  // the argument of TransitionRowsFunction
     std::vector<std::string> names;
     std::vector<Type> types;
   };

@@ -1,5 +1,6 @@
-// FunctionScan: functions in FROM.
+// FunctionScan: functions in FROM, and the transition tables of triggers.
 #include "sql/exec/operators.h"
+#include "sql/exec/routines.h"
 #include "sql/exec/set_calls.h"
 
 namespace steno::sql {
@@ -50,9 +51,41 @@ class FunctionScanCursor : public Cursor {
   int64_t ordinal_ = 0;
 };
 
+class TransitionScanCursor : public Cursor {
+ public:
+  TransitionScanCursor(const FunctionScanNode& node, ExecContext* context)
+      : number_(*node.calls[0].call->args[0]), context_(*context), queue_(&node.types) {}
+
+  Task<SqlResult<bool>> Next(Batch* out) override {
+    CO_RETURN_IF_ERROR(CheckCancel(context_));
+    if (table_.rows == nullptr) {
+      CO_ASSIGN_OR_RETURN(const Datum number, EvaluateConstant(number_, *context_.eval));
+      table_ = context_.routines->FindTransitionRows(static_cast<size_t>(number.as_int()));
+    }
+    for (; !queue_.full() && next_ < table_.rows->size(); ++next_) {
+      CO_ASSIGN_OR_RETURN(const Row* const changed, table_.rows->Peek(next_));
+      Row row;
+      row.reserve(table_.ordinals.size());
+      for (const size_t ordinal : table_.ordinals) row.push_back((*changed)[ordinal]);
+      queue_.Push(std::move(row));
+    }
+    co_return queue_.Pop(out);
+  }
+
+ private:
+  const Expr& number_;
+  ExecContext& context_;
+  TransitionRows table_;
+  size_t next_ = 0;
+  RowQueue queue_;
+};
+
 }  // namespace
 
 CursorPtr MakeFunctionScan(const FunctionScanNode& node, ExecContext* context) {
+  if (node.calls[0].call->function == TransitionRowsFunction()) {
+    return std::make_unique<TransitionScanCursor>(node, context);
+  }
   return std::make_unique<FunctionScanCursor>(node, context);
 }
 

@@ -30,6 +30,12 @@ struct ChangedRows {
   const std::vector<int>* assigned = nullptr;  // by UPDATE: ordinals
 };
 
+// A transition table of a running trigger.
+struct TransitionRows {
+  const RowBuffer* rows = nullptr;
+  std::vector<size_t> ordinals;  // of the columns that the trigger sees
+};
+
 // Returns whether the trigger is enabled, and is one for the event.
 inline bool FiresOn(const TriggerDescriptor& trigger, char event, bool replica) {
   const bool enabled = trigger.enabled == 'A' || trigger.enabled == (replica ? 'R' : 'O');
@@ -56,9 +62,10 @@ class RoutineHost {
                                 std::function<Task<SqlStatus>()> work) = 0;
 
   // --- Triggers: see row_triggers.h ---
-  virtual Task<SqlStatus> FireStatement(ChangedRows change, char timing,
-                                        const std::vector<Row>* old_rows,
-                                        const std::vector<Row>* new_rows) = 0;
+  virtual Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
+                                        const RowBuffer* new_rows) = 0;
+  // `number`: the argument of TransitionRowsFunction. The rows last until the trigger returns.
+  virtual TransitionRows FindTransitionRows(size_t number) const = 0;
   // BEFORE and INSTEAD OF. May change the new row; false: the row is to be left alone.
   virtual Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row,
                                            Row* new_row) = 0;

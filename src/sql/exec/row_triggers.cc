@@ -1,7 +1,6 @@
 #include "sql/exec/row_triggers.h"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <utility>
 
@@ -41,6 +40,18 @@ std::vector<int> UpdatedColumns(const TableDescriptor& table, std::vector<int> a
   return assigned;
 }
 
+SqlStatus MoveRows(RowBuffer from, RowBuffer* to) {
+  if (to->empty()) {
+    *to = std::move(from);
+    return {};
+  }
+  for (size_t i = 0; i < from.size(); ++i) {
+    ASSIGN_OR_RETURN(Row row, from.Take(i));
+    RETURN_IF_ERROR(to->Add(std::move(row)));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<int> OrdinalsOf(const std::vector<Assignment>& assignments) {
@@ -74,7 +85,9 @@ RowTriggers::RowTriggers(TablePtr table, char event, std::vector<int> assigned,
                                   }))),
       fires_before_(!idle_ && (Has('b', true) || Has('i', true) ||
                                PartitionsFire(*table_, event, /*before=*/true, context->replica))),
-      due_(due != nullptr ? *due : own_due_) {}
+      due_(due != nullptr ? *due : own_due_),
+      old_rows_(RowStorageOf(*context)),
+      new_rows_(RowStorageOf(*context)) {}
 
 RowTriggers& RowTriggers::OfLeaf(size_t leaf_number, char event) {
   std::unique_ptr<RowTriggers>& triggers = leaves_[{leaf_number, event}];
@@ -195,8 +208,7 @@ SqlStatus RowTriggers::Note(const Row* old_row, const Row* new_row) {
   if (!HasTransitionTables()) return {};
   for (const auto& [row, rows] : {std::pair(old_row, &old_rows_), std::pair(new_row, &new_rows_)}) {
     if (row == nullptr) continue;
-    RETURN_IF_ERROR(context_.memory.Charge(BytesOf(*row)));
-    rows->push_back(*row);
+    RETURN_IF_ERROR(rows->Add(Row(row->begin(), row->begin() + std::ssize(table_->columns))));
   }
   return {};
 }
@@ -231,13 +243,11 @@ Task<SqlStatus> RowTriggers::Finish() {
   const std::shared_ptr<TriggeredChange> shared = std::exchange(shared_, nullptr);
   SqlStatus fired = co_await FireAfterRows();
   CO_RETURN_IF_ERROR(fired);
-  std::vector<Row> old_rows = std::exchange(old_rows_, {});
-  std::vector<Row> new_rows = std::exchange(new_rows_, {});
   const bool last = --shared->open == 0;
   if (last) context_.triggered.erase({table_->id, event_});
   if (!Has('a', false)) co_return SqlStatus();
-  std::ranges::move(old_rows, std::back_inserter(shared->old_rows));
-  std::ranges::move(new_rows, std::back_inserter(shared->new_rows));
+  CO_RETURN_IF_ERROR(MoveRows(old_rows_.Release(), &shared->old_rows));
+  CO_RETURN_IF_ERROR(MoveRows(new_rows_.Release(), &shared->new_rows));
   if (!last) co_return SqlStatus();
   ChangedRows all = {table_, event_, &shared->assigned};
   co_return co_await context_.routines->FireStatement(std::move(all), 'a', &shared->old_rows,

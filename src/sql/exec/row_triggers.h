@@ -30,8 +30,8 @@ class PendingRows;  // pending_rows.h
 struct TriggeredChange {
   int open = 0;  // begun and not finished
   std::vector<int> assigned;
-  std::vector<Row> old_rows;
-  std::vector<Row> new_rows;
+  RowBuffer old_rows;
+  RowBuffer new_rows;
 };
 
 class RowTriggers {
@@ -87,8 +87,8 @@ class RowTriggers {
   std::shared_ptr<TriggeredChange> shared_;  // between Begin and Finish
   size_t source_ = SIZE_MAX;                 // in due_.sources
   // For transition tables.
-  std::vector<Row> old_rows_;
-  std::vector<Row> new_rows_;
+  RowBuffer old_rows_;
+  RowBuffer new_rows_;
 };
 
 // The ordinals that assignments write.

@@ -110,11 +110,22 @@ ExprPtr MakeRoutineCall(uint32_t oid, std::string name, const FunctionDef* funct
 const FunctionDef* RecordRowsFunction() {
   static const auto* const function = [] {
     auto* def = new FunctionDef();
-    def->name = "transition rows";
+    def->name = "record rows";
     def->params = {TypeId::kRecordArray};
     def->result = TypeId::kRecord;
     def->volatility = Volatility::kStable;
     def->set_kernel = OpenRecordRows;
+    return def;
+  }();
+  return function;
+}
+
+const FunctionDef* TransitionRowsFunction() {
+  static const auto* const function = [] {
+    auto* def = new FunctionDef(*RecordRowsFunction());
+    def->name = "transition rows";
+    def->params = {TypeId::kInt8};
+    def->set_kernel = RefuseSet;
     return def;
   }();
   return function;

@@ -53,6 +53,8 @@ inline constexpr uint32_t kPresentPolicyCall = 3;
 
 // Gives the records of an array as rows; with as many columns as a second argument says, if any.
 const FunctionDef* RecordRowsFunction();
+// Stands in FROM for the transition table with the given number, which the executor reads itself.
+const FunctionDef* TransitionRowsFunction();
 
 // Whether any of them calls a function that users made.
 bool CallsRoutines(const Expr& expr);

@@ -211,29 +211,23 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
 }
 
 Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
-                                             const std::vector<Row>* old_rows,
-                                             const std::vector<Row>* new_rows) {
+                                             const RowBuffer* old_rows, const RowBuffer* new_rows) {
   const bool applies = state_.options().subscription == SubscriptionWork::kApply && !is_running();
   if (applies && change.event != 't') co_return SqlStatus();
   for (const TriggerDescriptor& trigger : change.table->triggers) {
     if (!IsFired(trigger, change, timing, /*each_row=*/false, state_.settings())) continue;
     TransitionTables tables;
+    const size_t outer_tables = transition_rows_.size();
     for (const auto& [name, rows] :
          {std::pair(&trigger.old_table, old_rows), std::pair(&trigger.new_table, new_rows)}) {
       if (name->empty() || rows == nullptr) continue;
       const TableShape& shape = ShapeOf(change.table);
-      std::vector<Datum> records;
-      for (const Row& row : *rows) {
-        Slot slot;
-        slot.is_row = true;
-        slot.shape = shape.shape;
-        for (const size_t ordinal : shape.ordinals) slot.values.push_back(row[ordinal]);
-        records.push_back(slot.Whole().value);
-      }
-      tables[*name] = {shape.shape,
-                       Datum::FromArray(ArrayValue::Of(TypeId::kRecord, std::move(records)))};
+      tables[*name] = {shape.shape, Datum::Int(std::ssize(transition_rows_))};
+      transition_rows_.push_back({rows, shape.ordinals});
     }
-    CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, nullptr, nullptr, &tables));
+    const SqlResult<Value> fired = co_await Fire(change, &trigger, nullptr, nullptr, &tables);
+    transition_rows_.resize(outer_tables);
+    CO_RETURN_IF_ERROR(fired);
   }
   co_return SqlStatus();
 }

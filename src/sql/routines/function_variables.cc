@@ -30,7 +30,7 @@ std::vector<Datum> FunctionVariables::Values() const {
   std::vector<Datum> values;
   for (const Parameter& parameter : parameters_) {
     if (!parameter.table.empty()) {
-      values.push_back(tables_->at(parameter.table).records);
+      values.push_back(tables_->at(parameter.table).number);
       continue;
     }
     const Slot& slot = SlotOf(parameter.variable);
@@ -124,7 +124,7 @@ std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string
   const auto found = tables_->find(name);
   if (found == tables_->end()) return std::nullopt;
   Rows rows;
-  rows.records = Use({-1, -1, Type{TypeId::kRecordArray}, name});
+  rows.number = Use({-1, -1, Type{TypeId::kInt8}, name});
   rows.names = found->second.shape->names;
   rows.types = found->second.shape->types;
   return rows;

@@ -15,7 +15,7 @@ namespace steno::sql {
 // Rows that a trigger has changed, under the names that REFERENCING gives them.
 struct TransitionTable {
   plpgsql::ShapePtr shape;
-  Datum records;
+  Datum number;  // for RoutineHost::FindTransitionRows
 };
 using TransitionTables = std::map<std::string, TransitionTable>;
 

@@ -75,8 +75,11 @@ class RoutineRunner final : public SessionRoutines {
                                       bool as_columns) override;
   Task<SqlStatus> RunAs(DescriptorId owner, Purpose purpose,
                         std::function<Task<SqlStatus>()> work) override;
-  Task<SqlStatus> FireStatement(ChangedRows change, char timing, const std::vector<Row>* old_rows,
-                                const std::vector<Row>* new_rows) override;
+  Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
+                                const RowBuffer* new_rows) override;
+  TransitionRows FindTransitionRows(size_t number) const override {
+    return transition_rows_.at(number);
+  }
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
   Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) override;
 
@@ -161,6 +164,7 @@ class RoutineRunner final : public SessionRoutines {
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
   std::vector<const plpgsql::Interpreter*> running_;
+  std::vector<TransitionRows> transition_rows_;  // of the running triggers, the outermost first
   std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
   HelperCalls helpers_;
   int depth_ = 0;

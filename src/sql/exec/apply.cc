@@ -1,5 +1,6 @@
 // Apply: runs its right side anew for each row of the left one: correlated subqueries and LATERAL.
-// Where it runs often, the answers for all values are read at once, if the plan knows how.
+// If the plan knows how, it reads the answers for a batch of rows, or for all values, at once.
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -7,6 +8,7 @@
 
 #include "sql/exec/join_table.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/work_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/sqlstate.h"
@@ -35,15 +37,20 @@ class ApplyCursor : public Cursor {
       }
       SqlStatus read = co_await ReadWhole();
       CO_RETURN_IF_ERROR(read);
-      if (whole_.has_value()) {
+      if (whole_ != nullptr || batches_) {
         keys_.Evaluate(batch_);
         // The key may fail for a row whose guard is false, so the right side decides from here on.
-        if (next_ >= keys_.rows()) whole_.reset();
+        if (next_ >= keys_.rows()) {
+          whole_.reset();
+          batches_ = false;
+        }
       }
-      if (whole_.has_value()) {
-        SqlStatus answered = co_await AnswerRows(out);
-        CO_RETURN_IF_ERROR(answered);
-        co_return true;
+      if (whole_ != nullptr) co_return co_await AnswerRows(whole_.get(), keys_.rows(), out);
+      if (batches_) {
+        const size_t end = EndOfBatched();
+        CO_ASSIGN_OR_RETURN(const Answers answers, co_await ReadBatched(end));
+        if (answers != nullptr) co_return co_await AnswerRows(answers.get(), end, out);
+        batches_ = false;
       }
       Row row = batch_.GetRow(next_++);
       SqlStatus applied = co_await ApplyTo(std::move(row));
@@ -51,10 +58,15 @@ class ApplyCursor : public Cursor {
     }
     co_return queue_.Pop(out);
   }
-  void Want(int64_t rows) override { left_->Want(rows); }
+  void Want(int64_t rows) override {
+    wanted_ = rows;
+    left_->Want(rows);
+  }
   void Close() override { left_->Close(); }
 
  private:
+  using Answers = std::unique_ptr<JoinTable>;  // by right_keys
+
   bool is_join() const {
     return node_.mode == ApplyNode::Mode::kInner || node_.mode == ApplyNode::Mode::kLeft;
   }
@@ -88,39 +100,85 @@ class ApplyCursor : public Cursor {
         node_.whole != nullptr && !tried_whole_ && runs_ >= node_.runs_alone && queue_.empty();
     if (!wanted) co_return SqlStatus();
     tried_whole_ = true;
-    const CursorPtr cursor = OpenNode(*node_.whole, context_);
-    whole_.emplace(node_.right_keys, node_.whole->types.size(), context_, &node_);
+    CO_ASSIGN_OR_RETURN(whole_, co_await ReadAnswers(node_.whole.get()));
+    co_return SqlStatus();
+  }
+
+  // If the reader wants few rows, the batches start small and double.
+  size_t EndOfBatched() const {
+    if (wanted_ <= 0) return keys_.rows();
+    return next_ + std::min(keys_.rows() - next_, static_cast<size_t>(std::max(wanted_, runs_)));
+  }
+
+  // Returns the keys of the wanted rows from next_ to `end`. A key that came twice would join, and
+  // so be aggregated, twice.
+  SqlResult<Batch> DistinctKeys(size_t end) const {
+    std::vector<uint32_t> rows;
+    for (size_t i = next_; i < end; ++i) {
+      if (keys_.usable(i) && IsWanted(batch_.GetRow(i))) rows.push_back(static_cast<uint32_t>(i));
+    }
+    JoinTable seen(node_.left_keys, node_.inputs[0]->types.size(), context_, &node_);
+    RETURN_IF_ERROR(seen.Add(Select(batch_, rows), /*may_spill=*/false));
+    seen.Seal();
+    std::vector<Type> types;
+    for (const ExprPtr& key : node_.left_keys) types.push_back(key->type);
+    Batch distinct(types);
+    for (size_t entry = 0; entry < rows.size(); ++entry) {
+      if (seen.Find(keys_, rows[entry]) != entry) continue;
+      Row row;
+      for (size_t key = 0; key < keys_.size(); ++key) row.push_back(keys_.Get(key, rows[entry]));
+      distinct.AppendRow(std::move(row));
+    }
+    return distinct;
+  }
+
+  Task<SqlResult<Answers>> ReadBatched(size_t end) {
+    const SqlResult<Batch> keys = DistinctKeys(end);
+    if (!keys.has_value()) co_return GiveUp(keys.error());
+    auto table = std::make_shared<WorkTable>(node_, context_);
+    const SqlStatus added = keys->rows() == 0 ? SqlStatus() : table->Add(*keys);
+    if (!added.has_value()) co_return GiveUp(added.error());
+    runs_ += static_cast<int64_t>(keys->rows());
+    context_->work_tables[node_.work_table] = std::move(table);
+    SqlResult<Answers> answers = co_await ReadAnswers(node_.batched.get());
+    context_->work_tables.erase(node_.work_table);
+    co_return answers;
+  }
+
+  // Returns null if the right side has to answer row by row.
+  Task<SqlResult<Answers>> ReadAnswers(const PhysicalNode* plan) {
+    const CursorPtr cursor = OpenNode(*plan, context_);
+    auto answers =
+        std::make_unique<JoinTable>(node_.right_keys, plan->types.size(), context_, &node_);
     Batch batch;
-    SqlStatus status;
-    while (status.has_value()) {
+    for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       SqlResult<bool> more = co_await cursor->Next(&batch);
       if (more.has_value() && !*more) break;
-      if (more.has_value()) more = whole_->Add(batch, /*may_spill=*/false);
-      if (!more.has_value()) status = more.error();
+      if (more.has_value()) more = answers->Add(batch, /*may_spill=*/false);
+      if (!more.has_value()) co_return GiveUp(more.error());
     }
-    if (status.has_value()) {
-      whole_->Seal();
-      co_return status;
-    }
-    whole_.reset();
-    // Answers that nobody asks for may fail, and there may be no memory for them.
-    const bool others =
-        ConcernsReadersOnly(status.error()) || status.error().sqlstate == sqlstate::kOutOfMemory;
-    co_return others ? SqlStatus() : status;
+    answers->Seal();
+    co_return std::move(answers);
   }
 
-  // The rows of the batch at hand, each with its answer. REQUIRES: keys_ has their keys.
-  Task<SqlStatus> AnswerRows(Batch* out) {
+  // Answers that nobody asks for may fail, and there may be no memory for them.
+  static SqlResult<Answers> GiveUp(const SqlError& error) {
+    if (ConcernsReadersOnly(error) || error.sqlstate == sqlstate::kOutOfMemory) return Answers();
+    return error;
+  }
+
+  // The rows from next_ to `end`, each with its answer. REQUIRES: keys_ has their keys.
+  Task<SqlResult<bool>> AnswerRows(const JoinTable* known, size_t end, Batch* out) {
     Column answers(node_.types.back());
     std::vector<uint32_t> rows;
-    for (; next_ < keys_.rows(); ++next_) {
+    for (; next_ < end; ++next_) {
       rows.push_back(static_cast<uint32_t>(next_));
-      const uint32_t entry = whole_->Find(keys_, next_);
+      const uint32_t entry = known->Find(keys_, next_);
       if (entry != JoinTable::kNone) {
         const bool exists = node_.mode == ApplyNode::Mode::kExists;
         answers.Append(exists ? Datum::Bool(true)
-                              : whole_->row(entry)[node_.whole->types.size() - 1]);
+                              : known->row(entry)[node_.whole->types.size() - 1]);
         continue;
       }
       if (!IsWanted(batch_.GetRow(next_))) {
@@ -143,7 +201,7 @@ class ApplyCursor : public Cursor {
       *out = Select(batch_, rows);
     }
     out->AddColumn(std::move(answers));
-    co_return SqlStatus();
+    co_return true;
   }
 
   void Forget() {
@@ -254,7 +312,9 @@ class ApplyCursor : public Cursor {
   int64_t runs_ = 0;                          // of the right side
   // The answers for all values: by keys, of which it has those that some row has.
   bool tried_whole_ = false;
-  std::optional<JoinTable> whole_;
+  Answers whole_;
+  bool batches_ = node_.batched != nullptr;
+  int64_t wanted_ = 0;
   BatchKeys keys_{node_.left_keys, context_->eval};
   std::optional<Datum> nothing_;  // the answer for what it does not have
 };

@@ -2,13 +2,16 @@
 //
 //   (SELECT avg(u.b) FROM u WHERE u.a = t.a)   ►   SELECT u.a, avg(u.b) FROM u GROUP BY u.a
 //
-// ApplyNode has both: for a few rows the one costs less, for many the other.
+// ApplyNode has both: for a few rows the one costs less, for many the other. In between, a third
+// plan joins `u` with the values of `t.a` in a batch of rows before it groups.
 #include <algorithm>
 #include <utility>
 
 #include "sql/optimizer/correlation.h"
+#include "sql/optimizer/equalities.h"
 #include "sql/optimizer/physical_builder.h"
 #include "sql/optimizer/restrictions.h"
+#include "sql/types/batch.h"
 
 namespace steno::sql {
 namespace {
@@ -133,6 +136,20 @@ LogicalAggregate* FindAggregate(LogicalNode* node, const IdSet& outer) {
   return aggregate.groups.empty() && aggregate.sets.empty() ? &aggregate : nullptr;
 }
 
+// Groups by the inner sides of the conditions. Returns no pairs unless each condition is one.
+std::vector<KeyPair> GroupByKeys(const ExprList& conditions, const IsValueFn& is_value,
+                                 LogicalAggregate* aggregate) {
+  std::vector<KeyPair> pairs;
+  for (const ExprPtr& e : conditions) {
+    std::optional<KeyPair> pair = PairOf(*e, is_value);
+    if (!pair.has_value()) return {};
+    const bool seen = std::ranges::count(aggregate->groups, pair->column) > 0;
+    if (!seen) aggregate->groups.push_back(pair->column);
+    pairs.push_back(*std::move(pair));
+  }
+  return pairs;
+}
+
 // Makes the projections pass the groups on.
 void PassGroups(LogicalNode* node, const std::vector<ColumnId>& groups,
                 const ColumnTable& columns) {
@@ -153,16 +170,54 @@ bool ReadsCatalog(const LogicalNode& node) {
                              [](const LogicalPtr& input) { return ReadsCatalog(*input); });
 }
 
+// Returns whether the tree may stop early, which a grouped plan cannot.
+bool HasLimit(const LogicalNode& node) {
+  return node.kind == LogicalKind::kLimit ||
+         std::ranges::any_of(node.inputs, [](const LogicalPtr& input) { return HasLimit(*input); });
+}
+
+// Restricts the aggregate's input to the `rows` keys in a work table. Returns false if it cannot.
+bool JoinWithKeys(const std::vector<KeyPair>& pairs, int work_table, double rows,
+                  ColumnTable* columns, LogicalAggregate* aggregate) {
+  auto keys = std::make_unique<LogicalWorkTableScan>();
+  keys->work_table = work_table;
+  keys->alias = "batch";
+  keys->rows = rows;
+  ExprList equalities;
+  for (const KeyPair& pair : pairs) {
+    keys->ordinals.push_back(static_cast<int>(keys->columns.size()));
+    keys->columns.push_back(columns->Add(
+        {.name = columns->Get(pair.column).name, .table = keys->alias, .type = pair.outer->type}));
+    equalities.push_back(MakeEquality(pair.inner, columns->Ref(keys->columns.back())));
+    if (equalities.back() == nullptr) return false;
+  }
+  LogicalPtr& input = aggregate->inputs[0];
+  auto join = std::make_unique<LogicalJoin>();
+  join->condition = MakeAnd(std::move(equalities));
+  join->columns = keys->columns;
+  join->columns.insert(join->columns.end(), input->columns.begin(), input->columns.end());
+  join->inputs.push_back(std::move(keys));
+  join->inputs.push_back(std::move(input));
+  input = std::move(join);
+  return true;
+}
+
 }  // namespace
 
 void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
                                const BuiltNode& right, ApplyNode* out) {
-  // For fewer rows it is not worth its plan.
+  // For fewer rows they are not worth their plans.
   constexpr double kRowsMin = 100;
+  constexpr double kBatchedRowsMin = 4;
+  const double rows = left.node->rows;
   const bool scalar = apply.mode == ApplyNode::Mode::kScalar;
+  const bool reads_catalog = ReadsCatalog(*apply.inputs[1]);
+  const bool many = rows >= kRowsMin || reads_catalog;
+  const bool may_batch =
+      scalar && rows >= kBatchedRowsMin && !reads_catalog && !HasLimit(*apply.inputs[1]);
   const bool wanted = out->remember && (scalar || apply.mode == ApplyNode::Mode::kExists) &&
                       statement_.read_only && Enabled("AnswerAtOnce") && MayTryAnother() &&
-                      (left.node->rows >= kRowsMin || ReadsCatalog(*apply.inputs[1]));
+                      (many || may_batch);
   if (!wanted) return;
   LogicalPtr whole = Clone(*apply.inputs[1]);
   if (whole == nullptr) return;
@@ -183,14 +238,7 @@ void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
              !environment_.contains(n.index);
     });
   };
-  std::vector<KeyPair> pairs;
-  for (const ExprPtr& e : conditions) {
-    std::optional<KeyPair> pair = PairOf(*e, is_value);
-    if (!pair.has_value()) return;
-    const bool seen = std::ranges::count(aggregate->groups, pair->column) > 0;
-    if (!seen) aggregate->groups.push_back(pair->column);
-    pairs.push_back(*std::move(pair));
-  }
+  const std::vector<KeyPair> pairs = GroupByKeys(conditions, is_value, aggregate);
   if (pairs.empty()) return;
   const std::vector<ColumnId> groups = aggregate->groups;
   aggregate->columns.insert(aggregate->columns.begin(), groups.begin(), groups.end());
@@ -203,9 +251,22 @@ void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
     out->left_keys.push_back(Resolve(pair.outer, left.layout));
     out->right_keys.push_back(Resolve(pair.inner, columns));
   }
-  const double run = right.node->cost + kRoundTripCost;
+  double run = right.node->cost + kRoundTripCost;
   const double all = built.node->cost;
-  if (left.node->rows * run < all) out->runs_alone = static_cast<int64_t>(all / run);
+  const double keys = std::min(rows, static_cast<double>(kBatchRows));
+  // Recursive queries number their work tables from 0.
+  out->work_table = -1 - out->bindings[0].exec_param;
+  if (may_batch && JoinWithKeys(pairs, out->work_table, keys, &statement_.columns, aggregate)) {
+    PhysicalPtr batched = Arrange(BuildNode(*whole), columns).node;
+    EstimateCost(batched.get());
+    const double each = (batched->cost + kRoundTripCost) / keys;
+    if (each < run && rows * each < all) {
+      run = each;
+      out->batched = std::move(batched);
+    }
+  }
+  if (!many && out->batched == nullptr) return;
+  if (rows * run < all) out->runs_alone = static_cast<int64_t>(all / run);
   out->whole = std::move(built.node);
 }
 

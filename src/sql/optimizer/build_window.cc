@@ -52,7 +52,7 @@ BuiltNode PhysicalBuilder::BuildWorkTableScan(const LogicalWorkTableScan& node) 
   out->alias = node.alias;
   out->ordinals = node.ordinals;
   out->types = TypesOf(node.columns);
-  out->rows = kTableRows;
+  out->rows = node.rows > 0 ? node.rows : kTableRows;
   return {std::move(out), node.columns};
 }
 

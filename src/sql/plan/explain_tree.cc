@@ -212,8 +212,9 @@ class TreeMaker {
   }
 
   static const PhysicalNode* WholeOf(const PhysicalNode& node) {
-    if (node.kind != PhysicalKind::kApply || As<ApplyNode>(node).runs_alone > 0) return nullptr;
-    return As<ApplyNode>(node).whole.get();
+    if (node.kind != PhysicalKind::kApply) return nullptr;
+    const auto& apply = As<ApplyNode>(node);
+    return apply.runs_alone > 0 ? apply.batched.get() : apply.whole.get();
   }
 
   const PlanActuals::Part* PartOf(const void* part) const {

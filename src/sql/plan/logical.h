@@ -197,6 +197,7 @@ struct LogicalWorkTableScan final : LogicalNodeOf<LogicalKind::kWorkTableScan> {
   int work_table = 0;
   std::string alias;
   std::vector<int> ordinals;
+  double rows = 0;  // estimated; 0: unknown
 };
 
 struct LogicalDistinct final : LogicalNodeOf<LogicalKind::kDistinct> {

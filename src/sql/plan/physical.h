@@ -368,6 +368,9 @@ struct LookupJoinNode final : PhysicalNodeOf<PhysicalKind::kLookupJoin> {
 // `whole` gives the right side's answers for all values at once: the columns of `right_keys`, and
 // behind them the answer. It is read once the right side has run `runs_alone` times, and then finds
 // the answers by `left_keys` = `right_keys`. What it does not have, the right side says once.
+//
+// `batched` is like `whole`, but only for the distinct `left_keys` of some left rows, which it
+// reads from `work_table`. Its lookups share their round trips. Each key counts as a run.
 struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   enum class Mode { kScalar, kExists, kArray, kInner, kLeft };
   struct Binding {
@@ -385,6 +388,8 @@ struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   ExprList left_keys;   // over the left input's slots
   ExprList right_keys;  // over those of `whole`
   int64_t runs_alone = 0;
+  PhysicalPtr batched;  // null: none
+  int work_table = 0;
 };
 
 // Columns correspond by position and have the same types. kUnion with `all` appends.

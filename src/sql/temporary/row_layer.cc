@@ -18,14 +18,22 @@ int64_t BytesOfWrite(const kv::Key& key, const std::optional<std::string>& value
   return kOverheadBytes + std::ssize(key) + (value.has_value() ? std::ssize(*value) : 0);
 }
 
+bool MayHave(std::span<const RowLayer> layers, kv::KeyView key) {
+  return std::ranges::any_of(layers, [key](const RowLayer& layer) {
+    const SqlResult<MaybeEntry> entry = layer.Seek(key, /*reverse=*/false);
+    return !entry.has_value() || (entry->has_value() && (*entry)->key == key);
+  });
+}
+
 }  // namespace
 
 SqlResult<RowLayer> RowLayer::MergeToFile(std::span<const RowLayer> layers, bool is_bottom,
-                                          SpillSpace* space) {
+                                          std::shared_ptr<BlockFile> blocks) {
   RowLayer merged;
   merged.depth = layers.front().depth;
-  merged.file_ = std::make_unique<File>(space);
+  merged.file_ = std::make_unique<File>();
   File& file = *merged.file_;
+  file.blocks = std::move(blocks);
   LayerMerger merger(layers, "", /*reverse=*/false);
   for (bool more = true; more;) {
     Page page;
@@ -45,7 +53,7 @@ SqlResult<RowLayer> RowLayer::MergeToFile(std::span<const RowLayer> layers, bool
       ++file.size;
     }
     if (bytes == 0) break;
-    ASSIGN_OR_RETURN(page.place, file.blocks.Append(writer.Take()));
+    ASSIGN_OR_RETURN(page.place, file.blocks->Append(writer.Take()));
     merged.memory_bytes_ += static_cast<int64_t>(sizeof page + page.first.size());
     file.pages.push_back(std::move(page));
   }
@@ -53,21 +61,24 @@ SqlResult<RowLayer> RowLayer::MergeToFile(std::span<const RowLayer> layers, bool
   return merged;
 }
 
-void RowLayer::Write(kv::Key key, std::optional<std::string> value, bool is_bottom) {
+void RowLayer::Write(kv::Key key, std::optional<std::string> value,
+                     std::span<const RowLayer> below) {
   auto place = writes_.lower_bound(key);
-  if (place != writes_.end() && place->first == key) {
+  const bool replaces = place != writes_.end() && place->first == key;
+  if (replaces) {
     memory_bytes_ -= BytesOfWrite(key, place->second);
     place = writes_.erase(place);
   }
-  if (is_bottom && !value.has_value()) return;
+  // If the deleted row was not in this layer, it is below, and no file need be read to know that.
+  if (!value.has_value() && (below.empty() || (replaces && !MayHave(below, key)))) return;
   memory_bytes_ += BytesOfWrite(key, value);
   writes_.emplace_hint(place, std::move(key), std::move(value));
 }
 
-void RowLayer::Absorb(RowLayer later, bool is_bottom) {
+void RowLayer::Absorb(RowLayer later, std::span<const RowLayer> below) {
   while (!later.writes_.empty()) {
     auto write = later.writes_.extract(later.writes_.begin());
-    Write(std::move(write.key()), std::move(write.mapped()), is_bottom);
+    Write(std::move(write.key()), std::move(write.mapped()), below);
   }
 }
 
@@ -83,7 +94,7 @@ SqlStatus RowLayer::File::Load(size_t page) {
   if (loaded == page) return {};
   loaded.reset();
   entries.clear();
-  ASSIGN_OR_RETURN(bytes, blocks.Read(pages[page].place));
+  ASSIGN_OR_RETURN(bytes, blocks->Read(pages[page].place));
   for (ByteReader reader(bytes); !reader.empty();) {
     Entry& entry = entries.emplace_back();
     uint8_t live = 0;

@@ -27,14 +27,14 @@ class RowLayer {
     std::optional<std::string_view> value;  // none: deleted
   };
 
-  // Returns the layers as one in a file. `is_bottom`, here and below: there is no earlier layer, so
+  // Returns the layers as one in a file. `is_bottom`: there is no earlier layer, so
   // deletions need not be kept.
   static SqlResult<RowLayer> MergeToFile(std::span<const RowLayer> layers, bool is_bottom,
-                                         SpillSpace* space);
+                                         std::shared_ptr<BlockFile> blocks);
 
-  // REQUIRES: in_memory(), also of `later`.
-  void Write(kv::Key key, std::optional<std::string> value, bool is_bottom);
-  void Absorb(RowLayer later, bool is_bottom);
+  // REQUIRES: in_memory(), also of `later`. A deletion is dropped if it hides nothing `below`.
+  void Write(kv::Key key, std::optional<std::string> value, std::span<const RowLayer> below);
+  void Absorb(RowLayer later, std::span<const RowLayer> below);
 
   // Returns the first entry from `key` on; with `reverse`, the last one before it. The entry is
   // valid until the next call.
@@ -52,11 +52,10 @@ class RowLayer {
     BlockFile::Block place;
   };
   struct File {
-    explicit File(SpillSpace* space) : blocks(space) {}
     SqlStatus Load(size_t page);
     SqlResult<std::optional<Entry>> Seek(kv::KeyView key, bool reverse);
 
-    BlockFile blocks;
+    std::shared_ptr<BlockFile> blocks;
     std::vector<Page> pages;
     size_t size = 0;
     std::optional<size_t> loaded;

@@ -87,7 +87,7 @@ void TemporaryRows::Write(const kv::Key& key, std::optional<std::string> value, 
   }
   depth_ = depth;
   bytes_ -= layers.back().memory_bytes();
-  layers.back().Write(key, std::move(value), /*is_bottom=*/layers.size() == 1);
+  layers.back().Write(key, std::move(value), std::span(layers).first(layers.size() - 1));
   bytes_ += layers.back().memory_bytes();
   const bool is_charged = Charge();
   if (spill_ == nullptr) return;
@@ -139,9 +139,11 @@ bool TemporaryRows::Charge() {
 void TemporaryRows::MakeRoom() {
   disk_failed_ = false;
   for (auto& [prefix, layers] : indexes_) {
+    // Each savepoint has a layer, so these share a file descriptor.
+    const auto file = std::make_shared<BlockFile>(spill_);
     for (size_t i = 0; i < layers.size(); ++i) {
       const bool is_large = layers[i].memory_bytes() > spill_->buffer_bytes() / kFilesPerBuffer;
-      if (layers[i].in_memory() && is_large) MoveToFile(&layers, i, 1);
+      if (layers[i].in_memory() && is_large) MoveToFile(&layers, i, 1, file);
     }
     MergeNeighbors(&layers);
   }
@@ -149,10 +151,11 @@ void TemporaryRows::MakeRoom() {
   kept_bytes_ = bytes_;
 }
 
-void TemporaryRows::MoveToFile(Layers* layers, size_t first, size_t count) {
+void TemporaryRows::MoveToFile(Layers* layers, size_t first, size_t count,
+                               std::shared_ptr<BlockFile> file) {
   if (disk_failed_) return;
   SqlResult<RowLayer> merged = RowLayer::MergeToFile(std::span(*layers).subspan(first, count),
-                                                     /*is_bottom=*/first == 0, spill_);
+                                                     /*is_bottom=*/first == 0, std::move(file));
   // Nothing is lost. A read reports a damaged file, and the transaction a lack of memory.
   disk_failed_ = !merged.has_value();
   if (disk_failed_) return;
@@ -167,10 +170,18 @@ void TemporaryRows::MergeNeighbors(Layers* layers) {
     RowLayer& later = (*layers)[i];
     if (earlier.depth != later.depth) continue;
     if (earlier.in_memory() && later.in_memory()) {
-      earlier.Absorb(std::move(later), /*is_bottom=*/i == 1);
+      earlier.Absorb(std::move(later), std::span(*layers).first(i - 1));
       layers->erase(layers->begin() + static_cast<ptrdiff_t>(i));
     } else if (2 * later.size() > earlier.size()) {
-      MoveToFile(layers, i - 1, 2);
+      // All at once: by pairs, a run of equal layers would be written once for each of them.
+      size_t first = i - 1;
+      for (size_t size = later.size() + earlier.size(); first > 0; --first) {
+        const RowLayer& below = (*layers)[first - 1];
+        if (below.depth != later.depth || 2 * size <= below.size()) break;
+        size += below.size();
+      }
+      MoveToFile(layers, first, i - first + 1, std::make_shared<BlockFile>(spill_));
+      i = first + 1;
     }
   }
 }

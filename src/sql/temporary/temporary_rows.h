@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -56,7 +57,7 @@ class TemporaryRows {
   bool Charge();
   void MakeRoom();
   // Changes nothing if the disk fails.
-  void MoveToFile(Layers* layers, size_t first, size_t count);
+  void MoveToFile(Layers* layers, size_t first, size_t count, std::shared_ptr<BlockFile> file);
   void MergeNeighbors(Layers* layers);
 
   SpillSpace* const spill_;

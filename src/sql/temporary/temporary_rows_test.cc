@@ -96,5 +96,29 @@ TEST(TemporaryRows, NeedLittleMemoryAndFewFiles) {
   EXPECT_EQ(disk.files_open(), 0);
 }
 
+TEST(TemporaryRows, ForgetRowsThatATransactionHasInsertedAndDeleted) {
+  MemoryPool pool(0);
+  TemporaryRows rows({&pool, nullptr});
+  rows.Write(KeyOf(0), "committed", 0);
+  for (uint64_t n = 1; n < 20'000; ++n) {
+    rows.Write(KeyOf(2 * n), "passing", 1);
+    rows.Write(KeyOf(2 * n), std::nullopt, 1 + (n % 2));
+    rows.ReleaseTo(1);
+  }
+  EXPECT_EQ(rows.uncharged_bytes(), 0);
+}
+
+TEST(TemporaryRows, ShareFilesBetweenSavepoints) {
+  constexpr int kSavepoints = 300;
+  TestDisk disk;
+  TemporaryRows rows(RowStorage{.spill = &disk});
+  const std::string value(static_cast<size_t>(disk.buffer_bytes() / 16), 'x');
+  for (size_t depth = 1; depth <= kSavepoints; ++depth) rows.Write(KeyOf(2 * depth), value, depth);
+  EXPECT_LT(disk.files_open(), kSavepoints / 10);
+  rows.ReleaseTo(0);
+  EXPECT_EQ(disk.files_open(), 1);
+  EXPECT_EQ(*rows.Get(KeyOf(2), 0), value);
+}
+
 }  // namespace
 }  // namespace steno::sql

@@ -212,7 +212,7 @@ class SnapshotCatalog final : public SystemCatalog {
     if (none) return std::nullopt;
     return Shown(RoutineTextOf(*all, routine, part, SchemaName(snapshot_, all->schema_id),
                                [this](TypeId type, DescriptorId row_of) {
-                                 return row_of == 0 ? FormatType(type) : RowTypeName(row_of);
+                                 return row_of == 0 ? QualifiedType(type) : RowTypeName(row_of);
                                }));
   }
 
@@ -599,10 +599,15 @@ class SnapshotCatalog final : public SystemCatalog {
     return WithOwnNames(WithRoutineNames(shown, this), *this, MarkerContext::kSql);
   }
 
+  std::string QualifiedType(TypeId id) const {
+    const bool is_hidden = IsExtensionType(id) && !IsTypeVisible(static_cast<uint32_t>(id));
+    return (is_hidden ? "public." : "") + FormatType(id);
+  }
+
   std::optional<std::string> TypeNameOf(TypeId id) const {
     if (!IsOwnType(id)) {
       if (FindType(id) == nullptr) return std::nullopt;
-      return FormatType(id);
+      return QualifiedType(id);
     }
     const std::string name = OwnTypeName(EnumOf(id));
     if (name.empty() || FindType(id) == nullptr) return std::nullopt;

@@ -79,6 +79,19 @@ class VectorIndexTest(unittest.TestCase):
             list(writers)
         self.check("busy", "true", "tag < 100", "tag < 10", "id % 60 = 7", "tag < 3")
 
+    def test_searches_find_rows_while_a_very_large_cell_is_split(self) -> None:
+        self.create("moved")
+        self.cluster.sql("INSERT INTO moved SELECT i, 0, point_of(i) + array_fill(9, '{16}')::vector "
+                         "FROM generate_series(1, 60) i")
+        self.cluster.sql("CREATE INDEX ON moved USING hnsw (v vector_cosine_ops) WITH (cell_size = 48)")
+        self.cluster.sql(ROWS.format("moved", 61, 3000))
+
+        def is_split() -> bool:
+            self.assertGreater(float(self.cluster.sql(RECALL.format("moved", "true")).split("|")[0]), 0.8)
+            return 0 < self.entries_read("moved") < 1000
+
+        c.wait_until(is_split, 120, "a search of some cells")
+
     def test_a_load_into_an_empty_index_is_split_in_the_background(self) -> None:
         self.create("loaded")
         self.cluster.sql("CREATE INDEX ON loaded USING hnsw (v vector_cosine_ops)")

@@ -104,7 +104,7 @@ void CellTrainer::Add(vec::Point point) {
 }
 
 bool CellTrainer::Step(const VectorIndex& index, const VectorCells& cells) {
-  const size_t room = cells.Room(index, pool_);
+  const size_t room = std::min(cells.Room(index, pool_), most_);
   if (seen_ <= index.cell_size() || sample_.empty() || room == 0) return true;
   if (!clustering_.has_value()) {
     // Cells start half full.

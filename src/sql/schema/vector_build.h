@@ -14,8 +14,9 @@ namespace steno::sql {
 // Keeps a random sample of points, as large as memory allows, and finds centroids for them.
 class CellTrainer {
  public:
-  // `memory` may be null.
-  explicit CellTrainer(MemoryPool* memory) : pool_(memory), memory_(memory) {}
+  // `memory` may be null. It makes at most `most` centroids.
+  explicit CellTrainer(MemoryPool* memory, size_t most = SIZE_MAX)
+      : pool_(memory), most_(most), memory_(memory) {}
 
   // Ignores a point that is not measurable.
   void Add(vec::Point point);
@@ -31,6 +32,7 @@ class CellTrainer {
 
  private:
   MemoryPool* const pool_;
+  const size_t most_;
   MemoryShare memory_;
   Rng rng_{1};
   int64_t seen_ = 0;

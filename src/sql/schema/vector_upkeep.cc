@@ -12,6 +12,9 @@ namespace steno::sql {
 namespace {
 
 constexpr int64_t kEntriesPerMove = 256;
+// Until the entries have moved, searches find them only if the old cell ranks among the first.
+// The default cell needs no such limit, because every search reads it.
+constexpr size_t kCentroidsPerSplit = 4;
 // After a split, so many cells around each of the first new centroids give up entries to them.
 constexpr size_t kNeighborCells = 8;
 constexpr size_t kCentroidsWithNeighbors = 4;
@@ -120,7 +123,7 @@ class CellKeeper {
 
   // Returns the centroids that it has tried to add.
   Task<SqlResult<std::vector<vec::Point>>> AddCellsFor(CellId cell) {
-    CellTrainer trainer(context_.memory);
+    CellTrainer trainer(context_.memory, cell == kDefaultCell ? SIZE_MAX : kCentroidsPerSplit);
     CO_RETURN_IF_ERROR(co_await Move(cell, {}, &trainer));
     CO_RETURN_IF_ERROR(co_await trainer.Train(&*index_, cells_, &context_));
     const std::vector<vec::Point> added = UsefulCentroids(trainer, cells_.centroid(cell));

@@ -93,9 +93,17 @@ class VectorsTest(unittest.TestCase):
             self.compare(query)
             plans.append(str(steno.simple("EXPLAIN ANALYZE " + query).rows))
         self.assertEqual(0, self.failures)
-        for join in ("Nested Loop", "Hash Join", "Append"):
+        for join in ("Nested Loop", "Hash Join", "Append", "WindowAgg"):
             for end in ("Exact Scans: 0", "Exact Scans: 1"):
                 self.assertTrue(any(join in plan and end in plan for plan in plans), (join, end))
+
+    def test_types_outside_the_search_path_are_qualified(self) -> None:
+        self.compare("CREATE FUNCTION same(q vector[]) RETURNS TABLE (v halfvec) LANGUAGE sql "
+                     "AS 'SELECT q[1]::halfvec'")
+        self.addCleanup(self.compare, "RESET search_path")
+        self.compare("SET search_path = ''")
+        self.compare("SELECT pg_get_function_arguments(oid), pg_get_function_result(oid), oid::regprocedure, "
+                     "prorettype::regtype FROM pg_proc WHERE proname = 'same'")
 
     def test_limits(self) -> None:
         for kind in TYPES:

@@ -1,12 +1,69 @@
+#include <algorithm>
 #include <utility>
 
+#include "sql/expr/function.h"
+#include "sql/expr/window_function.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {
 namespace {
 
-void Fuse(LogicalNode& node) {
-  for (LogicalPtr& input : node.inputs) Fuse(*input);
+// Replaces the columns of `e` by what the projections from `node` down compute them from.
+ExprPtr ThroughProjections(ExprPtr e, const LogicalNode* node) {
+  // Nested projections can double its size at each level.
+  constexpr int kLevelsMax = 6;
+  for (int level = 0; level < kLevelsMax; ++level, node = node->inputs[0].get()) {
+    if (node->kind == LogicalKind::kWindow || node->kind == LogicalKind::kSort) continue;
+    if (node->kind != LogicalKind::kProject) break;
+    e = Rewrite(e, [node](const ExprPtr& part) -> ExprPtr {
+      const auto at = std::ranges::find(node->columns, part->index);
+      if (part->kind != ExprKind::kColumn || at == node->columns.end()) return nullptr;
+      return As<LogicalProject>(*node).exprs[static_cast<size_t>(at - node->columns.begin())];
+    });
+  }
+  return e;
+}
+
+bool OnlyRanks(const LogicalWindow& window) {
+  return window.partition.empty() && std::ranges::all_of(window.calls, [](const WindowCall& call) {
+           const std::string_view name = call.function == nullptr ? "" : call.function->name;
+           return name == "row_number" || name == "rank" || name == "dense_rank";
+         });
+}
+
+// A rank depends only on earlier rows. So if the limit takes the first rows in the order of a
+// ranking, the ranking needs no others.
+void LimitRanking(const LogicalLimit& limit, const ColumnTable& columns) {
+  LogicalNode* node = limit.inputs[0].get();
+  while (node->kind == LogicalKind::kProject) node = node->inputs[0].get();
+  if (node->kind != LogicalKind::kWindow || node->inputs[0]->kind != LogicalKind::kSort ||
+      limit.offset != nullptr || VolatilityOf(*limit.limit) == Volatility::kVolatile) {
+    return;
+  }
+  const auto& window = As<LogicalWindow>(*node);
+  auto& sort = As<LogicalSort>(*node->inputs[0]);
+  const auto value_of = [&](ColumnId id) {
+    return ThroughProjections(columns.Ref(id), limit.inputs[0].get());
+  };
+  const auto is_same = [&](const LogicalSortKey& a, const LogicalSortKey& b) {
+    const ExprPtr value = value_of(a.column);
+    return a.descending == b.descending && a.nulls_first == b.nulls_first &&
+           Equal(*value, *value_of(b.column)) && VolatilityOf(*value) != Volatility::kVolatile;
+  };
+  const bool by_rank = limit.keys.size() == 1 && !window.calls.empty() &&
+                       is_same(limit.keys[0], {.column = window.columns.back()});
+  if (!OnlyRanks(window) || (!by_rank && !std::ranges::equal(limit.keys, sort.keys, is_same)))
+    return;
+  auto first = std::make_unique<LogicalLimit>();
+  first->columns = sort.columns;
+  first->keys = sort.keys;
+  first->limit = limit.limit;
+  first->inputs = std::move(sort.inputs);
+  node->inputs[0] = std::move(first);
+}
+
+void Fuse(LogicalNode& node, const ColumnTable& columns) {
+  for (LogicalPtr& input : node.inputs) Fuse(*input, columns);
   if (node.kind != LogicalKind::kLimit) return;
   auto& limit = As<LogicalLimit>(node);
   // Only an offset: everything behind it is wanted.
@@ -16,12 +73,13 @@ void Fuse(LogicalNode& node) {
   limit.keys = As<LogicalSort>(*limit.inputs[0]).keys;
   LogicalPtr below = std::move(limit.inputs[0]->inputs[0]);
   limit.inputs[0] = std::move(below);
+  LimitRanking(limit, columns);
 }
 
 }  // namespace
 
 void FuseTopN(LogicalStatement* statement) {
-  ForEachRoot(statement, [](LogicalPtr& root) { Fuse(*root); });
+  ForEachRoot(statement, [statement](LogicalPtr& root) { Fuse(*root, statement->columns); });
 }
 
 }  // namespace steno::sql

@@ -26,6 +26,12 @@ bool IsBinaryOperator(const Expr& e) {
   return e.kind == ExprKind::kFunction && e.function->is_operator && e.args.size() == 2;
 }
 
+bool IsInequality(const Expr& e) {
+  if (!IsBinaryOperator(e)) return false;
+  const std::string_view name = e.function->name;
+  return name == "<" || name == "<=" || name == ">" || name == ">=";
+}
+
 // A search evaluates expressions for other rows than a scan, and maybe twice.
 bool CanRepeat(const ExprPtr& e) {
   return VolatilityOf(*e) != Volatility::kVolatile && !CallsRoutines(*e);
@@ -60,6 +66,7 @@ class NearestFinder {
       for (const ExprPtr& condition : conditions_) {
         if (!TakeRadius(*condition, search.get())) others.push_back(condition);
       }
+      for (const ExprPtr& condition : others) DeriveRadius(*condition, search.get());
       if (!others.empty()) search->filter = MakeAnd(std::move(others));
       return search;
     }
@@ -113,9 +120,8 @@ class NearestFinder {
   }
 
   static bool TakeRadius(const Expr& condition, NearestSearch* search) {
-    if (search->radius != nullptr || !IsBinaryOperator(condition)) return false;
+    if (search->radius != nullptr || !IsInequality(condition)) return false;
     const std::string_view name = condition.function->name;
-    if (name != "<" && name != "<=" && name != ">" && name != ">=") return false;
     const size_t lower = name[0] == '<' ? 0 : 1;
     if (!Equal(*condition.args[lower], *search->distance) ||
         !IsRowIndependent(*condition.args[1 - lower])) {
@@ -124,6 +130,30 @@ class NearestFinder {
     search->radius = condition.args[1 - lower];
     search->includes_radius = name.ends_with('=');
     return true;
+  }
+
+  // From a similarity: `1 - distance > threshold`. The condition stays in the filter, because it
+  // rounds differently.
+  static void DeriveRadius(const Expr& condition, NearestSearch* search) {
+    constexpr double kRounding = 1e-9;
+    if (search->radius != nullptr || !IsInequality(condition)) return;
+    const size_t lower = condition.function->name[0] == '<' ? 0 : 1;
+    const ExprPtr& threshold = condition.args[lower];
+    const Expr& similarity = *condition.args[1 - lower];
+    const auto is_value = [](const Expr& e) {
+      return e.type.id == TypeId::kFloat8 && IsRowIndependent(e);
+    };
+    if (!IsBinaryOperator(similarity) || similarity.function->name != "-" ||
+        !Equal(*similarity.args[1], *search->distance) || !is_value(*similarity.args[0]) ||
+        !is_value(*threshold)) {
+      return;
+    }
+    const auto minus = [&similarity](const ExprPtr& a, const ExprPtr& b) {
+      return MakeFunction(similarity.function, similarity.type, {a, b});
+    };
+    const ExprPtr slack = MakeConstant(similarity.type, Datum::Double(kRounding));
+    search->radius = minus(similarity.args[0], minus(threshold, slack));
+    search->includes_radius = true;
   }
 
   const ScanNode& scan_;

@@ -312,6 +312,7 @@ SqlResult<Datum> AgeTz(const Datum& a, const Datum& b, const FormatSettings& set
 }
 
 SqlResult<Datum> DateBin(const Datum& length, const Datum& timestamp, const Datum& origin) {
+  if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
   const Interval& stride = length.as_interval();
   if (stride.months != 0) {
     return errors::FeatureNotSupported(
@@ -324,7 +325,6 @@ SqlResult<Datum> DateBin(const Datum& length, const Datum& timestamp, const Datu
   if (!IsFiniteTimestamp(origin.as_int())) {
     return errors::Make(sqlstate::kDatetimeFieldOverflow, "origin out of range");
   }
-  if (!IsFiniteTimestamp(timestamp.as_int())) return timestamp;
   const __int128 distance = static_cast<__int128>(timestamp.as_int()) - origin.as_int();
   const __int128 rest = ((distance % micros) + micros) % micros;
   const __int128 start = timestamp.as_int() - rest;

@@ -15,8 +15,11 @@ constexpr int64_t kAveragedValuesMax = 1024;
 void VersionChanges::Add(const storage::WriteBatch& command) {
   using OpKind = storage::WriteBatch::OpKind;
   command.ForEach([this](const storage::WriteBatch::Op& op) {
-    if (op.cf != storage::Cf::kData || op.kind == OpKind::kDeleteRange) return;
+    if (op.cf != storage::Cf::kData) return;
     const kv::KeyView key = storage::MvccUserKey(op.key);
+    if (op.kind == OpKind::kDeleteRange) {
+      return cleared.push_back({kv::Key(key), kv::Key(storage::MvccUserKey(op.value))});
+    }
     const kv::KeyView prefix = kv::keys::IndexPrefixOf(key);
     if (indexes.empty() || indexes.back().prefix != prefix) {
       indexes.emplace_back().prefix = prefix;
@@ -76,6 +79,7 @@ void GarbageEstimate::OnApplied(const VersionChanges& changes) {
     index.waits.garbage = std::max<int64_t>(index.waits.garbage - change.removed, 0);
     Advance(&index);
   }
+  changes.EraseCleared(&indexes_);
 }
 
 std::optional<kv::Span> GarbageEstimate::Due(kv::Timestamp horizon) const {

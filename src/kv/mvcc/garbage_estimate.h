@@ -20,6 +20,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/encoding.h"
 #include "kv/api/types.h"
 #include "kv/storage/write_batch.h"
 
@@ -40,8 +41,18 @@ struct VersionChanges {
   };
   // An index may be there more than once.
   std::vector<Index> indexes;
+  // Spans whose versions are all deleted.
+  std::vector<kv::Span> cleared;
 
   void Add(const storage::WriteBatch& command);
+  // Erases the indexes that were cleared as a whole from a map by prefix.
+  template <typename Map>
+  void EraseCleared(Map* by_prefix) const {
+    for (const kv::Span& span : cleared) {
+      auto it = by_prefix->lower_bound(span.start);
+      while (it != by_prefix->end() && PrefixEnd(it->first) <= span.end) it = by_prefix->erase(it);
+    }
+  }
 };
 
 class GarbageEstimate {

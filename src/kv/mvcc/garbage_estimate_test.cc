@@ -1,5 +1,6 @@
 // Runs testdata/estimate/*.td (T is a number; a key's first two letters are its index):
 //   write [put=(K ...)] [del=(K ...)] ts=T | remove k=(K ...) ts=T     commands that are applied
+//   clear from=K to=K ts=T     so is this one
 //   reset ts=T                 nothing is known up to then
 //   due horizon=T              what to look through
 //   collected k=K end=K threshold=T keys=N
@@ -56,6 +57,10 @@ class EstimateRunner : public datadriven::Runner {
     for (const std::string& key : command.ListArg("del")) Delete(&batch, key, ts);
     for (const std::string& key : command.ListArg("k")) {
       batch.Delete(storage::Cf::kData, storage::EncodeMvccKey(key, ts));
+    }
+    if (command.name == "clear") {
+      batch.DeleteRange(storage::Cf::kData, storage::MvccBound(command.Arg("from")),
+                        storage::MvccBound(command.Arg("to")));
     }
     // What is no version counts for nothing.
     batch.Put(storage::Cf::kLocal, "r", "record");

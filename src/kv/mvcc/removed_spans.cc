@@ -16,6 +16,7 @@ void RemovedSpans::OnApplied(const VersionChanges& changes, const GarbageEstimat
     removed.versions +=
         change.removed * (1 + (estimate.AverageBytes(change.prefix) / kVersionBytes));
   }
+  changes.EraseCleared(&indexes_);
 }
 
 std::optional<kv::Span> RemovedSpans::Take() {

@@ -18,6 +18,9 @@ void NewestWrites::OnApplied(const mvcc::VersionChanges& changes) {
     newest = std::max(newest, change.newest);
     newest_ = std::max(newest_, change.newest);
   }
+  // The same commands may have written there again, so the bound has to outlive the entry.
+  for (const kv::Span& span : changes.cleared) before_ = NewestIn(span);
+  changes.EraseCleared(&indexes_);
 }
 
 kv::Timestamp NewestWrites::NewestIn(const kv::Span& span) const {

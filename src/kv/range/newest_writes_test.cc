@@ -29,6 +29,9 @@ TEST(NewestWrites, AreToldByIndex) {
   EXPECT_EQ(writes.NewestIn({second.start + "z", second.end}), Timestamp(30));
   EXPECT_EQ(writes.NewestIn(kv::keys::TableSpan(50)), Timestamp(30));
   EXPECT_EQ(writes.NewestIn(kv::keys::IndexSpan(51, 1)), Timestamp(10));
+  changes.cleared.push_back(kv::keys::TableSpan(50));
+  writes.OnApplied(changes);
+  EXPECT_EQ(writes.NewestIn(second), Timestamp(30));
 }
 
 }  // namespace

@@ -79,7 +79,7 @@ GcQueue::Range& GcQueue::Of(kv::RangeId range) {
 }
 
 void GcQueue::OnApplied(kv::RangeId range, const mvcc::VersionChanges& changes) {
-  if (changes.indexes.empty()) return;
+  if (changes.indexes.empty() && changes.cleared.empty()) return;
   Range& of = Of(range);
   of.estimate.OnApplied(changes);
   of.removed.OnApplied(changes, of.estimate);

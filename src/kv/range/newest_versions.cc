@@ -17,6 +17,9 @@ constexpr size_t kEntryBytes = 128;
 constexpr int kSparedMax = 16;
 // Numbers that follow each other differ in so many bytes at the end of their keys.
 constexpr size_t kCountingBytes = 2;
+// After so many useless guesses that a table grows, only every kGuessInterval-th is followed.
+constexpr uint64_t kGuessesMax = 4;
+constexpr uint64_t kGuessInterval = 64;
 
 size_t ValueBytes(const NewestVersions::Newest& newest) {
   return newest.value.has_value() ? newest.value->size() : 0;
@@ -70,7 +73,12 @@ NewestVersions::Entry* NewestVersions::FindKnown(kv::KeyView key) {
 const NewestVersions::Newest* NewestVersions::Find(kv::KeyView key) {
   static const Newest nothing;
   Entry* const entry = FindKnown(key);
-  if (entry == nullptr) return FindEmpty(key) == nullptr ? nullptr : &nothing;
+  if (entry == nullptr) {
+    const Empty* const empty = FindEmpty(key);
+    if (empty == nullptr) return nullptr;
+    if (key != empty->start) guesses_ = 0;
+    return &nothing;
+  }
   entry->used = true;
   return &entry->newest;
 }
@@ -94,7 +102,9 @@ bool NewestVersions::GrowsAt(kv::KeyView key) {
                       static_cast<uint8_t>(*now) == static_cast<uint8_t>(*before) + 1;
   const bool counted = std::exchange(counts_, counts);
   last_absent_.assign(key);
-  return grows || (counts && counted);
+  if (!grows && !(counts && counted)) return false;
+  ++guesses_;
+  return guesses_ <= kGuessesMax || guesses_ % kGuessInterval == 0;
 }
 
 void NewestVersions::InsertEmpty(kv::KeyView start, kv::KeyView end) {

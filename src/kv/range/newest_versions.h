@@ -107,6 +107,7 @@ class NewestVersions final : private VersionMemory::User {
   // The key was looked for, and has no version. Whether it is close behind the last one of which
   // this was said, so that it is worth to find out up to where there is nothing. Or they are
   // numbered, with other columns behind the number: (7, 'b') after (6, 'x') after (5, 'a').
+  // Sorted batches of random keys look the same, so it backs off while the spans answer nothing.
   bool GrowsAt(kv::KeyView key);
   // No key from `start` on has a version, up to `end`.
   void InsertEmpty(kv::KeyView start, kv::KeyView end);
@@ -161,6 +162,7 @@ class NewestVersions final : private VersionMemory::User {
   std::deque<const Entries::value_type*> order_;  // the next to be considered for leaving first
   std::vector<Empty> empty_;                      // apart from each other
   uint64_t uses_of_empty_ = 0;
+  uint64_t guesses_ = 0;  // of GrowsAt, since an empty span last answered for another key
   kv::Key last_absent_;
   bool counts_ = false;  // it is numbered, and follows the one before it
   // Counts what happens to more than one key.

@@ -191,5 +191,17 @@ TEST(NewestVersions, KeepWhatIsAskedForAgain) {
   EXPECT_EQ(newest.Find("often"), nullptr);
 }
 
+TEST(NewestVersions, StopGuessingUntilAnEmptySpanHelps) {
+  NewestVersions newest;
+  int seeks = 0;
+  for (int i = 0; i < 200; ++i)
+    seeks += newest.GrowsAt(static_cast<char>(i) + std::string("random"));
+  EXPECT_EQ(seeks, 7);
+  newest.InsertEmpty("row 1", "row 5");
+  EXPECT_NE(newest.Find("row 2"), nullptr);
+  EXPECT_FALSE(newest.GrowsAt("row 6"));
+  EXPECT_TRUE(newest.GrowsAt("row 7"));
+}
+
 }  // namespace
 }  // namespace steno::range

@@ -23,6 +23,12 @@ struct ReadEvaluator {
   }
 };
 
+// The keys of an INSERT are absent. Bloom filters tell that, but an iterator cannot use them.
+bool EndsWithRow(const std::vector<kv::Reply>& replies) {
+  const auto* const last = replies.empty() ? nullptr : std::get_if<kv::GetReply>(&replies.back());
+  return last != nullptr && last->value.has_value();
+}
+
 }  // namespace
 
 kv::Refusal UnreadableRefusal(const absl::Status& status) {
@@ -74,7 +80,7 @@ bool ReadBatch::Continue(const ReplicaParts& parts, const kv::BatchRequest& batc
       replies_.emplace_back(kv::GetReply{.skipped = true});
     } else {
       const auto* get = std::get_if<kv::GetRequest>(&request);
-      if (is_large && get != nullptr) adjacent.Prepare(get->key, reading);
+      if (is_large && get != nullptr && EndsWithRow(replies_)) adjacent.Prepare(get->key, reading);
       EvalResult result = std::visit(ReadEvaluator{reading}, request);
       misses_ = !result.ok() && result.status() == storage::NotCachedError();
       if (misses_) {

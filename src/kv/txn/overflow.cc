@@ -43,8 +43,9 @@ class Overflow::Filter {
   size_t bytes() const { return bits_.size() * sizeof(uint64_t); }
 
  private:
-  static constexpr size_t kBitsPerKey = 10;
-  static constexpr int kProbes = 5;
+  // A random key is looked for in hundreds of runs, and each false positive decodes a block.
+  static constexpr size_t kBitsPerKey = 20;
+  static constexpr int kProbes = 8;
 
   size_t Place(uint64_t hash, int probe) const {
     const uint64_t step = (hash >> 32) | 1;

@@ -299,6 +299,29 @@ TEST_P(SnapshotTest, ReplacesTheSpansAndNothingElse) {
   }
 }
 
+TEST_P(SnapshotTest, FlushesOnlyIfItsSpansHaveUnflushedKeys) {
+  const auto from = Open("from");
+  Fill(from.get(), "new");
+  std::vector<EngineSpan> spans = Spans();
+  spans.insert(spans.begin(), {Cf::kLocal, "k1", "k2"});
+  for (const bool overlaps : {false, true}) {
+    const std::string name = absl::StrCat("to", overlaps);
+    auto to = Open(name);
+    Put(to.get(), Cf::kLocal, "r0/x", "old");
+    Put(to.get(), Cf::kData, EncodeMvccKey("d", Timestamp(5)), "old");
+    if (overlaps) Put(to.get(), Cf::kLocal, "r1/desc", "old");
+    auto ingester = to->NewIngester(spans);
+    ASSERT_TRUE((*ingester)->Add(Export(*from, kSnapshotChunkBytes)[0]).ok());
+    ASSERT_TRUE((*ingester)->Commit().ok());
+    ingester->reset();
+    to.reset();
+    to = Open(name);
+    EXPECT_EQ(Content(*to, Cf::kData), overlaps ? "b=new c=new d=old " : "b=new c=new ");
+    EXPECT_EQ(Content(*to, Cf::kLocal),
+              absl::StrCat(overlaps ? "r0/x=old " : "", "r1/applied=new r1/desc=new "));
+  }
+}
+
 TEST_P(SnapshotTest, AnEmptyOneClearsTheSpans) {
   const auto from = Open("from");
   const auto to = Open("to");

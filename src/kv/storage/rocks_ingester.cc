@@ -31,16 +31,15 @@ RocksIngester::RocksIngester(rocksdb::DB* db, const RocksHandles& handles, Rocks
       files_prefix_(std::move(files_prefix)) {}
 
 RocksIngester::~RocksIngester() {
-  for (size_t cf = 0; cf < kCfCount; ++cf) {
-    if (writers_[cf] == nullptr) continue;
-    writers_[cf].reset();
+  for (size_t i = 0; i < files_.size(); ++i) {
+    files_[i].writer.reset();
     // Fails where Commit moved the file away; what is left behind goes at the next Open.
-    db_->GetEnv()->DeleteFile(PathOf(cf)).PermitUncheckedError();
+    db_->GetEnv()->DeleteFile(PathOf(i)).PermitUncheckedError();
   }
 }
 
-std::string RocksIngester::PathOf(size_t cf) const {
-  return absl::StrCat(files_prefix_, "-", cf, ".sst");
+std::string RocksIngester::PathOf(size_t span) const {
+  return absl::StrCat(files_prefix_, "-", span, ".sst");
 }
 
 absl::Status RocksIngester::Start() {
@@ -48,29 +47,28 @@ absl::Status RocksIngester::Start() {
     if (span.end.empty() || CompareKeys(span.cf, span.start, span.end) >= 0) {
       return absl::InvalidArgumentError("snapshot: a span is empty or has no end");
     }
-    const auto cf = static_cast<size_t>(span.cf);
-    if (writers_[cf] == nullptr) {
-      const rocksdb::Options options = db_->GetOptions(handles_[cf]);
-      writers_[cf] = std::make_unique<rocksdb::SstFileWriter>(rocksdb::EnvOptions(options), options,
-                                                              handles_[cf]);
-      RETURN_IF_ERROR(ToStatus(writers_[cf]->Open(PathOf(cf))));
-    }
-    RETURN_IF_ERROR(ToStatus(writers_[cf]->DeleteRange(ToSlice(span.start), ToSlice(span.end))));
+    rocksdb::ColumnFamilyHandle* const handle = handles_[static_cast<size_t>(span.cf)];
+    const rocksdb::Options options = db_->GetOptions(handle);
+    auto& writer = files_.emplace_back().writer;
+    writer =
+        std::make_unique<rocksdb::SstFileWriter>(rocksdb::EnvOptions(options), options, handle);
+    RETURN_IF_ERROR(ToStatus(writer->Open(PathOf(files_.size() - 1))));
+    RETURN_IF_ERROR(ToStatus(writer->DeleteRange(ToSlice(span.start), ToSlice(span.end))));
   }
   return absl::OkStatus();
 }
 
 absl::Status RocksIngester::AddRecord(Cf cf, std::string_view key, std::string_view value) {
-  const auto i = static_cast<size_t>(cf);
-  bool inside = false;
-  for (const EngineSpan& span : spans_) inside = inside || Contains(span, cf, key);
-  if (!inside) return absl::InvalidArgumentError("snapshot: a key lies outside the spans");
-  if (has_keys_[i] && CompareKeys(cf, last_keys_[i], key) >= 0) {
+  size_t i = 0;
+  while (i < spans_.size() && !Contains(spans_[i], cf, key)) ++i;
+  if (i == spans_.size())
+    return absl::InvalidArgumentError("snapshot: a key lies outside the spans");
+  File& file = files_[i];
+  if (file.last_key.has_value() && CompareKeys(cf, *file.last_key, key) >= 0) {
     return absl::InvalidArgumentError("snapshot: keys are out of order");
   }
-  has_keys_[i] = true;
-  last_keys_[i].assign(key);
-  return ToStatus(writers_[i]->Put(ToSlice(key), ToSlice(value)));
+  file.last_key = key;
+  return ToStatus(file.writer->Put(ToSlice(key), ToSlice(value)));
 }
 
 absl::Status RocksIngester::Add(std::string_view chunk) {
@@ -90,20 +88,20 @@ absl::Status RocksIngester::Commit() {
   RETURN_IF_ERROR(failed_);
   if (!complete_) return absl::FailedPreconditionError("snapshot: the last chunk is missing");
   failed_ = absl::FailedPreconditionError("snapshot: already committed");
-  const RocksBacklog::Ingestion ingestion(backlog_);
-  std::vector<rocksdb::IngestExternalFileArg> files;
-  for (size_t cf = 0; cf < kCfCount; ++cf) {
-    if (writers_[cf] == nullptr) continue;
-    RETURN_IF_ERROR(ToStatus(writers_[cf]->Finish()));
-    rocksdb::IngestExternalFileArg file;
-    file.column_family = handles_[cf];
-    file.external_files = {PathOf(cf)};
-    file.options.move_files = true;
-    file.options.write_global_seqno = false;  // kept in the manifest: files stay as written
-    files.push_back(std::move(file));
+  std::vector<rocksdb::IngestExternalFileArg> families(kCfCount);
+  for (size_t i = 0; i < files_.size(); ++i) {
+    RETURN_IF_ERROR(ToStatus(files_[i].writer->Finish()));
+    const auto cf = static_cast<size_t>(spans_[i].cf);
+    rocksdb::IngestExternalFileArg& family = families[cf];
+    family.column_family = handles_[cf];
+    family.external_files.push_back(PathOf(i));
+    family.options.move_files = true;
+    family.options.write_global_seqno = false;  // kept in the manifest: files stay as written
   }
-  if (files.empty()) return absl::OkStatus();
-  return ToStatus(db_->IngestExternalFiles(files));
+  std::erase_if(families, [](const auto& family) { return family.external_files.empty(); });
+  if (families.empty()) return absl::OkStatus();
+  const RocksBacklog::Ingestion ingestion(backlog_);
+  return ToStatus(db_->IngestExternalFiles(families));
 }
 
 }  // namespace steno::storage

@@ -5,8 +5,8 @@
 #include <rocksdb/options.h>
 #include <rocksdb/sst_file_writer.h>
 
-#include <array>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,10 +16,12 @@
 
 namespace steno::storage {
 
-// One table file per column family. Besides the keys of the chunks it holds a range tombstone for
-// each span: tombstone and keys get one sequence number when they are ingested, and a tombstone
-// hides only what is older than itself, so the file replaces what the span held and keeps its own
-// keys.
+// One table file per span. Besides the keys of the chunks it holds a range tombstone for the span:
+// tombstone and keys get one sequence number when they are ingested, and a tombstone hides only
+// what is older than itself, so the file replaces what the span held and keeps its own keys.
+//
+// RocksDB flushes the memtables if they have a key within the bounds of a file. One file for
+// several spans would also enclose the keys of other ranges.
 class RocksIngester final : public SnapshotIngester {
  public:
   // `files_prefix`: path of the staged files, up to their suffix.
@@ -31,17 +33,20 @@ class RocksIngester final : public SnapshotIngester {
   absl::Status Commit() override;
 
  private:
+  struct File {
+    std::unique_ptr<rocksdb::SstFileWriter> writer;
+    std::optional<std::string> last_key;
+  };
+
   absl::Status AddRecord(Cf cf, std::string_view key, std::string_view value);
-  std::string PathOf(size_t cf) const;
+  std::string PathOf(size_t span) const;
 
   rocksdb::DB* const db_;
   const RocksHandles handles_;
   RocksBacklog* const backlog_;
   const std::vector<EngineSpan> spans_;
   const std::string files_prefix_;
-  std::array<std::unique_ptr<rocksdb::SstFileWriter>, kCfCount> writers_;  // null: no span
-  std::array<std::string, kCfCount> last_keys_;
-  std::array<bool, kCfCount> has_keys_{};
+  std::vector<File> files_;  // by span
   uint64_t next_chunk_ = 0;
   bool complete_ = false;
   absl::Status failed_;

@@ -18,6 +18,20 @@ constexpr int kSilentSecondsMax = 5;
 // Bytes a second that the window is sized for at most. It bounds the memory of a stream.
 constexpr int64_t kWindowRateMax = 64 << 20;
 
+// Returns whether a crash could bring back another replica that holds keys of `span`, so that the
+// engine must be flushed before the snapshot becomes durable.
+//
+// A replica gives keys up by a snapshot, which is durable; by its destruction, which ends with a
+// flush; or by a split. After an unflushed split, the right range either still holds its keys, or
+// is being destroyed, or is `range` itself, whose unflushed state makes the ingestion flush.
+bool MayOverlapOnDisk(const ReplicaSet& replicas, kv::RangeId range, const kv::Span& span) {
+  return replicas.AnyRecord([&](kv::RangeId other, const RangeRecord& record) {
+    if (record.remains.has_value() || record.awaits_split) return true;
+    return other != range && record.replica != nullptr && record.replica->initialized() &&
+           record.replica->descriptor().span.Overlaps(span);
+  });
+}
+
 }  // namespace
 
 SnapshotExchange::SnapshotExchange(const StoreParts& parts, ReplicaMarker* marker, Rng rng)
@@ -146,8 +160,12 @@ void SnapshotExchange::Install(const range::Replica& replica, Work done) {
     if (!noted.ok()) return parts_.options.on_fatal(noted);
   }
   const auto status = std::make_shared<absl::Status>();
-  Work commit = [status, staged = receivers_.TakeStaged(replica.range())]() mutable {
-    *status = std::exchange(staged, nullptr)->Commit();
+  Work commit = [status, engine = parts_.options.engine,
+                 flushes = MayOverlapOnDisk(parts_.replicas, replica.range(), *record.installing),
+                 staged = receivers_.TakeStaged(replica.range())]() mutable {
+    if (flushes) *status = engine->Flush();
+    if (status->ok()) *status = staged->Commit();
+    staged = nullptr;
   };
   Work finish = [this, status, handle = parts_.replicas.HandleOf(replica.range()),
                  done = std::move(done)]() mutable {

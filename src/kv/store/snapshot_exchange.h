@@ -28,7 +28,7 @@ class SnapshotExchange {
   void OnChunk(kv::NodeId from, SnapshotChunk chunk);
   // Swaps in the snapshot that the replica's Ready names, and then calls `done` as exclusive work,
   // unless the disk fails or the replica is removed. A new replica's snapshot is swapped in on
-  // another thread, because that takes a flush and several fsyncs.
+  // another thread, because that takes several fsyncs.
   void Install(const range::Replica& replica, Work done);
 
   // Ends the range's streams in both directions.

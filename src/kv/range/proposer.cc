@@ -67,12 +67,14 @@ bool Proposer::ProposeFreeze(kv::RangeId left, uint64_t left_generation) {
   AdminCommand command{.after = parts_.state.descriptor()};
   if (!MayChangeDescriptor() || command.after.frozen.has_value()) return false;
   if (!parts_.lease.read_leases().Recall()) return false;
-  // The left range takes over no state of distributed transactions. An idle range soon has none.
-  const kv::Span by_key = kv::keys::ByKey(command.after.span);
-  const auto it = parts_.options.engine->NewIterator(storage::Cf::kLocal,
-                                                     {.lower = by_key.start, .upper = by_key.end});
-  it->Seek(by_key.start);
-  if (it->Valid() || !it->status().ok()) return false;
+  // The left range takes over no intents or traces, because they are also indexed in memory.
+  // Transaction records are only in the engine, and follow their keys as in a split.
+  bool has_intents = false;
+  parts_.state.intents().VisitAll([&](const kv::Key&, const IntentTable::Held&) {
+    has_intents = true;
+    return false;
+  });
+  if (has_intents) return false;
   ++command.after.generation;
   command.after.frozen = Freeze{left, left_generation, parts_.lease.ServedUntil()};
   if (!ProposeAdmin(command)) return false;

@@ -15,6 +15,8 @@ constexpr size_t kSuspectsMax = 256;
 constexpr size_t kHeldInTurn = 16;
 // Smaller changes are not worth a report.
 constexpr uint32_t kLoadStep = 10;
+// An older order to freeze may name a left range that has changed, and would only cause a pause.
+constexpr int64_t kFreezeOrderNs = 500'000'000;
 
 cluster::HeldReplica HeldOf(const range::Replica& replica) {
   return {.range = replica.range(),
@@ -139,14 +141,14 @@ void PlacementAgent::Execute(const cluster::Order& order) {
       return Propose(replica, cluster::WithLearner(descriptor, order.node, order.replica));
     case Kind::kRemove:
       if (order.replica == replica->id()) return replica->GiveLeadershipAway();
-      removals_.try_emplace(order.range, Removal{order, parts_.NowNs()});
+      removals_.try_emplace(order.range, WaitingOrder{order, parts_.NowNs()});
       return ContinueRemoval(replica);
     case Kind::kBump:
       proposer.ProposeNextGeneration(order.replication_factor);
       return;
     case Kind::kFreeze:
-      if (replica->IsIdle()) proposer.ProposeFreeze(order.other.id, order.other.generation);
-      return;
+      freezes_[order.range] = {order, parts_.NowNs()};
+      return ContinueFreeze(replica);
     case Kind::kMerge:
       proposer.ProposeMerge(order.other);
       return;
@@ -154,6 +156,20 @@ void PlacementAgent::Execute(const cluster::Order& order) {
       proposer.ProposeChecksum(order.audit);
       return;
   }
+}
+
+// A range with a trickle of writes is idle only between them.
+void PlacementAgent::ContinueFreeze(range::Replica* replica) {
+  const auto found = freezes_.find(replica->range());
+  if (found == freezes_.end()) return;
+  const auto& [order, ordered_ns] = found->second;
+  if (replica->descriptor().generation != order.generation ||
+      parts_.NowNs() - ordered_ns > kFreezeOrderNs) {
+    freezes_.erase(found);
+    return;
+  }
+  replica->TryWriteDeferred();
+  if (replica->IsIdle()) replica->proposer().ProposeFreeze(order.other.id, order.other.generation);
 }
 
 // The planner may not know yet of nodes that have just failed, and without the removed voter the
@@ -176,6 +192,7 @@ void PlacementAgent::ContinueRemoval(range::Replica* replica) {
 void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,
                                const ClusterView& cluster) {
   ContinueRemoval(replica);
+  ContinueFreeze(replica);
   const range::RangeDescriptor& descriptor = replica->descriptor();
   // A full set changes only if a node is lost, which need not be noticed at once.
   if (!maintenance_is_due && cluster::IsFullyReplicated(descriptor)) return;

@@ -31,6 +31,7 @@ class PlacementAgent {
   void Forget(kv::RangeId range) {
     led_.erase(range);
     removals_.erase(range);
+    freezes_.erase(range);
   }
 
  private:
@@ -38,13 +39,13 @@ class PlacementAgent {
     cluster::RangeReport report;
     uint64_t version = 0;
   };
-  // An order that waits until the voters that would remain have shown that they are alive.
-  struct Removal {
+  struct WaitingOrder {
     cluster::Order order;
     int64_t ordered_ns = 0;
   };
 
   void ContinueRemoval(range::Replica* replica);
+  void ContinueFreeze(range::Replica* replica);
   void Execute(const cluster::Order& order);
   void AddReplicas(cluster::StoreReport* report);
 
@@ -56,7 +57,10 @@ class PlacementAgent {
   const uint64_t life_;
   Checksummer checksummer_{parts_};
   std::map<kv::RangeId, Led> led_;
-  std::map<kv::RangeId, Removal> removals_;
+  // These wait until the voters that would remain have shown that they are alive.
+  std::map<kv::RangeId, WaitingOrder> removals_;
+  // These wait until the range is idle.
+  std::map<kv::RangeId, WaitingOrder> freezes_;
   uint64_t version_ = 0;
   size_t next_held_ = 0;
 };

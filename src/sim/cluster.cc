@@ -407,6 +407,7 @@ void SimCluster::CollectStats(int n) {
     counters_["refresh failures"] += status.stats.refresh_failures;
     counters_["deadlocks"] += status.stats.deadlocks;
     counters_["lock waits"] += status.stats.lock_waits;
+    counters_["writes throttled"] += status.stats.throttled_writes;
     counters_["reservation waits"] += status.stats.reservation_waits;
     counters_["snapshots installed"] += status.stats.snapshots_installed;
     counters_["leaders elected"] += status.stats.leaderships;

@@ -12,6 +12,7 @@
 
 #include "absl/functional/any_invocable.h"
 #include "kv/concurrency/request.h"
+#include "kv/range/proposal_budget.h"
 #include "kv/range/read_batch.h"
 
 namespace steno::range {
@@ -27,6 +28,9 @@ struct PendingRequest {
   kv::Timestamp clock_at_arrival;
   int64_t arrived_ns = 0;
   int64_t look_again_ns = 0;
+  // For a large write: since when it has waited for the budget, and then its share of that.
+  std::optional<int64_t> throttled_ns;
+  std::optional<ProposalBudget::Charge> charge;
   // Its progress between slices, and the leader's term in which it started.
   std::unique_ptr<Evaluation> evaluation;
   ReadBatch reads;

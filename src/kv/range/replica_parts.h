@@ -8,6 +8,7 @@
 #include "kv/raft/core.h"
 #include "kv/range/eval.h"
 #include "kv/range/lease.h"
+#include "kv/range/proposal_budget.h"
 #include "kv/range/range_state.h"
 #include "kv/range/replica_host.h"
 
@@ -28,6 +29,7 @@ struct ReplicaStats {
   uint64_t deadlocks = 0;
   uint64_t lock_waits = 0;
   uint64_t reservation_waits = 0;
+  uint64_t throttled_writes = 0;
   uint64_t read_lease_recalls = 0;
   uint64_t applied_entries = 0;
   uint64_t leaderships = 0;
@@ -54,6 +56,8 @@ struct ReplicaOptions {
   RequestSizes sizes = {};
   // What all replicas of a shard share; null: it has its own.
   VersionMemory* version_memory = nullptr;
+  // Shared by all replicas of a store; null: no limit.
+  std::shared_ptr<ProposalBudget> proposal_budget = nullptr;
   // Entries of more bytes are applied away from the strand.
   uint64_t apply_here_bytes_max = kApplyHereBytesMax;
   // Bulk writes of fewer bytes are not worth an SST of their own.

@@ -18,6 +18,9 @@ namespace {
 // Resumed requests that run before other work gets the strand.
 constexpr int kResumedMax = 32;
 constexpr int64_t kResumedNsMax = 5'000'000;
+// After this wait, a range may have one large write in flight beyond the store's budget. Ranges
+// that are busy or have lost their quorum could otherwise starve it.
+constexpr int64_t kThrottledNsMax = 500'000'000;
 
 // Translates the concurrency manager's refusals to those of kv/api.
 struct ToRefusal {
@@ -195,7 +198,7 @@ bool RequestPath::WaitsForIntent(PendingRequest* pending) {
   return true;
 }
 
-// Returns true if the request was parked, under the empty key.
+// Returns true if the request was parked.
 bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
   if (!kv::InfoOf(pending->first()).writes) {
     // A write is likely to follow, and the recall need not delay it.
@@ -207,11 +210,37 @@ bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
     return false;
   }
   if (parts_.lease.read_leases().Recall()) return false;
+  ParkUntilTick(pending);
+  return true;
+}
+
+// Returns true if the request was parked. Otherwise charges it.
+bool RequestPath::WaitsForBudget(PendingRequest* pending) {
+  const std::shared_ptr<ProposalBudget>& budget = parts_.options.proposal_budget;
+  const uint64_t cost = budget == nullptr ? 0 : budget->CostOf(pending->first());
+  if (cost == 0) return false;
+  const int64_t now_ns = parts_.NowNs();
+  const auto is_charged = [](const auto& entry) { return entry.second->charge.has_value(); };
+  const bool starves = now_ns - pending->throttled_ns.value_or(now_ns) >= kThrottledNsMax &&
+                       std::ranges::none_of(requests_, is_charged);
+  if (starves || !budget->is_used_up()) {
+    pending->charge.emplace(budget, cost);
+    return false;
+  }
+  if (!pending->throttled_ns.has_value()) {
+    pending->throttled_ns = now_ns;
+    ++parts_.stats.throttled_writes;
+  }
+  ParkUntilTick(pending);
+  return true;
+}
+
+// Waking the empty key ends the wait earlier.
+void RequestPath::ParkUntilTick(PendingRequest* pending) {
   parts_.concurrency.Finish(pending->id);
-  pending->look_again_ns = parts_.NowNs();  // with the next tick
+  pending->look_again_ns = parts_.NowNs();
   parked_.Park(kv::Key(), Take(pending->id));
   DrainResumed();
-  return true;
 }
 
 void RequestPath::OnReadLeasesReleased() {
@@ -234,7 +263,7 @@ void RequestPath::Evaluate(PendingRequest* pending) {
   WidenUncertainty(parts_.lease, &txn);
   if (!started) {
     if (!parts_.state.intents().empty() && WaitsForIntent(pending)) return;
-    if (WaitsForReadLeases(pending)) return;
+    if (WaitsForReadLeases(pending) || WaitsForBudget(pending)) return;
     if (std::holds_alternative<kv::SplitRequest>(pending->first())) return EvaluateSplit(pending);
     if (kv::InfoOf(pending->first()).writes) {
       parts_.concurrency.SetLowWater(parts_.host().ClosedTime());
@@ -362,6 +391,7 @@ void RequestPath::CompleteProposals(std::span<const raft::Entry> entries) {
     CHECK(it != requests_.end());
     PendingRequest& pending = *it->second;
     parts_.concurrency.Finish(proposal.request);
+    if (pending.charge.has_value()) parked_.Wake(kv::Key());
     CHECK_GE(index, first);
     if (entries[index - first].term != proposal.term) {
       // Another leader's entry took the index, so the command had no effect.

@@ -76,6 +76,8 @@ class RequestPath {
   void HandleOutcome(RequestId id, concurrency::SequenceResult outcome);
   bool WaitsForIntent(PendingRequest* pending);
   bool WaitsForReadLeases(PendingRequest* pending);
+  bool WaitsForBudget(PendingRequest* pending);
+  void ParkUntilTick(PendingRequest* pending);
   void Evaluate(PendingRequest* pending);
   void EvaluateLater(PendingRequest* pending);
   void EvaluateSplit(PendingRequest* pending);

@@ -31,6 +31,11 @@ bool LogPipeline::idle() const {
   return !writing_.has_value() && gathered_.empty() && posted_ == 0;
 }
 
+uint64_t LogPipeline::waiting_bytes() const {
+  absl::MutexLock lock(&mu_);
+  return writing_.has_value() ? batch_.bytes() : 0;
+}
+
 void LogPipeline::Flush() {
   struct Write {
     storage::LogBatch batch;

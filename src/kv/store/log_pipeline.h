@@ -53,6 +53,8 @@ class LogPipeline {
 
   // Nothing gathers, nothing is in progress, and no callback is queued.
   bool idle() const;
+  // The size of the batch that waits for the write in progress; 0 if none is.
+  uint64_t waiting_bytes() const;
 
  private:
   struct Callback {

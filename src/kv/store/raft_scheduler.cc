@@ -43,6 +43,8 @@ void RaftScheduler::TickAwake() {
 // they delay the next message themselves.
 bool RaftScheduler::AcceptsAppends(const range::Replica& replica) const {
   if (parts_.health.disk_space().exhausted()) return false;
+  // This store's own proposals may take one half.
+  if (parts_.pipeline.waiting_bytes() > 2 * parts_.options.tuning.raft_buffer_bytes) return false;
   const raft::Core& raft = replica.raft();
   if (!raft.applying()) return true;
   const uint64_t range = replica.range().value();

@@ -20,6 +20,14 @@ constexpr size_t kWaitingMessagesMax = 256;
 // An uninitialized replica that has had no message for this long is freed.
 constexpr int64_t kUnwantedNs = 10'000'000'000;
 
+// Several ranges may catch up at a time, and entries that are being applied are copied twice.
+raft::Config RaftConfigWithin(uint64_t buffer_bytes) {
+  raft::Config config;
+  config.inflight_bytes_max = std::min(config.inflight_bytes_max, buffer_bytes / 2);
+  config.committed_bytes_max = std::min(config.committed_bytes_max, buffer_bytes / 8);
+  return config;
+}
+
 bool IsFromLeader(const raft::Message& message) {
   return message.type == raft::MessageType::kAppend ||
          message.type == raft::MessageType::kHeartbeat;
@@ -162,6 +170,8 @@ range::Replica* ReplicaLifecycle::Create(kv::RangeId range, raft::ReplicaId id,
   options.read_lease_quiet_ns = parts_.options.tuning.read_lease_quiet_ns;
   if (!parts_.options.readers.empty()) options.prefetch = parts_.options.tuning.prefetch;
   options.compare_columns = parts_.options.compare_columns;
+  options.proposal_budget = proposal_budget_;
+  options.raft = RaftConfigWithin(parts_.options.tuning.raft_buffer_bytes);
   options.raft.id = id;
   options.raft.now_ns = parts_.NowNs();
   options.raft.tick_ns = parts_.options.tick_ns;

@@ -88,6 +88,8 @@ class ReplicaLifecycle {
   ReplicaMarker* const marker_;
   Rng* const rng_;
   const Hooks hooks_;
+  const std::shared_ptr<range::ProposalBudget> proposal_budget_ =
+      std::make_shared<range::ProposalBudget>(parts_.options.tuning.raft_buffer_bytes);
   SpaceReclaimer space_reclaimer_{parts_.options.engine, parts_.options.collector, &parts_.strand};
   ReplicaReaper reaper_{parts_, [this](const kv::Span& span) { Reclaim(span); }};
   std::set<kv::RangeId> logs_to_start_;

@@ -50,13 +50,14 @@ void SnapshotExchange::Send(range::Replica* replica, const raft::Message& reques
   senders_.Start(*replica, request, to, parts_.NowNs(), Window());
 }
 
-// As many chunks as the rate allows in one round trip.
+// As many chunks as the rate allows in one round trip, and the buffers hold.
 uint64_t SnapshotExchange::Window() const {
   if (!parts_.options.features->Has(kv::Feature::kSnapshotWindow)) return 1;
   const int64_t limit = parts_.options.snapshot_rate ? parts_.options.snapshot_rate() : 0;
   const int64_t rate = limit > 0 ? std::min(limit, kWindowRateMax) : kWindowRateMax;
   const int64_t bytes = rate * parts_.options.clock_monitor->FarthestRoundTripUs() / 1'000'000;
-  return static_cast<uint64_t>(1 + bytes / storage::kSnapshotChunkBytes);
+  const auto room = static_cast<int64_t>(parts_.options.tuning.raft_buffer_bytes / kStreamsMax);
+  return static_cast<uint64_t>(1 + std::min(bytes, room) / storage::kSnapshotChunkBytes);
 }
 
 // Whether the follower only has yet to apply the split that created the range. The leader does not

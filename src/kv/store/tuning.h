@@ -43,6 +43,9 @@ struct Tuning {
   // A replica whose engine is so much behind its log takes no more in: the leader sends it again.
   // More than the largest command, which is one transaction.
   uint64_t apply_backlog_bytes_max = uint64_t{128} << 20;
+  // Bounds the large writes in flight (range::ProposalBudget), and the entries that wait for the
+  // log's disk. The windows of appends and snapshots are fractions of it.
+  uint64_t raft_buffer_bytes = kRaftUncommittedBytesMax;
   // How long a leader is idle before it quiesces (quiescer.h).
   int64_t quiesce_after_ns = 1'000'000'000;
   // See range::ReadLeases. A node asks for one if it reads the range so often in a second.

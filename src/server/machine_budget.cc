@@ -10,12 +10,6 @@
 namespace steno::server {
 namespace {
 
-constexpr int64_t kStatementMemoryBytesMin = 64 << 20;
-constexpr int64_t kBlockCacheBytesMin = 8 << 20;
-constexpr int64_t kBlockCacheBytesUsual = 128 << 20;
-constexpr int64_t kRowCacheBytesMin = 4 << 20;
-constexpr int64_t kRowCacheBytesMax = 1 << 30;
-
 int Processors() {
   cpu_set_t set;
   // Fails where the machine has more processors than a set of the usual size.
@@ -35,21 +29,18 @@ int CpusOfMachine(const ControlGroupLimits& limits) {
   return std::max(static_cast<int>(cpus), 1);
 }
 
-int64_t StatementMemoryOf(int64_t machine_bytes) {
-  return std::max(machine_bytes / 4, kStatementMemoryBytesMin);
-}
-
-int64_t BlockCacheOf(int64_t machine_bytes) {
-  const int64_t least = std::clamp(machine_bytes / 4, kBlockCacheBytesMin, kBlockCacheBytesUsual);
-  return std::max(machine_bytes / 16, least);
-}
-
-int64_t RowCacheOf(int64_t machine_bytes) {
-  return std::clamp(machine_bytes / 32, kRowCacheBytesMin, kRowCacheBytesMax);
-}
-
-int64_t MemtablesOf(int64_t machine_bytes) {
-  return std::clamp<int64_t>(machine_bytes / 512, 64 << 20, 256 << 20);
+MemoryBudget DivideMemory(int64_t total_bytes) {
+  const auto share = [total_bytes](int64_t divisor, int64_t min_mib, int64_t max_mib) {
+    return std::clamp(total_bytes / divisor, min_mib << 20, max_mib << 20);
+  };
+  // The block cache and the memtables need a larger share of a small machine.
+  return {.total = total_bytes,
+          .statements = std::max<int64_t>(total_bytes / 4, 64 << 20),
+          .block_cache = std::max(total_bytes / 16, share(8, 8, 128)),
+          .row_cache = share(32, 4, 1024),
+          .memtables = std::max(share(512, 8, 256), share(16, 8, 64)),
+          .log_cache = share(64, 2, 32),
+          .raft_buffers = share(64, 2, 256)};
 }
 
 int StoreShardsOf(int cpus) {

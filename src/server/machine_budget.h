@@ -16,17 +16,22 @@ int64_t MemoryOfMachine(const ControlGroupLimits& limits = ReadControlGroups());
 // part of one counts as one.
 int CpusOfMachine(const ControlGroupLimits& limits = ReadControlGroups());
 
-// The default: a quarter of the machine's. The rest is the engine's, the Raft log's, the page
-// cache's, and what statements need beyond what they count.
-int64_t StatementMemoryOf(int64_t machine_bytes);
-// The engine's block cache: a 16th of the machine's memory, and at least 128 MiB where that is no
-// more than a quarter. What is not in it is read, checked and unpacked anew.
-int64_t BlockCacheOf(int64_t machine_bytes);
-// For rows that were read lately, as a read of the engine costs ten times as much: a 32nd of the
-// machine's, 1 GiB at most.
-int64_t RowCacheOf(int64_t machine_bytes);
-// The engine's memtables: a 512th of the machine's memory, between 64 and 256 MiB.
-int64_t MemtablesOf(int64_t machine_bytes);
+// How a node divides its memory, in bytes. At least a third is not assigned: it is for the program,
+// the allocator, compactions, and what statements need beyond what they count.
+struct MemoryBudget {
+  int64_t total = 0;
+  int64_t statements = 0;
+  int64_t block_cache = 0;
+  int64_t row_cache = 0;
+  int64_t memtables = 0;
+  int64_t log_cache = 0;
+  // See store::Tuning. Each byte of it is in memory up to kRaftCopies times.
+  int64_t raft_buffers = 0;
+};
+inline constexpr int64_t kRaftCopies = 6;
+
+MemoryBudget DivideMemory(int64_t total_bytes);
+
 // Flushes and compactions that run at a time: one for two cores, between 2 and 8.
 int BackgroundJobsOf(int cpus);
 // Shards of the store: one for three cores, because replicas take about a third of a busy node's

@@ -17,26 +17,37 @@ TEST(MachineBudget, IsTheMachinesOrTheControlGroupsWhereThatIsLess) {
 }
 
 TEST(MachineBudget, LeavesStatementsAQuarterAndNeverTooLittle) {
-  EXPECT_EQ(StatementMemoryOf(8192 * kMiB), 2048 * kMiB);
-  EXPECT_EQ(StatementMemoryOf(100 * kMiB), 64 * kMiB);
+  EXPECT_EQ(DivideMemory(8192 * kMiB).statements, 2048 * kMiB);
+  EXPECT_EQ(DivideMemory(100 * kMiB).statements, 64 * kMiB);
 }
 
 TEST(MachineBudget, GivesASmallMachineASmallCache) {
-  EXPECT_EQ(BlockCacheOf(8192 * kMiB), 512 * kMiB);
-  EXPECT_EQ(BlockCacheOf(1024 * kMiB), 128 * kMiB);
-  EXPECT_EQ(BlockCacheOf(256 * kMiB), 64 * kMiB);
-  EXPECT_EQ(BlockCacheOf(16 * kMiB), 8 * kMiB);
-  EXPECT_EQ(RowCacheOf(8192 * kMiB), 256 * kMiB);
-  EXPECT_EQ(RowCacheOf(16 * kMiB), 4 * kMiB);
+  EXPECT_EQ(DivideMemory(8192 * kMiB).block_cache, 512 * kMiB);
+  EXPECT_EQ(DivideMemory(1024 * kMiB).block_cache, 128 * kMiB);
+  EXPECT_EQ(DivideMemory(256 * kMiB).block_cache, 32 * kMiB);
+  EXPECT_EQ(DivideMemory(16 * kMiB).block_cache, 8 * kMiB);
+  EXPECT_EQ(DivideMemory(8192 * kMiB).row_cache, 256 * kMiB);
+  EXPECT_EQ(DivideMemory(16 * kMiB).row_cache, 4 * kMiB);
 }
 
 TEST(MachineBudget, GivesLargeMachinesMoreForFlushesAndCompactions) {
-  EXPECT_EQ(MemtablesOf(int64_t{1} << 30), 64 << 20);
-  EXPECT_EQ(MemtablesOf(int64_t{64} << 30), 128 << 20);
-  EXPECT_EQ(MemtablesOf(int64_t{1024} << 30), 256 << 20);
+  EXPECT_EQ(DivideMemory(int64_t{1} << 30).memtables, 64 << 20);
+  EXPECT_EQ(DivideMemory(int64_t{64} << 30).memtables, 128 << 20);
+  EXPECT_EQ(DivideMemory(int64_t{1024} << 30).memtables, 256 << 20);
   EXPECT_EQ(BackgroundJobsOf(1), 2);
   EXPECT_EQ(BackgroundJobsOf(12), 6);
   EXPECT_EQ(BackgroundJobsOf(96), 8);
+}
+
+TEST(MachineBudget, LeavesAThirdUnassigned) {
+  for (int64_t total = 256 * kMiB; total < kMiB * kMiB; total += total / 2) {
+    const MemoryBudget budget = DivideMemory(total);
+    // Memtables that are being flushed count too.
+    const int64_t assigned = budget.statements + budget.block_cache + budget.row_cache +
+                             2 * budget.memtables + budget.log_cache +
+                             kRaftCopies * budget.raft_buffers;
+    EXPECT_LE(assigned, total / 3 * 2) << total;
+  }
 }
 
 }  // namespace

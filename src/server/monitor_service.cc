@@ -276,6 +276,7 @@ std::vector<TextRow> MonitorService::Settings(const std::string& node) const {
   add("--join", fmt::format("{}", fmt::join(options_.join, ",")));
   add("--insecure", options_.insecure);
   add("--max-offset", options_.max_offset_ms);
+  add("--memory", options_.memory_mb);
   add("--cache", options_.cache_mb);
   add("--sql-memory", options_.sql_memory_mb);
   add("--disk-reserve", options_.disk_reserve_mb);

@@ -21,19 +21,20 @@ absl::Status CheckLocalState(const storage::Engine& engine) {
 }
 
 absl::Status OpenLog(const NodeStoreOptions& options, NodeStore* store) {
-  ASSIGN_OR_RETURN(store->log,
-                   storage::RaftLog::Open(storage::PosixFileSystem(), options.dir + "/raft",
-                                          {.store_seed = options.log_seed,
-                                           .clock = options.clock,
-                                           .sync_ns = options.log_sync_ns}));
+  ASSIGN_OR_RETURN(store->log, storage::RaftLog::Open(
+                                   storage::PosixFileSystem(), options.dir + "/raft",
+                                   {.store_seed = options.log_seed,
+                                    .cache_bytes = static_cast<uint64_t>(options.memory.log_cache),
+                                    .clock = options.clock,
+                                    .sync_ns = options.log_sync_ns}));
   return absl::OkStatus();
 }
 
 absl::Status OpenEngine(const NodeStoreOptions& options, NodeStore* store) {
   ASSIGN_OR_RETURN(store->engine, storage::RocksEngine::Open(
                                       {.dir = options.dir + "/state",
-                                       .cache_bytes = options.cache_bytes,
-                                       .memtable_bytes = MemtablesOf(MemoryOfMachine()),
+                                       .cache_bytes = options.memory.block_cache,
+                                       .memtable_bytes = options.memory.memtables,
                                        .background_threads = BackgroundJobsOf(CpusOfMachine()),
                                        .files_max = options.files_max}));
   return CheckLocalState(*store->engine);

@@ -17,6 +17,7 @@
 #include "kv/storage/raft_log.h"
 #include "kv/storage/rocks_engine.h"
 #include "kv/store/store.h"
+#include "server/machine_budget.h"
 
 namespace steno::server {
 
@@ -34,7 +35,7 @@ struct NodeStoreOptions {
   std::string dir;
   // See storage::RaftLog::Options.
   uint64_t log_seed = 0;
-  int64_t cache_bytes = 0;
+  MemoryBudget memory;
   int files_max = 0;
   const Clock* clock = nullptr;
   metrics::Histogram* log_sync_ns = nullptr;

@@ -80,11 +80,12 @@ int ShardsOf(const ServerOptions& options) {
   return options.store_shards > 0 ? options.store_shards : StoreShardsOf(CpusOfMachine());
 }
 
-store::Tuning TuningOf(const ServerOptions& options, int64_t machine_bytes) {
+store::Tuning TuningOf(const ServerOptions& options, const MemoryBudget& memory) {
   return {.shards = static_cast<size_t>(ShardsOf(options)),
-          .newest_versions_bytes = static_cast<size_t>(RowCacheOf(machine_bytes)),
+          .newest_versions_bytes = static_cast<size_t>(memory.row_cache),
           // Above the memtables, so that they fill before the log's size forces a flush.
-          .flush_log_bytes = static_cast<uint64_t>(MemtablesOf(machine_bytes)) / 2 * 3};
+          .flush_log_bytes = static_cast<uint64_t>(memory.memtables) / 2 * 3,
+          .raft_buffer_bytes = static_cast<uint64_t>(memory.raft_buffers)};
 }
 
 }  // namespace
@@ -239,11 +240,18 @@ absl::Status Server::Impl::StartSql() {
   return absl::OkStatus();
 }
 
+MemoryBudget BudgetOf(const ServerOptions& options) {
+  MemoryBudget budget =
+      DivideMemory(options.memory_mb != 0 ? options.memory_mb << 20 : MemoryOfMachine());
+  if (options.cache_mb != 0) budget.block_cache = options.cache_mb << 20;
+  if (options.sql_memory_mb != 0) budget.statements = options.sql_memory_mb << 20;
+  return budget;
+}
+
 NodeStoreOptions Server::Impl::StoreOptionsOf(const rpc::Identity& identity) const {
   return {.dir = options_.store_dir,
           .log_seed = Checksum(identity.cluster_id, identity.node.value()),
-          .cache_bytes =
-              options_.cache_mb != 0 ? options_.cache_mb << 20 : BlockCacheOf(MemoryOfMachine()),
+          .memory = memory_,
           .files_max = files_->tables,
           .clock = &clock_,
           .log_sync_ns = log_syncs_};
@@ -323,14 +331,12 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
       NodeOptions{.id = identity.node,
                   .lost_replica = store_.lost_replica,
                   .max_offset_us = options_.max_offset_ms * 1000,
-                  .tuning = TuningOf(options_, MemoryOfMachine()),
+                  .tuning = TuningOf(options_, memory_),
                   .reserve_bytes = options_.disk_reserve_mb << 20,
                   .replace_after_ns = options_.replace_after_s * 1'000'000'000,
                   .locality = options_.locality,
                   .system_id = Checksum(identity.cluster_id) >> 1,
-                  .statement_memory_bytes = options_.sql_memory_mb != 0
-                                                ? options_.sql_memory_mb << 20
-                                                : StatementMemoryOf(MemoryOfMachine())},
+                  .statement_memory_bytes = memory_.statements},
       MakeSeams());
   monitor_->Attach(node_.get());
   node_->Start({});

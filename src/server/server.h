@@ -37,8 +37,9 @@ struct ServerOptions {
   // Makes a new cluster of this node alone where the store is empty.
   bool init_if_empty = false;
   int64_t max_offset_ms = 500;
-  int64_t cache_mb = 0;  // 0: see BlockCacheOf
-  // Memory of all statements and transactions together; 0: a quarter of the machine's.
+  int64_t memory_mb = 0;  // 0: the machine's, or the control group's
+  int64_t cache_mb = 0;   // 0: see DivideMemory
+  // Memory of all statements and transactions together; 0: a quarter of the node's.
   int64_t sql_memory_mb = 0;
   int64_t disk_reserve_mb = 256;
   int64_t drain_timeout_ms = 10'000;

@@ -40,6 +40,8 @@ struct StoreIdentity;
 
 namespace steno::server {
 
+MemoryBudget BudgetOf(const ServerOptions& options);
+
 class DiskWatcher;
 class Membership;
 class HealthMetrics;
@@ -136,6 +138,7 @@ class Server::Impl {
   bool IsOpenToAll() const;
 
   const ServerOptions options_;
+  const MemoryBudget memory_ = BudgetOf(options_);
   const uint64_t life_ = Rng::FromEntropy().Next() | 1;  // differs in each process
   InitPromise init_promise_;
   std::unique_ptr<const FileBudget> files_;

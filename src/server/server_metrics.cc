@@ -277,9 +277,9 @@ void Server::Impl::AddProcessMetrics() {
       [at_us = clock_.WallUs()]() -> double { return static_cast<double>(at_us) / 1e6; });
   metrics_.AddCallback("steno_process_resident_bytes", "Memory of the process.",
                        []() -> double { return static_cast<double>(ResidentBytes()); });
-  metrics_.AddCallback(
-      "steno_memory_limit_bytes", "Memory of the machine, or less where a control group limits it.",
-      [bytes = MemoryOfMachine()]() -> double { return static_cast<double>(bytes); });
+  metrics_.AddCallback("steno_memory_limit_bytes",
+                       "The value of --memory, or the memory of the machine or control group.",
+                       [bytes = memory_.total]() -> double { return static_cast<double>(bytes); });
   metrics_.AddCallback("steno_open_files", "Files and connections that are open.",
                        []() -> double { return static_cast<double>(OpenFiles()); });
   metrics_.AddCallback("steno_open_files_max", "The limit on open files and connections.",

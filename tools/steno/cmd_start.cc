@@ -55,6 +55,20 @@ std::string CheckLocality(const std::string& text) {
   return "";
 }
 
+void AddMemoryFlags(CLI::App* command, server::ServerOptions* server) {
+  AddFlag(command, "memory", server->memory_mb,
+          "Memory that the node sizes its caches and buffers for, in MiB; 0: that of the machine "
+          "or its cgroup")
+      ->check(CLI::Range(0, 1 << 24));
+  AddFlag(command, "cache", server->cache_mb,
+          "Block cache size, in MiB; 0: 1/16 of memory, but at least 128 MiB or 1/8 of memory, "
+          "whichever is less")
+      ->check(CLI::Range(0, 1 << 20));
+  AddFlag(command, "sql-memory", server->sql_memory_mb,
+          "Memory limit for all statements and open transactions, in MiB; 0: 1/4 of memory")
+      ->check(CLI::Range(0, 1 << 24));
+}
+
 void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   server::ServerOptions& server = flags->server;
   AddFlag(command, "store", server.store_dir, "Data directory of this node")
@@ -89,13 +103,7 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
   AddFlag(command, "max-offset", server.max_offset_ms,
           "Maximum clock offset between any two nodes, in milliseconds")
       ->check(CLI::Range(1, 60'000));
-  AddFlag(command, "cache", server.cache_mb,
-          "Block cache size, in MiB; 0: 1/16 of memory, but at least 128 MiB or 1/4 of memory, "
-          "whichever is less")
-      ->check(CLI::Range(0, 1 << 20));
-  AddFlag(command, "sql-memory", server.sql_memory_mb,
-          "Memory limit for all statements and open transactions, in MiB; 0: 1/4 of memory")
-      ->check(CLI::Range(0, 1 << 24));
+  AddMemoryFlags(command, &server);
   AddFlag(command, "disk-reserve", server.disk_reserve_mb,
           "Free disk space below which writes are rejected, in MiB")
       ->check(CLI::Range(0, 1 << 20));

@@ -21,7 +21,9 @@
 #include "sql/catalog/replication_records.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/virtual/steno_tables.h"
+#include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
+#include "sql/services/load_records.h"
 
 namespace steno::server {
 namespace {
@@ -103,12 +105,14 @@ Task<absl::Status> GoOnAbove(kv::Txn* txn, std::string* revisions) {
 
 // No table was ever made: nothing is in the way of the rows to come, or will be cleared there.
 Task<absl::Status> CheckNew(kv::Txn* txn) {
+  const auto abandoned = co_await sql::IsLoadAbandoned(txn, sql::kRestoreLoad);
+  if (!abandoned.has_value()) co_return ToStatus(abandoned.error());
   for (const kv::Span& span :
        {kv::Span{kv::keys::Descriptor(sql::kFirstUserId), kv::keys::Descriptors().end},
         kv::keys::DroppedSpans()}) {
     const auto page = co_await txn->Scan(span, {.max_rows = 1});
     if (!page.has_value()) co_return ToStatus(page.error());
-    if (page->rows.rows.empty()) continue;
+    if (page->rows.rows.empty() && !*abandoned) continue;
     co_return absl::FailedPreconditionError(
         "there are tables in this cluster, or have been: a backup is restored into a new one "
         "(steno init)");
@@ -127,6 +131,22 @@ Task<absl::Status> ClearRows(kv::Txn* txn) {
     if (!cleared.has_value()) co_return ToStatus(cleared.error());
   }
   co_return absl::OkStatus();
+}
+
+// Allocates table ids that only a restore will use, and returns the first.
+Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
+  const auto first = co_await sql::AllocateDescriptorIds(db, count);
+  if (!first.has_value()) co_return absl::UnavailableError(first.error().message);
+  // A node of an earlier release could finish another attempt without claiming the load.
+  const kv::ClusterSettings unknown;
+  const auto records = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kBoundRoutines);
+  if (!records.has_value()) co_return absl::UnavailableError(records.error().message);
+  if (!*records) co_return *first;
+  const kv::Span tables{kv::keys::TableSpan(*first).start,
+                        kv::keys::TableSpan(*first + count).start};
+  const auto recorded = co_await sql::RecordLoad(db, sql::kRestoreLoad, tables);
+  if (!recorded.has_value()) co_return ToStatus(recorded.error());
+  co_return *first;
 }
 
 bool IsOwn(const kv::Txn& txn, kv::KeyView key) {
@@ -209,7 +229,7 @@ Task<void> BackupService::Expire() {
       }
     }
     // Its rows stay, which nobody sees: somebody may be writing others by now. The next restore
-    // clears them.
+    // clears them, or else sql::DroppedRows does.
     if (given_up != nullptr) co_await given_up->txn->Rollback();
     absl::MutexLock lock(&mu_);
     expiring_ = !pins_.empty() || restoring_ != nullptr;
@@ -347,12 +367,10 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
 
 Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
   if (table < sql::kFirstUserId || table <= ids_free_upto_.load()) co_return absl::OkStatus();
-  const auto next = co_await sql::AllocateDescriptorIds(db_, 1);
-  if (!next.has_value()) co_return absl::UnavailableError(next.error().message);
-  if (*next < table) {
-    const auto more =
-        co_await sql::AllocateDescriptorIds(db_, static_cast<uint32_t>(table) - *next);
-    if (!more.has_value()) co_return absl::UnavailableError(more.error().message);
+  CO_ASSIGN_OR_RETURN(const uint32_t next, co_await ReserveTableIds(db_, 1));
+  if (next < table) {
+    const auto more = co_await ReserveTableIds(db_, static_cast<uint32_t>(table) - next);
+    if (!more.ok()) co_return more.status();
   }
   ids_free_upto_.store(table);
   co_return absl::OkStatus();
@@ -372,6 +390,8 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring) {
     CO_RETURN_IF_ERROR(co_await GoOnAbove(txn, &*restoring->revisions));
     txn->Put(coord::RevisionsKey(), *std::move(restoring->revisions));
   }
+  const auto claimed = co_await sql::ClaimLoad(txn, sql::kRestoreLoad);
+  if (!claimed.has_value()) co_return ToStatus(claimed.error());
   const auto committed = co_await txn->Commit();
   co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
 }

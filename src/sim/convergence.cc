@@ -15,6 +15,7 @@
 #include "kv/txn/range_directory.h"
 #include "sim/operator.h"
 #include "sim/workload.h"
+#include "sql/services/load_records.h"
 
 namespace steno::sim {
 namespace {
@@ -49,9 +50,11 @@ Task<bool> MakeGarbage(kv::Db* db) {
 
 Task<bool> NothingDropped(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "convergence", .read_only = true});
-  kv::Span records = kv::keys::DroppedSpans();
-  const auto page = co_await txn->Scan(std::move(records), {.max_rows = 1});
-  co_return page.has_value() && page->rows.rows.empty();
+  for (const kv::Span& records : {kv::keys::DroppedSpans(), sql::LoadRecords()}) {
+    const auto page = co_await txn->Scan(records, {.max_rows = 1});
+    if (!page.has_value() || !page->rows.rows.empty()) co_return false;
+  }
+  co_return true;
 }
 
 Task<bool> CheckDatabase(SqlConnection* sql, std::vector<std::string>* problems) {
@@ -251,8 +254,9 @@ std::vector<std::string> Convergence::WriteEverywhere() {
 std::vector<std::string> Convergence::WaitForDroppedRows() {
   auto nothing = [](Gateway gateway) { return NothingDropped(gateway.db); };
   if (RunUntilTrue(first(), nothing, scheduler_->now_ns() + kRecoveryNs)) return {};
-  return {fmt::format("what was dropped is not cleared {} s after all faults were over",
-                      kRecoveryNs / kNsPerSecond)};
+  return {
+      fmt::format("dropped rows or failed loads are not cleared {} s after all faults were over",
+                  kRecoveryNs / kNsPerSecond)};
 }
 
 std::vector<std::string> Convergence::CheckTables() {

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
+#include "kv/api/load_keys.h"
 #include "kv/api/operation_log_keys.h"
 #include "kv/api/request_info.h"
 #include "kv/range/key_bounds.h"
@@ -21,14 +22,15 @@ namespace {
 constexpr int64_t kStepsFirst = 16;
 
 // TRUNCATE takes ids. Settings are small, and they decide how long old versions stay: steno.gc_ttl,
-// and the records of replication slots. So does the maintenance of an operation log.
+// and the records of replication slots. So does the maintenance of an operation log. A failed load
+// is abandoned before it is cleared.
 bool IsBookkeeping(const std::vector<kv::Write>& writes) {
   const kv::Span ids = kv::keys::IdCounters();
   const kv::Key any_setting = kv::keys::Setting("");
   const kv::KeyView settings = kv::keys::IndexPrefixOf(any_setting);
   return std::ranges::all_of(writes, [&](const kv::Write& write) {
     return ids.Contains(write.key) || write.key.starts_with(settings) ||
-           kv::IsLogMaintenance(write);
+           write.key.starts_with(kv::LoadKeyPrefix()) || kv::IsLogMaintenance(write);
   });
 }
 

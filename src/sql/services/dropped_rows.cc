@@ -9,9 +9,11 @@
 
 #include "absl/strings/numbers.h"
 #include "base/bytes.h"
+#include "base/encoding.h"
 #include "base/log.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "sql/services/load_records.h"
 
 namespace steno::sql {
 namespace {
@@ -148,11 +150,46 @@ Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before,
   co_return found;
 }
 
+// The record stays, so a later round tries again.
+template <typename T>
+bool LoadStepFailed(const kv::KvResult<T>& result) {
+  if (!result.has_value())
+    LOG_INFO("sql: a load record stays as it is error={}", result.error().message);
+  return !result.has_value();
+}
+
+Task<void> ResolveLoad(kv::Db* db, std::string load) {
+  const auto spans = co_await DecideLoad(db, load);
+  if (LoadStepFailed(spans) || spans->empty()) co_return;
+  LOG_INFO("sql: clears a failed load start={}", kv::keys::PrettyKey(spans->front().start));
+  const std::vector<kv::Key> cleared = co_await ClearSpans(db, *spans);
+  if (cleared.size() == spans->size()) LoadStepFailed(co_await ForgetLoad(db, load));
+}
+
+Task<void> WatchLoad(kv::Db* db, std::string load, std::weak_ptr<void> loader,
+                     int64_t renew_every_ns) {
+  const int64_t poll_ns = std::min<int64_t>(renew_every_ns, 1'000'000'000);
+  for (int64_t polls = 1; !loader.expired(); ++polls) {
+    co_await Sleep(poll_ns);
+    if (polls % (renew_every_ns / poll_ns) == 0) LoadStepFailed(co_await RenewLoad(db, load));
+  }
+  co_await ResolveLoad(db, load);
+}
+
+Task<void> ResolveIdleLoads(kv::Db* db, int64_t renew_every_ns) {
+  constexpr int64_t kMissedRenewals = 3;
+  const int64_t idle_us = kMissedRenewals * renew_every_ns / kNsPerUs;
+  const auto loads = co_await FindIdleLoads(db, db->Now().Plus(-idle_us));
+  if (LoadStepFailed(loads)) co_return;
+  for (const std::string& load : *loads) co_await ResolveLoad(db, load);
+}
+
 Task<void> CollectForEver(kv::Db* db, DroppedRowsOptions options) {
   // The gateway of the DROP comes first, if it is there.
   const int64_t age_us = 2 * options.delay_ns / kNsPerUs;
   for (;;) {
     co_await Sleep(options.collect_every_ns);
+    co_await ResolveIdleLoads(db, options.collect_every_ns);
     const kv::Timestamp before = kv::Timestamp::FromWall(db->Now().wall_us() - age_us);
     std::vector<kv::Span> spans = co_await FindDropped(db, before, &options);
     if (spans.empty()) continue;
@@ -187,6 +224,11 @@ void DroppedRows::Record(const std::vector<kv::Span>& spans, kv::Txn* txn) const
 void DroppedRows::ClearLater(std::vector<kv::Span> spans) const {
   if (spans.empty()) return;
   scope_->Spawn(executor_, ClearRecordedAfter(db_, std::move(spans), options_));
+}
+
+Task<kv::KvResult<bool>> DroppedRows::BeginLoad(kv::Key index, std::weak_ptr<void> loader) const {
+  scope_->Spawn(executor_, WatchLoad(db_, index, std::move(loader), options_.collect_every_ns));
+  return RecordLoad(db_, index, {index, PrefixEnd(index)});
 }
 
 void DroppedRows::ClearNow(std::vector<kv::Span> spans) const {

@@ -13,12 +13,13 @@
 // Nothing is cleared while a backup is taken: it reads rows as of its beginning. Nor are dropped
 // rows cleared before the next incremental backup has their last changes, if one is to be expected.
 //
-// What a transaction wrote in bulk without committing is cleared by its gateway at once, and stays
-// if that ends first: unreachable, it costs space alone. Thread-safe.
+// What a transaction wrote in bulk without committing is cleared by its gateway at once. If the
+// gateway fails, another node finds the load by its record (load_records.h). Thread-safe.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "kv/api/txn.h"
@@ -42,6 +43,8 @@ struct DroppedRowsOptions {
   int64_t collect_every_ns = kDroppedCollectEveryNs;
   // Whether historical reads may still want rows that were dropped at that time. May be empty.
   std::function<bool(kv::Timestamp dropped_at)> keeps = nullptr;
+  // A smaller load into one index is not worth the two commits of its record.
+  int64_t recorded_load_bytes = 256 << 10;
 };
 
 class DroppedRows {
@@ -55,6 +58,10 @@ class DroppedRows {
   void ClearLater(std::vector<kv::Span> spans) const;
   // Nobody else has ever seen them, and there are no records.
   void ClearNow(std::vector<kv::Span> spans) const;
+  // Records a load into the index with this prefix. Renews the record until `loader` expires, and
+  // then clears the index unless the load has committed.
+  Task<kv::KvResult<bool>> BeginLoad(kv::Key index, std::weak_ptr<void> loader) const;
+  int64_t recorded_load_bytes() const { return options_.recorded_load_bytes; }
 
  private:
   kv::Db* const db_;

@@ -28,7 +28,8 @@ Task<kv::KvResult<kv::Timestamp>> SessionTxn::Commit() {
       scope->Start(executor, GiveUp(txn));
     });
   }
-  kv::KvResult<kv::Timestamp> result = co_await txn_->Commit();
+  auto commit = loads_.has_records() ? loads_.Commit(txn_.get()) : txn_->Commit();
+  kv::KvResult<kv::Timestamp> result = co_await commit;
   if (takes_long) interrupt_->ClearWaker();
   if (!result.has_value()) Note(result.error());
   co_return result;

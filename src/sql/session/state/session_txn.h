@@ -21,6 +21,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/exec/memory_account.h"
+#include "sql/services/open_loads.h"
 #include "sql/session/state/interrupt.h"
 #include "sql/settings/settings.h"
 
@@ -30,13 +31,15 @@ class SessionTxn final : public kv::Txn {
  public:
   // All outlive it; `scope` and `executor` also what it leaves behind. `memory` may be null.
   SessionTxn(std::unique_ptr<kv::Txn> txn, std::shared_ptr<Interrupt> interrupt,
-             const Settings* settings, TaskScope* scope, Executor* executor, MemoryPool* memory)
+             const Settings* settings, TaskScope* scope, Executor* executor, MemoryPool* memory,
+             OpenLoads loads)
       : txn_(std::move(txn)),
         interrupt_(std::move(interrupt)),
         settings_(*settings),
         scope_(scope),
         executor_(executor),
-        memory_(memory) {}
+        memory_(memory),
+        loads_(std::move(loads)) {}
 
   Task<kv::KvResult<kv::GetResult>> Get(kv::Key key, kv::GetOptions options) override {
     return RunLocking(options, txn_->Get(std::move(key), options));
@@ -103,7 +106,7 @@ class SessionTxn final : public kv::Txn {
     return txn_->BufferedWritesIn(span);
   }
   Task<kv::KvResult<bool>> BulkWrite(kv::SortedRows rows, bool must_be_absent) override {
-    return Run(txn_->BulkWrite(std::move(rows), must_be_absent));
+    return Run(loads_.Write(txn_, std::move(rows), must_be_absent));
   }
   Task<kv::KvResult<bool>> ClearSpan(kv::Span span) override {
     return Run(txn_->ClearSpan(std::move(span)));
@@ -222,6 +225,7 @@ class SessionTxn final : public kv::Txn {
   TaskScope* const scope_;
   Executor* const executor_;
   MemoryShare memory_;
+  OpenLoads loads_;
   int64_t written_bytes_ = 0;
   bool abandoned_ = false;
   bool dead_ = false;

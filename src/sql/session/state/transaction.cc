@@ -104,7 +104,8 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
 
 std::unique_ptr<SessionTxn> Transaction::NewKv(std::unique_ptr<kv::Txn> txn) const {
   return std::make_unique<SessionTxn>(std::move(txn), interrupt_, settings_, services_->scope,
-                                      services_->executor, services_->memory);
+                                      services_->executor, services_->memory,
+                                      OpenLoads(services_->dropped_rows, &changes_.created));
 }
 
 bool Transaction::MayReadStale() const {

@@ -1,0 +1,114 @@
+// The rows of loads and restores that never commit are freed, and no others.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "kv/api/versions.h"
+#include "sim/operator.h"
+#include "sim/three_nodes_test_util.h"
+#include "sql/services/load_records.h"
+
+namespace steno::sim {
+namespace {
+
+class FailedLoads : public ThreeNodesTest {
+ protected:
+  static constexpr int64_t kFreedNs = 8 * kNsPerSecond;
+  static constexpr uint64_t kRestoredTable = sql::kFirstUserId + 50;
+
+  FailedLoads()
+      : ThreeNodesTest(
+            {.tuning = {},
+             .segment_bytes = 1 << 20,
+             .dropped_rows = {.collect_every_ns = kNsPerSecond, .recorded_load_bytes = 100}}) {}
+
+  // Returns the table's id.
+  uint64_t BeginLoad(const std::string& table, const std::string& level = "SERIALIZABLE") {
+    Sql(1, "BEGIN ISOLATION LEVEL " + level);
+    Sql(1, "CREATE TABLE " + table + " (id int PRIMARY KEY)");
+    EXPECT_EQ(Sql(1, "INSERT INTO " + table + " SELECT generate_series(1, 50)"), "INSERT 0 50");
+    // A replay of the transaction cannot return the same id, so it does not hide a failed commit.
+    return std::stoull(Sql(1, "SELECT '" + table + "'::regclass::oid"));
+  }
+  int64_t StoredRows(uint64_t table) {
+    return CountVersions(cluster_.engine(0), kv::keys::IndexSpan(table, 1));
+  }
+  static Task<void> Restore(server::BackupService* backups, bool finishes) {
+    const kv::Key key = kv::keys::IndexPrefix(kRestoredTable, 1) + "row";
+    std::string versions;
+    kv::AppendVersion({key, kv::Timestamp(1), "value"}, &versions);
+    // The backup's catalog, as far as DecideLoad looks at it.
+    kv::AppendVersion({kv::keys::Descriptor(kRestoredTable), kv::Timestamp(1), "table"}, &versions);
+    absl::Status status = co_await backups->Restore("", /*last=*/false);
+    if (status.ok()) status = co_await backups->Restore(std::move(versions), finishes);
+    EXPECT_TRUE(status.ok()) << status;
+  }
+  // Decides as a node would whose clock is far ahead.
+  static Task<void> Abandon(kv::Db* db, uint64_t table, int64_t delay_ns, bool* abandoned) {
+    co_await Sleep(delay_ns);
+    const auto spans = co_await sql::DecideLoad(db, kv::keys::IndexPrefix(table, 1));
+    *abandoned = spans.has_value() && !spans->empty();
+  }
+};
+
+TEST_F(FailedLoads, AreFreedAfterTheGatewayCrashes) {
+  const uint64_t table = BeginLoad("t");
+  Wait(kFreedNs);
+  EXPECT_EQ(StoredRows(table), 50);
+  cluster_.Crash(1, CrashKind::kProcess);
+  Wait(kFreedNs);
+  EXPECT_EQ(StoredRows(table), 0);
+}
+
+TEST_F(FailedLoads, DoNotIncludeOneThatCommittedBeforeTheCrash) {
+  BeginLoad("t");
+  EXPECT_EQ(Sql(1, "COMMIT"), "COMMIT");
+  cluster_.Crash(1, CrashKind::kProcess);
+  EXPECT_TRUE(Convergence(&scheduler_, &cluster_).WaitForDroppedRows().empty());
+  EXPECT_EQ(Sql(0, "SELECT count(*) FROM t"), "50");
+}
+
+TEST_F(FailedLoads, EitherCommitOrAreAbandoned) {
+  int tables = 0;
+  for (const char* level : {"SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"}) {
+    constexpr int kRaces = 8;
+    int commits = 0;
+    for (int race = 0; race < kRaces; ++race) {
+      const uint64_t table = BeginLoad("t" + std::to_string(++tables), level);
+      bool abandoned = false;
+      cluster_.SpawnClient(2,
+                           Abandon(cluster_.node(2).db(), table, 2 * kNsPerMs * race, &abandoned));
+      Wait(10 * kNsPerMs);
+      const bool committed = Sql(1, "COMMIT") == "COMMIT";
+      Wait(2 * kNsPerSecond);
+      EXPECT_NE(committed, abandoned) << level << race;
+      EXPECT_EQ(StoredRows(table), committed ? 50 : 0) << level << race;
+      commits += committed;
+    }
+    EXPECT_GT(commits, 0) << level;
+    EXPECT_LT(commits, kRaces) << level;
+  }
+}
+
+TEST_F(FailedLoads, IncludeARestoreOnceTheClusterIsUsed) {
+  Run(1, Restore(&cluster_.node(1).backups(), /*finishes=*/false));
+  Wait(kFreedNs);
+  EXPECT_EQ(StoredRows(kRestoredTable), 1);
+  Sql(0, "CREATE TABLE t AS SELECT 7");
+  Wait(kFreedNs);
+  EXPECT_EQ(StoredRows(kRestoredTable), 0);
+  EXPECT_EQ(Sql(0, "TABLE t"), "7");
+}
+
+TEST_F(FailedLoads, DoNotIncludeARestoreThatWasRepeated) {
+  Run(1, Restore(&cluster_.node(1).backups(), /*finishes=*/false));
+  Wait(kFreedNs);
+  Run(2, Restore(&cluster_.node(2).backups(), /*finishes=*/true));
+  EXPECT_TRUE(Convergence(&scheduler_, &cluster_).WaitForDroppedRows().empty());
+  EXPECT_EQ(StoredRows(kRestoredTable), 1);
+}
+
+}  // namespace
+}  // namespace steno::sim

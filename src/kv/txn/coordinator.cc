@@ -10,6 +10,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
+#include "kv/api/lock_only.h"
 #include "kv/txn/clock_round.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/errors.h"
@@ -432,6 +433,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && AssumeAbsent(keys)) co_return results;
   options = WithRoomForPresence(Limited(options, keys.size()), keys.size());
+  if (options.columns == kv::kLockOnly && options.lock == LockStrength::kNone) co_return results;
   const bool at_once = MayLockAtOnce(keys, options);
   std::vector<size_t> asked;
   for (size_t i = 0; i < keys.size(); ++i) {

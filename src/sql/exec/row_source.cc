@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "kv/api/limits.h"
+#include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/operators.h"
 #include "sql/types/errors.h"
@@ -276,6 +277,9 @@ void RowSource::Use(const Rows& page, size_t used, bool to_end,
 Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped) {
   if (rows->keys.empty()) co_return SqlStatus();
   kv::GetOptions options{.lock = lock.strength, .wait = lock.wait, .newest = newest_};
+  const bool has_read_all = direct() ? is_primary() && reader_->ColumnsRead() == kv::kAllColumns
+                                     : primary_->ColumnsRead() == kv::kAllColumns;
+  if (has_read_all && !newest_) options.columns = kv::kLockOnly;
   auto got = co_await context_->TxnFor(*table_)->MultiGet(rows->keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   size_t kept = 0;

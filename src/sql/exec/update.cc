@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/key_set.h"
@@ -94,8 +95,9 @@ class ChangeCursor : public Cursor {
     }
     if (!locked_ && !keys.empty()) {
       const bool deletes = change_ == ChangeQueue::Change::kDelete;
-      const kv::GetOptions options{.lock = deletes ? kv::LockStrength::kKeyExclusive
-                                                   : kv::LockStrength::kExclusive};
+      const kv::GetOptions options{
+          .lock = deletes ? kv::LockStrength::kKeyExclusive : kv::LockStrength::kExclusive,
+          .columns = kv::kLockOnly};
       auto got = co_await context_->txn->MultiGet(std::move(keys), options);
       if (!got.has_value()) co_return FromKvError(got.error());
     }

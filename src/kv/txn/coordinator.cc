@@ -29,6 +29,9 @@ using kv::ScanPage;
 using kv::Span;
 using kv::Timestamp;
 
+// The write buffer spills once it has the keys of so many commands.
+constexpr size_t kBufferedCommands = 4;
+
 // The lowest time that a read has to move to, if that is what was refused.
 std::optional<Timestamp> TimeToMoveTo(const kv::Refusal& refusal) {
   if (const auto* uncertain = std::get_if<kv::ReadUncertain>(&refusal)) return uncertain->version;
@@ -109,7 +112,9 @@ Coordinator::Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions
       view_(NewView()),
       held_(static_cast<size_t>(context->thresholds.locks)),
       sites_(context->contended),
-      writes_({.space = context->overflow, .memory_bytes_max = context->thresholds.memory_bytes}) {}
+      writes_({.space = context->overflow,
+               .memory_bytes_max = context->thresholds.memory_bytes,
+               .memory_keys_max = kBufferedCommands * context->thresholds.command_keys}) {}
 
 Coordinator::~Coordinator() {
   if (!ended_) LetGo();

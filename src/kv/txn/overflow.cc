@@ -16,6 +16,9 @@ using kv::Key;
 using kv::KeyView;
 using kv::KvResult;
 
+// A lookup decodes all keys of a block.
+constexpr size_t kBlockKeysMax = 256;
+
 kv::Error Damaged() {
   return {.kind = kv::ErrorKind::kInternal, .message = "a temporary file is damaged"};
 }
@@ -79,8 +82,9 @@ KvResult<bool> Overflow::Add(kv::SavepointToken savepoint, const std::vector<Wri
     size_ += bytes.size();
     return true;
   };
+  size_t keys = 0;
   for (const auto& [key, value] : writes) {
-    if (block.size() >= kBlockBytes) {
+    if (++keys % kBlockKeysMax == 0 || block.size() >= kBlockBytes) {
       RETURN_IF_ERROR(end_block());
       first = Key(key);
     }

@@ -49,7 +49,9 @@ void WriteBuffer::Write(Key key, std::optional<std::string> value) {
   entry.value = std::move(value);
   entry.savepoint = newest;
   if (entry.value) bytes_ += static_cast<int64_t>(entry.value->size());
-  if (bytes_ > options_.memory_bytes_max && options_.space != nullptr && !failure_) {
+  const size_t keys = entries_.size() - std::min(entries_.size(), unspillable_keys_);
+  const bool is_full = bytes_ > options_.memory_bytes_max || keys > options_.memory_keys_max;
+  if (is_full && options_.space != nullptr && !failure_) {
     Spill(Key(1, kv::keys::kTablePrefix));
   }
 }
@@ -95,6 +97,7 @@ void WriteBuffer::Spill(const Key& from) {
     }
   }
   entries_.erase(begin, entries_.end());
+  unspillable_keys_ = entries_.size();
   std::vector<Undo> kept;
   size_t next = 0;
   for (Savepoint& savepoint : savepoints_) {

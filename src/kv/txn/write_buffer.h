@@ -36,6 +36,8 @@ namespace steno::txn {
 struct WriteBufferOptions {
   OverflowSpace* space = nullptr;  // outlives the buffer; null: all writes stay in memory
   int64_t memory_bytes_max = kTxnMemoryBytesMax;
+  // An entry takes over 100 bytes besides its key and value.
+  size_t memory_keys_max = SIZE_MAX;
   // What Overlay adds to a page from the file at most, and a write more.
   int64_t page_bytes_max = 4 << 20;
 };
@@ -120,6 +122,7 @@ class WriteBuffer {
   std::vector<Undo> undo_;
   kv::SavepointToken last_token_ = 0;
   int64_t bytes_ = 0;
+  size_t unspillable_keys_ = 0;  // that the last Spill has left
   std::unique_ptr<Overflow> overflow_;
   mutable std::optional<std::string> found_;  // in the file, last
   mutable std::optional<kv::Error> failure_;

@@ -251,5 +251,15 @@ TEST(SpanSet, MergesRowsOfOneTableBeforeRowsOfTwo) {
   EXPECT_TRUE(set.Contains("t2/bb"));
 }
 
+TEST(WriteBuffer, SpillsManySmallWrites) {
+  MemoryOverflowSpace space;
+  WriteBuffer buffer({.space = &space, .memory_keys_max = 300});
+  for (int i = 0; i < 1000; ++i) {
+    buffer.Write(std::to_string(i), std::nullopt);
+    EXPECT_LE(buffer.size(), 300U);
+  }
+  EXPECT_EQ(buffer.In({"0", "a"}).size(), 1000U);
+}
+
 }  // namespace
 }  // namespace steno::txn

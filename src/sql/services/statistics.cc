@@ -13,6 +13,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/stats_builder.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/temporary.h"
 #include "sql/exec/memory_account.h"
 #include "sql/types/errors.h"
 
@@ -68,10 +69,51 @@ bool IsMuchElse(const TableStats* before, const TableStats& now) {
 
 }  // namespace
 
+Statistics::Known& Statistics::EntryOf(DescriptorId table) {
+  constexpr size_t kNewEntriesMin = 16;
+  const auto [entry, is_new] = known_.try_emplace(table);
+  if (!is_new) return entry->second;
+  entry->second.first_used_us = db_.Now().wall_us();
+  if (++new_entries_ > std::max(swept_entries_, kNewEntriesMin)) {
+    new_entries_ = 0;
+    scope_->Spawn(executor_, ForgetDropped());
+  }
+  return entry->second;
+}
+
+// Reads below the open transactions, so that it neither delays their DDL nor takes their new tables
+// for dropped ones.
+Task<void> Statistics::ForgetDropped() {
+  constexpr int64_t kStalenessUsMax = 300'000'000;
+  const kv::Timestamp at = db_.StaleReadTime(kStalenessUsMax);
+  std::vector<DescriptorId> tables;
+  std::vector<kv::Key> keys;
+  {
+    absl::MutexLock lock(&mu_);
+    for (const auto& [id, known] : known_) {
+      if (id < kFirstUserId || IsTemporary(id) || known.due() ||
+          known.first_used_us >= at.wall_us())
+        continue;
+      tables.push_back(id);
+      keys.push_back(kv::keys::Descriptor(id));
+    }
+  }
+  if (tables.empty()) co_return;
+  const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics", .as_of = at});
+  const auto got = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
+  co_await txn->Rollback();
+  if (!got.has_value()) co_return;  // the next call finds them
+  absl::MutexLock lock(&mu_);
+  swept_entries_ = tables.size();
+  for (size_t i = 0; i < tables.size(); ++i) {
+    if (!(*got)[i].value.has_value()) swept_entries_ -= known_.erase(tables[i]);
+  }
+}
+
 StatsPtr Statistics::Find(DescriptorId table, std::set<DescriptorId>* unseen) {
   const int64_t now = db_.Now().wall_us();
   absl::MutexLock lock(&mu_);
-  Known& known = known_[table];
+  Known& known = EntryOf(table);
   if (unseen != nullptr && !known.seen) {
     unseen->insert(table);
     return nullptr;
@@ -244,7 +286,7 @@ bool Statistics::Known::due() const {
 void Statistics::NoteChanges(const TablePtr& table, Change change, int64_t rows) {
   if (table->is_partitioned()) return;
   absl::MutexLock lock(&mu_);
-  Known& known = known_[table->id];
+  Known& known = EntryOf(table->id);
   known.changes += rows;
   uint64_t& count = change == Change::kInsert   ? known.activity.inserted
                     : change == Change::kUpdate ? known.activity.updated

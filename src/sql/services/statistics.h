@@ -62,6 +62,7 @@ class Statistics {
     int64_t changes = 0;   // since it was gathered
     TableActivity activity;
     TablePtr changed;  // null: nobody has changed it since the node's start
+    int64_t first_used_us = 0;
 
     // Whether it has changed so much that the table should be read anew.
     bool due() const;
@@ -69,6 +70,9 @@ class Statistics {
   Task<void> Load(DescriptorId table);
   Task<void> LearnAndTell(std::vector<DescriptorId> tables, Promise<bool> learned);
   Task<void> GatherDue();
+  // Returns the table's entry. Starts ForgetDropped whenever the entries have doubled.
+  Known& EntryOf(DescriptorId table) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  Task<void> ForgetDropped();
   Task<SqlStatus> ReadIndex(TablePtr table, const IndexDescriptor* index, class StatsBuilder* out,
                             std::function<SqlStatus()> go_on, int64_t rest_factor);
   Task<SqlStatus> Read(TablePtr table, std::function<SqlStatus()> go_on, int64_t rest_factor);
@@ -80,7 +84,9 @@ class Statistics {
   MemoryPool* const memory_;
   mutable absl::Mutex mu_;
   std::map<DescriptorId, Known> known_ ABSL_GUARDED_BY(mu_);
-  bool gathering_ ABSL_GUARDED_BY(mu_) = false;  // in the background
+  size_t swept_entries_ ABSL_GUARDED_BY(mu_) = 0;  // that the last ForgetDropped found in use
+  size_t new_entries_ ABSL_GUARDED_BY(mu_) = 0;    // since it began
+  bool gathering_ ABSL_GUARDED_BY(mu_) = false;    // in the background
   uint64_t epoch_ ABSL_GUARDED_BY(mu_) = 1;
 };
 

@@ -24,8 +24,10 @@ struct FromCall {
   std::vector<Type> types;
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
   DescriptorId relation = 0;          // whose columns they are; 0: of none
+  DescriptorId sources_in = 0;        // the same, also for built-in functions
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
+  bool may_grow = false;              // its row type may get more columns
 };
 
 // The row type that a query names, as the last argument of functions that ask for it.
@@ -206,6 +208,7 @@ class FromCalls {
     Columns columns;
     for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.type);
     AddRecords(unnest.args[0], columns);
+    calls_.back().sources_in = RelationOfRowType(id);
     return {};
   }
 
@@ -215,6 +218,7 @@ class FromCalls {
       out.names.push_back(name);
       out.types.push_back(type);
     }
+    out.may_grow = true;
     const auto width = static_cast<int64_t>(out.names.size());
     out.call = MakeFunction(
         RecordRowsFunction(), Type{TypeId::kRecord},
@@ -230,6 +234,8 @@ class FromCalls {
       out->relation = routine->result.id == TypeId::kRecord
                           ? routine->result_row_of
                           : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
+      out->sources_in = out->relation;
+      out->may_grow = out->relation != 0 || IsComposite(routine->result.id);
     }
     for (const Routine::Parameter& parameter : routine->parameters) {
       if (!IsOutput(parameter)) continue;
@@ -296,6 +302,55 @@ Scope WithSources(const Scope& scope, const Relation& relation, size_t aliased) 
   return out;
 }
 
+// Returns the aliases by position. In a stored query, a column that a row type has gained since
+// gets a name that the query does not use.
+SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
+                                     const std::vector<FromCall>& calls) {
+  ast::Names aliases;
+  size_t first = 0;
+  auto call = calls.begin();
+  for (const std::string& alias : written) {
+    if (alias != kEndOfRowAlias) {
+      aliases.push_back(alias);
+      continue;
+    }
+    if (call == calls.end() || aliases.size() - first > call->names.size()) {
+      return errors::Make(sqlstate::kUndefinedColumn,
+                          "a column that the stored query reads from a function was dropped");
+    }
+    while (aliases.size() - first < call->names.size()) {
+      std::string name = call->names[aliases.size() - first];
+      while (std::ranges::count(written, name) + std::ranges::count(aliases, name) > 0)
+        name += "_1";
+      aliases.push_back(std::move(name));
+    }
+    first = aliases.size();
+    ++call;
+  }
+  return aliases;
+}
+
+SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
+                         ast::Names names, const ast::Names& aliases, BindContext* context) {
+  std::copy_n(aliases.begin(), std::min(aliases.size(), names.size()), names.begin());
+  NameLog::Function logged{&ref, std::move(names)};
+  const bool is_positional = calls.size() > 1 || aliases.size() > calls[0].names.size();
+  const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow) &&
+                         context->view->scope().allows_new_syntax;
+  for (const FromCall& call : calls) {
+    if (may_shift) logged.widths.push_back(call.names.size());
+    if (call.sources_in == 0) continue;
+    // Dropping a column that has an alias would shift the later ones.
+    ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));
+    for (const uint32_t number : ColumnNumbersOf(relation)) {
+      if (!is_positional && logged.sources.size() == aliases.size()) break;
+      logged.sources.push_back({call.sources_in, number, false});
+    }
+  }
+  context->names->functions.push_back(std::move(logged));
+  return {};
+}
+
 }  // namespace
 
 SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
@@ -314,6 +369,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
         members.AddMember(*member.call, name, ref.columns.empty() ? member.columns : ref.columns));
   }
   std::vector<FromCall> calls = members.Take();
+  ASSIGN_OR_RETURN(const ast::Names aliases, AliasesOfCalls(ref.alias.columns, calls));
   const bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
   auto scan = std::make_unique<LogicalFunctionScan>();
   std::vector<std::string> names;
@@ -331,7 +387,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
       }
     }
     scan->calls.push_back({std::move(call.call), static_cast<int>(call.names.size())});
-    std::move(call.names.begin(), call.names.end(), std::back_inserter(names));
+    names.insert(names.end(), call.names.begin(), call.names.end());
   }
   if (ref.ordinality) {
     scan->ordinality = true;
@@ -339,19 +395,15 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
     scan->columns.push_back(
         context_.columns.Add({.name = "ordinality", .table = table, .type = Type{TypeId::kInt8}}));
   }
-  if (context_.names != nullptr) {
-    std::vector<std::string> shown = names;
-    const size_t renamed = std::min(ref.alias.columns.size(), shown.size());
-    std::copy_n(ref.alias.columns.begin(), renamed, shown.begin());
-    context_.names->functions.push_back({&ref, std::move(shown)});
-  }
+  if (context_.names != nullptr)
+    RETURN_IF_ERROR(LogFunctionRef(ref, calls, names, aliases, &context_));
   scan->alias = table;
   ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(scan), std::move(names)}, table,
-                                          ref.alias.columns, ref.position));
+                                          aliases, ref.position));
   if (plain_value) out.scope.SetPlainValue();
   if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {
     ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(calls[0].relation));
-    out.scope = WithSources(out.scope, relation, ref.alias.columns.size());
+    out.scope = WithSources(out.scope, relation, aliases.size());
   }
   return out;
 }

@@ -82,6 +82,7 @@ class Marker {
     MarkKeys();
     MarkTargets();
     MarkRoutines();
+    for (const NameLog::Function& one : log_.functions) MarkEndsOfRows(one);
     for (const NameLog::Value& one : log_.values) {
       const_cast<ast::Literal*>(one.literal)->text = one.text;
     }
@@ -148,6 +149,18 @@ class Marker {
       const auto first = names.find(ref->members[0].call.get());
       if (ref->alias.name.empty() && first != names.end()) ref->alias.name = first->second;
       if (ref->members.size() > 1) ref->alias.columns = one.columns;
+    }
+  }
+
+  static void MarkEndsOfRows(const NameLog::Function& one) {
+    if (one.widths.empty()) return;
+    ast::Alias& alias = const_cast<ast::FunctionRef*>(one.ref)->alias;
+    if (alias.name.empty()) return;
+    alias.columns = one.columns;
+    auto at = alias.columns.begin();
+    for (const size_t width : one.widths) {
+      at =
+          alias.columns.insert(at + static_cast<ptrdiff_t>(width), ToMarker({Kind::kEndOfRow})) + 1;
     }
   }
 
@@ -249,6 +262,8 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
     if (!column.row) add(column.column);
   }
   for (const NameLog::Field& field : log.fields) add(field.column);
+  for (const NameLog::Function& function : log.functions)
+    std::ranges::for_each(function.sources, add);
   for (const NameLog::List& list : log.lists) {
     for (const NameLog::Item& item : list.items) {
       for (const ScopeColumn& column : item.star) add(column.source);
@@ -440,6 +455,7 @@ SqlResult<std::string> ToBindableText(const StoredQuery& query, CatalogView* vie
     const bool by_id = name.kind == Kind::kRelation || name.kind == Kind::kType ||
                        name.kind == Kind::kRoutine || name.kind == Kind::kCollation;
     if (by_id) return NameById(name);
+    if (name.kind == Kind::kEndOfRow) return QuoteIdentifier(kEndOfRowAlias);
     if (name.kind == Kind::kBuiltIn) return QuoteIdentifier(kBuiltInSchema);
     if (name.kind == Kind::kRegClass) return std::to_string(name.column);
     if (name.kind == Kind::kParameter) return "$" + std::to_string(name.id);

@@ -99,6 +99,10 @@ struct NameLog {
   struct Function {
     const ast::FunctionRef* ref;
     std::vector<std::string> columns;
+    // If a row type could gain columns that would shift the aliases: the number of columns of each
+    // call, and the columns of relations that are among them.
+    std::vector<size_t> widths = {};
+    std::vector<StoredColumn> sources = {};
   };
   std::vector<Relation> relations;
   std::vector<Target> targets;

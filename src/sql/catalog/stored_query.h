@@ -8,6 +8,7 @@
 //   f 16400.16401   a function that users made: its descriptor and its OID
 //   k 16408.629     a collation that users made: its OID and its rules (types/collation.h)
 //   b 0          kBuiltInSchema before a built-in function or type, in the body of a function
+//   e 0          among the column aliases of functions in FROM: the end of one function's columns
 //   p 1          in the body of a function: its parameter $1
 //   x 16390.2    in the body of a function: the constraint of a table, by the id of its index
 //   v 16390.16393   in a literal of regclass or its kin in the body of a function: a descriptor
@@ -43,6 +44,7 @@ struct StoredName {
     kRegClass = 'v',
     kConstraint = 'x',
     kParameter = 'p',
+    kEndOfRow = 'e',
   };
   Kind kind = Kind::kRelation;
   DescriptorId id = 0;
@@ -78,6 +80,8 @@ inline constexpr std::string_view kByIdSchema("\0oid", 4);
 // Has the built-in functions and types of pg_catalog. Unlike pg_catalog, it does not suggest that a
 // call was written in a syntax of its own, such as EXTRACT(.. FROM ..).
 inline constexpr std::string_view kBuiltInSchema("\0builtin", 8);
+// The column alias that the marker kEndOfRow is read as.
+inline constexpr std::string_view kEndOfRowAlias("\0end", 4);
 inline bool IsBuiltInSchema(std::string_view schema) {
   return schema == "pg_catalog" || schema == kBuiltInSchema;
 }

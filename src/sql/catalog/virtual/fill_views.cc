@@ -134,7 +134,8 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     const std::optional<Relation> relation = find(id);
     return relation.has_value() ? NameOf(*relation) : std::to_string(id);
   };
-  const std::string text = WithDistinctAliases(query.text, name_of, outer);
+  const std::string text = absl::StrReplaceAll(WithDistinctAliases(query.text, name_of, outer),
+                                               {{", " + ToMarker({Kind::kEndOfRow}), ""}});
   const std::string named = WithNames(text, [&](const StoredName& name) -> std::string {
     const std::string unknown = std::to_string(name.id);
     if (name.kind == Kind::kRelation) {

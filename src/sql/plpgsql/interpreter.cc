@@ -364,7 +364,15 @@ Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
 
 Task<SqlStatus> Interpreter::Store(const Target* target, Value value) {
   if (!target->parts.empty()) co_return co_await StorePart(target, std::move(value));
-  if (!target->field.empty()) co_return StoreField(*target, value);
+  if (!target->field.empty()) {
+    Slot& row = SlotOf(target->variable);
+    if (row.domain == 0) co_return StoreField(*target, value);
+    Slot before = row;
+    CO_RETURN_IF_ERROR(StoreField(*target, value));
+    SqlStatus holds = co_await host_.CheckDomain(row.domain, row.Whole().value);
+    if (!holds.has_value()) row = std::move(before);
+    co_return holds;
+  }
   const Variable& variable = VariableOf(target->variable);
   Slot& slot = SlotOf(target->variable);
   if (variable.not_null && value.value.is_null()) {
@@ -376,7 +384,7 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value) {
   if (slot.domain == 0) co_return Assign(&slot, std::move(value), host_.settings());
   Slot checked = slot;
   CO_RETURN_IF_ERROR(Assign(&checked, std::move(value), host_.settings()));
-  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.value);
+  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.Whole().value);
   CO_RETURN_IF_ERROR(holds);
   slot = std::move(checked);
   co_return SqlStatus();
@@ -495,10 +503,7 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
   if (result_.row == nullptr && result_.type.id != TypeId::kRecord) {
     phase_ = "while casting return value to function's return type";
     CO_ASSIGN_OR_RETURN(value_.value, Convert(value_, result_.type, host_.settings()));
-    if (result_.domain != 0) {
-      SqlStatus checked = co_await host_.CheckDomain(result_.domain, value_.value);
-      CO_RETURN_IF_ERROR(checked);
-    }
+
     phase_.clear();
     value_.type = result_.type;
     co_return SqlStatus();

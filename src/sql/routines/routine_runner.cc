@@ -106,10 +106,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
       const Type type = IsPolymorphic(result->type.id) ? rows.shape->types[0] : result->type;
       CO_ASSIGN_OR_RETURN(Datum value,
                           plpgsql::Convert({rows.shape->types[0], row[0]}, type, host->settings()));
-      if (result->domain != 0) {
-        SqlStatus checked = co_await host->CheckDomain(result->domain, value);
-        CO_RETURN_IF_ERROR(checked);
-      }
+
       CO_RETURN_IF_ERROR(out->Add(Row{std::move(value)}));
       continue;
     }
@@ -237,6 +234,33 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   co_return run;
 }
 
+static bool ReturnsDomain(const CompiledRoutine& compiled) {
+  return compiled.result.domain != 0 || std::ranges::any_of(compiled.result.out, [&](int place) {
+           return compiled.parameters[static_cast<size_t>(place)].domain != 0;
+         });
+}
+
+static Task<SqlStatus> CheckResultDomains(const CompiledRoutine* compiled, const RowBuffer* rows,
+                                          RoutineCall* host) {
+  const plpgsql::ResultSpec& result = compiled->result;
+  for (size_t next = 0; next < rows->size();) {
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> chunk, rows->GetChunk(&next));
+    for (const Row& row : chunk) {
+      if (result.out.empty()) {
+        Datum value = result.row == nullptr ? row[0] : RecordOf(result.row, row).value;
+        CO_RETURN_IF_ERROR(co_await host->CheckDomain(result.domain, std::move(value)));
+      }
+      for (size_t i = 0; i < std::min(result.out.size(), row.size()); ++i) {
+        const uint32_t domain = compiled->parameters[static_cast<size_t>(result.out[i])].domain;
+        if (domain != 0) CO_RETURN_IF_ERROR(co_await host->CheckDomain(domain, row[i]));
+      }
+    }
+  }
+  // A row that is NULL is not in the buffer.
+  if (!rows->empty() || result.returns_set || !compiled->routine.plpgsql) co_return SqlStatus();
+  co_return co_await host->CheckDomain(result.domain, Datum::Null());
+}
+
 Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
                                                                std::vector<Datum> args,
                                                                CompiledPtr* compiled,
@@ -270,7 +294,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(value), state_.format()));
     if (slot.domain == 0) continue;
     RoutineCall host(this, compiled->get(), nullptr);
-    SqlStatus checked = co_await host.CheckDomain(slot.domain, slot.value);
+    SqlStatus checked = co_await host.CheckDomain(slot.domain, slot.Whole().value);
     CO_RETURN_IF_ERROR(checked);
   }
   frame.slots.resize((*compiled)->function.variables.size());
@@ -280,6 +304,10 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   out.may_commit = may_commit;
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
+  if (ReturnsDomain(**compiled)) {
+    RoutineCall host(this, compiled->get(), nullptr);
+    CO_RETURN_IF_ERROR(co_await CheckResultDomains(compiled->get(), &out.rows, &host));
+  }
   co_return out;
 }
 

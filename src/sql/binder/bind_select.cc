@@ -370,12 +370,7 @@ class SelectBinder {
     }
     ASSIGN_OR_RETURN(Grouping grouping, BindGroupBy());
     for (const PendingAggregate& aggregate : pending_.aggregates) {
-      for (size_t i = 0; i < aggregate.call.direct_args(); ++i) {
-        SqlResult<ExprPtr> grouped = grouping.Replace(aggregate.call.args[i]);
-        if (grouped.has_value()) continue;
-        return std::move(grouped).error().WithDetail(
-            "Direct arguments of an ordered-set aggregate must use only grouped columns.");
-      }
+      RETURN_IF_ERROR(grouping.AddDirectArguments(aggregate));
     }
     for (ExprPtr& e : items_) {
       ASSIGN_OR_RETURN(e, grouping.Replace(e));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/expr/function.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -187,6 +188,62 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   return ExprPtr(std::move(copy));
 }
 
+SqlStatus Grouping::AddDirectArguments(const PendingAggregate& aggregate) {
+  ExprList arguments;
+  bool has_key = false;
+  for (size_t i = 0; i < aggregate.call.direct_args(); ++i) {
+    const ExprPtr& written = aggregate.call.args[i];
+    SqlResult<ExprPtr> grouped = IsConstant(*written) ? written : Replace(written);
+    if (!grouped.has_value()) {
+      return std::move(grouped).error().WithDetail(
+          "Direct arguments of an ordered-set aggregate must use only grouped columns.");
+    }
+    has_key = has_key || !IsRowIndependent(**grouped);
+    arguments.push_back(*std::move(grouped));
+  }
+  if (has_key && set_ >= 0) direct_arguments_[aggregate.column] = std::move(arguments);
+  return {};
+}
+
+ExprPtr Grouping::InSet(const ExprPtr& grouped, size_t set) const {
+  return Rewrite(grouped, [&](const ExprPtr& e) -> ExprPtr {
+    const auto key = std::ranges::find(groups_, e->index);
+    if (e->kind != ExprKind::kColumn || key == groups_.end()) return nullptr;
+    const auto number = static_cast<int>(key - groups_.begin());
+    if (std::ranges::count(sets_[set], number) == 0) return MakeNull(e->type);
+    return context_.columns.Ref(ids_[static_cast<size_t>(number)]);
+  });
+}
+
+ExprPtr Grouping::AddForEachSet(const PendingAggregate& pending,
+                                LogicalAggregate* aggregate) const {
+  const ExprList& direct = direct_arguments_.at(pending.column);
+  const auto same = [](const ExprPtr& a, const ExprPtr& b) { return Equal(*a, *b); };
+  const size_t first = aggregate->calls.size();
+  auto choice = std::make_shared<Expr>();
+  choice->kind = ExprKind::kCase;
+  choice->type = pending.call.type;
+  for (size_t set = 0; set < sets_.size(); ++set) {
+    AggregateCall call = pending.call;
+    for (size_t i = 0; i < direct.size(); ++i) call.args[i] = InSet(direct[i], set);
+    size_t at = first;
+    while (at < aggregate->calls.size() &&
+           !std::ranges::equal(aggregate->calls[at].args, call.args, same))
+      ++at;
+    if (at == aggregate->calls.size()) {
+      aggregate->calls.push_back(std::move(call));
+      aggregate->columns.push_back(
+          context_.columns.Add(ColumnInfo(context_.columns.Get(pending.column))));
+    }
+    const ExprPtr number = MakeConstant(Type{TypeId::kInt4}, Datum::Int(static_cast<int64_t>(set)));
+    choice->args.push_back(MakeFunction(EqualityOf(TypeId::kInt4), Type{TypeId::kBool},
+                                        {context_.columns.Ref(set_), number}));
+    choice->args.push_back(context_.columns.Ref(aggregate->columns[groups_.size() + at]));
+  }
+  choice->args.push_back(MakeNull(choice->type));
+  return choice;
+}
+
 LogicalPtr Grouping::Build(LogicalPtr input, const Pending& pending) const {
   // Grouped expressions are computed below the aggregation.
   const bool computed =
@@ -209,13 +266,25 @@ LogicalPtr Grouping::Build(LogicalPtr input, const Pending& pending) const {
   aggregate->groups = ids_;
   aggregate->columns = groups_;
   aggregate->sets = sets_;
+  auto chosen = std::make_unique<LogicalProject>();
   for (const PendingAggregate& a : pending.aggregates) {
+    if (direct_arguments_.contains(a.column)) {
+      chosen->columns.push_back(a.column);
+      chosen->exprs.push_back(AddForEachSet(a, aggregate.get()));
+      continue;
+    }
     aggregate->calls.push_back(a.call);
     aggregate->columns.push_back(a.column);
   }
   if (set_ >= 0) aggregate->columns.push_back(set_);
   aggregate->inputs.push_back(std::move(input));
-  return aggregate;
+  if (chosen->columns.empty()) return aggregate;
+  for (const ColumnId id : aggregate->columns) {
+    chosen->columns.push_back(id);
+    chosen->exprs.push_back(context_.columns.Ref(id));
+  }
+  chosen->inputs.push_back(std::move(aggregate));
+  return chosen;
 }
 
 }  // namespace steno::sql

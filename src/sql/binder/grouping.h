@@ -28,6 +28,9 @@ class Grouping {
   // in an aggregate function`.
   SqlResult<ExprPtr> Replace(const ExprPtr& e);
 
+  // Checks the arguments before WITHIN GROUP, which have the values of the group. 42803.
+  SqlStatus AddDirectArguments(const PendingAggregate& aggregate);
+
   // What is grouped by.
   const ExprList& keys() const { return exprs_; }
   // Puts the aggregation on top of `input`. To be called last: Replace may add to the groups.
@@ -43,6 +46,11 @@ class Grouping {
   SqlStatus CheckSubquery(PendingSubquery* subquery, int position);
   // GROUPING(..): the number whose bits say which arguments the group's set leaves out.
   SqlResult<ExprPtr> ReplaceGrouping(const PendingGrouping& call);
+  // `grouped`, which Replace has returned, in terms of the input rows of one grouping set.
+  ExprPtr InSet(const ExprPtr& grouped, size_t set) const;
+  // Adds the call once for each form that its direct arguments have in the grouping sets. Returns
+  // the expression that picks the group's own.
+  ExprPtr AddForEachSet(const PendingAggregate& pending, LogicalAggregate* aggregate) const;
 
   BindContext& context_;
   const BoundFrom& from_;
@@ -53,6 +61,7 @@ class Grouping {
   std::vector<ColumnId> ids_;     // below the aggregation
   std::vector<ColumnId> groups_;  // above it
   std::vector<std::vector<int>> sets_;
+  std::map<ColumnId, ExprList> direct_arguments_;  // that depend on the set, by their aggregate
   ColumnId set_ = -1;  // the number of the group's set; -1: there are no sets
 };
 

@@ -272,6 +272,8 @@ Task<SqlStatus> PartitionWriter::Finish() {
     SqlStatus sent = co_await writer->EndBulk();
     CO_RETURN_IF_ERROR(sent);
   }
+  // The actions of all partitions count as one statement for the triggers of a child.
+  for (const auto& [leaf, writer] : writers_) CO_RETURN_IF_ERROR(co_await writer->Cascade());
   for (const auto& [leaf, writer] : writers_) {
     SqlStatus finished = co_await writer->Finish();
     CO_RETURN_IF_ERROR(finished);

@@ -495,13 +495,18 @@ Task<SqlStatus> ReferenceKeeper::RunChecks() {
   co_return SqlStatus();
 }
 
-Task<SqlStatus> ReferenceKeeper::Finish() {
+Task<SqlStatus> ReferenceKeeper::Cascade() {
   while (!left_.empty()) {
     std::vector<Left> left = std::exchange(left_, {});
     BeginWrite();
     CO_RETURN_IF_ERROR(co_await LockLeft(&left));
     for (Left& one : left) CO_RETURN_IF_ERROR(co_await Follow(std::move(one)));
   }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ReferenceKeeper::Finish() {
+  if (!left_.empty()) CO_RETURN_IF_ERROR(co_await Cascade());
   if (!checks_.empty()) CO_RETURN_IF_ERROR(co_await RunChecks());
   for (const std::shared_ptr<RowTriggers>& triggers : std::exchange(triggers_, {})) {
     std::function<Task<SqlStatus>()> fire = [&] { return triggers->Finish(); };

@@ -67,6 +67,8 @@ class ReferenceKeeper {
   Task<SqlStatus> Replaced(const TableDescriptor* table, std::span<const Row> old_rows,
                            std::span<const Row> new_rows);
   SqlStatus Removed(const TableDescriptor* table, std::span<const Row> rows);
+  // Runs the actions, and leaves their checks and AFTER triggers to Finish.
+  Task<SqlStatus> Cascade();
   // At the end of the statement, when all else is written.
   Task<SqlStatus> Finish();
 

@@ -103,6 +103,8 @@ class RowWriter {
   Task<SqlStatus> MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows);
   // Sends what waits for a bulk write; later rows are buffered.
   Task<SqlStatus> EndBulk();
+  // Runs the actions of foreign keys ahead of Finish.
+  Task<SqlStatus> Cascade() { return references_.Cascade(); }
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask
   // for. 23503.
   Task<SqlStatus> Finish();

@@ -16,6 +16,7 @@
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/parse_stored.h"
 #include "sql/binder/query_log.h"
+#include "sql/binder/routine_access.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -86,11 +87,6 @@ bool Fits(const RoutineCallText& call, size_t count, Candidate* out) {
   return true;
 }
 
-SqlError Denied(const RoutineDescriptor& all) {
-  return errors::InsufficientPrivilege("permission denied for function " +
-                                       std::string(RoutineName(all)));
-}
-
 // Reads a name in kByIdSchema.
 StoredRoutine ReadId(const std::string& name) {
   StoredRoutine id;
@@ -106,28 +102,6 @@ constexpr std::string_view kGrantedSuffix = " granted";
 bool IsGranted(const RoutineCallText& call) {
   return call.name.size() == 2 && call.name[0] == kByIdSchema &&
          call.name[1].ends_with(kGrantedSuffix);
-}
-
-// EXECUTE, which everybody has unless it was taken away. Functions in views and in what is stored
-// with tables are called by whoever uses these, not by their owners.
-SqlStatus CheckMayExecute(const BindContext& context, DescriptorId user, const Candidate& found) {
-  if (user == kRootRoleId) return {};
-  const RelationAccess& access = context.view->AccessOf(found.all->id);
-  const PastAccess* const past = access.past.get();
-  if (past == nullptr && !access.columns.contains(found.routine->oid)) return {};
-  const Roles* const roles = context.view->FindRoles(user);
-  if (roles == nullptr) return NeedsLoading();
-  if (roles->IsSuperuser(user)) return {};
-  const auto may = [user](const Roles& of, const Routine& routine, const RelationAccess& by) {
-    const auto acl = by.columns.find(routine.oid);
-    return acl == by.columns.end() || of.IsSuperuser(user) ||
-           (of.HeldBy(user, routine.owner, acl->second).granted & privilege::kExecute) != 0;
-  };
-  const bool allowed =
-      may(*roles, *found.routine, access) &&
-      (past == nullptr ||
-       may(*past->roles, *AsRoutine(past->relation)->Find(found.routine->oid), past->access));
-  return allowed ? SqlStatus() : Denied(*found.all);
 }
 
 // The functions that a call may mean. `*id`: the one that it does mean, where it says so.
@@ -358,7 +332,9 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   }
   Candidate& found = candidates[chosen.index];
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
-  if (!IsGranted(call)) RETURN_IF_ERROR(CheckMayExecute(context_, context_.invoker, found));
+  if (!IsGranted(call))
+    RETURN_IF_ERROR(
+        CheckMayExecute(context_.view, context_.invoker, *found.all, found.routine->oid));
   const std::optional<ConcreteSignature> concrete =
       BindPolymorphic(found.types, found.routine->result.id, types);
   if (!concrete.has_value()) {
@@ -438,7 +414,7 @@ SqlResult<std::string> SupportName(const BindContext& context, const std::string
     ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(used.all));
     const Routine* const routine = all == nullptr ? nullptr : all->Find(used.oid);
     if (routine == nullptr) continue;
-    const SqlStatus allowed = CheckMayExecute(context, owner, {.all = all, .routine = routine});
+    const SqlStatus allowed = CheckMayExecute(context.view, owner, *all, routine->oid);
     if (!allowed.has_value() && IsNeedsLoading(allowed.error())) return allowed.error();
     if (allowed.has_value()) name.insert(name.rfind('"'), kGrantedSuffix);
   }
@@ -523,7 +499,7 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
   }
   const Candidate& found = candidates[chosen.index];
   const Routine::Aggregate& aggregate = *found.routine->aggregate;
-  RETURN_IF_ERROR(CheckMayExecute(context_, context_.invoker, found));
+  RETURN_IF_ERROR(CheckMayExecute(context_.view, context_.invoker, *found.all, found.routine->oid));
   const auto with_result = BindPolymorphic(found.types, found.routine->result.id, types);
   const auto with_state = BindPolymorphic(found.types, aggregate.state.id, types);
   if (!with_result.has_value() || !with_state.has_value()) {

@@ -56,7 +56,8 @@ SqlResult<Type> FindRowType(const ast::TypeName& name, CatalogView* view, RowTyp
   const std::string schema = name.names.size() > 1 ? name.names[name.names.size() - 2] : "";
   const SqlResult<Relation> relation = view->FindRelation("", schema, name.names.back());
   if (!relation.has_value()) {
-    if (IsNeedsLoading(relation.error())) return relation.error();
+    const bool is_denied = relation.error().sqlstate == sqlstate::kInsufficientPrivilege;
+    if (is_denied || IsNeedsLoading(relation.error())) return relation.error();
     return Type();
   }
   const DescriptorId id = IdOf(*relation);

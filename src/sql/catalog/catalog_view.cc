@@ -301,6 +301,9 @@ SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_vi
     if (found->schema_missing && !schema.empty()) return errors::UndefinedSchema(schema);
     if (!found->relation.has_value()) continue;
     if (AsType(*found->relation) == nullptr) continue;
+    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
+    if (!visible && schema.empty()) continue;
+    if (!visible) return errors::InsufficientPrivilege("permission denied for schema " + candidate);
     ASSIGN_OR_RETURN(const Relation type, Use(*found));
     return AsType(type);
   }

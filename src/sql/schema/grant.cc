@@ -301,6 +301,8 @@ Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* gran
     if (grant->all_in_schema) {
       if (IsCatalogSchema(name.name)) continue;
       CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await FindSchemaOf(name.name, context));
+      CO_RETURN_IF_ERROR(
+          co_await CheckPlace(schema, "schema " + name.name, privilege::kUsage, context));
       CO_ASSIGN_OR_RETURN(const auto entries, co_await Catalog::ReadEntries(context->txn, schema));
       for (const NamespaceEntry& entry : entries) {
         if (entry.kind == NamespaceEntry::Kind::kIndex) continue;

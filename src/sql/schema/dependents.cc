@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "sql/binder/define_view.h"
 #include "sql/binder/foreign_keys.h"
@@ -125,6 +126,26 @@ class Dropping {
     co_return SqlStatus();
   }
 
+  // What depends on a function that goes, `what` in words.
+  Task<SqlStatus> AddUsersOf(DescriptorId all, DescriptorId oid, std::string what) {
+    routines_.insert(oid);
+    CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context_.txn, all));
+    std::vector<Relation> whole;
+    for (const DependencyEntry& entry : entries) {
+      const bool is_going =
+          going_.contains(entry.dependent) ||
+          (entry.kind == DependencyKind::kSignature && routines_.contains(entry.dependent_part));
+      if (entry.object_part != oid || is_going) continue;
+      if (!GoesWhole(entry)) {
+        AddPart(entry, what);
+        continue;
+      }
+      CO_ASSIGN_OR_RETURN(whole.emplace_back(), co_await LockRelation(entry.dependent, &context_));
+      CO_RETURN_IF_ERROR(co_await AddView(entry, whole.back(), what));
+    }
+    co_return co_await Add(std::move(whole));
+  }
+
   // What depends on `object`, which goes.
   void AddPart(const DependencyEntry& entry, std::string object) {
     entries_.push_back({entry, std::move(object)});
@@ -142,14 +163,12 @@ class Dropping {
 
   // The views that go, and the parts of tables that stay. `column`: of *open, goes too.
   Task<SqlResult<std::vector<Part>>> PartsOfOthers(uint32_t column) {
+    CO_RETURN_IF_ERROR(co_await FollowRoutines());
     std::vector<Part> parts = views_;
-    std::set<std::pair<DescriptorId, uint32_t>> routines;
+    std::set<std::tuple<DependencyKind, DescriptorId, uint32_t>> seen;
     for (const auto& [entry, object] : entries_) {
-      // The body of a function may name a table and several of its columns.
-      if (entry.kind == DependencyKind::kSignature &&
-          !routines.emplace(entry.dependent, entry.dependent_part).second) {
-        continue;
-      }
+      // A part may depend on several of the objects that go.
+      if (!seen.emplace(entry.kind, entry.dependent, entry.dependent_part).second) continue;
       if (going_.contains(entry.dependent)) continue;
       const bool open = open_ != nullptr && entry.dependent == open_->id;
       if (IsUser(entry)) {
@@ -200,6 +219,20 @@ class Dropping {
   }
 
  private:
+  // A function that goes with something else takes its own users along.
+  Task<SqlStatus> FollowRoutines() {
+    for (size_t next = 0; next < entries_.size();) {
+      const DependencyEntry entry = entries_[next++].first;
+      if (entry.kind != DependencyKind::kSignature || going_.contains(entry.dependent) ||
+          routines_.contains(entry.dependent_part))
+        continue;
+      CO_ASSIGN_OR_RETURN(std::string name, co_await NameOfUser(entry, &context_));
+      CO_RETURN_IF_ERROR(
+          co_await AddUsersOf(entry.dependent, entry.dependent_part, std::move(name)));
+    }
+    co_return SqlStatus();
+  }
+
   // `table` may be null.
   Task<SqlStatus> AddPartitions(TablePtr table, std::vector<Relation>* relations) {
     if (table == nullptr) co_return SqlStatus();
@@ -216,6 +249,7 @@ class Dropping {
       drop.type = AlterAction::Type::kDropColumn;
       drop.name = ColumnName(*table, entry.dependent_part);
       drop.behavior = ast::DropBehavior::kCascade;
+      if (table->OrdinalOf(entry.dependent_part) < 0) co_return SqlStatus();  // went with another
       // Partitions depend on the type themselves, but a key cannot lose a column.
       if (table->is_partitioned() && table->partition_of == 0) {
         SqlStatus free = co_await CheckPartitionAction(&drop, /*only=*/false, table, &context_);
@@ -310,6 +344,7 @@ class Dropping {
   SchemaContext& context_;
   std::map<DescriptorId, Relation> going_;
   std::vector<DescriptorId> order_;
+  std::set<DescriptorId> routines_;  // the OIDs of those whose users were added
   std::vector<std::pair<DependencyEntry, std::string>> entries_;  // that others have on them
   std::vector<Part> views_;                                       // among those that go
 };
@@ -446,23 +481,8 @@ Task<SqlStatus> DropViewsOverKey(TableDescriptor* table, std::string what,
 
 Task<SqlStatus> DropUsersOf(DescriptorId all, DescriptorId oid, std::string what, bool alone,
                             ast::DropBehavior behavior, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, all));
   Dropping dropping(nullptr, context);
-  std::vector<Relation> whole;
-  for (const DependencyEntry& entry : entries) {
-    const bool itself = entry.dependent == all && entry.dependent_part == oid;
-    if (entry.object_part != oid || itself) continue;
-    if (!GoesWhole(entry)) {
-      dropping.AddPart(entry, what);
-      continue;
-    }
-    CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(entry.dependent, context));
-    SqlStatus noted = co_await dropping.AddView(entry, relation, what);
-    CO_RETURN_IF_ERROR(noted);
-    whole.push_back(std::move(relation));
-  }
-  SqlStatus added = co_await dropping.Add(std::move(whole));
-  CO_RETURN_IF_ERROR(added);
+  CO_RETURN_IF_ERROR(co_await dropping.AddUsersOf(all, oid, what));
   CO_ASSIGN_OR_RETURN(std::vector<Part> parts, co_await dropping.PartsOfOthers(0));
   CO_RETURN_IF_ERROR(CheckBehavior(parts, alone ? what : "", behavior, context));
   co_return co_await dropping.Remove(std::move(parts));

@@ -1,4 +1,4 @@
-// CREATE, ALTER, DROP, GRANT, COMMENT. Statements about unsupported objects (rules, operators, ...)
+// CREATE, ALTER, DROP, GRANT, COMMENT. Statements about unsupported objects (rules, servers, ...)
 // never get here: src/sql/parser/unsupported.cc recognizes them by their first words.
 parser grammar SqlDefinitions;
 
@@ -7,6 +7,7 @@ createStatement
     ( object=createObject
     | (K_OR replace=K_REPLACE?)? language=createLanguage
     | collation=createCollation
+    | definition=createDefinition
     | publication=createPublication
     | subscription=createSubscription
     | (K_OR replace=K_REPLACE)?
@@ -321,6 +322,7 @@ alterStatement
     | K_SYSTEM system=alterSystem
     | K_DEFAULT defaults=defaultPrivileges
     | collation=alterCollation
+    | definition=alterDefinition
     | publication=alterPublication
     | subscription=alterSubscription
     | trigger=alterTrigger
@@ -495,6 +497,7 @@ dropStatement
     | owned=K_OWNED K_BY roles=roleNames behavior=dropBehavior?
     | extension=dropExtension
     | collation=dropCollation
+    | definition=dropDefinition
     | publication=dropPublication
     | subscription=dropSubscription
     | trigger=dropTrigger
@@ -555,6 +558,7 @@ commentStatement
     | object=K_COLLATION collation=objectName
     | object=K_PUBLICATION publication=colLabel
     | K_TRIGGER trigger=colLabel K_ON table=objectName
+    | definition=definitionRef
     | kind=routineKind routine=routineRef
     ) K_IS (text=SCONST | K_NULL)
   ;

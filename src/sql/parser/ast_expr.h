@@ -49,6 +49,8 @@ struct Expr {
 
   const ExprKind kind;
   int position = 0;
+  // It is read from the catalog, so no later operator or cast may replace a built-in one.
+  bool is_stored = false;
 };
 
 using ExprPtr = std::unique_ptr<Expr>;

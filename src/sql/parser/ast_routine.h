@@ -63,6 +63,48 @@ struct RoutineStatement final : StatementNode<StatementKind::kRoutine> {
   DropBehavior behavior = DropBehavior::kDefault;
 };
 
+enum class DefinitionKind { kOperator, kCast, kSearchConfiguration, kSearchDictionary };
+
+// "TEXT SEARCH DICTIONARY".
+inline const char* KeywordsOf(DefinitionKind kind) {
+  constexpr const char* kWords[] = {"OPERATOR", "CAST", "TEXT SEARCH CONFIGURATION",
+                                    "TEXT SEARCH DICTIONARY"};
+  return kWords[static_cast<int>(kind)];
+}
+
+// All statements about operators, casts, and text search configurations and dictionaries.
+struct DefinitionStatement final : StatementNode<StatementKind::kDefinition> {
+  enum class Op {
+    kCreate,
+    kAlter,
+    kAddMapping,
+    kAlterMapping,
+    kReplaceMapping,
+    kDropMapping,
+    kDrop,
+    kRename,
+    kOwner,
+    kSetSchema,
+    kComment
+  };
+  Op op = Op::kCreate;
+  DefinitionKind object = DefinitionKind::kOperator;
+  bool if_exists = false;
+  // The arguments are an operator's operands, or the source and target of a cast, which has no name.
+  std::vector<RoutineRef> objects;
+  // A name is in `list`. An operator is a kWord, with its schema in `list`.
+  std::vector<Option> options;
+  std::optional<RoutineRef> function;  // of a cast
+  bool inout = false;                  // of a cast
+  std::string context;                 // of a cast: "implicit", "assignment" or empty
+  Names token_types;                   // of a mapping
+  std::vector<QualifiedName>
+      dictionaries;                 // of a mapping; kReplaceMapping: the old and the new one
+  std::string to;                   // kRename, kOwner, kSetSchema
+  std::optional<std::string> text;  // kComment; none: IS NULL
+  DropBehavior behavior = DropBehavior::kDefault;
+};
+
 // CREATE and DROP TRIGGER, what ALTER TRIGGER and ALTER TABLE .. TRIGGER do, and COMMENT.
 struct TriggerStatement final : StatementNode<StatementKind::kTrigger> {
   enum class Op { kCreate, kDrop, kRename, kEnable, kComment };

@@ -49,6 +49,7 @@ enum class StatementKind {
   kDefaultPrivileges,
   kOwned,
   kPolicy,
+  kDefinition,
   kCreateRoutine,
   kRoutine,
   kTrigger,

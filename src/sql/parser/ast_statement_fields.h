@@ -335,6 +335,13 @@ void Fields(const RoutineStatement& n, V&& v) {
   v("behavior", n.behavior), v("routine", n.routines), v("option", n.options);
 }
 template <typename V>
+void Fields(const DefinitionStatement& n, V&& v) {
+  v("op", n.op), v("object", n.object), v("if-exists", n.if_exists), v("inout", n.inout);
+  v("context", n.context), v("token-types", n.token_types), v("to", n.to), v("text", n.text);
+  v("behavior", n.behavior), v("dictionaries", n.dictionaries), v("of", n.objects);
+  v("function", n.function), v("option", n.options);
+}
+template <typename V>
 void Fields(const TriggerStatement& n, V&& v) {
   v("op", n.op), v("or-replace", n.or_replace), v("constraint", n.constraint);
   v("if-exists", n.if_exists), v("name", n.name), v("table", n.table), v("timing", n.timing);

@@ -76,6 +76,7 @@ ast::QualifiedName Plain(std::string name, int position) {
 }  // namespace
 
 ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
+  if (c->definition != nullptr) return AlterDefinition(c->definition, Pos(c));
   ast::StatementPtr statement;
   if (c->alter != nullptr) {
     ast::ObjectType object = ObjectOf(c->object);
@@ -490,6 +491,7 @@ ast::StatementPtr TreeBuilder::Refresh(P::RefreshStatementContext* c) {
 }
 
 ast::StatementPtr TreeBuilder::Drop(P::DropStatementContext* c) {
+  if (c->definition != nullptr) return DropDefinition(c->definition, Pos(c));
   if (c->database != nullptr) {
     auto node = MakeNode<ast::DropDatabaseStatement>(Pos(c));
     node->if_exists = c->exists != nullptr;
@@ -612,6 +614,7 @@ ast::StatementPtr TreeBuilder::Revoke(P::RevokeStatementContext* c) {
 ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
   if (c->trigger != nullptr) return CommentOnTrigger(c);
   if (c->routine != nullptr) return CommentOnRoutine(c);
+  if (c->definition != nullptr) return CommentOnDefinition(c);
   auto node = MakeNode<ast::CommentStatement>(Pos(c));
   node->object = ObjectOf(c->object);
   if (node->object == ast::ObjectType::kView &&

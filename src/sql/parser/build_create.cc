@@ -5,6 +5,7 @@
 namespace steno::sql {
 
 ast::StatementPtr TreeBuilder::Create(P::CreateStatementContext* c) {
+  if (c->definition != nullptr) return CreateDefinition(c->definition, Pos(c));
   const bool or_replace = c->replace != nullptr;
   ast::StatementPtr statement;
   if (c->object != nullptr) {

@@ -438,8 +438,11 @@ ast::ExprPtr TreeBuilder::Array(P::ArrayBodyContext* c) {
 ast::OperatorName TreeBuilder::Operator(P::AnyOperatorContext* c) {
   ast::OperatorName op;
   op.name = Text(c->op->op);
-  if (c->schema.size() > 1) FailNear(c->schema[1]->start);
   if (!c->schema.empty()) op.schema = Word(c->schema.front());
+  if (c->schema.size() < 2) return op;
+  // Only the catalog writes two parts: see kByIdSchema in catalog/stored_query.h.
+  if (!op.schema.starts_with('\0')) FailNear(c->schema[1]->start);
+  op.schema += Word(c->schema[1]);
   return op;
 }
 

@@ -193,6 +193,12 @@ class SqlPrinter {
   void Parameter(const ast::RoutineParameter& parameter);
   void Routine(const ast::RoutineRef& routine);
   void Aggregate(const ast::CreateRoutineStatement& n);
+  // print_operators.cc
+  void Node(const ast::DefinitionStatement& n);
+  void DefinedObject(const ast::DefinitionStatement& n, const ast::RoutineRef& ref);
+  void DefinedAttributes(const ast::DefinitionStatement& n);
+  void CastMethod(const ast::DefinitionStatement& n);
+  void Mapping(const ast::DefinitionStatement& n);
   void RoutineOption(const ast::Option& option);
 
   // --- Publications and subscriptions (print_replication.cc) ---

@@ -311,7 +311,33 @@ size_t EndOfStatement(std::span<const Lexeme> tokens) {
   }
 }
 
+size_t DefinitionKindAt(std::span<const Lexeme> tokens) {
+  const auto is = [tokens](size_t at, std::string_view word) {
+    return at < tokens.size() && !tokens[at].quoted && tokens[at].type != P::SCONST &&
+           tokens[at].value == word;
+  };
+  const size_t at = is(0, "comment") && is(1, "on") ? 2 : 1;
+  if (at == 1 && !is(0, "create") && !is(0, "alter") && !is(0, "drop")) return 0;
+  const bool is_operator = is(at, "operator") && !is(at + 1, "class") && !is(at + 1, "family");
+  const bool is_search = is(at, "text") && is(at + 1, "search") &&
+                         (is(at + 2, "configuration") || is(at + 2, "dictionary"));
+  return is_operator || is_search || is(at, "cast") ? at : 0;
+}
+
+static void MarkDefinitionTokens(std::span<Lexeme> tokens) {
+  const size_t at = DefinitionKindAt(tokens);
+  if (at == 0 || tokens[at].type == P::K_CAST) return;
+  tokens[at].type = tokens[at].value == "text" ? P::SEARCH_KIND : P::OPERATOR_KIND;
+  for (size_t i = at + 1; i < tokens.size(); ++i) {
+    const int before = tokens[i - 1].type;
+    const bool follows_verb = before == P::K_ADD || before == P::K_ALTER || before == P::K_DROP;
+    if (follows_verb && tokens[i].type == P::IDENT && tokens[i].value == "mapping")
+      tokens[i].type = P::MAPPING_WORD;
+  }
+}
+
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens) {
+  MarkDefinitionTokens(tokens);
   MarkJsonTokens(tokens);
   return TokenPass(tokens).Run();
 }

@@ -24,4 +24,7 @@ std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens);
 // does not. False if there is none.
 bool FlipParenthesis(std::span<Lexeme> tokens, size_t index);
 
+// Returns the index of OPERATOR, CAST or TEXT if the statement is one of SqlOperators.g4; else 0.
+size_t DefinitionKindAt(std::span<const Lexeme> tokens);
+
 }  // namespace steno::sql

@@ -330,6 +330,18 @@ class TreeBuilder {
   ast::Names AggregateFunction(P::AggregateOptionContext* c, const antlr4::Token* first);
   std::string AggregateValue(P::AggregateOptionContext* c, const antlr4::Token* first);
 
+  // --- Operators, casts and text search (build_operators.cc) ---
+  ast::StatementPtr CreateDefinition(P::CreateDefinitionContext* c, int position);
+  ast::StatementPtr AlterDefinition(P::AlterDefinitionContext* c, int position);
+  ast::StatementPtr DropDefinition(P::DropDefinitionContext* c, int position);
+  ast::StatementPtr CommentOnDefinition(P::CommentStatementContext* c);
+  ast::RoutineRef OperatorRef(P::AnyOperatorContext* c);
+  ast::RoutineRef OperatorRef(P::OperatorRefContext* c);
+  ast::RoutineRef CastRef(P::CastRefContext* c);
+  ast::Option DefinedAttribute(P::AttributeItemContext* c);
+  void OperatorAttributes(P::AttributeListContext* c, ast::DefinitionStatement* node);
+  void MappingChange(P::MappingChangeContext* c, ast::DefinitionStatement* node);
+
   // --- Sessions (build_session.cc, build_cursor.cc) ---
   ast::StatementPtr Transaction(P::TransactionStatementContext* c);
   ast::TransactionModes Modes(P::TransactionModesContext* c);

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "SqlParser.h"
+#include "sql/parser/token_pass.h"
 
 namespace steno::sql {
 namespace {
@@ -13,7 +14,7 @@ using P = grammar::SqlParser;
 // Behind CREATE, ALTER and DROP; a second word belongs to the name.
 // clang-format off
 constexpr std::string_view kObjects[] = {
-    "event trigger", "language",    "operator",     "cast",
+    "event trigger", "language",    "operator class", "operator family",
     "transform",     "rule",        "extension",   "foreign table", "foreign data",
     "server",        "user mapping", "tablespace",  "collation",    "conversion",
     "statistics",    "text search", "publication", "subscription", "access method",
@@ -27,8 +28,9 @@ constexpr std::string_view kDefinable[] = {"collation", "publication", "subscrip
 constexpr std::string_view kCommentable[] = {"extension", "tablespace", "collation", "publication"};
 
 // Objects among them that nobody has any of.
-constexpr std::string_view kAbsent[] = {"event trigger", "operator",   "foreign table",
-                                        "server",        "conversion", "statistics"};
+constexpr std::string_view kAbsent[] = {"event trigger", "operator class", "operator family",
+                                        "foreign table", "server",         "conversion",
+                                        "statistics"};
 
 constexpr std::string_view kStatements[] = {"cluster", "import", "load", "security"};
 
@@ -93,9 +95,11 @@ class Finder {
   explicit Finder(std::span<const Lexeme> tokens) : tokens_(tokens) {}
 
   std::optional<UnsupportedWords> Run() const {
+    if (DefinitionKindAt(tokens_) != 0) return std::nullopt;
     const std::string_view verb = Word(0);
     if (Contains(kStatements, verb)) return UnsupportedWords{UpperCase(verb)};
-    if (verb == "comment" && Word(1) == "on" && Contains(kObjects, Word(2))) {
+    if (verb == "comment" && Word(1) == "on" &&
+        (Contains(kObjects, Word(2)) || Word(2) == "operator")) {
       return Contains(kCommentable, Word(2))
                  ? std::nullopt
                  : std::optional(UnsupportedWords{"COMMENT ON " + UpperCase(Word(2))});
@@ -108,7 +112,7 @@ class Finder {
     const std::string both = std::string(object) + " " + std::string(Word(at + 1));
     std::string name;
     if (Contains(kObjects, both)) {
-      name = both;
+      name = both == "text search" ? both + " " + std::string(Word(at + 2)) : both;
     } else if (Contains(kObjects, object) || IsOther(verb, object, at)) {
       name = object;
     } else {

@@ -169,6 +169,8 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<OwnedStatement>(node));
     case StatementKind::kPolicy:
       return f(As<PolicyStatement>(node));
+    case StatementKind::kDefinition:
+      return f(As<DefinitionStatement>(node));
     case StatementKind::kCreateRoutine:
       return f(As<CreateRoutineStatement>(node));
     case StatementKind::kRoutine:

@@ -214,6 +214,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kDefaultPrivileges:
     case Kind::kOwned:
     case Kind::kPolicy:
+    case Kind::kDefinition:
     case Kind::kCreateRoutine:
     case Kind::kRoutine:
     case Kind::kTrigger:

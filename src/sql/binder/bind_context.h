@@ -97,10 +97,11 @@ struct BindContext {
   bool rereads = false;
   // It was written by the catalog.
   bool from_catalog = false;
-  bool will_run = true;      // false: it is only checked or described
-  NameLog* names = nullptr;  // null: nobody wants to know
-  QueryLog* log = nullptr;   // likewise; what is bound with one is only written out, never run
-  int views = 0;             // that are being bound, one in the other
+  bool in_stored_text = false;  // see ast::Expr::is_stored
+  bool will_run = true;         // false: it is only checked or described
+  NameLog* names = nullptr;     // null: nobody wants to know
+  QueryLog* log = nullptr;      // likewise; what is bound with one is only written out, never run
+  int views = 0;                // that are being bound, one in the other
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
   DescriptorId user;
   DescriptorId invoker;  // that of the statement: for views with security_invoker
@@ -141,7 +142,7 @@ class Unnoted {
 // null where it names nothing.
 inline BindContext ContextOfStored(CatalogView* view) {
   BindContext context(view);
-  context.from_catalog = true;
+  context.from_catalog = context.in_stored_text = true;
   return context;
 }
 

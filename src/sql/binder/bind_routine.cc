@@ -1,6 +1,5 @@
 // Calls of functions that users made: which one is meant, with which arguments.
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <optional>
 #include <set>
@@ -87,15 +86,6 @@ bool Fits(const RoutineCallText& call, size_t count, Candidate* out) {
   return true;
 }
 
-// Reads a name in kByIdSchema.
-StoredRoutine ReadId(const std::string& name) {
-  StoredRoutine id;
-  const char* const end = name.data() + name.size();
-  const auto all = std::from_chars(name.data(), end, id.all);
-  if (all.ptr != end) std::from_chars(all.ptr + 1, end, id.oid);
-  return id;
-}
-
 // Ends the name in kByIdSchema of a support function that its aggregate's owner may execute.
 constexpr std::string_view kGrantedSuffix = " granted";
 
@@ -110,7 +100,7 @@ SqlResult<std::vector<RoutinePtr>> FindNamed(const RoutineCallText& call, Catalo
   const std::string schema = call.name.size() == 2 ? call.name[0] : "";
   if (schema == kBuiltInSchema) return std::vector<RoutinePtr>();
   if (schema != kByIdSchema) return view->FindRoutines(schema, call.name.back());
-  *id = ReadId(call.name.back());
+  *id = RoutineNamedById(call.name.back());
   ASSIGN_OR_RETURN(RoutinePtr all, view->FindRoutines(id->all));
   if (all == nullptr || all->Find(id->oid) == nullptr) {
     return errors::Make(sqlstate::kUndefinedFunction,
@@ -255,14 +245,13 @@ OverloadResult ResolveWithRows(std::vector<TypeId>* types,
   return ResolveOverload(*types, lists);
 }
 
-// The schemas that the search path names before pg_catalog.
+}  // namespace
+
 std::span<const std::string> SchemasBeforeCatalog(const CatalogScope& scope) {
   const auto catalog = std::ranges::find(scope.search_path, "pg_catalog");
   if (catalog == scope.search_path.end()) return {};
   return {scope.search_path.begin(), catalog};
 }
-
-}  // namespace
 
 SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args,
                                CatalogView* view) {
@@ -373,6 +362,17 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(values));
   return MakeRoutine(found.all, *found.routine, Type{ResultBy(rules, concrete->result)},
                      std::move(values), call.position);
+}
+
+SqlResult<ExprPtr> ExprBinder::CallStored(const std::string& stored, ExprList args, int position) {
+  const std::vector<StoredRoutine> own = RoutinesIn(stored);
+  if (own.empty()) return MakeCall(stored.substr(stored.find('.') + 1), std::move(args), position);
+  const RoutineCallText call{.name = {std::string(kByIdSchema), std::to_string(own[0].all) + "." +
+                                                                    std::to_string(own[0].oid)},
+                             .argument_names = std::vector<std::string>(args.size()),
+                             .variadic = true,
+                             .position = position};
+  return BindRoutine(call, args);
 }
 
 // --- Aggregates ---

@@ -10,6 +10,7 @@
 #include "sql/binder/object_names.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query_binder.h"
+#include "sql/binder/search_objects.h"
 #include "sql/binder/variables.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
@@ -100,6 +101,10 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   RETURN_IF_ERROR(CheckHeights(out));
   const OwnTypes* const own = context.settings->own_types;
   out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out, own);
+  if (!out.needs_system_catalog && context.view != nullptr && PrintsSearchNames(out)) {
+    ASSIGN_OR_RETURN(const auto objects, AllSearchObjects(context.view));
+    out.needs_system_catalog = !objects.empty();
+  }
   for (const auto& [oid, result] : context.routine_results) {
     // The type of a call that returns a record does not show its fields.
     for (const RoutineField& field : result.fields) {

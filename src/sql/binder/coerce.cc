@@ -5,6 +5,8 @@
 #include "sql/binder/name_log.h"
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/object_names.h"
+#include "sql/binder/search_objects.h"
+#include "sql/binder/user_casts.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
@@ -13,6 +15,7 @@
 #include "sql/types/multirange.h"
 #include "sql/types/range.h"
 #include "sql/types/recent_types.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
@@ -34,6 +37,9 @@ ExprPtr MakeCast(BindContext& context, ExprPtr e, const Cast& cast, Type target,
   out->position = e->position;
   out->cast = cast;
   if (uses_catalog) out->cast.stable = true;
+  // The planner knows only the built-in names.
+  if (!context.stored && HoldsSearchNames(e->type.id) && IsStringType(target.id))
+    out->cast.stable = true;
   out->cast_context = cast_context;
   out->implicit = implicit;
   out->args.push_back(std::move(e));
@@ -59,6 +65,8 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
   auto constant = std::make_shared<Expr>(*e);
   constant->type = target;
   if (e->value.is_null()) return ExprPtr(std::move(constant));
+  ASSIGN_OR_RETURN(ExprPtr search_object, ReadSearchLiteral(context, *e, target.id));
+  if (search_object != nullptr) return search_object;
   const bool number = !e->value.as_string().empty() &&
                       e->value.as_string().find_first_not_of("0123456789") == std::string::npos;
   const bool has_names =
@@ -157,6 +165,8 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
   if (context.names != nullptr && e->kind == ExprKind::kRow) {
     RETURN_IF_ERROR(LogFieldLiterals(context, *e, target.id));
   }
+  ASSIGN_OR_RETURN(ExprPtr by_user, ApplyUserCast(context, e, target, cast_context));
+  if (by_user != nullptr) return by_user;
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
   // Like the record that it was in release 0.3, a table's row converts to any composite type.
   const bool like_record = IsOwnType(target.id) && IsOwnType(e->type.id) &&
@@ -224,7 +234,8 @@ SqlResult<ExprPtr> CoerceToInt8(BindContext& context, ExprPtr e, std::string_vie
 SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_view construct) {
   std::vector<Type> types;
   for (const ExprPtr& e : *exprs) types.push_back(e->type);
-  SqlResult<Type> found = CommonType(types, construct);
+  SqlResult<Type> found = WithUserCasts(context, [&] { return CommonType(types, construct); });
+  if (!found.has_value() && IsNeedsLoading(found.error())) return found;
   for (size_t n = 1; !found.has_value() && n <= types.size(); ++n) {
     // The error is where the first one stands that does not go with those before it.
     SqlResult<Type> some = CommonType(std::span(types).first(n), construct);

@@ -79,7 +79,9 @@ SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
 }
 
 SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {
-  BindContext context(nullptr);
+  // A user-defined cast becomes part of the stored text.
+  BindContext context(given.from_catalog ? nullptr : given.view);
+  context.stored = context.view != nullptr && value->type.id != TypeId::kUnknown;
   context.settings = given.settings;
   const Type from = value->type;
   ASSIGN_OR_RETURN(

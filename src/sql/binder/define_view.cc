@@ -82,6 +82,7 @@ class Marker {
     MarkKeys();
     MarkTargets();
     MarkRoutines();
+    MarkOperatorsAndCasts();
     for (const NameLog::Function& one : log_.functions) MarkEndsOfRows(one);
     for (const NameLog::Value& one : log_.values) {
       const_cast<ast::Literal*>(one.literal)->text = one.text;
@@ -149,6 +150,22 @@ class Marker {
       const auto first = names.find(ref->members[0].call.get());
       if (ref->alias.name.empty() && first != names.end()) ref->alias.name = first->second;
       if (ref->members.size() > 1) ref->alias.columns = one.columns;
+    }
+  }
+
+  void MarkOperatorsAndCasts() const {
+    for (const NameLog::Operator& one : log_.operators) {
+      const_cast<ast::OperatorName*>(one.ref)->schema =
+          ToMarker({Kind::kRoutine, one.all, one.oid});
+    }
+    std::set<const ast::TypeCast*> marked;
+    for (const NameLog::Cast& one : log_.casts) {
+      if (!marked.insert(one.ref).second) continue;
+      ast::ExprPtr& operand = const_cast<ast::TypeCast*>(one.ref)->operand;
+      auto call = std::make_unique<ast::FunctionCall>();
+      call->name = one.function;
+      call->args.emplace_back().value.swap(operand);
+      operand = std::move(call);
     }
   }
 
@@ -255,6 +272,7 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
   for (const DescriptorId constant : log.constants) uses[constant];
   for (const auto& [all, oid] : log.routine_constants) uses[all].insert(oid);
   for (const NameLog::Routine& routine : log.routines) uses[routine.all].insert(routine.oid);
+  for (const NameLog::Operator& op : log.operators) uses[op.all].insert(op.oid);
   const auto add = [&](const StoredColumn& column) {
     if (column.number != 0) uses[column.relation].insert(column.number);
   };

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "sql/binder/bind_json.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
@@ -14,6 +15,8 @@
 #include "sql/binder/row_type.h"
 #include "sql/binder/stack_guard.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/user_casts.h"
+#include "sql/binder/user_operators.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -59,6 +62,10 @@ bool IsReached(const Scope& scope, const ScopeColumn& column) {
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
   const StackGuard stack;
   if (stack.exceeded()) return errors::StatementTooComplex();
+  const absl::Cleanup restore = [this,
+                                 outer = std::exchange(context_.in_stored_text, e.is_stored)] {
+    context_.in_stored_text = outer;
+  };
   if (context_.log == nullptr) return BindNode(e);
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
   return context_.log->Note(e, std::move(bound), *pending_);
@@ -312,7 +319,11 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     return ExplicitCast(context_, std::move(text), type, e.position);
   }
   ASSIGN_OR_RETURN(ExprPtr operand, Bind(*e.operand));
-  ASSIGN_OR_RETURN(ExprPtr value, ExplicitCast(context_, std::move(operand), type, e.position));
+  ASSIGN_OR_RETURN(ExprPtr value,
+                   ApplyUserCast(context_, operand, type, CastContext::kExplicit, &e));
+  if (value == nullptr) {
+    ASSIGN_OR_RETURN(value, ExplicitCast(context_, std::move(operand), type, e.position));
+  }
   if (context_.names != nullptr && type.id == TypeId::kRegClass) {
     ASSIGN_OR_RETURN(value, LookUpRelation(context_, std::move(value)));
   } else if (context_.names != nullptr && domain == nullptr) {
@@ -432,6 +443,8 @@ SqlResult<ExprPtr> ExprBinder::BindConditional(const ast::ConditionalExpr& e) {
     args.push_back(std::move(bound));
   }
   if (e.op == Op::kNullIf) {
+    ASSIGN_OR_RETURN(ExprPtr own, UserOperator(&context_, this, "=", e.position).NullIf(args));
+    if (own != nullptr) return own;
     const auto is_day_or_moment = [](const ExprPtr& arg) {
       return arg->type.id == TypeId::kDate || arg->type.id == TypeId::kTimestamp ||
              arg->type.id == TypeId::kTimestampTz;

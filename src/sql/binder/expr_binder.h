@@ -83,6 +83,8 @@ struct RoutineCallText {
   const ast::FunctionCall* written = nullptr;  // null: in another way than f(..)
 };
 RoutineCallText TextOfCall(const ast::FunctionCall& e);
+// The schemas that the search path names before pg_catalog.
+std::span<const std::string> SchemasBeforeCatalog(const CatalogScope& scope);
 // Whether a user-defined function matches an unqualified call better than the built-in one does.
 SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args,
                                CatalogView* view);
@@ -126,6 +128,11 @@ class ExprBinder {
   // The same of a function.
   SqlResult<ExprPtr> MakeCall(const std::string& name, ExprList args, int position);
 
+  // Calls the function of an operator or a cast, which the catalog names `stored`.
+  SqlResult<ExprPtr> CallStored(const std::string& stored, ExprList args, int position);
+  // 54001 where `e`, which the statement has once, comes to stand in too many places of it: what
+  // copies inside of what is copied would double with every level.
+  SqlStatus CheckCopies(const Expr& e, size_t copies);
   struct NamedField {
     std::string name;
     ExprPtr value;
@@ -209,9 +216,6 @@ class ExprBinder {
   SqlResult<ExprPtr> CompareRows(std::string_view op, const ExprList& left, const ExprList& right,
                                  int position);
   SqlResult<ExprPtr> BindRowInList(const ast::InList& e);
-  // 54001 where `e`, which the statement has once, comes to stand in too many places of it: what
-  // copies inside of what is copied would double with every level.
-  SqlStatus CheckCopies(const Expr& e, size_t copies);
   SqlResult<ExprPtr> MakeQuantified(std::string_view op, ExprPtr left, ExprPtr array, bool all,
                                     int position);
   // The operator and its arguments cast for it; a node of `kind` over them.

@@ -10,7 +10,9 @@
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/search_objects.h"
 #include "sql/binder/sort_direction.h"
+#include "sql/binder/user_casts.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/derived_functions.h"
@@ -344,8 +346,9 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
     }
   }
   std::shared_ptr<Expr> fold;
-  ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
-                   ChooseAggregate(e, &args, e.within_group ? direct : -1, &fold));
+  ASSIGN_OR_RETURN(const ResolvedAggregate resolved, WithUserCasts(context_, [&] {
+                     return ChooseAggregate(e, &args, e.within_group ? direct : -1, &fold);
+                   }));
   if (resolved.aggregate->hypothetical) RETURN_IF_ERROR(UnifyPairs(context_, &args));
   PendingAggregate pending;
   pending.position = e.position;
@@ -552,7 +555,7 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
                       CastsByFunction(*cast);
     return call ? CastCalled(name, *cast) : cast;
   }
-  return ChooseFunction(e, name, std::move(args));
+  return WithUserCasts(context_, [&] { return ChooseFunction(e, name, args); });
 }
 
 // Chooses among the built-in and the user-defined functions of that name.
@@ -610,6 +613,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   context_.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
+  ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));
   if (call.function->set_kernel == nullptr) return out;
   const bool several = call.function->takes_row_type || !call.function->set_types.empty();
   // Functions that act on the session are called for their effect, also in the select list.
@@ -627,7 +631,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutineCall(const ast::FunctionCall& e) {
     ASSIGN_OR_RETURN(ExprPtr bound, Bind(*arg.value));
     if (!IsPlaceOfResult(*bound)) args.push_back(std::move(bound));
   }
-  return BindRoutine(TextOfCall(e), args);
+  return WithUserCasts(context_, [&] { return BindRoutine(TextOfCall(e), args); });
 }
 
 SqlResult<ExprPtr> ExprBinder::BindProcedure(const ast::FunctionCall& e) {
@@ -637,7 +641,7 @@ SqlResult<ExprPtr> ExprBinder::BindProcedure(const ast::FunctionCall& e) {
   }
   RoutineCallText call = TextOfCall(e);
   call.procedure = true;
-  ASSIGN_OR_RETURN(ExprPtr bound, BindRoutine(call, args));
+  ASSIGN_OR_RETURN(ExprPtr bound, WithUserCasts(context_, [&] { return BindRoutine(call, args); }));
   if (bound != nullptr) return bound;
   SqlError missing = errors::UndefinedFunction(SignatureOf(e.name.back(), {})).At(e.position);
   missing.message = "procedure " + e.name.back() + " does not exist";

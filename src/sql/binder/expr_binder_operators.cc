@@ -6,6 +6,9 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/search_objects.h"
+#include "sql/binder/user_casts.h"
+#include "sql/binder/user_operators.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
@@ -16,30 +19,41 @@ namespace {
 
 constexpr Type kPredicateType{TypeId::kBool};
 
-SqlStatus CheckSchema(const ast::OperatorName& op, int position) {
-  if (op.schema.empty() || op.schema == "pg_catalog" || op.schema == "public") return {};
-  return errors::UndefinedSchema(op.schema).At(position);
+SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::string_view name,
+                                               std::span<const TypeId> types, int position) {
+  return WithPosition(WithUserCasts(context, [&] { return ResolveOperatorCall(name, types); }),
+                      position);
+}
+
+// Returns the name by which the fields of two rows are compared.
+SqlResult<std::string> RowOperatorName(const ast::OperatorName& op, int position) {
+  if (op.schema.empty() || op.schema == "pg_catalog" || op.schema == "public") return op.name;
+  return Unsupported("comparing rows by an operator of another schema is", position);
 }
 
 // The schema public has the operators of extensions alone; other names there find none.
 std::string NameFor(const ast::OperatorName& op, const Expr& left, const Expr& right) {
-  const bool found = op.schema != "public" || IsExtensionType(left.type.id) ||
-                     IsExtensionType(right.type.id) ||
-                     std::ranges::any_of(FindOperators(op.name), &FunctionDef::of_extension);
-  return found ? op.name : "public." + op.name;
+  const bool of_extension =
+      op.schema == "public" &&
+      (IsExtensionType(left.type.id) || IsExtensionType(right.type.id) ||
+       std::ranges::any_of(FindOperators(op.name), &FunctionDef::of_extension));
+  const bool found = op.schema.empty() || op.schema == "pg_catalog" || of_extension;
+  return found ? op.name : op.schema + "." + op.name;
 }
 
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::MakeOperator(std::string_view name, ExprPtr left, ExprPtr right,
                                             int position) {
+  ASSIGN_OR_RETURN(ExprPtr own, UserOperator(&context_, this, name, position).Apply({left, right}));
+  if (own != nullptr) return own;
   return MakeComparison(ExprKind::kFunction, name, std::move(left), std::move(right), position);
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op, ExprPtr left,
                                               ExprPtr right, int position) {
   const std::array<TypeId, 2> types = {left->type.id, right->type.id};
-  ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(ResolveOperatorCall(op, types), position));
+  ASSIGN_OR_RETURN(ResolvedCall call, ResolveBuiltinOperator(context_, op, types, position));
   ExprList args = {std::move(left), std::move(right)};
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
   for (size_t i = 0; i < args.size(); ++i) {
@@ -53,27 +67,28 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   out->args = std::move(args);
   out->position = position;
   if (call.function->needs_catalog) context_.needs_system_catalog = true;
-  return ExprPtr(std::move(out));
+  return WithSearchRules(context_, std::move(out));
 }
 
 SqlResult<ExprPtr> ExprBinder::BindUnary(const ast::UnaryOp& e) {
-  RETURN_IF_ERROR(CheckSchema(e.op, e.position));
   ASSIGN_OR_RETURN(ExprPtr operand, Bind(*e.operand));
+  ASSIGN_OR_RETURN(ExprPtr own, UserOperator(&context_, this, &e.op, e.position).Apply({operand}));
+  if (own != nullptr) return own;
   const std::array<TypeId, 1> types = {operand->type.id};
   ASSIGN_OR_RETURN(
       const ResolvedCall call,
-      WithPosition(ResolveOperatorCall(NameFor(e.op, *operand, *operand), types), e.position));
+      ResolveBuiltinOperator(context_, NameFor(e.op, *operand, *operand), types, e.position));
   ASSIGN_OR_RETURN(operand, CoerceArgument(context_, std::move(operand), call.params[0]));
   return MakeFunction(call.function, Type{call.result}, {std::move(operand)}, e.position);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
-  RETURN_IF_ERROR(CheckSchema(e.op, e.position));
   const bool rows = e.left->kind == ast::ExprKind::kRow && e.right->kind == ast::ExprKind::kRow;
   if (rows) {
     ASSIGN_OR_RETURN(const ExprList left, BindFields(ast::As<ast::RowExpr>(*e.left)));
     ASSIGN_OR_RETURN(const ExprList right, BindFields(ast::As<ast::RowExpr>(*e.right)));
-    return CompareRows(e.op.name, left, right, e.position);
+    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(e.op, e.position));
+    return CompareRows(name, left, right, e.position);
   }
   const auto is_query = [](const ast::Expr& side) {
     return side.kind == ast::ExprKind::kSubquery &&
@@ -83,12 +98,16 @@ SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
     ASSIGN_OR_RETURN(const ExprList left, BindFields(ast::As<ast::RowExpr>(*e.left)));
     ASSIGN_OR_RETURN(const ExprList right, BindOnlyRow(ast::As<ast::SubqueryExpr>(*e.right)));
     RETURN_IF_ERROR(CheckSubqueryWidth(right.size(), left.size(), e.position));
-    return CompareRows(e.op.name, left, right, e.position);
+    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(e.op, e.position));
+    return CompareRows(name, left, right, e.position);
   }
   ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));
   ASSIGN_OR_RETURN(ExprPtr right, Bind(*e.right));
+  ASSIGN_OR_RETURN(ExprPtr own,
+                   UserOperator(&context_, this, &e.op, e.position).Apply({left, right}));
+  if (own != nullptr) return own;
   const std::string name = NameFor(e.op, *left, *right);
-  return MakeOperator(name, std::move(left), std::move(right), e.position);
+  return MakeComparison(ExprKind::kFunction, name, std::move(left), std::move(right), e.position);
 }
 
 SqlResult<ExprList> ExprBinder::BindFields(const ast::RowExpr& e) {
@@ -139,6 +158,9 @@ SqlResult<ExprPtr> ExprBinder::CompareRows(std::string_view op, const ExprList& 
   for (size_t i = 0; i < a.size(); ++i) {
     ASSIGN_OR_RETURN(const ExprPtr pair, MakeOperator(op, a[i], b[i], position));
     if (a.size() == 1) return pair;
+    ASSIGN_OR_RETURN(const bool is_own,
+                     UserOperator(&context_, this, op, position).Find({a[i], b[i]}));
+    if (is_own) return Unsupported("ordering rows by a user-defined operator is", position);
     out->function = pair->function;
     out->args.insert(out->args.end(), pair->args.begin(), pair->args.end());
   }
@@ -148,6 +170,9 @@ SqlResult<ExprPtr> ExprBinder::CompareRows(std::string_view op, const ExprList& 
 SqlResult<ExprPtr> ExprBinder::BindIsDistinct(const ast::IsDistinct& e) {
   ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));
   ASSIGN_OR_RETURN(ExprPtr right, Bind(*e.right));
+  ASSIGN_OR_RETURN(ExprPtr own,
+                   UserOperator(&context_, this, "=", e.position).IsDistinct({left, right}));
+  if (own != nullptr) return e.negated ? MakeNot(std::move(own)) : own;
   ASSIGN_OR_RETURN(ExprPtr equal, MakeComparison(ExprKind::kIsDistinct, "=", std::move(left),
                                                  std::move(right), e.position));
   auto out = std::make_shared<Expr>(*equal);
@@ -240,16 +265,20 @@ SqlResult<ExprPtr> ExprBinder::BindInList(const ast::InList& e) {
   std::vector<Type> types = {operand->type};
   for (const ExprPtr& item : members) types.push_back(item->type);
   const SqlResult<Type> common = CommonType(types, "IN");
+  bool listed = members.size() >= 2 && common.has_value();
+  if (listed) {
+    UserOperator op(&context_, this, e.negated ? "<>" : "=", e.position);
+    ASSIGN_OR_RETURN(const bool is_own, op.Find({operand, MakeNull(*common)}));
+    listed = !is_own;
+  }
   ExprList tests;
   if (!operand->args.empty() && e.list.size() > 1) {
-    const bool listed = members.size() >= 2 && common.has_value();
     RETURN_IF_ERROR(CheckCopies(*operand, alone.size() + (listed ? 0 : members.size() - 1)));
   }
-  if (members.size() < 2 || !common.has_value()) {
+  if (!listed) {
     alone.insert(alone.begin(), members.begin(), members.end());
   } else {
-    ASSIGN_OR_RETURN(ExprPtr listed, MakeInList(operand, std::move(members), common->id, e));
-    tests.push_back(std::move(listed));
+    ASSIGN_OR_RETURN(tests.emplace_back(), MakeInList(operand, std::move(members), common->id, e));
   }
   for (ExprPtr& item : alone) {
     ASSIGN_OR_RETURN(ExprPtr compared,
@@ -282,9 +311,12 @@ SqlResult<ExprPtr> ExprBinder::MakeInList(const ExprPtr& operand, ExprList items
 }
 
 SqlResult<ExprPtr> ExprBinder::BindQuantified(const ast::QuantifiedExpr& e) {
-  RETURN_IF_ERROR(CheckSchema(e.op, e.position));
   ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));
   ASSIGN_OR_RETURN(ExprPtr array, Bind(*e.array));
+  ASSIGN_OR_RETURN(
+      ExprPtr own,
+      UserOperator(&context_, this, &e.op, e.position).ApplyToElements(left, array, e.all));
+  if (own != nullptr) return own;
   if (array->type.id == TypeId::kUnknown) {
     TypeId element = left->type.id == TypeId::kUnknown ? TypeId::kText : left->type.id;
     if (!ResolveOperatorCall(e.op.name, std::array{element, element}).has_value()) {
@@ -308,7 +340,7 @@ SqlResult<ExprPtr> ExprBinder::MakeQuantified(std::string_view op, ExprPtr left,
         .At(position);
   }
   const std::array<TypeId, 2> types = {left->type.id, element};
-  ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(ResolveOperatorCall(op, types), position));
+  ASSIGN_OR_RETURN(ResolvedCall call, ResolveBuiltinOperator(context_, op, types, position));
   ExprList sides = {left, array};
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(sides));
   if (call.result != TypeId::kBool) {

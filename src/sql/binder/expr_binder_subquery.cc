@@ -6,6 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
+#include "sql/binder/user_operators.h"
 #include "sql/expr/function.h"
 #include "sql/expr/row_in.h"
 #include "sql/types/compare.h"
@@ -136,6 +137,18 @@ SqlResult<ExprList> ExprBinder::BindOnlyRow(const ast::SubqueryExpr& e) {
   return fields;
 }
 
+// 0A000 if the comparison of the two means a user-defined operator.
+static SqlStatus CheckBuiltinComparison(const ast::SubqueryExpr& e, const ExprList& pair,
+                                        BindContext* context, ExprBinder* binder) {
+  ASSIGN_OR_RETURN(const bool is_own,
+                   e.type == SubqueryType::kIn
+                       ? UserOperator(context, binder, "=", e.position).Find(pair)
+                       : UserOperator(context, binder, &e.op, e.position).Find(pair));
+  if (!is_own) return {};
+  return Unsupported("a user-defined operator over a subquery is", e.position)
+      .WithHint("Use EXISTS.");
+}
+
 // (a, b) IN (SELECT ...), ANY, ALL: the subquery's rows become row values, the result an array of
 // them, which RowInFunction searches. ALL holds if the opposite holds for none.
 SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
@@ -154,6 +167,7 @@ SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
   row->type = Type{TypeId::kRecord};
   for (size_t i = 0; i < args.size(); ++i) {
     ExprList pair = {args[i], context_.columns.Ref(columns[i])};
+    RETURN_IF_ERROR(CheckBuiltinComparison(e, pair, &context_, this));
     const std::array<TypeId, 2> types = {pair[0]->type.id, pair[1]->type.id};
     RETURN_IF_ERROR(WithPosition(ResolveOperatorCall("=", types), e.position));
     ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &pair, "IN"));
@@ -194,6 +208,8 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
   Type type{TypeId::kBool};
   if (mode != ApplyNode::Mode::kExists) {
     type = context_.columns.Get(query.plan->columns[0]).type;
+    if (operand != nullptr)
+      RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
     if (mode == ApplyNode::Mode::kArray) {
       const TypeId array = ArrayOf(type.id);
       if (array == TypeId::kInvalid) {

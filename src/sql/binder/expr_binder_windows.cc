@@ -7,6 +7,7 @@
 #include "sql/binder/collations.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/sort_direction.h"
+#include "sql/binder/user_casts.h"
 #include "sql/binder/windows.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
@@ -170,7 +171,8 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
   } else if (own_aggregate || !FindAggregates(name).empty() || MayBeSqlJson(e)) {
-    ASSIGN_OR_RETURN(const ResolvedAggregate resolved, ChooseAggregate(e, &args, -1, &fold));
+    ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
+                     WithUserCasts(context_, [&] { return ChooseAggregate(e, &args, -1, &fold); }));
     window.call.call.aggregate = resolved.aggregate;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;

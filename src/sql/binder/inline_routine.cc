@@ -5,6 +5,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/variables.h"
 #include "sql/parser/ast_fields.h"
@@ -101,13 +102,18 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                    !routine.security_definer && !routine.procedure && routine.settings.empty() &&
                    !IsRowType(type.id) && type.id != TypeId::kVoid &&
                    inlining_depth < kInlinedMax && !HasDomains(routine);
-  if (!may) return ExprPtr();
+  // A CASE in the body would take the operand of a CASE around the call for its own.
+  const auto is_operand = [](const ExprPtr& arg) {
+    return (arg->kind == ExprKind::kCast ? arg->args[0] : arg)->kind == ExprKind::kCaseTest;
+  };
+  if (!may || std::ranges::any_of(args, is_operand)) return ExprPtr();
   ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
   const SqlResult<std::vector<ParsedStatement>> body = Parse(text);
   if (!body.has_value()) return ExprPtr();
   const ast::Expr* const expression = OnlyExpression(*body);
   if (expression == nullptr) return ExprPtr();
 
+  if (routine.standard_body) MarkStored((*body)[0].statement.get());
   ArgumentNames names(routine, args);
   VariableNames* const outer = std::exchange(context->variables, &names);
   const size_t sets = pending->sets.size();

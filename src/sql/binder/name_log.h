@@ -95,6 +95,16 @@ struct NameLog {
     DescriptorId all;
     DescriptorId oid;
   };
+  struct Operator {
+    const ast::OperatorName* ref;
+    DescriptorId all;
+    DescriptorId oid;
+  };
+  // A cast that is stored as a call of its function.
+  struct Cast {
+    const ast::TypeCast* ref;
+    ast::Names function;
+  };
   // Functions in FROM, with the names that their columns have.
   struct Function {
     const ast::FunctionRef* ref;
@@ -113,6 +123,8 @@ struct NameLog {
   std::vector<const ast::ColumnRef*> variables;
   std::vector<NaturalJoin> natural_joins;  // and those with USING
   std::vector<Routine> routines;
+  std::vector<Operator> operators;
+  std::vector<Cast> casts;
   std::vector<Function> functions;
   std::vector<Column> columns;
   std::vector<Field> fields;

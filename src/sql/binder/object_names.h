@@ -14,4 +14,8 @@ bool PrintsObjectNames(const LogicalStatement& statement, const OwnTypes* own);
 // Whether the type is regclass or one of its kin, or an array or composite type that has one.
 bool HoldsObjectIds(TypeId type, const OwnTypes* own);
 
+// The same two for regconfig and regdictionary, whose built-in objects need no catalog.
+bool PrintsSearchNames(const LogicalStatement& statement);
+bool HoldsSearchNames(TypeId type);
+
 }  // namespace steno::sql

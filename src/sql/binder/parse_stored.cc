@@ -1,5 +1,6 @@
 #include "sql/binder/parse_stored.h"
 
+#include <concepts>
 #include <utility>
 #include <vector>
 
@@ -54,11 +55,20 @@ class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
   }
 };
 
+struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
+  template <typename T>
+  bool Enter(const T& node) {
+    if constexpr (std::derived_from<T, ast::Expr>) const_cast<T&>(node).is_stored = true;
+    return true;
+  }
+};
+
 }  // namespace
 
 SqlResult<ast::ExprPtr> ParseStoredExpression(std::string_view stored) {
   ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored)));
   BuiltInQualifier().Look(*parsed);
+  StoredFlagSetter().Look(*parsed);
   return parsed;
 }
 
@@ -66,11 +76,16 @@ SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView*
   ASSIGN_OR_RETURN(const std::string text, ToBindableText(query, view));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   QualifyBuiltIns(parsed[0].statement.get());
+  MarkStored(parsed[0].statement.get());
   return std::move(static_cast<ast::SelectStatement&>(*parsed[0].statement).query);
 }
 
 void QualifyBuiltIns(ast::Statement* statement) {
   BuiltInQualifier().Look(*statement);
+}
+
+void MarkStored(ast::Statement* statement) {
+  StoredFlagSetter().Look(*statement);
 }
 
 }  // namespace steno::sql

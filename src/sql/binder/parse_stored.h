@@ -22,4 +22,7 @@ SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView*
 // type could hide. REQUIRES: what users made is named by ids or markers.
 void QualifyBuiltIns(ast::Statement* statement);
 
+// Sets ast::Expr::is_stored throughout the statement.
+void MarkStored(ast::Statement* statement);
+
 }  // namespace steno::sql

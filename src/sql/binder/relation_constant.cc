@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/binder/name_log.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/no_session.h"
 #include "sql/catalog/relation_name.h"
 #include "sql/catalog/stored_query.h"
@@ -74,7 +75,7 @@ DescriptorId HolderOf(TypeId reg_type, DescriptorId oid, const CatalogSnapshot& 
     return exists ? element : 0;
   }
   for (const RoutinePtr& all : catalog.routines) {
-    if (all->Find(oid) != nullptr) return all->id;
+    if (HoldsFunctions(*all) && all->Find(oid) != nullptr) return all->id;
   }
   return 0;
 }

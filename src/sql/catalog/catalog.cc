@@ -5,6 +5,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/final_access.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/key_names.h"
@@ -207,7 +208,9 @@ Task<SqlResult<CatalogView::Loaded>> Catalog::ReadByName(kv::Txn* txn, const Cat
   DescriptorId schema_id = kPublicSchemaId;
   const bool default_public = scope->database_id == kDefaultDatabaseId && name.first == "public";
   CatalogView::Loaded missing;
-  if (!default_public) {
+  if (name.first == kDatabaseScope) {
+    schema_id = scope->database_id;
+  } else if (!default_public) {
     kv::Key key = kv::keys::Namespace(scope->database_id, name.first);
     const auto got = co_await txn->Get(key, kv::GetOptions());
     if (!got.has_value()) co_return FromKvError(got.error());

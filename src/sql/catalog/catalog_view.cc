@@ -5,6 +5,7 @@
 
 #include "base/status_macros.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -147,6 +148,7 @@ const RelationAccess& CatalogView::AccessOf(DescriptorId relation) const {
 
 SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
   if (scope_.user == kRootRoleId || IsTemporary(SchemaOf(relation))) return true;
+  if (SchemaOf(relation) == scope_.database_id) return true;  // see kDatabaseScope
   const Roles* const roles = FindRoles(scope_.user);
   if (roles == nullptr) return NeedsLoading();
   const auto may_use = [this](const Roles& of, DescriptorId schema) {
@@ -312,9 +314,15 @@ SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_vi
 
 SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(std::string_view schema,
                                                              std::string_view name) {
+  return FindRoutines(RoutineClass::kFunction, schema, name);
+}
+
+SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(RoutineClass of,
+                                                             std::string_view schema,
+                                                             std::string_view name) {
   std::vector<RoutinePtr> out;
   const std::vector<std::string> only = {std::string(schema)};
-  const std::string key = RoutineKey(name);
+  const std::string key = DefinitionKey(of, name);
   bool missing = false;
   for (const std::string& candidate : schema.empty() ? scope_.search_path : only) {
     if (candidate == kPgCatalog || candidate == kInformationSchema) continue;

@@ -80,9 +80,10 @@ struct CommentedObject {
   friend auto operator<=>(const CommentedObject&, const CommentedObject&) = default;
 };
 
-struct InitialSettings;  // initial_settings.h
-struct Publication;      // publications.h
-class SnapshotMemo;      // snapshot_memo.h
+enum class RoutineClass : char;  // definitions.h
+struct InitialSettings;          // initial_settings.h
+struct Publication;              // publications.h
+class SnapshotMemo;              // snapshot_memo.h
 
 // Every descriptor of the cluster, as of one read: what virtual tables and catalog functions see.
 // Each list is ordered by id.
@@ -141,6 +142,9 @@ class CatalogView {
   SqlResult<TypePtr> FindType(std::string_view schema, std::string_view name);
   // The functions that users made under the name, in the order of the search path.
   SqlResult<std::vector<RoutinePtr>> FindRoutines(std::string_view schema, std::string_view name);
+  // The same for operators and the other definitions.
+  SqlResult<std::vector<RoutinePtr>> FindRoutines(RoutineClass of, std::string_view schema,
+                                                  std::string_view name);
   // By id. Null: there are none.
   SqlResult<RoutinePtr> FindRoutines(DescriptorId id);
   // By id, for what the catalog stores and what clients declare. Null: there is none.

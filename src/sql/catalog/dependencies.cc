@@ -8,6 +8,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/final_access.h"
 #include "sql/catalog/policy_query.h"
@@ -106,6 +107,10 @@ void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>
       AddCalls(parameter.default_expr, DependencyKind::kSignature, routines.id, routine.oid, out);
     }
     if (routine.standard_body) AddBody(routines.id, routine, out);
+    for (const auto& [name, value] : routine.settings) {
+      if (!HoldsFunctions(routines))
+        AddCalls(value, DependencyKind::kSignature, routines.id, routine.oid, out);
+    }
     for (const DescriptorId id : used) {
       if (id == 0) continue;
       out->push_back({id, 0, DependencyKind::kSignature, routines.id, routine.oid});

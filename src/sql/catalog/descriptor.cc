@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definitions.h"
+
 namespace steno::sql {
 
 const ColumnDescriptor* TableDescriptor::FindColumn(std::string_view column_name) const {
@@ -116,7 +118,7 @@ std::string_view KindOf(const Relation& relation) {
     return table->is_materialized_view() ? "materialized view" : "table";
   }
   if (AsSequence(relation) != nullptr) return "sequence";
-  if (AsRoutine(relation) != nullptr) return "function";
+  if (const RoutinePtr all = AsRoutine(relation)) return NounOf(RoutineClassOf(*all));
   if (AsView(relation) != nullptr) return "view";
   return AsType(relation)->is_collation() ? "collation" : "type";
 }

@@ -431,7 +431,7 @@ struct Routine {
 };
 
 // All functions and procedures of one name in a schema. Relations have names of their own, so this
-// one begins with kRoutinePrefix in the namespace.
+// one begins with kRoutinePrefix in the namespace. For other prefixes, see definitions.h.
 struct RoutineDescriptor {
   DescriptorId id = 0;
   DescriptorId schema_id = 0;

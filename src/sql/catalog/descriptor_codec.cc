@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/domain_arrays.h"
@@ -486,7 +487,7 @@ class Reader : public RecordReader {
     RoutineDescriptor all;
     ReadHead(&all);
     all.routines = List([&] { return OneRoutine(); });
-    Require(!all.name.empty() && all.name[0] == kRoutinePrefix);
+    Require(all.name.starts_with(kRoutinePrefix) || (version_ >= 7 && IsDefinitionKey(all.name)));
     return all;
   }
   Routine OneRoutine() {

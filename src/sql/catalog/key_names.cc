@@ -10,6 +10,7 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/types/row_codec.h"
 
@@ -123,7 +124,9 @@ std::string DescribeCatalogKey(kv::KeyView key, const RelationById& relations, c
   }
   std::string name;
   if (!TakeLeadingId(&key).has_value() || !DecodeBytes(&key, &name)) return "the catalog";
-  if (name.starts_with(kRoutinePrefix) || name.starts_with(kCollationPrefix)) name.erase(0, 1);
+  if (name.starts_with(kRoutinePrefix) || name.starts_with(kCollationPrefix) ||
+      IsDefinitionKey(name))
+    name.erase(0, 1);
   return "what the name \"" + name + "\" refers to";
 }
 

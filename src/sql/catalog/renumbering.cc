@@ -4,6 +4,7 @@
 #include <charconv>
 #include <memory>
 
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/object_literals.h"
@@ -227,7 +228,11 @@ void Renumbering::Change(Routine* routine) {
 }
 
 void Renumbering::Change(RoutineDescriptor* routines) {
-  for (Routine& routine : routines->routines) Change(&routine);
+  for (Routine& routine : routines->routines) {
+    Change(&routine);
+    if (HoldsFunctions(*routines)) continue;
+    for (auto& [name, value] : routine.settings) Change(&value);
+  }
 }
 
 }  // namespace steno::sql

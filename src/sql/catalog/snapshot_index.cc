@@ -1,5 +1,6 @@
 #include "sql/catalog/snapshot_index.h"
 
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/snapshot_memo.h"
 
 namespace steno::sql {
@@ -37,7 +38,7 @@ class SnapshotIndexBuilder {
         index_.triggers.emplace(trigger.oid, view);
     }
     for (const RoutinePtr& all : snapshot_.routines) {
-      if (all->database_id != database_) continue;
+      if (all->database_id != database_ || !HoldsFunctions(*all)) continue;
       for (const Routine& routine : all->routines) index_.routines.emplace(routine.oid, all.get());
     }
     for (Comment& comment : CommentsOf(snapshot_, database_)) {

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sql/catalog/asked_privileges.h"
 #include "sql/catalog/builtin_triggers.h"
+#include "sql/catalog/definition_names.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/not_null_constraints.h"
@@ -28,6 +29,7 @@
 #include "sql/types/missing_types.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
@@ -81,15 +83,14 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegProc:
       case TypeId::kRegProcedure: {
         const bool signature = reg_type == TypeId::kRegProcedure;
-        for (const FunctionDef* f : AllFunctions()) {
-          if (f->oid == oid) return ShownName(*f, session_.search_path(), signature);
-        }
+        if (const FunctionDef* f = FunctionWithOid(oid))
+          return ShownName(*f, session_.search_path(), signature);
         const SystemFunction* const f = FindSystemFunction(oid);
         if (f == nullptr) return NameOfRoutine(oid, signature);
         return std::string(f->name) + (signature ? "(" + ArgumentsOf(*f, ",") + ")" : "");
       }
       default:
-        return std::nullopt;
+        return definitions().NameOf(reg_type, oid, *this);
     }
   }
 
@@ -158,6 +159,7 @@ class SnapshotCatalog final : public SystemCatalog {
                             "function \"" + std::string(name) + "\" does not exist");
       }
       default:
+        if (IsSearchName(reg_type)) return definitions().OidOf(reg_type, name);
         return errors::FeatureNotSupported("names of this kind of object are not supported");
     }
   }
@@ -172,6 +174,10 @@ class SnapshotCatalog final : public SystemCatalog {
     }
     const SqlResult<uint32_t> first = RelationOid({it->second.name}, it->second.name);
     return first.has_value() && *first == relation_oid;
+  }
+
+  bool IsDefinitionVisible(uint32_t oid) const override {
+    return oid < kFirstUserId || definitions().IsVisible(oid);
   }
 
   bool IsTypeVisible(uint32_t type_oid) const override {
@@ -445,6 +451,8 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
  private:
+  DefinitionNames definitions() const { return {&snapshot_, database_id_, session_.search_path()}; }
+
   std::string QueryText(const StoredQuery& query, const std::vector<std::string>& columns,
                         bool pretty) const {
     if (texts_ == nullptr && make_texts_ != nullptr) texts_ = make_texts_(&snapshot_);
@@ -509,7 +517,8 @@ class SnapshotCatalog final : public SystemCatalog {
     }
     for (const std::string& schema : schemas) {
       for (const RoutinePtr& all : snapshot_.routines) {
-        const bool named = all->database_id == database_id_ && RoutineName(*all) == parts.back() &&
+        const bool named = all->database_id == database_id_ && HoldsFunctions(*all) &&
+                           RoutineName(*all) == parts.back() &&
                            SchemaName(snapshot_, all->schema_id) == schema;
         if (!named) continue;
         for (const Routine& routine : all->routines) {

@@ -42,7 +42,8 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
   ASSIGN_OR_RETURN(std::vector<int> ordinals, ColumnsOfCopy(*table, copy.columns));
   const bool prints_names =
       std::ranges::any_of(table->columns, [&](const ColumnDescriptor& column) {
-        return HoldsObjectIds(column.type.id, options.settings->own_types);
+        return HoldsObjectIds(column.type.id, options.settings->own_types) ||
+               HoldsSearchNames(column.type.id);
       });
   if (view->scope().user == kRootRoleId && !prints_names)
     return PlanTableScan(table, std::move(ordinals));

@@ -3,8 +3,10 @@
 #include <map>
 #include <utility>
 
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/type_names.h"
 #include "sql/deparse/query_printer.h"
@@ -31,6 +33,7 @@ class SnapshotTexts final : public QueryTexts {
                                     const std::vector<std::string>& columns, bool pretty,
                                     const RegNames& names) override {
     CatalogView view{CatalogScope{.user = kRootRoleId}};
+    ProvideCasts(query, &view);
     for (;;) {
       view.BeginAttempt();
       SqlResult<std::string> text = ViewTextOf(query, columns, pretty, names, &view);
@@ -41,6 +44,19 @@ class SnapshotTexts final : public QueryTexts {
   }
 
  private:
+  // No name in the text stands for an implicit cast.
+  void ProvideCasts(const StoredQuery& query, CatalogView* view) const {
+    for (const StoredQuery::Use& use : query.uses) {
+      const auto found = relations_.find(use.relation);
+      if (found == relations_.end() ||
+          NameOf(found->second) != DefinitionKey(RoutineClass::kCast, ""))
+        continue;
+      CatalogView::Loaded loaded;
+      loaded.relation = found->second;
+      view->Provide({std::string(kDatabaseScope), NameOf(found->second)}, std::move(loaded));
+    }
+  }
+
   // Stored queries name everything by its id, but for functions of the system.
   void Load(CatalogView* view) const {
     const auto ids = view->needed_ids();
@@ -72,6 +88,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
                    ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text));
   const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
+  MarkStored(parsed[0].statement.get());
   QueryLog log;
   BindContext context = ContextOfStored(view);
   context.stored = true;

@@ -141,7 +141,6 @@ void DeriveFunctions(const FunctionDef& def, std::deque<DerivedFunction>* out) {
     added.def = {.name = added.key, .params = def.params, .result = result, .kernel = kernel};
     added.def.strict = def.strict;
     added.def.volatility = def.volatility;
-    added.def.oid = def.oid;
   };
   const std::string scalar = ScalarOperatorName(def);
   add(scalar.empty() ? RangeOperatorName(def) : scalar, def.result, def.kernel);

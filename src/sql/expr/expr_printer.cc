@@ -11,6 +11,7 @@
 #include "sql/expr/object_literals.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/sql_json.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/extension_types.h"
@@ -19,6 +20,7 @@
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -139,7 +141,8 @@ ExprPrinter::Shape ExprPrinter::ShapeOf(const Expr& e) const {
   if (IsCollate(e)) return Shape::kOther;
   switch (e.kind) {
     case ExprKind::kFunction:
-      return !IsRoutineCall(e) && e.function->is_operator ? Shape::kOperator : Shape::kWord;
+      return e.function->is_operator || e.name.starts_with(kOperatorCall) ? Shape::kOperator
+                                                                          : Shape::kWord;
     case ExprKind::kCast:
       return e.flag || CastsByFunction(e) || IsSimple(e, *e.args[0]) ? Shape::kWord : Shape::kOther;
     case ExprKind::kIsDistinct:
@@ -222,6 +225,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kExecParam:
       return Add(fmt::format("${}", e.index));
     case ExprKind::kFunction:
+      if (e.name.starts_with(kOperatorCall)) return Operator(e);
       if (IsRoutineCall(e)) return Routine(e);
       return e.function->is_operator ? Operator(e) : Function(e);
     case ExprKind::kCast:
@@ -282,6 +286,9 @@ void ExprPrinter::Constant(const Expr& e, bool typed) {
   if (e.type.id == TypeId::kBpchar) {
     return Add(Quoted(StripTrailingBlanks(e.value.as_string())), typed ? "::bpchar" : "");
   }
+  // A user-defined configuration or dictionary brings its name.
+  if (IsSearchName(e.type.id) && !e.name.empty() && e.name != kLeftOut)
+    return Add(Quoted(e.name), type);
   const std::string text = TextForMessage(e.type, e.value);
   switch (e.type.id) {
     case TypeId::kBool:
@@ -310,6 +317,7 @@ std::string ExprPrinter::NameOfOperator(std::string_view name, bool of_citext) c
 }
 
 std::string ExprPrinter::NameOfOperator(const Expr& e) const {
+  if (e.name.starts_with(kOperatorCall)) return e.name;
   return NameOfOperator(
       e.function->name,
       e.function->of_extension || std::ranges::any_of(e.function->params, IsExtensionType));

@@ -107,6 +107,8 @@ const FunctionDef* EqualityOf(TypeId type);
 const FunctionDef* LessOf(TypeId type);
 // Every scalar and set-returning function, for pg_proc.
 std::span<const FunctionDef* const> AllFunctions();
+// Also finds those that are named after an operator, such as int4pl. Null if there is none.
+const FunctionDef* FunctionWithOid(uint32_t oid);
 
 // A call that was resolved: arguments must be cast to `params`.
 struct ResolvedCall {

@@ -116,6 +116,8 @@ class SystemCatalog : public RegNames {
                                                           bool pretty) const = 0;
   // The same of types.
   virtual bool IsTypeVisible(uint32_t type_oid) const = 0;
+  // The same of operators, and of text search configurations and dictionaries.
+  virtual bool IsDefinitionVisible(uint32_t /*oid*/) const { return true; }
   // pg_get_viewdef; `pretty`: with no more parentheses than it takes. nullopt: no such view.
   virtual std::optional<std::string> ViewDefinition(uint32_t oid, bool pretty) const = 0;
   // pg_get_ruledef. nullopt: there is no such rule; views have theirs.

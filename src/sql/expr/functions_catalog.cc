@@ -76,6 +76,9 @@ Datum TableIsVisible(CallFrame& f) {
 Datum TypeIsVisible(CallFrame& f) {
   return Datum::Bool(CatalogOf(f).IsTypeVisible(Oid(f, 0)));
 }
+Datum DefinitionIsVisible(CallFrame& f) {
+  return Datum::Bool(CatalogOf(f).IsDefinitionVisible(Oid(f, 0)));
+}
 // Functions are all in pg_catalog, which is always searched.
 Datum AlwaysVisible(CallFrame&) {
   return Datum::Bool(true);
@@ -228,12 +231,14 @@ void AddCatalogFunctions(FunctionList* out) {
   add("pg_table_is_visible", {kOid}, kBool, TableIsVisible);
   add("pg_type_is_visible", {kOid}, kBool, TypeIsVisible);
   add("pg_function_is_visible", {kOid}, kBool, AlwaysVisible);
-  add("pg_operator_is_visible", {kOid}, kBool, AlwaysVisible);
+  for (std::string_view name :
+       {"pg_operator_is_visible", "pg_ts_config_is_visible", "pg_ts_dict_is_visible"}) {
+    add(name, {kOid}, kBool, DefinitionIsVisible);
+  }
   add("pg_collation_is_visible", {kOid}, kBool, AlwaysVisible);
   for (std::string_view name :
        {"pg_opclass_is_visible", "pg_opfamily_is_visible", "pg_conversion_is_visible",
-        "pg_statistics_obj_is_visible", "pg_ts_config_is_visible", "pg_ts_dict_is_visible",
-        "pg_ts_parser_is_visible", "pg_ts_template_is_visible"}) {
+        "pg_statistics_obj_is_visible", "pg_ts_parser_is_visible", "pg_ts_template_is_visible"}) {
     add(name, {kOid}, kBool, AlwaysVisible);
   }
   add("pg_get_function_result", {kOid}, kText, FunctionResult);

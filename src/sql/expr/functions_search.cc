@@ -8,6 +8,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/search_calls.h"
 #include "sql/search/documents.h"
 #include "sql/search/headline.h"
 #include "sql/search/match.h"
@@ -26,21 +27,6 @@ constexpr TypeId kConfig = kRegConfigType;
 // The SQLSTATE of what is told beside a result.
 constexpr char kNotice[] = "00000";
 
-// The configuration that the first argument names, or, for functions without it, the session's.
-template <bool kGiven>
-SqlResult<const SearchConfig*> ConfigOf(const CallFrame& f) {
-  if constexpr (kGiven) {
-    const SearchConfig* const config = FindSearchConfig(static_cast<uint32_t>(f.arg(0).as_int()));
-    if (config != nullptr) return config;
-    return errors::UndefinedObject("text search configuration", std::to_string(f.arg(0).as_int()));
-  } else {
-    const std::optional<std::string> name =
-        f.context.session == nullptr ? std::nullopt
-                                     : f.context.session->setting("default_text_search_config");
-    return SearchConfigOf(name.value_or("english"));
-  }
-}
-
 void Tell(const CallFrame& f, const SearchNotes& notes) {
   if (f.context.session == nullptr) return;
   if (notes.word_too_long) {
@@ -57,7 +43,8 @@ void Tell(const CallFrame& f, const SearchNotes& notes) {
 template <bool kGiven, typename Make>
 Datum WithConfig(CallFrame& f, Make make) {
   if (!GoesOn(f)) return Datum::Null();
-  SqlResult<const SearchConfig*> config = ConfigOf<kGiven>(f);
+  std::optional<SearchRules> own;
+  SqlResult<const SearchRules*> config = ConfigurationOfCall(f, kGiven, &own);
   if (!config.has_value()) return f.Fail(std::move(config).error());
   SearchNotes notes;
   SqlResult<Datum> result = make(**config, size_t{kGiven ? 1 : 0}, &notes);
@@ -67,14 +54,14 @@ Datum WithConfig(CallFrame& f, Make make) {
 
 template <bool kGiven>
 Datum TextToVector(CallFrame& f) {
-  return WithConfig<kGiven>(f, [&](const SearchConfig& config, size_t next, SearchNotes* notes) {
+  return WithConfig<kGiven>(f, [&](const SearchRules& config, size_t next, SearchNotes* notes) {
     return ToTsVector(config, f.arg(next).as_string(), notes);
   });
 }
 
 template <bool kGiven>
 Datum JsonTextsToVector(CallFrame& f) {
-  return WithConfig<kGiven>(f, [&](const SearchConfig& config, size_t next, SearchNotes* notes) {
+  return WithConfig<kGiven>(f, [&](const SearchRules& config, size_t next, SearchNotes* notes) {
     return JsonToTsVector(config, f.arg(next).as_string(), {.strings = true}, notes);
   });
 }
@@ -82,7 +69,7 @@ Datum JsonTextsToVector(CallFrame& f) {
 template <bool kGiven>
 Datum JsonPartsToVector(CallFrame& f) {
   return WithConfig<kGiven>(
-      f, [&](const SearchConfig& config, size_t next, SearchNotes* notes) -> SqlResult<Datum> {
+      f, [&](const SearchRules& config, size_t next, SearchNotes* notes) -> SqlResult<Datum> {
         ASSIGN_OR_RETURN(const JsonParts parts, ReadJsonParts(f.arg(next + 1).as_string()));
         return JsonToTsVector(config, f.arg(next).as_string(), parts, notes);
       });
@@ -90,7 +77,7 @@ Datum JsonPartsToVector(CallFrame& f) {
 
 template <bool kGiven, QuerySyntax kSyntax>
 Datum TextToQuery(CallFrame& f) {
-  return WithConfig<kGiven>(f, [&](const SearchConfig& config, size_t next, SearchNotes* notes) {
+  return WithConfig<kGiven>(f, [&](const SearchRules& config, size_t next, SearchNotes* notes) {
     return ToTsQuery(config, f.arg(next).as_string(), kSyntax, notes);
   });
 }
@@ -98,7 +85,7 @@ Datum TextToQuery(CallFrame& f) {
 template <bool kGiven, TypeId kType>
 Datum HeadlineOf(CallFrame& f) {
   return WithConfig<kGiven>(
-      f, [&](const SearchConfig& config, size_t next, SearchNotes*) -> SqlResult<Datum> {
+      f, [&](const SearchRules& config, size_t next, SearchNotes*) -> SqlResult<Datum> {
         HeadlineOptions options;
         if (f.size > next + 2) {
           ASSIGN_OR_RETURN(options, ReadHeadlineOptions(f.arg(next + 2).as_string()));
@@ -140,7 +127,7 @@ Datum QueryMatches(CallFrame& f) {
 template <bool kIsQuery>
 Datum TextMatches(CallFrame& f) {
   return WithConfig<false>(
-      f, [&](const SearchConfig& config, size_t, SearchNotes* notes) -> SqlResult<Datum> {
+      f, [&](const SearchRules& config, size_t, SearchNotes* notes) -> SqlResult<Datum> {
         ASSIGN_OR_RETURN(const Datum vector, ToTsVector(config, f.arg(0).as_string(), notes));
         Datum query = f.arg(1);
         if (!kIsQuery) {
@@ -152,25 +139,28 @@ Datum TextMatches(CallFrame& f) {
 }
 
 Datum CurrentConfig(CallFrame& f) {
-  return WithConfig<false>(
-      f, [](const SearchConfig& config, size_t, SearchNotes*) -> SqlResult<Datum> {
-        return Datum::Int(config.oid);
-      });
+  return WithConfig<false>(f,
+                           [](const SearchRules& config, size_t, SearchNotes*) -> SqlResult<Datum> {
+                             return Datum::Int(config.oid);
+                           });
 }
 
 Datum TextArray(std::vector<Datum> texts) {
   return Datum::FromArray(ArrayValue::Of(kText, std::move(texts)));
 }
 
+// NULL if the dictionary does not know the word.
+Datum LexemesBy(const DictionaryRules& dictionary, std::string_view word) {
+  const std::optional<std::string> lexeme = SearchDictionary(&dictionary).Lexeme(word);
+  if (!lexeme.has_value()) return Datum::Null();
+  return TextArray(lexeme->empty() ? std::vector<Datum>()
+                                   : std::vector<Datum>{Datum::String(*lexeme)});
+}
+
 Datum Lexize(CallFrame& f) {
-  for (const SearchConfig& config : SearchConfigs()) {
-    if (config.dictionary != static_cast<uint32_t>(f.arg(0).as_int())) continue;
-    const std::string lexeme = SearchDictionary(config.name).Lexeme(f.arg(1).as_string());
-    return TextArray(lexeme.empty() ? std::vector<Datum>()
-                                    : std::vector<Datum>{Datum::String(lexeme)});
-  }
-  return f.Fail(
-      errors::UndefinedObject("text search dictionary", std::to_string(f.arg(0).as_int())));
+  SqlResult<DictionaryRules> dictionary = DictionaryOfCall(f);
+  if (!dictionary.has_value()) return f.Fail(std::move(dictionary).error());
+  return LexemesBy(*dictionary, f.arg(1).as_string());
 }
 
 class ListedRows final : public SetGenerator {
@@ -240,17 +230,15 @@ std::unique_ptr<SetGenerator> Parse(CallFrame& f) {
 }
 
 // What ts_debug() says of a word.
-Row DescribeWord(const Word& word, Lexizer* lexizer) {
-  const std::string name = lexizer->DictionaryOf(word.kind);
+Row DescribeWord(const Word& word, const SearchRules& rules) {
   std::vector<Datum> dictionaries;
-  if (!name.empty()) {
-    dictionaries.push_back(Datum::Int(SearchOidOf(kRegDictionaryType, name).value()));
-  }
-  const Datum dictionary = name.empty() ? Datum::Null() : dictionaries[0];
+  Datum dictionary;
   Datum lexemes;
-  if (const std::optional<std::string> lexeme = lexizer->Lexeme(word); lexeme.has_value()) {
-    lexemes = TextArray(lexeme->empty() ? std::vector<Datum>()
-                                        : std::vector<Datum>{Datum::String(*lexeme)});
+  for (const uint32_t place : rules.MappingOf(word.kind)) {
+    dictionaries.push_back(Datum::Int(rules.dictionaries[place].oid));
+    if (!lexemes.is_null()) continue;
+    lexemes = LexemesBy(rules.dictionaries[place], word.text);
+    if (!lexemes.is_null()) dictionary = dictionaries.back();
   }
   return {Datum::String(NameOf(word.kind)),
           Datum::String(DescriptionOf(word.kind)),
@@ -262,15 +250,15 @@ Row DescribeWord(const Word& word, Lexizer* lexizer) {
 
 template <bool kGiven>
 std::unique_ptr<SetGenerator> Debug(CallFrame& f) {
-  SqlResult<const SearchConfig*> config = ConfigOf<kGiven>(f);
+  std::optional<SearchRules> own;
+  SqlResult<const SearchRules*> config = ConfigurationOfCall(f, kGiven, &own);
   if (!config.has_value()) {
     f.Fail(std::move(config).error());
     return nullptr;
   }
-  const auto lexizer = std::make_shared<Lexizer>(**config);
-  return std::make_unique<WordRows>(f.arg(kGiven ? 1 : 0).as_string(), [lexizer](const Word& word) {
-    return DescribeWord(word, lexizer.get());
-  });
+  return std::make_unique<WordRows>(
+      f.arg(kGiven ? 1 : 0).as_string(),
+      [rules = **config](const Word& word) { return DescribeWord(word, rules); });
 }
 
 std::unique_ptr<SetGenerator> UnnestLexemes(CallFrame& f) {

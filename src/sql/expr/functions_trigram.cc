@@ -3,6 +3,7 @@
 
 #include "absl/strings/numbers.h"
 #include "sql/expr/function_lists.h"
+#include "sql/expr/search_calls.h"
 #include "sql/expr/trigram_threshold.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/text_search.h"
@@ -60,8 +61,13 @@ Datum SetTrigramLimit(CallFrame& f) {
 }
 
 Datum UnaccentText(CallFrame& f) {
-  if (f.size == 2 && f.arg(0).as_int() != kUnaccentDictionary) {
-    return f.Fail(errors::FeatureNotSupported("unaccent() takes only the dictionary unaccent"));
+  if (f.size == 2) {
+    SqlResult<DictionaryRules> dictionary = DictionaryOfCall(f);
+    if (!dictionary.has_value()) return f.Fail(std::move(dictionary).error());
+    if (dictionary->method != DictionaryRules::Template::kUnaccent) {
+      return f.Fail(errors::FeatureNotSupported(
+          "unaccent() takes only a dictionary of the template unaccent"));
+    }
   }
   SqlResult<std::string> text = Unaccent(f.arg(f.size - 1).as_string());
   return text.has_value() ? Datum::String(*text) : f.Fail(std::move(text).error());

@@ -55,6 +55,7 @@ class Registry {
     return Find(operators_, name);
   }
   std::span<const FunctionDef* const> all() const { return all_; }
+  const std::deque<DerivedFunction>& derived() const { return derived_; }
   std::span<const FunctionDef* const> all_operators() const { return all_operators_; }
 
  private:
@@ -110,7 +111,9 @@ class Registry {
       (def.is_operator ? all_operators_ : all_).push_back(&def);
       DeriveFunctions(def, &derived_);
     }
-    for (const DerivedFunction& derived : derived_) {
+    for (DerivedFunction& derived : derived_) {
+      CHECK_LT(operator_oid, kFirstFunctionOid);
+      if (derived.def.oid == 0) derived.def.oid = operator_oid++;
       std::vector<const FunctionDef*>& named = functions_[derived.key];
       if (std::ranges::count(named, derived.def.params, &FunctionDef::params) == 0) {
         named.push_back(&derived.def);
@@ -220,6 +223,16 @@ std::span<const FunctionDef* const> FindOperators(std::string_view name) {
 
 std::span<const FunctionDef* const> AllFunctions() {
   return Registry::Get().all();
+}
+
+const FunctionDef* FunctionWithOid(uint32_t oid) {
+  for (const FunctionDef* const function : AllFunctions()) {
+    if (function->oid == oid) return function;
+  }
+  for (const DerivedFunction& derived : Registry::Get().derived()) {
+    if (derived.def.oid == oid) return &derived.def;
+  }
+  return nullptr;
 }
 
 std::span<const FunctionDef* const> AllOperators() {

@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sql/expr/object_literals.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
@@ -114,15 +116,34 @@ std::string WithExtensionSchemas(std::string text, const RegNames& names) {
 
 }  // namespace
 
+std::string SearchNameInLiteral(uint32_t oid, const RegNames& names) {
+  std::optional<std::string> name = names.NameOf(kRegConfigType, oid);
+  if (!name.has_value()) name = names.NameOf(kRegDictionaryType, oid);
+  return absl::StrReplaceAll(name.value_or(std::to_string(oid)), {{"'", "''"}});
+}
+
 std::string WithRoutineNames(std::string_view stored_expr, const RegNames* names) {
   std::string out;
   size_t copied = 0;
   ForEachRoutine(stored_expr, [&](const StoredRoutine& routine, std::string_view name, size_t begin,
                                   size_t end) {
-    std::optional<std::string> now;
-    if (names != nullptr) now = names->NameOf(TypeId::kRegProc, routine.oid);
-    out.append(stored_expr.substr(copied, begin - copied)).append(now.value_or(std::string(name)));
+    out.append(stored_expr.substr(copied, begin - copied));
     copied = end;
+    const size_t close = out.ends_with(kOperatorCall) ? stored_expr.find(')', end) : out.npos;
+    if (close != out.npos) {
+      std::string sign(stored_expr.substr(end + 1, close - end - 1));
+      if (names != nullptr) sign = names->NameOf(TypeId::kRegOper, routine.oid).value_or(sign);
+      const bool is_qualified = sign.find('.') != sign.npos;
+      if (!is_qualified) out.resize(out.size() - kOperatorCall.size());
+      out += sign;
+      copied = is_qualified ? close : close + 1;
+    } else if (names == nullptr) {
+      out += name;
+    } else if (out.ends_with('\'')) {
+      out += SearchNameInLiteral(routine.oid, *names);
+    } else {
+      out += names->NameOf(TypeId::kRegProc, routine.oid).value_or(std::string(name));
+    }
   });
   out.append(stored_expr.substr(copied));
   return names == nullptr ? out : WithExtensionSchemas(std::move(out), *names);
@@ -135,6 +156,14 @@ std::vector<uint32_t> RelationsIn(std::string_view stored_expr) {
 std::string WithRelationNames(std::string_view stored_expr, const RegNames& names) {
   const std::string out = WithObjectNames(stored_expr, names);
   return WithOwnNames(WithRoutineNames(out, &names), names, MarkerContext::kSql);
+}
+
+StoredRoutine RoutineNamedById(std::string_view name) {
+  StoredRoutine id;
+  const char* const end = name.data() + name.size();
+  const auto all = std::from_chars(name.data(), end, id.all);
+  if (all.ptr != end) std::from_chars(all.ptr + 1, end, id.oid);
+  return id;
 }
 
 }  // namespace steno::sql

@@ -6,6 +6,9 @@
 //   \x02 f 16400.16401.area \x03    the one with the OID 16401 among those of the descriptor 16400,
 //                                   which was called area when the expression was stored
 //
+// The same marker is the schema in OPERATOR(schema.+) for a user-defined operator, and the text of
+// a literal for a text search configuration or dictionary.
+//
 // Pure.
 #pragma once
 
@@ -31,12 +34,19 @@ std::string ShownName(const FunctionDef& function, const std::vector<std::string
 // the text split at its dots. If no overload has the types in the text, returns the first one.
 const FunctionDef* FindBuiltin(std::string_view text, const std::vector<std::string>& parts);
 
+// Begins the name of a call that stands for a user-defined operator.
+inline constexpr std::string_view kOperatorCall = "OPERATOR(";
+// The name of a text search configuration or dictionary, for the inside of a literal.
+std::string SearchNameInLiteral(uint32_t oid, const RegNames& names);
+
 struct StoredRoutine {
   uint32_t all = 0;  // the descriptor's id
   uint32_t oid = 0;
   friend auto operator<=>(const StoredRoutine&, const StoredRoutine&) = default;
 };
 std::string RoutineMarker(const StoredRoutine& routine, std::string_view name);
+// Reads "16400.16401", which a marker becomes in a text that is to be parsed.
+StoredRoutine RoutineNamedById(std::string_view name);
 // The functions that the expression calls, ascending, each once.
 std::vector<StoredRoutine> RoutinesIn(std::string_view stored_expr);
 // The expression with the names of functions alone. Null: those that they had when it was stored.

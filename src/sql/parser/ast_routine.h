@@ -90,7 +90,7 @@ struct DefinitionStatement final : StatementNode<StatementKind::kDefinition> {
   Op op = Op::kCreate;
   DefinitionKind object = DefinitionKind::kOperator;
   bool if_exists = false;
-  // The arguments are an operator's operands, or the source and target of a cast, which has no name.
+  // The arguments are an operator's operands, or a nameless cast's source and target.
   std::vector<RoutineRef> objects;
   // A name is in `list`. An operator is a kWord, with its schema in `list`.
   std::vector<Option> options;

@@ -9,6 +9,7 @@
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/object_names.h"
+#include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
@@ -230,6 +231,7 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   statement->memory.DrawOn(state_.services().memory);
   ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseWithin(&statement->memory, text));
   if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
+  if (compiled_.routine.standard_body) MarkStored(parsed[0].statement.get());
   statement->parsed = std::move(parsed[0]);
   statement->takes_parameters = false;
   RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));
@@ -380,6 +382,8 @@ bool RoutineCall::IsUnchecked(const PlannedStatement& plan) const {
 Task<SqlResult<Value>> RoutineCall::Evaluate(const Sql* sql, Frame* frame) {
   if (const int variable = OnlyVariable(compiled_.function, *sql); variable >= 0) {
     const Slot& slot = frame->slots[static_cast<size_t>(variable)];
+    if (HoldsSearchNames(slot.type.id))
+      CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(std::vector(1, slot.type)));
     if (HasObjectIds(slot, &state_.types())) {
       state_.txn().BeginKvIfNeeded();
       state_.txn().UseView();
@@ -554,7 +558,11 @@ bool RoutineCall::UndoBlock(size_t block, SqlError* error, bool wanted) {
 Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
   const auto number = static_cast<int>(variable - compiled_.function.variables.data());
   if (const auto known = compiled_.declared.find(number); known != compiled_.declared.end()) {
-    co_return known->second;
+    const Slot slot = known->second;
+    // A text that is assigned to it may be the name of a user-defined object.
+    if (HoldsSearchNames(slot.type.id))
+      CO_RETURN_IF_ERROR(co_await catalog_.LoadNamesFor(std::vector(1, slot.type)));
+    co_return slot;
   }
   Slot slot;
   std::string text = variable->type;
@@ -594,7 +602,7 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
   }
   compiled_.uses.Add(bound->objects, bound->names);
   compiled_.declared.emplace(number, slot);
-  co_return slot;
+  co_return co_await Declare(variable);
 }
 
 }  // namespace steno::sql

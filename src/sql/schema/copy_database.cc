@@ -9,6 +9,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/sorted_rows.h"
 #include "sql/catalog/default_privileges.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/publications.h"
@@ -18,6 +19,7 @@
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
@@ -47,9 +49,12 @@ std::vector<SchemaDescriptor> SchemasOfDatabase(const CatalogSnapshot& catalog,
 }
 
 // Such a value would still name the object of the source.
-bool NamesAnObject(const ColumnDescriptor& column) {
+bool NamesAnObject(const ColumnDescriptor& column, const std::vector<Relation>& relations) {
   const TypeId type = IsTrueArray(column.type.id) ? ElementOf(column.type.id) : column.type.id;
-  return IsReg(type) && type != TypeId::kRegRole;
+  if (!IsSearchName(type)) return IsReg(type) && type != TypeId::kRegRole;
+  return std::ranges::any_of(relations, [type](const Relation& relation) {
+    return NameOf(relation).starts_with(static_cast<char>(SearchClassOf(type)));
+  });
 }
 
 class DatabaseCopy {
@@ -79,6 +84,7 @@ class DatabaseCopy {
     ids_.Assign(first);
     for (const SchemaDescriptor& schema : schemas_) CO_RETURN_IF_ERROR(co_await CopySchema(schema));
     for (const Relation& relation : relations_) CO_RETURN_IF_ERROR(co_await CopyRelation(relation));
+    NameDefinitionsOfDatabase();
     CopyExtensions();
     CopyDefaultPrivileges();
     const auto arrived = co_await txn_->BulkWrite({}, /*must_be_absent=*/false);
@@ -120,6 +126,14 @@ class DatabaseCopy {
     CopyComments(before, schema.id);
     PageVisitor copy_names = std::bind_front(&DatabaseCopy::CopyNames, this, before, schema.id);
     co_return co_await Scan(kv::keys::NamespaceOf(before), std::move(copy_names));
+  }
+
+  void NameDefinitionsOfDatabase() {
+    for (const Relation& relation : relations_) {
+      if (SchemaOf(relation) != source_) continue;
+      PutNamespaceEntry(txn_, ids_.PlaceId(source_), NameOf(relation),
+                        {NamespaceEntry::Kind::kRoutine, ids_.Id(IdOf(relation)), 0});
+    }
   }
 
   Task<SqlStatus> CopyNames(DescriptorId before, DescriptorId after, const kv::ScanReply* page) {
@@ -177,7 +191,10 @@ class DatabaseCopy {
   Task<SqlStatus> CopyEntries(const TableDescriptor* table, uint32_t index,
                               const kv::ScanReply* page) {
     if (page->rows.empty()) co_return SqlStatus();
-    if (const auto column = std::ranges::find_if(table->columns, NamesAnObject);
+    const auto names_object = [this](const ColumnDescriptor& column) {
+      return NamesAnObject(column, relations_);
+    };
+    if (const auto column = std::ranges::find_if(table->columns, names_object);
         column != table->columns.end()) {
       co_return Unsupported(fmt::format("copying column \"{}\" of table \"{}\", of type {},",
                                         column->name, table->name, FormatType(column->type)));

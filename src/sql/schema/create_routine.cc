@@ -300,19 +300,6 @@ SqlStatus CheckReplacement(const RoutineDescriptor& all, const Routine& before,
   return {};
 }
 
-AskedTypes AskedTypesOf(const Routine& routine) {
-  AskedTypes types;
-  // Rows of relations are everybody's; what else has a `row_of` is a domain.
-  const auto add = [&](const Type& type, DescriptorId row_of) {
-    AddOwnType(type, type.id == TypeId::kRecord ? 0 : row_of, &types);
-  };
-  for (const Routine::Parameter& parameter : routine.parameters) {
-    add(parameter.type, parameter.row_of);
-  }
-  add(routine.result, routine.result_row_of);
-  return types;
-}
-
 // What others may do with it by the owner's default privileges.
 Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId schema,
                           SchemaContext* context) {
@@ -327,6 +314,38 @@ Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId 
 }
 
 }  // namespace
+
+AskedTypes AskedTypesOf(const Routine& routine) {
+  AskedTypes types;
+  // Rows of relations are everybody's; what else has a `row_of` is a domain.
+  const auto add = [&](const Type& type, DescriptorId row_of) {
+    AddOwnType(type, type.id == TypeId::kRecord ? 0 : row_of, &types);
+  };
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    add(parameter.type, parameter.row_of);
+  }
+  add(routine.result, routine.result_row_of);
+  return types;
+}
+
+Task<SqlResult<RoutineDescriptor>> OpenRoutines(DescriptorId parent, std::string key,
+                                                SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto entry,
+                      co_await Catalog::FindEntry(context->txn, parent, key, /*lock=*/true));
+  RoutineDescriptor all;
+  if (entry.has_value()) {
+    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->id, context));
+    all = *AsRoutine(relation);
+  } else {
+    all.schema_id = parent;
+    all.database_id = context->scope.database_id;
+    all.name = key;
+    all.owner = context->scope.user;
+    CO_ASSIGN_OR_RETURN(all.id, co_await AllocateDescriptorIds(context->db, 1));
+    PutNamespaceEntry(context->txn, parent, key, {NamespaceEntry::Kind::kRoutine, all.id, 0});
+  }
+  co_return all;
+}
 
 Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
                                            SchemaContext* context) {
@@ -343,21 +362,8 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
       co_await CheckMayUseLanguage(routine.plpgsql ? kPlpgsqlLanguage : kSqlLanguage, context);
   CO_RETURN_IF_ERROR(allowed);
   CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await SchemaToCreateIn(create->name, context));
-  const std::string key = RoutineKey(create->name.name);
-  CO_ASSIGN_OR_RETURN(const auto entry,
-                      co_await Catalog::FindEntry(context->txn, schema, key, /*lock=*/true));
-  RoutineDescriptor all;
-  if (entry.has_value()) {
-    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->id, context));
-    all = *AsRoutine(relation);
-  } else {
-    all.schema_id = schema;
-    all.database_id = context->scope.database_id;
-    all.name = key;
-    all.owner = context->scope.user;
-    CO_ASSIGN_OR_RETURN(all.id, co_await AllocateDescriptorIds(context->db, 1));
-    PutNamespaceEntry(context->txn, schema, key, {NamespaceEntry::Kind::kRoutine, all.id, 0});
-  }
+  CO_ASSIGN_OR_RETURN(RoutineDescriptor all,
+                      co_await OpenRoutines(schema, RoutineKey(create->name.name), context));
   const auto before = std::ranges::find_if(
       all.routines, [&](const Routine& other) { return SameInputs(other, routine); });
   if (before == all.routines.end()) {

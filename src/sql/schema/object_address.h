@@ -24,6 +24,7 @@ enum class ObjectKind : uint8_t {
   kDomain,
   kCollation,
   kRoutine,
+  kDefinition,  // only in an ObjectRef; what it finds is a kRoutine
   kSchema,
   kDatabase,
   kSubscription,
@@ -59,6 +60,7 @@ struct ObjectRef {
   std::string part = {};  // a column, constraint, trigger or policy of the relation `name`
   const ast::RoutineRef* routine = nullptr;
   ast::RoutineKind routine_kind = ast::RoutineKind::kRoutine;
+  ast::DefinitionKind definition_kind = ast::DefinitionKind::kOperator;
 };
 
 // A statement that applies to all kinds of object alike.
@@ -103,6 +105,7 @@ ObjectOperations IndexOperations();
 ObjectOperations ColumnOperations();
 ObjectOperations ConstraintOperations();
 ObjectOperations RoutineOperations();
+ObjectOperations DefinitionOperations();
 ObjectOperations TriggerOperations();
 ObjectOperations PolicyOperations();
 ObjectOperations SchemaOperations();
@@ -116,6 +119,7 @@ ObjectOperations SubscriptionOperations();
 // Returns `missing`, or reports it as a notice if the command has IF EXISTS.
 ResolvedObject SkipMissing(SqlError missing, const ObjectCommand& command, SchemaContext* context);
 CatalogObject ObjectOf(const Relation& relation);
+CatalogObject ObjectOfRoutine(const RoutineDescriptor& all, const Routine& routine);
 // A column, constraint, trigger or policy.
 CatalogObject PartOf(const Relation& relation, ObjectKind kind, uint32_t part, std::string name);
 Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaContext* context);

@@ -61,16 +61,32 @@ std::optional<Verb> VerbOf(Op op) {
   return std::nullopt;
 }
 
-std::optional<ObjectCommand> CommandOf(const ast::RoutineStatement& s) {
-  using Written = ast::RoutineStatement::Op;
+// For a RoutineStatement or a DefinitionStatement.
+template <typename Statement>
+std::optional<ObjectCommand> CommandWithoutObjects(const Statement& s) {
   std::optional<Verb> verb = VerbOf(s.op);
-  if (s.op == Written::kOwner) verb = Verb::kSetOwner;
-  if (s.op == Written::kSetSchema) verb = Verb::kSetSchema;
-  if (s.op == Written::kComment) verb = Verb::kComment;
+  if (s.op == Statement::Op::kOwner) verb = Verb::kSetOwner;
+  if (s.op == Statement::Op::kSetSchema) verb = Verb::kSetSchema;
+  if (s.op == Statement::Op::kComment) verb = Verb::kComment;
   if (!verb.has_value()) return std::nullopt;
-  ObjectCommand command{*verb, {}, s.if_exists, s.text.value_or(s.to), s.behavior};
+  return ObjectCommand{*verb, {}, s.if_exists, s.text.value_or(s.to), s.behavior};
+}
+
+std::optional<ObjectCommand> CommandOf(const ast::RoutineStatement& s) {
+  std::optional<ObjectCommand> command = CommandWithoutObjects(s);
+  if (!command.has_value()) return command;
   for (const ast::RoutineRef& routine : s.routines) {
-    command.objects.push_back({ObjectKind::kRoutine, routine.name, {}, &routine, s.object});
+    command->objects.push_back({ObjectKind::kRoutine, routine.name, {}, &routine, s.object});
+  }
+  return command;
+}
+
+std::optional<ObjectCommand> CommandOf(const ast::DefinitionStatement& s) {
+  std::optional<ObjectCommand> command = CommandWithoutObjects(s);
+  if (!command.has_value()) return command;
+  for (const ast::RoutineRef& ref : s.objects) {
+    command->objects.push_back(
+        {.kind = ObjectKind::kDefinition, .routine = &ref, .definition_kind = s.object});
   }
   return command;
 }
@@ -166,6 +182,8 @@ ObjectOperations OperationsOf(ObjectKind kind) {
       return RelationOperations("collation");
     case ObjectKind::kRoutine:
       return RoutineOperations();
+    case ObjectKind::kDefinition:
+      return DefinitionOperations();
     case ObjectKind::kSchema:
       return SchemaOperations();
     case ObjectKind::kDatabase:
@@ -232,6 +250,8 @@ std::optional<ObjectCommand> ObjectCommandOf(const ast::Statement& statement) {
     }
     case Written::kRoutine:
       return CommandOf(ast::As<ast::RoutineStatement>(statement));
+    case Written::kDefinition:
+      return CommandOf(ast::As<ast::DefinitionStatement>(statement));
     case Written::kTrigger:
       return CommandOf(ast::As<ast::TriggerStatement>(statement));
     case Written::kPolicy:

@@ -65,6 +65,7 @@ SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role
 using AskedTypes = std::set<DescriptorId>;
 void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types);
 AskedTypes AskedTypesOf(const Relation& relation);
+AskedTypes AskedTypesOf(const Routine& routine);
 // 42501 where the user may not define anything that has one of them. Who only computes with values
 // needs no right.
 Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context);

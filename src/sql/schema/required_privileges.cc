@@ -174,6 +174,7 @@ Requirements RequirementsOf(const ast::Statement& s) {
       return RequiredBy(ast::As<ast::TriggerStatement>(s));
     case Written::kPublication:
       return RequiredBy(ast::As<ast::PublicationStatement>(s));
+    case Written::kDefinition:
     case Written::kAlterRole:
     case Written::kGrant:
     case Written::kDefaultPrivileges:

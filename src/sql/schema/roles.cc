@@ -343,7 +343,7 @@ class Leftovers {
     const RelationAccess& access = catalog_.AccessOf(all.id);
     for (const Routine& routine : all.routines) {
       const auto acl = access.columns.find(routine.oid);
-      const std::string what = "function " + SignatureOf(all, routine);
+      const std::string what = DescribeRoutine(all, routine);
       if (routine.owner == role_) {
         Line("owner of " + what);
       } else if (acl != access.columns.end() && Mentions(acl->second, role_)) {

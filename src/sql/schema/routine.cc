@@ -6,6 +6,7 @@
 #include "sql/binder/check_routine.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/object_address.h"
@@ -93,7 +94,32 @@ SqlError Missing(const ast::RoutineRef& ref, std::string_view word, bool skipped
 }  // namespace
 
 std::string SignatureOf(const RoutineDescriptor& all, const Routine& routine) {
-  return SignatureOf(QuoteIdentifier(RoutineName(all)), InputTypes(routine), ",");
+  switch (RoutineClassOf(all)) {
+    case RoutineClass::kFunction:
+      return SignatureOf(QuoteIdentifier(RoutineName(all)), InputTypes(routine), ",");
+    case RoutineClass::kOperator:
+      return std::string(RoutineName(all)) + OperandsText(routine);
+    case RoutineClass::kCast:
+      return fmt::format("from {} to {}", FormatType(DeclaredTypes(routine)[0]),
+                         FormatType(DeclaredTypes(routine)[1]));
+    default:
+      return QuoteIdentifier(RoutineName(all));
+  }
+}
+
+CatalogObject ObjectOfRoutine(const RoutineDescriptor& all, const Routine& routine) {
+  const std::string name(RoutineName(all));
+  return {.address = {ObjectKind::kRoutine, all.id, routine.oid},
+          .name = name,
+          .owner = routine.owner,
+          .owned_as = fmt::format(
+              "{} {}", routine.procedure ? "procedure" : NounOf(RoutineClassOf(all)), name),
+          .schema = all.schema_id};
+}
+
+std::string DescribeRoutine(const RoutineDescriptor& all, const Routine& routine,
+                            const std::string& prefix) {
+  return fmt::format("{} {}{}", NounOf(RoutineClassOf(all)), prefix, SignatureOf(all, routine));
 }
 
 std::string ShownName(const Relation& relation) {
@@ -168,7 +194,7 @@ namespace {
 Task<SqlStatus> DropRoutine(FoundRoutine found, bool alone, ast::DropBehavior behavior,
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const std::string prefix, co_await PrefixOf(found.all->schema_id, context));
-  std::string name = "function " + prefix + SignatureOf(*found.all, found.routine());
+  std::string name = DescribeRoutine(*found.all, found.routine(), prefix);
   SqlStatus left =
       co_await DropUsersOf(found.all->id, found.oid, std::move(name), alone, behavior, context);
   CO_RETURN_IF_ERROR(left);
@@ -179,9 +205,11 @@ Task<SqlStatus> DropRoutine(FoundRoutine found, bool alone, ast::DropBehavior be
 
 Task<SqlStatus> MoveToSchema(FoundRoutine found, DescriptorId schema, std::string name,
                              SchemaContext* context) {
-  const std::string key = RoutineKey(name);
+  const RoutineClass of = RoutineClassOf(*found.all);
+  const std::string key = DefinitionKey(of, name);
   CO_ASSIGN_OR_RETURN(const auto entry,
                       co_await Catalog::FindEntry(context->txn, schema, key, /*lock=*/true));
+  if (entry.has_value() && IsSearchClass(of)) co_return errors::DuplicateObject(NounOf(of), name);
   const Routine& moved = found.routine();
   if (!entry.has_value() && found.all->routines.size() == 1) {
     // All of them move, and keep their number.
@@ -215,8 +243,7 @@ Task<SqlStatus> MoveToSchema(FoundRoutine found, DescriptorId schema, std::strin
   }
   for (const Routine& other : all.routines) {
     if (InputTypes(other) != InputTypes(moved)) continue;
-    co_return errors::Make(
-        "42723", fmt::format("function {} already exists in schema", SignatureOf(all, other)));
+    co_return errors::Make("42723", DescribeRoutine(all, other) + " already exists in schema");
   }
   CO_ASSIGN_OR_RETURN(const RelationAccess before,
                       co_await ReadRelationAccess(context->txn, found.all->id));
@@ -238,15 +265,6 @@ Task<SqlStatus> MoveToSchema(FoundRoutine found, DescriptorId schema, std::strin
   }
   PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
   co_return SqlStatus();
-}
-
-CatalogObject ObjectOfRoutine(const RoutineDescriptor& all, const Routine& routine) {
-  const std::string name(RoutineName(all));
-  return {.address = {ObjectKind::kRoutine, all.id, routine.oid},
-          .name = name,
-          .owner = routine.owner,
-          .owned_as = (routine.procedure ? "procedure " : "function ") + name,
-          .schema = all.schema_id};
 }
 
 Task<ResolvedObject> ResolveRoutine(const ObjectCommand* command, const ObjectRef* ref,
@@ -307,6 +325,7 @@ Task<SqlStatus> MoveRoutine(CatalogObject object, std::string schema, SchemaCont
   there.schema = std::move(schema);
   there.name = object.name;
   CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaToCreateIn(there, context));
+  if (id == object.schema) co_return SqlStatus();
   co_return co_await MoveToSchema(std::move(found), id, object.name, context);
 }
 

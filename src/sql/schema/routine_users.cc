@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
@@ -78,7 +79,7 @@ Task<SqlResult<std::string>> NameOfUser(DependencyEntry entry, SchemaContext* co
   }
   if (const RoutinePtr all = AsRoutine(*user)) {
     const Routine* const routine = all->Find(entry.dependent_part);
-    co_return routine == nullptr ? "" : "function " + SignatureOf(*all, *routine);
+    co_return routine == nullptr ? "" : DescribeRoutine(*all, *routine);
   }
   const TriggerDescriptor* const trigger = FindTrigger(*user, entry.dependent_part);
   if (trigger == nullptr) co_return std::string();
@@ -118,6 +119,7 @@ Task<SqlStatus> RemoveUser(DependencyEntry entry, SchemaContext* context) {
 
 Task<SqlStatus> GrantOnRoutines(const ast::GrantStatement* grant, RoutinePtr all,
                                 SchemaContext* context) {
+  if (!HoldsFunctions(*all)) co_return SqlStatus();
   ast::RoutineStatement one;
   one.op = grant->revoke ? ast::RoutineStatement::Op::kRevoke : ast::RoutineStatement::Op::kGrant;
   one.roles = grant->roles;

@@ -2,6 +2,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/definitions.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/online_index.h"
 #include "sql/schema/own_transaction.h"
@@ -65,6 +66,11 @@ template <typename Statement>
 std::string TagByOp(const Statement& statement, const std::string& object) {
   if (statement.op == Statement::Op::kCreate) return "CREATE " + object;
   return (statement.op == Statement::Op::kDrop ? "DROP " : "ALTER ") + object;
+}
+
+std::string TagOf(const ast::DefinitionStatement& statement) {
+  if (statement.op == ast::DefinitionStatement::Op::kComment) return "COMMENT";
+  return TagByOp(statement, ast::KeywordsOf(statement.object));
 }
 
 std::string TagOf(const ast::GrantStatement& grant) {
@@ -145,6 +151,8 @@ std::string TagOfCode(const ast::Statement& statement) {
     }
     case Kind::kCreateCollation:
       return "CREATE COLLATION";
+    case Kind::kDefinition:
+      return TagOf(ast::As<ast::DefinitionStatement>(statement));
     case Kind::kRoutine:
       return TagOf(ast::As<ast::RoutineStatement>(statement));
     case Kind::kTrigger:
@@ -255,6 +263,8 @@ Task<SqlResult<std::string>> RunAccess(const ast::Statement* statement, SchemaCo
   switch (statement->kind) {
     case Kind::kCreateRoutine:
       return CreateRoutine(&ast::As<ast::CreateRoutineStatement>(*statement), context);
+    case Kind::kDefinition:
+      return RunDefinition(&ast::As<ast::DefinitionStatement>(*statement), context);
     case Kind::kRoutine:
       return RunRoutine(&ast::As<ast::RoutineStatement>(*statement), context);
     case Kind::kTrigger:

@@ -59,7 +59,7 @@ std::vector<std::string> Told(std::vector<Relation> inside, const std::string& s
     if (sequence != nullptr && sequence->owner_table != 0) continue;
     if (const RoutinePtr all = AsRoutine(relation)) {
       for (const Routine& routine : all->routines) {
-        told.push_back("function " + prefix + SignatureOf(*all, routine));
+        told.push_back(DescribeRoutine(*all, routine, prefix));
       }
       continue;
     }
@@ -280,6 +280,10 @@ Task<SqlStatus> DropSchemasOf(DescriptorId database, SchemaContext* context) {
   std::vector<SchemaDescriptor> schemas;
   std::vector<Relation> relations;
   for (const NamespaceEntry& entry : entries) {
+    if (entry.kind == NamespaceEntry::Kind::kRoutine) {
+      CO_ASSIGN_OR_RETURN(relations.emplace_back(), co_await LockRelation(entry.id, context));
+      continue;
+    }
     CO_ASSIGN_OR_RETURN(const auto read,
                         co_await Catalog::ReadDescriptor(context->txn, entry.id, /*lock=*/true));
     if (!read.has_value() || !std::holds_alternative<SchemaDescriptor>(*read)) {

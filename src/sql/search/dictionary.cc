@@ -4,42 +4,30 @@
 
 #include "base/check.h"
 #include "sql/types/datum.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/text/text_functions.h"
+#include "sql/types/text/ts_vector.h"
+#include "sql/types/text/unaccent.h"
 
 namespace steno::sql {
 namespace {
 
-constexpr std::string_view kSimple = "simple";
 // What is longer is no word of any language.
 constexpr size_t kStemmedBytesMax = 1000;
 
-sb_stemmer* NewStemmer(std::string_view language) {
-  if (language == kSimple) return nullptr;
-  sb_stemmer* const stemmer = sb_stemmer_new(std::string(language).c_str(), nullptr);
-  CHECK(stemmer != nullptr) << "no stemmer for " << language;
+sb_stemmer* NewStemmer(const DictionaryRules& rules) {
+  if (rules.method != DictionaryRules::Template::kSnowball) return nullptr;
+  sb_stemmer* const stemmer = sb_stemmer_new(rules.language.c_str(), nullptr);
+  CHECK(stemmer != nullptr) << "no stemmer for " << rules.language;
   return stemmer;
 }
 
-enum class Treatment { kNone, kSimple, kAscii, kWord };
-
-Treatment TreatmentOf(WordKind kind) {
-  switch (kind) {
-    case WordKind::kAsciiWord:
-    case WordKind::kHyphenatedAsciiWord:
-    case WordKind::kHyphenatedAsciiPart:
-      return Treatment::kAscii;
-    case WordKind::kWord:
-    case WordKind::kHyphenatedWord:
-    case WordKind::kHyphenatedPart:
-      return Treatment::kWord;
-    case WordKind::kBlank:
-    case WordKind::kTag:
-    case WordKind::kProtocol:
-    case WordKind::kEntity:
-      return Treatment::kNone;
-    default:
-      return Treatment::kSimple;
-  }
+// Returns nullopt if the word has none.
+std::optional<std::string> WithoutAccents(std::string_view word) {
+  SqlResult<std::string> plain = Unaccent(word);
+  if (!plain.has_value()) AbortStatement(std::move(plain).error());
+  if (*plain == word) return std::nullopt;
+  return *std::move(plain);
 }
 
 }  // namespace
@@ -48,13 +36,15 @@ void SearchDictionary::Free::operator()(sb_stemmer* stemmer) const {
   sb_stemmer_delete(stemmer);
 }
 
-SearchDictionary::SearchDictionary(std::string_view language)
-    : language_(language), stemmer_(NewStemmer(language)) {}
+SearchDictionary::SearchDictionary(const DictionaryRules* rules)
+    : rules_(rules), stemmer_(NewStemmer(*rules)) {}
 
-std::string SearchDictionary::Lexeme(std::string_view word) {
+std::optional<std::string> SearchDictionary::Lexeme(std::string_view word) {
+  if (is_filter()) return WithoutAccents(word);
   std::string lower(kernels::Lower(Datum::String(word)).value().as_string());
+  if (!rules_->stop_words.empty() && IsStopWord(rules_->stop_words, lower)) return "";
+  if (!rules_->accepts) return std::nullopt;
   if (stemmer_ == nullptr || lower.size() > kStemmedBytesMax) return lower;
-  if (IsStopWord(language_, lower)) return "";
   const sb_symbol* const stem =
       sb_stemmer_stem(stemmer_.get(), reinterpret_cast<const sb_symbol*>(lower.data()),
                       static_cast<int>(lower.size()));
@@ -63,36 +53,25 @@ std::string SearchDictionary::Lexeme(std::string_view word) {
                      static_cast<size_t>(sb_stemmer_length(stemmer_.get())));
 }
 
-Lexizer::Lexizer(const SearchConfig& config)
-    : config_(config), words_(config.name), ascii_words_(config.ascii_language), others_(kSimple) {}
-
-SearchDictionary* Lexizer::Choose(WordKind kind) {
-  switch (TreatmentOf(kind)) {
-    case Treatment::kNone:
-      return nullptr;
-    case Treatment::kSimple:
-      return &others_;
-    case Treatment::kAscii:
-      return &ascii_words_;
-    case Treatment::kWord:
-      return &words_;
-  }
-  return nullptr;
+Lexizer::Lexizer(const SearchRules& rules) : rules_(rules) {
+  dictionaries_.reserve(rules.dictionaries.size());
+  for (const DictionaryRules& dictionary : rules.dictionaries)
+    dictionaries_.emplace_back(&dictionary);
 }
 
 std::optional<std::string> Lexizer::Lexeme(const Word& word) {
-  SearchDictionary* const dictionary = Choose(word.kind);
-  if (dictionary == nullptr) return std::nullopt;
-  return dictionary->Lexeme(word.text);
-}
-
-std::string Lexizer::DictionaryOf(WordKind kind) const {
-  const Treatment treatment = TreatmentOf(kind);
-  if (treatment == Treatment::kNone) return "";
-  if (treatment == Treatment::kSimple) return std::string(kSimple);
-  const std::string_view language =
-      treatment == Treatment::kAscii ? config_.ascii_language : config_.name;
-  return SearchConfigOf(language).value()->dictionary_name();
+  std::optional<std::string> filtered;
+  for (const uint32_t place : rules_.MappingOf(word.kind)) {
+    SearchDictionary& dictionary = dictionaries_[place];
+    std::optional<std::string> lexeme =
+        dictionary.Lexeme(filtered.has_value() ? std::string_view(*filtered) : word.text);
+    if (!lexeme.has_value()) continue;
+    // Removing accents can make a word longer than a lexeme may be.
+    if (filtered.has_value() && lexeme->size() >= kLexemeBytesEnd) break;
+    if (!dictionary.is_filter()) return lexeme;
+    filtered = std::move(lexeme);
+  }
+  return std::nullopt;
 }
 
 }  // namespace steno::sql

@@ -6,7 +6,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "sql/search/search_rules.h"
 #include "sql/search/words.h"
 #include "sql/types/text/text_search.h"
 
@@ -14,44 +16,39 @@ struct sb_stemmer;
 
 namespace steno::sql {
 
-// The dictionary of one language; `simple` only writes words in lower case. Not thread-safe: a
-// stemmer keeps the word that it works on.
+// Not thread-safe: a stemmer keeps the word that it works on.
 class SearchDictionary {
  public:
-  explicit SearchDictionary(std::string_view language);
+  // `rules` outlives it.
+  explicit SearchDictionary(const DictionaryRules* rules);
 
-  // Empty: it is a stop word.
-  std::string Lexeme(std::string_view word);
+  // Empty: it is a stop word. nullopt: the dictionary does not know it.
+  std::optional<std::string> Lexeme(std::string_view word);
+  // Whether its result goes on to the next dictionary.
+  bool is_filter() const { return rules_->method == DictionaryRules::Template::kUnaccent; }
 
  private:
   struct Free {
     void operator()(sb_stemmer* stemmer) const;
   };
-
-  const std::string_view language_;
-  const std::unique_ptr<sb_stemmer, Free> stemmer_;  // null: of `simple`
+  const DictionaryRules* rules_;
+  std::unique_ptr<sb_stemmer, Free> stemmer_;  // null: it does not stem
 };
 
-// How a configuration treats words by their kinds.
+// Passes words through the dictionaries of a configuration.
 class Lexizer {
  public:
-  explicit Lexizer(const SearchConfig& config);
+  explicit Lexizer(const SearchRules& rules);
 
-  // nullopt: there is nothing in words of that kind, such as blanks.
+  // nullopt: no dictionary knows the word, so it takes no position.
   std::optional<std::string> Lexeme(const Word& word);
-  // The name of the dictionary that does it; empty: none.
-  std::string DictionaryOf(WordKind kind) const;
 
  private:
-  // Which of the dictionaries below; nullptr: none.
-  SearchDictionary* Choose(WordKind kind);
-
-  const SearchConfig& config_;
-  SearchDictionary words_;
-  SearchDictionary ascii_words_;
-  SearchDictionary others_;
+  const SearchRules& rules_;
+  std::vector<SearchDictionary> dictionaries_;
 };
 
+bool HasStopWords(std::string_view language);
 // Whether the language has the word in its list; `word` is in lower case.
 bool IsStopWord(std::string_view language, std::string_view word);
 

@@ -117,7 +117,7 @@ SqlResult<Datum> DocumentBuilder::Finish() {
   return MakeTsVector(std::move(words));
 }
 
-SqlResult<Datum> ToTsVector(const SearchConfig& config, std::string_view text, SearchNotes* notes) {
+SqlResult<Datum> ToTsVector(const SearchRules& config, std::string_view text, SearchNotes* notes) {
   DocumentBuilder document(config, notes);
   document.Add(text);
   return document.Finish();
@@ -137,7 +137,7 @@ SqlResult<JsonParts> ReadJsonParts(std::string_view json) {
   return parts;
 }
 
-SqlResult<Datum> JsonToTsVector(const SearchConfig& config, std::string_view json,
+SqlResult<Datum> JsonToTsVector(const SearchRules& config, std::string_view json,
                                 const JsonParts& parts, SearchNotes* notes) {
   ASSIGN_OR_RETURN(const JsonValue value, ParseJson(json));
   DocumentBuilder document(config, notes);
@@ -145,7 +145,7 @@ SqlResult<Datum> JsonToTsVector(const SearchConfig& config, std::string_view jso
   return document.Finish();
 }
 
-SqlResult<Datum> ToTsQuery(const SearchConfig& config, std::string_view text, QuerySyntax syntax,
+SqlResult<Datum> ToTsQuery(const SearchRules& config, std::string_view text, QuerySyntax syntax,
                            SearchNotes* notes) {
   Lexizer lexizer(config);
   const Kind joined_by = syntax == QuerySyntax::kPlain ? Kind::kAnd : Kind::kPhrase;

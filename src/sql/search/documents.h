@@ -27,7 +27,7 @@ struct SearchNotes {
 // Gathers the lexemes of one document.
 class DocumentBuilder {
  public:
-  DocumentBuilder(const SearchConfig& config, SearchNotes* notes)
+  DocumentBuilder(const SearchRules& config, SearchNotes* notes)
       : lexizer_(config), notes_(*notes) {}
 
   // One more text. No phrase goes from one to the next.
@@ -41,7 +41,7 @@ class DocumentBuilder {
   absl::flat_hash_map<std::string, std::vector<TsPlace>> places_;
 };
 
-SqlResult<Datum> ToTsVector(const SearchConfig& config, std::string_view text, SearchNotes* notes);
+SqlResult<Datum> ToTsVector(const SearchRules& config, std::string_view text, SearchNotes* notes);
 
 // Which parts of a JSON document count.
 struct JsonParts {
@@ -52,7 +52,7 @@ struct JsonParts {
 };
 // `["string", "key"]`. 22023.
 SqlResult<JsonParts> ReadJsonParts(std::string_view json);
-SqlResult<Datum> JsonToTsVector(const SearchConfig& config, std::string_view json,
+SqlResult<Datum> JsonToTsVector(const SearchRules& config, std::string_view json,
                                 const JsonParts& parts, SearchNotes* notes);
 
 enum class QuerySyntax {
@@ -61,7 +61,7 @@ enum class QuerySyntax {
   kPhrase,     // all words, one behind the other
   kWeb,        // '"fat rat" or cat -dog'
 };
-SqlResult<Datum> ToTsQuery(const SearchConfig& config, std::string_view text, QuerySyntax syntax,
+SqlResult<Datum> ToTsQuery(const SearchRules& config, std::string_view text, QuerySyntax syntax,
                            SearchNotes* notes);
 
 }  // namespace steno::sql

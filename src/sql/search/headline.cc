@@ -46,7 +46,7 @@ bool IsNumberOrSign(WordKind kind) {
   }
 }
 
-std::vector<Piece> PiecesOf(const SearchConfig& config, std::string_view text,
+std::vector<Piece> PiecesOf(const SearchRules& config, std::string_view text,
                             const TsItems& query) {
   Lexizer lexizer(config);
   std::vector<Piece> pieces;
@@ -345,12 +345,12 @@ void AppendJson(const JsonValue& value, std::string* out) {
 
 }  // namespace
 
-std::string Headline(const SearchConfig& config, std::string_view text, const TsItems& query,
+std::string Headline(const SearchRules& config, std::string_view text, const TsItems& query,
                      const HeadlineOptions& options) {
   return HeadlineMaker(PiecesOf(config, text, query), query, options).Make();
 }
 
-SqlResult<std::string> JsonHeadline(const SearchConfig& config, std::string_view json, bool jsonb,
+SqlResult<std::string> JsonHeadline(const SearchRules& config, std::string_view json, bool jsonb,
                                     const TsItems& query, const HeadlineOptions& options) {
   ASSIGN_OR_RETURN(JsonValue document, ParseJson(json));
   std::vector<JsonValue*> left = {&document};

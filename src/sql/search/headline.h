@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "sql/search/documents.h"
+#include "sql/search/search_rules.h"
 #include "sql/types/sql_error.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/ts_query.h"
@@ -24,10 +25,10 @@ struct HeadlineOptions {
 // `MaxWords=10, StartSel='<em>'`. 42601, 22023.
 SqlResult<HeadlineOptions> ReadHeadlineOptions(std::string_view text);
 
-std::string Headline(const SearchConfig& config, std::string_view text, const TsItems& query,
+std::string Headline(const SearchRules& config, std::string_view text, const TsItems& query,
                      const HeadlineOptions& options);
 // The document with a headline for each of its texts. `jsonb`: in its normal form.
-SqlResult<std::string> JsonHeadline(const SearchConfig& config, std::string_view json, bool jsonb,
+SqlResult<std::string> JsonHeadline(const SearchRules& config, std::string_view json, bool jsonb,
                                     const TsItems& query, const HeadlineOptions& options);
 
 }  // namespace steno::sql

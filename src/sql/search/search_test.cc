@@ -43,8 +43,9 @@ class SearchRunner final : public datadriven::Runner {
   Mode mode() const override { return Mode::kInput; }
 
   std::string Run(const datadriven::Command& command) override {
-    const SearchConfig* const config =
-        command.words() == 0 ? nullptr : SearchConfigOf(command.Word(0)).value();
+    const SearchRules* const config =
+        command.words() == 0 ? nullptr
+                             : BuiltinSearchRules(SearchConfigOf(command.Word(0)).value()->oid);
     const std::string syntax = command.name == "query" ? command.Word(1) : "";
     std::istringstream lines(command.input);
     std::string out;
@@ -84,7 +85,7 @@ class SearchRunner final : public datadriven::Runner {
     return out;
   }
 
-  std::string Match(const SearchConfig& config, const std::vector<std::string>& parts) {
+  std::string Match(const SearchRules& config, const std::vector<std::string>& parts) {
     const Datum document = ToTsVector(config, parts[0], &notes_).value();
     const SqlResult<Datum> query = ToTsQuery(config, parts[1], QuerySyntax::kOperators, &notes_);
     if (!query.has_value()) return Shown(kTsQueryType, query);
@@ -99,8 +100,7 @@ class SearchRunner final : public datadriven::Runner {
     return out;
   }
 
-  static std::string HeadlineFor(const SearchConfig& config,
-                                 const std::vector<std::string>& parts) {
+  static std::string HeadlineFor(const SearchRules& config, const std::vector<std::string>& parts) {
     SearchNotes notes;
     const Datum query = ToTsQuery(config, parts[1], QuerySyntax::kOperators, &notes).value();
     const SqlResult<HeadlineOptions> options = ReadHeadlineOptions(parts[2]);

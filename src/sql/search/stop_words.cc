@@ -231,6 +231,10 @@ const std::vector<std::string_view>* WordsOf(std::string_view language) {
 
 }  // namespace
 
+bool HasStopWords(std::string_view language) {
+  return WordsOf(language) != nullptr;
+}
+
 bool IsStopWord(std::string_view language, std::string_view word) {
   const std::vector<std::string_view>* const words = WordsOf(language);
   return word.empty() || (words != nullptr && std::ranges::binary_search(*words, word));

@@ -20,6 +20,12 @@
 namespace steno::sql {
 namespace {
 
+// A name in a user's schema is looked up when it is used.
+bool MayNameSearchConfig(std::string_view name) {
+  return SearchConfigOf(name).has_value() ||
+         (name.find('.') != name.npos && !name.starts_with("pg_catalog."));
+}
+
 constexpr char kCannotChange[] = "55P02";
 constexpr double kZoneHoursMax = 15.99;
 
@@ -125,8 +131,8 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
     if (!FindTimeZone(zone).has_value()) return Invalid(name, value);
     return zone;
   }
-  if (name == "default_text_search_config" && !SearchConfigOf(value).has_value()) {
-    return Invalid(name, value);
+  if (name == "default_text_search_config" && !MayNameSearchConfig(value)) {
+    return Invalid(name, value).WithHint("Write a user-defined configuration with its schema.");
   }
   if (name == "pgaudit.log" && !ParseAuditClasses(value).has_value()) {
     return Invalid(name, value)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/types/errors.h"
+#include "sql/types/implicit_casts.h"
 #include "sql/types/multirange.h"
 #include "sql/types/text/collation.h"
 
@@ -252,7 +253,7 @@ bool CanCoerce(TypeId from, TypeId to, CastContext context) {
   to = Uncollated(to);
   if (from == to || to == TypeId::kAny) return true;
   if (IsPolymorphic(to)) return AcceptsPolymorphic(from, to);
-  if (from == TypeId::kUnknown) return true;
+  if (from == TypeId::kUnknown || ImplicitCasts::Has(from, to)) return true;
   const std::optional<Cast> cast = FindCast(from, to);
   return cast.has_value() && cast->context <= context;
 }

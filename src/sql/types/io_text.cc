@@ -68,10 +68,13 @@ void RegOut(TypeId type, int64_t oid, const FormatSettings& settings, std::strin
   StrAppend(out, oid);
 }
 
-SqlResult<Datum> SearchNameIn(TypeId type, std::string_view text) {
+SqlResult<Datum> SearchNameIn(TypeId type, std::string_view text, const FormatSettings& settings) {
   if (text == "-") return Datum::Int(0);
   if (!text.empty() && AllDigits(text)) return IntDatum(ParseIntegerText(text, TypeId::kOid));
-  ASSIGN_OR_RETURN(const uint32_t oid, SearchOidOf(type, text));
+  SqlResult<uint32_t> found = SearchOidOf(type, text);
+  if (!found.has_value() && settings.reg_names != nullptr)
+    found = settings.reg_names->OidOf(type, text);
+  ASSIGN_OR_RETURN(const uint32_t oid, std::move(found));
   return Datum::Int(oid);
 }
 
@@ -80,8 +83,9 @@ void NumberOut(TypeId type, int64_t number, const FormatSettings& settings, std:
   if (IsReg(type)) {
     RegOut(type, number, settings, out);
   } else if (IsSearchName(type)) {
-    const std::string plain = number == 0 ? "-" : std::to_string(number);
-    *out += SearchNameOf(type, static_cast<uint32_t>(number)).value_or(plain);
+    const std::optional<std::string> builtin = SearchNameOf(type, static_cast<uint32_t>(number));
+    if (!builtin.has_value()) return RegOut(type, number, settings, out);
+    *out += *builtin;
   } else {
     StrAppend(out, number);
   }
@@ -248,7 +252,7 @@ SqlResult<Datum> TextIn(Type type, std::string_view text, const FormatSettings& 
   if (IsVectorType(type.id)) return vec::Parse(type, text);
   if (IsRange(type.id)) return ParseRange(text, type.id, settings);
   if (IsMultirange(type.id)) return ParseMultirange(text, type.id, settings);
-  if (IsSearchName(type.id)) return SearchNameIn(type.id, text);
+  if (IsSearchName(type.id)) return SearchNameIn(type.id, text, settings);
   if (type.id == kTsVectorType) return ParseTsVector(text);
   if (type.id == kTsQueryType) return ParseTsQuery(text);
   return ScalarIn(type, text, settings);

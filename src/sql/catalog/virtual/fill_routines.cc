@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "sql/catalog/builtin_triggers.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/routine_text.h"
 #include "sql/catalog/virtual/virtual_fill.h"
@@ -16,7 +17,7 @@ namespace steno::sql {
 void ForEachRoutine(const VirtualContext& context,
                     const std::function<void(const RoutineDescriptor&, const Routine&)>& fn) {
   for (const RoutinePtr& all : context.snapshot.routines) {
-    if (all->database_id != context.database_id) continue;
+    if (all->database_id != context.database_id || !HoldsFunctions(*all)) continue;
     for (const Routine& routine : all->routines) fn(*all, routine);
   }
 }

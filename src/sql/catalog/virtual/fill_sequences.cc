@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/publications.h"
@@ -10,6 +11,7 @@
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
@@ -85,17 +87,20 @@ void EmitDependency(const Address& dependent, const Address& object, char type, 
       .Emit();
 }
 
+// Returns 0 unless the descriptor holds functions or definitions.
+int64_t CatalogOfRoutines(const CatalogSnapshot& snapshot, DescriptorId id) {
+  const auto all = std::ranges::find(snapshot.routines, id, &RoutineDescriptor::id);
+  return all == snapshot.routines.end() ? 0 : SystemCatalogOf(RoutineClassOf(**all));
+}
+
 Address ReferencedObject(const VirtualContext& context, const DependencyEntry& entry) {
-  const auto is_routine = [&](DescriptorId id) {
-    return std::ranges::any_of(context.snapshot.routines,
-                               [&](const RoutinePtr& all) { return all->id == id; });
-  };
   Address object = {kRelationClass, entry.object, entry.object_part};
   const auto used = std::ranges::find(context.snapshot.types, entry.object, &TypeDescriptor::id);
   if (used != context.snapshot.types.end()) {
     object = {kTypeClass, static_cast<DescriptorId>((*used)->type_id()), entry.object_part};
   }
-  if (is_routine(entry.object)) object = {kRoutineClass, entry.object_part};
+  if (const int64_t catalog = CatalogOfRoutines(context.snapshot, entry.object))
+    object = {catalog, entry.object_part};
   if (std::ranges::binary_search(context.snapshot.schemas, entry.object, {},
                                  &SchemaDescriptor::id)) {
     object = {kSchemaClass, entry.object};
@@ -133,11 +138,13 @@ void EmitDependencies(const VirtualContext& context, const Relation& relation, R
       case DependencyKind::kTrigger: {
         const Address trigger = {kTriggerClass, entry.dependent_part};
         EmitDependency(trigger, {kRelationClass, entry.dependent}, 'a', row);
-        EmitDependency(trigger, {kRoutineClass, entry.object_part}, 'n', row);
+        EmitDependency(trigger, object, 'n', row);
         break;
       }
       case DependencyKind::kSignature:
-        EmitDependency({kRoutineClass, entry.dependent_part}, object, 'n', row);
+        EmitDependency(
+            {SystemCatalogOf(RoutineClassOf(*AsRoutine(relation))), entry.dependent_part}, object,
+            'n', row);
         break;
       case DependencyKind::kCheck:
         EmitDependency({kConstraintClass, entry.dependent_part}, object, 'n', row);
@@ -209,7 +216,19 @@ void EmitVectorClasses(const VirtualContext& context, RowMaker& row) {
   }
 }
 
+void EmitUnaccent(const VirtualContext& context, RowMaker& row) {
+  constexpr int64_t kTemplateClass = 3764;
+  const Extension& owner = *FindExtension("unaccent");
+  if (!context.snapshot.comments.contains(MarkOf(owner, context.database_id))) return;
+  const Address extension = {kExtensionClass, owner.shown_oid()};
+  EmitDependency({SystemCatalogOf(RoutineClass::kSearchDictionary), kUnaccentDictionary}, extension,
+                 'e', row);
+  EmitDependency({kTemplateClass, static_cast<DescriptorId>(DictionaryRules::Template::kUnaccent)},
+                 extension, 'e', row);
+}
+
 void FillDepend(const VirtualContext& context, RowMaker& row) {
+  EmitUnaccent(context, row);
   EmitVectorClasses(context, row);
   for (const TypeId element : kExtensionTypes) {
     const Extension& owner = *FindExtension(ExtensionOfType(element));
@@ -344,7 +363,7 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
         break;
       case Part::kRoutine:
         comment.oid = about.part_id;
-        comment.object_class = kRoutineClass;
+        comment.object_class = CatalogOfRoutines(snapshot, about.object);
         break;
       case Part::kTrigger:
         comment.oid = about.part_id;

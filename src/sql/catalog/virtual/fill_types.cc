@@ -15,7 +15,6 @@
 #include "sql/expr/operator_table.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/expr/window_function.h"
-#include "sql/search/dictionary.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/geometry/shape.h"
 #include "sql/types/multirange.h"
@@ -109,13 +108,6 @@ void FillEnum(const VirtualContext& context, RowMaker& row) {
 bool IsCreated(const VirtualContext& context, const Extension& extension) {
   return &extension == kExtensions ||
          context.snapshot.comments.contains(MarkOf(extension, context.database_id));
-}
-
-DescriptorId SchemaOfExtensions(const VirtualContext& context) {
-  for (const SchemaDescriptor& one : context.snapshot.schemas) {
-    if (one.database_id == context.database_id && one.name == "public") return one.id;
-  }
-  return kPgCatalogId;
 }
 
 // What involves the type of an extension is listed only where that has been created.
@@ -229,6 +221,7 @@ uint32_t OidOfOther(std::string_view name, TypeId left, TypeId right) {
 }
 
 void FillOperator(const VirtualContext& context, RowMaker& row) {
+  FillOwnOperators(context, row);
   std::set<uint32_t> shown;  // an operator on any range is defined for each kind of them
   for (const FunctionDef* def : AllOperators()) {
     const bool of_extension = std::ranges::any_of(def->params, IsExtensionType);
@@ -274,6 +267,7 @@ void FillLanguage(const VirtualContext& context, RowMaker& row) {
 }
 
 void FillCast(const VirtualContext& context, RowMaker& row) {
+  FillOwnCasts(context, row);
   int64_t oid = 10035;  // that of the first one in PostgreSQL
   for (const SystemCast& cast : SystemCasts()) {
     if (HasHiddenType(context, {cast.source, cast.target})) continue;
@@ -360,53 +354,6 @@ void FillAvailableExtensions(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-constexpr int64_t kSearchParser = 3722;
-
-void FillSearchConfig(const VirtualContext&, RowMaker& row) {
-  for (const SearchConfig& config : SearchConfigs()) {
-    row.Int("oid", config.oid)
-        .Text("cfgname", config.name)
-        .Int("cfgnamespace", kPgCatalogId)
-        .Int("cfgowner", kRootRoleId)
-        .Int("cfgparser", kSearchParser)
-        .Emit();
-  }
-}
-
-void FillSearchMap(const VirtualContext&, RowMaker& row) {
-  for (const SearchConfig& config : SearchConfigs()) {
-    const Lexizer lexizer(config);
-    for (int kind = 1; kind <= kWordKinds; ++kind) {
-      const std::string name = lexizer.DictionaryOf(WordKind{static_cast<uint8_t>(kind)});
-      if (name.empty()) continue;
-      row.Int("mapcfg", config.oid)
-          .Int("maptokentype", kind)
-          .Int("mapseqno", 1)
-          .Int("mapdict", SearchOidOf(kRegDictionaryType, name).value())
-          .Emit();
-    }
-  }
-}
-
-void FillSearchDictionary(const VirtualContext&, RowMaker& row) {
-  constexpr int64_t kSimpleTemplate = 3727;
-  constexpr int64_t kSnowballTemplate = 13150;
-  for (const SearchConfig& config : SearchConfigs()) {
-    const bool simple = config.name == "simple";
-    row.Int("oid", config.dictionary)
-        .Text("dictname", config.dictionary_name())
-        .Int("dictnamespace", kPgCatalogId)
-        .Int("dictowner", kRootRoleId)
-        .Int("dicttemplate", simple ? kSimpleTemplate : kSnowballTemplate);
-    if (!simple) row.Text("dictinitoption", "language = '" + std::string(config.name) + "'");
-    row.Emit();
-  }
-}
-
-void FillSearchParser(const VirtualContext&, RowMaker& row) {
-  row.Int("oid", kSearchParser).Text("prsname", "default").Int("prsnamespace", kPgCatalogId).Emit();
-}
-
 constexpr NamedFiller kTypeFillers[] = {
     {"pg_catalog", "pg_type", FillType},
     {"pg_catalog", "pg_proc", FillProc},
@@ -420,10 +367,6 @@ constexpr NamedFiller kTypeFillers[] = {
     {"pg_catalog", "pg_extension", FillExtension},
     {"pg_catalog", "pg_available_extensions", FillAvailableExtensions},
     {"pg_catalog", "pg_range", FillRange},
-    {"pg_catalog", "pg_ts_config", FillSearchConfig},
-    {"pg_catalog", "pg_ts_config_map", FillSearchMap},
-    {"pg_catalog", "pg_ts_dict", FillSearchDictionary},
-    {"pg_catalog", "pg_ts_parser", FillSearchParser},
 };
 
 }  // namespace
@@ -437,6 +380,13 @@ void ForEachType(const VirtualContext& context,
   for (const TypePtr& type : context.snapshot.types) {
     if (type->database_id == context.database_id && !type->is_collation()) fn(*type);
   }
+}
+
+DescriptorId SchemaOfExtensions(const VirtualContext& context) {
+  for (const SchemaDescriptor& one : context.snapshot.schemas) {
+    if (one.database_id == context.database_id && one.name == "public") return one.id;
+  }
+  return kPgCatalogId;
 }
 
 }  // namespace steno::sql

@@ -2,10 +2,12 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
+#include "sql/catalog/definition_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/object_literals.h"
+#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -87,6 +89,16 @@ void FillStandardViews(const VirtualContext& context, RowMaker& row) {
   });
 }
 
+std::string RoutineInQuery(const CatalogSnapshot& snapshot, DescriptorId oid,
+                           const RegNames& names) {
+  const RoutineDescriptor* const all = HolderOfDefinition(snapshot, oid);
+  if (all == nullptr) return names.NameOf(TypeId::kRegProc, oid).value_or(std::to_string(oid));
+  if (IsSearchClass(RoutineClassOf(*all))) return SearchNameInLiteral(oid, names);
+  // The parentheses rely on the precedence of OPERATOR(..); quotes keep that from being removed.
+  const std::string schema = SchemaName(snapshot, all->schema_id);
+  return schema == "public" ? "\"public\"" : QuoteIdentifier(schema);
+}
+
 constexpr NamedFiller kViewFillers[] = {
     {"pg_catalog", "pg_views", FillViews},
     {"pg_catalog", "pg_matviews", FillMatviews},
@@ -144,9 +156,7 @@ std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& que
     if (name.kind == Kind::kType) {
       return names.NameOf(TypeId::kRegType, name.id).value_or(unknown);
     }
-    if (name.kind == Kind::kRoutine) {
-      return names.NameOf(TypeId::kRegProc, name.column).value_or(unknown);
-    }
+    if (name.kind == Kind::kRoutine) return RoutineInQuery(snapshot, name.column, names);
     if (name.kind == Kind::kRegClass) {
       // The argument of nextval() has no cast that WithObjectNames would find.
       const std::optional<std::string> found = names.NameOf(TypeId::kRegClass, name.column);

@@ -57,6 +57,7 @@ std::span<const NamedFiller> ViewFillers();         // pg_views, pg_matviews, ..
 std::span<const NamedFiller> PartitionFillers();    // pg_partitioned_table, pg_inherits
 std::span<const NamedFiller> ReplicationFillers();  // pg_publication, pg_subscription, ...
 std::span<const NamedFiller> TypeFillers();         // pg_type, pg_proc, pg_enum, ...
+std::span<const NamedFiller> SearchFillers();       // pg_ts_config, pg_ts_dict, ...
 std::span<const NamedFiller> CollationFillers();    // pg_collation, collations
 std::span<const NamedFiller> RoutineFillers();      // pg_trigger, triggers, routines, ...
 std::span<const NamedFiller> ServerFillers();       // pg_database, pg_settings, ...
@@ -86,6 +87,10 @@ void ForEachRoutine(const VirtualContext& context,
 std::string SpecificName(const RoutineDescriptor& all, const Routine& routine);
 // The rows of pg_proc for functions that users made.
 void FillOwnRoutines(const VirtualContext& context, RowMaker& row);
+// The same for pg_operator and pg_cast.
+void FillOwnOperators(const VirtualContext& context, RowMaker& row);
+void FillOwnCasts(const VirtualContext& context, RowMaker& row);
+DescriptorId SchemaOfExtensions(const VirtualContext& context);
 
 void ForEachType(const VirtualContext& context,
                  const std::function<void(const TypeDescriptor&)>& fn);

@@ -62,7 +62,8 @@ class VirtualTables {
     for (const auto& list :
          {RelationFillers(), SequenceFillers(), ViewFillers(), TypeFillers(), CollationFillers(),
           ServerFillers(), StatisticsFillers(), RoutineFillers(), AccessFillers(),
-          InformationFillers(), DeclarationFillers(), PartitionFillers(), ReplicationFillers()}) {
+          InformationFillers(), DeclarationFillers(), PartitionFillers(), ReplicationFillers(),
+          SearchFillers()}) {
       for (const NamedFiller& f : list) {
         if (f.schema == schema && f.table == columns.table) entry->filler = f.fill;
       }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/object_names.h"
+#include "sql/catalog/definitions.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/plan/partition_pruning.h"
 #include "sql/session/plans/system_time.h"
@@ -150,8 +151,17 @@ Task<SqlResult<LoadedCatalogPtr>> SessionCatalog::LoadNames() {
 }
 
 Task<SqlStatus> SessionCatalog::LoadNamesFor(std::vector<Type> types) {
-  const bool named = std::ranges::any_of(
+  bool named = std::ranges::any_of(
       types, [this](const Type& type) { return HoldsObjectIds(type.id, &state_.types()); });
+  if (!named && std::ranges::any_of(types, HoldsSearchNames, &Type::id)) {
+    std::function<SqlStatus(CatalogView*)> look = [&](CatalogView* view) -> SqlStatus {
+      ASSIGN_OR_RETURN(const auto list,
+                       view->FindRoutines(RoutineClass::kSearchList, kDatabaseScope, ""));
+      named = !list.empty();
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await Bind(std::move(look)));
+  }
   if (named) CO_RETURN_IF_ERROR(co_await LoadNames());
   co_return SqlStatus();
 }

@@ -1,0 +1,148 @@
+#include "sql/binder/user_casts.h"
+
+#include <algorithm>
+
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr_binder.h"
+#include "sql/binder/name_log.h"
+#include "sql/catalog/definitions.h"
+#include "sql/expr/stored_relations.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/values.h"
+
+namespace steno::sql {
+namespace {
+
+// Returns null if the database has none.
+SqlResult<RoutinePtr> CastsOfDatabase(CatalogView* view) {
+  ASSIGN_OR_RETURN(const auto found, view->FindRoutines(RoutineClass::kCast, kDatabaseScope, ""));
+  return found.empty() ? RoutinePtr() : found[0];
+}
+
+CastContext ContextOfCast(const Routine& cast) {
+  const std::string letter = AttributeOf(cast, "context");
+  return letter == "i"   ? CastContext::kImplicit
+         : letter == "a" ? CastContext::kAssignment
+                         : CastContext::kExplicit;
+}
+
+// Returns null unless it is a record whose fields have names.
+const Expr* NamedRecordIn(const Expr& value) {
+  const Expr& row = value.kind == ExprKind::kCase && value.negated ? *value.args.back() : value;
+  return value.type.id == TypeId::kRecord && row.kind == ExprKind::kRow && !row.value.is_null()
+             ? &row
+             : nullptr;
+}
+
+bool MayReplaceBuiltinCast(const Expr& value, TypeId to) {
+  const TypeId from = value.type.id;
+  if (to == TypeId::kRecord || to == TypeId::kRecordArray) return false;
+  if (from == TypeId::kRecord) return NamedRecordIn(value) != nullptr;
+  return IsOwnType(from) || IsOwnType(to);
+}
+
+// Arrays without a cast of their own take that of their elements.
+const Routine* ChooseUserCast(const RoutineDescriptor& casts, const Expr& value, TypeId to,
+                              const CatalogView& view) {
+  const TypeId from = Uncollated(value.type.id);
+  const Routine* of_elements = nullptr;
+  for (const Routine& cast : casts.routines) {
+    const std::vector<TypeId> types = DeclaredTypes(cast);
+    const bool takes =
+        types[0] == from || (IsRecordLike(value, types[0], view) && !IsRecordLike(value, to, view));
+    if (takes && types[1] == to) return &cast;
+    if (types[0] == ElementOf(from) && types[1] == ElementOf(to)) of_elements = &cast;
+  }
+  return of_elements;
+}
+
+SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId to,
+                                   bool by_element) {
+  BindContext builtin(nullptr);
+  builtin.settings = context.settings;
+  builtin.stored = context.stored;
+  const int position = value->position;
+  if (!FindCast(value->type.id, to).has_value()) {
+    const Type text{by_element ? TypeId::kTextArray : TypeId::kText};
+    ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), text, position));
+  }
+  ASSIGN_OR_RETURN(value, ExplicitCast(builtin, std::move(value), Type{to}, position));
+  context.needs_system_catalog |= builtin.needs_system_catalog;
+  return value;
+}
+
+void LogCastAsCall(const ast::TypeCast* written, const std::string& function, NameLog* log) {
+  std::string name = function.substr(function.find('.') + 1);
+  for (const StoredRoutine& own : RoutinesIn(function)) {
+    name = ToMarker({StoredName::Kind::kRoutine, own.all, own.oid});
+    log->routine_constants.emplace_back(own.all, own.oid);
+  }
+  log->casts.push_back({written, {std::move(name)}});
+}
+
+}  // namespace
+
+bool IsRecordLike(const Expr& value, TypeId type, const CatalogView& view) {
+  const Expr* const row = NamedRecordIn(value);
+  if (row == nullptr || !IsComposite(type)) return false;
+  const TypePtr composite = view.KnownType(static_cast<DescriptorId>(EnumOf(type)));
+  return composite != nullptr &&
+         std::ranges::equal(composite->fields, row->value.as_array().elements,
+                            [](const TypeField& field, const Datum& name) {
+                              return field.name == name.as_string();
+                            });
+}
+
+SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
+                                 CastContext cast_context, const ast::TypeCast* written) {
+  const TypeId from = Uncollated(value->type.id);
+  const TypeId to = Uncollated(target.id);
+  if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
+  const std::optional<Cast> builtin = FindCast(from, to);
+  const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
+  if (has_builtin && (context.in_stored_text || !MayReplaceBuiltinCast(*value, to)))
+    return ExprPtr();
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
+  const Routine* const cast =
+      casts == nullptr ? nullptr : ChooseUserCast(*casts, *value, to, *context.view);
+  if (cast == nullptr || ContextOfCast(*cast) > cast_context) return ExprPtr();
+  const std::string function = AttributeOf(*cast, "function");
+  if (function.empty() && has_builtin) return ExprPtr();
+  const bool by_element = cast->parameters[1].type.id != to;
+  if (by_element && !function.empty()) {
+    return Unsupported("casting an array by the cast function of its elements is", value->position);
+  }
+  if (context.names != nullptr && written != nullptr && !function.empty()) {
+    LogCastAsCall(written, function, context.names);
+  } else if (context.names != nullptr && has_builtin && cast_context == CastContext::kExplicit) {
+    return Unsupported("in a stored query, this form of a user-defined cast is", value->position)
+        .WithHint("Cast the single value with CAST.");
+  } else if (context.names != nullptr) {
+    context.names->routine_constants.emplace_back(casts->id, cast->oid);
+  }
+  Pending pending;
+  ExprBinder binder(&context, nullptr, nullptr, &pending, {.construct = "casts"});
+  ASSIGN_OR_RETURN(ExprPtr result, function.empty()
+                                       ? CastThroughText(context, value, to, by_element)
+                                       : binder.CallStored(function, {value}, value->position));
+  return TryCoerce(context, std::move(result), target, cast_context,
+                   cast_context != CastContext::kExplicit);
+}
+
+SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view) {
+  ImplicitCasts::Pairs pairs;
+  const bool is_about_types =
+      error.sqlstate == sqlstate::kUndefinedFunction || error.sqlstate == sqlstate::kCannotCoerce;
+  if (view == nullptr || !is_about_types) return pairs;
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(view));
+  if (casts == nullptr) return pairs;
+  for (const Routine& cast : casts->routines) {
+    if (ContextOfCast(cast) != CastContext::kImplicit) continue;
+    const std::vector<TypeId> types = DeclaredTypes(cast);
+    pairs.emplace_back(types[0], types[1]);
+    pairs.emplace_back(ArrayOf(types[0]), ArrayOf(types[1]));
+  }
+  return pairs;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,37 @@
+// User-defined casts in expressions. Internal to the module.
+//
+// The catalog is asked only if no built-in cast applies, or if one of the types is user-defined. So
+// most plans do not depend on the casts of their database.
+#pragma once
+
+#include "sql/binder/bind_context.h"
+#include "sql/parser/ast.h"
+#include "sql/types/implicit_casts.h"
+
+namespace steno::sql {
+
+// Returns null unless a user-defined cast applies. `written`: the syntax of the cast, if any.
+SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
+                                 CastContext cast_context, const ast::TypeCast* written = nullptr);
+
+// Returns the implicit casts of the database if `error` says that types do not fit; else none.
+SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view);
+
+// Calls `resolve`, which chooses an overload or a common type. If that finds none, calls it again
+// with the user-defined implicit casts.
+template <typename Resolve>
+auto WithUserCasts(const BindContext& context, Resolve resolve) -> decltype(resolve()) {
+  auto resolved = resolve();
+  if (resolved.has_value()) return resolved;
+  ASSIGN_OR_RETURN(const ImplicitCasts::Pairs pairs,
+                   CastsToRetryWith(resolved.error(), context.view));
+  if (pairs.empty()) return resolved;
+  const ImplicitCasts casts(&pairs);
+  return resolve();
+}
+
+// Whether `value` is a record with the field names of the composite type. Variables of functions
+// hold their rows so.
+bool IsRecordLike(const Expr& value, TypeId type, const CatalogView& view);
+
+}  // namespace steno::sql

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 import urllib.parse
 
+import definitions
 import test_dump
 from clients import c, server_url, steno_only
 
@@ -82,10 +83,12 @@ class DatabasesTest(unittest.TestCase):
     def test_copy_of_a_template_is_whole_and_independent(self) -> None:
         def state(database: str) -> tuple[str, str]:
             dump = re.sub(r"(?m)^\\(un)?restrict .*", "", run("pg_dump", database))
-            return dump, run("psql", "-XqAt", database, script=test_dump.QUESTIONS + MORE_QUESTIONS)
+            questions = test_dump.QUESTIONS + MORE_QUESTIONS + definitions.QUESTIONS
+            return dump, run("psql", "-XqAt", database, script=questions)
 
         run("createdb", "shop")
         self.assertNotIn("ERROR", psql("shop", test_dump.SCHEMA + MORE_OBJECTS))
+        self.assertEqual("", run("psql", "-XqAt", "shop", script=definitions.CREATE))
         self.assertEqual("", run("createdb", "--template=shop", "copied"))
         expected = state("shop")
         self.assertEqual("", run("dropdb", "shop"))

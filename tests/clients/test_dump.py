@@ -9,6 +9,7 @@ import sys
 import tempfile
 import unittest
 
+import definitions
 from clients import server_url, steno_only
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -271,6 +272,11 @@ class BothWaysTest(Dumps):
     @steno_only
     def test_aggregates_and_types(self) -> None:
         self.check_each_restores_the_dumps_of_both(TYPES, DROP_TYPES, TYPES_QUESTIONS)
+
+    @steno_only
+    def test_operators_casts_and_text_search(self) -> None:
+        self.check_each_restores_the_dumps_of_both(definitions.CREATE, definitions.DROP,
+                                                   definitions.QUESTIONS)
 
 
 VIEWS = """

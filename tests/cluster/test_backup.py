@@ -314,6 +314,8 @@ class BackupTest(unittest.TestCase):
             CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + 1';
             CREATE FUNCTION g(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN f($1); END';
             CREATE FUNCTION h(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT f($1)';
+            CREATE OPERATOR ## (RIGHTARG = int, FUNCTION = g); CREATE CAST (int AS json) WITH INOUT;
+            CREATE TEXT SEARCH CONFIGURATION words (COPY = english);
             CREATE TABLE t (v int CHECK (g(v) > 0), w int GENERATED ALWAYS AS (g(v) + h(v)) STORED);
             INSERT INTO t VALUES (1); CREATE MATERIALIZED VIEW m AS SELECT g(w) FROM t""")
         steno(node, "backup", f"--to={self.place}")
@@ -324,6 +326,8 @@ class BackupTest(unittest.TestCase):
         steno(node, "backup", f"--to={self.place}")
         steno(node, *command, "--as=stored")
         self.assertEqual("1|4|5", run("stored", "SELECT * FROM app.t, app.m"))
+        self.assertEqual("2|1|'cat'", run("stored", "SELECT OPERATOR(app.##) 1, 1::json, "
+                                                    "to_tsquery('app.words', 'cats')"))
 
     def test_a_table_of_another_database_comes_back(self) -> None:
         """With its keys, types and collations, which are that database's."""

@@ -72,6 +72,10 @@ class StoresTest(unittest.TestCase):
             "CREATE VIEW aggregated AS SELECT any_value(1)",
             "CREATE VIEW windowed AS SELECT any_value(1) OVER ()",
             "CREATE FUNCTION located(p point) RETURNS int LANGUAGE sql AS 'SELECT 1'",
+            "CREATE OPERATOR <+> (LEFTARG = text, RIGHTARG = int, FUNCTION = repeat)",
+            "CREATE CAST (uuid AS bytea) WITH INOUT",
+            "CREATE TEXT SEARCH CONFIGURATION copied (COPY = english)",
+            "CREATE TEXT SEARCH DICTIONARY plain (TEMPLATE = simple)",
         ]
         for definition in definitions:
             with self.subTest(definition), self.assertRaisesRegex(c.SqlError, "needs cluster format 7"):

@@ -111,7 +111,7 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   if (context_.view == nullptr || schema_ == "pg_catalog") return false;
   std::vector<TypeId> types;
   for (const ExprPtr& operand : operands) types.push_back(Uncollated(operand->type.id));
-  ASSIGN_OR_RETURN(std::vector<Overload> overloads, Overloads(types));
+  ASSIGN_OR_RETURN(std::vector<Overload> overloads, WithPosition(Overloads(types), position_));
   const bool may_be_builtin = schema_.empty() || schema_ == "public";
   if (may_be_builtin &&
       std::ranges::all_of(overloads, [](const Overload& one) { return one.all == nullptr; }))

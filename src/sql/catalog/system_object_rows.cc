@@ -11,15 +11,23 @@ const char kFunctionRows[] = R"(
 42 int4in 23 i 2275|43 int4out 2275 i 23|44 regprocin 24 s 2275|45 regprocout 2275 s 24|
 46 textin 25 i 2275|47 textout 2275 i 25|48 tidin 27 i 2275|49 tidout 2275 i 27|50 xidin 28 i 2275|
 51 xidout 2275 i 28|52 cidin 29 i 2275|53 cidout 2275 i 29|54 oidvectorin 30 i 2275|
-55 oidvectorout 2275 i 30|77 int4 23 i 18|78 char 18 i 23|109 unknownin 705 i 2275|
+55 oidvectorout 2275 i 30|77 int4 23 i 18|78 char 18 i 23|101 eqsel 701 s 2281,26,2281,23|
+102 neqsel 701 s 2281,26,2281,23|103 scalarltsel 701 s 2281,26,2281,23|
+104 scalargtsel 701 s 2281,26,2281,23|105 eqjoinsel 701 s 2281,26,2281,21,2281|
+106 neqjoinsel 701 s 2281,26,2281,21,2281|107 scalarltjoinsel 701 s 2281,26,2281,21,2281|
+108 scalargtjoinsel 701 s 2281,26,2281,21,2281|109 unknownin 705 i 2275|
 110 unknownout 2275 i 705|117 point_in 600 i 2275|118 point_out 2275 i 600|119 lseg_in 601 i 2275|
 120 lseg_out 2275 i 601|121 path_in 602 i 2275|122 path_out 2275 i 602|123 box_in 603 i 2275|
-124 box_out 2275 i 603|200 float4in 700 i 2275|201 float4out 2275 i 700|214 float8in 701 i 2275|
+124 box_out 2275 i 603|139 areasel 701 s 2281,26,2281,23|140 areajoinsel 701 s 2281,26,2281,21,2281|
+200 float4in 700 i 2275|201 float4out 2275 i 700|214 float8in 701 i 2275|
 215 float8out 2275 i 701|235 float8 701 i 21|236 float4 700 i 21|237 int2 21 i 701|
 238 int2 21 i 700|311 float8 701 i 700|312 float4 700 i 701|313 int4 23 i 21|314 int2 21 i 23|
 316 float8 701 i 23|317 int4 23 i 701|318 float4 700 i 23|319 int4 23 i 700|321 json_in 114 i 2275|
-322 json_out 2275 i 114|323 json_recv 114 i 2281|324 json_send 17 i 114|347 poly_in 604 i 2275|
-348 poly_out 2275 i 604|401 text 25 i 1042|406 text 25 i 19|407 name 19 i 25|408 bpchar 1042 i 19|
+322 json_out 2275 i 114|323 json_recv 114 i 2281|324 json_send 17 i 114|
+336 scalarlesel 701 s 2281,26,2281,23|337 scalargesel 701 s 2281,26,2281,23|347 poly_in 604 i 2275|
+348 poly_out 2275 i 604|386 scalarlejoinsel 701 s 2281,26,2281,21,2281|
+398 scalargejoinsel 701 s 2281,26,2281,21,2281|401 text 25 i 1042|406 text 25 i 19|407 name 19 i 25|
+408 bpchar 1042 i 19|
 409 name 19 i 1042|460 int8in 20 i 2275|461 int8out 2275 i 20|480 int4 23 i 20|481 int8 20 i 23|
 482 float8 701 i 20|483 int8 20 i 701|652 float4 700 i 20|653 int8 20 i 700|
 668 bpchar 1042 i 1042,23,16|669 varchar 1043 i 1043,23,16|714 int2 21 i 20|715 lo_create 26 v 26|
@@ -35,6 +43,8 @@ const char kFunctionRows[] = R"(
 1160 interval_in 1186 s 2275,26,23|1161 interval_out 2275 s 1186|1174 timestamptz 1184 s 1082|
 1178 date 1082 s 1184|1200 interval 1186 i 1186,23|1242 boolin 16 i 2275|1243 boolout 2275 i 16|
 1244 byteain 17 i 2275|1245 charin 18 i 2275|1287 oid 26 i 20|1288 int8 20 i 26|
+1300 positionsel 701 s 2281,26,2281,23|1301 positionjoinsel 701 s 2281,26,2281,21,2281|
+1302 contsel 701 s 2281,26,2281,23|1303 contjoinsel 701 s 2281,26,2281,21,2281|
 1312 timestamp_in 1114 s 2275,26,23|1313 timestamp_out 2275 s 1114|1316 time 1083 i 1114|
 1350 timetz_in 1266 s 2275,26,23|1351 timetz_out 2275 i 1266|1370 interval 1186 i 1083|
 1388 timetz 1266 s 1184|1400 name 19 i 1043|1401 varchar 1043 i 19|1416 point 600 i 718|
@@ -49,6 +59,14 @@ const char kFunctionRows[] = R"(
 1740 numeric 1700 i 23|1742 numeric 1700 i 700|1743 numeric 1700 i 701|1744 int4 23 i 1700|
 1745 float4 700 i 1700|1746 float8 701 i 1700|1779 int8 20 i 1700|1781 numeric 1700 i 20|
 1782 numeric 1700 i 21|1783 int2 21 i 1700|1798 oidin 26 i 2275|1799 oidout 2275 i 26|
+1814 iclikesel 701 s 2281,26,2281,23|1815 icnlikesel 701 s 2281,26,2281,23|
+1816 iclikejoinsel 701 s 2281,26,2281,21,2281|1817 icnlikejoinsel 701 s 2281,26,2281,21,2281|
+1818 regexeqsel 701 s 2281,26,2281,23|1819 likesel 701 s 2281,26,2281,23|
+1820 icregexeqsel 701 s 2281,26,2281,23|1821 regexnesel 701 s 2281,26,2281,23|
+1822 nlikesel 701 s 2281,26,2281,23|1823 icregexnesel 701 s 2281,26,2281,23|
+1824 regexeqjoinsel 701 s 2281,26,2281,21,2281|1825 likejoinsel 701 s 2281,26,2281,21,2281|
+1826 icregexeqjoinsel 701 s 2281,26,2281,21,2281|1827 regexnejoinsel 701 s 2281,26,2281,21,2281|
+1828 nlikejoinsel 701 s 2281,26,2281,21,2281|1829 icregexnejoinsel 701 s 2281,26,2281,21,2281|
 1961 timestamp 1114 i 1114,23|1967 timestamptz 1184 i 1184,23|1968 time 1083 i 1083,23|
 1969 timetz 1266 i 1266,23|2019 time 1083 s 1184|2024 timestamp 1114 i 1082|
 2027 timestamp 1114 s 1184|2028 timestamptz 1184 s 1114|2029 date 1082 i 1114|2046 time 1083 i 1266|
@@ -101,13 +119,18 @@ const char kFunctionRows[] = R"(
 2919 bittypmodin 23 i 1263|2920 bittypmodout 2275 i 23|2921 varbittypmodout 2275 i 23|
 2952 uuid_in 2950 i 2275|2953 uuid_out 2275 i 2950|2961 uuid_recv 2950 i 2281|
 2962 uuid_send 17 i 2950|2971 text 25 i 16|3120 void_recv 2278 i 2281|3121 void_send 17 i 2278|
+3169 rangesel 701 s 2281,26,2281,23|
 3170 lo_lseek64 20 v 23,20,23|3171 lo_tell64 20 v 23|3172 lo_truncate64 23 v 23,20|
+3437 prefixsel 701 s 2281,26,2281,23|3438 prefixjoinsel 701 s 2281,26,2281,21,2281|
 3449 numeric 1700 i 3802|3450 int2 21 i 3802|3451 int4 23 i 3802|3452 int8 20 i 3802|
 3453 float4 700 i 3802|3504 anyenum_in 3500 i 2275|3505 anyenum_out 2275 s 3500|
 3506 enum_in 3500 s 2275,26|3507 enum_out 2275 s 3500|3532 enum_recv 3500 s 2281,26|
-3533 enum_send 17 s 3500|3556 bool 16 i 3802|3803 jsonb_send 17 i 3802|3804 jsonb_out 2275 i 3802|
+3533 enum_send 17 s 3500|3556 bool 16 i 3802|3560 networksel 701 s 2281,26,2281,23|
+3561 networkjoinsel 701 s 2281,26,2281,21,2281|3686 tsmatchsel 701 s 2281,26,2281,23|
+3687 tsmatchjoinsel 701 s 2281,26,2281,21,2281|3803 jsonb_send 17 i 3802|3804 jsonb_out 2275 i 3802|
 3805 jsonb_recv 3802 i 2281|3806 jsonb_in 3802 i 2275|3811 money 790 s 23|3812 money 790 s 20|
-3816 array_typanalyze 16 s 2281|3823 numeric 1700 s 790|3824 money 790 s 1700|
+3816 array_typanalyze 16 s 2281|3817 arraycontsel 701 s 2281,26,2281,23|
+3818 arraycontjoinsel 701 s 2281,26,2281,21,2281|3823 numeric 1700 s 790|3824 money 790 s 1700|
 3832 anyrange_in 3831 s 2275,26,23|3833 anyrange_out 2275 s 3831|3834 range_in 3831 s 2275,26,23|
 3835 range_out 2275 s 3831|3836 range_recv 3831 s 2281,26,23|3837 range_send 17 s 3831|
 3916 range_typanalyze 16 s 2281|4001 jsonpath_in 4072 i 2275|4002 jsonpath_recv 4072 i 2281|
@@ -120,9 +143,11 @@ const char kFunctionRows[] = R"(
 4229 anymultirange_in 4537 s 2275,26,23|4230 anymultirange_out 2275 s 4537|
 4231 multirange_in 4537 s 2275,26,23|4232 multirange_out 2275 s 4537|
 4233 multirange_recv 4537 s 2281,26,23|4234 multirange_send 17 s 4537|
-4242 multirange_typanalyze 16 s 2281|4281 int4multirange 4451 i 3904|4284 nummultirange 4532 i 3906|
+4242 multirange_typanalyze 16 s 2281|4243 multirangesel 701 s 2281,26,2281,23|
+4281 int4multirange 4451 i 3904|4284 nummultirange 4532 i 3906|
 4287 tsmultirange 4533 i 3908|4290 tstzmultirange 4534 i 3910|4293 datemultirange 4535 i 3912|
-4296 int8multirange 4536 i 3926|5086 anycompatible_in 5077 i 2275|
+4296 int8multirange 4536 i 3926|5040 matchingsel 701 s 2281,26,2281,23|
+5041 matchingjoinsel 701 s 2281,26,2281,21,2281|5086 anycompatible_in 5077 i 2275|
 5087 anycompatible_out 2275 i 5077|5088 anycompatiblearray_in 5078 i 2275|
 5089 anycompatiblearray_out 2275 s 5078|5090 anycompatiblearray_recv 5078 s 2281|
 5091 anycompatiblearray_send 17 s 5078|5094 anycompatiblerange_in 5080 s 2275,26,23|

@@ -231,7 +231,8 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   statement->memory.DrawOn(state_.services().memory);
   ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseWithin(&statement->memory, text));
   if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
-  if (compiled_.routine.standard_body) MarkStored(parsed[0].statement.get());
+  // The condition of a trigger has a negative id.
+  if (compiled_.routine.standard_body || sql.id < 0) MarkStored(parsed[0].statement.get());
   statement->parsed = std::move(parsed[0]);
   statement->takes_parameters = false;
   RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
-from . import datatypes, roles, routines, sessions, statements, tables, triggers, views
+from . import datatypes, definitions, roles, routines, sessions, statements, tables, triggers, views
 from .context import Context, Production
 from .schema import JOURNAL
 from .steps import Step, ddl, steno_only
@@ -20,6 +20,7 @@ PRODUCTIONS: dict[Production, float] = {
     sessions.transaction: 3, sessions.query_string: 2.5, sessions.stale_session: 2, sessions.time_zone: 1.5,
     sessions.reconnect: 0.5, sessions.each_gateway: 1.5, sessions.forwarded_update: 0.4,
     sessions.new_connections: 2.5,
+    definitions.user_operator: 0.4, definitions.user_cast: 0.3, definitions.search_configuration: 0.3,
 }
 NAMES = [production.__name__ for production in PRODUCTIONS]
 # How often each production runs to build the schema. A seed picks one count, so it may lack a feature.

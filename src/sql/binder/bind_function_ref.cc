@@ -151,15 +151,12 @@ class FromCalls {
     }
     ASSIGN_OR_RETURN(ExprPtr rows,
                      binder_.PopulatedRows(name, row, std::move(document), position_));
-    RETURN_IF_ERROR(CheckNothingPending());
+    RETURN_IF_ERROR(CheckNoSetPending());
     AddRecords(std::move(rows), columns.empty() ? own : columns);
     return {};
   }
 
-  SqlStatus CheckNothingPending() const {
-    if (!pending_.subqueries.empty()) {
-      return Unsupported("correlated subqueries in FROM functions are", position_);
-    }
+  SqlStatus CheckNoSetPending() const {
     if (!pending_.sets.empty()) return Unsupported("nested set-returning functions are", position_);
     return {};
   }
@@ -183,7 +180,7 @@ class FromCalls {
       bound = pending_.sets.back().call;
       pending_.sets.pop_back();
     }
-    RETURN_IF_ERROR(CheckNothingPending());
+    RETURN_IF_ERROR(CheckNoSetPending());
     if (IsRoutineCall(*bound)) {
       ASSIGN_OR_RETURN(FromCall routine,
                        OfRoutine(std::move(bound), std::move(name), std::move(columns)));
@@ -373,7 +370,9 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   const bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
   auto scan = std::make_unique<LogicalFunctionScan>();
   std::vector<std::string> names;
+  ExprList exprs;
   for (FromCall& call : calls) {
+    exprs.push_back(call.call);
     const bool by_alias = call.named_by_alias && calls.size() == 1 && !ref.alias.name.empty();
     if (by_alias) call.names[0] = ref.alias.name;
     for (size_t i = 0; i < call.names.size(); ++i) {
@@ -398,7 +397,9 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   if (context_.names != nullptr)
     RETURN_IF_ERROR(LogFunctionRef(ref, calls, names, aliases, &context_));
   scan->alias = table;
-  ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(scan), std::move(names)}, table,
+  LogicalPtr plan = std::move(scan);
+  RETURN_IF_ERROR(AttachBefore(&pending, &plan, exprs));
+  ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(plan), std::move(names)}, table,
                                           aliases, ref.position));
   if (plain_value) out.scope.SetPlainValue();
   if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {

@@ -6,6 +6,7 @@
 #include "sql/binder/combine.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
+#include "sql/expr/routine_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -109,6 +110,20 @@ JoinType TypeOf(ast::Join::Type type) {
       return JoinType::kInner;
   }
   return JoinType::kInner;
+}
+
+// Whether a conjunct of `condition` calls a user's function, which a join cannot wait for, and
+// cannot become a filter of the side that may be missing. `kept` is the other side.
+bool CallsRoutinesOver(const ExprPtr& condition, const LogicalNode& kept) {
+  ExprList conjuncts;
+  SplitConjuncts(condition, &conjuncts);
+  return std::ranges::any_of(conjuncts, [&](const ExprPtr& one) {
+    if (!CallsRoutines(*one)) return false;
+    std::set<int> used;
+    CollectColumns(*one, &used);
+    return VolatilityOf(*one) == Volatility::kVolatile ||
+           std::ranges::any_of(kept.columns, [&](ColumnId id) { return used.contains(id); });
+  });
 }
 
 }  // namespace
@@ -227,7 +242,10 @@ SqlResult<LogicalPtr> QueryBinder::JoinSides(JoinType type, LogicalPtr left, Log
   if (type != JoinType::kInner) {
     RETURN_IF_ERROR(AttachToSides(pending, condition, &left, &right));
   }
-  if (pending->subqueries.empty()) {
+  const bool calls = (type == JoinType::kLeft || type == JoinType::kRight) &&
+                     condition != nullptr &&
+                     CallsRoutinesOver(condition, type == JoinType::kLeft ? *left : *right);
+  if (pending->subqueries.empty() && !calls) {
     return CombineSides(type, std::move(left), std::move(right), std::move(condition), position);
   }
   if (type == JoinType::kFull) {

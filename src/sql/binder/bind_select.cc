@@ -452,7 +452,8 @@ class SelectBinder {
     }
     RETURN_IF_ERROR(queries_.Attach(&pending_, &plan_, exprs));
     ComputeWindows(&context_, pending_.windows, &plan_);
-    return {};
+    Pending frames{.subqueries = std::move(pending_.frame_subqueries)};
+    return queries_.AttachBefore(&frames, &plan_, pending_.frame_offsets);
   }
 
   SqlStatus AddSets() {

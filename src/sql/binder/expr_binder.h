@@ -62,6 +62,8 @@ struct PendingGrouping {
 // What binding the expressions of one SELECT has left to its plan.
 struct Pending {
   std::map<ColumnId, PendingSubquery> subqueries;
+  std::map<ColumnId, PendingSubquery> frame_subqueries;  // those of `frame_offsets`
+  ExprList frame_offsets;
   std::vector<PendingAggregate> aggregates;
   std::vector<PendingSet> sets;
   std::vector<PendingWindow> windows;

@@ -8,6 +8,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/user_operators.h"
 #include "sql/expr/function.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/expr/row_in.h"
 #include "sql/types/compare.h"
 
@@ -97,11 +98,22 @@ SqlResult<ExprPtr> ExprBinder::BindRowIndependent(const ast::Expr& e) {
     if (subquery == pending_->subqueries.end()) return is_own(node.index);
     return std::ranges::any_of(FreeColumns(*subquery->second.plan), is_own);
   });
-  if (!varies) return bound;
-  return errors::Make(
-             sqlstate::kInvalidColumnReference,
-             "argument of " + std::string(options_.construct) + " must not contain variables")
-      .At(position);
+  if (varies) {
+    return errors::Make(
+               sqlstate::kInvalidColumnReference,
+               "argument of " + std::string(options_.construct) + " must not contain variables")
+        .At(position);
+  }
+  if (context_.log != nullptr || !CallsRoutines(*bound)) return bound;
+  // The operators that take such a value cannot wait for a function, but a subquery can.
+  auto values = std::make_unique<LogicalValues>();
+  values->rows.emplace_back();
+  auto project = std::make_unique<LogicalProject>();
+  RETURN_IF_ERROR(
+      queries_->Attach(pending_, &project->inputs.emplace_back(std::move(values)), {bound}));
+  project->exprs = {bound};
+  project->columns = {context_.columns.Add({.name = "?column?", .type = bound->type})};
+  return PlaceSubquery(std::move(project), ApplyNode::Mode::kScalar, bound->type, e.position);
 }
 
 SqlStatus ExprBinder::CheckSubqueryWidth(size_t width, size_t wanted, int position) {

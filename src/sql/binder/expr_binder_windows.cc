@@ -277,7 +277,8 @@ SqlStatus ExprBinder::BindFrameOffset(const ast::FrameBound& bound, PendingWindo
   ExprBinder binder(&context_, scope_, queries_, &pending, {.construct = unit});
   ASSIGN_OR_RETURN(ExprPtr offset, binder.BindRowIndependent(*bound.offset));
   if (!pending.subqueries.empty()) {
-    return Unsupported("a correlated subquery in a frame offset is", bound.offset->position);
+    pending_->frame_subqueries.merge(pending.subqueries);
+    pending_->frame_offsets.push_back(offset);
   }
   if (window->frame.unit != WindowFrame::Unit::kRange) {
     ASSIGN_OR_RETURN(*out, CoerceToInt8(context_, std::move(offset), unit));

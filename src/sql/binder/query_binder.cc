@@ -110,14 +110,14 @@ SqlResult<BoundQuery> QueryBinder::BindValues(const ast::Values& values, const S
     }
     node->rows.push_back(std::move(exprs));
   }
-  if (!pending.subqueries.empty()) {
-    return Unsupported("correlated subqueries in VALUES are", values.position);
-  }
+  ExprList all;
   for (size_t c = 0; c < values.rows[0].size(); ++c) {
     ExprList column;
     for (const ExprList& row : node->rows) column.push_back(row[c]);
     Type type = column[0]->type;
-    const bool keep = !options.resolve_unknown && column.size() == 1;
+    const bool correlated = !pending.subqueries.empty();
+    if (correlated) all.insert(all.end(), column.begin(), column.end());
+    const bool keep = !options.resolve_unknown && column.size() == 1 && !correlated;
     if (!keep) {
       ASSIGN_OR_RETURN(type, UnifyTypes(context_, &column, "VALUES"));
     }
@@ -128,6 +128,7 @@ SqlResult<BoundQuery> QueryBinder::BindValues(const ast::Values& values, const S
   }
   if (context_.log != nullptr) context_.log->rows[&values] = node->rows;
   bound.plan = std::move(node);
+  RETURN_IF_ERROR(AttachBefore(&pending, &bound.plan, all));
   return bound;
 }
 
@@ -222,12 +223,15 @@ SqlStatus QueryBinder::AddLimit(const ast::Query& query, const Scope& scope, Log
     node->inputs.push_back(std::move(*plan));
     *plan = std::move(node);
   }
-  if (pending.subqueries.empty()) return {};
-  // Correlated subqueries are computed in a single row, to which the query is joined laterally.
+  return AttachBefore(&pending, plan, counts);
+}
+
+SqlStatus QueryBinder::AttachBefore(Pending* pending, LogicalPtr* plan, const ExprList& exprs) {
+  if (pending->subqueries.empty()) return {};
   auto values = std::make_unique<LogicalValues>();
   values->rows.emplace_back();
   LogicalPtr row = std::move(values);
-  RETURN_IF_ERROR(Attach(&pending, &row, counts));
+  RETURN_IF_ERROR(Attach(pending, &row, exprs));
   auto project = std::make_unique<LogicalProject>();
   project->columns = (*plan)->columns;
   for (const ColumnId id : project->columns) project->exprs.push_back(context_.columns.Ref(id));

@@ -118,6 +118,9 @@ class QueryBinder {
   SqlResult<BoundQuery> BindSetOperation(const ast::SetOperation& operation, const Scope* parent);
   SqlStatus OrderByOutput(const ast::Query& query, BoundQuery* bound);
   SqlStatus AddLimit(const ast::Query& query, const Scope& scope, LogicalPtr* plan);
+  // For subqueries that `*plan` needs before it has a row: computes them in a single row, to which
+  // `*plan` is joined laterally. `exprs` are what reads them.
+  SqlStatus AttachBefore(Pending* pending, LogicalPtr* plan, const ExprList& exprs);
 
   SqlResult<BoundFrom> BindTableRef(const ast::TableRef& ref, const Scope* outer,
                                     const Scope* lateral);

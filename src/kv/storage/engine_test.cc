@@ -6,6 +6,7 @@
 
 #include <fstream>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,7 +46,7 @@ std::string Content(const Reader& reader, Cf cf) {
 }
 
 TEST(WriteBatch, HasTheBytesOfRocksDb) {
-  const std::string key = EncodeMvccKey("k", Timestamp(5));
+  const std::string key = MvccBound("k");
   const std::string end = EncodeMvccKey("z", Timestamp(5));
   const std::string value(300, 'v');  // a length of two bytes
   WriteBatch ours;
@@ -369,6 +370,29 @@ TEST(RocksEngine, WhatACrashLeavesStagedIsRemoved) {
   ASSERT_TRUE(std::ifstream(staged).good());
   OpenEngine(nullptr, dir);
   EXPECT_FALSE(std::ifstream(staged).good());
+}
+
+TEST(RocksEngine, MixesRangeDeletionsWithHintedInserts) {
+  MemoryDisk disk;
+  const auto engine = OpenEngine(&disk);
+  Rng rng(1);
+  std::set<std::string> expected;
+  for (int i = 0; i < 3000; ++i) {
+    const std::string index = "\x10" + std::string(16, static_cast<char>('a' + rng.Below(2)));
+    const std::string key = absl::StrCat(index, rng.Below(500));
+    WriteBatch batch;
+    if (rng.Chance(1, 10)) {
+      batch.DeleteRange(Cf::kData, MvccBound(key), MvccBound(key + "5"));
+      expected.erase(expected.lower_bound(key), expected.lower_bound(key + "5"));
+    } else {
+      batch.Put(Cf::kData, EncodeMvccKey(key, Timestamp(1)), "");
+      expected.insert(key);
+    }
+    ASSERT_TRUE(engine->Write(std::move(batch)).ok());
+  }
+  std::string listed;
+  for (const std::string& key : expected) listed += key + "= ";
+  EXPECT_EQ(Content(*engine, Cf::kData), listed);
 }
 
 TEST(RocksEngine, GivesTheSpaceOfClearedSpansBack) {

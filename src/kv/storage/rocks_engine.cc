@@ -125,6 +125,7 @@ rocksdb::ColumnFamilyOptions MakeCfOptions(Cf cf, const RocksEngine::Options& op
   if (cf == Cf::kData) {
     result.comparator = MvccKeyComparator();
     result.prefix_extractor = UserKeyExtractor();
+    result.memtable_insert_with_hint_prefix_extractor = IndexPrefixExtractor();
     result.table_properties_collector_factories.push_back(NewFileTimeRecorder());
   } else {
     // With this, RocksDB 7.8 corrupts the memtable if a batch deletes a range of this family.

@@ -48,6 +48,24 @@ class LocalPlaceTransform final : public rocksdb::SliceTransform {
   static constexpr size_t kKindBytes = 11;
 };
 
+// Takes the prefix of the table and the index (kv/api/keys.h). Range deletions must get no hint, as
+// above. They start at an MvccBound, which WriteBatch checks.
+class IndexPrefixTransform final : public rocksdb::SliceTransform {
+ public:
+  const char* Name() const override { return "steno.mvcc.index"; }
+  rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
+    return {key.data(), kIndexBytes};
+  }
+  bool InDomain(const rocksdb::Slice& key) const override {
+    return key.size() >= kIndexBytes + kMvccSuffixBytes && key[0] == kTablePrefix &&
+           MvccTimestamp(key.ToStringView()) != hlc::Timestamp::Max();
+  }
+
+ private:
+  static constexpr char kTablePrefix = '\x10';
+  static constexpr size_t kIndexBytes = 17;
+};
+
 }  // namespace
 
 absl::Status ToStatus(const rocksdb::Status& status) {
@@ -73,6 +91,10 @@ std::shared_ptr<const rocksdb::SliceTransform> LocalPlaceExtractor() {
   static const auto* const extractor =
       new std::shared_ptr<const rocksdb::SliceTransform>(new LocalPlaceTransform());
   return *extractor;
+}
+
+std::shared_ptr<const rocksdb::SliceTransform> IndexPrefixExtractor() {
+  return std::make_shared<IndexPrefixTransform>();
 }
 
 }  // namespace steno::storage

@@ -41,5 +41,7 @@ std::shared_ptr<const rocksdb::SliceTransform> UserKeyExtractor();
 // What keys of Cf::kLocal have in common where one is written beside the last one: then a memtable
 // need not look for its place. Never stored.
 std::shared_ptr<const rocksdb::SliceTransform> LocalPlaceExtractor();
+// The same for Cf::kData, where a commit writes the keys of each index in order.
+std::shared_ptr<const rocksdb::SliceTransform> IndexPrefixExtractor();
 
 }  // namespace steno::storage

@@ -74,14 +74,17 @@ bool IsKeyOf(Cf cf, std::string_view key) {
   return cf != Cf::kData || key.size() >= kMvccSuffixBytes;
 }
 
-bool IsOrdered(Cf cf, std::string_view start, std::string_view end) {
+bool IsDeletable(Cf cf, std::string_view start, std::string_view end) {
+  // See IndexPrefixExtractor.
+  if (cf == Cf::kData && (!IsKeyOf(cf, start) || MvccTimestamp(start) != hlc::Timestamp::Max()))
+    return false;
   return cf == Cf::kData ? CompareMvccKeys(start, end) <= 0 : start <= end;
 }
 
 bool IsValid(const WriteBatch::Op& op) {
   if (!IsKeyOf(op.cf, op.key)) return false;
   return op.kind != WriteBatch::OpKind::kDeleteRange ||
-         (IsKeyOf(op.cf, op.value) && IsOrdered(op.cf, op.key, op.value));
+         (IsKeyOf(op.cf, op.value) && IsDeletable(op.cf, op.key, op.value));
 }
 
 }  // namespace
@@ -129,7 +132,7 @@ void WriteBatch::Delete(Cf cf, std::string_view key) {
 }
 
 void WriteBatch::DeleteRange(Cf cf, std::string_view start, std::string_view end) {
-  CHECK(IsKeyOf(cf, end) && IsOrdered(cf, start, end));
+  CHECK(IsKeyOf(cf, end) && IsDeletable(cf, start, end));
   Add(OpKind::kDeleteRange, cf, start);
   AppendString(end, &rep_);
 }

@@ -58,7 +58,8 @@ class WriteBatch {
   // Keys of Cf::kData are made by EncodeMvccKey; a key too short to be one is a bug (CHECK).
   void Put(Cf cf, std::string_view key, std::string_view value);
   void Delete(Cf cf, std::string_view key);
-  // Deletes [start, end). REQUIRES: start <= end in the order of `cf`.
+  // Deletes [start, end). REQUIRES: start <= end in the order of `cf`; in Cf::kData, `start` is an
+  // MvccBound.
   void DeleteRange(Cf cf, std::string_view start, std::string_view end);
   // The same for an operation of another batch.
   void Add(const Op& op);

@@ -1,6 +1,7 @@
 #include "sql/exec/inverted_search.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -39,6 +40,17 @@ std::vector<std::string_view> Merged(std::vector<std::vector<std::string_view>> 
     lists.push_back(std::move(both));
   }
   return lists.empty() ? std::vector<std::string_view>() : std::move(lists.back());
+}
+
+// REQUIRES: there is a list, and each is sorted.
+std::vector<std::string_view> Intersected(std::vector<std::vector<std::string_view>> lists) {
+  std::vector<std::string_view> common = std::move(lists.back());
+  lists.pop_back();
+  for (const std::vector<std::string_view>& list : lists) {
+    const std::vector<std::string_view> before = std::exchange(common, {});
+    std::ranges::set_intersection(before, list, std::back_inserter(common));
+  }
+  return common;
 }
 
 class CandidateSearch {
@@ -204,6 +216,7 @@ class CandidateSearch {
       }
     }
     if (needed <= 0) return std::nullopt;
+    if (needed == std::ssize(known)) return Intersected(std::move(known));
     const std::vector<std::string_view> all = Merged(std::move(known));
     std::vector<std::string_view> enough;
     for (auto at = all.begin(); at != all.end();) {

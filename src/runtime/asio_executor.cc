@@ -31,6 +31,8 @@ constexpr int kCalmLooks = 50;
 
 // Pieces of the queue that one thread runs before it looks at sockets again.
 constexpr int kQueuedInARow = 16;
+// It looks earlier if they are slow, so that timers such as Raft's ticks are not late.
+constexpr int64_t kQueuedNsMax = 5'000'000;
 
 // By the clock of the poller's timer.
 int64_t NowNs() {
@@ -157,6 +159,7 @@ steno::Work AsioExecutor::Impl::Next(bool found_nothing, int* in_a_row) {
 void AsioExecutor::Impl::Work() {
   serves = this;
   int in_a_row = 0;
+  int64_t row_began_ns = 0;
   bool found_nothing = false;
   while (!leaves_pool) {
     steno::Work work;
@@ -176,7 +179,9 @@ void AsioExecutor::Impl::Work() {
     if (watches) WatchPutOff();
     if (work) {
       found_nothing = false;
+      if (in_a_row == 1) row_began_ns = NowNs();
       work();
+      if (in_a_row > 0 && NowNs() - row_began_ns > kQueuedNsMax) in_a_row = kQueuedInARow;
       handled.fetch_add(1, std::memory_order_relaxed);
     } else {
       in_a_row = 0;

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -166,6 +167,23 @@ TEST(AsioExecutor, TimersFireUnlessCancelled) {
   executor.PostAfter(1'000'000, [&] { fired.Notify(); });
   fired.WaitForNotification();
   EXPECT_FALSE(cancelled_ran);
+}
+
+TEST(AsioExecutor, RunsTimersBetweenSlowWork) {
+  int pieces = 0;
+  bool fired = false;
+  absl::Notification done;
+  std::function<void()> slow;
+  AsioExecutor executor(1);
+  slow = [&] {
+    if (fired) return done.Notify();
+    if (++pieces == 1) executor.PostAfter(1000, [&] { fired = true; });
+    EXPECT_FALSE(done.WaitForNotificationWithTimeout(absl::Milliseconds(10)));
+    executor.Post(slow);
+  };
+  executor.Post(slow);
+  done.WaitForNotification();
+  EXPECT_LT(pieces, 8);
 }
 
 TEST(AsioExecutor, DoesWhatIsPutOffBehindWhatWaits) {

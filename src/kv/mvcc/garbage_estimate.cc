@@ -11,6 +11,8 @@
 namespace steno::mvcc {
 
 constexpr int64_t kAveragedValuesMax = 1024;
+// So many times Trigger::bytes are worth a pass over a whole range, however many keys it has.
+constexpr int64_t kTriggersForAnyIndex = 8;
 
 void VersionChanges::Add(const storage::WriteBatch& command) {
   using OpKind = storage::WriteBatch::OpKind;
@@ -49,11 +51,12 @@ void GarbageEstimate::Reset(kv::Span all, kv::Timestamp now) {
 }
 
 bool GarbageEstimate::Enough(const Index& index, const Written& written) const {
+  const int64_t bytes = written.garbage * index.average_bytes();
+  if (bytes >= kTriggersForAnyIndex * trigger_.bytes) return true;
   if (static_cast<double>(written.garbage) < trigger_.share * static_cast<double>(index.keys)) {
     return false;
   }
-  return written.garbage >= trigger_.versions ||
-         written.garbage * index.average_bytes() >= trigger_.bytes;
+  return written.garbage >= trigger_.versions || bytes >= trigger_.bytes;
 }
 
 void GarbageEstimate::Advance(Index* index) const {

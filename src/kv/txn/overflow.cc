@@ -217,7 +217,10 @@ bool Overflow::Reader::Before(const Cursor& a, const Cursor& b) const {
 
 KvResult<bool> Overflow::Reader::Seek(Cursor* cursor) const {
   const Run& run = *cursor->run;
-  if (span_.end <= run.blocks[0].first || span_.start > run.last) return false;
+  const auto overlaps = [this](const kv::Span& written) {
+    return written.start < span_.end && span_.start < written.end;
+  };
+  if (std::ranges::none_of(run.spans, overlaps)) return false;
   cursor->block = BlockOf(run, reverse_ ? span_.end : span_.start);
   // The end is exclusive.
   if (reverse_ && run.blocks[cursor->block].first == span_.end) --cursor->block;

@@ -43,8 +43,6 @@ void RaftScheduler::TickAwake() {
 // they delay the next message themselves.
 bool RaftScheduler::AcceptsAppends(const range::Replica& replica) const {
   if (parts_.health.disk_space().exhausted()) return false;
-  // This store's own proposals may take one half.
-  if (parts_.pipeline.waiting_bytes() > 2 * parts_.options.tuning.raft_buffer_bytes) return false;
   const raft::Core& raft = replica.raft();
   if (!raft.applying()) return true;
   const uint64_t range = replica.range().value();
@@ -53,8 +51,22 @@ bool RaftScheduler::AcceptsAppends(const range::Replica& replica) const {
   return backlog <= parts_.options.tuning.apply_backlog_bytes_max;
 }
 
+// The store's own proposals may take one `budget`, and large appends a second. The rest is for
+// small ones, so that a bulk load does not hold up the writers of other ranges.
+static bool FitsLogQueue(const raft::Message& append, uint64_t waiting_bytes, uint64_t budget) {
+  constexpr uint64_t kSmallAppendsPerBudget = 128;
+  if (waiting_bytes <= 2 * budget) return true;
+  uint64_t bytes = 0;
+  for (const raft::Entry& entry : append.entries) bytes += entry.bytes();
+  return bytes <= budget / kSmallAppendsPerBudget && waiting_bytes <= 4 * budget;
+}
+
 void RaftScheduler::Deliver(kv::NodeId from, range::Replica* replica, raft::Message message) {
-  if (message.type == raft::MessageType::kAppend && !AcceptsAppends(*replica)) return;
+  if (message.type == raft::MessageType::kAppend &&
+      (!AcceptsAppends(*replica) || !FitsLogQueue(message, parts_.pipeline.waiting_bytes(),
+                                                  parts_.options.tuning.raft_buffer_bytes))) {
+    return;
+  }
   RangeRecord& record = parts_.replicas.RecordOf(replica->range());
   record.heard_from[message.from] = from;
   if (raft::FromLeader(message.type) || !replica->initialized()) record.heard_ns = parts_.NowNs();

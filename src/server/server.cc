@@ -23,6 +23,7 @@
 #include "net/tls/credentials.h"
 #include "runtime/event.h"
 #include "server/advertise.h"
+#include "server/allocator_slack.h"
 #include "server/copied_store.h"
 #include "server/disk_failure.h"
 #include "server/disk_watch.h"
@@ -116,6 +117,10 @@ absl::Status Server::Impl::Start() {
         options_.insecure ? "--insecure and --certs-dir exclude each other"
                           : "give --certs-dir=DIR, with certificates that steno cert makes, or "
                             "--insecure on a network that you trust");
+  }
+  if (const absl::Status limited = LimitAllocatorSlack(memory_.total); !limited.ok()) {
+    LOG_WARN("server: the allocator may hold more memory than planned error={}",
+             limited.ToString());
   }
   if (!options_.insecure) {
     ASSIGN_OR_RETURN(credentials_, tls::Credentials::Load(options_.certs_dir, &clock_));

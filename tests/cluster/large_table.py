@@ -242,7 +242,8 @@ def restore_and_delete(db: MeasuredCluster, backups: pathlib.Path) -> None:
                     and 2 * sum(added in nodes for nodes in ranges) >= len(ranges))
         c.wait_until(has_its_share, 120 + db.options.table_mb, "replicas on the new node", 0.5)
     db.check_rows(updates=1)
-    db.measure("DELETE of all rows", "DELETE FROM big")
+    db.measure("DELETE of all rows", "WITH d AS (DELETE FROM big RETURNING 1) SELECT count(*) FROM d",
+               db.rows)
     db.expect("SELECT count(*) FROM big", 0)
 
 

@@ -29,7 +29,15 @@ class ChangeQueue {
   using Step = std::function<Task<SqlStatus>()>;
 
   // `tracks_keys`: a part has to find its conflicts before anything is written.
-  explicit ChangeQueue(bool tracks_keys) : tracks_keys_(tracks_keys) {}
+  ChangeQueue(bool tracks_keys, bool shares_rows)
+      : tracks_keys_(tracks_keys), shares_rows_(shares_rows) {}
+
+  // Whether two parts may change the same row. If not, UPDATE, DELETE and MERGE need no claims.
+  bool shares_rows() const { return shares_rows_; }
+  // Charges the keys that were noted since the last call, until the statement ends. 53200.
+  SqlStatus ChargeKeys(MemoryAccount* memory) {
+    return memory->Charge(std::exchange(uncharged_bytes_, 0));
+  }
 
   // Both run once, by Run; what they use outlives it.
   void Add(Step write, Step finish) {
@@ -40,6 +48,7 @@ class ChangeQueue {
   enum class Change { kUpdate, kDelete };
   // Claims the row with this primary key. If another part has it, returns what that one does to it.
   std::optional<Change> Claim(kv::Key row, Change change) {
+    uncharged_bytes_ += kEntryBytes + std::ssize(row);
     const auto [claim, is_new] = claims_.emplace(std::move(row), change);
     return is_new ? std::nullopt : std::optional(claim->second);
   }
@@ -53,7 +62,10 @@ class ChangeQueue {
 
   // The unique keys that parts have decided to take or to free, which ON CONFLICT must respect.
   bool tracks_keys() const { return tracks_keys_; }
-  void SetTaken(const kv::Key& key, bool taken) { taken_[key] = taken; }
+  void SetTaken(const kv::Key& key, bool taken) {
+    uncharged_bytes_ += kEntryBytes + std::ssize(key);
+    taken_[key] = taken;
+  }
   bool IsTaken(const kv::Key& key, bool is_stored) const {
     const auto found = taken_.find(key);
     return found == taken_.end() ? is_stored : found->second;
@@ -71,7 +83,11 @@ class ChangeQueue {
   }
 
  private:
+  static constexpr int64_t kEntryBytes = 96;
+
   const bool tracks_keys_;
+  const bool shares_rows_;
+  int64_t uncharged_bytes_ = 0;
   std::map<kv::Key, bool> taken_;
   std::vector<Step> writes_;
   std::vector<Step> finishes_;

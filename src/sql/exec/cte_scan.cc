@@ -157,6 +157,31 @@ bool ReturnsAfterConflicts(const PhysicalNode& node) {
   return insert.has_returning && insert.on_conflict.action != InsertNode::OnConflict::Action::kNone;
 }
 
+// Adds the table of each part that may update or delete rows.
+void AddChangedTables(const PhysicalNode& node, std::vector<TablePtr>* tables) {
+  if (node.kind == PhysicalKind::kUpdate) tables->push_back(As<UpdateNode>(node).table);
+  if (node.kind == PhysicalKind::kDelete) tables->push_back(As<DeleteNode>(node).table);
+  if (node.kind == PhysicalKind::kMerge) tables->push_back(As<MergeNode>(node).table);
+  if (node.kind == PhysicalKind::kInsert &&
+      As<InsertNode>(node).on_conflict.action == InsertNode::OnConflict::Action::kUpdate) {
+    tables->push_back(As<InsertNode>(node).table);
+  }
+  for (const auto& input : node.inputs) AddChangedTables(*input, tables);
+}
+
+bool PartsShareRows(const PlannedStatement& plan) {
+  std::vector<TablePtr> tables;
+  AddChangedTables(*plan.root, &tables);
+  for (const CtePlan& cte : plan.ctes) {
+    if (cte.changes) AddChangedTables(*cte.plan, &tables);
+  }
+  std::set<DescriptorId> ids;
+  for (const TablePtr& table : tables) {
+    if (table->is_partitioned() || !ids.insert(table->id).second) return tables.size() > 1;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool HasChangesInWith(const PlannedStatement& plan) {
@@ -168,8 +193,9 @@ std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan) {
   const auto in_cte = [](const CtePlan& cte) {
     return cte.changes && ReturnsAfterConflicts(*cte.plan);
   };
-  return std::make_unique<ChangeQueue>(ReturnsAfterConflicts(*plan.root) ||
-                                       std::ranges::any_of(plan.ctes, in_cte));
+  return std::make_unique<ChangeQueue>(
+      ReturnsAfterConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
+      PartsShareRows(plan));
 }
 
 CursorPtr MakeWithChanges(const PlannedStatement& plan, std::unique_ptr<ChangeQueue> queue,

@@ -263,6 +263,7 @@ Task<SqlStatus> RowWriter::Announce(std::span<const Row> rows, bool taken) {
   std::erase_if(indexed, [this](const Row& row) { return !HasRequiredValues(row); });
   for (const UniqueEntry& entry : UniqueEntriesOf(indexed)) {
     context_->changes->SetTaken(entry.key, taken);
+    CO_RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
   }
   co_return SqlStatus();
 }
@@ -316,6 +317,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     for (size_t k = begin; k < end; ++k) taken.insert(entries[k].key);
     if (!writes) {
       for (size_t k = begin; k < end; ++k) context_->changes->SetTaken(entries[k].key, true);
+      CO_RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
       continue;
     }
     PutRow(rows[i]);

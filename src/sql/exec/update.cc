@@ -88,7 +88,10 @@ class ChangeCursor : public Cursor {
         CO_ASSIGN_OR_RETURN(const bool is_new, seen_.Insert(key));
         if (!is_new) continue;
         ChangeQueue* const parts = context_->changes;
-        if (parts != nullptr && parts->Claim(key, change_).has_value()) continue;
+        if (parts != nullptr && parts->shares_rows()) {
+          CO_RETURN_IF_ERROR(parts->ChargeKeys(&context_->memory));
+          if (parts->Claim(key, change_).has_value()) continue;
+        }
         keys.push_back(std::move(key));
       }
       rows.push_back(std::move(row));

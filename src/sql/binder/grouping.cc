@@ -157,6 +157,22 @@ SqlResult<ExprPtr> Grouping::ReplaceGrouping(const PendingGrouping& call) {
   return ExprPtr(std::move(element));
 }
 
+// AND and OR are flattened, which may have dissolved a key among the arguments of `e`. Returns `e`
+// with that key as one argument, or null.
+static ExprPtr WithKeyNested(const Expr& e, const ExprList& keys) {
+  if (e.kind != ExprKind::kAnd && e.kind != ExprKind::kOr) return nullptr;
+  auto nested = std::make_shared<Expr>(e);
+  for (const ExprPtr& key : keys) {
+    if (key->kind != e.kind || key->args.size() < 2) continue;
+    const auto run = std::ranges::search(
+        nested->args, key->args, [](const ExprPtr& a, const ExprPtr& b) { return Equal(*a, *b); });
+    if (run.empty()) continue;
+    nested->args.insert(nested->args.erase(run.begin(), run.end()), key);
+    return nested;
+  }
+  return nullptr;
+}
+
 SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   for (size_t i = 0; i < exprs_.size(); ++i) {
     if (Equal(*exprs_[i], *e)) return context_.columns.Ref(groups_[i]);
@@ -183,7 +199,10 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   for (ExprPtr& arg : copy->args) {
     // A constant that happens to be a key too does not become NULL with it.
     if (IsConstant(*arg)) continue;
-    ASSIGN_OR_RETURN(arg, Replace(arg));
+    SqlResult<ExprPtr> replaced = Replace(arg);
+    const ExprPtr nested = replaced.has_value() ? nullptr : WithKeyNested(*e, exprs_);
+    if (nested != nullptr) return Replace(nested);
+    ASSIGN_OR_RETURN(arg, std::move(replaced));
   }
   return ExprPtr(std::move(copy));
 }

@@ -168,6 +168,33 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   co_return SqlStatus();
 }
 
+static bool ReturnsDomain(const CompiledRoutine& compiled) {
+  return compiled.result.domain != 0 || std::ranges::any_of(compiled.result.out, [&](int place) {
+           return compiled.parameters[static_cast<size_t>(place)].domain != 0;
+         });
+}
+
+static Task<SqlStatus> CheckResultDomains(const CompiledRoutine* compiled, const RowBuffer* rows,
+                                          RoutineCall* host) {
+  const plpgsql::ResultSpec& result = compiled->result;
+  for (size_t next = 0; next < rows->size();) {
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> chunk, rows->GetChunk(&next));
+    for (const Row& row : chunk) {
+      if (result.out.empty()) {
+        Datum value = result.row == nullptr ? row[0] : RecordOf(result.row, row).value;
+        CO_RETURN_IF_ERROR(co_await host->CheckDomain(result.domain, std::move(value)));
+      }
+      for (size_t i = 0; i < std::min(result.out.size(), row.size()); ++i) {
+        const uint32_t domain = compiled->parameters[static_cast<size_t>(result.out[i])].domain;
+        if (domain != 0) CO_RETURN_IF_ERROR(co_await host->CheckDomain(domain, row[i]));
+      }
+    }
+  }
+  // A row that is NULL is not in the buffer.
+  if (!rows->empty() || result.returns_set || !compiled->routine.plpgsql) co_return SqlStatus();
+  co_return co_await host->CheckDomain(result.domain, Datum::Null());
+}
+
 Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
                                       const TransitionTables* tables, Output* out) {
   if (depth_ >= kDepthMax) co_return TooDeep();
@@ -215,6 +242,11 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   committing_ += out->may_commit ? 1 : 0;
   SqlStatus run = set;
   if (set.has_value()) run = co_await InvokeBody(compiled.get(), frame, tables, out);
+  // The checks may call functions, so they run with the function's role and settings.
+  if (run.has_value() && ReturnsDomain(*compiled)) {
+    RoutineCall host(this, compiled.get(), nullptr);
+    run = co_await CheckResultDomains(compiled.get(), &out->rows, &host);
+  }
   committing_ -= out->may_commit ? 1 : 0;
   if (--depth_ == 0) {
     SqlStatus handed_over = cursors_.HandOver(run.has_value());
@@ -232,33 +264,6 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (!before.empty() || other_path) state_.RefreshFormat();
   if (has_path) state_.function_path() = acting_path;
   co_return run;
-}
-
-static bool ReturnsDomain(const CompiledRoutine& compiled) {
-  return compiled.result.domain != 0 || std::ranges::any_of(compiled.result.out, [&](int place) {
-           return compiled.parameters[static_cast<size_t>(place)].domain != 0;
-         });
-}
-
-static Task<SqlStatus> CheckResultDomains(const CompiledRoutine* compiled, const RowBuffer* rows,
-                                          RoutineCall* host) {
-  const plpgsql::ResultSpec& result = compiled->result;
-  for (size_t next = 0; next < rows->size();) {
-    CO_ASSIGN_OR_RETURN(const std::vector<Row> chunk, rows->GetChunk(&next));
-    for (const Row& row : chunk) {
-      if (result.out.empty()) {
-        Datum value = result.row == nullptr ? row[0] : RecordOf(result.row, row).value;
-        CO_RETURN_IF_ERROR(co_await host->CheckDomain(result.domain, std::move(value)));
-      }
-      for (size_t i = 0; i < std::min(result.out.size(), row.size()); ++i) {
-        const uint32_t domain = compiled->parameters[static_cast<size_t>(result.out[i])].domain;
-        if (domain != 0) CO_RETURN_IF_ERROR(co_await host->CheckDomain(domain, row[i]));
-      }
-    }
-  }
-  // A row that is NULL is not in the buffer.
-  if (!rows->empty() || result.returns_set || !compiled->routine.plpgsql) co_return SqlStatus();
-  co_return co_await host->CheckDomain(result.domain, Datum::Null());
 }
 
 Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
@@ -304,10 +309,6 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
   out.may_commit = may_commit;
   SqlStatus run = co_await Invoke(*compiled, &frame, nullptr, &out);
   CO_RETURN_IF_ERROR(run);
-  if (ReturnsDomain(**compiled)) {
-    RoutineCall host(this, compiled->get(), nullptr);
-    CO_RETURN_IF_ERROR(co_await CheckResultDomains(compiled->get(), &out.rows, &host));
-  }
   co_return out;
 }
 

@@ -273,7 +273,8 @@ int TokenPass::Rename(int type) const {
     case P::K_ROW:
       return next == P::LPAREN ? static_cast<int>(P::ROW_CALL) : type;
     case P::K_EXISTS:
-      return next == P::LPAREN ? static_cast<int>(P::EXISTS_CALL) : type;
+      // DROP CAST IF EXISTS (a AS b)
+      return next == P::LPAREN && Previous() != P::K_IF ? static_cast<int>(P::EXISTS_CALL) : type;
     case P::K_CURRENT_SCHEMA:
       return next == P::LPAREN ? static_cast<int>(P::IDENT) : type;
     // What the lexer already takes for special is a name anywhere else.

@@ -8,8 +8,22 @@
 #include "sql/deparse/query_printer.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
+#include "sql/parser/tree_walk.h"
 
 namespace steno::sql {
+namespace {
+
+struct ColumnRefCollector : TreeWalk<ColumnRefCollector> {
+  template <typename T>
+  bool Enter(const T& node) {
+    if constexpr (std::same_as<T, ast::ColumnRef>) refs.insert(&node);
+    return true;
+  }
+
+  std::set<const ast::Expr*> refs;
+};
+
+}  // namespace
 
 void QueryPrinter::CollectRefs(const ast::TableRef& ref,
                                std::vector<const ast::TableRef*>* refs) const {
@@ -111,6 +125,13 @@ bool QueryPrinter::IsLateral(const Expr& e) const {
     if (!node.name.starts_with(kWrittenPart)) return false;
     const Part& part = log_.PartOf(node);
     if (part.table != nullptr) return here_.contains(part.table);
+    if (part.written->kind == ast::ExprKind::kSubquery) {
+      ColumnRefCollector inner;
+      inner.Look(*part.written);
+      return std::ranges::any_of(log_.parts, [&](const Part& column) {
+        return inner.refs.contains(column.written) && here_.contains(column.table);
+      });
+    }
     return part.written->kind == ast::ExprKind::kFunctionCall && IsLateral(*part.bound);
   });
 }

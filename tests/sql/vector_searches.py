@@ -63,13 +63,13 @@ def search(numbers: random.Random) -> str:
                for one in numbers.sample(_FILTERS, pick((0, 1, 1, 2)))]
     # Without further keys, only the distances are determined.
     columns = pick((f"{distance}", f"{distance}, c.id, j.n", f"{distance}, j.n, c.id"))
-    shown = columns
+    shown, offset = columns, pick((0, 0, 7))
     if numbers.random() < 0.25:
         shown += f", {pick(('rank', 'dense_rank', 'row_number', 'cume_dist'))}() OVER (ORDER BY {columns}) r"
         columns = "r" if "row_number" in shown else pick((columns, "r"))
     query = (f"SELECT {shown} FROM {pick(('chunk', 'chunk', 'parted', 'united'))} c "
              f"{pick(_JOINS).format(pick(_PERCENTAGES))} WHERE {' AND '.join(filters) or 'true'} "
-             f"ORDER BY {columns} LIMIT {pick((1, 3, 10, 60))} OFFSET {pick((0, 0, 7))}")
+             f"ORDER BY {columns} LIMIT {pick((1, 3, 10, 60))} " + f"OFFSET {offset}" * (offset > 0))
     if not is_lateral:
         return query
     return f"SELECT s.* FROM (VALUES ({points[0]}), ({points[1]})) q (v), LATERAL ({query}) s ORDER BY s"

@@ -189,4 +189,17 @@ inline SqlStatus CheckColumnCount(size_t count, std::string_view what = "target 
       std::string(what) + " can have at most " + std::to_string(kResultColumnsMax) + " entries");
 }
 
+// Sets BindContext::in_stored_text for its lifetime.
+class StoredTextScope {
+ public:
+  StoredTextScope(BindContext* context, bool is_stored)
+      : context_(*context), outer_(std::exchange(context->in_stored_text, is_stored)) {}
+  StoredTextScope(const StoredTextScope&) = delete;
+  ~StoredTextScope() { context_.in_stored_text = outer_; }
+
+ private:
+  BindContext& context_;
+  const bool outer_;
+};
+
 }  // namespace steno::sql

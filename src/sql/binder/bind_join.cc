@@ -276,6 +276,7 @@ SqlStatus QueryBinder::BindUsing(const ast::Join& join, const std::vector<std::s
                                  std::vector<MergedColumn>* merged) {
   Pending pending;
   ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "JOIN/USING"});
+  const StoredTextScope stored(&context_, join.is_stored);
   ExprList equalities;
   for (const std::string& name : names) {
     ColumnId sides[2];

@@ -15,6 +15,7 @@
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/variables.h"
+#include "sql/catalog/definitions.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -80,6 +81,7 @@ class ParameterNames final : public VariableNames {
     auto row = std::make_shared<Expr>();
     row->kind = ExprKind::kRow;
     row->type = Type{TypeId::kRecord};
+    row->index = static_cast<int>(parameters_[place].type.id);
     std::vector<Datum> names;
     for (const RoutineField& field : rows_[place]) {
       row->args.push_back(MakeParameter(index++, field.type));
@@ -157,6 +159,8 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
     parameters.push_back({parameter.name, parameter.type});
     body.is_polymorphic = body.is_polymorphic || IsPolymorphic(parameter.type.id);
     ASSIGN_OR_RETURN(rows.emplace_back(), FieldsOfParameter(parameter, view));
+    if (parameter.type.id == TypeId::kRecord && !rows.back().empty())
+      parameters.back().type.id = DeclaredType(parameter.type, parameter.row_of);
     // Parameters that it does not use have a type all the same.
     if (rows.back().empty()) body.options.parameter_types.push_back(parameter.type.id);
     for (const RoutineField& field : rows.back())

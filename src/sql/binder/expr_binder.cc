@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "absl/cleanup/cleanup.h"
 #include "sql/binder/bind_json.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
@@ -62,10 +61,7 @@ bool IsReached(const Scope& scope, const ScopeColumn& column) {
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
   const StackGuard stack;
   if (stack.exceeded()) return errors::StatementTooComplex();
-  const absl::Cleanup restore = [this,
-                                 outer = std::exchange(context_.in_stored_text, e.is_stored)] {
-    context_.in_stored_text = outer;
-  };
+  const StoredTextScope stored(&context_, e.is_stored);
   if (context_.log == nullptr) return BindNode(e);
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
   return context_.log->Note(e, std::move(bound), *pending_);

@@ -462,7 +462,7 @@ SqlResult<ExprPtr> ExprBinder::BindSubscripts(const ExprPtr& value, std::span<co
                                               int position) {
   if (value->type.id == TypeId::kJsonb) {
     ASSIGN_OR_RETURN(ExprPtr path, BindPath(steps, position));
-    return MakeOperator("#>", value, std::move(path), position);
+    return MakeComparison(ExprKind::kFunction, "#>", value, std::move(path), position);
   }
   if (value->type.id == TypeId::kName && steps.size() == 1 && !HasSlice(steps)) {
     // A name counts its letters from 0, and has zeros behind its end.

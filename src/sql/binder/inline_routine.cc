@@ -131,6 +131,11 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
     return ExprPtr();
   }
   if (!whole || names.copies()) return ExprPtr();
+  // As in a call, only built-in casts convert the result.
+  const TypeId given = (*value)->type.id;
+  if (given != TypeId::kUnknown && !CanCoerce(given, type.id, CastContext::kAssignment))
+    return ExprPtr();
+  const StoredTextScope builtin(context, true);
   return TryCoerce(*context, *std::move(value), type, CastContext::kAssignment, true);
 }
 

@@ -58,7 +58,8 @@ class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
 struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
   template <typename T>
   bool Enter(const T& node) {
-    if constexpr (std::derived_from<T, ast::Expr>) const_cast<T&>(node).is_stored = true;
+    if constexpr (std::derived_from<T, ast::Expr> || std::same_as<T, ast::Join>)
+      const_cast<T&>(node).is_stored = true;
     return true;
   }
 };

@@ -77,6 +77,8 @@ SqlStatus AddSample(BindContext* context, const ast::TableSample& sample, int po
   }
   Pending pending;
   ExprBinder binder(context, nullptr, nullptr, &pending, {.construct = "TABLESAMPLE"});
+  // The operators of the sample's formula are always the built-in ones.
+  const StoredTextScope formula(context, true);
   ASSIGN_OR_RETURN(ExprPtr percent, Percentage(context, &binder, sample));
   ExprPtr place;
   if (sample.repeatable == nullptr) {

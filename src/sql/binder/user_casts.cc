@@ -26,31 +26,17 @@ CastContext ContextOfCast(const Routine& cast) {
                          : CastContext::kExplicit;
 }
 
-// Returns null unless it is a record whose fields have names.
-const Expr* NamedRecordIn(const Expr& value) {
-  const Expr& row = value.kind == ExprKind::kCase && value.negated ? *value.args.back() : value;
-  return value.type.id == TypeId::kRecord && row.kind == ExprKind::kRow && !row.value.is_null()
-             ? &row
-             : nullptr;
-}
-
-bool MayReplaceBuiltinCast(const Expr& value, TypeId to) {
-  const TypeId from = value.type.id;
-  if (to == TypeId::kRecord || to == TypeId::kRecordArray) return false;
-  if (from == TypeId::kRecord) return NamedRecordIn(value) != nullptr;
+bool MayReplaceBuiltinCast(TypeId from, TypeId to) {
+  if (from == TypeId::kRecord || to == TypeId::kRecord || to == TypeId::kRecordArray) return false;
   return IsOwnType(from) || IsOwnType(to);
 }
 
 // Arrays without a cast of their own take that of their elements.
-const Routine* ChooseUserCast(const RoutineDescriptor& casts, const Expr& value, TypeId to,
-                              const CatalogView& view) {
-  const TypeId from = Uncollated(value.type.id);
+const Routine* ChooseUserCast(const RoutineDescriptor& casts, TypeId from, TypeId to) {
   const Routine* of_elements = nullptr;
   for (const Routine& cast : casts.routines) {
     const std::vector<TypeId> types = DeclaredTypes(cast);
-    const bool takes =
-        types[0] == from || (IsRecordLike(value, types[0], view) && !IsRecordLike(value, to, view));
-    if (takes && types[1] == to) return &cast;
+    if (types[0] == from && types[1] == to) return &cast;
     if (types[0] == ElementOf(from) && types[1] == ElementOf(to)) of_elements = &cast;
   }
   return of_elements;
@@ -82,29 +68,23 @@ void LogCastAsCall(const ast::TypeCast* written, const std::string& function, Na
 
 }  // namespace
 
-bool IsRecordLike(const Expr& value, TypeId type, const CatalogView& view) {
-  const Expr* const row = NamedRecordIn(value);
-  if (row == nullptr || !IsComposite(type)) return false;
-  const TypePtr composite = view.KnownType(static_cast<DescriptorId>(EnumOf(type)));
-  return composite != nullptr &&
-         std::ranges::equal(composite->fields, row->value.as_array().elements,
-                            [](const TypeField& field, const Datum& name) {
-                              return field.name == name.as_string();
-                            });
+TypeId DeclaredTypeOf(const Expr& value) {
+  const Expr& row = value.kind == ExprKind::kCase && value.negated ? *value.args.back() : value;
+  const bool is_variable =
+      value.type.id == TypeId::kRecord && row.kind == ExprKind::kRow && row.index != -1;
+  return is_variable ? static_cast<TypeId>(row.index) : Uncollated(value.type.id);
 }
 
 SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
                                  CastContext cast_context, const ast::TypeCast* written) {
-  const TypeId from = Uncollated(value->type.id);
+  const TypeId from = DeclaredTypeOf(*value);
   const TypeId to = Uncollated(target.id);
   if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
-  const std::optional<Cast> builtin = FindCast(from, to);
+  const std::optional<Cast> builtin = FindCast(Uncollated(value->type.id), to);
   const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
-  if (has_builtin && (context.in_stored_text || !MayReplaceBuiltinCast(*value, to)))
-    return ExprPtr();
+  if (has_builtin && (context.in_stored_text || !MayReplaceBuiltinCast(from, to))) return ExprPtr();
   ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
-  const Routine* const cast =
-      casts == nullptr ? nullptr : ChooseUserCast(*casts, *value, to, *context.view);
+  const Routine* const cast = casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
   if (cast == nullptr || ContextOfCast(*cast) > cast_context) return ExprPtr();
   const std::string function = AttributeOf(*cast, "function");
   if (function.empty() && has_builtin) return ExprPtr();

@@ -30,8 +30,7 @@ auto WithUserCasts(const BindContext& context, Resolve resolve) -> decltype(reso
   return resolve();
 }
 
-// Whether `value` is a record with the field names of the composite type. Variables of functions
-// hold their rows so.
-bool IsRecordLike(const Expr& value, TypeId type, const CatalogView& view);
+// Returns its type without a collation. A row variable counts as its declared type.
+TypeId DeclaredTypeOf(const Expr& value);
 
 }  // namespace steno::sql

@@ -74,11 +74,11 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
     if (op != nullptr) overloads.push_back({all, op, OperandTypes(*op)});
     return overloads;
   }
+  if (context_.in_stored_text) return overloads;
   const auto earlier = SchemasBeforeCatalog(view.scope());
   if (schema_.empty() && earlier.empty() && IsSettledOperator(name_, types)) return overloads;
   if (const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name_, types);
       builtin.has_value()) {
-    if (context_.in_stored_text) return overloads;
     const FunctionDef& function = *builtin->function;
     const bool of_extension =
         function.of_extension || std::ranges::any_of(function.params, IsExtensionType);
@@ -120,7 +120,7 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   for (const Overload& one : overloads) {
     lists.emplace_back(one.types);
     for (size_t i = 0; i < std::min(types.size(), one.types.size()); ++i) {
-      if (IsRecordLike(*operands[i], one.types[i], *context_.view)) types[i] = one.types[i];
+      if (DeclaredTypeOf(*operands[i]) == one.types[i]) types[i] = one.types[i];
     }
   }
   const SqlResult<size_t> chosen = WithUserCasts(context_, [&]() -> SqlResult<size_t> {

@@ -53,7 +53,8 @@ enum class ExprKind {
   kArray,       // args: elements
   kSubscript,   // args[0] [ args[1] ]...
   kSlice,       // args[0] [ args[1] : args[2] ]...; index: bit i, args[i + 1] was left out
-  kRow,         // args; value: the fields' names as an array of text, or null
+  kRow,         // args; value: the fields' names as an array of text, or null; index: the
+                // declared type of a row variable, or -1
   kField,       // field number `index` of args[0], a row; name: its name
   kRowCompare,  // args: left and right of each pair; function: the operator (<, <=, >, >=)
 };

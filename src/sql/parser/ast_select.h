@@ -98,6 +98,7 @@ struct Join final : TableRefNode<TableRefKind::kJoin> {
   Names using_columns;  // USING (a, b) [AS using_alias]
   std::string using_alias;
   ExprPtr on;
+  bool is_stored = false;  // see Expr::is_stored
 };
 
 struct SelectItem {

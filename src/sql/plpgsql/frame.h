@@ -38,6 +38,7 @@ struct Slot {
   Type type;
   Datum value;
   uint32_t domain = 0;  // what the value is checked by
+  uint32_t row_of = 0;  // the relation whose row it is declared as
   bool is_row = false;
   bool declared = false;  // the row's fields are fixed
   ShapePtr shape;         // null: it has none yet

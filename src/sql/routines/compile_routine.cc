@@ -101,7 +101,9 @@ SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_ro
     const bool loads = IsNeedsLoading(relation.error());
     return loads || of_row ? relation.error() : type.error();
   }
-  return SlotFor(Type{TypeId::kRecord}, FieldsOf(*relation));
+  Slot slot = SlotFor(Type{TypeId::kRecord}, FieldsOf(*relation));
+  slot.row_of = IdOf(*relation);
+  return slot;
 }
 
 namespace {
@@ -123,7 +125,8 @@ SqlResult<std::vector<Slot>> ParametersOf(const Routine& routine, CatalogView* v
     }
     slots.push_back(SlotFor(parameter.type, fields));
     // Where the type is no row, the number is a domain.
-    if (parameter.type.id != TypeId::kRecord) slots.back().domain = parameter.row_of;
+    (parameter.type.id == TypeId::kRecord ? slots.back().row_of : slots.back().domain) =
+        parameter.row_of;
   }
   return slots;
 }
@@ -132,6 +135,7 @@ SqlResult<std::vector<Slot>> ParametersOf(const Routine& routine, CatalogView* v
 std::vector<Slot> TriggerVariables(const TableDescriptor& table) {
   const std::vector<RoutineField> fields = FieldsOf(std::make_shared<const TableDescriptor>(table));
   std::vector<Slot> slots(2, SlotFor(Type{TypeId::kRecord}, fields));
+  for (Slot& row : slots) row.row_of = table.id;
   for (const TypeId type :
        {TypeId::kName, TypeId::kText, TypeId::kText, TypeId::kText, TypeId::kOid, TypeId::kName,
         TypeId::kName, TypeId::kName, TypeId::kInt4, TypeId::kTextArray}) {

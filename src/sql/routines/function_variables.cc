@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definitions.h"
+
 namespace steno::sql {
 
 using plpgsql::ShapePtr;
@@ -66,6 +68,7 @@ ExprPtr FunctionVariables::Whole(int variable) {
   row->kind = ExprKind::kRow;
   row->type = Type{TypeId::kRecord};
   row->value = slot.shape->labels;
+  row->index = static_cast<int>(DeclaredType(slot.type, slot.row_of));
   for (size_t i = 0; i < slot.shape->types.size(); ++i) {
     row->args.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
   }

@@ -58,15 +58,17 @@ class TransitionScanCursor : public Cursor {
 
   Task<SqlResult<bool>> Next(Batch* out) override {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
-    if (table_.rows == nullptr) {
-      CO_ASSIGN_OR_RETURN(const Datum number, EvaluateConstant(number_, *context_.eval));
-      table_ = context_.routines->FindTransitionRows(static_cast<size_t>(number.as_int()));
+    CO_ASSIGN_OR_RETURN(const Datum number, EvaluateConstant(number_, *context_.eval));
+    const TransitionRows* const table = context_.routines->FindTransitionRows(number.as_int());
+    if (table == nullptr) {
+      co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                             "cannot read a transition table after its trigger has returned");
     }
-    for (; !queue_.full() && next_ < table_.rows->size(); ++next_) {
-      CO_ASSIGN_OR_RETURN(const Row* const changed, table_.rows->Peek(next_));
+    for (; !queue_.full() && next_ < table->rows->size(); ++next_) {
+      CO_ASSIGN_OR_RETURN(const Row* const changed, table->rows->Peek(next_));
       Row row;
-      row.reserve(table_.ordinals.size());
-      for (const size_t ordinal : table_.ordinals) row.push_back((*changed)[ordinal]);
+      row.reserve(table->ordinals.size());
+      for (const size_t ordinal : table->ordinals) row.push_back((*changed)[ordinal]);
       queue_.Push(std::move(row));
     }
     co_return queue_.Pop(out);
@@ -75,7 +77,6 @@ class TransitionScanCursor : public Cursor {
  private:
   const Expr& number_;
   ExecContext& context_;
-  TransitionRows table_;
   size_t next_ = 0;
   RowQueue queue_;
 };

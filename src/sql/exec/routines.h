@@ -64,8 +64,8 @@ class RoutineHost {
   // --- Triggers: see row_triggers.h ---
   virtual Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
                                         const RowBuffer* new_rows) = 0;
-  // `number`: the argument of TransitionRowsFunction. The rows last until the trigger returns.
-  virtual TransitionRows FindTransitionRows(size_t number) const = 0;
+  // `number`: the argument of TransitionRowsFunction. Returns null once the trigger has returned.
+  virtual const TransitionRows* FindTransitionRows(int64_t number) const = 0;
   // BEFORE and INSTEAD OF. May change the new row; false: the row is to be left alone.
   virtual Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row,
                                            Row* new_row) = 0;

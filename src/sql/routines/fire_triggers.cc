@@ -217,16 +217,16 @@ Task<SqlStatus> RoutineRunner::FireStatement(ChangedRows change, char timing,
   for (const TriggerDescriptor& trigger : change.table->triggers) {
     if (!IsFired(trigger, change, timing, /*each_row=*/false, state_.settings())) continue;
     TransitionTables tables;
-    const size_t outer_tables = transition_rows_.size();
+    const int64_t first_table = next_transition_table_;
     for (const auto& [name, rows] :
          {std::pair(&trigger.old_table, old_rows), std::pair(&trigger.new_table, new_rows)}) {
       if (name->empty() || rows == nullptr) continue;
       const TableShape& shape = ShapeOf(change.table);
-      tables[*name] = {shape.shape, Datum::Int(std::ssize(transition_rows_))};
-      transition_rows_.push_back({rows, shape.ordinals});
+      tables[*name] = {shape.shape, Datum::Int(next_transition_table_)};
+      transition_rows_[next_transition_table_++] = {rows, shape.ordinals};
     }
     const SqlResult<Value> fired = co_await Fire(change, &trigger, nullptr, nullptr, &tables);
-    transition_rows_.resize(outer_tables);
+    transition_rows_.erase(transition_rows_.lower_bound(first_table), transition_rows_.end());
     CO_RETURN_IF_ERROR(fired);
   }
   co_return SqlStatus();

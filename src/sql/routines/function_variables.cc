@@ -133,4 +133,12 @@ std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string
   return rows;
 }
 
+std::optional<VariableNames::Rows> DynamicVariables::FindRows(const std::string& name) {
+  const auto found = tables_->find(name);
+  if (found == tables_->end()) return std::nullopt;
+  const TransitionTable& table = found->second;
+  return Rows{MakeConstant(Type{TypeId::kInt8}, table.number), table.shape->names,
+              table.shape->types};
+}
+
 }  // namespace steno::sql

@@ -66,4 +66,19 @@ class FunctionVariables final : public StatementVariables {
   std::vector<std::pair<int, plpgsql::ShapePtr>> shapes_;  // of rows, as they were found
 };
 
+// What the statement of an EXECUTE sees in a trigger: its USING values and the transition tables.
+class DynamicVariables final : public StatementVariables {
+ public:
+  DynamicVariables(const std::vector<Datum>* values, const TransitionTables* tables)
+      : values_(values), tables_(tables) {}
+
+  std::vector<Datum> Values() const override { return *values_; }
+  SqlResult<ExprPtr> Find(const ast::Names& /*names*/) override { return ExprPtr(); }
+  std::optional<Rows> FindRows(const std::string& name) override;
+
+ private:
+  const std::vector<Datum>* const values_;
+  const TransitionTables* const tables_;
+};
+
 }  // namespace steno::sql

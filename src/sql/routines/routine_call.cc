@@ -473,11 +473,13 @@ Task<SqlResult<Rows>> RoutineCall::RunText(std::string text, std::vector<Value> 
   std::vector<Datum> parameters;
   parameters.reserve(arguments.size());
   for (const Value& argument : arguments) parameters.push_back(argument.value);
+  DynamicVariables variables(&parameters, tables_);
   for (ParsedStatement& one : *parsed) {
     CO_RETURN_IF_ERROR(CheckMayRun(*one.statement));
     auto single = std::make_shared<PreparedStatement>();
     single->source = statement->source;
     single->parsed = std::move(one);
+    if (tables_ != nullptr && !tables_->empty()) single->variables = &variables;
     for (const Value& argument : arguments) {
       single->declared.push_back(argument.type.id);
     }

@@ -77,8 +77,9 @@ class RoutineRunner final : public SessionRoutines {
                         std::function<Task<SqlStatus>()> work) override;
   Task<SqlStatus> FireStatement(ChangedRows change, char timing, const RowBuffer* old_rows,
                                 const RowBuffer* new_rows) override;
-  TransitionRows FindTransitionRows(size_t number) const override {
-    return transition_rows_.at(number);
+  const TransitionRows* FindTransitionRows(int64_t number) const override {
+    const auto found = transition_rows_.find(number);
+    return found == transition_rows_.end() ? nullptr : &found->second;
   }
   Task<SqlResult<bool>> FireBefore(ChangedRows change, const Row* old_row, Row* new_row) override;
   Task<SqlStatus> FireAfter(ChangedRows change, const Row* old_row, const Row* new_row) override;
@@ -164,7 +165,9 @@ class RoutineRunner final : public SessionRoutines {
   std::map<DescriptorId, TableShape> shapes_;
   std::set<std::pair<DescriptorId, kv::Timestamp>> guarded_;  // in this transaction's statement
   std::vector<const plpgsql::Interpreter*> running_;
-  std::vector<TransitionRows> transition_rows_;  // of the running triggers, the outermost first
+  // The tables of the running triggers. No number is reused: a cursor can outlive its trigger.
+  std::map<int64_t, TransitionRows> transition_rows_;
+  int64_t next_transition_table_ = 0;
   std::set<std::weak_ptr<const PlannedStatement>, std::owner_less<>> validated_plans_;
   HelperCalls helpers_;
   int depth_ = 0;

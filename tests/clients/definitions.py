@@ -47,5 +47,4 @@ WHERE oprnamespace = 'own'::regnamespace ORDER BY 1;
 \dC+ own.*
 \dF+ own.*
 \dFd+ own.*
-\sv own.found
 """

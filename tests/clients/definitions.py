@@ -45,6 +45,7 @@ SELECT oprname, oprcom::regoperator, oprnegate::regoperator, oprrest FROM pg_ope
 WHERE oprnamespace = 'own'::regnamespace ORDER BY 1;
 \do+ own.*
 \dC+ own.*
+SET search_path = pg_catalog;  -- Steno always prints the schema of the dictionary unaccent
 \dF+ own.*
 \dFd+ own.*
 """

@@ -253,6 +253,7 @@ WHERE attrelid IN ('device'::regclass, 'archive'::regclass, 'mark'::regclass) AN
 
 class BothWaysTest(Dumps):
     def check_each_restores_the_dumps_of_both(self, create: str, drop: str, questions: str) -> None:
+        self.maxDiff = None
         peer = Postgres()
         self.addCleanup(peer.stop)
         self.psql(peer.url, create)

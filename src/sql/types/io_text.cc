@@ -53,7 +53,8 @@ SqlResult<Datum> RegIn(TypeId type, std::string_view text, const FormatSettings&
 
 void RegOut(TypeId type, int64_t oid, const FormatSettings& settings, std::string* out) {
   if (oid == 0) {
-    out->push_back('-');
+    // A minus sign is the name of an operator.
+    out->push_back(type == TypeId::kRegOper || type == TypeId::kRegOperator ? '0' : '-');
     return;
   }
   if (settings.reg_names != nullptr) {

@@ -85,9 +85,21 @@ LogicalPtr* StripTop(LogicalPtr* node, bool exists, ExprPtr* value) {
   }
 }
 
+// The projection that computes an aggregate's keys also passes on columns that nothing uses.
+// Returns the place of `column` in it, if `node` is such an aggregate and does not group by it.
+std::optional<ptrdiff_t> PlaceBelowAggregate(const LogicalNode& node, ColumnId column) {
+  if (node.kind != LogicalKind::kAggregate || node.inputs[0]->kind != LogicalKind::kProject ||
+      std::ranges::count(As<LogicalAggregate>(node).groups, column) > 0) {
+    return std::nullopt;
+  }
+  const std::vector<ColumnId>& passed = node.inputs[0]->columns;
+  const auto at = std::ranges::find(passed, column);
+  return at == passed.end() ? std::nullopt : std::optional(at - passed.begin());
+}
+
 // How often expressions name a column, or the value of an init plan.
 int CountReferences(const LogicalNode& node, ExprKind kind, int index) {
-  int count = 0;
+  int count = kind == ExprKind::kColumn && PlaceBelowAggregate(node, index).has_value() ? -1 : 0;
   ForEachExpr(node, [&](const ExprPtr& e) {
     AnyNode(*e, [&](const Expr& n) {
       if (n.kind == kind && n.index == index) ++count;
@@ -233,6 +245,13 @@ class Unnester {
 
   // From the outputs of the nodes that passed them on.
   void DropColumns(LogicalNode& node) {
+    for (const ColumnId id : gone_) {
+      const std::optional<ptrdiff_t> place = PlaceBelowAggregate(node, id);
+      if (!place.has_value()) continue;
+      auto& keys = As<LogicalProject>(*node.inputs[0]);
+      keys.exprs.erase(keys.exprs.begin() + *place);
+      keys.columns.erase(keys.columns.begin() + *place);
+    }
     std::erase_if(node.columns, [&](ColumnId id) { return gone_.contains(id); });
     for (LogicalPtr& input : node.inputs) DropColumns(*input);
   }

@@ -6,6 +6,7 @@
 // pages of many spans are one read. Entries that hold all that is wanted, and are not locked,
 // become batches column by column. A long scan is pushed down (pushed_scan.h).
 #include <algorithm>
+#include <bit>
 #include <deque>
 #include <iterator>
 #include <limits>
@@ -415,9 +416,14 @@ class ScanCursor : public Cursor {
     constexpr int64_t kFilteredRows = 16;
     // Pages grow as long as they have several keys.
     constexpr int64_t kKeysMin = 4;
+    constexpr uint64_t kSmallPagesMin = 16;
     if (node_.first_of > 0) {
       const bool grows = page_rows_ > 0 && std::exchange(page_keys_, 0) >= kKeysMin;
       page_rows_ = grows ? std::min(page_rows_ * kGrowth, kScanPageRows) : kFilteredRows;
+      // A small page cannot tell keys of twenty rows from keys of millions, so it tries a larger
+      // one, ever more rarely.
+      if (!grows && ++small_pages_ >= kSmallPagesMin && std::has_single_bit(small_pages_))
+        page_rows_ = kBatchRows;
       return page_rows_;
     }
     if (page_rows_ == 0) {
@@ -460,6 +466,7 @@ class ScanCursor : public Cursor {
   bool lock_page_ = false;        // its rows are to be locked when they are taken
   std::vector<kv::Key> skipped_;  // of the page: primary keys of rows that others hold
   int64_t wanted_ = 0;
+  uint64_t small_pages_ = 0;  // see PageRows
   TopRows top_;
   bool may_push_down_ = except_ == nullptr;
   bool pushes_whole_filter_ = false;

@@ -5,6 +5,7 @@ STENO_SUBQUERY_SEED chooses other queries.
 
 import os
 import random
+import re
 import unittest
 
 import logic_servers
@@ -63,6 +64,21 @@ class RandomTest(unittest.TestCase):
             self.assertEqual(answer(oracle, sql), answer(ours, sql), sql)
             batched += "WorkTable Scan on batch" in str(answer(ours, "EXPLAIN " + sql))
         self.assertGreater(batched, 60)
+
+    def test_reports_need_few_requests(self):
+        ours = wire.Connection(self.enterContext(logic_servers.StenoServer()).port, "root", "defaultdb")
+        self.addCleanup(ours.close)
+        for sql in (TABLES, "CREATE TABLE k AS SELECT id / 20 AS n FROM u; CREATE INDEX ON k (n)", "ANALYZE"):
+            self.assertIsNone(ours.simple(sql).error)
+        for node, sql in {
+                "Anti Join": "SELECT id % 3, count(*) FROM o "
+                             "WHERE NOT EXISTS (SELECT FROM u WHERE u.i = o.id) GROUP BY 1",
+                "First Row For Each Key": "SELECT DISTINCT ON (n) n FROM k ORDER BY n",
+                "on batch": "SELECT (SELECT sum(w.id) FROM u w WHERE w.i = u.id) "
+                            "FROM o JOIN u ON u.i = o.id WHERE o.id < 150"}.items():
+            plan = str(answer(ours, "EXPLAIN ANALYZE " + sql))
+            self.assertIn(node, plan)
+            self.assertLess(int(re.search(r"Range Requests: (\d+)", plan).group(1)), 50, plan)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@
 #include "sql/exec/measured.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
+#include "sql/optimizer/cost.h"
 #include "sql/plan/scan_spans.h"
 #include "sql/types/limits.h"
 
@@ -48,7 +49,7 @@ class LookupJoinCursor : public Cursor {
   }
 
   Task<SqlResult<bool>> Next(Batch* out) override {
-    while (queue_.empty()) {
+    while (queue_.empty() || CanFillBatch()) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
       if (probe_.busy()) {
         CO_RETURN_IF_ERROR(probe_.Continue(out));
@@ -75,6 +76,13 @@ class LookupJoinCursor : public Cursor {
   }
 
  private:
+  // Whether the next input row can be joined without another read. Small batches would cost the
+  // operators above a round trip each.
+  bool CanFillBatch() const {
+    return node_.gathers_input && wanted_ == 0 && !queue_.full() && !scanning_ && !whole_ready_ &&
+           next_ < ahead_end_;
+  }
+
   // A selective filter leaves small batches, and the lookups of each cost a round trip.
   Task<SqlResult<bool>> NextInput() {
     if (input_ended_) co_return false;
@@ -248,6 +256,8 @@ class LookupJoinCursor : public Cursor {
     if (node_.whole == nullptr || whole_ready_ || given_up_ || lookups_ < kLookupsAlone) {
       co_return SqlStatus();
     }
+    // A scan that is pushed down does much of its work before it returns a row.
+    if (static_cast<double>(lookups_) * kRequestCost < node_.whole->cost) co_return SqlStatus();
     if (whole_ == nullptr) whole_ = OpenNode(*node_.whole, context_);
     Batch batch;
     while (whole_rows_ < lookups_ * kRowsPerLookup) {

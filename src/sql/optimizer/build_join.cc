@@ -123,6 +123,7 @@ BuiltNode PhysicalBuilder::LookupJoin(const JoinParts& parts, const LogicalScan&
     out->left_keys = ResolveAll(parts.left_keys, left.layout);
     out->right_keys = ResolveAll(parts.right_keys, scan.columns);
     out->whole = Arrange(std::move(whole), scan.columns).node;
+    EstimateCost(out->whole.get());
   }
   std::vector<ColumnId> layout = OneSided(parts.type) ? left.layout : both;
   out->types = TypesOf(layout);

@@ -336,9 +336,9 @@ SqlResult<int64_t> SessionSequences::Next(DescriptorId id) {
     ++run->count;
   } else {
     held.logged = log_.size();
-    log_.push_back({id, one, std::nullopt, held.current, last_});
+    log_.push_back({id, one, std::nullopt, current_[id], last_});
   }
-  held.current = one.next;
+  current_[id] = one.next;
   last_ = id;
   return one.next;
 }
@@ -367,8 +367,8 @@ Task<SqlResult<int64_t>> SessionSequences::Set(SequenceCall call) {
     held.set_before.clear();
   }
   held.logged.reset();
-  log_.push_back({id, {}, call, held.current, last_});
-  if (call.is_called) held.current = call.value;
+  log_.push_back({id, {}, call, current_[id], last_});
+  if (call.is_called) current_[id] = call.value;
   co_return call.value;
 }
 
@@ -378,17 +378,17 @@ Task<SqlResult<int64_t>> SessionSequences::Answer(SequenceCall call) {
     case SequenceKind::kNext:
       co_return Next(id);
     case SequenceKind::kLast: {
-      if (last_ == 0 || !held_[last_].current.has_value()) co_return NotDefined("lastval");
+      if (last_ == 0 || !current_[last_].has_value()) co_return NotDefined("lastval");
       auto exists = co_await find_(last_, {}, 0);
       const bool denied =
           !exists.has_value() && exists.error().sqlstate == sqlstate::kInsufficientPrivilege;
       if (denied) co_return exists.error();
       if (!exists.has_value()) co_return NotDefined("lastval");
-      co_return *held_[last_].current;
+      co_return *current_[last_];
     }
     case SequenceKind::kCurrent: {
       CO_ASSIGN_OR_RETURN(const KnownSequence known, co_await find_(id, {}, 0));
-      if (held_[id].current.has_value()) co_return *held_[id].current;
+      if (current_[id].has_value()) co_return *current_[id];
       co_return NotDefined("currval of sequence \"" + known.sequence->name + "\"");
     }
     case SequenceKind::kSet:
@@ -448,6 +448,10 @@ void SessionSequences::Settle() {
     // ones: their numbers would be older than what others have got since.
     if (held.sequence != nullptr && held.sequence->cache == 1) held.ready.clear();
   }
+  // The loop above must not grow with all the sequences that the session has ever used.
+  constexpr size_t kIdleMax = 32;
+  if (held_.size() > kIdleMax)
+    std::erase_if(held_, [](const auto& one) { return one.second.ready.empty(); });
 }
 
 void SessionSequences::Rewind(size_t mark) {
@@ -459,7 +463,7 @@ void SessionSequences::Rewind(size_t mark) {
     } else {
       held.again.push_front(step.given);
     }
-    held.current = step.current_before;
+    current_[step.sequence] = step.current_before;
     held.logged.reset();
     last_ = step.last_before;
   }
@@ -467,18 +471,17 @@ void SessionSequences::Rewind(size_t mark) {
 }
 
 SessionSequences::Current SessionSequences::current() const {
-  Current current{.values = {}, .last = last_};
-  for (const auto& [id, held] : held_) current.values[id] = held.current;
-  return current;
+  return {.values = current_, .last = last_};
 }
 
 void SessionSequences::set_current(const Current& current) {
-  for (const auto& [id, value] : current.values) held_[id].current = value;
+  for (const auto& [id, value] : current.values) current_[id] = value;
   last_ = current.last;
 }
 
 void SessionSequences::Forget() {
   held_.clear();
+  current_.clear();
   Settle();
   last_ = 0;
 }

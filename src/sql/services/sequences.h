@@ -174,8 +174,7 @@ class SessionSequences final : public SequenceSource {
     std::deque<SequenceRun> ready;        // taken, and not given yet
     std::deque<SequenceRun> again;        // given before a Rewind; they come before `ready`
     std::deque<SequenceCall> set_before;  // calls of setval() that were made before a Rewind
-    std::optional<int64_t> current;
-    std::optional<size_t> logged;  // its last entry in log_
+    std::optional<size_t> logged;         // its last entry in log_
   };
   // A setval(), or consecutive results of nextval().
   struct Step {
@@ -202,6 +201,7 @@ class SessionSequences final : public SequenceSource {
   Catalog& catalog_;
   const Find find_;
   std::map<DescriptorId, Held> held_;
+  std::map<DescriptorId, std::optional<int64_t>> current_;  // what currval() returns
   std::map<std::pair<DescriptorId, uint32_t>, SequenceValue>
       own_;                // by SequenceDescriptor::value_id
   DescriptorId last_ = 0;  // of the last nextval()

@@ -1,5 +1,6 @@
 """What nodes know of tables stays true when another node changes them."""
 
+import concurrent.futures
 import pathlib
 import sys
 import unittest
@@ -143,6 +144,28 @@ class SchemaChangesTest(unittest.TestCase):
                     self.assertEqual("", sqlstate(migration.simple(sql)), sql)
                 self.assertEqual("", sqlstate(elsewhere.simple(change)))
                 self.assertEqual("", sqlstate(migration.simple("COMMIT")))
+
+    def test_eight_migrations_beside_a_loop_of_create_role(self):
+        def migrate(number):
+            name = f"application{number}"
+            connection = self.connect(self.cluster.nodes[number % 3], user=name, database=name)
+            for step in range(25):
+                for sql in ("BEGIN", "SELECT clock_timestamp()", f"CREATE TABLE t{step} (v varchar(9))",
+                            f"ALTER TABLE t{step} ALTER v TYPE varchar(20)", "SELECT count(*) FROM pg_class",
+                            f"INSERT INTO t{step} VALUES ('')", "COMMIT"):
+                    self.assertIsNone(connection.simple(sql).error, sql)
+
+        admin = self.connect(self.changes)
+        for number in range(8):
+            for sql in ("CREATE ROLE {0} LOGIN", "CREATE DATABASE {0} OWNER {0}"):
+                self.assertIsNone(admin.simple(sql.format(f"application{number}")).error)
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            migrations, roles = [pool.submit(migrate, number) for number in range(8)], 0
+            while concurrent.futures.wait(migrations, timeout=0.005).not_done:
+                roles += 1
+                self.assertIsNone(admin.simple(f"CREATE ROLE bystander{roles}").error)
+        for migration in migrations:
+            migration.result()
 
     def test_a_conflict_about_the_schema_names_the_object(self):
         self.changes.sql("CREATE ROLE team; CREATE ROLE member LOGIN IN ROLE team;"

@@ -42,7 +42,9 @@ bool AreAtLeastAsNew(const Roles& roles, const Roles& others) {
          roles.stored().extended_at >= others.stored().extended_at;
 }
 
-// Returns all pages of the span, and appends their reads to *reads.
+// Returns all pages of the span, and appends their reads to *reads. If that is null, the
+// transaction never validates them, not even if an uncertain page moves its read timestamp. The
+// caller then has to read again, because the pages are of different times.
 Task<SqlResult<std::vector<kv::ScanReply>>> ScanWhole(kv::Txn* txn, kv::Span span,
                                                       std::vector<kv::ReadId>* reads) {
   std::vector<kv::ScanReply> pages;
@@ -50,16 +52,15 @@ Task<SqlResult<std::vector<kv::ScanReply>>> ScanWhole(kv::Txn* txn, kv::Span spa
     kv::Span page_span = span;
     auto page = co_await txn->Scan(std::move(page_span), kv::ScanOptions());
     if (!page.has_value()) co_return FromKvError(page.error());
-    reads->push_back(txn->last_read());
+    if (reads != nullptr) {
+      reads->push_back(txn->last_read());
+    } else {
+      txn->Use(txn->last_read(), {.to_end = false, .last = {}, .unused = {}});
+    }
     pages.push_back(std::move(page->rows));
     if (!page->resume.has_value()) co_return pages;
     span.start = *std::move(page->resume);
   }
-}
-
-// Takes the scans out of what the transaction's commit validates.
-void Disregard(const std::vector<kv::ReadId>& scans, kv::Txn* txn) {
-  for (const kv::ReadId scan : scans) txn->Use(scan, {.to_end = false, .last = {}, .unused = {}});
 }
 
 // They are no part of a snapshot, and are deleted in the background. `scans` have read `pages`.
@@ -311,14 +312,12 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
                                kv::keys::Access(kRolesVersion, 1)};
   auto versions = co_await txn->MultiGet(std::move(keys), kv::GetOptions());
   if (!versions.has_value()) co_return FromKvError(versions.error());
-  const kv::ReadId versions_read = txn->last_read();
+  const kv::Timestamp versions_at = txn->read_timestamp();
   std::vector<kv::ReadId> scans;
   // What was there holds after an addition, so only a transaction that writes roles fails by one.
-  const auto disregard_additions = [&] {
-    if (HasWrittenRoles(*txn)) return;
-    txn->Use(versions_read, {.last = {}, .unused = {kv::keys::Access(kRolesVersion, 1)}});
-    Disregard(scans, txn);
-  };
+  const bool validates = HasWrittenRoles(*txn);
+  if (!validates)
+    txn->Use(txn->last_read(), {.last = {}, .unused = {kv::keys::Access(kRolesVersion, 1)}});
   StoredRoles stored;
   stored.changed_at = (*versions)[0].version;
   stored.extended_at = (*versions)[1].version;
@@ -330,16 +329,15 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
                         roles_->stored().extended_at == stored.extended_at;
     if (newest) {
       roles_old_ = txn->read_timestamp() < forgotten_at_;
-      disregard_additions();
       co_return roles_;
     }
   }
   std::vector<kv::ScanReply> pages;
   // Without a version, nobody has made a role yet.
   if ((*versions)[0].value.has_value()) {
-    CO_ASSIGN_OR_RETURN(pages, co_await ScanWhole(txn, RolesSpan(), &scans));
+    CO_ASSIGN_OR_RETURN(pages, co_await ScanWhole(txn, RolesSpan(), validates ? &scans : nullptr));
+    if (!validates && txn->read_timestamp() != versions_at) co_return co_await LoadRoles(txn);
   }
-  disregard_additions();
   for (const kv::ScanReply& page : pages) {
     for (size_t i = 0; i < page.rows.size(); ++i) {
       char kind = 0;
@@ -386,17 +384,18 @@ Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> Catalog::LoadSnapshot(
   const kv::Span descriptors = kv::keys::Descriptors();
   CHECK(access.end == comments.start && comments.end == descriptors.start);
   std::vector<kv::ReadId> scans;
-  CO_ASSIGN_OR_RETURN(std::vector<kv::ScanReply> pages,
-                      co_await ScanWhole(txn, {access.start, descriptors.end}, &scans));
+  const bool validates = dependence != Dependence::kNone;
   CO_ASSIGN_OR_RETURN(InitialSettings settings,
                       co_await LoadInitialSettings(txn, /*to_change=*/false));
-  const kv::ReadId settings_read = txn->last_read();
-  // Only now, so that all pages are of one time even if the transaction has moved between them.
-  if (dependence == Dependence::kNone) {
-    Disregard(scans, txn);
-    txn->Use(settings_read, {.last = {}, .unused = {InitialSettingsKey()}});
-  } else {
+  if (!validates) txn->Use(txn->last_read(), {.last = {}, .unused = {InitialSettingsKey()}});
+  const kv::Timestamp settings_at = txn->read_timestamp();
+  CO_ASSIGN_OR_RETURN(
+      std::vector<kv::ScanReply> pages,
+      co_await ScanWhole(txn, {access.start, descriptors.end}, validates ? &scans : nullptr));
+  if (validates) {
     DisregardLeadingEntries(scans, pages, txn);
+  } else if (txn->read_timestamp() != settings_at) {
+    co_return co_await LoadSnapshot(txn, dependence);
   }
   CO_ASSIGN_OR_RETURN(std::shared_ptr<const CatalogSnapshot> snapshot,
                       snapshots_.Get(std::move(pages), std::move(settings)));

@@ -314,7 +314,7 @@ class BackupTest(unittest.TestCase):
             CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 + 1';
             CREATE FUNCTION g(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN f($1); END';
             CREATE FUNCTION h(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT f($1)';
-            CREATE OPERATOR ## (RIGHTARG = int, FUNCTION = g); CREATE CAST (int AS json) WITH INOUT;
+            CREATE OPERATOR ## (RIGHTARG = int, FUNCTION = f); CREATE CAST (int AS json) WITH INOUT;
             CREATE TEXT SEARCH CONFIGURATION words (COPY = english);
             CREATE TABLE t (v int CHECK (g(v) > 0), w int GENERATED ALWAYS AS (g(v) + h(v)) STORED);
             INSERT INTO t VALUES (1); CREATE MATERIALIZED VIEW m AS SELECT g(w) FROM t""")

@@ -4,6 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "base/encoding.h"
+#include "kv/api/load_keys.h"
+
 namespace steno::txn {
 namespace {
 
@@ -57,8 +60,12 @@ void SpanSet::Condense() {
   absl::btree_map<Key, Key> merged;
   auto last = merged.end();
   size_t gap = 0;
+  // A bulk load writes its record in a separate transaction. If the loader's reads grew over that
+  // key, each attempt would conflict with its own record.
+  const Key behind_loads = PrefixEnd(kv::LoadKeyPrefix());
   for (auto& [start, end] : spans_) {
-    if (last != merged.end() && prefixes[gap++] >= median) {
+    if (last != merged.end() && prefixes[gap++] >= median &&
+        (last->second >= behind_loads || start < behind_loads)) {
       last->second = std::move(end);
     } else {
       last = merged.emplace_hint(merged.end(), start, std::move(end));

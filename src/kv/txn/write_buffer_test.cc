@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "kv/api/load_keys.h"
 #include "kv/txn/overflow_test_util.h"
 #include "kv/txn/span_set.h"
 
@@ -249,6 +250,15 @@ TEST(SpanSet, MergesRowsOfOneTableBeforeRowsOfTwo) {
   EXPECT_FALSE(set.Contains("t2/"));
   EXPECT_TRUE(set.Contains("t1/a"));
   EXPECT_TRUE(set.Contains("t2/bb"));
+}
+
+TEST(SpanSet, NeverGrowsOverTheRecordsOfLoads) {
+  SpanSet set(2);
+  for (const kv::Key& key : {kv::LoadKeyPrefix() + "o", kv::Key("a"), kv::Key("b")}) {
+    set.Add(kv::Span::Point(key));
+  }
+  EXPECT_EQ(set.size(), 2);
+  EXPECT_FALSE(set.Contains(kv::LoadKeyPrefix() + "r"));
 }
 
 TEST(WriteBuffer, SpillsManySmallWrites) {

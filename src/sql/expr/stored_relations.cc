@@ -160,8 +160,9 @@ std::string WithRelationNames(std::string_view stored_expr, const RegNames& name
 
 StoredRoutine RoutineNamedById(std::string_view name) {
   StoredRoutine id;
-  const char* const end = name.data() + name.size();
-  const auto all = std::from_chars(name.data(), end, id.all);
+  const char* const begin = name.data();
+  const char* const end = begin + name.size();
+  const auto all = std::from_chars(begin, end, id.all);
   if (all.ptr != end) std::from_chars(all.ptr + 1, end, id.oid);
   return id;
 }

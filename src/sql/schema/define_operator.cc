@@ -35,7 +35,7 @@ SqlError BadOperator(std::string message) {
 // Returns "" for an attribute that is turned off.
 SqlResult<std::string> PlannerAttributeValue(const ast::Option& option) {
   const ast::Names name = NameInOption(option);
-  const std::string value = name.empty() ? "" : name.back();
+  std::string value = name.empty() ? "" : name.back();
   if (option.name == "merges" || option.name == "hashes") {
     return std::string(value == "false" || value == "off" || value == "0" ? "" : "true");
   }

@@ -81,6 +81,11 @@ class InsertCursor : public Cursor {
     const OpenWriters::Buffer buffer(context_->writers,
                                      [&] { return Store(std::exchange(accepted, {})); });
     for (Row& row : rows) {
+      CO_ASSIGN_OR_RETURN(const bool fails, writer_.IsUnroutable(row));
+      if (fails) {
+        accepted.push_back(std::move(row));
+        continue;
+      }
       CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(nullptr, &row));
       if (wanted) accepted.push_back(std::move(row));
     }

@@ -221,7 +221,9 @@ class MergeCursor : public Cursor {
       rows[i].resize(width_);
       Row* const old_row = when.action == Action::kInsert ? nullptr : &rows[i];
       Row* const new_row = when.action == Action::kDelete ? nullptr : &written[i];
-      if (triggers->fires_before()) {
+      CO_ASSIGN_OR_RETURN(const bool fails, old_row == nullptr ? writer_.IsUnroutable(written[i])
+                                                               : SqlResult<bool>(false));
+      if (triggers->fires_before() && !fails) {
         CO_ASSIGN_OR_RETURN(const bool wanted,
                             co_await triggers->Before(old_row, new_row, &pending_));
         if (!wanted) continue;

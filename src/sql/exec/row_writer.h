@@ -61,6 +61,10 @@ class RowWriter {
   bool calls() const { return calls_; }
   Task<SqlStatus> ComputeWithCalls(std::vector<Row>* rows) const;
 
+  // Whether the table is partitioned, and is itself a partition that cannot have the row. Writing
+  // it will fail, and no trigger of a leaf may see it before.
+  SqlResult<bool> IsUnroutable(const Row& row) const;
+
   // Lets the commit check that the next inserted keys are unique, which saves a round trip. See
   // kv::GetOptions::assume_absent. No effect if another check's error could come before 23505.
   void AssumeUnique() { assumes_unique_ = references_.idle() && exclusions_.idle() && !calls_; }

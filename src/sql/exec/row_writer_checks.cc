@@ -25,6 +25,12 @@ SqlStatus RowWriter::CheckPolicies(const Row& row, char policy) const {
   return {};
 }
 
+SqlResult<bool> RowWriter::IsUnroutable(const Row& row) const {
+  if (partitions_ == nullptr) return false;
+  ASSIGN_OR_RETURN(const bool in_bounds, IsInBounds(rules_->bounds, row, *context_->eval));
+  return !in_bounds;
+}
+
 SqlStatus RowWriter::CheckRow(const Row& row, char policy, bool is_proposed) const {
   // Before all else, which could tell of what the row is compared with.
   RETURN_IF_ERROR(CheckPolicies(row, policy));

@@ -14,7 +14,7 @@ from generator_lib.schema import Column, Index, Relation, Routine, Schema
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Enough to run every plan node and fast path. A change of the grammar may need more.
-SEEDS = 31
+SEEDS = 40
 
 
 class GeneratorTest(unittest.TestCase):

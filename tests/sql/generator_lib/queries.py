@@ -1,6 +1,7 @@
 """Random queries of any depth from the common clauses. Rarer forms are in shapes."""
 
 import dataclasses
+import re
 from collections.abc import Sequence
 
 from . import datatypes
@@ -242,7 +243,9 @@ class Queries:
         grouped = Scope(exact * 2 + aggregates, volatility=scope.volatility, calls=scope.calls,
                         level=scope.level)
         group_by: Part = clause(" GROUP BY ", joined(keys)) if keys else " GROUP BY ()"
-        if keys and c.chance(0.25):
+        # If PostgreSQL 15 inlines a key's function to a constant, it does not set that key to NULL.
+        may_fold = any(re.search(r"\bf\d+\(", str(key)) for key in keys)
+        if keys and c.chance(0.25) and not may_fold:
             sets = c.pick([clause("ROLLUP (", joined(keys), ")"), clause("CUBE (", joined(keys), ")"),
                            clause("GROUPING SETS ((", joined(keys), "), (", keys[-1], "), ())")])
             group_by = clause(" GROUP BY ", sets)

@@ -3,7 +3,8 @@
 // Spans that touch are one. Beyond `spans_max` neighbours are merged, those first whose keys have
 // the longest prefix in common (rows of one table before rows of different tables). Merging makes
 // the set cover more than was read: that can fail a refresh without need, and never lets a change
-// slip by. Thread-compatible.
+// slip by. The gap over the records of bulk loads is never closed, so the set may exceed
+// `spans_max` by one. Thread-compatible.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // LookupJoin: for each row of the input, the rows of an index that its values lead to. What many
 // input rows lead to is one read; of ranges, that is the first page of each.
 //
-// Where there are many input rows, the other side is read as a whole beside the lookups, for as
-// much time as they take. Once it is there, it answers the rest.
+// Once the lookups have cost as much as a scan is estimated to, the other side is read as a whole
+// beside them, for as much time as they take. When it is complete, it answers the rest.
 #include <algorithm>
 #include <map>
 #include <optional>

@@ -10,6 +10,7 @@
 #include "kv/api/range_ids.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/change_reader.h"
+#include "kv/txn/coordinator.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/historical_txn.h"
 #include "kv/txn/txn_ids.h"

@@ -21,11 +21,11 @@
 #include "kv/api/txn.h"
 #include "kv/txn/clock_exchange.h"
 #include "kv/txn/commit_news.h"
-#include "kv/txn/coordinator.h"
 #include "kv/txn/deadlock_watch.h"
 #include "kv/txn/load_splitter.h"
 #include "kv/txn/open_commits.h"
 #include "kv/txn/settle_together.h"
+#include "kv/txn/txn_context.h"
 
 namespace steno::txn {
 

@@ -131,4 +131,10 @@ bool EndsTxn(ErrorKind kind) {
   return true;
 }
 
+kv::Error HiddenRefusalToError(const kv::Refusal& refusal) {
+  kv::Error error = ToError(refusal);
+  if (error.kind == kv::ErrorKind::kAmbiguous) error.kind = kv::ErrorKind::kRetry;
+  return error;
+}
+
 }  // namespace steno::txn

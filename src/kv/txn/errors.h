@@ -26,4 +26,8 @@ kv::Error AsRetry(kv::Error error);
 // Whether the transaction can only be rolled back after it.
 bool EndsTxn(kv::ErrorKind kind);
 
+// What is written outside of the commit shows only after it. Where it is not known whether that
+// happened, the transaction is known not to have: it can be run again, in a key space of its own.
+kv::Error HiddenRefusalToError(const kv::Refusal& refusal);
+
 }  // namespace steno::txn

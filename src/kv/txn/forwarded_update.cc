@@ -4,10 +4,6 @@
 #include <variant>
 #include <vector>
 
-#include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
-#include "kv/txn/coordinator.h"
-#include "kv/txn/deadlock_watch.h"
 #include "kv/txn/errors.h"
 
 namespace steno::txn {
@@ -72,61 +68,6 @@ Task<kv::KvResult<ForwardedOutcome>> SendForwardedUpdate(Router* router, kv::Nod
   if (commit == nullptr || !row->value.has_value())
     co_return co_await AbortForwarded(router, batch);
   co_return ForwardedOutcome{.committed_at = commit->commit_ts, .value = *std::move(row->value)};
-}
-
-bool Coordinator::MayForwardUpdate(kv::KeyView key) const {
-  const bool is_untouched = writes_.empty() && locks_.asked == 0 && checks_ == nullptr &&
-                            present_.empty() && bulk_.oldest().empty() && !held_.full();
-  return is_untouched && !CheckUsable() && context_->node.valid() &&
-         context_->router->ranges().FindServedApart(context_->node, key).has_value() &&
-         context_->features->Has(kv::Feature::kPlacement);
-}
-
-Task<kv::KvResult<std::optional<std::string>>> Coordinator::ForwardUpdate(kv::Key key,
-                                                                          std::string program) {
-  const std::optional<std::string> not_committed;
-  RangeCache& ranges = context_->router->ranges();
-  const auto there = ranges.FindServedApart(context_->node, key);
-  if (!there.has_value()) co_return not_committed;
-  BeginTime();
-  kv::BatchRequest batch{there->first.range, Meta(), relied_, {}, std::move(program)};
-  batch.txn.uncertainty_limit = view_->time.uncertainty_limit(batch.range);
-  batch.guards.insert(batch.guards.end(), guards_.begin(), guards_.end());
-  context_->guard_holds->Take(batch.txn.read_ts, &batch.guards, &known_guards_);
-  kv::CommitRequest commit{.writes = {},
-                           .reads = view_->ReadSpans(),
-                           .expires_at = context_->clock->Now().Plus(kCommitExpiryUs),
-                           .held = held_.ToProve(/*proves_locks=*/false)};
-  if (!known_guards_.empty()) commit.latest = known_guards_.until();
-  batch.requests.emplace_back(kv::GetRequest{.key = key, .lock = kv::LockStrength::kExclusive});
-  batch.requests.emplace_back(std::move(commit));
-  if (ranges.WholeRange(batch) != batch.range) co_return not_committed;
-
-  MayLock({key});
-  context_->deadlocks->Asks(id_, {key}, locks_.answered);
-  const int64_t sent_ns = context_->clock->clock().MonotonicNs();
-  kv::KvResult<ForwardedOutcome> outcome =
-      co_await SendForwardedUpdate(context_->router, there->second, batch);
-  const std::optional<kv::Deadlock> cycle = context_->deadlocks->Answered(id_);
-  CountCosts({}, sent_ns, /*locks=*/true);
-  if (!outcome.has_value()) co_return Fail(outcome.error());
-  if (!outcome->committed_at.empty()) {
-    forwarded_at_ = outcome->committed_at;
-    (void)context_->clock->Update(forwarded_at_);
-    OnCommitted(batch.range);
-    co_return std::optional(std::move(outcome->value));
-  }
-  if (cycle.has_value()) co_return Fail(ToError(*cycle));
-  if (!outcome->read.has_value()) co_return not_committed;
-  // The caller's own locking read finds the row here.
-  guards_.clear();
-  relied_.clear();
-  locks_.answered = true;
-  CO_RETURN_IF_ERROR(co_await AcceptReplies(view_, batch, &*outcome->read));
-  if (known_guards_.until() < view_->time.read_ts()) {
-    CO_RETURN_IF_ERROR(co_await CheckKnownGuards());
-  }
-  co_return not_committed;
 }
 
 }  // namespace steno::txn

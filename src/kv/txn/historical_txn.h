@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "kv/txn/coordinator.h"
+#include "kv/txn/txn_context.h"
 
 namespace steno::txn {
 

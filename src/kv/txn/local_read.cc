@@ -1,6 +1,7 @@
 // TryGet: reads that this node's own replica answers at once (kv/api/local_reads.h). Fetch: those
 // that another one answers, in one request.
-#include <algorithm>
+#include "kv/txn/local_read.h"
+
 #include <utility>
 #include <variant>
 
@@ -9,9 +10,7 @@
 #include "kv/txn/txn_ids.h"
 
 namespace steno::txn {
-namespace {
 
-// Returns the range of `key` if this node leads it or holds a read lease.
 std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key) {
   RangeCache& ranges = context.router->ranges();
   if (const auto here = ranges.FindServedBy(context.node, key)) return here;
@@ -19,8 +18,6 @@ std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::
   if (!there.has_value() || !context.local->Borrows(there->first.range)) return std::nullopt;
   return there->first;
 }
-
-}  // namespace
 
 std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
                                       std::string* value) {
@@ -74,48 +71,6 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   if (get == nullptr) co_return std::nullopt;
   if (get->value.has_value()) *value = *std::move(get->value);
   co_return get->value.has_value();
-}
-
-// As Get, SendReads and AbsorbReply do it for a read that is sent.
-bool Coordinator::TryRead(kv::KeyView key, kv::ColumnMask columns,
-                          std::span<const kv::Guard> guards, kv::LocalValue* value) {
-  // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
-  const bool can = context_->local != nullptr && !bulk_.is_sending() &&
-                   writes_.Find(key) == nullptr && !CheckUsable();
-  if (!can) return false;
-  const auto here = FindLocal(*context_, key);
-  if (!here.has_value()) return false;
-  BeginTime();
-  const kv::Timestamp read_ts = view_->time.read_ts();
-  if (!known_guards_.empty() && known_guards_.until() < read_ts) return false;
-  std::vector<kv::Guard> all = relied_;
-  all.insert(all.end(), guards_.begin(), guards_.end());
-  all.insert(all.end(), guards.begin(), guards.end());
-  context_->guard_holds->Take(read_ts, &all, &known_guards_);
-  const kv::LocalRead read{.range = here->range,
-                           .key = key,
-                           .guards = all,
-                           .txn = id_,
-                           .read_ts = read_ts,
-                           .columns = columns};
-  if (!context_->local->TryRead(read, value)) return false;
-  guards_.clear();
-  relied_.clear();
-  view_->time.Observe(here->range, value->observed_now);
-  highest_read_ = std::max(highest_read_, read_ts);
-  for (const kv::Guard& guard : all) NoteGuard(view_.get(), guard);
-  view_->AddKey(kv::Key(key), columns);
-  ++costs_.requests;
-  has_read_ = true;
-  return true;
-}
-
-std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
-                                        std::span<const kv::Guard> guards, std::string* value) {
-  if (sites_.NoteRead(key)) return std::nullopt;  // it may have to wait
-  kv::LocalValue found{.bytes = value};
-  if (!TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
-  return found.found;
 }
 
 }  // namespace steno::txn

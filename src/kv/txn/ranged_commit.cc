@@ -300,13 +300,10 @@ void RangedCommit::SettleBehind(RecordAction action) {
   context_->settle_together->Add({batch_.txn.id, ts_, owner_, writes_, action, std::move(news_)});
 }
 
-void RangedCommit::DropStaged(std::vector<kv::Span>* locks) const {
+std::span<const kv::Write> RangedCommit::staged() const {
   const auto* stage = std::get_if<kv::StageRequest>(&batch_.requests[0]);
-  if (stage == nullptr) return;
-  std::erase_if(*locks, [stage](const kv::Span& lock) {
-    return lock.point() &&
-           std::ranges::binary_search(stage->writes, lock.start, {}, &kv::Write::key);
-  });
+  if (stage == nullptr) return {};
+  return stage->writes;
 }
 
 }  // namespace steno::txn

@@ -41,12 +41,13 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "kv/api/txn.h"
 #include "kv/txn/commit_news.h"
-#include "kv/txn/coordinator.h"
+#include "kv/txn/txn_context.h"
 
 namespace steno::txn {
 
@@ -75,8 +76,8 @@ class RangedCommit {
   // gives the request, for who takes them again.
   bool locks_lost() const { return locks_lost_; }
   kv::BatchRequest Unwritten() &&;
-  // Takes those away from `locks` that went as their keys were staged: intents stand for them.
-  void DropStaged(std::vector<kv::Span>* locks) const;
+  // The writes that became intents, by key. Their locks are gone.
+  std::span<const kv::Write> staged() const;
 
  private:
   using Outcome = kv::KvResult<kv::Timestamp>;

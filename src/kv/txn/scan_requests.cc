@@ -5,7 +5,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
-#include "kv/txn/coordinator.h"
+#include "kv/txn/txn_context.h"
 
 namespace steno::txn {
 

@@ -24,7 +24,7 @@ DEFAULT = Size(methods=55, members=35, files=4)
 LIMITS = {
     ("src/kv/range/replica.h", "Replica"): Size(50, 12, 4),
     ("src/kv/store/store.h", "Store"): Size(45, 18, 4),
-    ("src/kv/txn/coordinator.h", "Coordinator"): Size(99, 33, 6),
+    ("src/kv/txn/coordinator.h", "Coordinator"): Size(45, 8, 1),
     ("src/sql/session/session_impl.h", "SessionImpl"): Size(50, 16, 2),
     ("src/sql/session/state/transaction.h", "Transaction"): Size(70, 35, 1),
 }

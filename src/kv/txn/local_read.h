@@ -1,0 +1,13 @@
+// Which reads this node's own replicas can answer.
+#pragma once
+
+#include <optional>
+
+#include "kv/txn/txn_context.h"
+
+namespace steno::txn {
+
+// Returns the range of `key` if this node leads it or holds a read lease.
+std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key);
+
+}  // namespace steno::txn

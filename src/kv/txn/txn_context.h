@@ -1,0 +1,56 @@
+// TxnContext: what the transactions of one gateway share. All pointers outlive them.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "kv/api/txn.h"
+#include "kv/txn/contention.h"
+#include "kv/txn/guard_holds.h"
+#include "kv/txn/heartbeater.h"
+#include "kv/txn/open_reads.h"
+#include "kv/txn/router.h"
+#include "kv/txn/thresholds.h"
+#include "kv/txn/write_buffer.h"
+
+namespace steno::kv {
+class ClusterFeatures;
+}  // namespace steno::kv
+namespace steno::txn {
+
+class CommitNews;
+class DeadlockWatch;
+class LoadSplitter;
+class OpenCommits;
+class SettleTogether;
+
+struct TxnContext {
+  kv::Db* db = nullptr;
+  Router* router = nullptr;
+  hlc::HybridClock* clock = nullptr;
+  Heartbeater* heartbeater = nullptr;
+  DeadlockWatch* deadlocks = nullptr;
+  GuardHolds* guard_holds = nullptr;
+  OpenReads* open_reads = nullptr;
+  OpenCommits* open_commits = nullptr;
+  CommitNews* commit_news = nullptr;
+  SettleTogether* settle_together = nullptr;
+  LoadSplitter* loads = nullptr;
+  ContendedSites* contended = nullptr;
+  const kv::ClusterFeatures* features = nullptr;
+  // Where writes go that have no place in memory; null: they have to.
+  OverflowSpace* overflow = nullptr;
+  Thresholds thresholds = {};
+  // Whether every node reads CommitRequest::held.
+  bool commits_prove_guards = true;
+  // This node, and what it can read by itself; null: everything is asked for by requests.
+  kv::NodeId node = {};
+  kv::LocalReads* local = nullptr;
+  // See GatewayOptions.
+  std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
+  std::function<int64_t()> round_trip_us = nullptr;
+  Executor* executor = nullptr;  // for what goes on in the background
+  TaskScope* background = nullptr;
+};
+
+}  // namespace steno::txn

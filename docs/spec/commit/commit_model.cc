@@ -91,6 +91,7 @@ void CommitModel::Next(const State& state, Successors* out) const {
         }
       }
     }
+    Check(state, i, out);
     Decide(state, i, out);
     Collect(state, i, out);
   }
@@ -162,6 +163,10 @@ void CommitModel::GoOn(const State& state, int i, Successors* out) const {
       return Emit({"has read all", i, -1, ts}, next, out);
     }
     txn.commits = true;
+    if (PlanOf(i).checks_with >= 0) {
+      txn.checks_at = ++txn.ts;
+      txn.unchecked = ReadSet(i);
+    }
     Send(&next, i);
     return Emit({"sends its commit", i, -1, ts}, next, out);
   }
@@ -304,7 +309,9 @@ void CommitModel::Commit(const State& state, int i, Successors* out) const {
   }
   // To move before all have answered is safe, but those that have not may refuse again.
   const bool all_answered = (now.standing | now.refused) == PlanOf(i).writes;
-  if (now.phase == Phase::kWriting && now.floor != 0 && asked && (all_answered || !scenario.hot)) {
+  const bool checked = now.unchecked == 0 || !rules.move_waits_for_checks;
+  if (now.phase == Phase::kWriting && now.floor != 0 && asked && checked &&
+      (all_answered || !scenario.hot)) {
     State next = state;
     TxnState& txn = next.txns[i];
     txn.phase = Phase::kRefreshing;
@@ -414,7 +421,27 @@ void CommitModel::SettleInPassing(const State& state, int at, Successors* out) c
   Emit({"intent settled in passing of", i, at, now.intent_ts}, next, out);
 }
 
+// The checks of a node batch, which may arrive again at any time.
+void CommitModel::Check(const State& state, int i, Successors* out) const {
+  const int ts = state.txns[i].checks_at;
+  for (int at = 0; at < kKeysMax; ++at) {
+    if (ts == 0 || !Has(ReadSet(i), at)) continue;
+    State next = state;
+    KeyState& key = next.keys[at];
+    if ((key.intent_ts != ts || key.intent_txn == i + 1) && Newest(key, ts) < ts) {
+      Mark(&key, ts, i);
+      next.txns[i].unchecked &= ~Bit(at);
+      Emit({"check passed of", i, at, ts}, next, out);
+    } else if (Heard(next.txns[i], ts)) {
+      Fail(&next, i, /*refused=*/!rules.failed_check_asks);
+      Emit({"check failed of", i, at, ts}, next, out);
+    }
+  }
+}
+
 void CommitModel::Intent(const State& state, int i, int at, int ts, Successors* out) const {
+  const bool has_checks = at == PlanOf(i).checks_with && ts == state.txns[i].checks_at;
+  if (has_checks && state.txns[i].unchecked != 0 && rules.checks_gate_intent) return;
   State next = state;
   TxnState& txn = next.txns[i];
   KeyState& key = next.keys[at];

@@ -46,17 +46,20 @@ struct Rules {
   bool refresh_first = true;         // ... before anything is sent that could commit at it
   bool refresh_marks = true;         // ... and protected up to there
   bool refresh_sees_intents = true;  // ... and fails over intents of others, like over versions
-  bool holds_back = true;            // who refuses T keeps reads away until the next attempt
-  bool yields = true;                // among commits the younger never waits for the older
-  bool single_exact = true;          // one proposal with reads elsewhere takes T or is refused
-  bool refusal_marks = true;         // what a range refuses once it refuses always
-  bool low_water = true;             // a new lease begins above everything that was served
-  bool own_marks_bind = true;        // a transaction may write at its own mark, never below
-  bool reads_wait = true;            // a read waits for intents at or below its time
-  bool uncertain_intents = true;     // ... and for those in its uncertainty interval
-  bool only_committed = true;        // ... but looks past those whose transactions have committed
-  bool leaves_trace = true;          // who settles an intent in passing leaves what recovery counts
-  bool narrow_by_range = true;       // a range's clock narrows the uncertainty in that range alone
+  bool checks_gate_intent = true;    // an intent waits for the checks that travel with it
+  bool failed_check_asks = true;  // a repeated check may pass, so only the record tells a failure
+  bool move_waits_for_checks = true;  // a later refresh starts from a timestamp that was checked
+  bool holds_back = true;             // who refuses T keeps reads away until the next attempt
+  bool yields = true;                 // among commits the younger never waits for the older
+  bool single_exact = true;           // one proposal with reads elsewhere takes T or is refused
+  bool refusal_marks = true;          // what a range refuses once it refuses always
+  bool low_water = true;              // a new lease begins above everything that was served
+  bool own_marks_bind = true;         // a transaction may write at its own mark, never below
+  bool reads_wait = true;             // a read waits for intents at or below its time
+  bool uncertain_intents = true;      // ... and for those in its uncertainty interval
+  bool only_committed = true;         // ... but looks past those whose transactions have committed
+  bool leaves_trace = true;     // who settles an intent in passing leaves what recovery counts
+  bool narrow_by_range = true;  // a range's clock narrows the uncertainty in that range alone
 };
 
 struct Plan {
@@ -64,6 +67,7 @@ struct Plan {
   int writes = 0;          // set of keys; the record is at the lowest
   int from = 1, to = 1;    // read timestamps to try
   bool ahead = false;      // with clocks: the gateway's is ahead by max_offset
+  int checks_with = -1;    // it stages one tick later, and its checks travel with this key's intent
 };
 
 struct Scenario {
@@ -117,6 +121,8 @@ struct TxnState {
   uint8_t committed_at;     // stays when the record is collected, as do late requests that know it
   uint8_t before;           // transactions that were acknowledged before this one began
   uint8_t limit[kKeysMax];  // uncertain up to there, by range
+  uint8_t checks_at;        // the timestamp of a stage with checks; 0: there was none
+  uint8_t unchecked;        // keys
 };
 
 struct Recoverer {
@@ -136,7 +142,7 @@ struct CommitModel {
     uint8_t now;
     uint8_t lease_changes;
     uint8_t split;
-    uint8_t padding[1];
+    uint8_t padding[3];
   };
   struct Step {
     const char* what;
@@ -180,6 +186,7 @@ struct CommitModel {
   // What arrives at ranges.
   void Stage(const State& state, int txn, int ts, Successors* out) const;
   void Intent(const State& state, int txn, int key, int ts, Successors* out) const;
+  void Check(const State& state, int txn, Successors* out) const;
   void SettleInPassing(const State& state, int key, Successors* out) const;
   void Single(const State& state, int txn, int ts, Successors* out) const;
   void Decide(const State& state, int txn, Successors* out) const;

@@ -27,7 +27,9 @@ class EstimateRunner : public datadriven::Runner {
   std::string Run(const datadriven::Command& command) override {
     const std::string& name = command.name;
     if (name == "estimate") return absl::StrCat(estimate_.versions(), "\n");
-    if (name == "compact") return Print(removed_.Take());
+    if (name == "compact") {
+      return Print(removed_.Take([&](const kv::Span&) { return command.IntArg("span-bytes", 0); }));
+    }
     if (name == "due") return Print(estimate_.Due(At(command, "horizon")));
     if (name == "reset") {
       estimate_.Reset({"", "\xff"}, At(command, "ts"));

@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 
+#include "absl/functional/function_ref.h"
 #include "kv/mvcc/garbage_estimate.h"
 
 namespace steno::mvcc {
@@ -24,13 +25,16 @@ class RemovedSpans {
   // A large version counts as one for each 8 KiB, by the sizes that `estimate` knows.
   void OnApplied(const VersionChanges& changes, const GarbageEstimate& estimate);
   // A span to compact. Called now and then: what still grows is left for the next time.
-  std::optional<kv::Span> Take();
+  // So is a span whose compaction would rewrite far more than it frees, by `bytes_in`.
+  std::optional<kv::Span> Take(absl::FunctionRef<uint64_t(const kv::Span&)> bytes_in);
 
  private:
   struct Removed {
     kv::Key first;
     kv::Key last;
     int64_t versions = 0;
+    int64_t bytes = 0;            // estimated
+    int64_t span_bytes = 0;       // when it was last measured
     int64_t versions_before = 0;  // at the last Take()
   };
 

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "kv/api/keys.h"
 #include "kv/range/gc_threshold.h"
+#include "kv/storage/mvcc_key.h"
 
 namespace steno::store {
 namespace {
@@ -102,7 +103,11 @@ void GcQueue::Tick(range::Replica* replica) {
   const int64_t now_ns = context_.clock->clock().MonotonicNs();
   if (now_ns >= range.next_reclaim_ns) {
     range.next_reclaim_ns = now_ns + kReclaimNs;
-    if (const auto span = range.removed.Take()) context_.reclaim(*span);
+    const auto bytes_in = [this](const kv::Span& span) {
+      return context_.engine->ApproximateBytes(
+          {storage::Cf::kData, storage::MvccBound(span.start), storage::MvccBound(span.end)});
+    };
+    if (const auto span = range.removed.Take(bytes_in)) context_.reclaim(*span);
   }
   if (!replica->ServesNow()) {
     range.pass.reset();

@@ -115,14 +115,20 @@ void PlacementAgent::Observe(range::Replica* replica, bool measures) {
                               .load = balancer_->LoadOf(view.range) / kLoadStep * kLoadStep,
                               .gateway = balancer_->PreferredNodeOf(view.range),
                               .lagging = LaggingNodes(view, parts_.NowNs())};
-  if (measures || span != led.report.descriptor.span) {
+  // Measuring walks the memtables, which takes a millisecond for a range that is being written.
+  constexpr int64_t kPausePerMeasuringTime = 5'000;
+  constexpr int64_t kPauseNsMax = 10'000'000'000;
+  const int64_t now_ns = parts_.NowNs();
+  if ((measures && now_ns >= led.measure_at_ns) || span != led.report.descriptor.span) {
     const uint64_t bytes = parts_.options.engine->ApproximateBytes(
         {storage::Cf::kData, storage::MvccBound(span.start), storage::MvccBound(span.end)});
+    led.measure_at_ns =
+        now_ns + std::min(kPauseNsMax, (parts_.NowNs() - now_ns) * kPausePerMeasuringTime);
     if (bytes > report.bytes + report.bytes / 16 || bytes < report.bytes - report.bytes / 16) {
       report.bytes = bytes;
     }
   }
-  if (report != led.report) led = {std::move(report), ++version_};
+  if (report != led.report) led = {std::move(report), ++version_, led.measure_at_ns};
 }
 
 void PlacementAgent::Execute(const cluster::Order& order) {

@@ -38,6 +38,7 @@ class PlacementAgent {
   struct Led {
     cluster::RangeReport report;
     uint64_t version = 0;
+    int64_t measure_at_ns = 0;
   };
   struct WaitingOrder {
     cluster::Order order;

@@ -14,6 +14,7 @@
 // nothing outlives a restart. Thread-compatible.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -26,6 +27,7 @@
 
 #include "absl/container/node_hash_map.h"
 #include "kv/api/types.h"
+#include "kv/range/recent_writes.h"
 #include "kv/storage/write_batch.h"
 
 namespace steno::range {
@@ -62,11 +64,13 @@ class VersionMemory {
   void Charge(size_t bytes) { bytes_ += bytes; }
   void Release(size_t bytes) { bytes_ -= bytes; }
   void MakeRoom();
+  RecentWrites::Budget* recent_writes() { return &recent_writes_; }
 
  private:
   size_t BytesOfAll();
 
   const std::shared_ptr<Budget> budget_;
+  RecentWrites::Budget recent_writes_{std::max(RecentWrites::kBytesMax, budget_->share_bytes / 8)};
   size_t bytes_ = 0;
   size_t reported_bytes_ = 0;  // to the budget
   std::vector<User*> users_;

@@ -1,6 +1,7 @@
 #include "kv/range/recent_writes.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "kv/storage/mvcc_key.h"
 
@@ -19,7 +20,7 @@ void RecentWrites::Shed() {
   if (entries_.empty()) return;
   since_ = newest_;
   entries_ = {};
-  bytes_ = 0;
+  budget_->bytes -= std::exchange(bytes_, 0);
 }
 
 void RecentWrites::OnApplied(const storage::WriteBatch& writes) {
@@ -30,18 +31,22 @@ void RecentWrites::OnApplied(const storage::WriteBatch& writes) {
     if (ts <= since_) return;
     newest_ = std::max(newest_, ts);
     entries_.push_back({kv::Key(storage::MvccUserKey(op.key)), ts, newest_});
-    bytes_ += sizeof(Entry) + entries_.back().key.size();
+    const size_t bytes = sizeof(Entry) + entries_.back().key.size();
+    bytes_ += bytes;
+    budget_->bytes += bytes;
   });
   if (newest_.wall_us() - asked_.wall_us() > 2 * kKeepUs) return Stop();
-  while (!entries_.empty() &&
-         (bytes_ > kBytesMax || entries_.front().newest.wall_us() + kKeepUs < newest_.wall_us())) {
+  while (!entries_.empty() && (bytes_ > kBytesMax || budget_->bytes > budget_->bytes_max ||
+                               entries_.front().newest.wall_us() + kKeepUs < newest_.wall_us())) {
     DropOldest();
   }
 }
 
 void RecentWrites::DropOldest() {
   since_ = std::max(since_, entries_.front().ts);
-  bytes_ -= sizeof(Entry) + entries_.front().key.size();
+  const size_t bytes = sizeof(Entry) + entries_.front().key.size();
+  bytes_ -= bytes;
+  budget_->bytes -= bytes;
   entries_.pop_front();
 }
 

@@ -23,6 +23,16 @@ class RecentWrites {
  public:
   static constexpr int64_t kKeepUs = 5'000'000;
   static constexpr size_t kBytesMax = 4 << 20;
+  // For all ranges of a shard together.
+  struct Budget {
+    size_t bytes_max = kBytesMax;
+    size_t bytes = 0;
+  };
+
+  // `shared` outlives it, and may be null.
+  explicit RecentWrites(Budget* shared = nullptr) : budget_(shared != nullptr ? shared : &own_) {}
+  RecentWrites(const RecentWrites&) = delete;
+  ~RecentWrites() { Shed(); }
 
   bool active() const { return since_ != kv::Timestamp::Max(); }
   // Starts recording. No version that was applied so far is above `newest`.
@@ -45,6 +55,8 @@ class RecentWrites {
   };
   void DropOldest();
 
+  Budget own_;
+  Budget* const budget_;
   std::deque<Entry> entries_;
   size_t bytes_ = 0;
   kv::Timestamp since_ = kv::Timestamp::Max();  // every version above it has an entry

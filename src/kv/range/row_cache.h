@@ -14,7 +14,10 @@ namespace steno::range {
 class RowCache {
  public:
   // `memory` outlives the cache. If it is null, the cache has a budget of its own.
-  explicit RowCache(VersionMemory* memory = nullptr) : points_(memory), scans_(memory) {}
+  explicit RowCache(VersionMemory* memory = nullptr)
+      : points_(memory),
+        scans_(memory),
+        recent_(memory != nullptr ? memory->recent_writes() : nullptr) {}
 
   // Follows a command's writes. Commands must come in log order.
   void Update(const storage::WriteBatch& writes) {

@@ -45,6 +45,8 @@ class PeerTransport : public kv::Transport {
 
   // Ends all connections; nothing is sent or delivered after it.
   void Stop();
+  // See link::LinkTransport.
+  void LimitQueues(int64_t bytes) { link_.LimitQueues(bytes); }
 
  private:
   bool SpeaksGrpc(kv::NodeId peer) ABSL_LOCKS_EXCLUDED(mu_);

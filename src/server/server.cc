@@ -122,6 +122,8 @@ absl::Status Server::Impl::Start() {
     LOG_WARN("server: the allocator may hold more memory than planned error={}",
              limited.ToString());
   }
+  // Room for the appends of several ranges that catch up, beside snapshots and scan pages.
+  transport_.LimitQueues(std::max<int64_t>(4 * memory_.raft_buffers, 32 << 20));
   if (!options_.insecure) {
     ASSIGN_OR_RETURN(credentials_, tls::Credentials::Load(options_.certs_dir, &clock_));
     transport_.Encrypt(credentials_.get());

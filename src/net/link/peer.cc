@@ -23,7 +23,8 @@ struct Peer::Connection {
   Connection(const Options& options, std::string to, int64_t now_ns)
       : address(std::move(to)), since_ns(now_ns) {
     queues[0] = std::make_shared<SendQueue>(options.executor, options.scope, kUrgentQueueBytesMax);
-    queues[1] = std::make_shared<SendQueue>(options.executor, options.scope, kBulkQueueBytesMax);
+    queues[1] =
+        std::make_shared<SendQueue>(options.executor, options.scope, options.bulk_bytes_max);
   }
 
   void End() {

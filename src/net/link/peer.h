@@ -35,6 +35,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
     TaskScope* scope = nullptr;
     // Outlives the scope's tasks; null: nothing is encrypted.
     tls::Credentials* credentials = nullptr;
+    int64_t bulk_bytes_max = 0;
     // Without `urgency`.
     Hello hello;
     std::function<void(kv::NodeId)> on_lost;

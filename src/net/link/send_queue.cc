@@ -21,7 +21,8 @@ bool SendQueue::Send(std::string frame) {
   {
     absl::MutexLock lock(&mu_);
     const auto size = static_cast<int64_t>(frame.size());
-    if (closed_ || size > static_cast<int64_t>(kFrameBytesMax) || bytes_ + size > bytes_max_) {
+    // A frame of any size fits into a queue that is not full yet.
+    if (closed_ || size > static_cast<int64_t>(kFrameBytesMax) || bytes_ >= bytes_max_) {
       return false;
     }
     bytes_ += size;

@@ -46,6 +46,7 @@ void LinkTransport::SetAddress(kv::NodeId node, const std::string& address) {
       Peer::Options{.executor = executor_,
                     .scope = &scope_,
                     .credentials = credentials_,
+                    .bulk_bytes_max = bulk_bytes_max_,
                     .hello = std::move(hello),
                     .on_lost = [this](kv::NodeId lost) { TellLost(lost); },
                     .on_foreign =

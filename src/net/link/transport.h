@@ -11,6 +11,7 @@
 // of a release too far apart are refused. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -66,6 +67,8 @@ class LinkTransport : public kv::Transport {
   // From now on all is encrypted, and only nodes of the same authorities are heard. `credentials`
   // outlives Stop. Before the first SetAddress and Take.
   void Encrypt(tls::Credentials* credentials) { credentials_ = credentials; }
+  // Lowers the limit of the bulk queues. Before the first SetAddress.
+  void LimitQueues(int64_t bytes) { bulk_bytes_max_ = std::min(bytes, kBulkQueueBytesMax); }
   // What this node says of itself: all but `to` and `urgency`. Before it nobody is called, and who
   // calls is told to come again.
   void SetSelf(Hello self);
@@ -107,6 +110,7 @@ class LinkTransport : public kv::Transport {
   void TellForeign(kv::NodeId peer, std::vector<std::string> unsent);
 
   AsioExecutor* const executor_;
+  int64_t bulk_bytes_max_ = kBulkQueueBytesMax;
   tls::Credentials* credentials_ = nullptr;  // constant once there are connections
   absl::Mutex mu_;
   Hello self_ ABSL_GUARDED_BY(mu_);

@@ -11,15 +11,14 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "runtime/task.h"
 #include "sql/exec/exec.h"
+#include "sql/exec/key_set.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -29,15 +28,15 @@ class ChangeQueue {
   using Step = std::function<Task<SqlStatus>()>;
 
   // `tracks_keys`: a part has to find its conflicts before anything is written.
-  ChangeQueue(bool tracks_keys, bool shares_rows)
-      : tracks_keys_(tracks_keys), shares_rows_(shares_rows) {}
+  ChangeQueue(bool tracks_keys, bool shares_rows, RowStorage storage)
+      : tracks_keys_(tracks_keys),
+        shares_rows_(shares_rows),
+        taken_(storage),
+        claims_(storage),
+        overruled_(storage) {}
 
   // Whether two parts may change the same row. If not, UPDATE, DELETE and MERGE need no claims.
   bool shares_rows() const { return shares_rows_; }
-  // Charges the keys that were noted since the last call, until the statement ends. 53200.
-  SqlStatus ChargeKeys(MemoryAccount* memory) {
-    return memory->Charge(std::exchange(uncharged_bytes_, 0));
-  }
 
   // Both run once, by Run; what they use outlives it.
   void Add(Step write, Step finish) {
@@ -45,30 +44,33 @@ class ChangeQueue {
     finishes_.push_back(std::move(finish));
   }
 
-  enum class Change { kUpdate, kDelete };
+  enum class Change : uint8_t { kUpdate = 1, kDelete };
   // Claims the row with this primary key. If another part has it, returns what that one does to it.
-  std::optional<Change> Claim(kv::Key row, Change change) {
-    uncharged_bytes_ += kEntryBytes + std::ssize(row);
-    const auto [claim, is_new] = claims_.emplace(std::move(row), change);
-    return is_new ? std::nullopt : std::optional(claim->second);
+  SqlResult<std::optional<Change>> Claim(const kv::Key& row, Change change) {
+    ASSIGN_OR_RETURN(const uint8_t other, claims_.TagOf(row));
+    if (other != 0) return std::optional(static_cast<Change>(other));
+    RETURN_IF_ERROR(claims_.SetTag(row, static_cast<uint8_t>(change)));
+    return std::optional<Change>();
   }
-  void Release(const kv::Key& row) { claims_.erase(row); }
+  SqlStatus Release(const kv::Key& row) { return claims_.SetTag(row, 0); }
   // For ON CONFLICT, which finds its rows only when it writes: later parts leave the row alone.
-  void Overrule(const kv::Key& row) {
-    if (claims_.contains(row)) overruled_.insert(row);
+  SqlStatus Overrule(const kv::Key& row) {
+    ASSIGN_OR_RETURN(const bool is_claimed, claims_.Contains(row));
+    has_overruled_ |= is_claimed;
+    if (is_claimed) RETURN_IF_ERROR(overruled_.Insert(row));
+    return {};
   }
-  bool has_overruled() const { return !overruled_.empty(); }
-  bool IsOverruled(const kv::Key& row) const { return overruled_.contains(row); }
+  bool has_overruled() const { return has_overruled_; }
+  SqlResult<bool> IsOverruled(const kv::Key& row) const { return overruled_.Contains(row); }
 
   // The unique keys that parts have decided to take or to free, which ON CONFLICT must respect.
   bool tracks_keys() const { return tracks_keys_; }
-  void SetTaken(const kv::Key& key, bool taken) {
-    uncharged_bytes_ += kEntryBytes + std::ssize(key);
-    taken_[key] = taken;
+  SqlStatus SetTaken(const kv::Key& key, bool taken) {
+    return taken_.SetTag(key, taken ? kTaken : kFreed);
   }
-  bool IsTaken(const kv::Key& key, bool is_stored) const {
-    const auto found = taken_.find(key);
-    return found == taken_.end() ? is_stored : found->second;
+  SqlResult<bool> IsTaken(const kv::Key& key, bool is_stored) const {
+    ASSIGN_OR_RETURN(const uint8_t tag, taken_.TagOf(key));
+    return tag == 0 ? is_stored : tag == kTaken;
   }
 
   Task<SqlStatus> Run() {
@@ -83,16 +85,17 @@ class ChangeQueue {
   }
 
  private:
-  static constexpr int64_t kEntryBytes = 96;
+  static constexpr uint8_t kTaken = 1;
+  static constexpr uint8_t kFreed = 2;
 
   const bool tracks_keys_;
   const bool shares_rows_;
-  int64_t uncharged_bytes_ = 0;
-  std::map<kv::Key, bool> taken_;
+  KeySet taken_;
   std::vector<Step> writes_;
   std::vector<Step> finishes_;
-  std::map<kv::Key, Change> claims_;
-  std::set<kv::Key> overruled_;
+  KeySet claims_;
+  KeySet overruled_;
+  bool has_overruled_ = false;
 };
 
 // Runs both steps now, or leaves them to the statement's queue, if it has one.
@@ -102,7 +105,8 @@ Task<SqlStatus> WriteOrQueue(ChangeQueue::Step write, ChangeQueue::Step finish,
 // Whether the statement changes something in WITH.
 bool HasChangesInWith(const PlannedStatement& plan);
 // Returns null unless it does.
-std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan);
+std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan,
+                                             const ExecContext& context);
 
 // The statement's root, behind whose last row the parts that nobody has read to their end run, and
 // all changes are written. REQUIRES: context->changes is `queue`.

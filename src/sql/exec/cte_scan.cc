@@ -5,6 +5,7 @@
 
 #include "sql/exec/change_queue.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
@@ -188,14 +189,15 @@ bool HasChangesInWith(const PlannedStatement& plan) {
   return std::ranges::any_of(plan.ctes, [](const CtePlan& cte) { return cte.changes; });
 }
 
-std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan) {
+std::unique_ptr<ChangeQueue> MakeChangeQueue(const PlannedStatement& plan,
+                                             const ExecContext& context) {
   if (!HasChangesInWith(plan)) return nullptr;
   const auto in_cte = [](const CtePlan& cte) {
     return cte.changes && ReturnsAfterConflicts(*cte.plan);
   };
   return std::make_unique<ChangeQueue>(
       ReturnsAfterConflicts(*plan.root) || std::ranges::any_of(plan.ctes, in_cte),
-      PartsShareRows(plan));
+      PartsShareRows(plan), RowStorageOf(context));
 }
 
 CursorPtr MakeWithChanges(const PlannedStatement& plan, std::unique_ptr<ChangeQueue> queue,

@@ -65,7 +65,7 @@ Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* c
   context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), Datum());
   context->eval->exec_param_errors.clear();
   OpenCtes(*plan, context);
-  std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan);
+  std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan, *context);
   context->changes = changes.get();
   for (const InitPlan& init : plan->init_plans) {
     SqlResult<Datum> value = co_await RunInitPlan(init, context);

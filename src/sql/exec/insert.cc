@@ -262,14 +262,14 @@ class InsertCursor : public Cursor {
     CO_ASSIGN_OR_RETURN(const bool is_touched, touched_.Contains(key));
     if (is_touched) co_return AffectedTwice();
     if (settled_) {
-      CO_RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
-      const auto other = context_->changes->Claim(key, ChangeQueue::Change::kUpdate);
+      CO_ASSIGN_OR_RETURN(const auto other,
+                          context_->changes->Claim(key, ChangeQueue::Change::kUpdate));
       if (other == ChangeQueue::Change::kUpdate) co_return AffectedTwice();
       if (other.has_value()) co_return co_await InsertProposed(std::move(proposed));
     }
     CO_ASSIGN_OR_RETURN(const bool updated, co_await UpdateExisting(old_row, std::move(proposed)));
-    if (settled_ && !updated) context_->changes->Release(key);
-    if (writes_ && updated) context_->changes->Overrule(key);
+    if (settled_ && !updated) CO_RETURN_IF_ERROR(context_->changes->Release(key));
+    if (writes_ && updated) CO_RETURN_IF_ERROR(context_->changes->Overrule(key));
     co_return SqlStatus();
   }
 

@@ -1,6 +1,8 @@
 #include "sql/exec/key_set.h"
 
 #include <algorithm>
+#include <optional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -47,14 +49,16 @@ struct KeyRun {
   std::vector<Page> pages = {};
 };
 
-SqlResult<bool> PageHasKey(std::string_view page, std::string_view key) {
+SqlResult<std::optional<uint8_t>> FindInPage(std::string_view page, std::string_view key) {
   ByteReader reader(page);
   while (!reader.empty()) {
     std::string_view stored;
-    if (!reader.String(&stored)) return DamagedSpillFile();
-    if (stored >= key) return stored == key;
+    uint8_t tag = 0;
+    if (!reader.String(&stored) || !reader.U8(&tag)) return DamagedSpillFile();
+    if (stored == key) return std::optional(tag);
+    if (stored > key) break;
   }
-  return false;
+  return std::optional<uint8_t>();
 }
 
 }  // namespace
@@ -71,17 +75,26 @@ KeySet::KeySet(RowStorage storage) : storage_(storage) {}
 KeySet::~KeySet() = default;
 
 SqlResult<bool> KeySet::Insert(std::string key) {
-  ASSIGN_OR_RETURN(const bool is_spilled, IsSpilled(key));
-  const int64_t bytes = std::ssize(key) + kKeyOverheadBytes;
-  if (is_spilled || !recent_.insert(std::move(key)).second) return false;
-  recent_bytes_ += bytes;
-  RETURN_IF_ERROR(MakeRoom());
-  return true;
+  ASSIGN_OR_RETURN(const bool is_there, Contains(key));
+  if (!is_there) RETURN_IF_ERROR(SetTag(std::move(key), 1));
+  return !is_there;
 }
 
 SqlResult<bool> KeySet::Contains(const std::string& key) const {
-  if (recent_.contains(key)) return true;
-  return IsSpilled(key);
+  ASSIGN_OR_RETURN(const uint8_t tag, TagOf(key));
+  return tag != 0;
+}
+
+SqlStatus KeySet::SetTag(std::string key, uint8_t tag) {
+  recent_bytes_ += std::ssize(key) + kKeyOverheadBytes;
+  // Keys mostly come in order.
+  recent_.insert_or_assign(recent_.end(), std::move(key), tag);
+  return MakeRoom();
+}
+
+SqlResult<uint8_t> KeySet::TagOf(const std::string& key) const {
+  if (const auto found = recent_.find(key); found != recent_.end()) return found->second;
+  return SpilledTagOf(key);
 }
 
 SqlStatus KeySet::MakeRoom() {
@@ -92,15 +105,16 @@ SqlStatus KeySet::MakeRoom() {
 }
 
 SqlStatus KeySet::Spill() {
-  KeyRun run{.filter = KeyFilter(recent_.size()), .last = *recent_.rbegin()};
+  KeyRun run{.filter = KeyFilter(recent_.size()), .last = recent_.rbegin()->first};
   for (auto key = recent_.begin(); key != recent_.end();) {
     KeyRun::Page& page = run.pages.emplace_back();
-    page.first = *key;
+    page.first = key->first;
     ByteWriter writer;
     for (size_t bytes = 0; key != recent_.end() && bytes < kKeyPageBytes; ++key) {
-      run.filter.Add(Checksum(*key));
-      writer.String(*key);
-      bytes += key->size();
+      run.filter.Add(Checksum(key->first));
+      writer.String(key->first);
+      writer.U8(key->second);
+      bytes += key->first.size();
     }
     ASSIGN_OR_RETURN(page.place, large_->file.Append(writer.Take()));
   }
@@ -110,17 +124,17 @@ SqlStatus KeySet::Spill() {
   return {};
 }
 
-SqlResult<bool> KeySet::IsSpilled(std::string_view key) const {
-  if (large_ == nullptr || large_->runs.empty()) return false;
+SqlResult<uint8_t> KeySet::SpilledTagOf(std::string_view key) const {
+  if (large_ == nullptr || large_->runs.empty()) return uint8_t{0};
   const uint64_t hash = Checksum(key);
-  for (const KeyRun& run : large_->runs) {
+  for (const KeyRun& run : std::views::reverse(large_->runs)) {
     if (key > run.last || key < run.pages.front().first || !run.filter.MayHave(hash)) continue;
     const auto after = std::ranges::upper_bound(run.pages, key, {}, &KeyRun::Page::first);
     ASSIGN_OR_RETURN(const std::string page, large_->file.Read(std::prev(after)->place));
-    ASSIGN_OR_RETURN(const bool found, PageHasKey(page, key));
-    if (found) return true;
+    ASSIGN_OR_RETURN(const std::optional<uint8_t> tag, FindInPage(page, key));
+    if (tag.has_value()) return *tag;
   }
-  return false;
+  return uint8_t{0};
 }
 
 }  // namespace steno::sql

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "absl/container/btree_set.h"
+#include "absl/container/btree_map.h"
 #include "sql/types/row_buffer.h"
 
 namespace steno::sql {
@@ -21,16 +21,19 @@ class KeySet {
   // Returns false if the key is there already. Fails as RowBuffer::Add does.
   SqlResult<bool> Insert(std::string key);
   SqlResult<bool> Contains(const std::string& key) const;
+  // Each key has a tag, which Insert sets to 1. A key whose tag is 0 is absent.
+  SqlStatus SetTag(std::string key, uint8_t tag);
+  SqlResult<uint8_t> TagOf(const std::string& key) const;
 
  private:
   struct Large;
 
   SqlStatus MakeRoom();
   SqlStatus Spill();
-  SqlResult<bool> IsSpilled(std::string_view key) const;
+  SqlResult<uint8_t> SpilledTagOf(std::string_view key) const;
 
   const RowStorage storage_;
-  absl::btree_set<std::string> recent_;
+  absl::btree_map<std::string, uint8_t> recent_;
   int64_t recent_bytes_ = 0;
   std::unique_ptr<Large> large_;  // null while the keys are too few to be charged
 };

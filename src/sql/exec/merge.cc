@@ -168,10 +168,10 @@ class MergeCursor : public Cursor {
   // Returns false if the statement changes the row already.
   SqlResult<bool> Claim(const kv::Key& key, Action action) {
     if (context_->changes == nullptr || !context_->changes->shares_rows()) return seen_.Insert(key);
-    RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
     using Change = ChangeQueue::Change;
     const Change change = action == Action::kDelete ? Change::kDelete : Change::kUpdate;
-    return !context_->changes->Claim(key, change).has_value();
+    ASSIGN_OR_RETURN(const auto other, context_->changes->Claim(key, change));
+    return !other.has_value();
   }
 
   // The number of the first WHEN that wants the row; that of all: none does.

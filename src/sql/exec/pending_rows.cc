@@ -37,21 +37,20 @@ Task<SqlStatus> PendingRows::WriteEarly() {
   co_return co_await Write();
 }
 
-bool PendingRows::IsOverruled(const Row& row) const {
+SqlStatus PendingRows::DropOverruled(std::vector<Row>* old_rows, std::vector<Row>* new_rows) const {
   const ChangeQueue* const changes = context_.changes;
-  return changes != nullptr && changes->has_overruled() &&
-         changes->IsOverruled(PrimaryKeyOf(writer_.table(), row));
-}
-
-void PendingRows::DropOverruled(RowPairs::Chunk* chunk) const {
+  if (changes == nullptr || !changes->has_overruled()) return {};
   size_t kept = 0;
-  for (size_t i = 0; i < chunk->old_rows.size(); ++i) {
-    if (IsOverruled(chunk->old_rows[i])) continue;
-    std::swap(chunk->old_rows[kept], chunk->old_rows[i]);
-    std::swap(chunk->new_rows[kept++], chunk->new_rows[i]);
+  for (size_t i = 0; i < old_rows->size(); ++i) {
+    const kv::Key key = PrimaryKeyOf(writer_.table(), (*old_rows)[i]);
+    ASSIGN_OR_RETURN(const bool is_overruled, changes->IsOverruled(key));
+    if (is_overruled) continue;
+    if (new_rows != nullptr) std::swap((*new_rows)[kept], (*new_rows)[i]);
+    std::swap((*old_rows)[kept++], (*old_rows)[i]);
   }
-  chunk->old_rows.resize(kept);
-  chunk->new_rows.resize(kept);
+  old_rows->resize(kept);
+  if (new_rows != nullptr) new_rows->resize(kept);
+  return {};
 }
 
 Task<SqlStatus> PendingRows::AnnounceAll(const RowBuffer* rows, bool taken) {
@@ -85,7 +84,7 @@ Task<SqlStatus> PendingRows::Write() {
   for (size_t next = 0; next < removed.size();) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
     CO_ASSIGN_OR_RETURN(std::vector<Row> rows, removed.TakeChunk(&next));
-    std::erase_if(rows, [this](const Row& row) { return IsOverruled(row); });
+    CO_RETURN_IF_ERROR(DropOverruled(&rows, nullptr));
     if (!rows.empty()) CO_RETURN_IF_ERROR(co_await writer_.Delete(rows));
   }
   if (deletes_chunks) CO_RETURN_IF_ERROR(co_await writer_.EndChunks());
@@ -94,7 +93,7 @@ Task<SqlStatus> PendingRows::Write() {
   for (size_t next = 0; next < updated.size();) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
     CO_ASSIGN_OR_RETURN(RowPairs::Chunk chunk, updated.Take(&next));
-    DropOverruled(&chunk);
+    CO_RETURN_IF_ERROR(DropOverruled(&chunk.old_rows, &chunk.new_rows));
     if (chunk.new_rows.empty()) continue;
     CO_RETURN_IF_ERROR(co_await writer_.Update(chunk.old_rows, std::move(chunk.new_rows)));
   }

@@ -35,8 +35,8 @@ class PendingRows {
   Task<SqlStatus> WriteEarly();
   Task<SqlResult<bool>> NeedsTakenKey();
   Task<SqlStatus> AnnounceAll(const RowBuffer* rows, bool taken);
-  bool IsOverruled(const Row& row) const;
-  void DropOverruled(RowPairs::Chunk* chunk) const;
+  // `new_rows` is null for deletions.
+  SqlStatus DropOverruled(std::vector<Row>* old_rows, std::vector<Row>* new_rows) const;
 
   RowWriter& writer_;
   ExecContext& context_;

@@ -101,6 +101,9 @@ TEST(KeySet, AgreesWithASet) {
           std::to_string(number) + std::string(number % 50 == 0 ? 5000 : 0, 'x');
       ASSERT_EQ(*keys.Contains(key), expected.contains(key));
       ASSERT_EQ(*keys.Insert(key), expected.insert(key).second);
+      if (!rng.Chance(1, 4)) continue;
+      ASSERT_TRUE(keys.SetTag(key, 0).has_value());
+      expected.erase(key);
     }
     EXPECT_EQ(disk.files_open(), 1);
   }

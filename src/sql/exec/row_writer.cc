@@ -262,8 +262,7 @@ Task<SqlStatus> RowWriter::Announce(std::span<const Row> rows, bool taken) {
   CO_ASSIGN_OR_RETURN(std::vector<Row> indexed, co_await WithIndexed(rows));
   std::erase_if(indexed, [this](const Row& row) { return !HasRequiredValues(row); });
   for (const UniqueEntry& entry : UniqueEntriesOf(indexed)) {
-    context_->changes->SetTaken(entry.key, taken);
-    CO_RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
+    CO_RETURN_IF_ERROR(context_->changes->SetTaken(entry.key, taken));
   }
   co_return SqlStatus();
 }
@@ -293,8 +292,10 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     const UniqueEntry* other_met = nullptr;
     for (; end < entries.size() && entries[end].row == i; ++end) {
       const UniqueEntry& entry = entries[end];
-      const bool exists =
-          writes ? (*exist)[end] : context_->changes->IsTaken(entry.key, (*exist)[end]);
+      bool exists = (*exist)[end];
+      if (!writes) {
+        CO_ASSIGN_OR_RETURN(exists, context_->changes->IsTaken(entry.key, exists));
+      }
       if (!exists && !taken.contains(entry.key)) continue;
       const bool arbitrates =
           arbiters.empty() || std::ranges::find(arbiters, entry.index->id) != arbiters.end();
@@ -316,8 +317,8 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     }
     for (size_t k = begin; k < end; ++k) taken.insert(entries[k].key);
     if (!writes) {
-      for (size_t k = begin; k < end; ++k) context_->changes->SetTaken(entries[k].key, true);
-      CO_RETURN_IF_ERROR(context_->changes->ChargeKeys(&context_->memory));
+      for (size_t k = begin; k < end; ++k)
+        CO_RETURN_IF_ERROR(context_->changes->SetTaken(entries[k].key, true));
       continue;
     }
     PutRow(rows[i]);

@@ -58,7 +58,7 @@ class ChangeCursor : public Cursor {
   Task<SqlResult<bool>> Fire(const Row* old_row, Row* new_row) {
     CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers_.Before(old_row, new_row, &pending_));
     if (!wanted && !table_.is_view && context_->changes != nullptr) {
-      context_->changes->Release(KeyOf(*old_row));
+      CO_RETURN_IF_ERROR(context_->changes->Release(KeyOf(*old_row)));
     }
     co_return wanted;
   }
@@ -89,8 +89,8 @@ class ChangeCursor : public Cursor {
         if (!is_new) continue;
         ChangeQueue* const parts = context_->changes;
         if (parts != nullptr && parts->shares_rows()) {
-          CO_RETURN_IF_ERROR(parts->ChargeKeys(&context_->memory));
-          if (parts->Claim(key, change_).has_value()) continue;
+          CO_ASSIGN_OR_RETURN(const auto other, parts->Claim(key, change_));
+          if (other.has_value()) continue;
         }
         keys.push_back(std::move(key));
       }

@@ -67,6 +67,7 @@ class ForwardedUpdate : public std::enable_shared_from_this<ForwardedUpdate> {
     commit.held.since = request_.txn.read_ts;
     kv::BatchRequest batch{.range = request_.range, .txn = std::move(request_.txn)};
     batch.txn.read_ts = batch.txn.uncertainty_limit = read_.read_ts;
+    batch.completes_quorum = request_.completes_quorum;
     batch.requests.emplace_back(std::move(commit));
     context_.store->Execute(
         std::move(batch),

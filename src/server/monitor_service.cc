@@ -138,15 +138,16 @@ void SampleKeys(monitor::Monitor* monitor, const kv::BatchRequest& request) {
   const uint32_t weight = monitor == nullptr ? 0 : monitor->recorder().SampleWeight();
   if (weight == 0) return;
   int keys_left = 32;
+  kv::RangeId range = request.range;
   const auto note = [&](kv::KeyView start, kv::KeyView end, bool writes) {
     if (keys_left-- <= 0) return;
     const kv::KeyView key = end.empty() ? start : kv::KeyView();
-    NoteAccess(monitor, {.range = request.range.value(), .key = key, .writes = writes}, start,
-               weight);
+    NoteAccess(monitor, {.range = range.value(), .key = key, .writes = writes}, start, weight);
   };
   if (kv::IsForwardedUpdate(request))
     note(std::get<kv::GetRequest>(request.requests[0]).key, {}, true);
   for (const kv::Request& one : request.requests) {
+    if (!request.ranges.empty()) range = request.ranges[&one - request.requests.data()];
     const kv::RequestInfo& info = kv::InfoOf(one);
     if (const auto* const commit = std::get_if<kv::CommitRequest>(&one)) {
       // Its reads were counted when they happened.

@@ -66,6 +66,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                             .executor = seams_.executor,
                                                             .memory = &statement_memory_},
                                         options_.tuning.busy_rate);
+  remote_commits_ = std::make_unique<RemoteCommits>(RemoteCommits::Context{
+      options_.id, store_.get(), messenger_.get(), features_.get(), &clock_monitor_, seams_.clock});
   router_ = std::make_unique<txn::Router>(
       txn::RouterOptions{
           .nodes = this,
@@ -418,6 +420,9 @@ Task<std::optional<kv::BatchResponse>> Node::SendTo(kv::NodeId node, kv::BatchRe
   }
   SampleKeys(seams_.monitor, request);
   if (node != options_.id) {
+    if (remote_commits_->AppliesTo(request)) {
+      co_return co_await remote_commits_->Call(node, std::move(request));
+    }
     co_return co_await messenger_->Call(node, std::move(request));
   }
   if (auto own = db_->Answer(request)) co_return own;

@@ -50,6 +50,7 @@
 #include "server/backup_service.h"
 #include "server/node_access.h"
 #include "server/placement_driver.h"
+#include "server/remote_commits.h"
 #include "server/store_front.h"
 #include "server/txn_overflow.h"
 #include "sql/catalog/catalog.h"
@@ -153,6 +154,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   coord::Coordination& coordination() { return *coordination_; }
   store::Store& store() { return *store_; }
   StoreFront& front() { return *front_; }
+  const RemoteCommits& remote_commits() const { return *remote_commits_; }
   NodeRegistry& registry() { return *registry_; }
   const PlacementStats& placement_stats() const { return placement_->stats(); }
   BackupService& backups() { return *backups_; }
@@ -177,9 +179,12 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node, kv::BatchRequest request) override;
   Task<std::optional<kv::BatchResponse>> SendBriefly(kv::NodeId node, kv::BatchRequest request,
                                                      int64_t patience_ns) override;
+  bool SendsNodeBatches() const override { return features_->Has(kv::Feature::kShortCommits); }
   // LocalReads.
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) override;
-  bool Borrows(kv::RangeId range) override { return store_->Borrows(range); }
+  kv::Borrowed Borrows(kv::RangeId range, kv::KeyView key, bool is_first) override {
+    return store_->Borrows(range, key, is_first);
+  }
 
  private:
   txn::GatewayOptions MakeGatewayOptions();
@@ -208,6 +213,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::unique_ptr<store::Store> store_;
   MemoryPool statement_memory_;
   std::unique_ptr<StoreFront> front_;
+  std::unique_ptr<RemoteCommits> remote_commits_;
   txn::RangeCache ranges_;
   std::unique_ptr<txn::Router> router_;
   std::unique_ptr<TxnOverflow> txn_overflow_;  // null: there is no space for it

@@ -200,6 +200,14 @@ void Server::Impl::AddJobMetrics() {
         return node_ == nullptr ? 0 : static_cast<double>(node_->front().forwarded_updates());
       });
   metrics_.AddCounterCallback(
+      "steno_gateway_quorums_total",
+      "Commits at other nodes that took one round trip, because this node's replica completed the "
+      "quorum.",
+      [this]() -> double {
+        absl::MutexLock lock(&mu_);
+        return node_ == nullptr ? 0 : static_cast<double>(node_->remote_commits().completed());
+      });
+  metrics_.AddCounterCallback(
       "steno_background_pause_seconds_total", "Time that long jobs have waited for transactions.",
       [this]() -> double {
         absl::MutexLock lock(&mu_);

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "kv/api/limits.h"
+#include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
 #include "server/compound_requests.h"
 #include "sql/exec/scan_program.h"
@@ -25,6 +26,13 @@ bool IsFullPage(const kv::ScanReply& page) {
 }  // namespace
 
 void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::NodeId> from) {
+  if (!request.ranges.empty()) {
+    const auto execute = [this, from](kv::BatchRequest part, Done respond) {
+      Execute(std::move(part), std::move(respond), from);
+    };
+    return tasks_.Start(context_.executor,
+                        kv::ServeNodeBatch(std::move(request), execute, std::move(done)));
+  }
   if (kv::IsForwardedUpdate(request)) {
     admission_.CountForeground();
     ++forwarded_updates_;

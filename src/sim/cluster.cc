@@ -395,6 +395,7 @@ std::optional<store::RangeStatus> SimCluster::Status(int n) {
 void SimCluster::CollectStats(int n) {
   const server::PlacementStats& placement = node(n).placement_stats();
   counters_["follower reads"] += node(n).store().follower_reads();
+  counters_["quorums completed by gateways"] += node(n).remote_commits().completed();
   counters_["planner orders"] += placement.orders;
   counters_["audits"] += placement.audits;
   counters_["audit differences"] += placement.audit_differences;

@@ -230,7 +230,7 @@ TEST_F(TransactionCost, OfTpcB) {
   EXPECT_LE(cost.allocations, 760u);
   EXPECT_LE(cost.reads, 4u);
   EXPECT_EQ(cost.entries, 1u);
-  EXPECT_LE(RemoteRoundTripsOf(TpcB), 6);
+  EXPECT_LE(RemoteRoundTripsOf(TpcB), 5);
 }
 
 // The statements of TPC-C that use keys, with two lines in an order.
@@ -287,14 +287,34 @@ TEST_F(TpcCCost, OfANewOrder) {
   const Cost cost = CostOf(make);
   EXPECT_LE(cost.reads, 13u);
   EXPECT_EQ(cost.entries, 1u);
-  EXPECT_LE(RemoteRoundTripsOf(make), 13);
+  EXPECT_LE(RemoteRoundTripsOf(make), 12);
 }
 
 TEST_F(TpcCCost, OfAPayment) {
   const Cost cost = CostOf(Payment);
   EXPECT_LE(cost.reads, 3u);
   EXPECT_EQ(cost.entries, 1u);
-  EXPECT_LE(RemoteRoundTripsOf(Payment), 5);
+  EXPECT_LE(RemoteRoundTripsOf(Payment), 4);
+}
+
+TEST_F(TransactionCost, OfTpcBOverRanges) {
+  Execute({{"ALTER TABLE branches SPLIT AT VALUES (0)", {}}});
+  Execute({{"ALTER TABLE tellers SPLIT AT VALUES (0)", {}}});
+  // Three locks and the commit, once the gateways hold the schema.
+  EXPECT_LE(RemoteRoundTripsOf(TpcB, 150), 4);
+}
+
+TEST_F(TransactionCost, OfRemoteReadsOfAQuietTableInABusyRange) {
+  const auto make = [](int) {
+    Transaction all = {{"BEGIN", {}},
+                       {"UPDATE branches SET balance = balance + 1 WHERE bid = 1", {}}};
+    for (int64_t account = 1; account <= 40; ++account) {
+      all.push_back({"SELECT balance FROM accounts WHERE aid = $1", {account}});
+    }
+    all.push_back({"COMMIT", {}});
+    return all;
+  };
+  EXPECT_LE(RemoteRoundTripsOf(make, 60), 3);
 }
 
 TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {
@@ -302,7 +322,7 @@ TEST_F(TransactionCost, OfARemoteInsertWithASerialKey) {
   EXPECT_LE(RemoteRoundTripsOf([](int v) {
               return Transaction{{"INSERT INTO events (v) VALUES ($1)", {int64_t{v}}}};
             }),
-            3);
+            2);
 }
 
 TEST_F(TransactionCost, OfARemoteInsert) {
@@ -310,7 +330,7 @@ TEST_F(TransactionCost, OfARemoteInsert) {
       RemoteRoundTripsOf([](int round) {
         return Transaction{{"INSERT INTO accounts VALUES ($1, 1, 0)", {int64_t{round} + 100}}};
       }),
-      2);
+      1);
 }
 
 TEST_F(TransactionCost, OfRemoteReports) {
@@ -331,7 +351,7 @@ TEST_F(TransactionCost, OfARemoteUpsertOfFiftyRows) {
                    "generate_series(1, 50) i ON CONFLICT (aid) DO UPDATE SET bid = 2",
                    {int64_t{round} * 25 + 50}}};
             }),
-            3);
+            2);
 }
 
 TEST_F(TransactionCost, OfARemoteUpdateOfALockedRow) {
@@ -342,7 +362,7 @@ TEST_F(TransactionCost, OfARemoteUpdateOfALockedRow) {
                   {"UPDATE accounts SET balance = 1 WHERE aid = $1", {int64_t{3}}},
                   {"COMMIT", {}}};
             }),
-            3);
+            2);
 }
 
 TEST_F(TransactionCost, OfARemoteReadOfARangeThatIsNotWritten) {

@@ -226,6 +226,7 @@ TEST(SimSeeds, ReadsAtFollowers) {
   EXPECT_EQ(RunSeeds(13001, 10, faults, {"reference", "history"}, &counted), 0);
   EXPECT_GE(counted["follower reads"], 200U);
   EXPECT_GE(counted["read leases recalled"], 5U);
+  EXPECT_GE(counted["quorums completed by gateways"], 5U);
   EXPECT_GE(counted["history: reads"], 100U);
 }
 

@@ -21,6 +21,7 @@ enum class Feature : uint8_t {
   kColumnReads,     // reads that rely on some columns only
   kReservations,    // ReserveRequest
   kSnapshotWindow,  // several chunks of a snapshot in flight
+  kShortCommits,    // node batches, and replies before the quorum
 };
 
 // Thread-safe.

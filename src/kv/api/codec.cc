@@ -15,6 +15,8 @@ constexpr uint8_t kVersion = 1;
 constexpr uint8_t kExtendedVersion = 2;
 // Also has column masks, which nodes before cluster format 7 cannot read.
 constexpr uint8_t kColumnsVersion = 3;
+// Also has the fields of Feature::kShortCommits.
+constexpr uint8_t kShortCommitsVersion = 4;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -44,7 +46,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kColumnsVersion + 1);
+    version_ = Tag(kShortCommitsVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -162,7 +164,7 @@ void LateFields(A& a, M& m) {
     Put(a, m.latest);
     if (a.Continues(holds)) Put(a, m.held);
   } else if constexpr (std::is_same_v<Message, RefreshRequest>) {
-    if (a.Continues(!m.held.keys.empty())) Put(a, m.held);
+    if (a.version() < kShortCommitsVersion && a.Continues(!m.held.keys.empty())) Put(a, m.held);
   } else if constexpr (std::is_same_v<Message, ExportRequest>) {
     if (a.Continues(m.with_previous)) Put(a, m.with_previous);
   } else if constexpr (std::is_same_v<Message, BulkWriteRequest>) {
@@ -205,8 +207,15 @@ STENO_FIELDS(WrongRange, m.ranges)
 STENO_FIELDS(CannotSplit, m.reason)
 STENO_FIELDS(NoPlace, m.key, m.floor)
 STENO_FIELDS(IntentInWay, m.key, m.txn, m.ts, m.owner, m.yield)
-STENO_FIELDS(BatchResponse, m.result, m.read_ts, m.observed_now)
+STENO_FIELDS(AwaitedEntry, m.range, m.replica, m.term, m.index)
 #undef STENO_FIELDS
+
+template <typename A, typename M>
+  requires std::is_same_v<std::remove_const_t<M>, BatchResponse>
+void Fields(A& a, M& m) {
+  All(a, m.result, m.read_ts, m.observed_now);
+  if (a.version() >= kShortCommitsVersion) All(a, m.awaited, m.refusals);
+}
 
 template <typename A, typename M>
   requires std::is_same_v<std::remove_const_t<M>, RollbackRequest> ||
@@ -225,6 +234,8 @@ template <typename A, typename M>
 void Fields(A& a, M& m) {
   All(a, m.spans, m.from);
   if (a.version() >= kColumnsVersion) Put(a, m.column_reads);
+  // In a node batch it is not the last request.
+  if (a.version() >= kShortCommitsVersion) Put(a, m.held);
 }
 
 template <typename A, typename M>
@@ -248,6 +259,7 @@ void Fields(A& a, M& m) {
     All(a, m.txn.background, m.txn.can_pass_newer, m.program, m.locks_rows, m.anchor.range,
         m.anchor.leaseholder);
   }
+  if (a.version() >= kShortCommitsVersion) All(a, m.ranges, m.completes_quorum, m.value_bytes_max);
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -399,14 +411,21 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
+  if (!request.ranges.empty() || request.completes_quorum.valid() || request.value_bytes_max != 0) {
+    return Encode(request, kShortCommitsVersion);
+  }
   if (std::ranges::any_of(request.requests, HasColumnMask)) return Encode(request, kColumnsVersion);
   return Encode(request, NeedsExtension(request) ? kExtendedVersion : kVersion);
 }
 bool DecodeRequest(std::string_view bytes, BatchRequest* request) {
-  return Decode(bytes, request);
+  return Decode(bytes, request) &&
+         (request->ranges.empty() || request->ranges.size() == request->requests.size());
 }
 
 std::string EncodeResponse(const BatchResponse& response) {
+  if (!response.awaited.empty() || !response.refusals.empty()) {
+    return Encode(response, kShortCommitsVersion);
+  }
   const auto is_computed = [](const Reply& reply) {
     const auto* scan = std::get_if<ScanReply>(&reply);
     return scan != nullptr && !scan->computed.empty();

@@ -285,5 +285,24 @@ TEST(Codec, CutAndDamagedBytesAreRefusedOrDecodeToSomethingElse) {
   }
 }
 
+TEST(Codec, CarriesNodeBatchesAndEarlyAnswers) {
+  BatchRequest request{.ranges = {RangeId(3), RangeId(4)}, .completes_quorum = NodeId(2)};
+  request.requests = {RefreshRequest{.held = {{{"k", Timestamp(5)}}}}, StageRequest{}};
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest(request), &decoded));
+  EXPECT_EQ(decoded.ranges, request.ranges);
+  EXPECT_EQ(decoded.completes_quorum, NodeId(2));
+  EXPECT_EQ(std::get<RefreshRequest>(decoded.requests[0]).held.keys.size(), 1U);
+  request.ranges.pop_back();
+  EXPECT_FALSE(DecodeRequest(EncodeRequest(request), &decoded));
+
+  BatchResponse response;
+  ASSERT_TRUE(DecodeResponse(
+      EncodeResponse({.awaited = {{RangeId(3), 1, 2, 9}}, .refusals = {std::nullopt, NoPlace{}}}),
+      &response));
+  EXPECT_EQ(response.awaited.at(0).index, 9U);
+  EXPECT_TRUE(response.refusals.at(1).has_value());
+}
+
 }  // namespace
 }  // namespace steno::kv

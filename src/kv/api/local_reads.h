@@ -37,14 +37,19 @@ struct LocalValue {
   Timestamp observed_now;  // BatchResponse::observed_now; with `txn` only
 };
 
+// What a read lease covers.
+enum class Borrowed : uint8_t { kNothing, kIndex, kRange };
+
 // Thread-safe.
 class LocalReads {
  public:
   virtual ~LocalReads() = default;
   virtual bool TryRead(const LocalRead& read, LocalValue* value) = 0;
-  // Call it before a read of a range that another node leads. Returns whether this node's replica
-  // holds a read lease, which it asks for if the range is read often.
-  virtual bool Borrows(RangeId /*range*/) { return false; }
+  // Call it for each index of a read in a range that another node leads; `is_first` for one of
+  // them. Returns the read lease of this node's replica, which it asks for if the reads are many.
+  virtual Borrowed Borrows(RangeId /*range*/, KeyView /*key*/, bool /*is_first*/) {
+    return Borrowed::kNothing;
+  }
 };
 
 }  // namespace steno::kv

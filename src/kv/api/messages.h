@@ -320,6 +320,14 @@ struct BatchRequest {
   LockStrength locks_rows = LockStrength::kNone;
   // With a StageRequest, so that ranges that are written together can be led together.
   AnchorRange anchor = {};
+
+  // The rest needs Feature::kShortCommits.
+  // If not empty, this is a node batch (node_batch.h), and each request goes to its own range.
+  std::vector<RangeId> ranges = {};
+  // The gateway, if it accepts a reply to a commit or stage with BatchResponse::awaited.
+  NodeId completes_quorum = {};
+  // If positive, gets are skipped once the values so far have this many bytes.
+  int64_t value_bytes_max = 0;
 };
 
 // --- answers ---
@@ -327,7 +335,7 @@ struct BatchRequest {
 struct GetReply {
   std::optional<std::string> value;
   Timestamp version;     // of the value, or of the tombstone; zero if there never was one
-  bool skipped = false;  // WaitPolicy::kSkip and the key is locked by another
+  bool skipped = false;  // by WaitPolicy::kSkip or BatchRequest::value_bytes_max
 };
 
 struct CommitReply {
@@ -481,6 +489,14 @@ using Refusal =
                  LockConflict, Deadlock, GuardFailed, TxnAborted, DuplicateKey, Ambiguous, DiskFull,
                  SnapshotTooOld, WrongRange, CannotSplit, NoPlace, IntentInWay>;
 
+// A log entry that is committed as soon as `replica` has accepted it in `term` (ADR 22).
+struct AwaitedEntry {
+  RangeId range;
+  uint64_t replica = 0;
+  uint64_t term = 0;
+  uint64_t index = 0;
+};
+
 struct BatchResponse {
   std::variant<std::vector<Reply>, Refusal> result;  // replies: one a request, in order
   // The read timestamp that was used: above the request's where the range moved it.
@@ -488,6 +504,10 @@ struct BatchResponse {
   // The leaseholder's hybrid time after the evaluation: what its clock shows, for narrowing the
   // transaction's uncertainty, and for the gateway's own clock.
   Timestamp observed_now;
+  // The replies hold only if all of these are committed.
+  std::vector<AwaitedEntry> awaited = {};
+  // For each write of a node batch: the refusal that replaces its reply, if any.
+  std::vector<std::optional<Refusal>> refusals = {};
 
   bool ok() const { return result.index() == 0; }
   const Refusal& refusal() const { return std::get<Refusal>(result); }

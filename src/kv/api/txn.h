@@ -69,6 +69,8 @@ struct GetOptions {
   // The caller looks only at these columns of the values, so others may change the rest. Without
   // effect on locking reads, and at the weaker levels.
   ColumnMask columns = kAllColumns;
+  // If positive, MultiGet may skip keys once its values have this size, but never all of them.
+  int64_t bytes_max = 0;
 };
 
 struct GetResult {
@@ -195,6 +197,9 @@ class Txn {
   // The next reads belong to this statement; 0: to none. If its reads have lately made transactions
   // fail, it queues behind others that read the same, for `patience_us` at most (ADR 20).
   virtual void NameStatement(uint64_t /*fingerprint*/, int64_t /*patience_us*/) {}
+  // While set, the caller shows no client what it reads, but only computes writes from it. If a
+  // failover has lost a lock, that may then be reported by a later read or by the commit.
+  virtual void HideReads(bool /*hidden*/) {}
 
   // What is read from now on is what has committed until now. Only READ COMMITTED has more than one
   // view; otherwise this changes nothing.

@@ -68,6 +68,7 @@ class ClockMonitor {
   kv::NodeId Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const;
   // The round trip to the farthest peer that answers, for timeouts that grow with the distance.
   int64_t FarthestRoundTripUs() const { return farthest_us_.load(std::memory_order_relaxed); }
+  int64_t NearestRoundTripUs() const { return nearest_us_.load(std::memory_order_relaxed); }
 
   // A longer round trip means overload, not distance.
   static constexpr int64_t kRoundTripMaxUs = 250'000;
@@ -91,6 +92,7 @@ class ClockMonitor {
     ClockSample precise;  // the latest that was not held up
   };
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
+  std::atomic<int64_t> nearest_us_ = 0;
   std::atomic<int64_t> farthest_us_ = 0;
   bool started_ ABSL_GUARDED_BY(mu_) = false;
   int64_t started_at_ns_ ABSL_GUARDED_BY(mu_) = 0;

@@ -179,6 +179,15 @@ class Core {
   // Leader: whom it hands leadership over to; nobody where it does not.
   ReplicaId transferee() const { return transferee_; }
 
+  // Leader: whether the entry, which is of its term and was sent to `follower`, lacks only that
+  // replica to be committed.
+  bool CompletesQuorum(ReplicaId follower, uint64_t index) const;
+  // Whether this replica has durably accepted the entry from the leader that created it. Getting
+  // it from a later leader would not count towards its quorum (section 3.6.2).
+  bool HasAccepted(uint64_t entry_term, uint64_t index) const {
+    return term() == entry_term && index <= log_.persisted() && log_.Term(index) == entry_term;
+  }
+
   // The monotonic time before which no other replica can be leader: reads served, and finished,
   // while now < expiry are linearizable. nullopt without a lease: not leader, no entry of its term
   // applied yet, or forfeited. INT64_MAX in a group of one voter. May grow, and may vanish.

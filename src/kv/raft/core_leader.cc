@@ -95,6 +95,17 @@ void Core::MaybeCommit() {
   }
 }
 
+bool Core::CompletesQuorum(ReplicaId follower, uint64_t index) const {
+  if (!leading() || index <= commit() || index < term_start_index_) return false;
+  if (pending_conf_index_ > applied_) return false;
+  const tracker::Progress* const progress = tracker_.Find(follower);
+  if (progress == nullptr || progress->state() != ProgressState::kReplicate) return false;
+  const auto match = [&](ReplicaId id) {
+    return id == follower ? index : tracker_.Find(id)->match();
+  };
+  return progress->next() > index && quorum::QuorumAcked(conf(), match) >= index;
+}
+
 void Core::UpdateQuorumLeaseUntil() {
   const uint64_t acked = quorum::QuorumAcked(conf(), [this](ReplicaId id) {
     return id == config_.id ? std::max(persisted_lease_until_, supported_until_)

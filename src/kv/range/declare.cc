@@ -19,6 +19,7 @@ using concurrency::SpanView;
 struct Declarer {
   const kv::BatchRequest& batch;
   RequestSpec& spec;
+  kv::Timestamp reads_until;
 
   void Read(SpanView span, kv::Timestamp ts) {
     spec.latches.push_back(LatchSpec{span, Access::kRead, ts});
@@ -29,10 +30,10 @@ struct Declarer {
 
   void operator()(const kv::GetRequest& get) {
     const bool locking = get.lock != kv::LockStrength::kNone;
-    Read(SpanView::Point(get.key), locking ? kv::Timestamp::Max() : batch.txn.read_ts);
+    Read(SpanView::Point(get.key), locking ? kv::Timestamp::Max() : reads_until);
     if (locking) spec.locks.push_back(LockSpec{get.key, get.lock, get.wait});
   }
-  void operator()(const kv::ScanRequest& scan) { Read(SpanView::Of(scan.span), batch.txn.read_ts); }
+  void operator()(const kv::ScanRequest& scan) { Read(SpanView::Of(scan.span), reads_until); }
   void operator()(const kv::ExportRequest& exported) {
     Read(SpanView::Of(exported.span), batch.txn.read_ts);
   }
@@ -154,11 +155,13 @@ struct Declarer {
 
 }  // namespace
 
-RequestSpec Declare(const kv::BatchRequest& batch) {
+RequestSpec Declare(const kv::BatchRequest& batch, kv::Timestamp answered_early) {
   RequestSpec spec;
   spec.txn = batch.txn.id;
   spec.label = batch.txn.label;
-  Declarer declarer{batch, spec};
+  Declarer declarer{
+      batch, spec,
+      std::max(batch.txn.read_ts, std::min(batch.txn.uncertainty_limit, answered_early))};
   for (const kv::Guard& guard : batch.guards) {
     declarer.Read(SpanView::Point(guard.key), kv::Timestamp::Max());
   }

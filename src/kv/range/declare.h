@@ -7,7 +7,8 @@
 namespace steno::range {
 
 // The views in the result point into `batch`.
-concurrency::RequestSpec Declare(const kv::BatchRequest& batch);
+// Reads also wait for the writes up to `answered_early` (lease.h) that they are uncertain of.
+concurrency::RequestSpec Declare(const kv::BatchRequest& batch, kv::Timestamp answered_early = {});
 
 // Null if the batch keeps the rules of messages.h, else what it breaks.
 const char* Malformed(const kv::BatchRequest& batch);

@@ -18,11 +18,11 @@ bool FollowerReads::CanServe(const kv::BatchRequest& request) const {
     // No version is above `from`, so the refresh has nothing to look for.
     const ReadLeases& leases = parts_.lease.read_leases();
     if (!refresh->held.keys.empty() || !request.guards.empty()) return false;
-    if (!leases.Covers(refresh->from) || !leases.Covers(txn.read_ts)) return false;
+    if (!leases.Covers(refresh->from) || !leases.Covers(request)) return false;
     if (refresh->from < parts_.state.gc_threshold()) return false;
   } else if (!kv::IsPlainRead(request)) {
     return false;
-  } else if (!parts_.lease.read_leases().Covers(txn.read_ts)) {
+  } else if (!parts_.lease.read_leases().Covers(request)) {
     // While another thread writes a command, the engine is ahead of the tables in memory.
     const uint64_t applied = parts_.raft.applied();
     if (parts_.state.applied().index != applied || parts_.host().IsInstallingSnapshot())
@@ -48,8 +48,7 @@ void FollowerReads::Continue(Position read) {
   const EvalContext context{
       .reader = parts_.options.engine,
       .state = &parts_.state,
-      .cache = parts_.lease.read_leases().Covers(read->request.txn.read_ts) ? &parts_.state.cache()
-                                                                            : &no_cache,
+      .cache = parts_.lease.read_leases().Covers(read->request) ? &parts_.state.cache() : &no_cache,
       .sizes = parts_.options.sizes,
       .txn = &read->request.txn,
       .timestamps = &unused_marks,
@@ -71,8 +70,9 @@ void FollowerReads::Finish(Position read, decltype(kv::BatchResponse::result) re
   PendingRequest::Done done = std::move(read->done);
   const kv::Timestamp read_ts = read->request.txn.read_ts;
   reads_.erase(read);
-  // Under a read lease, no commit above the read timestamp has been acknowledged.
-  done({.result = std::move(result), .read_ts = read_ts, .observed_now = read_ts});
+  done({.result = std::move(result),
+        .read_ts = read_ts,
+        .observed_now = parts_.lease.read_leases().ClockFor(read_ts)});
 }
 
 void FollowerReads::Close() {

@@ -32,6 +32,7 @@
 // real lease lasts anyway. Thread-compatible.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -76,6 +77,10 @@ class Lease {
   // Acts as if an earlier leader had served up to `ts`: for keys that a merge adds.
   void RaiseFloor(kv::Timestamp ts);
 
+  // Clients may know of writes up to this timestamp that are not applied here yet (ADR 22).
+  kv::Timestamp answered_early() const { return answered_early_; }
+  void NoteEarlyAnswer(kv::Timestamp ts) { answered_early_ = std::max(answered_early_, ts); }
+
   ReadLeases& read_leases() { return read_leases_; }
   const ReadLeases& read_leases() const { return read_leases_; }
   // Transfers leadership as soon as no follower has a read lease, because a successor that is
@@ -95,6 +100,7 @@ class Lease {
   kv::Timestamp uncertain_until_;
   std::pair<uint64_t, kv::Timestamp> transferred_;  // term, and uncertain_until_ for it
   std::pair<uint64_t, uint64_t> suspended_;         // term and index
+  kv::Timestamp answered_early_;
   ReadLeases read_leases_;
   std::pair<raft::ReplicaId, int64_t> transfer_;  // the arguments of TransferTo
 };

@@ -1,5 +1,6 @@
 #include "kv/range/point_read.h"
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
@@ -14,7 +15,8 @@ namespace {
 
 // Whether a write in flight or an intent affects what a read at `ts` sees.
 bool HoldsUp(const ReplicaParts& parts, kv::KeyView key, kv::Timestamp ts) {
-  return (parts.concurrency.requests() > 0 && parts.concurrency.HoldsUp(key, ts)) ||
+  return (parts.concurrency.requests() > 0 &&
+          parts.concurrency.HoldsUp(key, std::max(ts, parts.lease.answered_early()))) ||
          (!parts.state.intents().empty() && parts.state.intents().Concerns(key));
 }
 
@@ -78,11 +80,16 @@ bool TryPointRead(const ReplicaParts& parts, const kv::LocalRead& read, kv::Loca
   const kv::Timestamp ts = by_itself ? parts.clock().Now() : read.read_ts;
   if (ts > read.until || ts < parts.state.gc_threshold() || (!by_itself && !IsOpen(parts, read)))
     return false;
-  if (!leads && !parts.lease.read_leases().Covers(ts)) return false;
+  const ReadLeases& leases = parts.lease.read_leases();
+  const auto is_lent = [&leases](const kv::Guard& guard) { return leases.Includes(guard.key, {}); };
+  if (!leads && !(leases.Covers(ts) && leases.Includes(read.key, {}) &&
+                  std::ranges::all_of(read.guards, is_lent))) {
+    return false;
+  }
   if (HoldsUp(parts, read.key, ts) || !Proves(parts, read.guards, ts)) return false;
   if (!ReadNewestAt(parts, read.key, ts, leads, value)) return false;
   if (!leads) {
-    value->observed_now = ts;
+    value->observed_now = leases.ClockFor(ts);
     parts.host().OnFollowerRead();
     return true;
   }

@@ -43,6 +43,8 @@ void ReadBatch::Add(EvalResult result) {
     refusal_ = std::move(*refused);
   } else {
     replies_.push_back(std::get<kv::Reply>(*std::move(result)));
+    if (EndsWithRow(replies_))
+      value_bytes_ += std::ssize(*std::get<kv::GetReply>(replies_.back()).value);
   }
 }
 
@@ -76,10 +78,11 @@ bool ReadBatch::Continue(const ReplicaParts& parts, const kv::BatchRequest& batc
   for (int64_t steps = parts.options.evaluation_steps;;) {
     const kv::Request& request = batch.requests[replies_.size()];
     const uint32_t locks_seen = locks_seen_;
-    if (SkipsLock(request, skipped_locks)) {
+    const auto* get = std::get_if<kv::GetRequest>(&request);
+    const bool is_full = batch.value_bytes_max > 0 && value_bytes_ >= batch.value_bytes_max;
+    if (SkipsLock(request, skipped_locks) || (is_full && get != nullptr)) {
       replies_.emplace_back(kv::GetReply{.skipped = true});
     } else {
-      const auto* get = std::get_if<kv::GetRequest>(&request);
       if (is_large && get != nullptr && EndsWithRow(replies_)) adjacent.Prepare(get->key, reading);
       EvalResult result = std::visit(ReadEvaluator{reading}, request);
       misses_ = !result.ok() && result.status() == storage::NotCachedError();

@@ -44,6 +44,7 @@ class ReadBatch {
 
   std::vector<kv::Reply> replies_;
   std::optional<kv::Refusal> refusal_;
+  int64_t value_bytes_ = 0;
   bool started_ = false;
   bool misses_ = false;  // the next request needs the disk
   bool has_prefetched_ = false;

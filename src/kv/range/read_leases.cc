@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "base/encoding.h"
+#include "kv/api/request_info.h"
 #include "kv/range/check_read.h"
+#include "kv/range/declare.h"
 #include "kv/range/replica_parts.h"
 
 namespace steno::range {
@@ -11,9 +14,10 @@ namespace {
 using LeaseKind = ReadLeaseMessage::Kind;
 
 constexpr int64_t kRecallAgainNs = 40'000'000;
-// Recalls that are this many base quiet times apart do not add up.
-constexpr int kBackoffDoublingsMax = 6;
-constexpr int64_t kBackoffResetFactor = 2 << kBackoffDoublingsMax;
+
+kv::Span SpanOfIndex(const kv::Key& prefix) {
+  return {prefix, PrefixEnd(prefix)};
+}
 
 }  // namespace
 
@@ -25,7 +29,7 @@ void ReadLeases::Send(kv::NodeId to, ReadLeaseMessage message) const {
 void ReadLeases::OnMessage(kv::NodeId from, const ReadLeaseMessage& message, bool is_writing) {
   switch (message.kind) {
     case LeaseKind::kAsk:
-      if (!is_writing) Grant(from, message.id);
+      if (!is_writing) Grant(from, message);
       return;
     case LeaseKind::kGrant: {
       if (ask_id_ != message.id) return;
@@ -43,52 +47,115 @@ void ReadLeases::OnMessage(kv::NodeId from, const ReadLeaseMessage& message, boo
     case LeaseKind::kRelease: {
       const auto holder = holders_.find(from);
       if (!is_recalling_ || message.id != recall_id_ || holder == holders_.end()) return;
-      parts_.concurrency.SetLowWater(std::min(kv::Timestamp(message.until), holder->second.until));
-      holders_.erase(holder);
-      return;
+      return DropHolder(from, std::min(kv::Timestamp(message.until), holder->second.until));
     }
   }
 }
 
-void ReadLeases::Grant(kv::NodeId to, int64_t id) {
+void ReadLeases::DropHolder(kv::NodeId node, kv::Timestamp until) {
+  holders_.erase(node);
+  if (lent_range_) parts_.concurrency.SetLowWater(until);
+  lent_range_ &= has_holders();
+  for (auto& [prefix, index] : indexes_.all()) {
+    if (!index.is_lent) continue;
+    const kv::Span span = SpanOfIndex(prefix);
+    parts_.concurrency.timestamps().AddRead(concurrency::SpanView::Of(span), until, kv::TxnId());
+    index.is_lent = has_holders();
+  }
+}
+
+void ReadLeases::DropExpired() {
+  for (const auto& [node, holder] : std::map(holders_)) {
+    if (parts_.NowNs() >= holder.expires_ns) DropHolder(node, holder.until);
+  }
+}
+
+void ReadLeases::LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant) {
   const int64_t now_ns = parts_.NowNs();
-  const int64_t quiet_ns = parts_.options.read_lease_quiet_ns << recent_recalls_;
-  if (now_ns - written_ns_ < quiet_ns || (is_recalling_ && has_holders())) return;
+  QuietIndexes::Index* const index = indexes_.Track(prefix, now_ns);
+  if (index == nullptr) return;
+  const raft::Core& raft = parts_.raft;
+  if (std::exchange(index->term, raft.term()) != raft.term()) index->log_index = raft.last_index();
+  const kv::Span span = SpanOfIndex(prefix);
+  if (!index->quiet.IsOver(now_ns, parts_.options.read_lease_quiet_ns) ||
+      raft.applied() < index->log_index ||
+      parts_.state.intents().FindOther({}, span, {}, kv::Timestamp::Max()).has_value()) {
+    return;
+  }
+  index->is_lent = true;
+  grant->indexes.push_back(prefix);
+  grant->index = std::max(grant->index, index->log_index);
+  grant->floor = std::max(grant->floor, parts_.state.cache().index_writes().NewestIn(span).raw());
+}
+
+void ReadLeases::Grant(kv::NodeId to, const ReadLeaseMessage& ask) {
+  DropExpired();
+  if (is_recalling_ && has_holders()) return;
+  const int64_t now_ns = parts_.NowNs();
   const kv::Timestamp now = parts_.clock().Now();
   const raft::Core& raft = parts_.raft;
   if (CheckRead(parts_, now).has_value() || raft.transferee().valid()) return;
-  if (raft.applied() != raft.last_index() || !parts_.state.intents().empty()) return;
   const int64_t duration_ns = std::min(raft.LeaseExpiresAt().value_or(now_ns) - now_ns,
                                        parts_.options.raft.lease_duration_ns);
   if (duration_ns <= 0) return;
   const kv::Timestamp until = std::min(now.Plus(duration_ns / 1000), parts_.lease.Until());
+  ReadLeaseMessage grant{.kind = LeaseKind::kGrant,
+                         .id = ask.id,
+                         .until = until.raw(),
+                         .generation = parts_.state.descriptor().generation,
+                         .duration_ns = duration_ns};
+  if (quiet_.IsOver(now_ns, parts_.options.read_lease_quiet_ns) &&
+      raft.applied() == raft.last_index() && parts_.state.intents().empty()) {
+    lent_range_ = true;
+    grant.floor = parts_.state.cache().index_writes().newest().raw();
+    grant.index = raft.applied();
+  } else {
+    for (const kv::Key& prefix : ask.indexes) LendIndex(prefix, &grant);
+    if (grant.indexes.empty()) return;
+  }
   // The lease counts on this replica's own vote, which it could give away once it is deposed.
   parts_.raft.ExtendPromise(now_ns + duration_ns, 0);
   is_recalling_ = false;
   Holder& holder = holders_[to];
   holder = {std::max(holder.expires_ns, now_ns + duration_ns), std::max(holder.until, until)};
-  Send(to, {.kind = LeaseKind::kGrant,
-            .id = id,
-            .until = until.raw(),
-            .floor = parts_.state.cache().index_writes().newest().raw(),
-            .index = raft.applied(),
-            .generation = parts_.state.descriptor().generation,
-            .duration_ns = duration_ns});
+  Send(to, std::move(grant));
 }
 
 bool ReadLeases::Recall() {
-  const int64_t now_ns = written_ns_ = parts_.NowNs();
-  if (holders_.empty()) return true;
-  std::erase_if(holders_, [&](const auto& holder) {
-    if (now_ns < holder.second.expires_ns) return false;
-    parts_.concurrency.SetLowWater(holder.second.until);
-    return true;
-  });
+  const int64_t now_ns = parts_.NowNs();
+  quiet_.NoteWrite(now_ns);
+  for (auto& [prefix, index] : indexes_.all()) index.NoteWrite(now_ns);
+  return RecallHolders({});
+}
+
+bool ReadLeases::RecallFor(const kv::BatchRequest& batch) {
+  const int64_t now_ns = parts_.NowNs();
+  quiet_.NoteWrite(now_ns);
+  std::vector<QuietTime*> lent;
+  if (!indexes_.all().empty()) {
+    const auto note = [&](QuietIndexes::Index& index) {
+      index.NoteWrite(now_ns);
+      if (index.is_lent && std::ranges::count(lent, &index.quiet) == 0)
+        lent.push_back(&index.quiet);
+    };
+    const concurrency::RequestSpec spec = Declare(batch);
+    for (const concurrency::LockSpec& lock : spec.locks) indexes_.VisitIn(lock.key, {}, note);
+    for (const concurrency::LatchSpec& latch : spec.latches) {
+      if (latch.access != concurrency::Access::kWrite) continue;
+      indexes_.VisitIn(latch.span.start, latch.span.end, note);
+    }
+  }
+  return (!lent_range_ && lent.empty()) || RecallHolders(lent);
+}
+
+bool ReadLeases::RecallHolders(const std::vector<QuietTime*>& written) {
+  const int64_t now_ns = parts_.NowNs();
+  DropExpired();
   if (holders_.empty()) return true;
   if (!is_recalling_) {
-    const bool is_rare =
-        now_ns - recall_id_ > parts_.options.read_lease_quiet_ns * kBackoffResetFactor;
-    recent_recalls_ = is_rare ? 0 : std::min(recent_recalls_ + 1, kBackoffDoublingsMax);
+    const int64_t base_ns = parts_.options.read_lease_quiet_ns;
+    if (lent_range_) quiet_.NoteRecall(now_ns, base_ns);
+    for (QuietTime* const index : written) index->NoteRecall(now_ns, base_ns);
     recall_id_ = now_ns;
     is_recalling_ = true;
     ++parts_.stats.read_lease_recalls;
@@ -102,11 +169,11 @@ bool ReadLeases::Recall() {
   return false;
 }
 
-void ReadLeases::Ask() {
+void ReadLeases::Ask(std::vector<kv::Key> indexes) {
   const kv::NodeId leader = LeaderNode(parts_);
   if (!leader.valid()) return;
   ask_id_ = parts_.NowNs();
-  Send(leader, {.kind = LeaseKind::kAsk, .id = *ask_id_});
+  Send(leader, {.kind = LeaseKind::kAsk, .id = *ask_id_, .indexes = std::move(indexes)});
 }
 
 bool ReadLeases::Covers(kv::Timestamp ts) const {
@@ -118,6 +185,21 @@ bool ReadLeases::Covers(kv::Timestamp ts) const {
   return applied >= grant_.index && parts_.state.applied().index == applied &&
          parts_.state.descriptor().generation == grant_.generation &&
          !parts_.host().IsInstallingSnapshot() && parts_.host().CheckServing().ok();
+}
+
+bool ReadLeases::Includes(kv::KeyView start, kv::KeyView end) const {
+  if (grant_.indexes.empty()) return true;
+  const kv::KeyView prefix = kv::keys::IndexPrefixOf(start);
+  return std::ranges::binary_search(grant_.indexes, prefix, std::less<>()) &&
+         (end.empty() || end <= PrefixEnd(prefix));
+}
+
+bool ReadLeases::Covers(const kv::BatchRequest& batch) const {
+  bool covers = Covers(batch.txn.read_ts);
+  if (!covers || grant_.indexes.empty()) return covers;
+  kv::VisitSpans(batch,
+                 [&](kv::KeyView start, kv::KeyView end) { covers &= Includes(start, end); });
+  return covers;
 }
 
 }  // namespace steno::range

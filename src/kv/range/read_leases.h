@@ -14,6 +14,10 @@
 //     the holder's clock, and an expiry to `until`, which is at most lease_until.
 //   - No version is above `floor`, and holders serve no older reads, so nothing is uncertain.
 //
+// If the range is being written, the same rules apply to single indexes: the follower names those
+// that it reads often, and gets the quiet ones. Only writes to these recall the lease, and only
+// they are marked as read.
+//
 // A recall costs the write one round trip, or the rest of the grant if a holder is silent. Each one
 // doubles the quiet time that the next grant needs. Thread-compatible.
 #pragma once
@@ -21,8 +25,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "kv/api/messages.h"
+#include "kv/range/quiet_indexes.h"
 
 namespace steno::range {
 
@@ -41,6 +47,8 @@ struct ReadLeaseMessage {
   uint64_t index = 0;
   uint64_t generation = 0;
   int64_t duration_ns = 0;
+  // Sorted prefixes: the indexes that an ask wants, or to which a grant is limited.
+  std::vector<kv::Key> indexes = {};
 };
 
 class ReadLeases {
@@ -53,12 +61,24 @@ class ReadLeases {
   // --- As the leaseholder ---
   // Returns true if no follower can serve fresh reads. Otherwise it recalls their leases.
   bool Recall();
+  // The same for the keys that the batch writes or locks.
+  bool RecallFor(const kv::BatchRequest& batch);
   bool has_holders() const { return !holders_.empty(); }
 
   // --- As a follower ---
-  void Ask();
+  void Ask(std::vector<kv::Key> indexes);
   // Whether the lease allows a read at `ts` now.
   bool Covers(kv::Timestamp ts) const;
+  // Whether it is for these keys. An empty `end` means one key.
+  bool Includes(kv::KeyView start, kv::KeyView end) const;
+  // Both, for all keys of the batch.
+  bool Covers(const kv::BatchRequest& batch) const;
+  // Returns BatchResponse::observed_now for a read at `ts`. No commit above `ts` was acknowledged
+  // for the leased keys, but nothing is known of others.
+  kv::Timestamp ClockFor(kv::Timestamp ts) const {
+    return grant_.indexes.empty() ? ts : kv::Timestamp();
+  }
+  const std::vector<kv::Key>& borrowed_indexes() const { return grant_.indexes; }
   // When the lease ends, by the monotonic clock.
   int64_t borrowed_until_ns() const { return borrowed_until_ns_; }
 
@@ -67,16 +87,24 @@ class ReadLeases {
     int64_t expires_ns = 0;
     kv::Timestamp until;
   };
-  void Grant(kv::NodeId to, int64_t id);
+  void Grant(kv::NodeId to, const ReadLeaseMessage& ask);
+  // Adds the index to the grant, if it is quiet.
+  void LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant);
+  // `written`: the lent indexes that cause it.
+  bool RecallHolders(const std::vector<QuietTime*>& written);
+  void DropExpired();
+  // The holder has served reads up to `until` at most.
+  void DropHolder(kv::NodeId node, kv::Timestamp until);
   void Send(kv::NodeId to, ReadLeaseMessage message) const;
 
   const ReplicaParts& parts_;
   std::map<kv::NodeId, Holder> holders_;
-  int64_t written_ns_ = INT64_MIN / 2;  // the last call of Recall
-  int64_t recall_id_ = INT64_MIN / 2;   // of the latest recall
+  QuietTime quiet_;
+  bool lent_range_ = false;  // to one of holders_
+  QuietIndexes indexes_;
+  int64_t recall_id_ = INT64_MIN / 2;  // of the latest recall
   int64_t recall_sent_ns_ = 0;
   bool is_recalling_ = false;
-  int recent_recalls_ = 0;
 
   std::optional<int64_t> ask_id_;  // of the ask whose grant is still welcome
   ReadLeaseMessage grant_;

@@ -56,6 +56,8 @@ class Replica {
   const raft::Core& raft() const { return raft_; }
   void Step(raft::Message message);
   void Tick();
+  // Call it after Raft has made progress.
+  void AnswerEarly() { requests_.AnswerEarly(); }
   // Applies committed entries in order, now or later (raft().applying()).
   void Apply(std::vector<raft::Entry> entries) { applier_.Apply(std::move(entries)); }
   // Call it after the engine has ingested a snapshot of the range.
@@ -66,9 +68,8 @@ class Replica {
   void OnSoftState(const raft::SoftState& state);
 
   // See read_leases.h.
-  void AskForReadLease() { lease_.read_leases().Ask(); }
+  ReadLeases& read_leases() { return lease_.read_leases(); }
   void OnReadLease(kv::NodeId from, const ReadLeaseMessage& message);
-  int64_t borrowed_until_ns() const { return lease_.read_leases().borrowed_until_ns(); }
 
   // --- For the store's policies ---
   // For changes of the descriptor.

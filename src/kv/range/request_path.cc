@@ -101,7 +101,8 @@ void RequestPath::Sequence(std::unique_ptr<PendingRequest> pending) {
   const PendingRequest& added = *(requests_[id] = std::move(pending));
   if (auto refusal = CheckRead(parts_, added.request)) return Respond(id, *std::move(refusal));
   if (AnswerWithoutLatches(added)) return;
-  HandleOutcome(id, parts_.concurrency.Sequence(id, Declare(added.request), parts_.NowNs()));
+  HandleOutcome(id, parts_.concurrency.Sequence(
+                        id, Declare(added.request, parts_.lease.answered_early()), parts_.NowNs()));
   DrainResumed();
 }
 
@@ -122,9 +123,11 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
       Respond(id, OneReply(kv::CountReply{0}));
     }
   } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
-    for (const kv::Span& span : committed->spans) {
-      parts_.state.intents().Learn(txn.id, txn.read_ts, span,
-                                   [this](const kv::Key& key) { parked_.Wake(key); });
+    for (const kv::Span& span : committed->spans) LearnCommit(txn, span);
+    for (auto& [index, proposal] : proposals_) {
+      if (!proposal.is_answered) continue;
+      const kv::TxnMeta& staged = requests_.at(proposal.request)->request.txn;
+      proposal.has_committed |= staged.id == txn.id && staged.read_ts == txn.read_ts;
     }
     Respond(id, OneReply(kv::EmptyReply{}));
     DrainResumed();
@@ -205,11 +208,11 @@ bool RequestPath::WaitsForReadLeases(PendingRequest* pending) {
     const auto* get = std::get_if<kv::GetRequest>(&pending->first());
     const kv::LockStrength lock = get != nullptr ? get->lock : kv::LockStrength::kNone;
     if (lock == kv::LockStrength::kExclusive || lock == kv::LockStrength::kKeyExclusive) {
-      parts_.lease.read_leases().Recall();
+      parts_.lease.read_leases().RecallFor(pending->request);
     }
     return false;
   }
-  if (parts_.lease.read_leases().Recall()) return false;
+  if (parts_.lease.read_leases().RecallFor(pending->request)) return false;
   ParkUntilTick(pending);
   return true;
 }
@@ -372,7 +375,8 @@ std::optional<uint64_t> RequestPath::Propose(PendingRequest* pending, kv::Reply 
   const raft::ProposeResult result = proposer_->Propose(std::move(command));
   if (const auto* proposed = std::get_if<raft::Proposed>(&result)) {
     pending->reply = std::move(reply);
-    proposals_[proposed->index] = Proposal{proposed->term, pending->id};
+    proposals_[proposed->index] =
+        Proposal{proposed->term, pending->id, pending->request.completes_quorum};
     parts_.host().OnProposed(parts_.options.range);
     return proposed->index;
   }
@@ -398,21 +402,65 @@ void RequestPath::CompleteProposals(std::span<const raft::Entry> entries) {
       Respond(proposal.request, kv::Refusal(kv::NotLeaseholder{LeaderNode(parts_)}));
       continue;
     }
-    const kv::TxnId txn = pending.request.txn.id;
-    const bool ends_txn = EndsTxn(pending.first(), *pending.reply);
     parts_.stats.commits += std::holds_alternative<kv::CommitReply>(*pending.reply);
-    if (const auto* stage = std::get_if<kv::StageRequest>(&pending.first())) {
-      // Backwards, because locks are mostly taken in key order (LockTable::LetGo).
-      for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
-        parts_.concurrency.LetGo(txn, write->key);
-      }
-      reservations_.NoteWrites(stage->writes);
-      ReleaseReservations(txn);  // the next reader waits for the intents instead
-    } else if (const auto* commit = std::get_if<kv::CommitRequest>(&pending.first())) {
-      reservations_.NoteWrites(commit->writes);
+    if (!proposal.is_answered) ReleaseAfterWrite(pending);
+    const auto* const stage = std::get_if<kv::StageRequest>(&pending.first());
+    for (size_t i = 0; proposal.has_committed && stage != nullptr && i < stage->writes.size();
+         ++i) {
+      LearnCommit(pending.request.txn, kv::Span::Point(stage->writes[i].key));
     }
     Respond(proposal.request, OneReply(*std::move(pending.reply)));
-    if (ends_txn) EndTxn(txn);
+  }
+  DrainResumed();
+}
+
+void RequestPath::LearnCommit(const kv::TxnMeta& txn, const kv::Span& span) {
+  parts_.state.intents().Learn(txn.id, txn.read_ts, span,
+                               [this](const kv::Key& key) { parked_.Wake(key); });
+}
+
+void RequestPath::ReleaseAfterWrite(const PendingRequest& pending) {
+  const kv::TxnId& txn = pending.request.txn.id;
+  if (const auto* stage = std::get_if<kv::StageRequest>(&pending.first())) {
+    // Backwards, because locks are mostly taken in key order (LockTable::LetGo).
+    for (auto write = stage->writes.rbegin(); write != stage->writes.rend(); ++write) {
+      parts_.concurrency.LetGo(txn, write->key);
+    }
+    reservations_.NoteWrites(stage->writes);
+    ReleaseReservations(txn);  // the next reader waits for the intents instead
+  } else if (const auto* commit = std::get_if<kv::CommitRequest>(&pending.first())) {
+    reservations_.NoteWrites(commit->writes);
+  }
+  if (EndsTxn(pending.first(), *pending.reply)) EndTxn(txn);
+}
+
+// The write keeps its latches until it is applied. Its locks go now, because the client's next
+// transaction must not find them.
+void RequestPath::AnswerEarly() {
+  if (proposals_.empty()) return;
+  for (auto& [index, proposal] : proposals_) {
+    if (proposal.is_answered || !proposal.gateway.valid() || proposal.term != parts_.raft.term())
+      continue;
+    const auto* const gateway = parts_.state.descriptor().FindNode(proposal.gateway);
+    if (gateway == nullptr || !parts_.raft.CompletesQuorum(gateway->id, index)) continue;
+    proposal.is_answered = true;
+    PendingRequest& pending = *requests_.at(proposal.request);
+    const kv::TxnMeta& txn = pending.request.txn;
+    const auto* const commit = std::get_if<kv::CommitReply>(&*pending.reply);
+    parts_.lease.NoteEarlyAnswer(commit != nullptr ? commit->commit_ts : txn.read_ts);
+    ReleaseAfterWrite(pending);
+    if (const auto* const stage = std::get_if<kv::StageRequest>(&pending.first())) {
+      // Asked now, the gateway reports the commit by the time that the intent is applied.
+      const auto wanted = std::ranges::find_if(stage->writes, [&](const kv::Write& write) {
+        return parts_.concurrency.IsLockedByOther(txn.id, write.key);
+      });
+      if (wanted != stage->writes.end()) parts_.host().OnIntentMet({txn.id, wanted->key, {}});
+    }
+    std::exchange(pending.done, nullptr)(
+        {.result = OneReply(*pending.reply),
+         .read_ts = txn.read_ts,
+         .observed_now = parts_.clock().Now(),
+         .awaited = {{parts_.options.range, gateway->id.value(), proposal.term, index}}});
   }
   DrainResumed();
 }
@@ -482,6 +530,7 @@ void RequestPath::Respond(RequestId id, Result result) {
     ++parts_.stats.refresh_failures;
   }
   const std::unique_ptr<PendingRequest> pending = Take(id);
+  if (!pending->done) return;  // it was answered early
   const bool is_wrong_range =
       refusal != nullptr && std::holds_alternative<kv::WrongRange>(*refusal);
   kv::BatchResponse response{.result = std::move(result),

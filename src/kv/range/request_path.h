@@ -53,6 +53,8 @@ class RequestPath {
   bool waits_for_intents() const { return parked_.has_parked(); }
   // Answers the requests whose commands are among `entries`, which were just applied.
   void CompleteProposals(std::span<const raft::Entry> entries);
+  // Answers the commits that lack only their gateway's replica for a quorum (ADR 22).
+  void AnswerEarly();
   // Tells all proposers that the outcome of their command is unknown.
   void AbandonProposals();
   // Refuses every request. The replica is about to be destroyed.
@@ -68,6 +70,9 @@ class RequestPath {
   struct Proposal {
     uint64_t term;
     RequestId request;
+    kv::NodeId gateway;  // if it may be answered early
+    bool is_answered = false;
+    bool has_committed = false;  // a stage, by its gateway's word
   };
 
   bool ReadWithoutLatches(PendingRequest* pending);
@@ -91,6 +96,9 @@ class RequestPath {
   // Answers a request that holds no latches.
   void Respond(RequestId id, Result result);
   std::unique_ptr<PendingRequest> Take(RequestId id);
+  // Releases locks and reservations. The write's latches or intents keep others out from now on.
+  void ReleaseAfterWrite(const PendingRequest& pending);
+  void LearnCommit(const kv::TxnMeta& txn, const kv::Span& span);
   void Rollback(const kv::TxnId& txn);
   // Releases the transaction's locks and reservations.
   void EndTxn(const kv::TxnId& txn);

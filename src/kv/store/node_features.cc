@@ -22,6 +22,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kColumnReads:
     case kv::Feature::kReservations:
     case kv::Feature::kSnapshotWindow:
+    case kv::Feature::kShortCommits:
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -57,6 +58,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kColumnReads:
     case kv::Feature::kReservations:
     case kv::Feature::kSnapshotWindow:
+    case kv::Feature::kShortCommits:
       break;  // they rule out a downgrade
   }
   return false;

@@ -35,6 +35,14 @@ void RaftScheduler::Receive(size_t shard, Work work) {
   hands_off_until_ns_ = ended_ns + (ended_ns - began_ns);
 }
 
+void RaftScheduler::AwaitEntry(const kv::AwaitedEntry& entry, const Promise<bool>& committed) {
+  parts_.strand.Dispatch(parts_.replicas.ShardOf(entry.range), [this, entry, committed] {
+    const range::Replica* const replica = parts_.replicas.Find(entry.range);
+    if (replica == nullptr) return void(committed.Set(false));
+    ShardOf(entry.range).entry_waiters().Add(entry, replica->raft(), committed);
+  });
+}
+
 void RaftScheduler::TickAwake() {
   for (range::Replica* replica : std::vector(parts_.replicas.awake())) replica->Tick();
 }

@@ -46,6 +46,8 @@ class RaftScheduler {
   static raft::HardState HardStateOf(const range::Replica& replica);
   // Call it before the range's replica is removed.
   void Forget(kv::RangeId range) { ShardOf(range).Forget(range); }
+  // See EntryWaiters. Thread-safe.
+  void AwaitEntry(const kv::AwaitedEntry& entry, const Promise<bool>& committed);
 
  private:
   RaftShard& ShardOf(kv::RangeId range) { return shards_[parts_.replicas.ShardOf(range)]; }

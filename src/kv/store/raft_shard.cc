@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "kv/raft/codec.h"
 #include "kv/store/range_log.h"
 
@@ -85,9 +86,19 @@ void RaftShard::SendGathered() {
   ProcessReady();
 }
 
+void RaftShard::AnswerEarly() {
+  const kv::SendTogether together;
+  // A copy, because the requests that go on may wake further ranges.
+  for (const kv::RangeId range :
+       absl::InlinedVector<kv::RangeId, 16>(ready_.begin(), ready_.end())) {
+    if (range::Replica* const replica = parts_.replicas.Find(range)) replica->AnswerEarly();
+  }
+}
+
 // Does the duties of raft/ready.h for all replicas, and again as long as they lead to more.
 void RaftShard::ProcessReady() {
   round_posted_ = false;
+  AnswerEarly();
   std::vector<Turn> round;
   do {
     TakeTurns(&round);
@@ -188,6 +199,7 @@ Work RaftShard::AfterPersist(Turn* turn) {
     if (replica == nullptr) return;
     SendMessages(replica, std::move(messages));
     if (persist_id != 0) replica->raft().OnPersisted(persist_id);
+    entry_waiters_.OnPersisted(handle.range, replica->raft());
     if (installed) {
       replica->OnSnapshotInstalled();
       parts_.replicas.RecordOf(handle.range).installing.reset();

@@ -18,6 +18,7 @@
 #include <functional>
 #include <vector>
 
+#include "kv/store/entry_waiters.h"
 #include "kv/store/late_applies.h"
 #include "kv/store/quiescer.h"
 #include "kv/store/raft_outbox.h"
@@ -48,6 +49,7 @@ class RaftShard {
   // The same for a client's proposal, which may wait for others.
   void OnProposed(kv::RangeId range);
   void Forget(kv::RangeId range) { late_applies_.Forget(range); }
+  EntryWaiters& entry_waiters() { return entry_waiters_; }
 
  private:
   struct Turn {
@@ -60,6 +62,7 @@ class RaftShard {
   void WatchGathering();
   void SendGathered();
   void ProcessReady();
+  void AnswerEarly();
   void TakeTurns(std::vector<Turn>* round);
   void Persist(Turn* turn);
   void InstallSnapshot(const range::Replica& replica, Turn* turn);
@@ -76,6 +79,7 @@ class RaftShard {
   const RaftHooks hooks_;
   RaftOutbox outbox_;
   LateApplies late_applies_;
+  EntryWaiters entry_waiters_;
   // Ranges that may have a Ready, ascending.
   std::vector<kv::RangeId> ready_;
   std::vector<kv::RangeId> spare_;  // empty; kept for its memory

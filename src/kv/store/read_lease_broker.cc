@@ -10,7 +10,8 @@ namespace steno::cluster {
 template <>
 struct FieldsOf<range::ReadLeaseMessage> {
   static auto Tie(auto& m) {
-    return std::tie(m.kind, m.range, m.id, m.until, m.floor, m.index, m.generation, m.duration_ns);
+    return std::tie(m.kind, m.range, m.id, m.until, m.floor, m.index, m.generation, m.duration_ns,
+                    m.indexes);
   }
 };
 
@@ -23,45 +24,71 @@ constexpr int64_t kDemandWindowNs = 1'000'000'000;
 constexpr int64_t kAskPauseNsMin = 100'000'000;
 constexpr int64_t kAskPauseNsMax = 800'000'000;
 constexpr int64_t kRenewAheadNs = 250'000'000;
+constexpr size_t kCountedIndexesMax = 256;
 constexpr int64_t kForgetDemandNs = 60'000'000'000;
 
 }  // namespace
 
-bool ReadLeaseBroker::NoteRead(kv::RangeId range) {
+void ReadLeaseBroker::Rate::Count(int64_t now_ns, int64_t reads_min) {
+  if (now_ns - window_ns > kDemandWindowNs) {
+    window_ns = now_ns;
+    reads = 0;
+  }
+  if (++reads >= reads_min) wanted_until_ns = now_ns + kDemandWindowNs;
+}
+
+kv::Borrowed ReadLeaseBroker::NoteRead(kv::RangeId range, kv::KeyView key, bool is_first) {
+  const kv::KeyView prefix = kv::keys::IndexPrefixOf(key);
+  const int64_t reads_min = parts_.options.tuning.read_lease_reads_min;
   const int64_t now_ns = parts_.NowNs();
   bool asks = false;
-  bool is_borrowed = false;
+  std::vector<kv::Key> wanted;
+  kv::Borrowed borrowed = kv::Borrowed::kNothing;
   {
     absl::MutexLock lock(&mu_);
     if (now_ns - pruned_ns_ > kForgetDemandNs) {
       absl::erase_if(demands_, [this](const auto& entry) ABSL_NO_THREAD_SAFETY_ANALYSIS {
-        return entry.second.window_ns < pruned_ns_;
+        return entry.second.rate.window_ns < pruned_ns_;
       });
       pruned_ns_ = now_ns;
     }
     Demand& demand = demands_[range];
-    if (now_ns - demand.window_ns > kDemandWindowNs) {
-      demand.window_ns = now_ns;
-      demand.reads = 0;
+    if (is_first) demand.rate.Count(now_ns, reads_min);
+    if (const auto index = demand.indexes.find(prefix); index != demand.indexes.end()) {
+      index->second.Count(now_ns, reads_min);
+    } else if (demand.indexes.size() < kCountedIndexesMax) {
+      demand.indexes[kv::Key(prefix)].Count(now_ns, reads_min);
     }
-    if (++demand.reads >= parts_.options.tuning.read_lease_reads_min) {
-      demand.wanted_until_ns = now_ns + kDemandWindowNs;
-    }
-    asks = now_ns < demand.wanted_until_ns && now_ns >= demand.next_ask_ns;
+    asks = now_ns < demand.rate.wanted_until_ns && now_ns >= demand.next_ask_ns;
     if (asks) {
       demand.pause_ns = std::clamp(demand.pause_ns * 2, kAskPauseNsMin, kAskPauseNsMax);
       demand.next_ask_ns = now_ns + demand.pause_ns;
+      std::erase_if(demand.indexes, [now_ns](const auto& index) {
+        return now_ns - index.second.window_ns > 2 * kDemandWindowNs;
+      });
+      for (const auto& [index, rate] : demand.indexes) {
+        if (now_ns < rate.wanted_until_ns) wanted.push_back(index);
+      }
     }
-    is_borrowed = now_ns < demand.borrowed_until_ns;
+    const bool has_lease = now_ns < demand.borrowed_until_ns;
+    if (has_lease && demand.borrowed_indexes.empty()) {
+      borrowed = kv::Borrowed::kRange;
+    } else if (has_lease &&
+               std::ranges::binary_search(demand.borrowed_indexes, prefix, std::less<>())) {
+      borrowed = kv::Borrowed::kIndex;
+    }
   }
-  if (asks) parts_.strand.Post(parts_.replicas.ShardOf(range), [this, range] { Ask(range); });
-  return is_borrowed;
+  if (asks) {
+    parts_.strand.Post(parts_.replicas.ShardOf(range),
+                       [this, range, wanted] { Ask(range, wanted); });
+  }
+  return borrowed;
 }
 
-void ReadLeaseBroker::Ask(kv::RangeId range) {
+void ReadLeaseBroker::Ask(kv::RangeId range, std::vector<kv::Key> indexes) {
   range::Replica* const replica = parts_.replicas.Find(range);
   if (replica == nullptr || !parts_.options.features->Has(kv::Feature::kClosedTime)) return;
-  replica->AskForReadLease();
+  replica->read_leases().Ask(std::move(indexes));
 }
 
 void ReadLeaseBroker::Send(kv::NodeId to, const range::ReadLeaseMessage& message) const {
@@ -69,7 +96,8 @@ void ReadLeaseBroker::Send(kv::NodeId to, const range::ReadLeaseMessage& message
 }
 
 void ReadLeaseBroker::OnMessage(kv::NodeId from, std::string_view bytes) {
-  const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(bytes);
+  // Release 0.3 sends no list of indexes. The byte reads as an empty one, or else is ignored.
+  const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(std::string(bytes) + '\0');
   if (!message.has_value()) return;  // as if it were lost
   parts_.strand.Dispatch(parts_.replicas.ShardOf(message->range),
                          [this, from, decoded = *message] { Deliver(from, decoded); });
@@ -79,10 +107,12 @@ void ReadLeaseBroker::Deliver(kv::NodeId from, const range::ReadLeaseMessage& me
   using Kind = range::ReadLeaseMessage::Kind;
   RangeRecord* const record = parts_.replicas.FindRecord(message.range);
   int64_t borrowed_until_ns = INT64_MIN;
+  std::vector<kv::Key> indexes;
   if (record != nullptr && record->replica != nullptr) {
     quiescer_->Sync(record);
     record->replica->OnReadLease(from, message);
-    borrowed_until_ns = record->replica->borrowed_until_ns();
+    borrowed_until_ns = record->replica->read_leases().borrowed_until_ns();
+    indexes = record->replica->read_leases().borrowed_indexes();
   }
   // Also without a replica, which may have served before it was removed. After a restart, the
   // clock is past what was served only once the node may serve.
@@ -101,6 +131,7 @@ void ReadLeaseBroker::Deliver(kv::NodeId from, const range::ReadLeaseMessage& me
         std::max(message.id + kAskPauseNsMin, borrowed_until_ns - kRenewAheadNs);
   }
   demand->second.borrowed_until_ns = borrowed_until_ns;
+  demand->second.borrowed_indexes = std::move(indexes);
 }
 
 }  // namespace steno::store

@@ -3,11 +3,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string_view>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/api/local_reads.h"
 #include "kv/store/quiescer.h"
 #include "kv/store/store_parts.h"
 
@@ -18,25 +21,30 @@ class ReadLeaseBroker {
   ReadLeaseBroker(const StoreParts& parts, Quiescer* quiescer)
       : parts_(parts), quiescer_(quiescer) {}
 
-  // Counts a read of a range that another node leads. Returns whether the replica here is likely
-  // to serve it. Thread-safe, and does not wait for the strand.
-  bool NoteRead(kv::RangeId range);
+  // See kv::LocalReads::Borrows. Thread-safe, and does not wait for the strand.
+  kv::Borrowed NoteRead(kv::RangeId range, kv::KeyView key, bool is_first);
 
   // Thread-safe.
   void OnMessage(kv::NodeId from, std::string_view bytes);
   void Send(kv::NodeId to, const range::ReadLeaseMessage& message) const;
 
  private:
-  struct Demand {
+  struct Rate {
+    void Count(int64_t now_ns, int64_t reads_min);
     int64_t window_ns = 0;  // when `reads` began to count
     int64_t reads = 0;
     int64_t wanted_until_ns = 0;
+  };
+  struct Demand {
+    Rate rate;
+    std::map<kv::Key, Rate, std::less<>> indexes;  // by prefix
+    std::vector<kv::Key> borrowed_indexes;         // empty: the lease is for the whole range
     int64_t next_ask_ns = 0;
     int64_t pause_ns = 0;  // after the last ask; doubles until one is granted
     int64_t borrowed_until_ns = 0;
   };
   // On the range's shard.
-  void Ask(kv::RangeId range);
+  void Ask(kv::RangeId range, std::vector<kv::Key> indexes);
   void Deliver(kv::NodeId from, const range::ReadLeaseMessage& message);
 
   const StoreParts& parts_;

@@ -64,7 +64,13 @@ class Store {
   void OnClosedUpdate(kv::NodeId from, std::string update);
   void OnReadLease(kv::NodeId from, std::string_view message);
   // See kv::LocalReads.
-  bool Borrows(kv::RangeId range) { return followers_.leases.NoteRead(range); }
+  kv::Borrowed Borrows(kv::RangeId range, kv::KeyView key, bool is_first) {
+    return followers_.leases.NoteRead(range, key, is_first);
+  }
+  // See EntryWaiters.
+  void AwaitEntry(const kv::AwaitedEntry& entry, const Promise<bool>& committed) {
+    scheduler_.AwaitEntry(entry, committed);
+  }
   // See kv::Db.
   kv::Timestamp StaleReadTime(int64_t max_staleness_us) {
     return followers_.closer.StaleReadTime(max_staleness_us);

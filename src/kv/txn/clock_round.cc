@@ -100,6 +100,7 @@ Task<bool> MoveAboveClocks(Router* router, TaskScope* background, kv::TxnMeta tx
   executor->CancelTimer(timer);
   Timestamp to = from;
   for (const auto& [range, clock] : round->clocks()) {
+    if (clock.empty()) continue;
     view->time.Observe(range, clock);
     to = std::max(to, view->time.uncertainty_limit(range));
   }

@@ -107,6 +107,8 @@ Task<KvResult<Timestamp>> Committer::Commit() {
     commit.column_reads = std::move(reads.column_reads);
     commit.held = locks_.held().ToProve(/*proves_locks=*/false);
     commit.held.keys.insert(commit.held.keys.end(), guards.begin(), guards.end());
+    const std::vector<kv::Guard>& deferred = sender_.deferred().rows();
+    commit.held.keys.insert(commit.held.keys.end(), deferred.begin(), deferred.end());
   }
   const Timestamp present_at =
       locks_.present_at().empty() ? batch.txn.read_ts : locks_.present_at();
@@ -143,15 +145,17 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
       !response.ok() && (std::holds_alternative<kv::WrongRange>(response.refusal()) ||
                          std::holds_alternative<kv::NoPlace>(response.refusal()));
   if (ranged) {
+    // Other held keys may have versions above the read timestamp.
+    const bool may_stay = request.held.keys.size() == sender_.deferred().rows().size();
     RangedCommit commit(context_, std::move(batch), views_.began(), present_at,
                         sender_.known_guards());
-    KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed);
+    KvResult<Timestamp> committed = co_await commit.Run(response.maybe_executed, may_stay);
     if (commit.locks_lost()) {
       batch = std::move(commit).Unwritten();
       if (co_await LockAgain(&batch)) {
         RangedCommit again(context_, std::move(batch), views_.began(), present_at,
                            sender_.known_guards());
-        committed = co_await again.Run(/*maybe_committed=*/false);
+        committed = co_await again.Run(/*maybe_committed=*/false, may_stay);
       }
       txn_.LetGo();
     } else {
@@ -241,6 +245,7 @@ Task<KvResult<std::vector<Span>>> Committer::ReadsToProve() {
 }
 
 Task<KvResult<bool>> Committer::ProveLocks() {
+  if (!sender_.deferred().rows().empty()) co_return co_await sender_.deferred().Run();
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;
   // What one statement has read is of one moment, whatever it has locked.
   if (!read_committed || views_.count() == 1) co_return true;

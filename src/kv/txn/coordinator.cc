@@ -108,6 +108,7 @@ Task<KvResult<ReadViewPtr>> Coordinator::ViewFor(kv::GetOptions options) {
 
 Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   options = locks_.WithRoomForPresence(locks_.Limited(options, 1), 1);
   locks_.LogLock(key, options);
   const kv::ColumnMask columns = ColumnsOf(options);
@@ -143,7 +144,8 @@ Task<KvResult<GetResult>> Coordinator::Get(Key key, kv::GetOptions options) {
 
 std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
                                         std::span<const kv::Guard> guards, std::string* value) {
-  if (txn_.sites().NoteRead(key)) return std::nullopt;  // it may have to wait
+  if (txn_.sites().NoteRead(key) || sender_.deferred().is_due())
+    return std::nullopt;  // it may have to wait
   kv::LocalValue found{.bytes = value};
   if (!sender_.TryRead(key, ColumnsOf({.columns = columns}), guards, &found)) return std::nullopt;
   return found.found;
@@ -152,6 +154,7 @@ std::optional<bool> Coordinator::TryGet(kv::KeyView key, kv::ColumnMask columns,
 Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> keys,
                                                              kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
   options = locks_.WithRoomForPresence(locks_.Limited(options, keys.size()), keys.size());
@@ -179,6 +182,14 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   } else if (!asked.empty() && !options.only_presence && txn_.sites().NoteRead(keys[0])) {
     co_await sender_.Reserve(PointsOf(keys));
   }
+  CO_RETURN_IF_ERROR(
+      co_await SendGets(std::move(keys), std::move(asked), options, at_once, &results));
+  co_return results;
+}
+
+Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<size_t> asked,
+                                           kv::GetOptions options, bool at_once,
+                                           std::vector<GetResult>* results) {
   ReadViewPtr view = views_.current();
   if (options.newest && txn_.is_weak()) {
     CO_ASSIGN_OR_RETURN(view, co_await ViewFor(options));
@@ -186,25 +197,35 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   // One read, however many batches it takes.
   const kv::ColumnMask columns = ColumnsOf(options);
   view->recent.AddKeys(columns);
+  const bool is_limited = options.bytes_max > 0 && asked.size() > 1 &&
+                          context_->features->Has(kv::Feature::kShortCommits);
+  int64_t bytes_left = options.bytes_max;
   for (size_t begin = 0; begin < asked.size(); begin += context_->thresholds.batch_keys) {
+    if (is_limited && bytes_left <= 0) {
+      for (size_t i = begin; i < asked.size(); ++i) (*results)[asked[i]].skipped = true;
+      break;
+    }
     const size_t end = std::min(begin + context_->thresholds.batch_keys, asked.size());
     std::vector<kv::Request> requests;
     for (size_t i = begin; i < end; ++i) {
       requests.emplace_back(kv::GetRequest{keys[asked[i]], options.lock, options.wait, columns});
     }
-    Task<KvResult<std::vector<Reply>>> send = at_once
-                                                  ? sender_.LockAtOnce(view, std::move(requests))
-                                                  : sender_.SendReads(view, std::move(requests));
+    Task<KvResult<std::vector<Reply>>> send =
+        at_once ? sender_.LockAtOnce(view, std::move(requests))
+                : sender_.SendReads(view, std::move(requests),
+                                    {.value_bytes_max = is_limited ? bytes_left : 0});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
     for (size_t i = begin; i < end; ++i) {
       bool counts = false;
-      CO_ASSIGN_OR_RETURN(results[asked[i]],
+      GetResult& result = (*results)[asked[i]];
+      CO_ASSIGN_OR_RETURN(result,
                           TakeGet(*view, keys[asked[i]], options, &replies[i - begin], &counts));
+      if (result.value.has_value()) bytes_left -= std::ssize(*result.value);
       if (counts) view->recent.AddKey(std::move(keys[asked[i]]));
     }
   }
   if (txn_.writes().failure()) co_return txn_.Fail(*txn_.writes().failure());
-  co_return results;
+  co_return true;
 }
 
 std::string Coordinator::ProgramFor(const std::vector<Span>& spans,
@@ -234,10 +255,11 @@ Task<KvResult<ScanPage>> Coordinator::Scan(Span span, kv::ScanOptions options) {
 Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> spans,
                                                              kv::ScanOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
+  if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
   const auto count = static_cast<int64_t>(spans.size());
   std::vector<kv::Request> requests = ScanRequests(&spans, &options);
   const bool is_whole = (count == 1 || options.program != nullptr) && options.max_rows == 0;
-  const std::string program = ProgramFor(spans, options);
+  ReadExtras extras{.program = ProgramFor(spans, options)};
   if (count > 0 && txn_.sites().NoteRead(spans[0].start)) co_await sender_.Reserve(spans);
   ReadViewPtr view = views_.current();
   if (options.newest && txn_.is_weak()) {
@@ -251,16 +273,17 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
     co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view), view.get(),
                              spans[0].start);
   }
-  const LockStrength lock = locks_.LockWithScan(spans, options);
-  if (lock != LockStrength::kNone) {
+  extras.locks_rows = locks_.LockWithScan(spans, options);
+  if (extras.locks_rows != LockStrength::kNone) {
     for (Future<bool>& release : locks_.TakeReleases()) co_await std::move(release);
   }
   CO_ASSIGN_OR_RETURN(std::vector<Reply> replies,
-                      co_await sender_.SendReads(view, requests, program, lock));
+                      co_await sender_.SendReads(view, requests, extras));
   if (may_be_long && !crosses && GoesOn(replies[0]) &&
       co_await MoveAboveClocks(context_->router, context_->background, views_.Meta(*view),
                                view.get(), spans[0].start)) {
-    CO_ASSIGN_OR_RETURN(replies, co_await sender_.SendReads(view, std::move(requests), program));
+    extras.locks_rows = LockStrength::kNone;
+    CO_ASSIGN_OR_RETURN(replies, co_await sender_.SendReads(view, std::move(requests), extras));
   }
   std::vector<ScanPage> pages;
   pages.reserve(spans.size());

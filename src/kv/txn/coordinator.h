@@ -41,6 +41,7 @@ class Coordinator final : public kv::Txn {
     return context_->router->ranges().Cut(std::move(span), parts);
   }
   void NameStatement(uint64_t fingerprint, int64_t patience_us) override;
+  void HideReads(bool hidden) override { sender_.deferred().Allow(hidden); }
   kv::ViewPtr BeginView() override;
   void UseView(kv::ViewPtr view) override {
     views_.SetView(std::static_pointer_cast<ReadView>(view));
@@ -98,6 +99,10 @@ class Coordinator final : public kv::Txn {
   kv::KvResult<kv::GetResult> TakeGet(const ReadView& view, const kv::Key& key,
                                       const kv::GetOptions& options, kv::Reply* reply,
                                       bool* counts);
+  // Reads keys[i] into (*results)[i] for each i of `asked`, in batches.
+  Task<kv::KvResult<bool>> SendGets(std::vector<kv::Key> keys, std::vector<size_t> asked,
+                                    kv::GetOptions options, bool at_once,
+                                    std::vector<kv::GetResult>* results);
   // Returns the program to send with a scan of the spans; empty if there is none.
   std::string ProgramFor(const std::vector<kv::Span>& spans, const kv::ScanOptions& options) const;
 

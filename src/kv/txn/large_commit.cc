@@ -63,8 +63,8 @@ Task<MaybeError> RangedCommit::StageSpans() {
       // The writes move the leaseholders' clocks to `at`, which must not take them far ahead.
       const int64_t early_us = at.wall_us() - context_->clock->Now().wall_us() - kAheadUs;
       if (early_us > 0) co_await Sleep(early_us * 1000);
-      if (MaybeError error = co_await Move(at)) co_return error;
-      co_return co_await ProvePresent();
+      if (const auto refusal = co_await Validate(at)) co_return ToError(*refusal);
+      co_return std::nullopt;
     }
     // Other ranges may have accepted their spans, so this transaction id is spent.
     if (const auto* refused = std::get_if<kv::CannotSplit>(&routed.refusal())) {

@@ -11,18 +11,24 @@
 
 namespace steno::txn {
 
-std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key) {
+std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key,
+                                                 const ReadTime* time) {
   RangeCache& ranges = context.router->ranges();
   if (const auto here = ranges.FindServedBy(context.node, key)) return here;
   const auto there = ranges.FindServedApart(context.node, key);
-  if (!there.has_value() || !context.local->Borrows(there->first.range)) return std::nullopt;
+  if (!there.has_value()) return std::nullopt;
+  // See Router::FollowerFor.
+  const bool has_clock = time == nullptr || time->HasObserved(there->first.range);
+  const kv::Borrowed needed = has_clock ? kv::Borrowed::kIndex : kv::Borrowed::kRange;
+  if (context.local->Borrows(there->first.range, key, /*is_first=*/true) < needed)
+    return std::nullopt;
   return there->first;
 }
 
 std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard> guards,
                                       std::string* value) {
   if (context_.local == nullptr) return std::nullopt;
-  const auto here = FindLocal(context_, key);
+  const auto here = FindLocal(context_, key, nullptr);
   if (!here.has_value()) return std::nullopt;
   kv::LocalRead read{.range = here->range, .key = key, .guards = guards};
   std::vector<kv::Guard> asked;
@@ -45,7 +51,10 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   if (!there.has_value()) co_return std::nullopt;
   const auto& [range, node] = *there;
   // An ordinary request gets it from this node's replica, and fills its cache for TryGet.
-  if (context_.local != nullptr && context_.local->Borrows(range.range)) co_return std::nullopt;
+  if (context_.local != nullptr &&
+      context_.local->Borrows(range.range, key, /*is_first=*/true) == kv::Borrowed::kRange) {
+    co_return std::nullopt;
+  }
   // The range moves it up to its own time where something is newer.
   const kv::Timestamp now = clock_->Now();
   kv::BatchRequest batch;

@@ -7,7 +7,9 @@
 
 namespace steno::txn {
 
-// Returns the range of `key` if this node leads it or holds a read lease.
-std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key);
+// Returns the range of `key` if this node leads it or holds a read lease. `time` is
+// the transaction's; null if the read is its only one.
+std::optional<RangeCache::ServedRange> FindLocal(const TxnContext& context, kv::KeyView key,
+                                                 const ReadTime* time);
 
 }  // namespace steno::txn

@@ -44,6 +44,14 @@ class LockedRows {
     return replies;
   }
 
+  // Returns the guard that holds while the row is unchanged, if it is one of these.
+  std::optional<kv::Guard> GuardOf(const kv::Key& key) const {
+    const auto row = rows_.find(key);
+    if (row == rows_.end()) return std::nullopt;
+    const kv::GetReply& reply = row->second.reply;
+    return kv::Guard{key, reply.value.has_value() ? reply.version : kv::Timestamp()};
+  }
+
   void Clear() { *this = {}; }
 
  private:

@@ -102,6 +102,8 @@ class RandomGateways {
       co_return co_await never.GetFuture();
     }
     const Options* const options;
+    bool SendsNodeBatches() const override { return node_batches; }
+    const bool node_batches = options->rng->Chance(3, 4);
     bool crashed = false;
     std::vector<kv::TxnId> txns;  // that it has begun
     SkewedClock wall;

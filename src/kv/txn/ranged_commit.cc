@@ -6,6 +6,7 @@
 
 #include "kv/api/cluster_features.h"
 #include "kv/api/distance.h"
+#include "kv/txn/commit_round.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/settle_together.h"
 #include "kv/txn/txn_ids.h"
@@ -89,7 +90,7 @@ void RangedCommit::BeginStaging() {
   batch_.requests[0] = kv::Request(std::move(stage));
 }
 
-Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed) {
+Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_stay) {
   if (maybe_committed) {
     // Its own writes would look like another's. No copy that is still under way finds a range that
     // takes it, so what the record says now holds.
@@ -103,26 +104,26 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed) {
   }
   const Timestamp now = context_->clock->Now();
   const int64_t fresh_us = kv::AtDistance(kFreshUs, context_->round_trip_us());
-  if (now.wall_us() - ts_.wall_us() > fresh_us || !held_.keys.empty()) {
-    const Timestamp to = std::max(now, ts_);
-    if (std::optional<Error> error = co_await Move(to)) {
-      locks_lost_ = read_changed_ && !held_.since.empty();
-      co_return *std::move(error);
-    }
+  // At its read timestamp a transaction needs no checks, and commits even if its reads have changed.
+  const bool stays = now.wall_us() - ts_.wall_us() <= fresh_us && may_stay;
+  const Timestamp to = stays ? ts_ : std::max(now, ts_);
+  const bool stages = !context_->router->ranges().InOneRange(
+      std::get<kv::CommitRequest>(batch_.requests[0]).writes);
+  std::vector<kv::BatchRequest> checks;
+  // Lost locks can be taken again only while nothing is written.
+  if (stages && held_.since.empty()) {
+    checks = ChecksFor(to);
+    ts_ = present_at_ = to;
+  } else if (const std::optional<kv::Refusal> refusal = co_await Validate(to)) {
+    locks_lost_ = std::holds_alternative<kv::RefreshFailed>(*refusal) && !held_.since.empty();
+    co_return ToError(*refusal);
   }
-  if (!context_->router->ranges().InOneRange(
-          std::get<kv::CommitRequest>(batch_.requests[0]).writes)) {
-    BeginStaging();
-  }
+  if (stages) BeginStaging();
   for (int moves = 0; moves <= kMovesMax; ++moves) {
-    if (std::optional<Error> error = co_await ProvePresent()) {
-      if (staged_) SettleBehind(RecordAction::kAbort);
-      co_return *std::move(error);
-    }
     batch_.txn.read_ts = batch_.txn.uncertainty_limit = ts_;
     std::optional<Outcome> outcome;
     if (staged_) {
-      outcome = co_await TryStaged();
+      outcome = co_await TryStaged(std::exchange(checks, {}));
     } else {
       outcome = co_await TryExact();
     }
@@ -132,27 +133,30 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed) {
   co_return TooManyMoves();
 }
 
-// What was there when it was read is there at `ts_`, too, whatever its value.
-Task<std::optional<Error>> RangedCommit::ProvePresent() {
-  if (present_.empty() || present_at_ == ts_) co_return std::nullopt;
-  kv::BatchRequest batch;
-  batch.txn = batch_.txn;
-  batch.txn.read_ts = batch.txn.uncertainty_limit = ts_;
-  batch.txn.can_forward_read_ts = false;
+std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
+  if (known_.until() < to) HoldKnown();
+  kv::BatchRequest header{.txn = batch_.txn};
+  header.txn.read_ts = header.txn.uncertainty_limit = to;
+  header.txn.can_forward_read_ts = false;
+  std::vector<kv::BatchRequest> checks;
+  if ((to > ts_ && (!reads_.empty() || !column_reads_.empty())) || !held_.keys.empty()) {
+    checks.emplace_back(header).requests.emplace_back(
+        kv::RefreshRequest{reads_, ts_, held_, column_reads_});
+  }
+  if (present_.empty() || present_at_ == to) return checks;
   const kv::ColumnMask columns =
       context_->features->Has(kv::Feature::kColumnReads) ? kv::kPresence : kv::kAllColumns;
-  for (const kv::Key& key : present_) {
-    batch.requests.emplace_back(kv::GetRequest{.key = key, .columns = columns});
-  }
-  RoutedResponse routed = co_await context_->router->Send(batch);
-  if (!routed.ok()) co_return ToError(routed.refusal());
-  for (size_t i = 0; i < present_.size(); ++i) {
-    const auto* get = std::get_if<kv::GetReply>(&routed.response.replies()[i]);
-    if (get == nullptr) co_return ReplyOfWrongKind();
-    if (!get->value.has_value()) co_return ReadChanged(present_[i]);
-  }
-  present_at_ = ts_;
-  co_return std::nullopt;
+  std::vector<kv::Request>& gets = checks.emplace_back(header).requests;
+  for (const kv::Key& key : present_)
+    gets.emplace_back(kv::GetRequest{.key = key, .columns = columns});
+  return checks;
+}
+
+Task<std::optional<kv::Refusal>> RangedCommit::Validate(Timestamp to) {
+  CommitRound round(context_, ChecksFor(to), nullptr);
+  std::optional<kv::Refusal> refusal = co_await round.CheckAhead();
+  if (!refusal.has_value()) ts_ = present_at_ = to;
+  co_return refusal;
 }
 
 Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
@@ -168,15 +172,19 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact() {
   }
   // The range has looked for a record and at the keys together: nothing can commit at `ts_`.
   if (const auto* no_place = std::get_if<kv::NoPlace>(&routed.refusal())) {
-    std::optional<Error> error = co_await Move(LaterThan(no_place->floor));
-    if (error.has_value()) co_return Outcome(*std::move(error));
+    const std::optional<kv::Refusal> refusal = co_await Validate(LaterThan(no_place->floor));
+    if (refusal.has_value()) co_return Outcome(ToError(*refusal));
     co_return std::nullopt;
   }
   co_return Outcome(ToError(routed.refusal()));
 }
 
-Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged() {
-  RoutedResponse routed = co_await context_->router->Send(batch_);
+Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(
+    std::vector<kv::BatchRequest> checks) {
+  CommitRound round(context_, checks, &batch_);
+  if (auto refusal = co_await round.CheckAhead()) co_return Outcome(ToError(*refusal));
+  RoutedResponse routed;
+  routed.response = co_await round.Stage();
   if (const auto* no_place = routed.ok() ? nullptr : std::get_if<kv::NoPlace>(&routed.refusal())) {
     co_return co_await AskAndMove(LaterThan(no_place->floor));
   }
@@ -222,36 +230,17 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::AskAndMove(Timestamp to
   };
   context_->background->Start(co_await CurrentExecutor{},
                               ask(context_->router, batch_.txn.id, ts_, owner_, asked));
-  std::optional<Error> error = co_await Move(to);
+  const std::optional<kv::Refusal> refusal = co_await Validate(to);
   const std::optional<kv::Reply> reply = co_await asked.GetFuture();
   const RecordReply* const record = RecordIn(reply);
   if (record == nullptr) {
-    co_return co_await GiveUp(error.has_value() ? *std::move(error) : AbortedByOthers());
+    co_return co_await GiveUp(refusal.has_value() ? ToError(*refusal) : AbortedByOthers());
   }
   const bool open = record->state == RecordState::kNone || record->state == RecordState::kStaged;
   if (!open) co_return OutcomeOf(*record);
-  if (!error.has_value()) co_return std::nullopt;
+  if (!refusal.has_value()) co_return std::nullopt;
   SettleBehind(RecordAction::kAbort);
-  co_return Outcome(*std::move(error));
-}
-
-// Leaves `ts_` as it is where something that was read has changed.
-Task<std::optional<Error>> RangedCommit::Move(Timestamp to) {
-  if (known_.until() < to) HoldKnown();
-  if (!reads_.empty() || !column_reads_.empty() || !held_.keys.empty()) {
-    kv::BatchRequest batch;
-    batch.txn = batch_.txn;
-    batch.txn.read_ts = batch.txn.uncertainty_limit = to;
-    batch.txn.can_forward_read_ts = false;
-    batch.requests.emplace_back(kv::RefreshRequest{reads_, ts_, held_, column_reads_});
-    const RoutedResponse routed = co_await context_->router->Send(batch);
-    if (!routed.ok()) {
-      read_changed_ = std::holds_alternative<kv::RefreshFailed>(routed.refusal());
-      co_return ToError(routed.refusal());
-    }
-  }
-  ts_ = to;
-  co_return std::nullopt;
+  co_return Outcome(ToError(*refusal));
 }
 
 kv::BatchRequest RangedCommit::Unwritten() && {

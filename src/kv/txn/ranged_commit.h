@@ -23,8 +23,8 @@
 //   - What a range refuses at T it refuses for ever: who repeats a request late cannot bring back
 //     what was given up. But somebody may have settled the transaction before, so a refusal alone
 //     proves nothing; the record is asked after it, and before anything is written at T'.
-//   - Reads are proven up to T before anything is sent that could commit at T. At the weaker levels
-//     that goes for locked rows, even at the time at which they were read: each was at its own.
+//   - Each read is proven up to T before the last intent is written (commit_round.h). At the weaker
+//     levels that goes for locked rows, even at the time at which they were read.
 //   - All requests carry one time up to which they may begin anything, and records are kept beyond
 //     it: a request that comes later is turned away, not misunderstood.
 //   - Of two commits that meet the younger gives up. A refresh fails over an intent, as over a
@@ -66,8 +66,8 @@ class RangedCommit {
                kv::Timestamp present_at, KnownGuards known);
 
   // Its timestamp. kAmbiguous alone leaves open whether it has committed. `maybe_committed`: a
-  // range that had all of it may have executed the request, before it was split.
-  Task<kv::KvResult<kv::Timestamp>> Run(bool maybe_committed);
+  // range that had all of it may have executed the request, before it was split. `may_stay`: its held keys can be checked at the read timestamp.
+  Task<kv::KvResult<kv::Timestamp>> Run(bool maybe_committed, bool may_stay);
   // The same for writes that are not in the request (large_commit.cc). Once `given_up` is set it
   // ends with kCancelled, if it has not come to its record.
   Task<kv::KvResult<kv::Timestamp>> RunLarge(const Overflow* writes,
@@ -84,16 +84,19 @@ class RangedCommit {
 
   Task<std::optional<kv::Error>> StageSpans();
   Task<std::optional<kv::Error>> Fill(const Overflow* writes, const std::atomic<bool>* given_up);
-  Task<std::optional<kv::Error>> ProvePresent();
+  // Returns the checks that have to pass for a commit at `to`.
+  std::vector<kv::BatchRequest> ChecksFor(kv::Timestamp to);
+  // Sends them, and moves `ts_` there if they pass.
+  Task<std::optional<kv::Refusal>> Validate(kv::Timestamp to);
   // Nothing: all is to be written again, at `ts_`.
   Task<std::optional<Outcome>> TryExact();
-  Task<std::optional<Outcome>> TryStaged();
+  // REQUIRES: there are no `checks` if anything was written before.
+  Task<std::optional<Outcome>> TryStaged(std::vector<kv::BatchRequest> checks);
   Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
   Task<Outcome> OnRecordStaged(RoutedResponse routed);
   // Considers `key` as the anchor. Call it for the written keys in their order.
   void OfferAnchor(const kv::Key& key);
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);
-  Task<std::optional<kv::Error>> Move(kv::Timestamp to);
   Task<Outcome> GiveUp(kv::Error why);
   void BeginStaging();
   void HoldKnown();
@@ -117,7 +120,6 @@ class RangedCommit {
   bool mixes_factors_ = false;
   bool staged_ = false;
   std::unique_ptr<CommitNews::Item> news_;  // while single keys are staged
-  bool read_changed_ = false;
   bool locks_lost_ = false;
 };
 

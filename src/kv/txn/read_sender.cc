@@ -126,7 +126,7 @@ Task<KvResult<bool>> ReadSender::AcceptReplies(ReadViewPtr view, const kv::Batch
                                                RoutedResponse* routed) {
   const Timestamp read_ts = routed->response.read_ts;
   if (batch.txn.can_pass_newer && read_ts > view->time.read_ts()) {
-    CO_RETURN_IF_ERROR(co_await views_.MoveTo(view, read_ts));
+    CO_RETURN_IF_ERROR(co_await deferred_.MoveTo(view, read_ts));
   }
   AbsorbReply(view.get(), *routed, batch.guards);
   locks_.KeepLockedRows(batch.requests, routed->response.replies(), *view);
@@ -146,8 +146,7 @@ Error ReadSender::FailRead(const kv::Refusal& refusal, const std::vector<kv::Gua
 
 Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
                                                          std::vector<kv::Request> requests,
-                                                         std::string program,
-                                                         LockStrength locks_rows) {
+                                                         ReadExtras extras) {
   if (txn_.bulk().IsSendingTo(requests)) {
     CO_RETURN_IF_ERROR(co_await txn_.ChunkArrived());
   }
@@ -167,7 +166,9 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
-    kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests, program, locks_rows};
+    kv::BatchRequest batch{{},       views_.Meta(*view), guards,
+                           requests, extras.program,     extras.locks_rows};
+    batch.value_bytes_max = extras.value_bytes_max;
     batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
     if (!locks.empty()) locks_.BeginWait(locks);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
@@ -178,7 +179,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       if (auto cycle = context_->deadlocks->Answered(txn_.id()))
         co_return txn_.Fail(ToError(*cycle));
     }
-    if (locks_rows != LockStrength::kNone) locks_.KeepScanLocks(batch, &response.response);
+    if (batch.locks_rows != LockStrength::kNone) locks_.KeepScanLocks(batch, &response.response);
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
@@ -207,7 +208,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
       keep();
       co_return FailRead(response.refusal(), relied);
     }
-    if (const KvResult<bool> moved = co_await views_.MoveTo(view, *later); !moved.has_value()) {
+    if (const KvResult<bool> moved = co_await deferred_.MoveTo(view, *later); !moved.has_value()) {
       keep();
       co_return moved.error();
     }
@@ -239,7 +240,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
                    txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
   if (!can) return false;
-  const auto here = FindLocal(*context_, key);
+  const auto here = FindLocal(*context_, key, &views_.current()->time);
   if (!here.has_value()) return false;
   views_.BeginTime();
   const kv::Timestamp read_ts = views_.current()->time.read_ts();

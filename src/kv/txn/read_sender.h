@@ -23,9 +23,16 @@
 #include <utility>
 #include <vector>
 
-#include "kv/txn/txn_locks.h"
+#include "kv/txn/deferred_refresh.h"
 
 namespace steno::txn {
+
+// See the fields of kv::BatchRequest.
+struct ReadExtras {
+  std::string program = {};
+  kv::LockStrength locks_rows = kv::LockStrength::kNone;
+  int64_t value_bytes_max = 0;
+};
 
 class ReadSender {
  public:
@@ -36,10 +43,9 @@ class ReadSender {
   bool TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
                kv::LocalValue* value);
   // Sends reads, moving the view's time as needed; gives one reply a request.
-  // `locks_rows`: see kv::BatchRequest.
-  Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(
-      ReadViewPtr view, std::vector<kv::Request> requests, std::string program = {},
-      kv::LockStrength locks_rows = kv::LockStrength::kNone);
+  Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
+                                                       std::vector<kv::Request> requests,
+                                                       ReadExtras extras = {});
   // Like SendReads, but tries all ranges at once first, without waiting.
   Task<kv::KvResult<std::vector<kv::Reply>>> LockAtOnce(ReadViewPtr view,
                                                         std::vector<kv::Request> requests);
@@ -47,6 +53,8 @@ class ReadSender {
   Task<void> Reserve(std::vector<kv::Span> spans);
   // Takes in the answer to a locking read that the caller has sent itself, with GuardsToSend.
   Task<kv::KvResult<bool>> AcceptLockedRow(const kv::BatchRequest& batch, RoutedResponse* routed);
+
+  DeferredRefresh& deferred() { return deferred_; }
 
   void AddGuard(kv::Guard guard) { guards_.push_back(std::move(guard)); }
   void RelyOnGuards();
@@ -76,6 +84,7 @@ class ReadSender {
   TxnState& txn_;
   ReadViews& views_;
   TxnLocks& locks_;
+  DeferredRefresh deferred_{&txn_, &views_, &locks_};
   // To go with the next read. What the transaction has done rests on `relied_`.
   std::vector<kv::Guard> guards_;
   std::vector<kv::Guard> relied_;

@@ -52,6 +52,10 @@ class ReadTime {
     return std::max(read_ts_, widest_);
   }
 
+  bool HasObserved(kv::RangeId range) const {
+    return std::ranges::any_of(limits_, [range](const auto& one) { return one.first == range; });
+  }
+
   // What was read so far is known to hold at `ts`, too. Never lowers.
   void MoveTo(kv::Timestamp ts) { read_ts_ = std::max(read_ts_, ts); }
   // The range replied, and its leaseholder's clock showed `observed` (zero: not told).

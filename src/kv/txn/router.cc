@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/txn/txn_ids.h"
 
@@ -35,6 +36,19 @@ BatchResponse Refusal(kv::Refusal refusal) {
   BatchResponse response;
   response.result = std::move(refusal);
   return response;
+}
+
+// Returns the least that this node has borrowed of the batch's keys.
+kv::Borrowed BorrowedOf(kv::LocalReads* local, kv::RangeId range, const BatchRequest& batch) {
+  kv::Borrowed least = kv::Borrowed::kRange;
+  std::optional<kv::KeyView> last_index;
+  kv::VisitSpans(batch, [&](kv::KeyView start, kv::KeyView) {
+    const kv::KeyView index = kv::keys::IndexPrefixOf(start);
+    const bool is_first = !last_index.has_value();
+    if (std::exchange(last_index, index) == index) return;
+    least = std::min(least, local->Borrows(range, start, is_first));
+  });
+  return least;
 }
 
 }  // namespace
@@ -163,17 +177,33 @@ int64_t Router::PauseNs(int64_t pause_us) {
   return rng_.Between(pause_us / 2, pause_us) * 1000;
 }
 
-NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch) const {
+NodeId Router::FollowerFor(const RangeEntry& entry, const BatchRequest& batch,
+                           const ReadTime* time) const {
   if (entry.leaseholder == options_.self || batch.requests.empty()) return {};
   const bool reads = kv::IsPlainRead(batch);
   if (reads && batch.txn.is_historical() && options_.nearest) {
     const NodeId nearest = options_.nearest(entry.replicas);
     return nearest == entry.leaseholder ? NodeId() : nearest;
   }
-  const bool may_borrow = reads || std::holds_alternative<kv::RefreshRequest>(batch.requests[0]);
-  return may_borrow && options_.local != nullptr && options_.local->Borrows(entry.range)
-             ? options_.self
-             : NodeId();
+  const auto* const refresh = std::get_if<kv::RefreshRequest>(batch.requests.data());
+  if (options_.local == nullptr || (!reads && refresh == nullptr)) return {};
+  // A lease on an index cannot narrow the uncertainty in the rest of the range. So a transaction
+  // first gets the leaseholder's clock, with a read or with a refresh that does not move.
+  const bool has_clock =
+      reads ? time != nullptr && time->HasObserved(entry.range) : refresh->from < batch.txn.read_ts;
+  const kv::Borrowed needed = has_clock ? kv::Borrowed::kIndex : kv::Borrowed::kRange;
+  return BorrowedOf(options_.local, entry.range, batch) >= needed ? options_.self : NodeId();
+}
+
+NodeId Router::NodeBatchTarget(BatchRequest* part) const {
+  if (!options_.nodes->SendsNodeBatches()) return {};
+  const std::optional<kv::RangeId> range = options_.ranges->WholeRange(*part);
+  if (!range.has_value()) return {};
+  part->range = *range;
+  const RangeEntry entry = options_.ranges->Find(*range);
+  const bool is_local =
+      entry.leaseholder == options_.self || FollowerFor(entry, *part, nullptr).valid();
+  return is_local ? NodeId() : entry.leaseholder;
 }
 
 Task<std::optional<RoutedResponse>> Router::TryFollower(NodeId node, kv::RangeId range,
@@ -188,7 +218,7 @@ Task<std::optional<RoutedResponse>> Router::TryFollower(NodeId node, kv::RangeId
 Task<RoutedResponse> Router::SendTo(kv::RangeId range, const BatchRequest& batch,
                                     const ReadTime* time, bool* maybe_executed) {
   RangeEntry entry = options_.ranges->Find(range);
-  if (const NodeId follower = FollowerFor(entry, batch); follower.valid()) {
+  if (const NodeId follower = FollowerFor(entry, batch, time); follower.valid()) {
     // The replica may have become the leaseholder, which needs the limit.
     BatchRequest copy = batch;
     if (time != nullptr) copy.txn.uncertainty_limit = time->uncertainty_limit(range);

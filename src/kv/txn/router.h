@@ -77,6 +77,8 @@ class NodeSender {
                                                              int64_t /*patience_ns*/) {
     return SendTo(node, std::move(request));
   }
+  // Whether all nodes serve node batches (kv/api/node_batch.h).
+  virtual bool SendsNodeBatches() const { return false; }
 };
 
 struct RouterOptions {
@@ -134,6 +136,9 @@ class Router {
   // was refused, or no answer came.
   Task<std::optional<kv::Reply>> Ask(const kv::TxnId& txn, kv::Timestamp at, kv::Request request);
 
+  // Returns the other node to which `part` may go in a node batch, if any, and sets its range.
+  kv::NodeId NodeBatchTarget(kv::BatchRequest* part) const;
+
   // One attempt, as NodeSender makes it.
   Task<std::optional<kv::BatchResponse>> AskOnce(kv::NodeId node, kv::BatchRequest request) {
     return options_.nodes->SendTo(node, std::move(request));
@@ -159,7 +164,8 @@ class Router {
   Task<RoutedResponse> SendTo(kv::RangeId range, const kv::BatchRequest& batch,
                               const ReadTime* time, bool* maybe_executed);
   // Returns a replica that may serve the batch without being the leaseholder, if there is one.
-  kv::NodeId FollowerFor(const RangeEntry& entry, const kv::BatchRequest& batch) const;
+  kv::NodeId FollowerFor(const RangeEntry& entry, const kv::BatchRequest& batch,
+                         const ReadTime* time) const;
   Task<std::optional<RoutedResponse>> TryFollower(kv::NodeId node, kv::RangeId range,
                                                   kv::BatchRequest batch);
   Task<RoutedResponse> SendParts(const kv::BatchRequest& batch, std::vector<BatchPart> parts,

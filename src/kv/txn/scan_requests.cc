@@ -36,7 +36,9 @@ std::string ProgramToSend(const TxnContext& context, const std::vector<kv::Span>
   RangeCache& ranges = context.router->ranges();
   const kv::Key& start = spans[0].start;
   const bool is_local = ranges.FindServedBy(context.node, start).has_value() ||
-                        (context.local != nullptr && context.local->Borrows(ranges.RangeOf(start)));
+                        (context.local != nullptr &&
+                         context.local->Borrows(ranges.RangeOf(start), start, /*is_first=*/true) ==
+                             kv::Borrowed::kRange);
   return is_local ? std::string() : *options.program;
 }
 

@@ -30,6 +30,10 @@ class Cutter {
       if (part.batch.requests.empty()) {
         part.batch.requests.emplace_back(kv::GetRequest{.key = part.batch.guards[0].key});
       }
+      if (batch_.value_bytes_max > 0) {
+        const int64_t share = batch_.value_bytes_max / std::ssize(batch_.requests) + 1;
+        part.batch.value_bytes_max = share * std::ssize(part.batch.requests);
+      }
       parts.push_back(std::move(part));
     }
     return parts;

@@ -83,9 +83,16 @@ class Stores {
       co_return std::nullopt;
     }
     const Promise<std::optional<kv::BatchResponse>> answer;
-    group_.store(n).Execute(std::move(request), [answer](kv::BatchResponse response) {
-      answer.Set(std::move(response));
-    });
+    kv::Respond respond = [answer](kv::BatchResponse response) { answer.Set(std::move(response)); };
+    const auto execute = [this, n](kv::BatchRequest part, kv::Respond done) {
+      if (group_.running(n)) group_.store(n).Execute(std::move(part), std::move(done));
+    };
+    if (request.ranges.empty()) {
+      execute(std::move(request), std::move(respond));
+    } else {
+      ++counts()["node batches"];
+      scope_.Start(&executor_, kv::ServeNodeBatch(std::move(request), execute, std::move(respond)));
+    }
     group_.time().At(kLifeOfGateways, kGatewaySilenceNs, [answer] { answer.Set(std::nullopt); });
     std::optional<kv::BatchResponse> response = co_await answer.GetFuture();
     if (loses) co_return std::nullopt;
@@ -163,6 +170,7 @@ TEST(TxnOverStores, HistoriesAreSerializableAndNothingIsLeftBehind) {
   }
   EXPECT_GT(counts["committed"], 2000);
   EXPECT_GT(counts["crashed"], 50);
+  EXPECT_GT(counts["node batches"], 100);
   EXPECT_GT(counts["killed"], 50);
 }
 

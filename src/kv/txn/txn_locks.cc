@@ -198,6 +198,7 @@ void TxnLocks::NoteGuard(ReadView* view, const kv::Guard& guard) {
 }
 
 kv::LockMarkPtr TxnLocks::MarkLocks() {
+  has_marks_ = true;
   auto mark = std::make_shared<LocksAt>();
   mark->log = log_.mark();
   if (views_.checks() == nullptr) {

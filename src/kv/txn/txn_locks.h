@@ -69,6 +69,7 @@ class TxnLocks {
   // --- Releasing; see kv::Txn ---
   Task<void> Unlock(std::vector<kv::KeyModes> keys);
   kv::LockMarkPtr MarkLocks();
+  bool has_marks() const { return has_marks_; }
   void ReleaseLocksSince(const kv::LockMark& mark);
   Task<void> StopWaiting();
 
@@ -80,6 +81,7 @@ class TxnLocks {
   LockedRows locked_rows_;
   LockLog log_;
   bool answered_ = false;  // an answer has come to a request for locks
+  bool has_marks_ = false;
   std::vector<Future<bool>> releases_;
   std::set<kv::Key> present_;
   kv::Timestamp present_at_;

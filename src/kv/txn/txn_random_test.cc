@@ -93,7 +93,7 @@ class World {
     }
     if (splits_ > 0 && rng_.Chance(1, 60)) Split();
     if (!rng_.Chance(1, 12)) return Fault::kNone;
-    const bool writes = kv::InfoOf(batch.requests[0]).writes;
+    const bool writes = kv::InfoOf(batch.requests.back()).writes;
     switch (rng_.Below(writes ? 7 : 4)) {
       case 0:
         return Fault::kLoseRequest;

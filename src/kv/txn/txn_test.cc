@@ -8,13 +8,13 @@
 //   multiscan T FROM..TO ... [max=N]  prefetch T FROM..TO
 //   view T [keep=V] (begins one)      to-view T V
 //   use T [last=K | nothing] [unused=(K ...)]    how much of its last read it has looked at
-//   put T K V | del T K | has T FROM..TO
+//   put T K V | del T K | has T FROM..TO | hide T, show T (its reads)
 //   savepoint T S | rollback-to T S | release T S | guard T K [stale] | rely T
 //   bulk T K=V ... [absent] | clear-span T FROM..TO
 //   ("still waiting": the operation goes on, as if its caller had given it up)
 //   commit T | rollback T | drop T (destroys it) | ids NAME COUNT
 //   other K=V ...                     another gateway commits; its clock is `ahead` of ours
-//   lose-locks (the leases change)
+//   lose-locks (the leases change) | node-batches (commits use them from now on)
 //   ahead MS | fault KIND ... (for the next requests) | leaseholder N | advance MS
 //   locks | heartbeats | log (the requests since the last log)
 //   intents | records                 what transactions over ranges have left
@@ -185,7 +185,8 @@ class TxnRunner : public datadriven::Runner {
     cluster_ = std::make_unique<FakeCluster>(&ahead_, kMaxOffsetUs);
     cluster_->observe = [this](kv::NodeId node, const kv::BatchRequest& batch) {
       absl::StrAppend(&log_, "n", node.value());
-      if (cluster_->ranges() > 1) absl::StrAppend(&log_, " r", batch.range.value());
+      if (cluster_->ranges() > 1 && batch.ranges.empty())
+        absl::StrAppend(&log_, " r", batch.range.value());
       log_ += ":";
       for (const kv::Guard& guard : batch.guards) absl::StrAppend(&log_, " guard ", guard.key);
       for (const kv::Request& request : batch.requests) {
@@ -224,6 +225,10 @@ class TxnRunner : public datadriven::Runner {
     }
     if (c.name == "lose-locks") {
       cluster_->LoseLocks();
+      return "";
+    }
+    if (c.name == "node-batches") {
+      cluster_->node_batches = true;
       return "";
     }
     if (c.name == "fault") return SetFaults(c);
@@ -275,6 +280,10 @@ class TxnRunner : public datadriven::Runner {
     kv::Txn* const txn = txns_[name].get();
     if (txn == nullptr) {
       c.Fail("no such transaction");
+      return "";
+    }
+    if (c.name == "hide" || c.name == "show") {
+      txn->HideReads(c.name == "hide");
       return "";
     }
     if (c.name == "get") return Wait(Get(txn, c.Word(1), ParseOptions(c)));

@@ -15,6 +15,7 @@
 
 #include "base/rng.h"
 #include "kv/api/keys.h"
+#include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/txn/router.h"
@@ -75,6 +76,8 @@ class FakeCluster : public NodeSender {
   }
 
   kv::NodeId leaseholder{1};
+  bool node_batches = false;
+  bool SendsNodeBatches() const override { return node_batches; }
   // Called for each request; the faults of tests.
   std::function<Fault(const kv::BatchRequest&)> fault = [](const kv::BatchRequest&) {
     return Fault::kNone;
@@ -184,8 +187,22 @@ class FakeCluster : public NodeSender {
     (void)co_await Serve(std::move(request));
   }
 
+  Task<void> ServePart(kv::BatchRequest part, kv::Respond respond) {
+    respond(co_await Serve(std::move(part)));
+  }
+
   // Waits for locks and intents.
   Task<kv::BatchResponse> Serve(kv::BatchRequest request) {
+    if (!request.ranges.empty()) {
+      Executor* const executor = co_await CurrentExecutor{};
+      const kv::ExecuteAtRange execute = [this, executor](kv::BatchRequest part, kv::Respond done) {
+        late_.Start(executor, ServePart(std::move(part), std::move(done)));
+      };
+      const Promise<kv::BatchResponse> all;
+      kv::Respond respond = [all](kv::BatchResponse response) { all.Set(std::move(response)); };
+      co_await kv::ServeNodeBatch(std::move(request), execute, std::move(respond));
+      co_return co_await all.GetFuture();
+    }
     const int64_t began_ns = clock_->MonotonicNs();
     kv::Timestamp limit;
     for (;;) {

@@ -494,6 +494,7 @@ class TemporaryTxn final : public kv::Txn {
   void NameStatement(uint64_t fingerprint, int64_t patience_us) override {
     txn_->NameStatement(fingerprint, patience_us);
   }
+  void HideReads(bool hidden) override { txn_->HideReads(hidden); }
   kv::ViewPtr BeginView() override { return txn_->BeginView(); }
   void UseView(kv::ViewPtr view) override { txn_->UseView(std::move(view)); }
   kv::ReadId last_read() const override { return reads_here_ ? 0 : txn_->last_read(); }

@@ -375,7 +375,9 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
     const Transaction::Checkpoint checkpoint = txn_.Save();
     const int64_t inner_before = txn_.inner_statements();
 
+    kv->HideReads(ChangesRows(*plan) && !plan->returns_rows && !state_.routines().is_running());
     Outcome outcome = co_await Execute(call, plan, std::move(parameters));
+    kv->HideReads(false);
 
     const FailureKind failure = FailureOf(outcome, *kv);
     if (undoes && failure != FailureKind::kOther) kv->RollbackTo(before);

@@ -79,6 +79,9 @@ class SessionTxn final : public kv::Txn {
   }
   // Also keeps the wait well within the session's timeouts.
   void NameStatement(uint64_t fingerprint, int64_t patience_us) noexcept override;
+  void HideReads(bool hidden) noexcept override {
+    if (!abandoned_) txn_->HideReads(hidden);
+  }
   kv::ViewPtr BeginView() noexcept override { return abandoned_ ? nullptr : txn_->BeginView(); }
   void UseView(kv::ViewPtr view) noexcept override {
     if (!abandoned_) txn_->UseView(std::move(view));

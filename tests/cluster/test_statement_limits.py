@@ -72,6 +72,25 @@ class NodeTest(unittest.TestCase):
         self.assertIn("53200", self.client.run(search)[:1000])
         self.assertEqual(0, self.used_bytes())
 
+    def test_the_keys_of_changes_in_with_spill(self):
+        self.node.sql("CREATE TABLE t (id int PRIMARY KEY, v int); "
+                      "INSERT INTO t SELECT generate_series(1, 150000), 0")
+        self.assertEqual("150000", self.node.sql("""
+            WITH u AS (UPDATE t SET v = 1 WHERE id > 1000 RETURNING id),
+                 d AS (DELETE FROM t WHERE id % 2 = 0 OR id <= 1000 RETURNING id)
+            SELECT (SELECT count(*) FROM u) + (SELECT count(*) FROM d)"""))
+
+    def test_an_index_scan_fetches_large_rows_in_parts(self):
+        self.node.sql("CREATE TABLE t (id int PRIMARY KEY, day int, body text); CREATE INDEX ON t (day); "
+                      "INSERT INTO t SELECT -i, i, '' FROM generate_series(1, 20000) i")
+        for i in range(40):
+            self.node.sql(f"INSERT INTO t VALUES ({i}, {100 - i}, repeat('x', 300000))")
+        self.node.sql("ANALYZE t")
+        for lock in ("", "FOR UPDATE"):
+            query = f"SELECT count(*), sum(n) FROM (SELECT length(body) n FROM t WHERE day <= 200 {lock}) s"
+            self.assertIn("t_day_idx", self.node.sql("EXPLAIN " + query))
+            self.assertEqual("240|12000000", self.node.sql(query))
+
     def test_notices_count(self):
         answer = self.client.run(block("t text := repeat('x', 1000000)",
                                        "FOR i IN 1..40 LOOP RAISE NOTICE '%', t; END LOOP"))

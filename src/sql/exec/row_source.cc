@@ -114,17 +114,19 @@ Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<
   co_return out;
 }
 
-Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
+Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys,
+                                                        bool may_cut) {
   Rows out;
   if (primary_keys.empty()) co_return out;
   const kv::GetOptions options{.lock = will_lock_,
                                .newest = newest_,
                                .snapshot = snapshot(),
-                               .columns = primary_->ColumnsRead()};
+                               .columns = primary_->ColumnsRead(),
+                               .bytes_max = may_cut ? 2 * kFetchBytesMax : 0};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   int64_t bytes = 0;
-  for (size_t i = 0; i < primary_keys.size(); ++i) {
+  for (size_t i = 0; i < primary_keys.size() && !(*got)[i].skipped; ++i) {
     Row row;
     // Entry and row are written together and read at one timestamp.
     if (!(*got)[i].value.has_value() ||
@@ -139,6 +141,11 @@ Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> pri
   // A few small rows say little about the next thousands.
   const int64_t grown = std::max(fetch_rows_, 16 * std::ssize(primary_keys));
   fetch_rows_ = std::clamp<int64_t>(std::min(fitting, grown), 1, kScanPageRows);
+  if (out.rows.size() < primary_keys.size()) {
+    fetch_rows_ =
+        std::max<int64_t>(1, std::ranges::count(*got, false, &kv::GetResult::skipped) / 2);
+    primary_keys.resize(out.rows.size());
+  }
   out.keys = std::move(primary_keys);
   out.rows_read = context_->TxnFor(*table_)->last_read();
   co_return out;
@@ -231,7 +238,7 @@ Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv:
       }
     }
     if (keys.empty()) break;
-    CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys)));
+    CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys), /*may_cut=*/true));
     // How much of a read was used is told once, for the whole of it.
     Rows& first = pages->front().rows;
     if (pages->size() == 1 && fetched.rows.size() == first.keys.size()) {

@@ -79,7 +79,8 @@ class RowSource {
 
  private:
   kv::SavepointToken snapshot() const { return newest_ ? 0 : context_->ReadSnapshot(); }
-  Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
+  // With `may_cut` it returns only some first rows, or none, if they are larger than expected.
+  Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys, bool may_cut = false);
   // Gets the rows that the keys of the pages lead to, until they fill the memory for one read. The
   // pages are cut after the last of them.
   Task<SqlStatus> Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans, bool reverse);

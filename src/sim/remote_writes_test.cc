@@ -65,14 +65,14 @@ class RemoteWrites : public ThreeNodesTest {
   }
 };
 
-TEST_F(RemoteWrites, AnUpdateByKeyTakesOneRoundTripBesideRaft) {
+TEST_F(RemoteWrites, AnUpdateByKeyTakesOneRoundTrip) {
   const int n = Follower();
-  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "5|UPDATE 1"), 2);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "5|UPDATE 1"), 1);
   EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id = 2 AND n = 4", "UPDATE 0"), 1);
   EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id = 99", "UPDATE 0"), 1);
   Sql(n, "SET steno.pushdown = off");
   Sql(n, "UPDATE c SET n = 0 WHERE id = 1");
-  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "10|UPDATE 1"), 3);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 5 WHERE id = 2 RETURNING n", "10|UPDATE 1"), 2);
 }
 
 TEST_F(RemoteWrites, ForwardingChangesNoResult) {
@@ -105,14 +105,14 @@ TEST_F(RemoteWrites, ForwardingChangesNoResult) {
     }
   }
   Sql(n, "UPDATE there SET b = 1 WHERE k = 1.5");
-  EXPECT_EQ(TripsOf(n, "UPDATE there SET b = 2 WHERE k = 1.5", "UPDATE 1"), 2) << "it is forwarded";
+  EXPECT_EQ(TripsOf(n, "UPDATE there SET b = 2 WHERE k = 1.5", "UPDATE 1"), 1) << "it is forwarded";
 }
 
 TEST_F(RemoteWrites, AnUpdateWhoseAnswerIsLostTakesEffectOnce) {
   const int n = Follower();
   const int leaseholder = Leaseholder();
   const Pending update = Start(n, "UPDATE c SET n = n + 1 WHERE id = 2 AND n = 0 RETURNING n");
-  Wait(kTripNs * 3 / 4);
+  Wait(kTripNs / 4);
   network_.Cut(SimCluster::id(leaseholder), SimCluster::id(n));
   Wait(5 * kTripNs);
   EXPECT_EQ(Sql(leaseholder, "UPDATE c SET n = n + 10 WHERE id = 2 RETURNING n"), "11|UPDATE 1");
@@ -197,7 +197,7 @@ TEST_F(RemoteWrites, AScanLocksItsRowsInTheSameRoundTrip) {
   Wait(kTripNs);
   EXPECT_EQ(Sql(leaseholder, head + " SKIP LOCKED"), "11|12|SELECT 2");
   Sql(n, "COMMIT");
-  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id BETWEEN 20 AND 30", "UPDATE 11"), 3);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = 1 WHERE id BETWEEN 20 AND 30", "UPDATE 11"), 2);
 }
 
 TEST_F(RemoteWrites, AnUpdateThroughAnIndexLocksRowsAsItFetchesThem) {
@@ -205,7 +205,7 @@ TEST_F(RemoteWrites, AnUpdateThroughAnIndexLocksRowsAsItFetchesThem) {
   Sql(n, "CREATE TABLE users (id int PRIMARY KEY, mail text UNIQUE, n int)");
   Sql(n, "INSERT INTO users VALUES (1, 'a', 0)");
   Sql(n, "UPDATE users SET n = 1 WHERE mail = 'a'");
-  EXPECT_EQ(TripsOf(n, "UPDATE users SET n = 2 WHERE mail = 'a'", "UPDATE 1"), 4);
+  EXPECT_EQ(TripsOf(n, "UPDATE users SET n = 2 WHERE mail = 'a'", "UPDATE 1"), 3);
 }
 
 TEST_F(RemoteWrites, PagesThatWereReadAheadAreLockedToo) {
@@ -228,7 +228,7 @@ TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {
   Sql(n, "BEGIN; UPDATE c SET n = 1 WHERE id = 2");
   Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id = 3");
   // One for the row, and one to refresh the earlier read.
-  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 1 WHERE id = 3 RETURNING n", "8|UPDATE 1"), 2);
+  EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n + 1 WHERE id = 3 RETURNING n", "8|UPDATE 1"), 1);
   Sql(n, "SELECT n FROM c WHERE id = 4");
   Sql(Leaseholder(), "UPDATE c SET n = 7 WHERE id IN (4, 5)");
   EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id = 5"), "40001");

@@ -20,3 +20,16 @@ compact
 ----
 nothing
 [aa1, aa6\x00)
+
+# A few versions in a large span are not worth rewriting it. More of them are.
+remove k=(zz1 zz2 zz9) ts=1
+compact span-bytes=50000
+compact span-bytes=50000
+remove k=(zz3 zz4) ts=1
+compact span-bytes=50000
+compact span-bytes=50000
+----
+nothing
+nothing
+nothing
+[zz1, zz9\x00)

@@ -27,6 +27,7 @@ createObject
   | K_DATABASE database=colId K_WITH? options+=databaseOption*
   | K_TYPE type=qualifiedName K_AS
     ( K_ENUM LPAREN labels=stringList? RPAREN
+    | K_RANGE range=attributeList
     | row=LPAREN (fields+=typeField (COMMA fields+=typeField)*)? RPAREN
     )
   | K_DOMAIN domain=qualifiedName K_AS? baseType=typeName constraints+=columnConstraint*

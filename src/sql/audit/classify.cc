@@ -174,6 +174,8 @@ std::vector<DdlTarget> TargetsOfDdl(const ast::Statement& statement) {
     }
     case Kind::kCreateCollation:
       return {NamedTarget<ast::CreateCollationStatement>(statement, Lookup::kNew)};
+    case Kind::kCreateRange:
+      return {NamedTarget<ast::CreateRangeStatement>(statement, Lookup::kNew)};
     case Kind::kCreateEnum:
       return {NamedTarget<ast::CreateEnumStatement>(statement, Lookup::kNew)};
     case Kind::kCreateComposite:

@@ -15,6 +15,7 @@
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/parse_stored.h"
 #include "sql/binder/query_log.h"
+#include "sql/binder/range_constructor.h"
 #include "sql/binder/routine_access.h"
 #include "sql/binder/routine_result.h"
 #include "sql/catalog/stored_query.h"
@@ -28,6 +29,7 @@
 #include "sql/expr/window_function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/coercion.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/vector/vector_types.h"
@@ -101,6 +103,7 @@ SqlResult<std::vector<RoutinePtr>> FindNamed(const RoutineCallText& call, Catalo
   if (schema == kBuiltInSchema) return std::vector<RoutinePtr>();
   if (schema != kByIdSchema) return view->FindRoutines(schema, call.name.back());
   *id = RoutineNamedById(call.name.back());
+  if (IsOwnRangeId(id->all)) return std::vector<RoutinePtr>();
   ASSIGN_OR_RETURN(RoutinePtr all, view->FindRoutines(id->all));
   if (all == nullptr || all->Find(id->oid) == nullptr) {
     return errors::Make(sqlstate::kUndefinedFunction,
@@ -233,6 +236,31 @@ void DropHidden(std::vector<Candidate>* candidates) {
   *candidates = std::move(kept);
 }
 
+// A range type's constructor is preferred to the functions that overload it, unless one of them has
+// exactly the arguments' types.
+bool MayMeanConstructor(const RoutineCallText& call, const std::vector<RoutinePtr>& named,
+                        const ExprList& args) {
+  const auto returns_range = [](const RoutinePtr& all) {
+    return std::ranges::any_of(all->routines,
+                               [](const Routine& one) { return IsOwnRangeId(one.result.id); });
+  };
+  if (std::ranges::none_of(named, returns_range)) return named.empty();
+  return std::ranges::none_of(
+      CandidatesFor(call, args.size(), named, 0), [&](const Candidate& one) {
+        return std::ranges::equal(one.types, args, {}, {},
+                                  [](const ExprPtr& arg) { return arg->type.id; });
+      });
+}
+
+// 42883 or 42725 unless a function was chosen. `known`: as for TextOf.
+SqlStatus CheckChosen(OverloadOutcome outcome, const RoutineCallText& call, const ExprList& args,
+                      const RoutineDescriptor* known) {
+  if (outcome == OverloadOutcome::kFound) return {};
+  if (outcome == OverloadOutcome::kNone)
+    return errors::UndefinedFunction(TextOf(call, args, known)).At(call.position);
+  return errors::AmbiguousFunction(TextOf(call, args)).At(call.position);
+}
+
 // If their own types select no function, the rows of tables count as records, as in release 0.3.
 OverloadResult ResolveWithRows(std::vector<TypeId>* types,
                                const std::vector<std::span<const TypeId>>& lists) {
@@ -294,11 +322,15 @@ SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args
 }
 
 SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const ExprList& args) {
+  if (call.name.size() > 2) return ExprPtr();
   // Where no relation can be named, functions cannot either.
-  if (context_.view == nullptr || call.name.size() > 2) return ExprPtr();
+  if (context_.view == nullptr) return BindRangeConstructor(context_, call, args);
   StoredRoutine id;
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, FindNamed(call, context_.view, &id));
-  if (named.empty()) return ExprPtr();
+  if (MayMeanConstructor(call, named, args)) {
+    ASSIGN_OR_RETURN(ExprPtr range, BindRangeConstructor(context_, call, args));
+    if (range != nullptr || named.empty()) return range;
+  }
   std::vector<Candidate> candidates = CandidatesFor(call, args.size(), named, id.oid);
   for (size_t i = 0; i < args.size() && candidates.size() > 1; ++i) {
     if (!IsRowType(args[i]->type.id)) continue;
@@ -312,13 +344,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   lists.reserve(candidates.size());
   for (const Candidate& candidate : candidates) lists.emplace_back(candidate.types);
   const OverloadResult chosen = ResolveWithRows(&types, lists);
-  if (chosen.outcome == OverloadOutcome::kNone) {
-    const RoutineDescriptor* const known = id.oid == 0 ? nullptr : named[0].get();
-    return errors::UndefinedFunction(TextOf(call, args, known)).At(call.position);
-  }
-  if (chosen.outcome == OverloadOutcome::kAmbiguous) {
-    return errors::AmbiguousFunction(TextOf(call, args)).At(call.position);
-  }
+  RETURN_IF_ERROR(CheckChosen(chosen.outcome, call, args, id.oid == 0 ? nullptr : named[0].get()));
   Candidate& found = candidates[chosen.index];
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
   if (!IsGranted(call))

@@ -138,7 +138,7 @@ class Marker {
     for (const NameLog::Routine& one : log_.routines) {
       auto* const ref = const_cast<ast::FunctionCall*>(one.ref);
       names.emplace(ref, ref->name.back());
-      ref->name = {ToMarker({Kind::kRoutine, one.all, one.oid})};
+      ref->name = {ToMarker({one.oid == 0 ? Kind::kType : Kind::kRoutine, one.all, one.oid})};
     }
     // In FROM the function's name is an alias, too.
     for (const NameLog::Function& one : log_.functions) {
@@ -271,7 +271,10 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
   for (const NameLog::Collation& collation : log.collations) uses[collation.id];
   for (const DescriptorId constant : log.constants) uses[constant];
   for (const auto& [all, oid] : log.routine_constants) uses[all].insert(oid);
-  for (const NameLog::Routine& routine : log.routines) uses[routine.all].insert(routine.oid);
+  for (const NameLog::Routine& routine : log.routines) {
+    auto& parts = uses[routine.all];
+    if (routine.oid != 0) parts.insert(routine.oid);
+  }
   for (const NameLog::Operator& op : log.operators) uses[op.all].insert(op.oid);
   const auto add = [&](const StoredColumn& column) {
     if (column.number != 0) uses[column.relation].insert(column.number);

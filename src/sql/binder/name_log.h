@@ -90,6 +90,7 @@ struct NameLog {
     const ast::Literal* literal;
     std::string text;
   };
+  // For the constructor of a range type, `all` is the type and `oid` is 0.
   struct Routine {
     const ast::FunctionCall* ref;
     DescriptorId all;

@@ -16,6 +16,7 @@
 #include "sql/expr/object_literals.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
+#include "sql/types/own_ranges.h"
 
 namespace steno::sql {
 namespace {
@@ -30,11 +31,15 @@ kv::Key KeyOf(const DependencyEntry& entry) {
                               .dependent_part = entry.dependent_part});
 }
 
-// The functions that users made which the expression calls, and the collations that it names.
+// The functions that users made which the expression calls, and the collations and range types that it names.
 void AddCalls(std::string_view expr, DependencyKind kind, DescriptorId dependent, uint32_t part,
               std::vector<DependencyEntry>* out) {
   for (const StoredRoutine& routine : RoutinesIn(expr)) {
     out->push_back({routine.all, routine.oid, kind, dependent, part});
+  }
+  for (const TypeId type : OwnTypesIn(expr)) {
+    if (IsOwnRangeId(type))
+      out->push_back({static_cast<DescriptorId>(type), 0, kind, dependent, part});
   }
   for (const DescriptorId collation : CollationsIn(expr)) {
     out->push_back({collation, 0, kind, dependent, part});
@@ -118,6 +123,12 @@ void AddRoutines(const RoutineDescriptor& routines, std::vector<DependencyEntry>
   }
 }
 
+bool Uses(const IndexDescriptor& index, const ColumnDescriptor& column) {
+  return index.predicate_column == column.id ||
+         std::ranges::any_of(index.columns,
+                             [&](const IndexColumn& part) { return part.column_id == column.id; });
+}
+
 void AddCallsOfColumn(const TableDescriptor& table, const ColumnDescriptor& column,
                       std::vector<DependencyEntry>* out) {
   if (!column.only_in_indexes()) {
@@ -126,11 +137,8 @@ void AddCallsOfColumn(const TableDescriptor& table, const ColumnDescriptor& colu
     return AddCalls(column.default_expr, kind, table.id, column.id, out);
   }
   for (const IndexDescriptor& index : table.indexes) {
-    const bool uses = index.predicate_column == column.id ||
-                      std::ranges::any_of(index.columns, [&](const IndexColumn& part) {
-                        return part.column_id == column.id;
-                      });
-    if (uses) AddCalls(column.default_expr, DependencyKind::kIndex, table.id, index.oid, out);
+    if (Uses(index, column))
+      AddCalls(column.default_expr, DependencyKind::kIndex, table.id, index.oid, out);
   }
 }
 
@@ -145,6 +153,12 @@ void AddTable(const TableDescriptor& table, std::vector<DependencyEntry>* out) {
     DescriptorId type = StoredDomainOf(column.domain);
     if (type == 0 && IsOwnType(column.type.id)) {
       type = static_cast<DescriptorId>(EnumOf(column.type.id));
+    }
+    // An index depends on a range type through what its expression names.
+    if (column.only_in_indexes() && IsOwnRangeId(static_cast<TypeId>(type)) &&
+        std::ranges::any_of(table.indexes,
+                            [&](const IndexDescriptor& index) { return Uses(index, column); })) {
+      type = 0;
     }
     for (const DescriptorId used : {type, column.collation}) {
       if (used < kFirstUserId) continue;
@@ -223,6 +237,7 @@ std::vector<DependencyEntry> DependenciesOf(const Relation& relation) {
   if (const TypePtr type = AsType(relation)) {
     AddDomain(*type, &out);
     AddFields(*type, &out);
+    AddCalls(type->subtype_diff, DependencyKind::kDomain, type->id, 0, &out);
   }
   return Sorted(std::move(out));
 }

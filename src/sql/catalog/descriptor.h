@@ -333,7 +333,7 @@ struct ViewDescriptor {
   friend bool operator==(const ViewDescriptor&, const ViewDescriptor&) = default;
 };
 
-// CREATE TYPE .. AS ENUM, CREATE TYPE .. AS (..), or CREATE DOMAIN. Also CREATE COLLATION, which is
+// An enum, a composite type, a domain, or a range or multirange (types/own_ranges.h). Also CREATE COLLATION, which is
 // kept as a type under a name that no type has: see CollationKey.
 struct TypeDescriptor {
   // What each value of a domain has to hold.
@@ -365,6 +365,9 @@ struct TypeDescriptor {
   std::vector<TypeField> fields;  // of a composite type
   std::string locale;             // of a collation, as written
   std::string collation_version;
+  // Of a range, and only shown: the function as stored expressions name it, and the collation's OID.
+  std::string subtype_diff;
+  DescriptorId range_collation = 0;
 
   bool is_collation() const { return collation_provider != 0; }
   std::string_view shown_name() const {

@@ -16,6 +16,7 @@
 #include "sql/catalog/templates.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 
@@ -61,11 +62,12 @@ uint8_t FirstVersionOf(DescriptorKind kind) {
 // with them.
 bool WasWrittenEarly(TypeId id) {
   const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  return IsNetwork(element) || IsRange(element);
+  return IsNetwork(element) || (IsRange(element) && !IsOwnType(id));
 }
 
 // The first version whose readers know the type.
 uint8_t FirstVersionOf(TypeId id) {
+  if (IsOwnRangeId(id)) return 7;
   if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
   const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
   if (IsTypeOfVersion7(element)) return 7;
@@ -307,7 +309,7 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t) {
   w.String(t.locale);
   w.Bool(t.deterministic);
   w.String(t.collation_version);
-  if (version >= 7) w.Varint(t.base_domain);
+  if (version >= 7) WriteTypeAdditions(w, t);
 }
 
 // Reads what the writers above wrote.
@@ -526,6 +528,7 @@ class Reader : public RecordReader {
   TypeDescriptor OwnType() {
     TypeDescriptor t;
     ReadHead(&t);
+    Require(version_ >= 7 || !IsOwnRangeId(t.id));
     t.labels = List([&] {
       std::string text = String();
       return EnumLabel{std::move(text), String()};
@@ -553,7 +556,7 @@ class Reader : public RecordReader {
     t.locale = String();
     t.deterministic = Bool();
     t.collation_version = String();
-    if (version_ >= 7) t.base_domain = Id();
+    if (version_ >= 7) ReadTypeAdditions(*this, &t);
     return t;
   }
   SequenceDescriptor Sequence() {

@@ -8,6 +8,7 @@
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"
 #include "sql/types/mac_address.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/recent_types.h"
 
 namespace steno::sql {
@@ -143,6 +144,20 @@ bool UsesNewMeanings(const Routine& routine) {
 bool IsTypeOfVersion7(TypeId type) {
   return IsMacAddress(type) || IsBitString(type) || type == kLsnType || type == kHstoreType ||
          IsRecentType(type);
+}
+
+void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
+  w.Varint(type.base_domain);
+  if (!IsOwnRangeId(type.id)) return;
+  w.String(type.subtype_diff);
+  w.Varint(type.range_collation);
+}
+
+void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
+  type->base_domain = r.Id();
+  if (!IsOwnRangeId(type->id)) return;
+  type->subtype_diff = r.String();
+  type->range_collation = r.Id();
 }
 
 }  // namespace steno::sql

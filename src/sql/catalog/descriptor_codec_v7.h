@@ -23,4 +23,8 @@ std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r);
 // Whether readers of older versions do not know the type. REQUIRES: it is no array.
 bool IsTypeOfVersion7(TypeId type);
 
+// The domain that a domain narrows, and the attributes of a range.
+void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type);
+void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type);
+
 }  // namespace steno::sql

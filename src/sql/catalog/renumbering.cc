@@ -8,6 +8,7 @@
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/object_literals.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -24,25 +25,29 @@ bool EndsWithSequenceCall(std::string_view text) {
 }  // namespace
 
 uint32_t Renumbering::ids_needed() const {
-  return static_cast<uint32_t>(groups_.size() + 1) * kOwnTypeStep;
+  const size_t blocks = range_blocks_.empty() ? 0 : range_blocks_.size() + 1;
+  return static_cast<uint32_t>((groups_.size() + 1) * kOwnTypeStep + blocks * kRangeBlockIds);
 }
 
 void Renumbering::Assign(DescriptorId first) {
   DescriptorId next = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
   for (auto& [before, after] : groups_) after = std::exchange(next, next + kOwnTypeStep);
+  next = kOwnRangeBit + (next + kRangeBlockIds - 1) / kRangeBlockIds * kRangeBlockIds;
+  for (auto& [before, after] : range_blocks_) after = std::exchange(next, next + kRangeBlockIds);
   assigned_ = true;
 }
 
 DescriptorId Renumbering::Id(DescriptorId id) {
-  const DescriptorId within = id % kOwnTypeStep;
+  const DescriptorId within = id % (IsOwnRangeId(id) ? kRangeBlockIds : kOwnTypeStep);
   if (const DescriptorId relation = RelationOfRowType(id); relation != 0) {
     return RowTypeId(Id(relation)) + within;
   }
   if (id < kFirstUserId) return id;
-  if (!assigned_) groups_.try_emplace(id - within);
+  auto& groups = IsOwnRangeId(id) ? range_blocks_ : groups_;
+  if (!assigned_) groups.try_emplace(id - within);
   // A value may name a type that was dropped since it was written.
-  const auto group = groups_.find(id - within);
-  return assigned_ && group != groups_.end() ? group->second + within : id;
+  const auto group = groups.find(id - within);
+  return assigned_ && group != groups.end() ? group->second + within : id;
 }
 
 DescriptorId Renumbering::PlaceId(DescriptorId id) {
@@ -197,6 +202,7 @@ void Renumbering::Change(ViewDescriptor* view) {
 void Renumbering::Change(TypeDescriptor* type) {
   Change(&type->base);
   Change(&type->base_domain);
+  Change(&type->subtype_diff);
   Change(&type->default_expr);
   for (TypeDescriptor::Check& check : type->checks) {
     Change(&check.oid);

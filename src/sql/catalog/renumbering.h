@@ -53,6 +53,7 @@ class Renumbering {
   // The ids of types mean something modulo kOwnTypeStep, so ids move in groups of that size. This
   // has the first old and the first new id of each. It keeps their order, on which lists rely.
   std::map<DescriptorId, DescriptorId> groups_;
+  std::map<DescriptorId, DescriptorId> range_blocks_;  // likewise; see types/own_ranges.h
   bool assigned_ = false;
 };
 

@@ -140,6 +140,7 @@ void DeriveFunctions(const FunctionDef& def, std::deque<DerivedFunction>* out) {
     DerivedFunction& added = out->emplace_back(DerivedFunction{std::move(name), {}});
     added.def = {.name = added.key, .params = def.params, .result = result, .kernel = kernel};
     added.def.strict = def.strict;
+    added.def.for_own_ranges = def.for_own_ranges;
     added.def.volatility = def.volatility;
   };
   const std::string scalar = ScalarOperatorName(def);

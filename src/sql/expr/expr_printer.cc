@@ -9,6 +9,7 @@
 #include "sql/expr/derived_functions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/object_literals.h"
+#include "sql/expr/range_constructors.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/sql_json.h"
 #include "sql/expr/stored_relations.h"
@@ -348,6 +349,12 @@ void ExprPrinter::Routine(const Expr& e) {
 
 void ExprPrinter::Function(const Expr& e) {
   if (SqlJson(e)) return;
+  if (e.function == OwnRangeConstructor() || e.function == OwnMultirangeConstructor()) {
+    Expr call = e;
+    call.name = FormatType(e.type);
+    call.flag = e.args.size() == 1 && IsTrueArray(e.args[0]->type.id);
+    return Routine(call);
+  }
   if (TakesVariadicArray(*e.function)) {
     Expr call = e;
     call.name = e.function->name;

@@ -94,6 +94,8 @@ struct FunctionDef {
   // Release 0.3 did not have it. So a user-defined function that fits a call is preferred, and the
   // call is not sent to other nodes.
   bool is_recent = false;
+  // Only for calls with a user-defined range type; each built-in one has its own overload.
+  bool for_own_ranges = false;
 };
 
 // All definitions with that name, in a stable order.

@@ -61,6 +61,8 @@ void AddLocalTimeFunctions(FunctionList* out);
 void AddInputFunctions(FunctionList* out);
 void AddIdentityFunctions(FunctionList* out);
 void AddVectorFunctions(FunctionList* out);
+void AddOwnRangeFunctions(FunctionList* out);
+void AddOwnRangeComparisons(FunctionList* out);
 
 inline FunctionDef Fn(std::string_view name, std::vector<TypeId> params, TypeId result,
                       Kernel kernel, Volatility volatility = Volatility::kImmutable) {

@@ -4,6 +4,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/range_constructors.h"
 #include "sql/types/errors.h"
 #include "sql/types/multirange.h"
 
@@ -97,13 +98,14 @@ Datum Merge(CallFrame& f) {
 
 // int4multirange('[1,3)', '[5,8)') and its kin, and multirange(range).
 Datum ConstructMultirange(CallFrame& f) {
+  if (f.size == 1 && f.arg(0).is_null()) return Datum::Null();
+  std::span<const Datum> members(f.args, f.size);
+  if (f.size == 1 && IsTrueArray(f.arg_type(0).id)) members = f.arg(0).as_array().elements;
   std::vector<RangeValue> ranges;
-  for (size_t i = 0; i < f.size; ++i) {
-    if (f.arg(i).is_null()) {
-      if (f.size == 1) return Datum::Null();
+  for (const Datum& member : members) {
+    if (member.is_null())
       return f.Fail(errors::NullNotAllowed("multirange values cannot contain null members"));
-    }
-    ranges.push_back(ToRange(f.arg_type(i).id, f.arg(i)));
+    ranges.push_back(ToRange(RangeIn(f.call->type.id), member));
   }
   return Give(f, MakeMultirange(f.call->type.id, ranges));
 }
@@ -173,6 +175,12 @@ void AddMultirangeFunctions(FunctionList* out) {
   add("+", CombineLists<Together>, "+");
   add("*", CombineLists<Intersect>, "*");
   add("-", CombineLists<Subtract>, "");
+}
+
+const FunctionDef* OwnMultirangeConstructor() {
+  static const auto* const def = new FunctionDef(
+      LaxFn("multirange_constructor", {kAnyRange}, kAnyMultirange, ConstructMultirange));
+  return def;
 }
 
 }  // namespace steno::sql

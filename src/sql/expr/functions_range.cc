@@ -1,6 +1,7 @@
 // Functions and operators of ranges. What they compute is in sql/types/range.h.
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/expr/range_constructors.h"
 #include "sql/types/errors.h"
 #include "sql/types/range.h"
 
@@ -88,12 +89,8 @@ Datum Construct(CallFrame& f) {
                                              .upper = {f.arg(1), sides[1] == ']'}}));
 }
 
-void AddFunctions(TypeId range, FunctionList* out) {
+void AddFunctions(TypeId range, TypeId bound, FunctionList* out) {
   using enum TypeId;
-  const TypeId bound = BoundTypeOf(range);
-  const std::string_view name = GetType(range).name;
-  out->push_back(LaxFn(name, {bound, bound}, range, Construct));
-  out->push_back(LaxFn(name, {bound, bound, kText}, range, Construct));
   out->push_back(Fn("lower", {range}, bound, Lower));
   out->push_back(Fn("upper", {range}, bound, Upper));
   out->push_back(Fn("isempty", {range}, kBool, IsEmptyRange));
@@ -104,9 +101,8 @@ void AddFunctions(TypeId range, FunctionList* out) {
   out->push_back(Fn("range_merge", {range, range}, range, Union<false>));
 }
 
-void AddOperators(TypeId range, FunctionList* out) {
+void AddOperators(TypeId range, TypeId bound, FunctionList* out) {
   using enum TypeId;
-  const TypeId bound = BoundTypeOf(range);
   out->push_back(Op("@>", {range, range}, kBool, Relates<Contains>, "<@"));
   out->push_back(Op("<@", {range, range}, kBool, RelatesExchanged<Contains>, "@>"));
   out->push_back(Op("@>", {range, bound}, kBool, HasValue<0>, "<@"));
@@ -126,9 +122,28 @@ void AddOperators(TypeId range, FunctionList* out) {
 
 void AddRangeFunctions(FunctionList* out) {
   for (const TypeId range : RangeTypes()) {
-    AddFunctions(range, out);
-    AddOperators(range, out);
+    const TypeId bound = BoundTypeOf(range);
+    const std::string_view name = GetType(range).name;
+    out->push_back(LaxFn(name, {bound, bound}, range, Construct));
+    out->push_back(LaxFn(name, {bound, bound, TypeId::kText}, range, Construct));
+    AddFunctions(range, bound, out);
+    AddOperators(range, bound, out);
   }
+}
+
+void AddOwnRangeFunctions(FunctionList* out) {
+  const size_t first = out->size();
+  AddFunctions(kAnyRange, TypeId::kAnyElement, out);
+  AddOperators(kAnyRange, TypeId::kAnyElement, out);
+  AddOwnRangeComparisons(out);
+  for (size_t i = first; i < out->size(); ++i) (*out)[i].for_own_ranges = true;
+}
+
+const FunctionDef* OwnRangeConstructor() {
+  static const auto* const def = new FunctionDef(
+      LaxFn("range_constructor", {TypeId::kAnyElement, TypeId::kAnyElement, TypeId::kText},
+            kAnyRange, Construct));
+  return def;
 }
 
 }  // namespace steno::sql

@@ -59,6 +59,11 @@ Datum CompareArrays(CallFrame& f) {
   return Datum::Bool(Holds<O>(Compare(type, f.arg(0), f.arg(1)), 0));
 }
 
+template <Order O>
+Datum CompareRanges(CallFrame& f) {
+  return Datum::Bool(Holds<O>(Compare(f.arg_type(0).id, f.arg(0), f.arg(1)), 0));
+}
+
 struct Kernels {
   Kernel eq, ne, lt, le, gt, ge;
 };
@@ -143,6 +148,13 @@ void AddComparisonOperators(FunctionList* out) {
   out->push_back(Op("~<=~", {kText, kText}, kBool, kStrings.le, "~>=~", "~>~"));
   out->push_back(Op("~>~", {kText, kText}, kBool, kStrings.gt, "~<~", "~<=~"));
   out->push_back(Op("~>=~", {kText, kText}, kBool, kStrings.ge, "~<=~", "~<~"));
+}
+
+void AddOwnRangeComparisons(FunctionList* out) {
+  constexpr Kernels kByType{CompareRanges<Order::kEq>, CompareRanges<Order::kNe>,
+                            CompareRanges<Order::kLt>, CompareRanges<Order::kLe>,
+                            CompareRanges<Order::kGt>, CompareRanges<Order::kGe>};
+  for (const TypeId type : {kAnyRange, kAnyMultirange}) AddSix(out, type, type, kByType);
 }
 
 }  // namespace steno::sql

@@ -12,7 +12,9 @@
 #include "sql/expr/operator_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
+#include "sql/types/multirange.h"
 #include "sql/types/network.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/text_search.h"
 
@@ -101,6 +103,7 @@ class Registry {
     AddSnapshotFunctions(&list_);
     AddReplicationFunctions(&list_);
     AddRecentFunctions(&list_);
+    AddOwnRangeFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     uint32_t operator_oid = kFirstOperatorOid;
     for (FunctionDef& def : list_) {
@@ -190,7 +193,10 @@ SqlResult<ResolvedCall> Resolve(std::span<const FunctionDef* const> defs,
                                 SqlError not_found, SqlError ambiguous, SqlError undecided) {
   std::vector<std::vector<TypeId>> params;
   std::vector<const FunctionDef*> fitting;
+  const bool has_own_range =
+      std::ranges::any_of(arguments, [](TypeId type) { return IsOwnRangeId(type); });
   for (const FunctionDef* def : defs) {
+    if (def->for_own_ranges && !has_own_range) continue;
     std::optional<std::vector<TypeId>> p = ParametersFor(*def, arguments.size());
     if (!p.has_value()) continue;
     params.push_back(*std::move(p));
@@ -241,6 +247,9 @@ std::span<const FunctionDef* const> AllOperators() {
 
 const FunctionDef* FindOperatorExact(std::string_view name, TypeId left, TypeId right) {
   if (IsCollated(left) && IsCollated(right)) return FindCollatedOperator(name);
+  if (left == right && IsOwnRangeId(left) && !IsTrueArray(left)) {
+    left = right = IsRange(left) ? kAnyRange : kAnyMultirange;
+  }
   for (const FunctionDef* def : FindOperators(name)) {
     if (def->params.size() == 2 && def->params[0] == left && def->params[1] == right) return def;
   }

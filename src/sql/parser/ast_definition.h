@@ -241,6 +241,12 @@ struct CreateEnumStatement final : StatementNode<StatementKind::kCreateEnum> {
   Names labels;
 };
 
+struct CreateRangeStatement final : StatementNode<StatementKind::kCreateRange> {
+  QualifiedName name;
+  TypeName subtype;
+  std::vector<Option> options;  // all others
+};
+
 // CREATE TYPE name AS (field type, ..).
 struct CreateCompositeStatement final : StatementNode<StatementKind::kCreateComposite> {
   QualifiedName name;

@@ -32,6 +32,7 @@ enum class StatementKind {
   kCreateCollation,
   kCreateDatabase,
   kCreateEnum,
+  kCreateRange,
   kCreateComposite,
   kCreateDomain,
   kCreateRole,

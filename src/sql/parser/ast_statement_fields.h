@@ -215,6 +215,10 @@ void Fields(const CreateEnumStatement& n, V&& v) {
   v("name", n.name), v("labels", n.labels);
 }
 template <typename V>
+void Fields(const CreateRangeStatement& n, V&& v) {
+  v("name", n.name), v("subtype", n.subtype), v("option", n.options);
+}
+template <typename V>
 void Fields(const CreateRoleStatement& n, V&& v) {
   v("user", n.user), v("name", n.name), v("option", n.options);
 }

@@ -1,4 +1,6 @@
 // Builds CREATE of everything but tables.
+#include <set>
+
 #include "sql/parser/tree_builder.h"
 #include "sql/types/errors.h"
 
@@ -77,6 +79,8 @@ ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
     statement = Database(c->database, c->options, /*alters=*/false);
   } else if (c->domain != nullptr) {
     statement = CreateDomain(c);
+  } else if (c->range != nullptr) {
+    statement = CreateRange(c);
   } else if (c->row != nullptr) {
     statement = CreateComposite(c);
   } else if (c->type != nullptr) {
@@ -93,6 +97,26 @@ ast::StatementPtr TreeBuilder::CreateObject(P::CreateObjectContext* c) {
   }
   statement->position = tokens_[c->start->getTokenIndex() - 1].position;  // of CREATE
   return statement;
+}
+
+ast::StatementPtr TreeBuilder::CreateRange(P::CreateObjectContext* c) {
+  auto node = MakeNode<ast::CreateRangeStatement>(0);
+  node->name = Qualified(c->type);
+  std::set<std::string> seen;
+  for (auto* item : c->range->items) {
+    if (!seen.insert(Text(item->start)).second) {
+      Fail(errors::SyntaxError("conflicting or redundant options", Pos(item)));
+    } else if (item->plain == nullptr) {
+      FailNear(item->stop);
+    } else if (Text(item->start) == "subtype") {
+      node->subtype = AggregateType(item->plain, item->stop).type;
+    } else {
+      node->options.push_back(DefinedAttribute(item));
+    }
+  }
+  if (!seen.contains("subtype"))
+    Fail(errors::SyntaxError("type attribute \"subtype\" is required", 0));
+  return node;
 }
 
 ast::StatementPtr TreeBuilder::CreateDomain(P::CreateObjectContext* c) {

@@ -19,7 +19,6 @@ void SqlPrinter::DefinedObject(const ast::DefinitionStatement& n, const ast::Rou
 }
 
 void SqlPrinter::DefinedAttributes(const ast::DefinitionStatement& n) {
-  using Value = ast::Option::Value;
   const auto& operands = n.objects[0].arguments;
   const bool creates = n.op == ast::DefinitionStatement::Op::kCreate;
   out_ += operands.has_value() && !creates ? " SET (" : " (";
@@ -30,7 +29,13 @@ void SqlPrinter::DefinedAttributes(const ast::DefinitionStatement& n) {
     });
     AddIf(!n.options.empty(), ", ");
   }
-  Join(n.options, [this](const ast::Option& option) {
+  AttributeValues(n.options);
+  out_ += ')';
+}
+
+void SqlPrinter::AttributeValues(const std::vector<ast::Option>& options) {
+  using Value = ast::Option::Value;
+  Join(options, [this](const ast::Option& option) {
     Identifier(option.name);
     AddIf(option.value != Value::kNone, " = ");
     if (option.value == Value::kString) String(option.text);
@@ -38,6 +43,15 @@ void SqlPrinter::DefinedAttributes(const ast::DefinitionStatement& n) {
     if (option.value == Value::kWord)
       Operator({option.list.empty() ? "" : option.list[0], option.text});
   });
+}
+
+void SqlPrinter::Node(const ast::CreateRangeStatement& n) {
+  out_ += "CREATE TYPE ";
+  Name(n.name);
+  out_ += " AS RANGE (subtype = ";
+  Type(n.subtype);
+  AddIf(!n.options.empty(), ", ");
+  AttributeValues(n.options);
   out_ += ')';
 }
 

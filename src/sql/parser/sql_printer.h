@@ -149,6 +149,7 @@ class SqlPrinter {
   void Node(const ast::CreateCollationStatement& n);
   void Node(const ast::CreateDatabaseStatement& n);
   void Node(const ast::CreateEnumStatement& n);
+  void Node(const ast::CreateRangeStatement& n);
   void Node(const ast::CreateCompositeStatement& n);
   void Node(const ast::CreateRoleStatement& n);
   void Node(const ast::AlterTableStatement& n);
@@ -197,6 +198,7 @@ class SqlPrinter {
   void Node(const ast::DefinitionStatement& n);
   void DefinedObject(const ast::DefinitionStatement& n, const ast::RoutineRef& ref);
   void DefinedAttributes(const ast::DefinitionStatement& n);
+  void AttributeValues(const std::vector<ast::Option>& options);
   void CastMethod(const ast::DefinitionStatement& n);
   void Mapping(const ast::DefinitionStatement& n);
   void RoutineOption(const ast::Option& option);

@@ -233,6 +233,7 @@ class TreeBuilder {
                              const std::vector<P::DatabaseOptionContext*>& options, bool alters);
   ast::StatementPtr CreateRole(P::CreateObjectContext* c);
   ast::StatementPtr CreateDomain(P::CreateObjectContext* c);
+  ast::StatementPtr CreateRange(P::CreateObjectContext* c);
   ast::StatementPtr CreateCollation(P::CreateCollationContext* c);
   ast::StatementPtr CreateComposite(P::CreateObjectContext* c);
   ast::ColumnDef Field(P::TypeFieldContext* c);

@@ -215,11 +215,11 @@ class Finder {
   // Forms of statements that the grammar has in another form.
   bool IsOther(std::string_view verb, std::string_view object, size_t at) const {
     if (object == "type" && verb == "create") {
-      // Behind the (qualified) name; anything but AS ENUM and AS (..).
+      // Behind the (qualified) name; anything but AS ENUM, AS RANGE and AS (..).
       const size_t name = ++at;
       while (!IsEnd(at) && Word(at) != "as" && tokens_[at].type != P::LPAREN) ++at;
       if (at == name || IsEnd(at)) return at > name;
-      return Word(at + 1) != "enum" && tokens_[at + 1].type != P::LPAREN;
+      return Word(at + 1) != "enum" && Word(at + 1) != "range" && tokens_[at + 1].type != P::LPAREN;
     }
     if (verb != "alter" || object != "database") return false;
     constexpr std::string_view kKnown[] = {"",      "rename", "owner",       "set",

@@ -133,6 +133,8 @@ auto Visit(const Statement& node, F&& f) {
       return f(As<CreateSchemaStatement>(node));
     case StatementKind::kCreateDatabase:
       return f(As<CreateDatabaseStatement>(node));
+    case StatementKind::kCreateRange:
+      return f(As<CreateRangeStatement>(node));
     case StatementKind::kCreateEnum:
       return f(As<CreateEnumStatement>(node));
     case StatementKind::kCreateComposite:

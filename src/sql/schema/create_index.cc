@@ -35,7 +35,7 @@ namespace {
 
 // The class as definitions show it: nothing for the type's own. Text sorts by bytes here in any
 // case, so that the pattern classes change nothing.
-SqlResult<std::string> OperatorClass(const ast::Names& given, const ColumnDescriptor& column) {
+SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescriptor& column) {
   if (given.empty()) return std::string();
   const std::string& name = given.back();
   const bool pattern =
@@ -140,7 +140,7 @@ class IndexBuilder {
       ASSIGN_OR_RETURN(part.operator_class, InvertedClass(create_.method, given, column.type.id));
     } else {
       RETURN_IF_ERROR(CheckKeyType(column));
-      ASSIGN_OR_RETURN(part.operator_class, OperatorClass(element.operator_class, column));
+      ASSIGN_OR_RETURN(part.operator_class, ClassNameOf(element.operator_class, column));
     }
     if (!create_.method.empty() && create_.method != "btree") {
       part.operator_class = create_.method + " " + part.operator_class;

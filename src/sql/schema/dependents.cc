@@ -17,6 +17,7 @@
 #include "sql/schema/partitions.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
+#include "sql/types/own_ranges.h"
 
 namespace steno::sql {
 namespace {
@@ -101,6 +102,10 @@ class Dropping {
       order_.push_back(id);
       SqlStatus below = co_await AddPartitions(AsTable(relation), &relations);
       CO_RETURN_IF_ERROR(below);
+      if (IsOwnRangeId(id)) {
+        CO_ASSIGN_OR_RETURN(relations.emplace_back(),
+                            co_await LockRelation(RangePartnerOf(id), &context_));
+      }
       CO_ASSIGN_OR_RETURN(auto entries, co_await DependentsOf(context_.txn, id));
       if (AsTable(relation) != nullptr || AsView(relation) != nullptr) {
         CO_ASSIGN_OR_RETURN(const auto of_type, co_await DependentsOf(context_.txn, RowTypeId(id)));
@@ -281,13 +286,20 @@ class Dropping {
     co_return co_await RemoveForeignKey(table, entry.dependent_part, parent, &context_);
   }
 
-  // One on an expression or a condition, which no constraint rests on.
+  // One on an expression or a condition. An exclusion constraint goes with its index.
   void RemoveIndex(DescriptorId oid, TableDescriptor* table) {
     const auto index = std::ranges::find(table->indexes, oid, &IndexDescriptor::oid);
     if (index == table->indexes.end()) return;
     PutComment(context_.txn, {table->id, CommentedObject::Part::kIndex, oid}, std::nullopt);
     DeleteNamespaceEntry(context_.txn, table->schema_id, index->name);
     context_.changes->DropIndex(table->id, index->id);
+    const auto constraint =
+        std::ranges::find(table->constraints, index->id, &ConstraintDescriptor::index_id);
+    if (constraint != table->constraints.end()) {
+      PutComment(context_.txn, {table->id, CommentedObject::Part::kConstraint, constraint->oid},
+                 std::nullopt);
+      table->constraints.erase(constraint);
+    }
     table->indexes.erase(index);
     DropUnusedComputed(table);
   }

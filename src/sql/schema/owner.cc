@@ -8,6 +8,7 @@
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
+#include "sql/types/own_ranges.h"
 
 namespace steno::sql {
 namespace {
@@ -78,6 +79,11 @@ Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string nam
 }
 
 Task<SqlStatus> SetRelationOwner(CatalogObject object, DescriptorId owner, SchemaContext* context) {
+  if (IsOwnRangeId(object.address.id)) {
+    CO_ASSIGN_OR_RETURN(Relation partner,
+                        co_await LockRelation(RangePartnerOf(object.address.id), context));
+    CO_RETURN_IF_ERROR(co_await GiveTo(owner, std::move(partner), context));
+  }
   CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(object.address.id, context));
   co_return co_await GiveTo(owner, std::move(relation), context);
 }

@@ -13,6 +13,8 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
+#include "sql/types/multirange.h"
+#include "sql/types/own_ranges.h"
 
 namespace steno::sql {
 namespace {
@@ -97,6 +99,21 @@ Task<ResolvedObject> ResolveRelation(const ObjectCommand* command, const ObjectR
   co_return std::optional(std::move(object));
 }
 
+// 2BP01 for a multirange type whose range type is not among `dropped`.
+Task<SqlStatus> CheckDropsRangeOf(const CatalogObject* object, const CatalogObjects* dropped,
+                                  SchemaContext* context) {
+  const DescriptorId id = object->address.id;
+  const auto is_range = [id](const CatalogObject& other) {
+    return other.address.id == RangePartnerOf(id);
+  };
+  if (!IsMultirange(TypeId{id}) || std::ranges::any_of(*dropped, is_range)) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const Relation range, co_await LockRelation(RangePartnerOf(id), context));
+  co_return errors::Make(
+      sqlstate::kDependentObjectsStillExist,
+      fmt::format("cannot drop type {} because type {} requires it", object->name, NameOf(range)))
+      .WithHint(fmt::format("You can drop type {} instead.", NameOf(range)));
+}
+
 Task<SqlStatus> DropRelations(const ObjectCommand* command, CatalogObjects objects,
                               SchemaContext* context) {
   std::vector<Relation> relations;
@@ -105,6 +122,7 @@ Task<SqlStatus> DropRelations(const ObjectCommand* command, CatalogObjects objec
     if (const TablePtr table = AsTable(relation)) {
       CO_RETURN_IF_ERROR(CheckNotInUse(*table, "DROP TABLE", *context));
     }
+    CO_RETURN_IF_ERROR(co_await CheckDropsRangeOf(&object, &objects, context));
     relations.push_back(std::move(relation));
   }
   std::string what;

@@ -136,6 +136,8 @@ Requirements RequirementsOf(const ast::Statement& s) {
       return CreatesInSchema<ast::CreateSequenceStatement>(s);
     case Written::kCreateCollation:
       return CreatesInSchema<ast::CreateCollationStatement>(s);
+    case Written::kCreateRange:
+      return CreatesInSchema<ast::CreateRangeStatement>(s);
     case Written::kCreateEnum:
       return CreatesInSchema<ast::CreateEnumStatement>(s);
     case Written::kCreateComposite:

@@ -200,6 +200,7 @@ std::string SchemaStatementTag(const ast::Statement& statement) {
       return ast::As<ast::CreateDatabaseStatement>(statement).alters ? "ALTER DATABASE"
                                                                      : "CREATE DATABASE";
     case Kind::kCreateEnum:
+    case Kind::kCreateRange:
     case Kind::kCreateComposite:
       return "CREATE TYPE";
     case Kind::kCreateRole:
@@ -318,6 +319,8 @@ Task<SqlResult<std::string>> RunByKind(const ast::Statement* statement, SchemaCo
       return CreateComposite(&ast::As<ast::CreateCompositeStatement>(*statement), context);
     case Kind::kCreateEnum:
       return CreateEnum(&ast::As<ast::CreateEnumStatement>(*statement), context);
+    case Kind::kCreateRange:
+      return CreateRange(&ast::As<ast::CreateRangeStatement>(*statement), context);
     case Kind::kAlterEnum:
       return AlterEnum(&ast::As<ast::AlterEnumStatement>(*statement), context);
     case Kind::kCreateDomain:

@@ -67,6 +67,11 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* statement,
                                          SchemaContext* context);
 Task<SqlResult<std::string>> CreateEnum(const ast::CreateEnumStatement* statement,
                                         SchemaContext* context);
+Task<SqlResult<std::string>> CreateRange(const ast::CreateRangeStatement* create,
+                                         SchemaContext* context);
+// Sets the name, schema and owner of a new type, and locks the name. 42710.
+Task<SqlStatus> NameNewType(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context);
+Task<SqlStatus> PutNewType(TypeDescriptor type, SchemaContext* context);
 Task<SqlResult<std::string>> AlterEnum(const ast::AlterEnumStatement* statement,
                                        SchemaContext* context);
 Task<SqlResult<std::string>> CreateDomain(const ast::CreateDomainStatement* statement,

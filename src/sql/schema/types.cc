@@ -37,27 +37,12 @@ SqlStatus CheckLabel(const std::string& label) {
 
 // Names a type of the transaction's own, and gives it an id that says what it is.
 Task<SqlStatus> Place(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(type->schema_id, co_await SchemaToCreateIn(name, context));
-  type->database_id = context->scope.database_id;
-  type->owner = context->scope.user;
-  type->name = name.name;
-  auto taken =
-      co_await Catalog::FindEntry(context->txn, type->schema_id, type->name, /*lock=*/true);
-  CO_RETURN_IF_ERROR(taken);
-  if (taken->has_value()) co_return Exists("type", type->name);
+  CO_RETURN_IF_ERROR(co_await NameNewType(std::move(name), type, context));
   // The next number is its array type's.
   constexpr uint32_t kIds = kOwnTypeStep + 1;
   CO_ASSIGN_OR_RETURN(const DescriptorId first, co_await AllocateDescriptorIds(context->db, kIds));
   type->id = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
   co_return SqlStatus();
-}
-
-Task<SqlStatus> PutNewType(TypeDescriptor type, SchemaContext* context) {
-  PutNamespaceEntry(context->txn, type.schema_id, type.name,
-                    {NamespaceEntry::Kind::kType, type.id, 0});
-  const auto made = std::make_shared<const TypeDescriptor>(std::move(type));
-  PutChanged(made, context);
-  co_return co_await PutNewAccess(made, context);
 }
 
 Task<SqlResult<TypeDescriptor>> LockType(ast::QualifiedName name, SchemaContext* context) {
@@ -68,6 +53,26 @@ Task<SqlResult<TypeDescriptor>> LockType(ast::QualifiedName name, SchemaContext*
 }
 
 }  // namespace
+
+Task<SqlStatus> NameNewType(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(type->schema_id, co_await SchemaToCreateIn(name, context));
+  type->database_id = context->scope.database_id;
+  type->owner = context->scope.user;
+  type->name = name.name;
+  auto taken =
+      co_await Catalog::FindEntry(context->txn, type->schema_id, type->name, /*lock=*/true);
+  CO_RETURN_IF_ERROR(taken);
+  if (taken->has_value()) co_return Exists("type", type->name);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> PutNewType(TypeDescriptor type, SchemaContext* context) {
+  PutNamespaceEntry(context->txn, type.schema_id, type.name,
+                    {NamespaceEntry::Kind::kType, type.id, 0});
+  const auto made = std::make_shared<const TypeDescriptor>(std::move(type));
+  PutChanged(made, context);
+  co_return co_await PutNewAccess(made, context);
+}
 
 Task<SqlResult<std::string>> CreateEnum(const ast::CreateEnumStatement* create,
                                         SchemaContext* context) {
@@ -135,7 +140,7 @@ SqlStatus RenameLabel(const ast::AlterEnumStatement& alter, TypeDescriptor* type
 Task<SqlResult<std::string>> AlterEnum(const ast::AlterEnumStatement* alter,
                                        SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockType(alter->name, context));
-  if (type.is_domain() || type.composite) {
+  if (type.is_domain() || !IsEnum(type.type_id())) {
     co_return errors::WrongObjectType(type.name, "an enum");
   }
   const TypeDescriptor before = type;

@@ -197,6 +197,7 @@ StatementRow RowOf(const ast::Statement& statement) {
     case Kind::kCreateCollation:
     case Kind::kCreateDatabase:
     case Kind::kCreateEnum:
+    case Kind::kCreateRange:
     case Kind::kCreateComposite:
     case Kind::kCreateDomain:
     case Kind::kCreateRole:

@@ -46,17 +46,18 @@ TypeId ElementIn(Shape shape, TypeId argument) {
   return TypeId::kInvalid;
 }
 
-// The type of that shape over an element; kInvalid where there is none.
-TypeId Over(Shape shape, TypeId element) {
+// The type of that shape over an element; kInvalid where there is none. `range`: see AgreedRange.
+TypeId Over(Shape shape, TypeId element, TypeId range) {
+  if (range == TypeId::kUnknown) range = RangeOver(element);
   switch (shape) {
     case Shape::kElement:
       return element;
     case Shape::kArray:
       return ArrayOf(element);
     case Shape::kRange:
-      return RangeOver(element);
+      return range;
     case Shape::kMultirange:
-      return MultirangeOf(RangeOver(element));
+      return MultirangeOf(range);
   }
   return TypeId::kInvalid;
 }
@@ -80,10 +81,26 @@ bool IsCompatibleFamily(TypeId id) {
          id == kAnyCompatibleRange || id == kAnyCompatibleMultirange;
 }
 
+// Like AgreedElement, for the range type: several may have the same subtype.
+TypeId AgreedRange(std::span<const TypeId> parameters, std::span<const TypeId> arguments,
+                   bool compatible) {
+  TypeId agreed = TypeId::kUnknown;
+  for (size_t i = 0; i < parameters.size(); ++i) {
+    if (!IsOfRanges(parameters[i]) || IsCompatibleFamily(parameters[i]) != compatible ||
+        arguments[i] == TypeId::kUnknown)
+      continue;
+    const TypeId range = IsRange(arguments[i]) ? arguments[i] : RangeIn(arguments[i]);
+    if (agreed != TypeId::kUnknown && agreed != range) return TypeId::kInvalid;
+    agreed = range;
+  }
+  return agreed;
+}
+
 // The element type that the arguments of one family (any* or anycompatible*) agree on; kUnknown
 // where all are unknown literals, kInvalid on a contradiction.
 TypeId AgreedElement(std::span<const TypeId> parameters, std::span<const TypeId> arguments,
                      bool compatible) {
+  if (AgreedRange(parameters, arguments, compatible) == TypeId::kInvalid) return TypeId::kInvalid;
   std::vector<Type> elements;
   TypeId agreed = TypeId::kUnknown;
   for (size_t i = 0; i < parameters.size(); ++i) {
@@ -382,7 +399,8 @@ std::optional<ConcreteSignature> BindPolymorphic(std::span<const TypeId> paramet
     if (!IsPolymorphic(id)) return id;
     const TypeId element = IsCompatibleFamily(id) ? compatible : any;
     if (element == TypeId::kUnknown) undecided = true;
-    const TypeId type = Over(ShapeOf(id), element);
+    const TypeId type =
+        Over(ShapeOf(id), element, AgreedRange(parameters, arguments, IsCompatibleFamily(id)));
     if (type == TypeId::kInvalid) undecided = true;
     return type;
   };

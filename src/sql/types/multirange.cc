@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/types/own_ranges.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
@@ -13,7 +14,6 @@ constexpr std::pair<TypeId, TypeId> kMultiranges[] = {
     {kTstzMultirange, kTstzRange}, {kDateMultirange, kDateRange}, {kInt8Multirange, kInt8Range},
 };
 
-constexpr size_t kMultirangeZerosBytes = 4;
 constexpr size_t kCountBytes = 4;
 
 // Encoded, in order, without those that are empty.
@@ -30,9 +30,10 @@ SqlResult<std::vector<std::string>> Sorted(TypeId range_type,
 
 // What the value has beside its key.
 size_t TailBytes(TypeId type, std::string_view value) {
-  if (type != kNumMultirange || value.size() < kCountBytes) return 0;
+  const size_t each = RangeTailBytes(RangeIn(type));
+  if (each == 0 || value.size() < kCountBytes) return 0;
   WireReader count(value.substr(value.size() - kCountBytes));
-  const auto bytes = static_cast<uint32_t>(count.Int32()) * kMultirangeZerosBytes + kCountBytes;
+  const auto bytes = static_cast<uint32_t>(count.Int32()) * each + kCountBytes;
   return std::min(bytes, value.size());
 }
 
@@ -45,6 +46,10 @@ std::span<const TypeId> MultirangeTypes() {
 }
 
 TypeId RangeIn(TypeId multirange) {
+  if (IsOwnRangeId(multirange)) {
+    const TypeId range{RangePartnerOf(static_cast<uint32_t>(multirange))};
+    return IsRange(range) ? range : TypeId::kInvalid;
+  }
   for (const auto& [type, range] : kMultiranges) {
     if (type == multirange) return range;
   }
@@ -52,6 +57,8 @@ TypeId RangeIn(TypeId multirange) {
 }
 
 TypeId MultirangeOf(TypeId range) {
+  if (IsOwnRangeId(range) && IsRange(range))
+    return TypeId{RangePartnerOf(static_cast<uint32_t>(range))};
   for (const auto& [type, of] : kMultiranges) {
     if (of == range) return type;
   }
@@ -75,14 +82,14 @@ SqlResult<Datum> MakeMultirange(TypeId type, const std::vector<RangeValue>& rang
     }
   }
   std::string out;
-  std::string zeros;
+  std::string tails;
   for (const std::string_view one : merged) {
     const std::string_view key = KeyOfRange(range_type, one);
     out += key;
-    zeros += one.substr(key.size());
+    tails += one.substr(key.size());
   }
-  if (type == kNumMultirange && !merged.empty()) {
-    out += zeros;
+  if (!tails.empty()) {
+    out += tails;
     AppendInt32(static_cast<int32_t>(merged.size()), &out);
   }
   return Datum::String(out);
@@ -93,13 +100,17 @@ std::string_view KeyOfMultirange(TypeId type, std::string_view value) {
 }
 
 std::string MultirangeOfKey(TypeId type, std::string key) {
-  if (type != kNumMultirange) return key;
+  if (RangeTailBytes(RangeIn(type)) == 0) return key;
+  std::string tails;
   std::string_view in = key;
   RangeValue range;
   int32_t count = 0;
-  while (!in.empty() && TakeRangeKey(RangeIn(type), &in, &range)) ++count;
+  while (!in.empty() && TakeRangeKey(RangeIn(type), &in, &range)) {
+    AppendRangeTail(RangeIn(type), range, &tails);
+    ++count;
+  }
   if (count == 0) return key;
-  key.append(static_cast<size_t>(count) * kMultirangeZerosBytes, '\0');
+  key += tails;
   AppendInt32(count, &key);
   return key;
 }
@@ -111,13 +122,13 @@ RangeList ToRanges(TypeId type, const Datum& value) {
     return only.empty ? RangeList() : RangeList{std::move(only)};
   }
   std::string_view in = KeyOfMultirange(type, value.as_string());
-  std::string_view zeros = value.as_string().substr(in.size());
+  std::string_view tails = value.as_string().substr(in.size());
   RangeList ranges;
   RangeValue range;
   while (!in.empty() && TakeRangeKey(RangeIn(type), &in, &range)) {
-    if (zeros.size() >= kMultirangeZerosBytes) {
-      RestoreZeros(zeros.substr(0, kMultirangeZerosBytes), &range);
-      zeros.remove_prefix(kMultirangeZerosBytes);
+    if (const size_t bytes = RangeTailBytes(RangeIn(type)); tails.size() >= bytes) {
+      ApplyRangeTail(RangeIn(type), tails.substr(0, bytes), &range);
+      tails.remove_prefix(bytes);
     }
     ranges.push_back(range);
   }

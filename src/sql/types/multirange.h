@@ -1,8 +1,8 @@
 // Multirange types: sets of ranges of one type, in order, of which no two overlap or touch.
 //
 // A value is a string, whose bytes sort as PostgreSQL sorts multiranges: the keys of its ranges
-// (range.h), one behind the other. A nummultirange that has any ends with what these keys lack, the
-// zeros of each range's bounds, and with the number of ranges in four bytes; neither counts when
+// (range.h), one behind the other. If these ranges have tails, it ends with them,
+// and with the number of ranges in four bytes; neither counts when
 // multiranges are compared. Pure.
 #pragma once
 

@@ -70,7 +70,7 @@ std::optional<Marker> FindMarker(std::string_view text, size_t from) {
     const char* const last = inside.data() + inside.size();
     const auto read = std::from_chars(inside.data() + 1, last, oid);
     marker.type = TypeId{oid};
-    if (read.ec != std::errc() || (!IsEnum(marker.type) && !IsComposite(marker.type))) {
+    if (read.ec != std::errc() || !IsOwnType(marker.type) || IsTrueArray(marker.type)) {
       continue;
     }
     const std::string_view rest(read.ptr, static_cast<size_t>(last - read.ptr));

@@ -1,13 +1,16 @@
 #include "sql/types/range.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "sql/types/compare.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
 namespace {
@@ -24,7 +27,6 @@ constexpr char kEmpty = '\x00';
 constexpr char kLowest = '\x00';
 constexpr char kFinite = '\x01';
 constexpr char kHighest = '\x02';
-constexpr size_t kZerosBytes = 4;
 
 SqlError DataException(std::string message) {
   return errors::Make("22000", std::move(message));
@@ -123,6 +125,18 @@ Datum WithZeros(const Datum& value, std::string_view two_bytes) {
   return Datum::FromNumeric(v.Round(v.scale() + zeros));
 }
 
+// Returns the equal interval with these months and days.
+Datum WithMonthsAndDays(const Interval& value, std::string_view tail) {
+  constexpr __int128 kDayMicros = 86'400'000'000;
+  WireReader in(tail);
+  Interval out = value;
+  out.months = in.Int32();
+  out.days = in.Int32();
+  const int64_t days = (int64_t{value.months} - out.months) * 30 + value.days - out.days;
+  out.micros = static_cast<int64_t>(value.micros + days * kDayMicros);
+  return Datum::FromInterval(out);
+}
+
 RangeValue EmptyRange() {
   return RangeValue{.empty = true};
 }
@@ -136,6 +150,7 @@ std::span<const TypeId> RangeTypes() {
 }
 
 TypeId BoundTypeOf(TypeId range) {
+  if (IsOwnRangeId(range)) return SubtypeOfOwnRange(range);
   for (const auto& [type, bound] : kRanges) {
     if (type == range) return bound;
   }
@@ -181,20 +196,20 @@ SqlResult<Datum> MakeRange(TypeId type, RangeValue range) {
     EncodeKeyColumn(bound, range.upper.value, /*descending=*/false, &out);
     out.push_back(range.upper.inclusive ? '\x01' : '\x00');
   }
-  if (type == kNumRange) {
-    AppendZeros(range.lower.value, &out);
-    AppendZeros(range.upper.value, &out);
-  }
+  AppendRangeTail(type, range, &out);
   return Datum::String(out);
 }
 
 std::string_view KeyOfRange(TypeId type, std::string_view value) {
-  if (type != kNumRange || value.size() <= kZerosBytes) return value;
-  return value.substr(0, value.size() - kZerosBytes);
+  const size_t tail = RangeTailBytes(type);
+  return value.size() <= tail ? value : value.substr(0, value.size() - tail);
 }
 
 std::string RangeOfKey(TypeId type, std::string key) {
-  if (type == kNumRange && key.size() > 1) key.append(kZerosBytes, '\0');
+  if (RangeTailBytes(type) == 0) return key;
+  std::string_view in = key;
+  RangeValue range;
+  if (TakeRangeKey(type, &in, &range) && !range.empty) AppendRangeTail(type, range, &key);
   return key;
 }
 
@@ -224,9 +239,51 @@ bool TakeRangeKey(TypeId type, std::string_view* in, RangeValue* range) {
   return range->empty || (read(&range->lower, '\x00') && read(&range->upper, '\x01'));
 }
 
-void RestoreZeros(std::string_view zeros, RangeValue* range) {
-  range->lower.value = WithZeros(range->lower.value, zeros.substr(0, 2));
-  range->upper.value = WithZeros(range->upper.value, zeros.substr(2, 2));
+size_t RangeTailBytes(TypeId type) {
+  if (type != kNumRange && !IsOwnRangeId(type)) return 0;
+  switch (BoundTypeOf(type)) {
+    case TypeId::kFloat4:
+    case TypeId::kFloat8:
+      return 2;
+    case TypeId::kNumeric:
+      return 4;
+    case TypeId::kInterval:
+      return 16;
+    default:
+      return 0;
+  }
+}
+
+void AppendRangeTail(TypeId type, const RangeValue& range, std::string* out) {
+  const size_t bytes = RangeTailBytes(type) / 2;
+  for (const Datum* const value : {&range.lower.value, &range.upper.value}) {
+    if (bytes == 0 || value->is_null()) {
+      out->append(bytes, '\0');
+    } else if (BoundTypeOf(type) == TypeId::kNumeric) {
+      AppendZeros(*value, out);
+    } else if (BoundTypeOf(type) == TypeId::kInterval) {
+      AppendInt32(value->as_interval().months, out);
+      AppendInt32(value->as_interval().days, out);
+    } else {
+      out->push_back(value->as_double() == 0 && std::signbit(value->as_double()) ? '\1' : '\0');
+    }
+  }
+}
+
+void ApplyRangeTail(TypeId type, std::string_view tail, RangeValue* range) {
+  const size_t bytes = tail.size() / 2;
+  for (Datum* const value : {&range->lower.value, &range->upper.value}) {
+    const std::string_view own = tail.substr(0, bytes);
+    tail.remove_prefix(bytes);
+    if (bytes == 0 || value->is_null()) continue;
+    if (BoundTypeOf(type) == TypeId::kNumeric) {
+      *value = WithZeros(*value, own);
+    } else if (BoundTypeOf(type) == TypeId::kInterval) {
+      *value = WithMonthsAndDays(value->as_interval(), own);
+    } else if (own[0] != 0) {
+      *value = Datum::Double(-0.0);
+    }
+  }
 }
 
 // What is damaged reads as empty.
@@ -235,9 +292,7 @@ RangeValue ToRange(TypeId type, const Datum& value) {
   std::string_view key = KeyOfRange(type, all);
   RangeValue range;
   if (!TakeRangeKey(type, &key, &range)) return EmptyRange();
-  if (type == kNumRange && !range.empty) {
-    RestoreZeros(all.substr(all.size() - kZerosBytes), &range);
-  }
+  ApplyRangeTail(type, all.substr(KeyOfRange(type, all).size()), &range);
   return range;
 }
 

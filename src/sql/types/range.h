@@ -7,10 +7,11 @@
 //   lower := 0x00 (infinite) | 0x01 column (0x00 inclusive | 0x01 exclusive)
 //   upper := 0x01 column (0x00 exclusive | 0x01 inclusive) | 0x02 (infinite)
 //
-// Key columns forget the zeros at the end of numerics. A numrange ends with how many each bound
-// has, two bytes each, which do not count when ranges are compared.
+// Key columns forget how some values are written: the trailing zeros of a numeric, the sign of a
+// float's zero, and the months and days of an interval. A range over these ends with a tail that has
+// this for each bound, and does not count when ranges are compared.
 //
-// Ranges of integers and dates are kept as [lower,upper). Pure.
+// The built-in ranges of integers and dates are kept as [lower,upper). Pure.
 #pragma once
 
 #include <span>
@@ -46,7 +47,7 @@ TypeId BoundTypeOf(TypeId range);
 inline bool IsRange(TypeId type) {
   return BoundTypeOf(type) != TypeId::kInvalid;
 }
-// The range type over a type of bounds; kInvalid: there is none.
+// The built-in range type over a type of bounds; kInvalid: there is none.
 TypeId RangeOver(TypeId bound);
 
 struct RangeValue {
@@ -64,8 +65,11 @@ SqlResult<Datum> MakeRange(TypeId type, RangeValue range);
 RangeValue ToRange(TypeId type, const Datum& value);
 // Takes the key of a range off the front of *in; false where it is none.
 bool TakeRangeKey(TypeId type, std::string_view* in, RangeValue* range);
-// Gives the bounds of a numrange the zeros back that their key lacks: four bytes.
-void RestoreZeros(std::string_view zeros, RangeValue* range);
+// The size of the tail of a range that is not empty; 0 for types without one.
+size_t RangeTailBytes(TypeId type);
+// Gives the bounds back what their key lacks.
+void ApplyRangeTail(TypeId type, std::string_view tail, RangeValue* range);
+void AppendRangeTail(TypeId type, const RangeValue& range, std::string* out);
 // What ranges are compared by.
 std::string_view KeyOfRange(TypeId type, std::string_view value);
 // The range that has the key.

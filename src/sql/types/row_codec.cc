@@ -19,6 +19,7 @@
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric_key.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/range.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/string_types.h"
@@ -108,15 +109,22 @@ Form FormOf(TypeId type) {
   return Form::kNone;
 }
 
+bool HasRangeTails(TypeId type) {
+  if (!IsOwnRangeId(type)) return type == kNumRange || type == kNumMultirange;
+  return RangeTailBytes(IsRange(type) ? type : RangeIn(type)) > 0;
+}
+
 // What counts when two values of Form::kBytes are compared.
 std::string_view KeyBytesOf(TypeId type, std::string_view value) {
   if (type == TypeId::kBpchar) return StripTrailingBlanks(value);
-  return type == kNumMultirange ? KeyOfMultirange(type, value) : KeyOfRange(type, value);
+  if (!HasRangeTails(type)) return value;
+  return IsMultirange(type) ? KeyOfMultirange(type, value) : KeyOfRange(type, value);
 }
 
 std::string ValueOfKeyBytes(TypeId type, std::string key) {
-  return type == kNumMultirange ? MultirangeOfKey(type, std::move(key))
-                                : RangeOfKey(type, std::move(key));
+  if (!HasRangeTails(type)) return key;
+  return IsMultirange(type) ? MultirangeOfKey(type, std::move(key))
+                            : RangeOfKey(type, std::move(key));
 }
 
 __int128 IntervalKeySpan(const Interval& v) {
@@ -484,7 +492,7 @@ bool KeyMayLose(Type type) {
     case Form::kCollated:
       return !IsDeterministic(CollationOf(type.id)) || Uncollated(type.id) == TypeId::kBpchar;
     case Form::kBytes:
-      return type.id == TypeId::kBpchar || type.id == kNumRange || type.id == kNumMultirange;
+      return type.id == TypeId::kBpchar || HasRangeTails(type.id);
     case Form::kBool:
     case Form::kInt:
     case Form::kUuid:
@@ -511,7 +519,7 @@ bool KeyLosesDatum(Type type, const Datum& value) {
     case Form::kDouble:
       return value.as_double() == 0 && std::signbit(value.as_double());
     case Form::kBytes: {
-      if (type.id == kNumRange || type.id == kNumMultirange) {
+      if (HasRangeTails(type.id)) {
         const std::string_view key = KeyBytesOf(type.id, value.as_string());
         return ValueOfKeyBytes(type.id, std::string(key)) != value.as_string();
       }

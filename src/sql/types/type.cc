@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/multirange.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/own_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
@@ -164,7 +165,7 @@ TypeId ElementOf(TypeId id) {
 }
 
 TypeId ArrayOf(TypeId id) {
-  if (IsEnum(id) || IsComposite(id)) return TypeId{static_cast<uint32_t>(id) + 1};
+  if (IsOwnType(id) && !IsTrueArray(id)) return TypeId{static_cast<uint32_t>(id) + 1};
   const TypeInfo* info = FindType(id);
   if (info == nullptr || info->array == TypeId::kInvalid) return TypeId::kInvalid;
   return IsCollated(id) ? WithCollation(info->array, CollationOf(id)) : info->array;
@@ -224,7 +225,7 @@ bool IsReg(TypeId id) {
 }
 
 bool IsEnum(TypeId id) {
-  return IsOwnType(id) && EnumOf(id) == id;
+  return IsOwnType(id) && EnumOf(id) == id && !IsOwnRangeId(id);
 }
 
 bool IsComposite(TypeId id) {

@@ -8,6 +8,7 @@
 #include "sql/types/mac_address.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/range.h"
 #include "sql/types/recent_types.h"
 #include "sql/types/text/citext.h"
@@ -208,6 +209,10 @@ constexpr TypeInfo kEnumInfo = {T::kInvalid, "",  "",       4,     true,        
                                 'p',         'e', C::kEnum, false, T::kInvalid, T::kInvalid};
 constexpr TypeInfo kCompositeInfo = {
     T::kInvalid, "", "", -1, false, 'd', 'x', 'c', C::kComposite, false, T::kInvalid, T::kInvalid};
+constexpr TypeInfo kOwnRangeInfo = {
+    T::kInvalid, "", "", -1, false, 'd', 'x', 'r', kRangeCategory, false, T::kInvalid, T::kInvalid};
+constexpr TypeInfo kOwnMultirangeInfo = {
+    T::kInvalid, "", "", -1, false, 'd', 'x', 'm', kRangeCategory, false, T::kInvalid, T::kInvalid};
 constexpr TypeInfo kOwnArrayInfo = {T::kInvalid, "",  "",        -1,    false,       'i',
                                     'x',         'b', C::kArray, false, T::kInvalid, T::kInvalid};
 
@@ -220,6 +225,11 @@ std::span<const TypeInfo> AllTypes() {
 const TypeInfo* FindType(TypeId id) {
   if (IsOwnType(id)) {
     if (IsEnum(id)) return &kEnumInfo;
+    if (IsOwnRangeId(id)) {
+      if (IsRange(id)) return &kOwnRangeInfo;
+      if (IsMultirange(id)) return &kOwnMultirangeInfo;
+      if (!IsRange(EnumOf(id)) && !IsMultirange(EnumOf(id))) return nullptr;
+    }
     return IsComposite(id) ? &kCompositeInfo : &kOwnArrayInfo;
   }
   id = Uncollated(id);

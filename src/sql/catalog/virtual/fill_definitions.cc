@@ -29,16 +29,8 @@ std::vector<ListedDefinition> DefinitionsIn(const VirtualContext& context, Routi
   return found;
 }
 
-// `arguments` select among the overloads of a built-in function.
 uint32_t ImplementationOf(const Routine& definition, std::span<const TypeId> arguments) {
-  const std::string name = AttributeOf(definition, "function");
-  if (const std::vector<StoredRoutine> own = RoutinesIn(name); !own.empty()) return own[0].oid;
-  const std::string bare = name.substr(name.find('.') + 1);
-  for (const FunctionDef* const function : FindFunctions(bare)) {
-    if (std::ranges::equal(function->params, arguments)) return function->oid;
-  }
-  const SqlResult<ResolvedCall> call = ResolveFunction(bare, arguments);
-  return call.has_value() ? call->function->oid : 0;
+  return OidOfStoredFunction(AttributeOf(definition, "function"), arguments);
 }
 
 uint32_t EstimatorOf(const Routine& op, std::string_view attribute) {
@@ -206,6 +198,16 @@ void FillOwnCasts(const VirtualContext& context, RowMaker& row) {
         .Text("castmethod", AttributeOf(cast, "method"))
         .Emit();
   }
+}
+
+uint32_t OidOfStoredFunction(const std::string& name, std::span<const TypeId> arguments) {
+  if (const std::vector<StoredRoutine> own = RoutinesIn(name); !own.empty()) return own[0].oid;
+  const std::string bare = name.substr(name.find('.') + 1);
+  for (const FunctionDef* const function : FindFunctions(bare)) {
+    if (std::ranges::equal(function->params, arguments)) return function->oid;
+  }
+  const SqlResult<ResolvedCall> call = ResolveFunction(bare, arguments);
+  return call.has_value() ? call->function->oid : 0;
 }
 
 }  // namespace steno::sql

@@ -10,6 +10,8 @@
 #include "sql/catalog/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
+#include "sql/types/multirange.h"
+#include "sql/types/own_ranges.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
 
@@ -250,6 +252,9 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
   for (const TypePtr& type : context.snapshot.types) {
     if (type->database_id != context.database_id) continue;
     EmitDependencies(context, type, row);
+    if (IsMultirange(type->type_id())) {
+      EmitDependency({kTypeClass, type->id}, {kTypeClass, RangePartnerOf(type->id)}, 'i', row);
+    }
     if (!type->composite) continue;
     // By this pg_dump knows that the type needs what its fields need.
     EmitDependency({kRelationClass, type->id},

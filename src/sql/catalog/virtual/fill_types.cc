@@ -49,9 +49,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
       .Set("typacl", acl)
       .Int("typlen", info.length)
       .Bool("typbyval", info.by_value)
-      .Char("typtype", type.is_domain() ? 'd'
-                       : type.composite ? 'c'
-                                        : 'e')
+      .Char("typtype", type.is_domain() ? 'd' : info.kind)
       .Int("typrelid", type.composite ? fields_of : 0)
       .Char("typcategory", static_cast<char>(info.category))
       .Bool("typisdefined", true)
@@ -281,18 +279,22 @@ void FillCast(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void FillRange(const VirtualContext&, RowMaker& row) {
-  for (const TypeId range : RangeTypes()) {
+void FillRange(const VirtualContext& context, RowMaker& row) {
+  const auto emit = [&](TypeId range, DescriptorId collation, const std::string& difference) {
     const TypeId bound = BoundTypeOf(range);
     row.Int("rngtypid", static_cast<uint32_t>(range))
         .Int("rngsubtype", static_cast<uint32_t>(bound))
         .Int("rngmultitypid", static_cast<uint32_t>(MultirangeOf(range)))
-        .Int("rngcollation", 0)
+        .Int("rngcollation", CollationOidOf(context.snapshot, bound, collation))
         .Int("rngsubopc", OperatorClassFor(kIndexMethods[0].oid, "", bound))
         .Int("rngcanonical", 0)
-        .Int("rngsubdiff", 0)
+        .Int("rngsubdiff", OidOfStoredFunction(difference, std::vector{bound, bound}))
         .Emit();
-  }
+  };
+  for (const TypeId range : RangeTypes()) emit(range, 0, "");
+  ForEachType(context, [&](const TypeDescriptor& type) {
+    if (IsRange(type.type_id())) emit(type.type_id(), type.range_collation, type.subtype_diff);
+  });
 }
 
 void FillOperatorFamily(const VirtualContext& context, RowMaker& row) {

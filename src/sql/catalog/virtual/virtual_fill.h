@@ -163,4 +163,7 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
                                    const ConstraintDescriptor& constraint, bool pretty,
                                    const RegNames& names);
 
+// Returns 0 if there is none. `arguments` select among the overloads of a built-in function.
+uint32_t OidOfStoredFunction(const std::string& name, std::span<const TypeId> arguments);
+
 }  // namespace steno::sql

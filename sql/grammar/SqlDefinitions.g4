@@ -324,6 +324,7 @@ alterStatement
     | K_DEFAULT defaults=defaultPrivileges
     | collation=alterCollation
     | definition=alterDefinition
+    | LARGE_KIND colLabel largeObject=plainValue K_OWNER K_TO role=roleName
     | publication=alterPublication
     | subscription=alterSubscription
     | trigger=alterTrigger
@@ -537,6 +538,7 @@ privilege
 
 grantObject
   : K_ALL many=(K_TABLES | K_SEQUENCES | K_FUNCTIONS) K_IN K_SCHEMA names=qualifiedNames
+  | LARGE_KIND colLabel largeObjects+=plainValue (COMMA largeObjects+=plainValue)*
   | kind=(K_TABLE | K_SEQUENCE | K_DATABASE | K_SCHEMA | K_TYPE | K_DOMAIN | K_TABLESPACE)?
     names=qualifiedNames
   ;
@@ -560,6 +562,7 @@ commentStatement
     | object=K_PUBLICATION publication=colLabel
     | K_TRIGGER trigger=colLabel K_ON table=objectName
     | definition=definitionRef
+    | LARGE_KIND colLabel largeObject=plainValue
     | kind=routineKind routine=routineRef
     ) K_IS (text=SCONST | K_NULL)
   ;

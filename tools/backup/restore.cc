@@ -70,6 +70,8 @@ class Restorer {
     const sql::Descriptor* const descriptor = decoded.has_value() ? &*decoded : nullptr;
     const auto* const database = std::get_if<sql::DatabaseDescriptor>(descriptor);
     if (database != nullptr && database->name == database_) database_id_ = database->id;
+    // The rows of a database itself are its large objects.
+    if (database != nullptr && !database_.empty() && database->name != database_) return;
     const auto* const table = std::get_if<sql::TableDescriptor>(descriptor);
     if (table != nullptr && !database_.empty() && database_id_ != table->database_id) return;
     objects_.emplace(version.key.substr(version.key.size() - kIdBytes),

@@ -183,6 +183,16 @@ void BackendWriter::CopyResponse(char type, int format, size_t columns) {
   End();
 }
 
+void BackendWriter::FunctionCallResponse(std::optional<std::string_view> value) {
+  Begin('V');
+  if (value.has_value()) {
+    Value(*value);
+  } else {
+    Null();
+  }
+  End();
+}
+
 void BackendWriter::CopyData(std::string_view bytes) {
   Begin('d');
   out_.append(bytes);

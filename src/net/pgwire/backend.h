@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -87,6 +88,7 @@ class BackendWriter {
   void CopyOutResponse(int format, size_t columns) { CopyResponse('H', format, columns); }
   void CopyBothResponse(int format, size_t columns) { CopyResponse('W', format, columns); }
   void CopyData(std::string_view bytes);
+  void FunctionCallResponse(std::optional<std::string_view> value);
   void CopyDone() { Empty('c'); }
 
   // Out of band.

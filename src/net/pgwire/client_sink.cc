@@ -20,7 +20,10 @@ void ClientSink::OnColumns(const std::vector<sql::ResultColumn>& columns) {
 Task<bool> ClientSink::OnRows(const sql::Batch& batch) {
   for (size_t row = 0; row < batch.rows(); ++row) {
     sql::SqlStatus written =
-        WriteDataRow(batch, row, *formats_, session_->format_settings(), &channel_.writer());
+        function_format_.has_value()
+            ? WriteFunctionResult(batch.column(0).type(), batch.Get(0, row), *function_format_,
+                                  session_->format_settings(), &channel_.writer())
+            : WriteDataRow(batch, row, *formats_, session_->format_settings(), &channel_.writer());
     if (!written.has_value()) {
       error_ = std::move(written).error();
       co_return false;
@@ -34,7 +37,7 @@ Task<bool> ClientSink::OnRows(const sql::Batch& batch) {
 
 void ClientSink::OnComplete(std::string_view tag) {
   statements_.Increment();
-  channel_.writer().CommandComplete(tag);
+  if (!function_format_.has_value()) channel_.writer().CommandComplete(tag);
 }
 
 void ClientSink::OnEmptyQuery() {

@@ -28,6 +28,8 @@ class ClientSink : public sql::ResultSink {
   void set_session(const sql::Session* session) { session_ = session; }
   // How the rows of the next statement are encoded; outlives the statement.
   void set_formats(const ResultFormats* formats) { formats_ = formats; }
+  // While it is set, a row is sent as the result of a function call message, without a command tag.
+  void set_function_format(std::optional<sql::WireFormat> format) { function_format_ = format; }
 
   // Why the sink has told the statement to stop, where that is not that the client is gone: what
   // the client sent during COPY FROM STDIN does not belong there, or a row is too large to be sent.
@@ -63,6 +65,7 @@ class ClientSink : public sql::ResultSink {
   const std::atomic<bool>& draining_;
   const sql::Session* session_ = nullptr;
   const ResultFormats* formats_ = nullptr;
+  std::optional<sql::WireFormat> function_format_;
   std::optional<sql::SqlError> error_;
   // A CopyDone or CopyFail that arrived behind data that had to be delivered first.
   std::optional<sql::CopyInput> copy_end_;

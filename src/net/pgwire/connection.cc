@@ -9,6 +9,7 @@
 #include "net/pgwire/idle_watch.h"
 #include "net/tcp/limits.h"
 #include "sql/types/errors.h"
+#include "sql/types/large_object_functions.h"
 
 namespace steno::pgwire {
 namespace {
@@ -26,6 +27,37 @@ std::vector<WireFormat> FormatsFrom(absl::Span<const int16_t> codes) {
   formats.reserve(codes.size());
   for (const int16_t code : codes) formats.push_back(static_cast<WireFormat>(code));
   return formats;
+}
+
+// Runs the call as a named statement, which leaves the client's unnamed one alone.
+Task<sql::SqlStatus> CallFunction(const FunctionCall* call, sql::Session* session,
+                                  ClientSink* sink) {
+  const sql::LargeObjectFunction* const function = sql::FindLargeObjectFunction(call->function);
+  if (function == nullptr) {
+    session->FailTransaction();
+    co_return sql::errors::FeatureNotSupported(
+        "function call messages are supported only for large objects");
+  }
+  std::string text = fmt::format("SELECT pg_catalog.{}(", function->name);
+  std::vector<uint32_t> types;
+  for (const sql::TypeId type : function->parameters) {
+    types.push_back(static_cast<uint32_t>(type));
+    text +=
+        fmt::format("${}{}", types.size(), types.size() < function->parameters.size() ? ", " : ")");
+  }
+  const std::string name = "<function call message>";
+  std::vector<WireFormat> formats = FormatsFrom(call->argument_formats);
+  std::vector<sql::RawParameter> arguments(call->arguments.begin(), call->arguments.end());
+  sql::SqlStatus status = co_await session->Parse(name, std::move(text), std::move(types));
+  if (status.has_value())
+    status = co_await session->Bind(name, name, std::move(formats), std::move(arguments));
+  if (status.has_value()) {
+    const auto outcome = co_await session->Execute(name, 0, sink);
+    if (!outcome.has_value()) status = outcome.error();
+  }
+  session->ClosePortal(name);
+  session->CloseStatement(name);
+  co_return status;
 }
 
 // Copies the values out of the input buffer.
@@ -240,10 +272,8 @@ Task<Connection::Next> Connection::Dispatch() {
   } else if (std::holds_alternative<Flush>(message_)) {
     serving_->Flush();
     co_await channel_.Flush();
-  } else if (std::holds_alternative<FunctionCall>(message_)) {
-    co_return co_await RefuseMessage(
-        'F', sql::errors::FeatureNotSupported(
-                 "function call messages, as for large objects, are not supported"));
+  } else if (const auto* call = std::get_if<FunctionCall>(&message_)) {
+    co_await OnFunctionCall(*call);
   } else if (std::holds_alternative<Terminate>(message_)) {
     co_return Next::kEnd;
   } else if (std::holds_alternative<PasswordMessage>(message_)) {
@@ -344,6 +374,14 @@ Task<void> Connection::OnClose(const Close& message) {
   }
   channel_.writer().CloseComplete();
   co_return;
+}
+
+Task<void> Connection::OnFunctionCall(const FunctionCall& message) {
+  sink_.set_function_format(static_cast<WireFormat>(message.result_format));
+  const sql::SqlStatus status = co_await CallFunction(&message, &*serving_, &sink_);
+  if (!status.has_value()) Fail(sink_.TakeError().value_or(status.error()));
+  co_await OnSync();
+  sink_.set_function_format(std::nullopt);
 }
 
 Task<void> Connection::OnSync() {

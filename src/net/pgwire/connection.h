@@ -173,6 +173,7 @@ class Connection {
   Task<void> OnDescribe(const Describe& message);
   Task<void> OnExecute(const Execute& message);
   Task<void> OnClose(const Close& message);
+  Task<void> OnFunctionCall(const FunctionCall& message);
   Task<void> OnSync();
 
   // Answers the error of a statement.

@@ -126,4 +126,20 @@ void WriteNotice(std::string_view severity, const sql::SqlError& notice, Backend
   writer->NoticeResponse(FieldsOf(severity, notice));
 }
 
+sql::SqlStatus WriteFunctionResult(sql::Type type, const sql::Datum& value, sql::WireFormat format,
+                                   const sql::FormatSettings& settings, BackendWriter* writer) {
+  if (value.is_null()) {
+    writer->FunctionCallResponse(std::nullopt);
+    return {};
+  }
+  std::string bytes;
+  if (format == WireFormat::kBinary) {
+    sql::AppendBinary(type, value, settings, &bytes);
+  } else {
+    RETURN_IF_ERROR(sql::AppendText(type, value, settings, &bytes));
+  }
+  writer->FunctionCallResponse(bytes);
+  return {};
+}
+
 }  // namespace steno::pgwire

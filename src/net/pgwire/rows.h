@@ -54,4 +54,7 @@ sql::SqlStatus WriteDataRow(std::span<const sql::Datum> row,
 void WriteError(std::string_view severity, const sql::SqlError& error, BackendWriter* writer);
 void WriteNotice(std::string_view severity, const sql::SqlError& notice, BackendWriter* writer);
 
+sql::SqlStatus WriteFunctionResult(sql::Type type, const sql::Datum& value, sql::WireFormat format,
+                                   const sql::FormatSettings& settings, BackendWriter* writer);
+
 }  // namespace steno::pgwire

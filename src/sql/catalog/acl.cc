@@ -39,6 +39,8 @@ Privileges AllPrivileges(ObjectClass object) {
       return kExecute;
     case ObjectClass::kType:
       return kUsage;
+    case ObjectClass::kLargeObject:
+      return kSelect | kUpdate;
     case ObjectClass::kColumn:
       return kInsert | kSelect | kUpdate | kReferences;
   }

@@ -40,6 +40,7 @@ enum class ObjectClass : uint8_t {
   kFunction = 4,
   kType = 5,
   kColumn = 6,
+  kLargeObject = 7,
 };
 
 // In place of a role: everybody.

@@ -35,10 +35,10 @@ SqlError Unrecognized(const std::string& word) {
 
 Privileges PrivilegesOf(char kind) {
   static constexpr std::pair<char, ObjectClass> kClasses[] = {
-      {'r', ObjectClass::kTable},  {'s', ObjectClass::kSequence}, {'d', ObjectClass::kDatabase},
-      {'n', ObjectClass::kSchema}, {'f', ObjectClass::kFunction}, {'T', ObjectClass::kType},
+      {'r', ObjectClass::kTable},  {'s', ObjectClass::kSequence},   {'d', ObjectClass::kDatabase},
+      {'n', ObjectClass::kSchema}, {'f', ObjectClass::kFunction},   {'T', ObjectClass::kType},
       {'l', ObjectClass::kType},  // languages have the rights of types
-      {'c', ObjectClass::kColumn}};
+      {'c', ObjectClass::kColumn}, {'L', ObjectClass::kLargeObject}};
   for (const auto& [letter, object] : kClasses) {
     if (letter == kind) return AllPrivileges(object);
   }

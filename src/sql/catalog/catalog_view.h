@@ -73,6 +73,7 @@ struct CommentedObject {
     kConstraint = 3,
     kRoutine = 4,
     kTrigger = 5,
+    kLargeObject = 6,  // of a database
   };
   DescriptorId object = 0;
   Part part = Part::kWhole;

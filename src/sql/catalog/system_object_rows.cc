@@ -30,12 +30,10 @@ const char kFunctionRows[] = R"(
 408 bpchar 1042 i 19|
 409 name 19 i 1042|460 int8in 20 i 2275|461 int8out 2275 i 20|480 int4 23 i 20|481 int8 20 i 23|
 482 float8 701 i 20|483 int8 20 i 701|652 float4 700 i 20|653 int8 20 i 700|
-668 bpchar 1042 i 1042,23,16|669 varchar 1043 i 1043,23,16|714 int2 21 i 20|715 lo_create 26 v 26|
+668 bpchar 1042 i 1042,23,16|669 varchar 1043 i 1043,23,16|714 int2 21 i 20|
 730 text 25 i 869|750 array_in 2277 s 2275,26,23|751 array_out 2275 s 2277|754 int8 20 i 21|
 860 bpchar 1042 i 18|886 cash_in 790 s 2275|887 cash_out 2275 s 790|910 inet_in 869 i 2275|
-911 inet_out 2275 i 869|944 char 18 i 25|946 text 25 i 18|952 lo_open 23 v 26,23|
-953 lo_close 23 v 23|954 loread 17 v 23,23|955 lowrite 23 v 23,17|956 lo_lseek 23 v 23,23,23|
-957 lo_creat 26 v 23|958 lo_tell 23 v 23|964 lo_unlink 23 v 26|1004 lo_truncate 23 v 23,23|
+911 inet_out 2275 i 869|944 char 18 i 25|946 text 25 i 18|
 1044 bpcharin 1042 i 2275,26,23|1045 bpcharout 2275 i 1042|1046 varcharin 1043 i 2275,26,23|
 1047 varcharout 2275 i 1043|1079 regclass 2205 s 25|1084 date_in 1082 s 2275|
 1085 date_out 2275 s 1082|1143 time_in 1083 s 2275,26,23|1144 time_out 2275 i 1083|
@@ -120,7 +118,6 @@ const char kFunctionRows[] = R"(
 2952 uuid_in 2950 i 2275|2953 uuid_out 2275 i 2950|2961 uuid_recv 2950 i 2281|
 2962 uuid_send 17 i 2950|2971 text 25 i 16|3120 void_recv 2278 i 2281|3121 void_send 17 i 2278|
 3169 rangesel 701 s 2281,26,2281,23|
-3170 lo_lseek64 20 v 23,20,23|3171 lo_tell64 20 v 23|3172 lo_truncate64 23 v 23,20|
 3437 prefixsel 701 s 2281,26,2281,23|3438 prefixjoinsel 701 s 2281,26,2281,21,2281|
 3449 numeric 1700 i 3802|3450 int2 21 i 3802|3451 int4 23 i 3802|3452 int8 20 i 3802|
 3453 float4 700 i 3802|3504 anyenum_in 3500 i 2275|3505 anyenum_out 2275 s 3500|

@@ -50,9 +50,12 @@ int64_t RowIdCalls(const ExprList& exprs) {
 }  // namespace
 
 Awaited Awaited::By(const ExprList& exprs) {
+  // Each call on a large object repeats the evaluation, so its rows go one at a time too.
+  const bool large_objects =
+      std::ranges::any_of(exprs, [](const ExprPtr& e) { return AnyNode(*e, IsLargeObjectCall); });
   return {.row_ids = RowIdCalls(exprs),
           .sequences = CallsSequences(exprs),
-          .routines = CallsRoutines(exprs)};
+          .routines = large_objects || CallsRoutines(exprs)};
 }
 
 Task<SqlStatus> ComputeAwaited(ExecContext* context, Awaited awaited, size_t rows,

@@ -17,6 +17,7 @@ CursorPtr MakeValues(const ValuesNode& node, ExecContext* context);
 CursorPtr MakeScan(const ScanNode& node, ExecContext* context,
                    const std::set<kv::Key>* except = nullptr);
 CursorPtr MakeVirtualScan(const VirtualScanNode& node, ExecContext* context);
+CursorPtr MakeLargeObjectScan(const VirtualScanNode& node, ExecContext* context);
 CursorPtr MakeFunctionScan(const FunctionScanNode& node, ExecContext* context);
 CursorPtr MakeCteScan(const CteScanNode& node, ExecContext* context);
 CursorPtr MakeFilter(const FilterNode& node, ExecContext* context);

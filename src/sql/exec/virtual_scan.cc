@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/check.h"
+#include "sql/catalog/large_objects.h"
 #include "sql/catalog/virtual/virtual_rows.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_sieve.h"
@@ -197,6 +198,8 @@ class VirtualScanCursor : public Cursor {
 }  // namespace
 
 CursorPtr MakeVirtualScan(const VirtualScanNode& node, ExecContext* context) {
+  if (node.table->id == kLargeObjectsTable || node.table->id == kLargeObjectPagesTable)
+    return MakeLargeObjectScan(node, context);
   return std::make_unique<VirtualScanCursor>(node, context);
 }
 

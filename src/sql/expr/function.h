@@ -90,7 +90,7 @@ struct FunctionDef {
   // the opposite answer.
   std::string_view commutator = {};
   std::string_view negator = {};
-  uint32_t oid = 0;  // given by the registry
+  uint32_t oid = 0;  // given by the registry, unless clients know it
   // Release 0.3 did not have it. So a user-defined function that fits a call is preferred, and the
   // call is not sent to other nodes.
   bool is_recent = false;

@@ -61,6 +61,7 @@ void AddLocalTimeFunctions(FunctionList* out);
 void AddInputFunctions(FunctionList* out);
 void AddIdentityFunctions(FunctionList* out);
 void AddVectorFunctions(FunctionList* out);
+void AddLargeObjectFunctions(FunctionList* out);
 void AddOwnRangeFunctions(FunctionList* out);
 void AddOwnRangeComparisons(FunctionList* out);
 

@@ -16,13 +16,13 @@ constexpr char kNames[] = R"(
 aclcontains aclinsert aclremove armor bit bool bpchar char cidr cursor_to_xml cursor_to_xmlschema
 database_to_xml database_to_xml_and_xmlschema database_to_xmlschema date dearmor
 fips_mode first_value float4 float8 getpgusername
-has_foreign_data_wrapper_privilege has_largeobject_privilege has_parameter_privilege
+has_foreign_data_wrapper_privilege has_parameter_privilege
 has_server_privilege hstore_to_json_loose hstore_to_jsonb_loose inet_server_addr
 inet_server_port int2 int4 int8 interval isdefined isexists
 json_populate_record json_populate_recordset
-jsonb_populate_record jsonb_populate_recordset lag last_value lead like lo_close lo_creat lo_create
-lo_export lo_from_bytea lo_get lo_import lo_lseek lo_lseek64 lo_open lo_put lo_tell lo_tell64
-lo_truncate lo_truncate64 lo_unlink loread lowrite makeaclitem money mxid_age name notlike nth_value
+jsonb_populate_record jsonb_populate_recordset lag last_value lead like
+lo_export lo_import
+makeaclitem money mxid_age name notlike nth_value
 ntile numeric oid path pg_available_extension_versions pg_available_extensions pg_backup_start
 pg_backup_stop pg_collation_actual_version pg_collation_for pg_column_is_updatable pg_config
 pg_control_init pg_control_recovery pg_copy_logical_replication_slot

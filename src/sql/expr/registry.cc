@@ -40,6 +40,7 @@ void AddRecentFunctions(FunctionList* out) {
   AddInputFunctions(out);
   AddIdentityFunctions(out);
   AddVectorFunctions(out);
+  AddLargeObjectFunctions(out);
   for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
 }
 
@@ -109,7 +110,7 @@ class Registry {
     for (FunctionDef& def : list_) {
       CHECK_LT(oid, kFunctionOidLimit);
       CHECK_LT(operator_oid, kFirstFunctionOid);
-      def.oid = def.is_operator ? operator_oid++ : oid++;
+      if (def.oid == 0) def.oid = def.is_operator ? operator_oid++ : oid++;
       (def.is_operator ? operators_ : functions_)[def.name].push_back(&def);
       (def.is_operator ? all_operators_ : all_).push_back(&def);
       DeriveFunctions(def, &derived_);

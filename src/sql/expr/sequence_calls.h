@@ -63,6 +63,15 @@ struct ReplicationCall {
   friend bool operator==(const ReplicationCall&, const ReplicationCall&) = default;
 };
 
+// lo_open() and its kin; sql/session/state/session_large_objects.h runs it. The answer is one row
+// with the result.
+struct LargeObjectCall {
+  uint32_t function = 0;                  // see types/large_object_functions.h
+  std::vector<int64_t> numbers = {};      // the integers and OIDs among the arguments
+  std::vector<std::string> strings = {};  // the others
+  friend bool operator==(const LargeObjectCall&, const LargeObjectCall&) = default;
+};
+
 // steno.lock() and its kin; sql/coordination/coordination.h says what each does.
 struct CoordinationCall {
   enum class Kind : uint8_t {
@@ -86,7 +95,8 @@ struct CoordinationCall {
   std::optional<int64_t> ttl_ms;   // none: as long as the session
   std::optional<int64_t> wait_ms;  // none: as long as it takes
   int64_t max = 0;                 // how many rows, or parts
-  std::optional<ReplicationCall> replication = {};  // if set, all other fields are unused
+  std::optional<ReplicationCall> replication = {};   // if set, all other fields are unused
+  std::optional<LargeObjectCall> large_object = {};  // likewise
   friend bool operator==(const CoordinationCall&, const CoordinationCall&) = default;
 };
 // Calls are compared by what they say.
@@ -136,5 +146,8 @@ const FunctionDef* SequenceIsCalledFunction();
 // Whether any function in the expressions asks sequences.
 bool CallsSequences(const Expr& expr);
 bool CallsSequences(const ExprList& exprs);
+
+// Whether the node itself calls a function on large objects.
+bool IsLargeObjectCall(const Expr& node);
 
 }  // namespace steno::sql

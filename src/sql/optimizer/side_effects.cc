@@ -6,6 +6,7 @@
 #include "sql/catalog/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/sequence_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -49,6 +50,8 @@ class EffectFinder {
   void Add(const Expr& e) {
     if (IsRoutineCall(e)) {
       (IsVolatileRoutineCall(e) ? routines_write_ : routines_read_) = true;
+    } else if (IsLargeObjectCall(e)) {
+      routines_write_ = routines_read_ = true;
     } else if (e.function != nullptr && e.function->asks_sequences) {
       calls_services_ = true;
     }

@@ -27,6 +27,7 @@ enum class ObjectType {
   kLanguage,
   kCollation,
   kPublication,
+  kLargeObject,  // its name is its OID
 };
 
 // DEFERRABLE, INITIALLY DEFERRED and NOT VALID behind a constraint.

@@ -93,6 +93,9 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
   } else if (!c->databaseOptions.empty()) {
     if (Is(c->holder, P::K_SCHEMA)) FailAfter(c->name);
     statement = Database(c->name, c->databaseOptions, /*alters=*/true);
+  } else if (c->largeObject != nullptr) {
+    statement =
+        Owner(ast::ObjectType::kLargeObject, LargeObjectName(c->largeObject), Role(c->role));
   } else if (c->system != nullptr) {
     statement = AlterSystem(c->system);
   } else if (c->defaults != nullptr) {
@@ -564,7 +567,18 @@ std::vector<ast::GrantStatement::Privilege> TreeBuilder::Privileges(P::Privilege
   return privileges;
 }
 
+ast::QualifiedName TreeBuilder::LargeObjectName(P::PlainValueContext* c) {
+  std::string oid = ValueText(c);
+  if (oid.empty() || oid.find_first_not_of("0123456789") != std::string::npos) FailNear(c->start);
+  return Plain(std::move(oid), Pos(c));
+}
+
 void TreeBuilder::GrantObject(P::GrantObjectContext* c, ast::GrantStatement* grant) {
+  if (!c->largeObjects.empty()) {
+    grant->object = ast::ObjectType::kLargeObject;
+    for (auto* oid : c->largeObjects) grant->names.push_back(LargeObjectName(oid));
+    return;
+  }
   grant->names = QualifiedList(c->names);
   if (c->many != nullptr) {
     grant->all_in_schema = true;
@@ -616,12 +630,14 @@ ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
   if (c->routine != nullptr) return CommentOnRoutine(c);
   if (c->definition != nullptr) return CommentOnDefinition(c);
   auto node = MakeNode<ast::CommentStatement>(Pos(c));
-  node->object = ObjectOf(c->object);
+  node->object = c->largeObject != nullptr ? ast::ObjectType::kLargeObject : ObjectOf(c->object);
   if (node->object == ast::ObjectType::kView &&
       tokens_[c->object->getTokenIndex() - 1].type == P::K_MATERIALIZED) {
     node->object = ast::ObjectType::kMaterializedView;
   }
-  if (node->object == ast::ObjectType::kColumn) {
+  if (c->largeObject != nullptr) {
+    node->name = LargeObjectName(c->largeObject);
+  } else if (node->object == ast::ObjectType::kColumn) {
     // The last part is the column.
     ast::Names parts = {Word(c->name->head)};
     for (auto* part : c->name->rest) parts.push_back(Word(part));

@@ -6,11 +6,11 @@ namespace {
 
 std::string_view WordOf(ast::ObjectType object) {
   static constexpr std::string_view kWords[] = {
-      "TABLE",     "INDEX",      "VIEW",       "MATERIALIZED VIEW",
-      "SEQUENCE",  "SCHEMA",     "DATABASE",   "TYPE",
-      "DOMAIN",    "COLUMN",     "CONSTRAINT", "ROLE",
-      "FUNCTION",  "EXTENSION",  "TABLESPACE", "LANGUAGE",
-      "COLLATION", "PUBLICATION"};
+      "TABLE",     "INDEX",       "VIEW",        "MATERIALIZED VIEW",
+      "SEQUENCE",  "SCHEMA",      "DATABASE",    "TYPE",
+      "DOMAIN",    "COLUMN",      "CONSTRAINT",  "ROLE",
+      "FUNCTION",  "EXTENSION",   "TABLESPACE",  "LANGUAGE",
+      "COLLATION", "PUBLICATION", "LARGE OBJECT"};
   return kWords[static_cast<int>(object)];
 }
 
@@ -186,7 +186,7 @@ void SqlPrinter::Node(const ast::RenameStatement& n) {
 
 void SqlPrinter::Node(const ast::AlterOwnerStatement& n) {
   Add("ALTER ", WordOf(n.object), " ");
-  Name(n.name);
+  ObjectName(n.object, n.name);
   out_ += " OWNER TO ";
   Identifier(n.owner);
 }
@@ -238,7 +238,12 @@ void SqlPrinter::GrantObject(const ast::GrantStatement& n) {
   } else {
     Add(WordOf(*n.object), " ");
   }
-  NameList(n.names);
+  Join(n.names, [&](const ast::QualifiedName& name) { ObjectName(*n.object, name); });
+}
+
+void SqlPrinter::ObjectName(ast::ObjectType object, const ast::QualifiedName& name) {
+  if (object == ast::ObjectType::kLargeObject) return Add(name.name);
+  Name(name);
 }
 
 void SqlPrinter::Node(const ast::GrantStatement& n) {
@@ -269,7 +274,7 @@ void SqlPrinter::Node(const ast::CommentStatement& n) {
     Identifier(n.sub_name);
     out_ += " ON ";
   }
-  Name(n.name);
+  ObjectName(n.object, n.name);
   if (n.object == ast::ObjectType::kColumn) {
     out_ += '.';
     Identifier(n.sub_name);

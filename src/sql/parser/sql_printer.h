@@ -183,6 +183,7 @@ class SqlPrinter {
   void ColumnAction(const ast::AlterTableAction& action);
   void RoleOptions(const std::vector<ast::Option>& options);
   void GrantObject(const ast::GrantStatement& n);
+  void ObjectName(ast::ObjectType object, const ast::QualifiedName& name);
 
   // --- Functions and triggers (print_routine.cc) ---
   void Node(const ast::CreateRoutineStatement& n);

@@ -337,7 +337,20 @@ static void MarkDefinitionTokens(std::span<Lexeme> tokens) {
   }
 }
 
+// LARGE, in ALTER LARGE OBJECT and ON LARGE OBJECT.
+static void MarkLargeObjects(std::span<Lexeme> tokens) {
+  const auto is = [tokens](size_t at, std::string_view word) {
+    return tokens[at].type != P::SCONST && !tokens[at].quoted && tokens[at].value == word;
+  };
+  for (size_t i = 1; i + 1 < tokens.size(); ++i) {
+    const int before = tokens[i - 1].type;
+    if ((before == P::K_ON || before == P::K_ALTER) && is(i, "large") && is(i + 1, "object"))
+      tokens[i].type = P::LARGE_KIND;
+  }
+}
+
 std::optional<SqlError> RunTokenPass(std::span<Lexeme> tokens) {
+  MarkLargeObjects(tokens);
   MarkDefinitionTokens(tokens);
   MarkJsonTokens(tokens);
   return TokenPass(tokens).Run();

@@ -89,6 +89,7 @@ class TreeBuilder {
   int Integer(const antlr4::Token* token);
   std::string Number(P::SignedNumberContext* c);
   static std::string ValueText(P::PlainValueContext* c);
+  ast::QualifiedName LargeObjectName(P::PlainValueContext* c);
 
   ast::Names NameParts(P::AnyNameContext* c);
   ast::QualifiedName Qualified(P::QualifiedNameContext* c);

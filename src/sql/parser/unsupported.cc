@@ -18,7 +18,7 @@ constexpr std::string_view kObjects[] = {
     "transform",     "rule",        "extension",   "foreign table", "foreign data",
     "server",        "user mapping", "tablespace",  "collation",    "conversion",
     "statistics",    "text search", "publication", "subscription", "access method",
-    "assertion",     "large object"};
+    "assertion"};
 // clang-format on
 
 // Objects among them that the grammar can create, alter and drop, but not replace.
@@ -52,7 +52,7 @@ constexpr Clause kClauses[] = {
     {"alter", "sequence", {"set", "logged"}, "ALTER SEQUENCE SET LOGGED"},
     {"alter", "sequence", {"set", "unlogged"}, "ALTER SEQUENCE SET UNLOGGED"},
     {"comment", "on", {"on", "domain"}, "COMMENT ON CONSTRAINT of a domain"},
-    {"", "", {"on", "large", "object"}, "a privilege on a large object"},
+    {"", "", {"on", "large", "objects"}, "a default privilege on large objects"},
     {"", "", {"without", "overlaps"}, "WITHOUT OVERLAPS"},
     {"create", "", {"not", "enforced"}, "NOT ENFORCED"},
     {"alter", "", {"not", "enforced"}, "NOT ENFORCED"},

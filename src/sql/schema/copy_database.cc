@@ -12,6 +12,7 @@
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
+#include "sql/catalog/large_objects.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/renumbering.h"
 #include "sql/catalog/sequence_value.h"
@@ -84,6 +85,7 @@ class DatabaseCopy {
     ids_.Assign(first);
     for (const SchemaDescriptor& schema : schemas_) CO_RETURN_IF_ERROR(co_await CopySchema(schema));
     for (const Relation& relation : relations_) CO_RETURN_IF_ERROR(co_await CopyRelation(relation));
+    CO_RETURN_IF_ERROR(co_await CopyLargeObjects());
     NameDefinitionsOfDatabase();
     CopyExtensions();
     CopyDefaultPrivileges();
@@ -220,6 +222,32 @@ class DatabaseCopy {
     const auto written = co_await txn_->BulkWrite(std::move(rows), /*must_be_absent=*/false);
     if (!written.has_value()) co_return FromKvError(written.error());
     co_return SqlStatus();
+  }
+
+  // They keep their OIDs, which rows refer to.
+  Task<SqlStatus> CopyLargeObjects() {
+    const DescriptorId copy = ids_.PlaceId(source_);
+    for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex}) {
+      context_.changes->AddIndex(copy, index);
+      PageVisitor visit =
+          std::bind_front(&DatabaseCopy::CopyRecords, this, kv::keys::IndexPrefix(copy, index));
+      CO_RETURN_IF_ERROR(co_await Scan(kv::keys::IndexSpan(source_, index), std::move(visit)));
+    }
+    for (const auto& [about, text] : catalog_.comments) {
+      if (about.object == source_ && about.part == CommentedObject::Part::kLargeObject)
+        PutComment(txn_, {copy, about.part, about.part_id}, text);
+    }
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> CopyRecords(kv::Key prefix, const kv::ScanReply* page) {
+    if (page->rows.empty()) co_return SqlStatus();
+    const size_t skipped = kv::keys::IndexPrefixOf(page->key(0)).size();
+    kv::SortedRows rows;
+    for (size_t i = 0; i < page->rows.size(); ++i)
+      rows.Add(prefix + std::string(page->key(i).substr(skipped)), page->value(i));
+    const auto written = co_await txn_->BulkWrite(std::move(rows), /*must_be_absent=*/false);
+    co_return written.has_value() ? SqlStatus() : FromKvError(written.error());
   }
 
   std::optional<std::string> WithNewTypes(std::string_view tuple) {

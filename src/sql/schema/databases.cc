@@ -10,6 +10,7 @@
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/initial_settings.h"
+#include "sql/catalog/large_objects.h"
 #include "sql/catalog/templates.h"
 #include "sql/schema/copy_database.h"
 #include "sql/schema/object_address.h"
@@ -327,6 +328,8 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   for (const Extension& extension : kExtensions) {
     PutComment(context->txn, MarkOf(extension, id), std::nullopt);
   }
+  for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex})
+    context->changes->DropIndex(id, index);
   DeleteNamespaceEntry(context->txn, 0, name);
   DeleteDescriptor(context->txn, id);
   DeletePlace(context->txn, id);

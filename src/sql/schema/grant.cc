@@ -7,6 +7,7 @@
 
 #include "sql/catalog/default_privileges.h"
 #include "sql/catalog/languages.h"
+#include "sql/schema/large_object_commands.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"
@@ -18,7 +19,7 @@ constexpr char kInvalidGrant[] = "0LP01";
 
 std::string_view NameOfClass(ObjectClass object) {
   constexpr std::string_view kNames[] = {"relation", "sequence", "database", "schema",
-                                         "function", "type",     "column"};
+                                         "function", "type",     "column",   "large object"};
   return kNames[static_cast<int>(object)];
 }
 
@@ -34,6 +35,8 @@ SqlResult<ObjectClass> ClassOf(ast::ObjectType object) {
       return ObjectClass::kSchema;
     case ast::ObjectType::kFunction:
       return ObjectClass::kFunction;
+    case ast::ObjectType::kLargeObject:
+      return ObjectClass::kLargeObject;
     case ast::ObjectType::kType:
     case ast::ObjectType::kDomain:
     case ast::ObjectType::kLanguage:  // which have the rights of types
@@ -282,6 +285,24 @@ Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement
   co_return SqlStatus();
 }
 
+Task<SqlStatus> GrantOnLargeObjects(const Change* change, const Roles* roles,
+                                    SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  for (const ast::QualifiedName& name : change->statement->names) {
+    CO_ASSIGN_OR_RETURN(LargeObject object, co_await LockLargeObject(name.name, context));
+    Acl acl = object.privileges();
+    const Roles::Grantor grantor = roles->BestGrantor(user, object.owner, acl, change->whole);
+    CO_RETURN_IF_ERROR(TellOfOthers(*change, change->whole, grantor.may,
+                                    roles->HeldBy(user, object.owner, acl).granted, "large object",
+                                    name.name, context));
+    if (grantor.may == 0) continue;
+    CO_RETURN_IF_ERROR(Apply(*change, grantor.may, grantor.role, object.owner, *roles, &acl));
+    object.acl = std::move(acl);
+    LargeObjectsOf(*context).Put(object);
+  }
+  co_return SqlStatus();
+}
+
 bool IsCatalogSchema(const std::string& name) {
   return name == "pg_catalog" || name == "information_schema";
 }
@@ -347,6 +368,10 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const Change change, ChangeOf(*grant, object, *roles, *context));
   SqlStatus done;
+  if (object == ObjectClass::kLargeObject) {
+    CO_RETURN_IF_ERROR(co_await GrantOnLargeObjects(&change, roles.get(), context));
+    co_return tag;
+  }
   if (grant->object == ast::ObjectType::kLanguage) {
     done = co_await GrantOnLanguages(&change, grant, context);
     CO_RETURN_IF_ERROR(done);

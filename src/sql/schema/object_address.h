@@ -24,7 +24,8 @@ enum class ObjectKind : uint8_t {
   kDomain,
   kCollation,
   kRoutine,
-  kDefinition,  // only in an ObjectRef; what it finds is a kRoutine
+  kDefinition,   // only in an ObjectRef; what it finds is a kRoutine
+  kLargeObject,  // a part of its database
   kSchema,
   kDatabase,
   kSubscription,
@@ -106,6 +107,7 @@ ObjectOperations ColumnOperations();
 ObjectOperations ConstraintOperations();
 ObjectOperations RoutineOperations();
 ObjectOperations DefinitionOperations();
+ObjectOperations LargeObjectOperations();
 ObjectOperations TriggerOperations();
 ObjectOperations PolicyOperations();
 ObjectOperations SchemaOperations();

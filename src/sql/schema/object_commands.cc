@@ -29,6 +29,7 @@ std::optional<ObjectKind> ObjectKindOf(ast::ObjectType type) {
       {Written::kRole, ObjectKind::kRole},
       {Written::kExtension, ObjectKind::kExtension},
       {Written::kCollation, ObjectKind::kCollation},
+      {Written::kLargeObject, ObjectKind::kLargeObject},
       {Written::kPublication, ObjectKind::kPublication}};
   for (const auto& [written, kind] : kKinds) {
     if (written == type) return kind;
@@ -184,6 +185,8 @@ ObjectOperations OperationsOf(ObjectKind kind) {
       return RoutineOperations();
     case ObjectKind::kDefinition:
       return DefinitionOperations();
+    case ObjectKind::kLargeObject:
+      return LargeObjectOperations();
     case ObjectKind::kSchema:
       return SchemaOperations();
     case ObjectKind::kDatabase:

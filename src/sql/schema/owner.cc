@@ -5,6 +5,7 @@
 
 #include "sql/catalog/default_privileges.h"
 #include "sql/catalog/dependencies.h"
+#include "sql/schema/large_object_commands.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
@@ -63,6 +64,7 @@ Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string nam
   CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, name, *context));
   if (owner == object.owner || roles->IsSuperuser(context->scope.user)) co_return owner;
   CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+  if (object.address.kind == ObjectKind::kLargeObject) co_return owner;
   // For a database or a schema the user must be able to create one; for all else, the new owner.
   if (object.address.kind == ObjectKind::kDatabase) {
     CO_RETURN_IF_ERROR(co_await CheckAttribute(&RoleDescriptor::creates_databases,
@@ -183,6 +185,20 @@ DescriptorId DatabaseOf(const Relation& relation) {
   return std::visit([](const auto& one) { return one->database_id; }, relation);
 }
 
+Task<SqlStatus> TakeRightsOnLargeObjects(const std::vector<DescriptorId>* roles, const Roles* all,
+                                         SchemaContext* context) {
+  const LargeObjects store = LargeObjectsOf(*context);
+  const auto theirs = [roles](const AclItem& item) { return IsIn(*roles, item.grantee); };
+  CO_ASSIGN_OR_RETURN(const auto listed, co_await store.List());
+  for (const LargeObject& one : listed) {
+    if (std::ranges::none_of(one.privileges(), theirs)) continue;
+    CO_ASSIGN_OR_RETURN(LargeObject object, co_await store.Get(one.oid, /*lock=*/true));
+    CO_ASSIGN_OR_RETURN(object.acl, Without(*roles, object.owner, object.privileges(), *all));
+    store.Put(object);
+  }
+  co_return SqlStatus();
+}
+
 // Takes away what the roles were granted in this database and on databases, and what they grant to
 // come in this one.
 Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const CatalogSnapshot* catalog,
@@ -190,6 +206,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   // As they are by now: of what was just dropped nothing is written again.
   CO_ASSIGN_OR_RETURN(const RolesPtr now, co_await RolesOf(context));
   const Roles& all = *now;
+  CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(roles, &all, context));
   const DescriptorId here = context->scope.database_id;
   for (const auto& [id, before] : catalog->access) {
     CO_ASSIGN_OR_RETURN(const auto found,

@@ -8,6 +8,7 @@
 #include "auth/verifier.h"
 #include "sql/catalog/initial_settings.h"
 #include "sql/catalog/languages.h"
+#include "sql/schema/large_object_commands.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
@@ -402,6 +403,9 @@ Task<SqlStatus> DropRole(DescriptorId id, SchemaContext* context) {
   const Roles& roles = *catalog->roles;
   const RoleDescriptor role = *roles.Find(id);
   std::string left = Leftovers(*catalog, id).Describe();
+  if (left.empty()) {
+    CO_ASSIGN_OR_RETURN(left, co_await DescribeLargeObjectsOf(id, catalog.get(), context->txn));
+  }
   if (!left.empty()) {
     co_return errors::Make(
         sqlstate::kDependentObjectsStillExist,

@@ -58,6 +58,8 @@ std::string_view NameOf(ast::ObjectType type) {
       return "COLLATION";
     case ast::ObjectType::kPublication:
       return "PUBLICATION";
+    case ast::ObjectType::kLargeObject:
+      return "LARGE OBJECT";
   }
   return "OBJECT";
 }

@@ -5,6 +5,7 @@
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/extensions.h"
+#include "sql/catalog/large_objects.h"
 #include "sql/catalog/publications.h"
 #include "sql/catalog/type_names.h"
 #include "sql/catalog/vector_classes.h"
@@ -369,6 +370,10 @@ std::vector<Comment> CommentsOf(const CatalogSnapshot& snapshot, DescriptorId da
       case Part::kRoutine:
         comment.oid = about.part_id;
         comment.object_class = CatalogOfRoutines(snapshot, about.object);
+        break;
+      case Part::kLargeObject:
+        if (about.object != database_id) continue;
+        comment = {about.part_id, kLargeObjectPagesTable, 0, text};
         break;
       case Part::kTrigger:
         comment.oid = about.part_id;

@@ -27,7 +27,7 @@ Task<SqlResult<int64_t>> SessionCalls::ExportSnapshot() {
 }
 
 SharedRows SessionCalls::TakeRows() {
-  return replication_rows_ != nullptr ? std::move(replication_rows_) : coordination_->TakeRows();
+  return rows_ != nullptr ? std::move(rows_) : coordination_->TakeRows();
 }
 
 ReplicationSession& SessionCalls::replication() {
@@ -53,13 +53,16 @@ Task<SqlStatus> SessionCalls::Run(std::span<const SequenceCall> calls,
         answer = co_await Lock(calls[0].advisory);
       } else if (calls[0].kind == SequenceCall::Kind::kExportSnapshot) {
         answer = co_await ExportSnapshot();
+      } else if (const auto& call = calls[0].coordination.call->large_object; call.has_value()) {
+        CO_ASSIGN_OR_RETURN(Datum result, co_await large_objects_.Run(&*call));
+        rows_ = std::make_shared<const std::vector<Row>>(1, Row{std::move(result)});
       } else if (const auto& asked = calls[0].coordination.call->replication; asked.has_value()) {
         // pg_current_wal_lsn() must not keep a transaction from being retried.
         if (asked->kind != ReplicationCall::Kind::kControlCheckpoint) {
           transaction_->effects().NoteIrreversible();
         }
         CO_ASSIGN_OR_RETURN(std::vector<Row> rows, co_await replication().RunFunction(*asked));
-        replication_rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
+        rows_ = std::make_shared<const std::vector<Row>>(std::move(rows));
       } else {
         transaction_->effects().NoteIrreversible();
         CoordinationCall call = *calls[0].coordination.call;

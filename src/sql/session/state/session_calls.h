@@ -1,5 +1,5 @@
 // SessionCalls: answers what the functions of a session's statements wait for: sequences, advisory
-// locks, what the cluster coordinates, and replication. Thread-compatible.
+// locks, what the cluster coordinates, large objects and replication. Thread-compatible.
 #pragma once
 
 #include <functional>
@@ -10,6 +10,7 @@
 #include "sql/coordination/coordination.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/services/advisory_locks.h"
+#include "sql/session/state/session_large_objects.h"
 #include "sql/session/state/transaction.h"
 
 namespace steno::sql {
@@ -20,12 +21,14 @@ class SessionCalls final : public SequenceSource {
  public:
   // All outlive it. `warn` tells the client.
   SessionCalls(SequenceSource* sequences, SessionLocks* locks, SessionCoordination* coordination,
-               Transaction* transaction, std::function<void(SqlError)> warn,
+               Transaction* transaction, SessionLargeObjects large_objects,
+               std::function<void(SqlError)> warn,
                std::function<std::shared_ptr<ReplicationSession>()> new_replication)
       : sequences_(sequences),
         locks_(locks),
         coordination_(coordination),
         transaction_(transaction),
+        large_objects_(large_objects),
         warn_(std::move(warn)),
         new_replication_(std::move(new_replication)) {}
 
@@ -44,10 +47,11 @@ class SessionCalls final : public SequenceSource {
   SessionLocks* const locks_;
   SessionCoordination* const coordination_;
   Transaction* const transaction_;
+  SessionLargeObjects large_objects_;
   const std::function<void(SqlError)> warn_;
   const std::function<std::shared_ptr<ReplicationSession>()> new_replication_;
   std::shared_ptr<ReplicationSession> replication_;
-  SharedRows replication_rows_;  // of the last call, if it was for replication_
+  SharedRows rows_;  // of the last call, unless it was for coordination_
 };
 
 }  // namespace steno::sql

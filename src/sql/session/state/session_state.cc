@@ -103,6 +103,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
            .notifications = services->notifications}),
       calls_(
           &sequences_, &locks_, &coordination_, &txn_,
+          SessionLargeObjects(services, &settings_, &txn_, &identity_, database_.id),
           [this](SqlError warning) { notices_.Warn(std::move(warning)); },
           std::move(callbacks.new_replication)),
       tables_(services, &txn_, &settings_, interrupt_, options_.process_id),

@@ -168,6 +168,7 @@ kv::Txn* Transaction::KvAt(kv::Timestamp at) {
 
 void Transaction::DropKv() {
   past_kvs_.clear();
+  large_objects_ = {};
   other_time_ = {};
   is_stale_ = false;
   parts_.table_uses->End();
@@ -217,8 +218,8 @@ bool Transaction::CanRestart() const {
 }
 
 Transaction::Checkpoint Transaction::Save() {
-  return {settings_->Mark(), deferred_.mark(), parts_.sequences->Mark(), parts_.locks->Mark(),
-          effects_.session_changes()};
+  return {settings_->Mark(),    deferred_.mark(),           parts_.sequences->Mark(),
+          parts_.locks->Mark(), effects_.session_changes(), large_objects_};
 }
 
 bool Transaction::CanRestore(const Checkpoint& checkpoint) const {
@@ -231,6 +232,7 @@ void Transaction::Restore(const Checkpoint& checkpoint) {
   parts_.sequences->Rewind(checkpoint.sequences);
   settings_->RollbackTo(checkpoint.settings);
   deferred_.CutBack(checkpoint.deferred);
+  large_objects_ = checkpoint.large_objects;
 }
 
 void Transaction::EndMessage() {
@@ -397,7 +399,8 @@ void Transaction::MarkFailed() {
 void Transaction::Savepoint(std::string name) {
   const kv::SavepointToken token = BeginKvIfNeeded()->CreateSavepoint();
   savepoints_.push_back({std::move(name), token, settings_->Mark(), changes_, deferred_.mark(),
-                         kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts()});
+                         kv_->MarkLocks(), parts_.table_uses->Save(), parts_.locks->SaveCounts(),
+                         large_objects_.opened});
   kv_->set_has_savepoint(true);
 }
 
@@ -431,6 +434,7 @@ void Transaction::GoBackTo(const SavepointState& savepoint) {
   changes_ = then;
   changes_.changed = changed;
   deferred_.CutBack(savepoint.deferred);
+  large_objects_.CloseSince(savepoint.large_objects_opened);
 }
 
 bool Transaction::CloseBlock(size_t block, bool undo) {

@@ -27,6 +27,7 @@
 #include "sql/services/table_locks.h"
 #include "sql/session/state/deferred_checks.h"
 #include "sql/session/state/lasting_effects.h"
+#include "sql/session/state/open_large_objects.h"
 #include "sql/session/state/services.h"
 #include "sql/session/state/session_txn.h"
 #include "sql/settings/settings.h"
@@ -155,6 +156,7 @@ class Transaction {
   SchemaChanges& changes() { return changes_; }
   DeferredChecks& deferred() { return deferred_; }
   OpenWriters& writers() { return writers_; }
+  OpenLargeObjects& large_objects() { return large_objects_; }
   // Statements that have used the KV transaction and have answered.
   int data_statements() const { return data_statements_; }
   // All that have answered.
@@ -175,6 +177,7 @@ class Transaction {
     size_t sequences = 0;
     size_t locks = 0;
     int64_t session_changes = 0;
+    OpenLargeObjects large_objects = {};
   };
   Checkpoint Save();
   // Returns false if something was done since that cannot be taken back.
@@ -231,6 +234,7 @@ class Transaction {
     kv::LockMarkPtr row_locks;  // null: the transaction was over
     TableUses::Mark table_locks;
     SessionLocks::TransactionCounts advisory_locks;
+    int64_t large_objects_opened;
   };
 
   // What InPresent exchanges with the members of the same names.
@@ -285,6 +289,7 @@ class Transaction {
   kv::Timestamp snapshot_at_;
   DeferredChecks deferred_;
   OpenWriters writers_;
+  OpenLargeObjects large_objects_;
   // What was made and undone by ROLLBACK TO: garbage, whatever becomes of the transaction.
   std::vector<kv::Span> garbage_;
   int data_statements_ = 0;

@@ -65,7 +65,7 @@ Z I
 send
 F len i32:1 i16:0 i16:0 i16:0
 ----
-E ERROR 0A000 function call messages, as for large objects, are not supported
+E ERROR 0A000 function call messages are supported only for large objects
 Z I
 
 send until=Z

@@ -170,12 +170,14 @@ class SelectBinder {
         continue;
       }
       if (ShowsAllFields(*item.expr)) {
-        if (context_.names != nullptr) {
+        if (context_.names != nullptr && !context_.names->expands_fields) {
           return Unsupported("a row as a value in a view is", item.expr->position);
         }
         ASSIGN_OR_RETURN(std::vector<ExprBinder::NamedField> fields,
                          binder.BindAllFields(ast::As<ast::Indirection>(*item.expr)));
+        logged.emplace_back();
         for (ExprBinder::NamedField& field : fields) {
+          logged.back().fields.push_back(field.name);
           items_.push_back(std::move(field.value));
           names_.push_back(std::move(field.name));
         }

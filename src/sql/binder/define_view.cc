@@ -11,6 +11,7 @@
 #include "sql/binder/name_log.h"
 #include "sql/binder/own_names.h"
 #include "sql/binder/parse_stored.h"
+#include "sql/binder/select_parts.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
@@ -339,6 +340,32 @@ bool IsJoinedBy(const ast::TableRef& table, const std::string& name, const NameL
   });
 }
 
+// Replaces each (row).* with its fields, so that the query keeps its columns if the type gains one.
+// Returns whether there was any. The log has inner lists first, and is invalid afterwards.
+SqlResult<bool> ExpandFields(const NameLog& log) {
+  bool expanded = false;
+  std::set<const std::vector<ast::SelectItem>*> seen;
+  for (const NameLog::List& list : log.lists) {
+    if (!seen.insert(list.written).second) continue;
+    auto& items = const_cast<std::vector<ast::SelectItem>&>(*list.written);
+    std::vector<ast::SelectItem> written = std::exchange(items, {});
+    for (size_t i = 0; i < written.size(); ++i) {
+      if (!ShowsAllFields(*written[i].expr)) {
+        items.push_back(std::move(written[i]));
+        continue;
+      }
+      expanded = true;
+      ast::Indirection::Step& last = static_cast<ast::Indirection&>(*written[i].expr).steps.back();
+      last.type = ast::Indirection::Step::Type::kField;
+      for (const std::string& field : list.items[i].fields) {
+        last.field = field;
+        ASSIGN_OR_RETURN(items.emplace_back().expr, ParseExpression(ToSql(*written[i].expr)));
+      }
+    }
+  }
+  return expanded;
+}
+
 SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions options,
                                      CatalogView* view) {
   const std::string written = ToSql(query);
@@ -346,8 +373,11 @@ SqlResult<StoredQuery> StoredQueryOf(const ast::Query& query, BindOptions option
   ASSIGN_OR_RETURN(const std::vector<ParsedStatement> own, Parse(written));
   auto* tree = static_cast<ast::SelectStatement*>(own[0].statement.get())->query.get();
   NameLog log;
+  log.expands_fields = true;
   options.names = &log;
   ASSIGN_OR_RETURN(const LogicalStatement plan, BindQueryStatement(*tree, options, view));
+  ASSIGN_OR_RETURN(const bool expanded, ExpandFields(log));
+  if (expanded) return StoredQueryOf(*tree, options, view);
   StoredQuery out;
   out.uses = UsesOf(log, plan);
   RETURN_IF_ERROR(PutMarkers(log));

@@ -68,6 +68,7 @@ struct NameLog {
   struct Item {
     std::string name;
     std::vector<ScopeColumn> star;
+    std::vector<std::string> fields = {};  // of (row).*
   };
   // A select list, or that of RETURNING.
   struct List {
@@ -115,6 +116,7 @@ struct NameLog {
     std::vector<size_t> widths = {};
     std::vector<StoredColumn> sources = {};
   };
+  bool expands_fields = false;  // the caller replaces (row).* in select lists
   std::vector<Relation> relations;
   std::vector<Target> targets;
   std::vector<TargetColumn> target_columns;

@@ -8,6 +8,7 @@
 #include "sql/binder/branch_guard.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/cursor_keys.h"
 #include "sql/binder/grouping.h"
 #include "sql/binder/grouping_sets.h"
 #include "sql/binder/locking.h"
@@ -51,6 +52,8 @@ class SelectBinder {
       ASSIGN_OR_RETURN(having_, binder.BindBool(*select_.having, "HAVING"));
     }
     RETURN_IF_ERROR(BindLocking());
+    if (options_.row_keys && CombiningClause(select_, pending_) == nullptr)
+      AddRowKeys(context_, from_, locks_, &items_, &names_);
     RETURN_IF_ERROR(Group());
     RETURN_IF_ERROR(AddWindows());
     RETURN_IF_ERROR(AddSets());
@@ -618,14 +621,7 @@ class SelectBinder {
 
   SqlStatus BindLocking() {
     if (locking_.empty()) return {};
-    const bool grouped = !select_.group_by.empty() || having_ != nullptr;
-    const char* clause = select_.distinct != ast::Select::Distinct::kNone ? "DISTINCT clause"
-                         : grouped                                        ? "GROUP BY clause"
-                         : !pending_.aggregates.empty()                   ? "aggregate functions"
-                         : !pending_.windows.empty()                      ? "window functions"
-                         : !pending_.sets.empty() ? "set-returning functions in the target list"
-                                                  : nullptr;
-    if (clause != nullptr) {
+    if (const char* const clause = CombiningClause(select_, pending_)) {
       return errors::FeatureNotSupported(NameOf(locking_[0].strength) + " is not allowed with " +
                                          clause);
     }

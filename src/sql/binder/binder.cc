@@ -139,7 +139,9 @@ SqlResult<LogicalStatement> BindQueryStatement(const ast::Query& query, const Bi
                                                CatalogView* view) {
   BindContext context = MakeContext(options, view);
   QueryBinder queries(&context);
-  ASSIGN_OR_RETURN(BoundQuery bound, queries.BindQuery(query, nullptr));
+  const bool row_keys =
+      options.row_keys && query.body->kind == ast::QueryBodyKind::kSelect && !query.with_ties;
+  ASSIGN_OR_RETURN(BoundQuery bound, queries.BindQuery(query, nullptr, {.row_keys = row_keys}));
   return Finish(std::move(context), std::move(bound.plan), bound.names, options);
 }
 

@@ -32,6 +32,9 @@ struct BindOptions {
   bool checks_access = true;
   // A parameter becomes text in a place that takes any type, such as concat() or IS NULL.
   bool open_parameters_are_text = false;
+  // For WHERE CURRENT OF: if each row of a query stems from one row of a table, it is followed by
+  // that row's key, in columns with empty names.
+  bool row_keys = false;
 };
 
 // SELECT, INSERT, UPDATE, DELETE and MERGE. Errors carry PostgreSQL's codes, texts and positions.
@@ -39,5 +42,8 @@ SqlResult<LogicalStatement> BindStatement(const ast::Statement& statement,
                                           const BindOptions& options, CatalogView* view);
 SqlResult<LogicalStatement> BindQueryStatement(const ast::Query& query, const BindOptions& options,
                                                CatalogView* view);
+
+// The name of the hidden key of a table without a primary key, which no client can write.
+inline constexpr std::string_view kHiddenKeyName = "\xffrowid";
 
 }  // namespace steno::sql

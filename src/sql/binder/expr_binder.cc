@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/binder/bind_json.h"
+#include "sql/binder/binder.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
 #include "sql/binder/domain.h"
@@ -224,8 +225,8 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   if (!found.has_value() && found.error().sqlstate != sqlstate::kAmbiguousColumn) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
-    static constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin",
-                                                          "xmax",     "cmin", "cmax"};
+    static constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin",        "xmax",
+                                                          "cmin",     "cmax", kHiddenKeyName};
     const auto* system =
         std::find(std::begin(kSystemColumns), std::end(kSystemColumns), e.names.back());
     if (system != std::end(kSystemColumns)) {

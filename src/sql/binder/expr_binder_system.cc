@@ -2,6 +2,7 @@
 // row's own columns (expr/functions_row.cc).
 #include <utility>
 
+#include "sql/binder/binder.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/table_codec.h"
@@ -59,6 +60,8 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
     }
   } else if (table.stored == nullptr) {
     return Unsupported("the system column " + std::string(name) + " of this relation is", position);
+  } else if (name == kHiddenKeyName) {
+    value = FieldsOfRow(table, /*key=*/true)[0];
   } else {
     const bool key = name == "ctid";
     ExprList fields = FieldsOfRow(table, key);

@@ -53,6 +53,7 @@ class QueryBinder {
     bool resolve_unknown = true;
     // Clauses of the query around it that apply to all of this one: see locking.h.
     std::vector<ast::LockingClause> locking = {};
+    bool row_keys = false;  // see BindOptions
   };
   // `parent`: the scope of the query around it, or null.
   SqlResult<BoundQuery> BindQuery(const ast::Query& query, const Scope* parent, Options options);

@@ -30,7 +30,8 @@ BindOptions BindOptionsOf(const PlanOptions& options) {
           .parameters_allowed = options.parameters_allowed,
           .parameters_are_literals = options.parameters_are_literals,
           .variables = options.variables,
-          .checks_access = options.checks_access};
+          .checks_access = options.checks_access,
+          .row_keys = options.row_keys};
 }
 
 // What each execution would have to work out again.

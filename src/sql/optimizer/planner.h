@@ -38,6 +38,7 @@ struct PlanOptions {
   EvalContext* values = nullptr;
   // Set where the plan might be another one for values that were not there.
   bool* misses_values = nullptr;
+  bool row_keys = false;  // see BindOptions
 };
 
 using PlanPtr = std::shared_ptr<const PlannedStatement>;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/binder/binder.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -88,22 +89,22 @@ SqlResult<std::vector<ParsedStatement>> WithCurrentRow(const ast::Statement& sta
   for (const IndexColumn& part : table->primary().columns) {
     const ColumnDescriptor& column =
         table->columns[static_cast<size_t>(table->OrdinalOf(part.column_id))];
-    size_t at = 0;
-    while (at < plan.columns.size() &&
-           (plan.columns[at].table != table->id ||
-            plan.columns[at].column_number != static_cast<int>(column.id))) {
-      ++at;
-    }
-    if (at == plan.columns.size()) {
+    // The keys that DECLARE has added come last.
+    size_t end = plan.columns.size();
+    while (end > 0 && (plan.columns[end - 1].table != table->id ||
+                       plan.columns[end - 1].column_number != static_cast<int>(column.id)))
+      --end;
+    if (end == 0) {
       return errors::FeatureNotSupported(
                  "WHERE CURRENT OF is supported for cursors with the table's primary key among "
                  "their columns")
           .WithHint(fmt::format("Table \"{}\", cursor \"{}\".", table->name, cursor));
     }
-    const Datum& key = row.Get(at, 0);
+    const Datum& key = row.Get(end - 1, 0);
     if (key.is_null()) return no_row;  // an outer join has found none
     ASSIGN_OR_RETURN(std::string value, TextOut(column.type, key, settings));
-    conditions.push_back(Equal(alias, column.name, std::move(value)));
+    conditions.push_back(
+        Equal(alias, column.hidden ? std::string(kHiddenKeyName) : column.name, std::move(value)));
   }
   auto all = std::make_unique<ast::BoolExpr>();
   all->args = std::move(conditions);

@@ -10,6 +10,15 @@
 
 namespace steno::sql {
 
+Batch Portal::WithoutKeys(Batch batch) const {
+  if (batch.columns() == columns().size()) return batch;
+  const size_t count = batch.rows();
+  Batch shown;
+  for (size_t c = 0; c < columns().size(); ++c) shown.AddColumn(std::move(batch.mutable_column(c)));
+  shown.SetRows(count);
+  return shown;
+}
+
 SqlStatus Portal::CheckRunnable() const {
   const bool failed = execution != nullptr && execution->failed();
   if (!spent && !failed) return {};

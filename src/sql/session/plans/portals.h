@@ -55,6 +55,8 @@ struct Portal {
   const std::vector<ResultColumn>& columns() const {
     return named_columns.has_value() ? *named_columns : statement->columns;
   }
+  // Returns rows of a cursor without the keys that it keeps for WHERE CURRENT OF.
+  Batch WithoutKeys(Batch batch) const;
   bool returns_rows() const {
     return named_columns.has_value() ? !named_columns->empty() : statement->returns_rows;
   }

@@ -49,7 +49,9 @@ const ast::Statement* PlannedPart(const ast::Statement* tree) {
 SqlResult<PlanPtr> PlanTree(const ast::Statement& tree, const PlanOptions& options,
                             CatalogView* view) {
   if (tree.kind != ast::StatementKind::kDeclareCursor) return PlanStatement(tree, options, view);
-  return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, options, view);
+  PlanOptions with_keys = options;
+  with_keys.row_keys = true;
+  return PlanQuery(*ast::As<ast::DeclareCursorStatement>(tree).query, with_keys, view);
 }
 
 std::string TypesInKey(const std::vector<TypeId>& types) {

@@ -259,6 +259,7 @@ Task<Outcome> QueryRunner::Drain(Execution* execution, const StatementCall* call
     announced = true;
     if (!*more) break;
     if (!plan.returns_rows) continue;
+    if (call->is_cursor()) batch = call->portal->WithoutKeys(std::move(batch));
     given += static_cast<int64_t>(batch.rows());
     if (call->totals != nullptr && txn_.is_explicit()) {
       call->totals->checksum.Add(batch, state_.format());

@@ -64,7 +64,8 @@ Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cur
   int64_t given = 0;
   if (fetch->count == 0 && !cursor->current.empty()) {
     given = 1;
-    if (!fetch->move && !co_await out->OnRows(cursor->current)) co_return ClientGone();
+    if (!fetch->move && !co_await out->OnRows(cursor->WithoutKeys(cursor->current)))
+      co_return ClientGone();
   }
   while (!cursor->ended && passed < fetch->count) {
     Batch batch;
@@ -79,7 +80,8 @@ Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cur
     const auto rows = static_cast<int64_t>(batch.rows());
     cursor->current = LastRow(batch);
     if (passed >= skipped) given += rows;
-    if (passed >= skipped && !fetch->move && !co_await out->OnRows(batch)) {
+    if (passed >= skipped && !fetch->move &&
+        !co_await out->OnRows(cursor->WithoutKeys(std::move(batch)))) {
       cursor->execution->Fail();
       co_return ClientGone();
     }
@@ -105,6 +107,7 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   statement->source = call->statement->source;
   statement->made_micros = state->statement_micros();
   statement->columns = ColumnsOf(*statement->plan);
+  std::erase_if(statement->columns, [](const ResultColumn& column) { return column.name.empty(); });
   statement->described = true;
   statement->returns_rows = true;
   // A cursor is opened at once: it shows what was there when it was declared.

@@ -89,6 +89,8 @@ Task<SqlResult<int64_t>> FetchScrolled(const ast::FetchStatement* fetch, Portal*
   const Portal::Scroll& scroll = *cursor->scroll;
   std::vector<Type> types;
   for (const ResultColumn& column : cursor->columns()) types.push_back(column.type);
+  while (cursor->plan != nullptr && types.size() < cursor->plan->columns.size())
+    types.push_back(cursor->plan->columns[types.size()].type);
   const auto row = [&](int64_t number) { return scroll.rows.Get(static_cast<size_t>(number - 1)); };
   cursor->current = Batch();
   if (scroll.at > 0 && scroll.at <= static_cast<int64_t>(scroll.rows.size())) {
@@ -103,7 +105,7 @@ Task<SqlResult<int64_t>> FetchScrolled(const ast::FetchStatement* fetch, Portal*
       bytes += BytesOf(next);
       batch.AppendRow(std::move(next));
     }
-    if (!co_await out->OnRows(batch)) {
+    if (!co_await out->OnRows(cursor->WithoutKeys(std::move(batch)))) {
       co_return ClientGone();
     }
   }

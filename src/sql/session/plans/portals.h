@@ -38,6 +38,10 @@ struct Portal {
     bool complete = false;
   };
   std::optional<Scroll> scroll;
+  // Declared with neither SCROLL nor NO SCROLL: the rows so far, while they are few. The first move
+  // backward turns them into `scroll`.
+  std::optional<RowBuffer> history;
+  int64_t history_bytes = 0;
   // What an EXECUTE or a FETCH gives, by what its name meant at Bind.
   std::optional<std::vector<ResultColumn>> named_columns;
   // Set while it runs. A function that it calls must then neither close it nor fetch from it.

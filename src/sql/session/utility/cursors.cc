@@ -1,5 +1,4 @@
-// DECLARE, FETCH, MOVE and CLOSE. A cursor is a portal that SQL names; without SCROLL it goes
-// forward only.
+// DECLARE, FETCH, MOVE and CLOSE. A cursor is a portal that SQL names.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/scroll.h"
 #include "sql/types/errors.h"
+#include "sql/types/row_memory.h"
 
 namespace steno::sql {
 namespace {
@@ -30,6 +30,33 @@ Batch LastRow(const Batch& batch) {
   for (size_t c = 0; c < batch.columns(); ++c) row.push_back(batch.Get(c, batch.rows() - 1));
   last.AppendRow(std::move(row));
   return last;
+}
+
+// A cursor that streams a large result must not keep it.
+SqlStatus AddToHistory(const Batch& batch, Portal* cursor) {
+  constexpr int64_t kHistoryBytesMax = 1 << 20;
+  for (size_t i = 0; i < batch.rows() && cursor->history.has_value(); ++i) {
+    Row row;
+    for (size_t c = 0; c < batch.columns(); ++c) row.push_back(batch.Get(c, i));
+    cursor->history_bytes += BytesOf(row);
+    if (cursor->history_bytes > kHistoryBytesMax) {
+      cursor->history.reset();
+    } else {
+      RETURN_IF_ERROR(cursor->history->Add(std::move(row)));
+    }
+  }
+  return {};
+}
+
+// 55000 unless the cursor has all rows that it has passed.
+SqlStatus BeginScrolling(Portal* cursor) {
+  if (!cursor->history.has_value() || std::cmp_not_equal(cursor->history->size(), cursor->rows))
+    return ForwardOnly();
+  cursor->scroll = Portal::Scroll{.rows = cursor->history->Release(),
+                                  .at = cursor->rows + (cursor->ended ? 1 : 0),
+                                  .complete = cursor->ended};
+  cursor->history.reset();
+  return {};
 }
 
 SqlStatus CheckDeclare(const ast::DeclareCursorStatement& declare, const PlannedStatement& plan,
@@ -58,18 +85,19 @@ SqlStatus CheckDeclare(const ast::DeclareCursorStatement& declare, const Planned
 // row that the cursor is on.
 Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cursor,
                                    ResultBuffer* out) {
-  const bool relative = fetch->direction == ast::FetchStatement::Direction::kRelative;
-  const int64_t skipped = relative ? fetch->count - 1 : 0;
+  using enum ast::FetchStatement::Direction;
+  const int64_t count = fetch->count - (fetch->direction == kAbsolute ? cursor->rows : 0);
+  const int64_t skipped = fetch->direction == kForward ? 0 : count - 1;
   int64_t passed = 0;
   int64_t given = 0;
-  if (fetch->count == 0 && !cursor->current.empty()) {
+  if (count == 0 && !cursor->current.empty()) {
     given = 1;
     if (!fetch->move && !co_await out->OnRows(cursor->WithoutKeys(cursor->current)))
       co_return ClientGone();
   }
-  while (!cursor->ended && passed < fetch->count) {
+  while (!cursor->ended && passed < count) {
     Batch batch;
-    const int64_t until = passed < skipped ? skipped : fetch->count;
+    const int64_t until = passed < skipped ? skipped : count;
     const int64_t room = std::min<int64_t>(until - passed, kBatchRows);
     CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->execution->Next(room, &batch));
     if (!more) {
@@ -79,6 +107,7 @@ Task<SqlResult<int64_t>> FetchRows(const ast::FetchStatement* fetch, Portal* cur
     }
     const auto rows = static_cast<int64_t>(batch.rows());
     cursor->current = LastRow(batch);
+    CO_RETURN_IF_ERROR(AddToHistory(batch, cursor));
     if (passed >= skipped) given += rows;
     if (passed >= skipped && !fetch->move &&
         !co_await out->OnRows(cursor->WithoutKeys(std::move(batch)))) {
@@ -116,10 +145,9 @@ Task<SqlStatus> RunDeclare(const ast::DeclareCursorStatement* declare, const Sta
   portal.statement = statement;
   portal.is_cursor = true;
   portal.hold = declare->hold;
-  if (declare->scroll.value_or(false)) {
-    const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
-    portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
-  }
+  const RowStorage storage{.memory = state->services().memory, .spill = state->services().spill};
+  if (declare->scroll.value_or(false)) portal.scroll = Portal::Scroll{.rows = RowBuffer(storage)};
+  if (!declare->scroll.has_value() && statement->plan->read_only) portal.history.emplace(storage);
   const StatementSnapshot snapshot(&state->txn(), statement->plan->needs_snapshot);
   auto execution =
       co_await queries->Open(statement->plan, call->statement->ValuesOr(call->parameters));
@@ -144,11 +172,13 @@ Task<Outcome> RunFetch(const ast::FetchStatement* fetch, const StatementCall* ca
   if (cursor.execution == nullptr && !cursor.ended) {
     co_return errors::FeatureNotSupported("FETCH from a portal is not supported");
   }
-  const bool forward =
-      fetch->direction == Direction::kForward || fetch->direction == Direction::kRelative;
-  if (!cursor.scroll.has_value() && (!forward || fetch->count < 0)) co_return ForwardOnly();
+  const bool forward = fetch->direction == Direction::kForward ||
+                       fetch->direction == Direction::kRelative ||
+                       (fetch->direction == Direction::kAbsolute && fetch->count > cursor.rows);
   if (cursor.active()) co_return CannotBeRun(cursor);
   CO_RETURN_IF_ERROR(cursor.CheckRunnable());
+  if (!cursor.scroll.has_value() && (!forward || fetch->count < 0))
+    CO_RETURN_IF_ERROR(BeginScrolling(&cursor));
   const auto active = cursor.Activate();
   if (!fetch->move) CO_RETURN_IF_ERROR(CheckDescribed(*call, cursor.columns()));
   co_await call->out->PassThrough();

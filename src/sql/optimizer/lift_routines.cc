@@ -3,6 +3,7 @@
 
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/sequence_calls.h"
 #include "sql/optimizer/rules.h"
 
 namespace steno::sql {
@@ -13,6 +14,11 @@ bool Decides(const Expr& e) {
   return AnyNode(e, [](const Expr& n) {
     return n.kind == ExprKind::kCase || n.kind == ExprKind::kCoalesce || n.kind == ExprKind::kOr;
   });
+}
+
+// Aggregates and windows cannot wait for a call.
+bool HasAwaitedCall(const Expr& e) {
+  return CallsRoutines(e) || CallsSequences(e);
 }
 
 class Lifter {
@@ -40,7 +46,7 @@ class Lifter {
       GuardArguments(node);
       ExprSlots all;
       ForEachExpr(node, [&](ExprPtr& e) { all.push_back(&e); });
-      std::erase_if(all, [](const ExprPtr* e) { return !CallsRoutines(**e); });
+      std::erase_if(all, [](const ExprPtr* e) { return !HasAwaitedCall(**e); });
       ComputeBelow(node, all);
     }
   }
@@ -59,7 +65,7 @@ class Lifter {
       if (call->filter == nullptr) continue;
       const size_t before = arguments.size();
       const auto note = [&](ExprPtr& e) {
-        if (CallsRoutines(*e)) arguments.emplace_back(&e, call);
+        if (HasAwaitedCall(*e)) arguments.emplace_back(&e, call);
       };
       std::ranges::for_each(call->args, note);
       for (AggregateOrder& key : call->order_by) note(key.expr);
@@ -138,7 +144,7 @@ class Lifter {
 bool HasCalls(const LogicalNode& node) {
   bool calls = false;
   ForEachExpr(node,
-              [&](const ExprPtr& e) { calls = calls || (e != nullptr && CallsRoutines(*e)); });
+              [&](const ExprPtr& e) { calls = calls || (e != nullptr && HasAwaitedCall(*e)); });
   for (const LogicalPtr& input : node.inputs) calls = calls || HasCalls(*input);
   return calls;
 }

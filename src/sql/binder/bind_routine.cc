@@ -261,6 +261,19 @@ SqlStatus CheckChosen(OverloadOutcome outcome, const RoutineCallText& call, cons
   return errors::AmbiguousFunction(TextOf(call, args)).At(call.position);
 }
 
+// A parameter for a table's row has the type record, which does not tell how to read a literal.
+SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
+                                     const Routine::Parameter& parameter, TypeId type) {
+  if (arg->type.id == TypeId::kUnknown && !IsNullConstant(*arg) && type == TypeId::kRecord &&
+      parameter.row_of >= kFirstUserId) {
+    ASSIGN_OR_RETURN(const TypePtr row, context.view->FindType(RowTypeId(parameter.row_of)));
+    if (row != nullptr) {
+      ASSIGN_OR_RETURN(arg, CoerceArgument(context, std::move(arg), row->type_id()));
+    }
+  }
+  return CoerceArgument(context, std::move(arg), type);
+}
+
 // If their own types select no function, the rows of tables count as records, as in release 0.3.
 OverloadResult ResolveWithRows(std::vector<TypeId>* types,
                                const std::vector<std::span<const TypeId>>& lists) {
@@ -359,7 +372,9 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ExprList values(found.inputs.size());
   ExprList elements;
   for (size_t i = 0; i < args.size(); ++i) {
-    ASSIGN_OR_RETURN(ExprPtr value, CoerceArgument(context_, args[i], concrete->parameters[i]));
+    ASSIGN_OR_RETURN(ExprPtr value,
+                     CoerceToParameter(context_, args[i], *found.inputs[found.places[i]],
+                                       concrete->parameters[i]));
     const size_t place = found.places[i];
     const bool element = found.expands && place + 1 == values.size();
     (element ? elements.emplace_back() : values[place]) = std::move(value);

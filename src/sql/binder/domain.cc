@@ -193,6 +193,12 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
 SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
                                 const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, domain.id, view));
+  if (checked != value) {
+    // So that it prints as the cast that it is.
+    auto named = std::make_shared<Expr>(*checked);
+    named->name = FormatType(domain.type_id());
+    checked = std::move(named);
+  }
   return CheckedEarly(std::move(value), std::move(checked), settings);
 }
 

@@ -31,14 +31,16 @@ kv::Key KeyOf(const DependencyEntry& entry) {
                               .dependent_part = entry.dependent_part});
 }
 
-// The functions that users made which the expression calls, and the collations and range types that it names.
+// The functions that users made which the expression calls, the domains and enums that it casts to, and the collations and range types that it names.
 void AddCalls(std::string_view expr, DependencyKind kind, DescriptorId dependent, uint32_t part,
               std::vector<DependencyEntry>* out) {
   for (const StoredRoutine& routine : RoutinesIn(expr)) {
     out->push_back({routine.all, routine.oid, kind, dependent, part});
   }
   for (const TypeId type : OwnTypesIn(expr)) {
-    if (IsOwnRangeId(type))
+    const bool is_cast_to =
+        IsEnum(type) && expr.find(")::" + TypeMarker(type)) != std::string_view::npos;
+    if (IsOwnRangeId(type) || is_cast_to)
       out->push_back({static_cast<DescriptorId>(type), 0, kind, dependent, part});
   }
   for (const DescriptorId collation : CollationsIn(expr)) {

@@ -19,6 +19,7 @@
 #include "sql/types/io.h"
 #include "sql/types/network.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/own_types.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/text_search.h"
@@ -244,7 +245,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kCaseTest:
       return Add("CASE_TEST_EXPR");
     case ExprKind::kCheckParts:
-      return Print(*e.args[0], implicit);
+      return OwnTypesIn(e.name).empty() ? Print(*e.args[0], implicit) : Case(e);
     case ExprKind::kCoalesce:
       return Call("COALESCE", e);
     case ExprKind::kNullIf:
@@ -466,6 +467,12 @@ void ExprPrinter::Test(const Expr& e) {
 }
 
 void ExprPrinter::Case(const Expr& e) {
+  if (!OwnTypesIn(e.name).empty()) {
+    // The checks of a cast to the domain of that name.
+    out_ += '(';
+    Print(*e.args[0], false);
+    return Add(")::", e.name);
+  }
   size_t first = 0;
   if (e.flag && e.args.back()->kind == ExprKind::kCaseTest) {
     out_ += "NULLIF(";

@@ -85,6 +85,7 @@ class LevelBinder {
     BindContext alone = ContextOfStored(context_.view);
     alone.parameters_allowed = false;
     alone.settings = context_.settings;  // which know the fields of composite types
+    if (!is_condition && IsSystemColumn(written)) return BindSystemColumn(written, &alone);
     BindContext& context = HasSubquery(written) ? context_ : alone;
     Scope scope;
     scope.AddTable({.alias = alias_});
@@ -132,6 +133,34 @@ class LevelBinder {
   }
 
  private:
+  bool IsSystemColumn(const ast::Expr& written) const {
+    const bool is_table =
+        below_.views.empty() && !below_.table->is_view && !below_.table->is_partitioned();
+    if (!is_table || written.kind != ast::ExprKind::kColumnRef) return false;
+    const auto& ref = ast::As<ast::ColumnRef>(written);
+    return !ref.star && ref.names.back() != alias_ &&
+           below_.table->FindColumn(ref.names.back()) == nullptr;
+  }
+
+  // `context` has no columns yet, so their ids are the table's ordinals.
+  SqlResult<ExprPtr> BindSystemColumn(const ast::Expr& written, BindContext* context) {
+    const TableDescriptor& table = *below_.table;
+    for (const ColumnDescriptor& column : table.columns)
+      context->columns.Add({.name = column.name, .table = alias_, .type = column.type});
+    Scope scope;
+    scope.AddTable(
+        {.alias = alias_, .relation = table.name, .oid = table.id, .stored = &table, .first = 0});
+    Pending pending;
+    ASSIGN_OR_RETURN(ExprPtr value,
+                     ExprBinder(context, &scope, nullptr, &pending, {}).Bind(written));
+    for (const ColumnId id : context->named) {
+      const ColumnDescriptor& column = table.columns[static_cast<size_t>(id)];
+      if (!column.hidden) source_.read.insert(column.id);
+    }
+    source_.shown.push_back(0);
+    return value;
+  }
+
   const ViewDescriptor& view_;
   const std::string& alias_;
   const ViewTarget& below_;

@@ -60,12 +60,12 @@ SqlStatus CheckKind(const ast::TriggerStatement& create, const Relation& relatio
     return InvalidTrigger("only constraint triggers can be deferred");
   }
   if (instead && !create.each_row)
-    return InvalidTrigger("INSTEAD OF triggers must be FOR EACH ROW");
+    return errors::FeatureNotSupported("INSTEAD OF triggers must be FOR EACH ROW");
   if (instead && create.when != nullptr) {
-    return InvalidTrigger("INSTEAD OF triggers cannot have WHEN conditions");
+    return errors::FeatureNotSupported("INSTEAD OF triggers cannot have WHEN conditions");
   }
   if (instead && !create.columns.empty()) {
-    return InvalidTrigger("INSTEAD OF triggers cannot have column lists");
+    return errors::FeatureNotSupported("INSTEAD OF triggers cannot have column lists");
   }
   if (create.constraint && (create.timing != Timing::kAfter || !create.each_row)) {
     return InvalidTrigger("constraint triggers must be AFTER ROW triggers");

@@ -13,6 +13,13 @@
 namespace steno::sql {
 namespace {
 
+std::string_view InsteadOf(const ViewDescriptor& view, bool TriggerDescriptor::* event) {
+  const auto handles = [event](const TriggerDescriptor& one) {
+    return one.timing == 'i' && one.*event;
+  };
+  return std::ranges::any_of(view.triggers, handles) ? "YES" : "NO";
+}
+
 void FillViews(const VirtualContext& context, RowMaker& row) {
   const SystemCatalog* const names = context.catalog;
   ForEachView(context, [&](const ViewDescriptor& view) {
@@ -82,9 +89,9 @@ void FillStandardViews(const VirtualContext& context, RowMaker& row) {
         .Text("check_option", CheckName(view.check))
         .Text("is_updatable", updatable)
         .Text("is_insertable_into", updatable)
-        .Text("is_trigger_updatable", "NO")
-        .Text("is_trigger_deletable", "NO")
-        .Text("is_trigger_insertable_into", "NO")
+        .Text("is_trigger_updatable", InsteadOf(view, &TriggerDescriptor::updates))
+        .Text("is_trigger_deletable", InsteadOf(view, &TriggerDescriptor::deletes))
+        .Text("is_trigger_insertable_into", InsteadOf(view, &TriggerDescriptor::inserts))
         .Emit();
   });
 }

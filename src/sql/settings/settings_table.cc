@@ -234,8 +234,7 @@ std::optional<bool> ParseBoolSetting(std::string_view value) {
 std::string ShowSetting(const SettingDefinition& setting, const std::string& value) {
   const Unit* unit = FindUnit(setting.unit);
   int64_t number = 0;
-  if (setting.type != SettingDefinition::Type::kInteger || unit == nullptr ||
-      !absl::SimpleAtoi(value, &number) || number <= 0) {
+  if (unit == nullptr || !absl::SimpleAtoi(value, &number) || number <= 0) {
     return value;
   }
   const double base = static_cast<double>(number) * unit->factor;

@@ -69,6 +69,10 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
     CO_RETURN_IF_ERROR(
         state->SetSetting("transaction_read_only", *modes->read_only ? "on" : "off", true));
   }
+  if (modes->deferrable.has_value()) {
+    CO_RETURN_IF_ERROR(state->settings().Set("transaction_deferrable",
+                                             *modes->deferrable ? "on" : "off", /*local=*/true));
+  }
   if (modes->as_of == nullptr) co_return SqlStatus();
   if (modes->read_only == false) {
     co_return errors::Make(sqlstate::kReadOnlySqlTransaction,

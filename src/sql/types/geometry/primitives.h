@@ -36,7 +36,8 @@ struct Nearest {
 
   // Takes `other` if that is nearer.
   void Consider(const Nearest& other) {
-    if (other.distance < distance || std::isnan(distance)) *this = other;
+    if (other.distance < distance || (std::isnan(distance) && !std::isnan(other.distance)))
+      *this = other;
   }
 };
 

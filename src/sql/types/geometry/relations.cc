@@ -44,6 +44,7 @@ bool BoundsContain(const Shape& outer, const Shape& inner) {
 
 // Whether the point is on the outline, or the outline winds around it.
 bool Encloses(const Shape& outline, Point point) {
+  if (std::isnan(point.y)) return true;  // as in PostgreSQL
   PollCancel(outline.points.size());
   const auto between = [](double a, double b) {
     return IsAtMost(std::min(a, b), 0) && IsAtMost(0, std::max(a, b));
@@ -157,12 +158,18 @@ bool HaveSameCorners(const Shape& a, const Shape& b) {
 
 bool AreSame(const Shape& a, const Shape& b) {
   if (a.type == kPolygonType) return HaveSameCorners(a, b);
+  const auto identical = [](double x, double y) {
+    return x == y || (std::isnan(x) && std::isnan(y));
+  };
   if (a.type == kLineType) {
+    if (identical(a.line.a, b.line.a) && identical(a.line.b, b.line.b) &&
+        identical(a.line.c, b.line.c))
+      return true;
     const double ratio = RatioOf(a.line, b.line);
     return AreEqual(a.line.a, ratio * b.line.a) && AreEqual(a.line.b, ratio * b.line.b) &&
            AreEqual(a.line.c, ratio * b.line.c);
   }
-  return AreEqual(a.radius, b.radius) &&
+  return (AreEqual(a.radius, b.radius) || identical(a.radius, b.radius)) &&
          std::ranges::equal(a.points, b.points, [](Point x, Point y) { return AreSame(x, y); });
 }
 

@@ -85,7 +85,11 @@ int32_t ZoneOffsetOfLocal(int64_t local_timestamp, const absl::TimeZone& zone) {
   const absl::CivilSecond civil(t.year, t.month, t.day, t.hour, t.minute, t.second);
   const absl::TimeZone::TimeInfo info = zone.At(civil);
   // `pre` counts with the offset before the transition, `post` with the one after it.
-  const absl::Time moment = info.kind == absl::TimeZone::TimeInfo::REPEATED ? info.post : info.pre;
+  // MSK is an abbreviation whose meaning changed; in the gap it has its new one.
+  const bool is_after =
+      info.kind == absl::TimeZone::TimeInfo::REPEATED ||
+      (info.kind == absl::TimeZone::TimeInfo::SKIPPED && zone == MoscowStandardTime());
+  const absl::Time moment = is_after ? info.post : info.pre;
   return static_cast<int32_t>((absl::UTCTimeZone().At(civil).pre - moment) / absl::Seconds(1));
 }
 

@@ -148,6 +148,11 @@ void AppendV6Prefix(const Network& network, std::string* out) {
       continue;
     }
     if (!out->empty()) out->push_back(':');
+    const bool has_v4 = i == 6 && zeros.Contains(0) && zeros.Contains(4) &&
+                        (zeros.Contains(5) || WordAt(network, 5) == 0xFFFF);
+    if (has_v4)
+      return AppendOctets(network.address.data() + 12, words == 7 ? 2 : (network.bits - 89) / 8,
+                          out);
     fmt::format_to(std::back_inserter(*out), "{:x}", WordAt(network, i));
   }
 }

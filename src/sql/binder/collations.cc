@@ -118,6 +118,7 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
     return errors::FeatureNotSupported("nondeterministic collations are not supported for " +
                                        std::string(search));
   }
+  if (search == "ILIKE" && !ComparesBytes(rules)) args->back() = WithRules(args->back(), rules);
   call->result = ResultBy(rules, call->result);
   return {};
 }

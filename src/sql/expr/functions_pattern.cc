@@ -8,6 +8,7 @@
 #include "sql/types/arithmetic.h"
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
@@ -19,6 +20,21 @@ template <auto kFunction>
 Datum Not(CallFrame& f) {
   const Datum v = Call<kFunction>(f);
   return v.is_null() ? v : Datum::Bool(!v.as_bool());
+}
+
+// The pattern's type has the collation of the call.
+template <bool kMatches>
+Datum LikeIgnoringCase(CallFrame& f) {
+  const Collation rules = CollationOf(f.arg_type(1).id);
+  if (ComparesBytes(rules)) return kMatches ? Call<kernels::ILike>(f) : Not<kernels::ILike>(f);
+  Datum lower[2];
+  for (size_t i = 0; i < 2; ++i) {
+    const SqlResult<std::string> text = ChangeCase(rules, LetterCase::kLower, f.arg(i).as_string());
+    if (!text.has_value()) return f.Fail(text.error());
+    lower[i] = Datum::String(*text);
+  }
+  CallFrame frame{lower, 2, f.call, f.context};
+  return kMatches ? Call<kernels::Like>(frame) : Not<kernels::Like>(frame);
 }
 
 Datum NoFlags() {
@@ -164,7 +180,8 @@ void AddPair(TypeId left, std::string_view name, std::string_view negated, Funct
 void AddPatternFunctions(FunctionList* out) {
   for (TypeId left : {kText, kName, kBpchar}) {
     AddPair<kernels::Like>(left, "~~", "!~~", out);
-    AddPair<kernels::ILike>(left, "~~*", "!~~*", out);
+    out->push_back(Op("~~*", {left, kText}, kBool, LikeIgnoringCase<true>, {}, "!~~*"));
+    out->push_back(Op("!~~*", {left, kText}, kBool, LikeIgnoringCase<false>, {}, "~~*"));
     AddPair<kernels::RegexMatches>(left, "~", "!~", out);
     AddPair<kernels::RegexMatchesI>(left, "~*", "!~*", out);
   }

@@ -4,6 +4,7 @@
 
 #include "sql/types/lookup3.h"
 #include "sql/types/string_types.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -63,7 +64,7 @@ uint64_t PartitionHash(std::span<const Type> types, std::span<const Datum> key) 
   uint64_t hash = 0;
   for (size_t i = 0; i < key.size(); ++i) {
     if (key[i].is_null()) continue;
-    const uint64_t one = StableHash(HashedBytesOf(types[i].id, key[i]), kSeed);
+    const uint64_t one = StableHash(HashedBytesOf(Uncollated(types[i].id), key[i]), kSeed);
     hash ^= one + kSalt + (hash << 54) + (hash >> 7);
   }
   return hash;

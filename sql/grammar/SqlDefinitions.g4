@@ -557,7 +557,7 @@ commentStatement
         | K_ROLE | K_EXTENSION | K_TABLESPACE) name=qualifiedName
     | K_MATERIALIZED object=K_VIEW name=qualifiedName
     | object=K_COLUMN name=qualifiedName
-    | object=K_CONSTRAINT sub=colId K_ON name=qualifiedName
+    | object=K_CONSTRAINT sub=colId K_ON domain=K_DOMAIN? name=qualifiedName
     | object=K_COLLATION collation=objectName
     | object=K_PUBLICATION publication=colLabel
     | K_TRIGGER trigger=colLabel K_ON table=objectName

@@ -655,6 +655,7 @@ ast::StatementPtr TreeBuilder::Comment(P::CommentStatementContext* c) {
   } else {
     node->name = Qualified(c->name);
     node->sub_name = OptionalWord(c->sub);
+    if (c->domain != nullptr) node->object = ast::ObjectType::kDomain;
   }
   if (c->text != nullptr) node->text = Text(c->text);
   return node;

@@ -269,10 +269,11 @@ void SqlPrinter::Node(const ast::GrantStatement& n) {
 }
 
 void SqlPrinter::Node(const ast::CommentStatement& n) {
-  Add("COMMENT ON ", WordOf(n.object), " ");
-  if (n.object == ast::ObjectType::kConstraint) {
+  const bool of_domain = n.object == ast::ObjectType::kDomain && !n.sub_name.empty();
+  Add("COMMENT ON ", WordOf(of_domain ? ast::ObjectType::kConstraint : n.object), " ");
+  if (n.object == ast::ObjectType::kConstraint || of_domain) {
     Identifier(n.sub_name);
-    out_ += " ON ";
+    out_ += of_domain ? " ON DOMAIN " : " ON ";
   }
   ObjectName(n.object, n.name);
   if (n.object == ast::ObjectType::kColumn) {

@@ -51,7 +51,6 @@ constexpr Clause kClauses[] = {
     {"alter", "index", {"set", "statistics"}, "ALTER INDEX SET STATISTICS"},
     {"alter", "sequence", {"set", "logged"}, "ALTER SEQUENCE SET LOGGED"},
     {"alter", "sequence", {"set", "unlogged"}, "ALTER SEQUENCE SET UNLOGGED"},
-    {"comment", "on", {"on", "domain"}, "COMMENT ON CONSTRAINT of a domain"},
     {"", "", {"on", "large", "objects"}, "a default privilege on large objects"},
     {"", "", {"without", "overlaps"}, "WITHOUT OVERLAPS"},
     {"create", "", {"not", "enforced"}, "NOT ENFORCED"},

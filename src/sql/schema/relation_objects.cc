@@ -96,6 +96,15 @@ Task<ResolvedObject> ResolveRelation(const ObjectCommand* command, const ObjectR
     object.owned_as = "index " + key.name;
   }
   CO_RETURN_IF_ERROR(CheckKeyword(command->verb, *ref, object.address.kind));
+  if (const TypePtr domain = AsType(relation); domain != nullptr && !ref->part.empty()) {
+    const auto check = std::ranges::find(domain->checks, ref->part, &TypeDescriptor::Check::name);
+    if (check == domain->checks.end()) {
+      co_return errors::Make(
+          sqlstate::kUndefinedObject,
+          fmt::format("constraint \"{}\" for domain {} does not exist", ref->part, domain->name));
+    }
+    object = PartOf(relation, ObjectKind::kConstraint, check->oid, ref->part);
+  }
   co_return std::optional(std::move(object));
 }
 

@@ -558,6 +558,8 @@ Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
             action->if_exists, context);
       }
       if (action->type == Type::kDropConstraint) {
+        PutComment(context->txn, {domain->id, CommentedObject::Part::kConstraint, check->oid},
+                   std::nullopt);
         domain->checks.erase(check);
         co_return SqlStatus();
       }

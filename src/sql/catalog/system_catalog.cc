@@ -159,8 +159,7 @@ class SnapshotCatalog final : public SystemCatalog {
                             "function \"" + std::string(name) + "\" does not exist");
       }
       default:
-        if (IsSearchName(reg_type)) return definitions().OidOf(reg_type, name);
-        return errors::FeatureNotSupported("names of this kind of object are not supported");
+        return definitions().OidOf(reg_type, name, *this);
     }
   }
 

@@ -280,6 +280,10 @@ void AddCatalogFunctions(FunctionList* out) {
   add("to_regproc", {kText}, kRegProc, ToReg<kRegProc>);
   add("to_regprocedure", {kText}, kRegProcedure, ToReg<kRegProcedure>);
   add("to_regcollation", {kText}, kRegCollation, ToReg<kRegCollation>);
+  add("to_regoper", {kText}, kRegOper, ToReg<kRegOper>);
+  out->back().is_recent = true;
+  add("to_regoperator", {kText}, kRegOperator, ToReg<kRegOperator>);
+  out->back().is_recent = true;
 }
 
 }  // namespace steno::sql

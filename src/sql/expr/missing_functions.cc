@@ -58,7 +58,7 @@ pgp_pub_encrypt_bytea pgp_sym_decrypt pgp_sym_decrypt_bytea pgp_sym_encrypt pgp_
 query_to_xml query_to_xml_and_xmlschema query_to_xmlschema regclass row_number row_security_active
 schema_to_xml schema_to_xml_and_xmlschema schema_to_xmlschema similar_escape system_user
 table_to_xml table_to_xml_and_xmlschema table_to_xmlschema tconvert text textlen time timetz
-to_ascii to_regoper to_regoperator ts_rewrite ts_stat txid_status varbit varchar xid xml
+to_ascii ts_rewrite ts_stat txid_status varbit varchar xid xml
 xml_is_well_formed xml_is_well_formed_content xml_is_well_formed_document xmlagg xmlcomment
 xmlexists xmlvalidate xpath xpath_exists
 )";

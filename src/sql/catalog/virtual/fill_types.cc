@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/utf8.h"
+#include "sql/catalog/definition_names.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/languages.h"
@@ -201,15 +202,6 @@ void FillProc(const VirtualContext& context, RowMaker& row) {
                                                         : Volatility::kVolatile;
     EmitProc(row, f.oid, f.name, f.params, f.result, 'f', false, volatility);
   }
-}
-
-// As PostgreSQL has it, or else as it is defined here.
-SystemOperator ShownOperator(const FunctionDef& def) {
-  const TypeId left = def.params.size() == 1 ? TypeId::kInvalid : def.params[0];
-  const TypeId right = def.params.back();
-  const SystemOperator* const known = FindSystemOperator(def.name, left, right);
-  if (known != nullptr) return *known;
-  return {.oid = def.oid, .left = left, .right = right, .result = def.result};
 }
 
 // The one that `def` names as its commutator or negator; 0: there is none.

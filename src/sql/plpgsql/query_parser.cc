@@ -1,5 +1,6 @@
 // Statements that run queries, return values or raise errors.
 #include <algorithm>
+#include <map>
 
 #include "sql/plpgsql/statement_parser.h"
 #include "sql/types/errors.h"
@@ -293,6 +294,43 @@ SqlStatus StatementParser::CursorName(Statement* out) {
   return errors::SyntaxError("\"" + text + "\" is not a known variable", name.position);
 }
 
+// Puts named arguments into the order of the cursor's parameters.
+SqlStatus StatementParser::CursorArguments(int cursor, std::vector<Sql>* out) {
+  const Variable& declared = out_.variables[static_cast<size_t>(cursor)];
+  const auto name_of = [this](int variable) {
+    return out_.variables[static_cast<size_t>(variable)].name;
+  };
+  std::map<size_t, Sql> by_place;
+  do {
+    const Token first = in_.Peek();
+    size_t place = by_place.size();
+    if (in_.Peek(1).IsSymbol(":=") || in_.Peek(1).IsSymbol("=>")) {
+      place = static_cast<size_t>(std::ranges::find(declared.parameters, first.text, name_of) -
+                                  declared.parameters.begin());
+      if (place == declared.parameters.size()) {
+        return errors::SyntaxError(
+            "cursor \"" + declared.name + "\" has no argument named \"" + first.text + "\"",
+            first.position);
+      }
+      in_.Next();
+      in_.Next();
+    }
+    ASSIGN_OR_RETURN(Sql value, Expression({",", ")"}));
+    if (!by_place.emplace(place, std::move(value)).second) {
+      return errors::SyntaxError("value for parameter \"" + name_of(declared.parameters[place]) +
+                                     "\" of cursor \"" + declared.name +
+                                     "\" specified more than once",
+                                 first.position);
+    }
+  } while (in_.TakeSymbol(","));
+  if (by_place.rbegin()->first >= by_place.size()) {
+    return errors::SyntaxError("not enough arguments for cursor \"" + declared.name + "\"",
+                               in_.Peek().position);
+  }
+  for (auto& [place, value] : by_place) out->push_back(std::move(value));
+  return {};
+}
+
 SqlStatus StatementParser::Open(Statement* out) {
   out->kind = Kind::kOpen;
   in_.Next();
@@ -305,7 +343,7 @@ SqlStatus StatementParser::Open(Statement* out) {
     out->sql.is_expression = out->flag;
     RETURN_IF_ERROR(Using(out));
   } else if (in_.TakeSymbol("(") && !in_.TakeSymbol(")")) {
-    ASSIGN_OR_RETURN(out->arguments, Expressions({")"}));
+    RETURN_IF_ERROR(CursorArguments(out->variable, &out->arguments));
     RETURN_IF_ERROR(in_.ExpectSymbol(")"));
   }
   return Semicolon();

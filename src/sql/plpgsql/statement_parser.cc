@@ -494,7 +494,7 @@ SqlStatus StatementParser::ForRows(Statement* out) {
     out->variable = variable;
     in_.Next();
     if (!in_.TakeSymbol("(") || in_.TakeSymbol(")")) return {};
-    ASSIGN_OR_RETURN(out->arguments, Expressions({")"}));
+    RETURN_IF_ERROR(CursorArguments(variable, &out->arguments));
     return in_.ExpectSymbol(")");
   }
   ASSIGN_OR_RETURN(out->sql, Expression({"loop"}));

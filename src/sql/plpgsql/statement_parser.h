@@ -92,6 +92,7 @@ class StatementParser {
   Status Open(Statement* out);
   Status Fetch(Statement* out);
   Status CursorName(Statement* out);
+  Status CursorArguments(int cursor, std::vector<Sql>* out);
 
   TokenReader in_;
   const Signature& signature_;

@@ -81,6 +81,12 @@ Datum LsnPlusBytes(CallFrame& f) {
   const size_t number = f.arg(0).is_numeric() ? 0 : 1;
   return Give(f, MoveLsn(f.arg(1 - number), f.arg(number).as_numeric()));
 }
+Datum LsnOfNumber(CallFrame& f) {
+  return Give(f, MoveLsn(FromLsn(0), f.arg(0).as_numeric()));
+}
+Datum LsnOfText(CallFrame& f) {
+  return Give(f, ParseLsn(f.arg(0).as_string()));
+}
 Datum LsnMinusBytes(CallFrame& f) {
   return Give(f, MoveLsn(f.arg(0), f.arg(1).as_numeric().Negate()));
 }
@@ -103,6 +109,9 @@ void AddConversionFunctions(FunctionList* out) {
   out->push_back(Op("+", {kLsnType, kNumeric}, kLsnType, LsnPlusBytes, "+"));
   out->push_back(Op("+", {kNumeric, kLsnType}, kLsnType, LsnPlusBytes, "+"));
   out->push_back(Op("-", {kLsnType, kNumeric}, kLsnType, LsnMinusBytes));
+  out->push_back(Fn("pg_lsn", {kNumeric}, kLsnType, LsnOfNumber));
+  // A function with the name of a type hides the cast of that form.
+  out->push_back(Fn("pg_lsn", {kText}, kLsnType, LsnOfText));
 }
 
 }  // namespace steno::sql

@@ -166,7 +166,7 @@ SqlStatus AppendAsJson(Type type, const Datum& value, const FormatSettings& sett
   }
   if (value.kind() == Datum::Kind::kRecord)
     return AppendJsonRecord(value.as_record(), settings, out);
-  if (IsTrueArray(type.id)) {
+  if (ElementOf(type.id) != TypeId::kInvalid) {
     size_t at = 0;
     return AppendArray(value.as_array(), 0, &at, settings, out);
   }

@@ -360,9 +360,11 @@ SqlStatus StatementParser::Fetch(Statement* out) {
   out->direction = "next";
   if (!named && std::ranges::count(kPlain, first.text) > 0) {
     out->direction = in_.Next().text;
-  } else if (!named && std::ranges::count(kCounted, first.text) > 0) {
-    out->direction = in_.Next().text;
-    if (!in_.Peek().Is("from") && !in_.Peek().Is("in")) {
+  } else if (!named && !first.Is("from") && !first.Is("in")) {
+    out->direction = std::ranges::count(kCounted, first.text) > 0 ? in_.Next().text : "forward";
+    if (moves && in_.Take("all")) {
+      out->sql = MakeSql(first, std::to_string(INT64_MAX), true);
+    } else if (!in_.Peek().Is("from") && !in_.Peek().Is("in")) {
       ASSIGN_OR_RETURN(out->sql, Expression({"from", "in"}));
     }
   }

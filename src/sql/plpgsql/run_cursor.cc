@@ -190,10 +190,15 @@ Task<SqlStatus> Interpreter::RunFetch(const Statement* s) {
   if (const auto own = host_.cursors().open.find(name); own != host_.cursors().open.end()) {
     OpenCursor& cursor = own->second;
     given.shape = cursor.rows.shape;
+    const int64_t before = cursor.at;
     given.affected = MoveCursor(s->direction, count, &cursor) ? 1 : 0;
     if (given.affected > 0) {
       CO_ASSIGN_OR_RETURN(Row row, cursor.rows.rows.Get(static_cast<size_t>(cursor.at - 1)));
       CO_RETURN_IF_ERROR(given.rows.Add(std::move(row)));
+    }
+    if (!fetches && cursor.at != before &&
+        (s->direction == "forward" || s->direction == "backward")) {
+      given.affected += std::abs(cursor.at - before) - 1;  // the rows in between
     }
   } else {
     std::string command = (fetches ? "FETCH " : "MOVE ") + s->direction;

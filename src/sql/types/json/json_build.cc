@@ -116,6 +116,10 @@ SqlResult<Datum> FromJson(Type type, const JsonValue& value, const FormatSetting
     ASSIGN_OR_RETURN(const Datum text, JsonStringAsText(value.string));
     return TextIn(type, text.as_string(), settings);
   }
+  if (IsComposite(type.id) && value.kind != Kind::kObject) {
+    return errors::InvalidParameterValue(std::string("cannot call populate_composite on ") +
+                                         (value.kind == Kind::kArray ? "an array" : "a scalar"));
+  }
   if (IsTrueArray(type.id)) {
     if (value.kind != Kind::kArray) {
       return errors::Make(sqlstate::kInvalidTextRepresentation, "expected JSON array");

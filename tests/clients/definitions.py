@@ -1,4 +1,4 @@
-"""A schema with operators, casts and text search objects, for the tests that copy schemas."""
+"""A schema with operators, casts, range types and text search objects, for the tests that copy schemas."""
 
 CREATE = """
 SET client_min_messages = warning;
@@ -33,6 +33,14 @@ CREATE FUNCTION own.is_small(n int) RETURNS bool RETURN n OPERATOR(own.=~=) 0;
 CREATE VIEW own.found AS SELECT id, level::int AS score, OPERATOR(own.#) level AS again FROM own.note
     WHERE to_tsvector('own.plain', body) @@ to_tsquery('own.plain', 'hotel');
 INSERT INTO own.note VALUES (1, 'low', 'Les Hôtels'), (2, 'high'::varchar, 'cafés');
+CREATE FUNCTION own.gap(a int, b int) RETURNS float8 IMMUTABLE RETURN a - b;
+CREATE TYPE own.steps AS RANGE (subtype = int, subtype_diff = own.gap);
+CREATE TYPE own.span AS RANGE (subtype = float8, subtype_diff = float8mi);
+CREATE TYPE own.words AS RANGE (subtype = varchar, collation = "C", multirange_type_name = own.pages);
+CREATE DOMAIN own.book AS own.pages;
+CREATE TABLE own.slot (a int, s own.span[], b own.book, EXCLUDE USING gist (own.steps(a, a + 2) WITH &&));
+CREATE VIEW own.slots AS SELECT own.steps(a, 9), s, upper(s[1]), b FROM own.slot;
+INSERT INTO own.slot VALUES (1, ARRAY[own.span(1, 2.5)], '{[a,c)}');
 """
 
 DROP = "SET client_min_messages = warning; DROP SCHEMA own CASCADE; DROP EXTENSION unaccent;"
@@ -41,10 +49,12 @@ QUESTIONS = r"""
 INSERT INTO own.note VALUES (21, 'low'::varchar, 'skipped');
 SELECT *, own.is_small(id) FROM own.note ORDER BY id;
 SELECT * FROM own.found;
+SELECT * FROM own.slots;
+SELECT rngtypid::regtype::text, rngcollation, rngsubdiff FROM pg_range WHERE rngtypid > 16383 ORDER BY 1;
 SELECT oprname, oprcom::regoperator, oprnegate::regoperator, oprrest FROM pg_operator
 WHERE oprnamespace = 'own'::regnamespace ORDER BY 1;
 \do+ own.*
-\dC+ own.*
+\dC+ own.level
 SET search_path = pg_catalog;  -- Steno always prints the schema of the dictionary unaccent
 \dF+ own.*
 \dFd+ own.*

@@ -284,6 +284,7 @@ class BackupTest(unittest.TestCase):
             CREATE ROLE clerk; CREATE TYPE state AS ENUM ('new'); CREATE SCHEMA stock;
             CREATE TABLE stock.item (id serial PRIMARY KEY, s state);
             INSERT INTO stock.item (s) VALUES ('new');
+            CREATE TYPE span AS RANGE (subtype = float8); SELECT lo_from_bytea(77, 'scan');
             CREATE VIEW items AS TABLE stock.item; GRANT SELECT ON items TO clerk;
             REVOKE CONNECT ON DATABASE depot FROM PUBLIC; ALTER DATABASE depot SET work_mem = '8MB'""")
         steno(node, "backup", f"--to={self.place}")
@@ -296,6 +297,7 @@ class BackupTest(unittest.TestCase):
             self.assertEqual("1|new|2|t|f", run(database, """
                 SELECT *, nextval('stock.item_id_seq'), has_table_privilege('clerk', 'items', 'SELECT'),
                        has_database_privilege('clerk', current_database(), 'CONNECT') FROM items"""))
+            self.assertEqual("[1,2)|scan", run(database, "SELECT span(1, 2), encode(lo_get(77), 'escape')"))
         missing = steno(node, "restore", f"--from={self.place}", "--database=nothing", check=False)
         self.assertIn("no database nothing", missing.stderr)
         self.assertEqual("", self.cluster.sql("SELECT datname FROM pg_database WHERE datname LIKE 'steno%'"))

@@ -341,9 +341,17 @@ public class JdbcTest {
   static void large() {
     TESTS.put("large objects", db -> {
       db.setAutoCommit(false);
-      String state = refusal(c -> c.unwrap(PGConnection.class).getLargeObjectAPI().createLO(), db);
+      run(db, "CREATE TABLE blobs (body oid)");
+      try (var insert = db.prepareStatement("INSERT INTO blobs VALUES (?)")) {
+        insert.setBlob(1, new java.io.ByteArrayInputStream("abc".repeat(9000).getBytes()));
+        insert.execute();
+      }
+      try (var select = db.createStatement(); var rows = select.executeQuery("TABLE blobs")) {
+        rows.next();
+        equal(27000L, rows.getBlob(1).length());
+        equal("bcab", new String(rows.getBlob(1).getBytes(2048, 4)));
+      }
       db.rollback();
-      equal(System.getenv("STENO_CLIENTS_URL") == null ? "0A000" : "none", state);
     });
   }
 

@@ -89,7 +89,7 @@ CREATE TYPE
 sql
 CREATE TYPE r AS RANGE (subtype = int4)
 ----
-CREATE TYPE
+CREATE TYPE r AS RANGE (subtype = int4)
 
 sql
 CREATE ROLE r

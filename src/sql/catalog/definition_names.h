@@ -1,4 +1,5 @@
-// The names of operators, collations and user-defined text search objects, as a search path sees them. Pure.
+// The names of operators, collations and user-defined text search objects, as a search path sees
+// them. Pure.
 #pragma once
 
 #include <optional>

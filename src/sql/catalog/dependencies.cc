@@ -31,7 +31,8 @@ kv::Key KeyOf(const DependencyEntry& entry) {
                               .dependent_part = entry.dependent_part});
 }
 
-// The functions that users made which the expression calls, the domains and enums that it casts to, and the collations and range types that it names.
+// The functions that users made which the expression calls, the domains and enums that it casts to,
+// and the collations and range types that it names.
 void AddCalls(std::string_view expr, DependencyKind kind, DescriptorId dependent, uint32_t part,
               std::vector<DependencyEntry>* out) {
   for (const StoredRoutine& routine : RoutinesIn(expr)) {

@@ -333,8 +333,8 @@ struct ViewDescriptor {
   friend bool operator==(const ViewDescriptor&, const ViewDescriptor&) = default;
 };
 
-// An enum, a composite type, a domain, or a range or multirange (types/own_ranges.h). Also CREATE COLLATION, which is
-// kept as a type under a name that no type has: see CollationKey.
+// An enum, a composite type, a domain, or a range or multirange (types/own_ranges.h). Also CREATE
+// COLLATION, which is kept as a type under a name that no type has: see CollationKey.
 struct TypeDescriptor {
   // What each value of a domain has to hold.
   struct Check {
@@ -365,7 +365,7 @@ struct TypeDescriptor {
   std::vector<TypeField> fields;  // of a composite type
   std::string locale;             // of a collation, as written
   std::string collation_version;
-  // Of a range, and only shown: the function as stored expressions name it, and the collation's OID.
+  // A range's options, only shown: the function as stored expressions name it, the collation's OID.
   std::string subtype_diff;
   DescriptorId range_collation = 0;
 

@@ -4,7 +4,7 @@
 // clearing of dropped rows need not know of them:
 //
 //   index 1: <oid>         -> owner, privileges, size
-//   index 2: <oid> <page>  -> up to kLargeObjectPageBytes; what is missing below the size reads as zeros
+//   index 2: <oid> <page>  -> up to kLargeObjectPageBytes; gaps below the size read as zeros
 //
 // Whoever changes an object locks and rewrites its first record. Thread-compatible.
 #pragma once

@@ -11,7 +11,8 @@ inline LargeObjects LargeObjectsOf(const SchemaContext& context) {
 }
 // `name` is the OID as the statement has it. 42704.
 Task<SqlResult<LargeObject>> LockLargeObject(std::string name, SchemaContext* context);
-// Returns a line for each of the first objects, in any database, that keep a role from being dropped.
+// Returns a line for each of the first objects, in any database, that keep a role from being
+// dropped.
 Task<SqlResult<std::string>> DescribeLargeObjectsOf(DescriptorId role,
                                                     const CatalogSnapshot* catalog, kv::Txn* txn);
 

@@ -151,6 +151,8 @@ std::string TagOfCode(const ast::Statement& statement) {
       if (create.aggregate) return "CREATE AGGREGATE";
       return create.procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
     }
+    case Kind::kCreateExtension:
+      return "CREATE EXTENSION";
     case Kind::kCreateCollation:
       return "CREATE COLLATION";
     case Kind::kDefinition:
@@ -196,8 +198,6 @@ std::string SchemaStatementTag(const ast::Statement& statement) {
       return "CREATE SEQUENCE";
     case Kind::kCreateSchema:
       return "CREATE SCHEMA";
-    case Kind::kCreateExtension:
-      return "CREATE EXTENSION";
     case Kind::kCreateDatabase:
       return ast::As<ast::CreateDatabaseStatement>(statement).alters ? "ALTER DATABASE"
                                                                      : "CREATE DATABASE";

@@ -8,8 +8,8 @@
 //   upper := 0x01 column (0x00 exclusive | 0x01 inclusive) | 0x02 (infinite)
 //
 // Key columns forget how some values are written: the trailing zeros of a numeric, the sign of a
-// float's zero, and the months and days of an interval. A range over these ends with a tail that has
-// this for each bound, and does not count when ranges are compared.
+// float's zero, and the months and days of an interval. A range over these ends with a tail that
+// has this for each bound, and does not count when ranges are compared.
 //
 // The built-in ranges of integers and dates are kept as [lower,upper). Pure.
 #pragma once

@@ -113,7 +113,7 @@ bool PointReadPath::TryQuery(std::string_view sql, QuickAnswer* answer) try {
 
 std::optional<bool> PointReadPath::ReadInBlock(const PreparedStatement& statement) {
   // The isolation level may have been set since.
-  if (txn_.has_kv() && txn_.data_statements() == 0) return std::nullopt;
+  if (txn_.has_kv() && txn_.answered().data_statements == 0) return std::nullopt;
   driver_.MarkRestartPoint();
   SessionTxn* const kv = txn_.BeginKvIfNeeded();
   kv->ForgetError();

@@ -147,8 +147,8 @@ Task<SqlStatus> SessionImpl::RunStatements(std::vector<PreparedPtr> statements, 
   const size_t final_queries = StartOfFinalQueries(statements);
   for (size_t i = 0; i < statements.size(); ++i) {
     // No retry goes back beyond this point.
-    if (i > 0 &&
-        (txn.state() == TxnState::kIdle || (txn.is_explicit() && txn.data_statements() == 0))) {
+    if (i > 0 && (txn.state() == TxnState::kIdle ||
+                  (txn.is_explicit() && txn.answered().data_statements == 0))) {
       co_await out->Flush();
       out->Retain();
     }

@@ -73,7 +73,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
   if (call.portal != nullptr) CO_RETURN_IF_ERROR(call.portal->CheckRunnable());
   if (call.is_cursor()) call.portal->current = Batch();
   txn_.BeginStatement();
-  call.may_commit = IsOutsideBlock(call, txn_) && txn_.statements() == 0;
+  call.may_commit = IsOutsideBlock(call, txn_) && txn_.answered().statements == 0;
 
   Outcome outcome = co_await Dispatch(row, &call);
 

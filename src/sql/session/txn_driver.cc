@@ -111,11 +111,12 @@ void TxnDriver::ResultsSent() {
 
 // A restart keeps what came before the KV transaction began.
 void TxnDriver::DropLog() {
-  log_.Reset(txn_.data_statements() == 0 ? LogCoverage::kKvTransaction : LogCoverage::kNothing);
+  log_.Reset(txn_.answered().data_statements == 0 ? LogCoverage::kKvTransaction
+                                                  : LogCoverage::kNothing);
 }
 
 void TxnDriver::MarkRestartPoint() {
-  if (txn_.statements() == 0) {
+  if (txn_.answered().statements == 0) {
     log_.Reset(LogCoverage::kTransaction);
     replays_ = 0;
   }
@@ -134,11 +135,11 @@ void TxnDriver::Record(StatementCall call) {
   }
   const StatementRow row = RowOf(call);
   if (row.Has(statement_rule::kWithoutEffect)) return;
-  if (txn_.data_statements() == 0) {
+  if (txn_.answered().data_statements == 0) {
     // A replay of the commit would lack any statement that has come before BEGIN.
-    const bool began =
-        row.Has(statement_rule::kMayBeginBlock) &&
-        (txn_.statements() == 1 || (log_.empty() && log_.coverage() == LogCoverage::kTransaction));
+    const bool began = row.Has(statement_rule::kMayBeginBlock) &&
+                       (txn_.answered().statements == 1 ||
+                        (log_.empty() && log_.coverage() == LogCoverage::kTransaction));
     replays_ = 0;
     return log_.Reset(began ? LogCoverage::kTransaction : LogCoverage::kKvTransaction);
   }

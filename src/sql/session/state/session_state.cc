@@ -233,7 +233,8 @@ SqlStatus SessionState::CheckTransactionSetting(std::string_view name,
   const SettingDefinition* setting = FindSettingDefinition(name);
   if (setting == nullptr) return {};
   // The statement that has called a routine is not counted before it ends.
-  const bool queried = txn_.data_statements() > 0 || (routines_->is_running() && txn_.has_kv());
+  const bool queried =
+      txn_.answered().data_statements > 0 || (routines_->is_running() && txn_.has_kv());
   if (setting->name == "transaction_isolation") {
     ASSIGN_OR_RETURN(const std::string wanted, CanonicalSetting(*setting, value));
     if (wanted == settings_.Show(setting->name)) return {};

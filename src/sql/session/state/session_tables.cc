@@ -148,7 +148,7 @@ Task<SqlStatus> SessionTables::SeeWhatIsNew(kv::Span kept, bool writes) {
     txn_.BeginStatement();
     txn_.UseView();
   }
-  if (txn_.data_statements() > 0 && kept.start.empty() && !writes) co_return SqlStatus();
+  if (txn_.answered().data_statements > 0 && kept.start.empty() && !writes) co_return SqlStatus();
   const auto moved = co_await txn_.BeginKvIfNeeded()->CatchUp(std::move(kept));
   if (!moved.has_value()) co_return FromKvError(moved.error());
   co_return SqlStatus();

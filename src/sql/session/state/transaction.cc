@@ -9,6 +9,7 @@
 #include "sql/catalog/key_names.h"
 #include "sql/exec/vector_indexes.h"
 #include "sql/replication/closing.h"
+#include "sql/services/dropped_rows.h"
 #include "sql/services/plan_cache.h"
 #include "sql/services/sequences.h"
 #include "sql/types/errors.h"
@@ -124,7 +125,7 @@ SqlStatus Transaction::RequireFresh() {
 }
 
 Task<SqlStatus> Transaction::ReadAsOf(kv::Timestamp at) {
-  if (data_statements_ > 0 || !savepoints_.empty() || is_historical()) {
+  if (answered_.data_statements > 0 || !savepoints_.empty() || is_historical()) {
     co_return errors::Make(sqlstate::kActiveSqlTransaction,
                            "the time of a transaction must be set once, before any query");
   }
@@ -197,7 +198,7 @@ void Transaction::BeginStatement() {
 }
 
 Task<void> Transaction::AlignIsolation() {
-  const bool unused = kv_ != nullptr && data_statements_ == 0 && savepoints_.empty();
+  const bool unused = kv_ != nullptr && answered_.data_statements == 0 && savepoints_.empty();
   if (!unused || (isolation_ == settings_->isolation() && is_stale_ == MayReadStale())) co_return;
   before_end_(Ends::kKvTransaction);
   co_await kv_->Rollback();
@@ -241,7 +242,7 @@ void Transaction::EndMessage() {
 }
 
 void Transaction::MarkRestart() {
-  if (data_statements_ > 0) return;
+  if (answered_.data_statements > 0) return;
   // Sequences go back to where the session has settled them, which outlasts a failed commit.
   restart_ = {.settings = settings_->Mark(), .deferred = deferred_.mark()};
 }
@@ -259,12 +260,12 @@ Task<void> Transaction::Restart() {
   Restore(restart_);
   services_->dropped_rows->ClearNow(std::move(changes_.created));
   changes_ = {};
-  data_statements_ = 0;
+  answered_.data_statements = 0;
   has_failed_since_commit_ = true;
 }
 
 Task<void> Transaction::DropUnusedKv() {
-  const bool unused = kv_ != nullptr && data_statements_ == 0 && !kv_->has_read() &&
+  const bool unused = kv_ != nullptr && answered_.data_statements == 0 && !kv_->has_read() &&
                       kv_->buffered_bytes() == 0 && savepoints_.empty();
   if (!unused) co_return;
   before_end_(Ends::kKvTransaction);
@@ -300,8 +301,8 @@ void Transaction::End() {
   services_->vector_indexes->EndTransaction(&writers_);
   savepoints_.clear();
   restart_ = {};
-  data_statements_ = 0;
-  statements_ = 0;
+  answered_.data_statements = 0;
+  answered_.statements = 0;
   requires_fresh_ = false;
   state_ = State::kIdle;
 }

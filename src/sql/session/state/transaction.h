@@ -23,7 +23,6 @@
 #include "sql/schema/schema_change.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/commit_hooks.h"
-#include "sql/services/dropped_rows.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/state/deferred_checks.h"
 #include "sql/session/state/lasting_effects.h"
@@ -157,13 +156,14 @@ class Transaction {
   DeferredChecks& deferred() { return deferred_; }
   OpenWriters& writers() { return writers_; }
   OpenLargeObjects& large_objects() { return large_objects_; }
-  // Statements that have used the KV transaction and have answered.
-  int data_statements() const { return data_statements_; }
-  // All that have answered.
-  int statements() const { return statements_; }
+  struct Answered {
+    int statements = 0;
+    int data_statements = 0;  // those that have used the KV transaction
+  };
+  Answered answered() const { return answered_; }
   void CountStatement() {
-    ++statements_;
-    if (kv_ != nullptr) ++data_statements_;
+    ++answered_.statements;
+    if (kv_ != nullptr) ++answered_.data_statements;
   }
   // Catalog::WithNames of the error of a statement.
   SqlError WithNames(SqlError error) const;
@@ -292,8 +292,7 @@ class Transaction {
   OpenLargeObjects large_objects_;
   // What was made and undone by ROLLBACK TO: garbage, whatever becomes of the transaction.
   std::vector<kv::Span> garbage_;
-  int data_statements_ = 0;
-  int statements_ = 0;
+  Answered answered_;
   Checkpoint restart_;
   int64_t inner_statements_ = 0;
   std::vector<SavepointState> savepoints_;

@@ -9,6 +9,7 @@
 #include "sql/schema/schema_change.h"
 #include "sql/schema/vector_upkeep.h"
 #include "sql/services/cluster_format.h"
+#include "sql/services/dropped_rows.h"
 #include "sql/services/statistics.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/source_queries.h"

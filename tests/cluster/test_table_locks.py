@@ -84,6 +84,15 @@ class TableLocksTest(unittest.TestCase):
             writer.run("COMMIT")
             self.assertNotIn("ERROR", locker.run("BEGIN; LOCK TABLE t IN SHARE MODE NOWAIT; COMMIT"))
 
+    def test_a_cascade_from_partitions_locks_its_child(self) -> None:
+        a, b, _ = self.cluster.nodes
+        a.sql("CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id);"
+              "CREATE TABLE rest PARTITION OF p DEFAULT; INSERT INTO p VALUES (1), (2), (3);"
+              "ALTER TABLE t ADD FOREIGN KEY (id) REFERENCES p ON DELETE CASCADE")
+        with c.Client(a) as writer, c.Client(b) as locker:
+            writer.run("BEGIN; DELETE FROM p WHERE id = 1")
+            self.assertIn("55P03", locker.run("BEGIN; LOCK TABLE t IN SHARE MODE NOWAIT"))
+
     def test_the_node_ends(self) -> None:
         leader = self.cluster.leader()
         holds, writes = [node for node in self.cluster.nodes if node.number() != leader]

@@ -68,21 +68,47 @@ void AddUnassignedChanges(const TableDescriptor& table, TableChange* change) {
   }
 }
 
+SqlStatus FindChildIndexes(ForeignKey* key) {
+  if (key->child->tree != nullptr) {
+    std::vector<ForeignKey> leaves;
+    for (const PartitionTree::Leaf& leaf : key->child->tree->leaves()) {
+      ForeignKey& own = leaves.emplace_back(*key);
+      own.child = leaf.table;
+      for (int& ordinal : own.child_ordinals) ordinal = leaf.OrdinalOf(ordinal);
+      RETURN_IF_ERROR(FindChildIndexes(&own));
+    }
+    key->leaves = std::move(leaves);
+    return {};
+  }
+  std::vector<uint32_t> ids;
+  for (const int ordinal : key->child_ordinals) {
+    ids.push_back(key->child->columns[static_cast<size_t>(ordinal)].id);
+  }
+  key->child_index = IndexBeginningWith(*key->child, ids);
+  if (key->parent_index != 0 && key->child_index != 0) return {};
+  return errors::DataCorrupted("foreign key \"" + key->constraint.name + "\" has lost an index");
+}
+
 class Gatherer {
  public:
   explicit Gatherer(CatalogView* view) : view_(*view) {}
 
   SqlResult<std::shared_ptr<const ForeignKeys>> Run(const TablePtr& table,
                                                     const TableChange& change) {
-    tables_[table->id] = table;
-    changes_[table->id] = change;
-    RETURN_IF_ERROR(FollowCascades(table->id));
+    AddChange(table, change);
+    RETURN_IF_ERROR(FollowCascades());
     for (const auto& [id, what] : changes_) {
-      RETURN_IF_ERROR(AddKeys(tables_.at(id), what, /*is_target=*/id == table->id));
+      RETURN_IF_ERROR(AddKeys(tables_.at(id), what));
+    }
+    for (const auto& [id, child] : written_) {
+      RETURN_IF_ERROR(BindRules(id == table->id ? view_.scope().user : child->owner, child));
     }
     // All that is missing was asked for, to be loaded at once.
     if (missing_) return NeedsLoading();
     if (out_->keys.empty()) return std::shared_ptr<const ForeignKeys>();
+    for (auto& [id, changed] : out_->tables) {
+      RETURN_IF_ERROR(LimitErrors(&view_, changed.table, {}, &changed.rules));
+    }
     return std::shared_ptr<const ForeignKeys>(std::move(out_));
   }
 
@@ -92,6 +118,7 @@ class Gatherer {
     const auto known = tables_.find(id);
     if (known != tables_.end()) return known->second;
     SqlResult<TablePtr> found = view_.FindTable(id);
+    if (found.has_value()) found = WithPartitions(*found, &view_);
     if (found.has_value()) {
       tables_[id] = *found;
       return found;
@@ -121,10 +148,11 @@ class Gatherer {
     for (const TablePtr& table : referenced) {
       for (const DescriptorId id : table->referencing_tables) {
         ASSIGN_OR_RETURN(const TablePtr child, Find(id));
-        // Its partitions have the key too, and all rows.
-        if (child == nullptr || child->is_partitioned()) continue;
+        if (child == nullptr) continue;
         for (const Constraint& declared : child->constraints) {
           if (!IsForeign(declared) || declared.referenced_table != table->id) continue;
+          // Actions go through the table that declares the key, so rows can change partitions.
+          if (declared.inherited_from != 0) continue;
           const Constraint constraint = ReferringTo(parent, *table, declared);
           const bool moves =
               Meet(change.assigned, OrdinalsOf(parent, constraint.referenced_column_ids));
@@ -135,27 +163,49 @@ class Gatherer {
     return {};
   }
 
+  // Notes the change for the tables that store the rows.
+  void AddChange(const TablePtr& table, const TableChange& change) {
+    if (table->tree != nullptr) return AddChangeOfLeaves(*table->tree, change);
+    tables_.emplace(table->id, table);
+    TableChange& all = changes_[table->id];
+    const bool grows =
+        (change.deletes && !all.deletes) || !std::ranges::includes(all.assigned, change.assigned);
+    if (grows) open_.push_back(table->id);
+    all.inserts = all.inserts || change.inserts;
+    all.deletes = all.deletes || change.deletes;
+    all.assigned.insert(change.assigned.begin(), change.assigned.end());
+  }
+
+  // An update may move rows into a leaf, and deletes those that a trigger skips on arrival.
+  void AddChangeOfLeaves(const PartitionTree& tree, const TableChange& change) {
+    const bool updates = !change.assigned.empty();
+    const bool may_lose_rows = updates && std::ranges::any_of(tree.leaves(), MaySkipInserts);
+    for (const PartitionTree::Leaf& leaf : tree.leaves()) {
+      TableChange of_leaf{.inserts = change.inserts || updates,
+                          .deletes = change.deletes || may_lose_rows};
+      for (const int ordinal : change.assigned) of_leaf.assigned.insert(leaf.OrdinalOf(ordinal));
+      AddChange(leaf.table, of_leaf);
+    }
+  }
+
   // What the actions of foreign keys change, and what the actions of these, until nothing is new.
-  SqlStatus FollowCascades(DescriptorId first) {
-    std::vector<DescriptorId> open = {first};
-    while (!open.empty()) {
-      const DescriptorId id = open.back();
-      open.pop_back();
+  SqlStatus FollowCascades() {
+    while (!open_.empty()) {
+      const DescriptorId id = open_.back();
+      open_.pop_back();
       AddUnassignedChanges(*tables_.at(id), &changes_.at(id));
       const TableChange change = changes_.at(id);
       const auto visit = [&](const TablePtr& child, const Constraint& constraint, bool moves) {
-        TableChange& next = changes_[child->id];
         const bool deletes = change.deletes && constraint.on_delete == 'c';
         const bool assigns = (change.deletes && !deletes && Writes(constraint.on_delete)) ||
                              (moves && Writes(constraint.on_update));
-        const size_t before = next.assigned.size();
+        TableChange next{.deletes = deletes};
         if (assigns) {
           const std::vector<int> ordinals = OrdinalsOf(*child, constraint.column_ids);
           next.assigned.insert(ordinals.begin(), ordinals.end());
         }
-        const bool grown = (deletes && !next.deletes) || next.assigned.size() > before;
-        next.deletes = next.deletes || deletes;
-        if (grown) open.push_back(child->id);
+        if (deletes || assigns) written_.emplace(child->id, child);
+        AddChange(child, next);
         return SqlStatus();
       };
       RETURN_IF_ERROR(ForEachChild(*tables_.at(id), change, visit));
@@ -164,9 +214,11 @@ class Gatherer {
   }
 
   // Binds what actions evaluate for the table's rows, with the privileges of `role`.
-  SqlStatus BindRules(DescriptorId role, ChangedTable* changed) {
+  SqlStatus BindRules(DescriptorId role, const TablePtr& child) {
     const CatalogView::ActingAs acting(&view_, role);
-    const TableDescriptor& table = *changed->table;
+    const TableDescriptor& table = *child;
+    ChangedTable* const changed = &out_->tables[table.id];
+    changed->table = child;
     ASSIGN_OR_RETURN(changed->rules, RulesOf(table, &view_));
     const bool sets_default = std::ranges::any_of(table.constraints, [](const Constraint& c) {
       return IsForeign(c) && (c.on_delete == 'd' || c.on_update == 'd');
@@ -179,13 +231,9 @@ class Gatherer {
     return {};
   }
 
-  SqlStatus AddKeys(const TablePtr& table, const TableChange& change, bool is_target) {
+  SqlStatus AddKeys(const TablePtr& table, const TableChange& change) {
     ChangedTable changed;
     changed.table = table;
-    if (is_target || change.deletes || !change.assigned.empty()) {
-      RETURN_IF_ERROR(BindRules(is_target ? view_.scope().user : table->owner, &changed));
-    }
-    RETURN_IF_ERROR(LimitErrors(&view_, table, {}, &changed.rules));
     for (const Constraint& constraint : table->constraints) {
       if (!IsForeign(constraint)) continue;
       const bool concerned =
@@ -214,14 +262,10 @@ class Gatherer {
     key.child = child;
     ASSIGN_OR_RETURN(key.parent, Find(constraint.referenced_table));
     key.child_ordinals = OrdinalsOf(*child, constraint.column_ids);
-    key.child_index = IndexBeginningWith(*child, constraint.column_ids);
     if (key.parent != nullptr) {
-      ASSIGN_OR_RETURN(key.parent, WithPartitions(key.parent, &view_));
       key.parent_ordinals = OrdinalsOf(*key.parent, constraint.referenced_column_ids);
       key.parent_index = ReferencedIndex(*key.parent, constraint.referenced_column_ids);
-      if (key.parent_index == 0 || key.child_index == 0) {
-        return errors::DataCorrupted("foreign key \"" + constraint.name + "\" has lost an index");
-      }
+      RETURN_IF_ERROR(FindChildIndexes(&key));
     }
     out_->keys.push_back(std::move(key));
     places_[name] = out_->keys.size() - 1;
@@ -231,6 +275,8 @@ class Gatherer {
   CatalogView& view_;
   std::map<DescriptorId, TablePtr> tables_;
   std::map<DescriptorId, TableChange> changes_;
+  std::vector<DescriptorId> open_;            // whose changes have grown since they were followed
+  std::map<DescriptorId, TablePtr> written_;  // by actions
   // In out_->keys, by the constraint and the table that it refers to.
   std::map<std::pair<DescriptorId, DescriptorId>, size_t> places_;
   std::shared_ptr<ForeignKeys> out_ = std::make_shared<ForeignKeys>();
@@ -265,26 +311,6 @@ uint32_t IndexBeginningWith(const TableDescriptor& table, const std::vector<uint
 SqlResult<std::shared_ptr<const ForeignKeys>> ForeignKeysOf(CatalogView* view,
                                                             const TablePtr& table,
                                                             const TableChange& change) {
-  if (table->tree != nullptr) {
-    auto keys = std::make_shared<ForeignKeys>();
-    const bool may_lose_rows =
-        !change.assigned.empty() && std::ranges::any_of(table->tree->leaves(), MaySkipInserts);
-    for (const PartitionTree::Leaf& leaf : table->tree->leaves()) {
-      // An update may move rows into the leaf, and deletes those that a trigger skips on arrival.
-      TableChange of_leaf{.inserts = change.inserts || !change.assigned.empty(),
-                          .deletes = change.deletes || may_lose_rows};
-      for (const int ordinal : change.assigned) of_leaf.assigned.insert(leaf.OrdinalOf(ordinal));
-      ASSIGN_OR_RETURN(keys->leaves.emplace_back(), ForeignKeysOf(view, leaf.table, of_leaf));
-    }
-    return std::shared_ptr<const ForeignKeys>(std::move(keys));
-  }
-  ASSIGN_OR_RETURN(std::vector<TablePtr> tables, AncestorsOf(*table, view));
-  tables.push_back(table);
-  const auto is_referenced = [](const TablePtr& one) { return !one->referencing_tables.empty(); };
-  if (std::ranges::none_of(table->constraints, IsForeign) &&
-      std::ranges::none_of(tables, is_referenced)) {
-    return std::shared_ptr<const ForeignKeys>();
-  }
   return Gatherer(view).Run(table, change);
 }
 

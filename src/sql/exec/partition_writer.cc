@@ -26,16 +26,16 @@ SqlResult<bool> IsInBounds(std::span<const PartitionCheck> bounds, std::span<con
 }
 
 PartitionWriter::PartitionWriter(const PartitionTree* tree, const RowRules* rules,
-                                 const ForeignKeys* keys, ExecContext* context)
-    : tree_(*tree), rules_(*rules), keys_(keys), context_(*context) {}
+                                 ReferenceKeeper* references, ExecContext* context)
+    : tree_(*tree), rules_(*rules), references_(references), context_(*context) {}
 
 PartitionWriter::~PartitionWriter() = default;
 
 RowWriter& PartitionWriter::WriterOf(size_t leaf) {
   std::unique_ptr<RowWriter>& writer = writers_[leaf];
   if (writer != nullptr) return *writer;
-  writer = std::make_unique<RowWriter>(tree_.leaves()[leaf].table, &rules_.leaves[leaf],
-                                       keys_ == nullptr ? nullptr : keys_->leaves[leaf], &context_);
+  writer = std::make_unique<RowWriter>(tree_.leaves()[leaf].table, &rules_.leaves[leaf], nullptr,
+                                       &context_, /*reads_first=*/true, references_);
   writer->LeaveInsertsUnlogged();
   if (upserts_) writer->ReadOwnRows();
   return *writer;
@@ -266,14 +266,6 @@ Task<SqlStatus> PartitionWriter::Delete(std::span<const Row> rows) {
 }
 
 Task<SqlStatus> PartitionWriter::Finish() {
-  // A foreign key of one partition may refer to rows of another.
-  for (const auto& [leaf, writer] : writers_) {
-    if (writer->inserted() == 0) continue;
-    SqlStatus sent = co_await writer->EndBulk();
-    CO_RETURN_IF_ERROR(sent);
-  }
-  // The actions of all partitions count as one statement for the triggers of a child.
-  for (const auto& [leaf, writer] : writers_) CO_RETURN_IF_ERROR(co_await writer->Cascade());
   for (const auto& [leaf, writer] : writers_) {
     SqlStatus finished = co_await writer->Finish();
     CO_RETURN_IF_ERROR(finished);

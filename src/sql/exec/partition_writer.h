@@ -15,6 +15,7 @@
 
 namespace steno::sql {
 
+class ReferenceKeeper;
 class RowWriter;
 
 // Returns whether the row is within the bounds.
@@ -23,8 +24,8 @@ SqlResult<bool> IsInBounds(std::span<const PartitionCheck> bounds, std::span<con
 
 class PartitionWriter {
  public:
-  // The pointers outlive it. `keys` may be null.
-  PartitionWriter(const PartitionTree* tree, const RowRules* rules, const ForeignKeys* keys,
+  // The pointers outlive it. All leaves report to `references`.
+  PartitionWriter(const PartitionTree* tree, const RowRules* rules, ReferenceKeeper* references,
                   ExecContext* context);
   ~PartitionWriter();
 
@@ -67,7 +68,7 @@ class PartitionWriter {
 
   const PartitionTree& tree_;
   const RowRules& rules_;
-  const ForeignKeys* const keys_;
+  ReferenceKeeper* const references_;
   ExecContext& context_;
   std::map<size_t, std::unique_ptr<RowWriter>> writers_;  // by the leaf's number
   std::map<std::pair<size_t, char>, int64_t> written_;    // rows by leaf and event

@@ -1,7 +1,9 @@
 #include "sql/exec/references.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sql/catalog/catalog.h"
@@ -119,6 +121,13 @@ SqlError Violation(const ReferenceCheck& check) {
 
 // Whether some row of the child has the values.
 Task<SqlResult<bool>> HasChild(const ForeignKey* key, Row values, ExecContext* context) {
+  if (key->child->tree != nullptr) {
+    for (const ForeignKey& leaf : key->leaves) {
+      CO_ASSIGN_OR_RETURN(const bool found, co_await HasChild(&leaf, values, context));
+      if (found) co_return true;
+    }
+    co_return false;
+  }
   std::optional<kv::Span> span = ChildSpan(*key, values);
   while (span.has_value()) {
     kv::Span page_span = *std::move(span);
@@ -140,9 +149,24 @@ Row CutAfter(size_t width, Row* row) {
   return rest;
 }
 
+// Returns a row of the partition `leaf` as one of the partitioned table.
+Row AsRowOf(const TableDescriptor& root, DescriptorId leaf, const Row& row) {
+  Row out(root.columns.size());
+  root.tree->FindLeaf(leaf)->ToRoot(row, &out);
+  out[root.tree->tableoid()] = Datum::Int(leaf);
+  return out;
+}
+
 // Locks the rows of the child that have the values, and adds each, followed by `suffix`.
-Task<SqlStatus> ReadChildren(const ForeignKey* key, Row values, Row suffix, ExecContext* context,
-                             RowBuffer* rows) {
+// They are added as rows of `table`, which is the child or has it as a partition.
+Task<SqlStatus> ReadChildren(const ForeignKey* key, const TableDescriptor* table, Row values,
+                             Row suffix, ExecContext* context, RowBuffer* rows) {
+  if (key->child->tree != nullptr) {
+    for (const ForeignKey& leaf : key->leaves) {
+      CO_RETURN_IF_ERROR(co_await ReadChildren(&leaf, table, values, suffix, context, rows));
+    }
+    co_return SqlStatus();
+  }
   std::vector<int> ordinals;
   for (size_t i = 0; i < key->child->columns.size(); ++i) ordinals.push_back(static_cast<int>(i));
   RowSource source(key->child, key->child_index, ordinals, context);
@@ -157,6 +181,7 @@ Task<SqlStatus> ReadChildren(const ForeignKey* key, Row values, Row suffix, Exec
     SqlStatus locked = co_await source.Lock(&children, {.strength = kv::LockStrength::kExclusive});
     CO_RETURN_IF_ERROR(locked);
     for (Row& row : children.rows) {
+      if (table->tree != nullptr) row = AsRowOf(*table, key->child->id, row);
       row.insert(row.end(), suffix.begin(), suffix.end());
       CO_RETURN_IF_ERROR(rows->Add(std::move(row)));
     }
@@ -236,7 +261,7 @@ SqlStatus ReferenceKeeper::AddLeft(size_t key, bool removed, Row values) {
   }
   // A buffer of few rows charges nothing itself, and there may be one for each row.
   RETURN_IF_ERROR(context_.memory.Charge(static_cast<int64_t>(sizeof(Left)) + BytesOf(values)));
-  left_.push_back({key, removed, RowBuffer(RowStorageOf(context_))});
+  left_.push_back({key, removed, RowBuffer(RowStorageOf(context_)), write_begin_});
   return left_.back().values.Add(std::move(values));
 }
 
@@ -330,7 +355,7 @@ RowTriggers* ReferenceKeeper::TriggersOf(const ForeignKey& key, char event) {
 
 Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, RowBuffer children) {
   const ChangedTable& changed = keys_->tables.at(key->child->id);
-  RowWriter writer(key->child, &changed.rules, nullptr, &context_);
+  RowWriter writer(key->child, &changed.rules, nullptr, &context_, /*reads_first=*/true, this);
   RowTriggers* const triggers = TriggersOf(*key, 'd');
   SqlStatus fired = co_await triggers->Begin();
   CO_RETURN_IF_ERROR(fired);
@@ -341,10 +366,10 @@ Task<SqlStatus> ReferenceKeeper::RemoveChildren(const ForeignKey* key, RowBuffer
     CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&child, nullptr));
     if (!wanted) continue;
     CO_RETURN_IF_ERROR(triggers->Note(&child, nullptr));
-    CO_RETURN_IF_ERROR(Removed(key->child.get(), std::span(&child, 1)));
     CO_RETURN_IF_ERROR(pending.Delete(std::move(child)));
   }
-  co_return co_await pending.Write();
+  CO_RETURN_IF_ERROR(co_await pending.Write());
+  co_return co_await writer.Finish();
 }
 
 // The child's columns get the parent's new values, NULL or their defaults.
@@ -380,36 +405,29 @@ Task<SqlResult<Row>> ReferenceKeeper::ChildAfter(const ForeignKey* key, char act
 
 Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char action,
                                                 RowBuffer children) {
-  RowWriter writer(key->child, &keys_->tables.at(key->child->id).rules, nullptr, &context_);
+  RowWriter writer(key->child, &keys_->tables.at(key->child->id).rules, nullptr, &context_,
+                   /*reads_first=*/true, this);
   RowTriggers* const triggers = TriggersOf(*key, 'u');
   SqlStatus status = co_await triggers->Begin();
   CO_RETURN_IF_ERROR(status);
   PendingRows pending(&writer, &context_);
-  RowPairs written(RowStorageOf(context_));
+  BeginWrite();
   for (size_t i = 0; i < children.size(); ++i) {
     CO_ASSIGN_OR_RETURN(Row child, children.Take(i));
     const Row now = CutAfter(key->child->columns.size(), &child);
     const Row* const parent_key = now.empty() ? nullptr : &now;
     std::vector<Row> changed(1);
     CO_ASSIGN_OR_RETURN(changed[0], co_await ChildAfter(key, action, child, parent_key));
-    CO_ASSIGN_OR_RETURN(const bool wanted, co_await triggers->Before(&child, changed.data()));
+    CO_ASSIGN_OR_RETURN(const bool wanted,
+                        co_await triggers->Before(&child, changed.data(), &pending));
     if (!wanted) continue;
     status = co_await writer.ComputeWithCalls(&changed);
     CO_RETURN_IF_ERROR(status);
     CO_RETURN_IF_ERROR(triggers->Note(&child, changed.data()));
-    CO_RETURN_IF_ERROR(pending.Update(child, changed[0]));
-    CO_RETURN_IF_ERROR(written.Add(std::move(child), std::move(changed[0])));
+    CO_RETURN_IF_ERROR(pending.Update(std::move(child), std::move(changed[0])));
   }
-  status = co_await pending.Write();
-  CO_RETURN_IF_ERROR(status);
-  status = co_await writer.Finish();
-  CO_RETURN_IF_ERROR(status);
-  BeginWrite();
-  for (size_t next = 0; next < written.size();) {
-    CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, written.Take(&next));
-    CO_RETURN_IF_ERROR(co_await Replaced(key->child.get(), chunk.old_rows, chunk.new_rows));
-  }
-  co_return SqlStatus();
+  CO_RETURN_IF_ERROR(co_await pending.Write());
+  co_return co_await writer.Finish();
 }
 
 Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
@@ -419,10 +437,9 @@ Task<SqlStatus> ReferenceKeeper::RunAsOwnerOf(const TableDescriptor* table,
                                               std::move(work));
 }
 
-Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
+Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
   const ForeignKey* const key = &keys_->keys[left.key];
   const char action = left.removed ? key->constraint.on_delete : key->constraint.on_update;
-  RowBuffer children(RowStorageOf(context_));
   for (size_t i = 0; i < left.values.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckCancel(context_));
     CO_ASSIGN_OR_RETURN(Row values, left.values.Take(i));
@@ -432,22 +449,32 @@ Task<SqlStatus> ReferenceKeeper::Follow(Left left) {
       if (!referenced) continue;
       co_return Violation({keys_, left.key, std::move(values), /*parent_left=*/true});
     }
-    const size_t before = children.size();
+    const size_t before = children->size();
     if (action != 'a') {
-      CO_RETURN_IF_ERROR(co_await ReadChildren(key, values, std::move(now), &context_, &children));
+      CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
+                                               &context_, children));
     }
     // The default may be the very key that has left.
-    if (action == 'a' || (action == 'd' && children.size() > before)) {
+    if (action == 'a' || (action == 'd' && children->size() > before)) {
       CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
     }
   }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> ReferenceKeeper::Follow(std::vector<Left> left) {
+  const ForeignKey* const key = &keys_->keys[left[0].key];
+  const bool removed = left[0].removed;
+  const char action = removed ? key->constraint.on_delete : key->constraint.on_update;
+  RowBuffer children(RowStorageOf(context_));
+  for (Left& one : left) CO_RETURN_IF_ERROR(co_await FindChildren(std::move(one), &children));
   // An action fires statement triggers even if it finds no row.
-  const bool fires = action != 'a' && action != 'r' && key->child->partition_of == 0 &&
+  const bool fires = action != 'a' && action != 'r' &&
                      !std::ranges::all_of(key->child->triggers, &TriggerDescriptor::each_row);
   if (children.empty() && !fires) co_return SqlStatus();
   std::function<Task<SqlStatus>()> act = [&] {
-    return action == 'c' && left.removed ? RemoveChildren(key, std::move(children))
-                                         : ChangeChildren(key, action, std::move(children));
+    return action == 'c' && removed ? RemoveChildren(key, std::move(children))
+                                    : ChangeChildren(key, action, std::move(children));
   };
   co_return co_await RunAsOwnerOf(key->child.get(), std::move(act));
 }
@@ -500,7 +527,15 @@ Task<SqlStatus> ReferenceKeeper::Cascade() {
     std::vector<Left> left = std::exchange(left_, {});
     BeginWrite();
     CO_RETURN_IF_ERROR(co_await LockLeft(&left));
-    for (Left& one : left) CO_RETURN_IF_ERROR(co_await Follow(std::move(one)));
+    std::vector<std::vector<Left>> actions;
+    std::map<std::tuple<size_t, DescriptorId, bool>, size_t> places;
+    for (Left& one : left) {
+      const std::tuple action(one.write, keys_->keys[one.key].constraint.oid, one.removed);
+      const auto [place, is_new] = places.emplace(action, actions.size());
+      if (is_new) actions.emplace_back();
+      actions[place->second].push_back(std::move(one));
+    }
+    for (std::vector<Left>& one : actions) CO_RETURN_IF_ERROR(co_await Follow(std::move(one)));
   }
   co_return SqlStatus();
 }

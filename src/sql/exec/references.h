@@ -67,8 +67,6 @@ class ReferenceKeeper {
   Task<SqlStatus> Replaced(const TableDescriptor* table, std::span<const Row> old_rows,
                            std::span<const Row> new_rows);
   SqlStatus Removed(const TableDescriptor* table, std::span<const Row> rows);
-  // Runs the actions, and leaves their checks and AFTER triggers to Finish.
-  Task<SqlStatus> Cascade();
   // At the end of the statement, when all else is written.
   Task<SqlStatus> Finish();
 
@@ -78,17 +76,22 @@ class ReferenceKeeper {
     size_t key = 0;
     bool removed = false;
     RowBuffer values;
+    size_t write = 0;  // the same for all of one write
   };
 
   SqlStatus AddLeft(size_t key, bool removed, Row values);
   SqlStatus AddCheck(size_t key, Row values, bool parent_left);
   Task<SqlStatus> LockLeft(const std::vector<Left>* left);
+  // Runs the actions, and leaves their checks and AFTER triggers to Finish.
+  Task<SqlStatus> Cascade();
   Task<SqlStatus> RunChecks();
   // Makes those of a table whose rows go along or change with others.
   RowTriggers* TriggersOf(const ForeignKey& key, char event);
   Task<SqlStatus> LookUp(size_t key, std::vector<Row> values);
   Task<SqlStatus> RunAsOwnerOf(const TableDescriptor* table, std::function<Task<SqlStatus>()> work);
-  Task<SqlStatus> Follow(Left left);
+  Task<SqlStatus> FindChildren(Left left, RowBuffer* children);
+  // Runs one action, for the keys that one write took from any partitions of the parent.
+  Task<SqlStatus> Follow(std::vector<Left> left);
   Task<SqlStatus> RemoveChildren(const ForeignKey* key, RowBuffer children);
   // Returns the child's row after `action`. `now`: the parent's new key; null if it was removed.
   Task<SqlResult<Row>> ChildAfter(const ForeignKey* key, char action, Row child, const Row* now);

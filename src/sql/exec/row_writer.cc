@@ -49,14 +49,15 @@ void RowWriter::ReadOwnRows() {
 }
 
 RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
-                     ExecContext* context, bool reads_first)
+                     ExecContext* context, bool reads_first, ReferenceKeeper* references)
     : table_(std::move(table)),
       rules_(rules),
       context_(context),
+      own_references_(context->replica ? nullptr : std::move(keys), context),
+      references_(references != nullptr ? *references : own_references_),
       partitions_(table_->tree == nullptr ? nullptr
                                           : std::make_unique<PartitionWriter>(
-                                                table_->tree.get(), rules, keys.get(), context)),
-      references_(context->replica ? nullptr : std::move(keys), context),
+                                                table_->tree.get(), rules, &references_, context)),
       exclusions_(table_, rules, context),
       calls_(context->routines != nullptr && RulesCallRoutines(*rules)),
       registration_(context->writers, table_->id, table_->tree.get(),
@@ -428,6 +429,7 @@ Task<SqlResult<std::vector<Row>>> RowWriter::AsStored(std::span<const Row> rows,
 Task<SqlStatus> RowWriter::Update(std::span<const Row> old_rows, std::vector<Row> new_rows) {
   SqlStatus checked = co_await CheckRows(new_rows, 'w');
   CO_RETURN_IF_ERROR(checked);
+  if (!in_chunks()) own_references_.BeginWrite();
   if (partitions_ != nullptr) co_return co_await partitions_->Update(old_rows, new_rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
@@ -470,13 +472,12 @@ Task<SqlStatus> RowWriter::CheckUpdated(std::span<const Row> old_rows,
     CO_RETURN_IF_ERROR(co_await exclusions_.Check(new_rows, old_rows, /*may_pass=*/in_chunks()));
   }
   if (references_.idle()) co_return SqlStatus();
-  if (!in_chunks()) references_.BeginWrite();
   co_return co_await references_.Replaced(table_.get(), old_rows, new_rows);
 }
 
 void RowWriter::BeginChunks() {
-  if (partitions_ != nullptr) return partitions_->BeginChunks();
-  references_.BeginWrite();
+  if (partitions_ != nullptr) partitions_->BeginChunks();
+  own_references_.BeginWrite();
   postponed_ = std::make_unique<RowPairs>(RowStorageOf(*context_));
 }
 
@@ -489,7 +490,10 @@ Task<SqlStatus> RowWriter::Postpone(std::span<const Row> old_rows, std::vector<R
 }
 
 Task<SqlStatus> RowWriter::EndChunks() {
-  if (partitions_ != nullptr) co_return co_await partitions_->EndChunks();
+  if (partitions_ != nullptr) {
+    postponed_.reset();
+    co_return co_await partitions_->EndChunks();
+  }
   for (size_t next = 0; next < postponed_->size();) {
     CO_RETURN_IF_ERROR(CheckCancel(*context_));
     CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, postponed_->Get(&next));
@@ -578,6 +582,7 @@ Task<SqlStatus> RowWriter::RemoveOpen(std::vector<OpenEntry> entries, std::span<
 }
 
 Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
+  if (!in_chunks()) own_references_.BeginWrite();
   if (partitions_ != nullptr) co_return co_await partitions_->Delete(rows);
   std::vector<Row> completed;
   if (!rules_->indexed.empty() || registration_.disturbed()) {
@@ -586,7 +591,6 @@ Task<SqlStatus> RowWriter::Delete(std::span<const Row> rows) {
   }
   SqlStatus removed = co_await Remove(rows);
   if (!removed.has_value() || references_.idle()) co_return removed;
-  if (!in_chunks()) references_.BeginWrite();
   co_return references_.Removed(table_.get(), rows);
 }
 
@@ -595,7 +599,6 @@ Task<SqlStatus> RowWriter::MoveOut(std::span<const Row> old_rows, std::span<cons
                       co_await AsStored(old_rows, /*deletes=*/false));
   SqlStatus removed = co_await Remove(stored);
   if (!removed.has_value() || references_.idle()) co_return removed;
-  if (!in_chunks()) references_.BeginWrite();
   co_return co_await references_.Replaced(table_.get(), stored, new_rows);
 }
 
@@ -663,7 +666,7 @@ Task<SqlStatus> RowWriter::Finish() {
   }
   SqlStatus finished;
   if (partitions_ != nullptr) finished = co_await partitions_->Finish();
-  if (finished.has_value() && !references_.idle()) finished = co_await references_.Finish();
+  if (finished.has_value() && !own_references_.idle()) finished = co_await own_references_.Finish();
   if (finished.has_value() && !exclusions_.idle()) finished = co_await exclusions_.Finish();
   registration_.Close();
   co_return finished;

@@ -44,9 +44,10 @@ class RowWriter {
  public:
   // `node` and `context` outlive it.
   RowWriter(const InsertNode& node, ExecContext* context);
-  // For UPDATE and DELETE: without a node of INSERT. `keys` may be null.
+  // For UPDATE and DELETE: without a node of INSERT. `keys` may be null. A writer that does a
+  // part of another one's work reports to its `references` instead, and does not finish them.
   RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<const ForeignKeys> keys,
-            ExecContext* context, bool reads_first = true);
+            ExecContext* context, bool reads_first = true, ReferenceKeeper* references = nullptr);
 
   // For ON CONFLICT, which looks for the rows that it has written.
   void ReadOwnRows();
@@ -107,8 +108,6 @@ class RowWriter {
   Task<SqlStatus> MoveOut(std::span<const Row> old_rows, std::span<const Row> new_rows);
   // Sends what waits for a bulk write; later rows are buffered.
   Task<SqlStatus> EndBulk();
-  // Runs the actions of foreign keys ahead of Finish.
-  Task<SqlStatus> Cascade() { return references_.Cascade(); }
   // At the end of the statement: sends what waits for a bulk write, and does what foreign keys ask
   // for. 23503.
   Task<SqlStatus> Finish();
@@ -159,8 +158,9 @@ class RowWriter {
   const TablePtr table_;
   const RowRules* const rules_;
   ExecContext* const context_;
+  ReferenceKeeper own_references_;  // idle if the keeper is another writer's
+  ReferenceKeeper& references_;
   const std::unique_ptr<PartitionWriter> partitions_;  // null unless the table is partitioned
-  ReferenceKeeper references_;
   Exclusions exclusions_;
   const bool calls_;
   bool reads_own_rows_ = false;

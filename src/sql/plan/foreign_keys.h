@@ -25,13 +25,15 @@ struct ForeignKey {
   std::vector<int> parent_ordinals;
   uint32_t parent_index = 0;  // unique, over exactly these columns
   uint32_t child_index = 0;   // begins with these columns
+  // If the child is partitioned: the same key for each of its PartitionTree::leaves().
+  std::vector<ForeignKey> leaves = {};
 };
 
 struct ChangedTable {
   TablePtr table;
   RowRules rules;
   ExprList defaults;  // one an ordinal, where a foreign key SETs DEFAULT; else none
-  // Places in ForeignKeys::keys.
+  // Places in ForeignKeys::keys. Those of a partitioned table are with its leaves.
   std::vector<size_t> references;
   std::vector<size_t> referenced_by;
 };
@@ -39,8 +41,6 @@ struct ChangedTable {
 struct ForeignKeys {
   std::vector<ForeignKey> keys;
   std::map<DescriptorId, ChangedTable> tables;
-  // Instead of these, for a partitioned table: those of PartitionTree::leaves(), or null.
-  std::vector<std::shared_ptr<const ForeignKeys>> leaves;
 };
 
 }  // namespace steno::sql

@@ -8,6 +8,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/new_syntax.h"
+#include "sql/binder/project_sets.h"
 #include "sql/binder/relation_constant.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/search_objects.h"
@@ -615,13 +616,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));
   if (call.function->set_kernel == nullptr) return out;
-  const bool several = call.function->takes_row_type || !call.function->set_types.empty();
-  // Functions that act on the session are called for their effect, also in the select list.
-  if (several && !options_.in_from && !call.function->asks_sequences) {
-    return errors::FeatureNotSupported(
-               "function returning record called in context that cannot accept type record")
-        .At(position);
-  }
+  if (!options_.in_from) RETURN_IF_ERROR(CheckSetAsValue(*out, context_.view));
   return PlaceSet(std::move(out), name);
 }
 

@@ -134,6 +134,10 @@ void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
     for (const RoutineField& field : context->routine_results.at(RoutineOf(e)).fields) {
       fields.push_back({field.name, field.type});
     }
+  } else if (e.kind == ExprKind::kFunction) {
+    for (size_t i = 0; i < e.function->set_types.size(); ++i) {
+      fields.push_back({std::string(e.function->set_columns[i]), Type{e.function->set_types[i]}});
+    }
   } else if (e.kind == ExprKind::kColumn) {
     const auto known = context->row_shapes.find(e.index);
     if (known != context->row_shapes.end()) fields = known->second;

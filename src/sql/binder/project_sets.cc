@@ -6,9 +6,29 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/row_query.h"
+#include "sql/expr/function.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
+
+SqlStatus CheckSetAsValue(const Expr& call, const CatalogView* view) {
+  const FunctionDef& function = *call.function;
+  if (function.takes_row_type) {
+    return errors::FeatureNotSupported("could not determine row type for result of " +
+                                       std::string(function.name));
+  }
+  // These return one row in PostgreSQL. As sets, they would drop input rows with a NULL argument.
+  if (function.name == "pg_identify_object" || function.name == "pg_input_error_info") {
+    return errors::FeatureNotSupported(
+               "function returning record called in context that cannot accept type record")
+        .At(call.position);
+  }
+  // Release 0.3 allows several columns only for functions that act on the session.
+  if (function.set_types.empty() || function.asks_sequences) return {};
+  return CheckNewSyntax(view, "a set of records outside FROM");
+}
 
 void ProjectSets(const std::vector<PendingSet>& sets, LogicalPtr* plan) {
   std::map<ColumnId, size_t> depth_of;

@@ -69,6 +69,8 @@ class StoresTest(unittest.TestCase):
             "CREATE TABLE typed (m money)",
             "CREATE TABLE defaulted (id uuid DEFAULT uuidv4())",
             "CREATE TABLE checked (n int CHECK (n::bytea <> ''))",
+            "CREATE TABLE mixed (id numeric PRIMARY KEY, up int REFERENCES mixed)",
+            "CREATE VIEW pairs AS SELECT (json_each('{}')).key",
             "CREATE VIEW aggregated AS SELECT any_value(1)",
             "CREATE VIEW windowed AS SELECT any_value(1) OVER ()",
             "CREATE FUNCTION located(p point) RETURNS int LANGUAGE sql AS 'SELECT 1'",

@@ -19,6 +19,7 @@
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/row_codec.h"
 
 namespace steno::sql {
@@ -69,9 +70,36 @@ bool HasNull(const Row& values) {
   return std::ranges::any_of(values, [](const Datum& value) { return value.is_null(); });
 }
 
+TypeId TypeAt(const TableDescriptor& table, int ordinal) {
+  return table.columns[static_cast<size_t>(ordinal)].type.id;
+}
+
+// Whether an integer column references a numeric one, so that a cascade may round the new key.
+bool MayRound(const ForeignKey& key) {
+  return !std::ranges::equal(key.child_ordinals, key.parent_ordinals, [&](int child, int parent) {
+    return IsInteger(TypeAt(*key.child, child)) == IsInteger(TypeAt(*key.parent, parent));
+  });
+}
+
+// Converts numeric values for the child's integer columns. Returns false if no integer equals one.
+bool ToChildTypes(const ForeignKey& key, Row* values) {
+  for (size_t i = 0; i < values->size(); ++i) {
+    Datum& value = (*values)[i];
+    if (value.is_null() || value.kind() == Datum::Kind::kInt) continue;
+    if (!IsInteger(TypeAt(*key.child, key.child_ordinals[i]))) continue;
+    const Numeric number = value.as_numeric();
+    const std::optional<int64_t> whole = number.is_finite() ? number.ToInt64() : std::nullopt;
+    if (!whole.has_value()) return false;
+    if (Compare(TypeId::kNumeric, value, Datum::FromNumeric(Numeric(*whole))) != 0) return false;
+    value = Datum::Int(*whole);
+  }
+  return true;
+}
+
 // The index entries of the rows that refer to the values. A key may name one column several times,
 // as in FOREIGN KEY (a, a). If the values for that column differ, no row can refer to them.
-std::optional<kv::Span> ChildSpan(const ForeignKey& key, const Row& values) {
+std::optional<kv::Span> ChildSpan(const ForeignKey& key, Row values) {
+  if (!ToChildTypes(key, &values)) return std::nullopt;
   const Row row = RowWith(*key.child, key.child_ordinals, values);
   size_t columns = 0;
   for (size_t i = 0; i < values.size(); ++i) {
@@ -206,6 +234,12 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
 
 kv::Key ParentKey(const ForeignKey& key, const Row& values) {
   Row row = RowWith(*key.parent, key.parent_ordinals, values);
+  for (const int ordinal : key.parent_ordinals) {
+    Datum& value = row[static_cast<size_t>(ordinal)];
+    if (value.kind() == Datum::Kind::kInt && TypeAt(*key.parent, ordinal) == TypeId::kNumeric) {
+      value = Datum::FromNumeric(Numeric(value.as_int()));
+    }
+  }
   const TableDescriptor* table = key.parent.get();
   uint32_t index_id = key.parent_index;
   if (table->tree != nullptr) {
@@ -454,8 +488,9 @@ Task<SqlStatus> ReferenceKeeper::FindChildren(Left left, RowBuffer* children) {
       CO_RETURN_IF_ERROR(co_await ReadChildren(key, key->child.get(), values, std::move(now),
                                                &context_, children));
     }
-    // The default may be the very key that has left.
-    if (action == 'a' || (action == 'd' && children->size() > before)) {
+    // The default, or a rounded new key, may be the very key that has left.
+    const bool may_stay = action == 'd' || (action == 'c' && !left.removed && MayRound(*key));
+    if (action == 'a' || (may_stay && children->size() > before)) {
       CO_RETURN_IF_ERROR(AddCheck(left.key, std::move(values), /*parent_left=*/true));
     }
   }

@@ -156,7 +156,7 @@ class TypeChange {
       if (!self) {
         CO_ASSIGN_OR_RETURN(parent, co_await LockTable(constraint.referenced_table, &context_));
       }
-      CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, table_, parent));
+      CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, table_, parent, context_));
       if (rewritten && constraint.validated) own.push_back(constraint.oid);
     }
     // Checks find the other table in the catalog, which may be this one.
@@ -271,7 +271,7 @@ class TypeChange {
         const bool foreign = constraint.kind == ConstraintDescriptor::Kind::kForeignKey;
         if (!foreign || constraint.referenced_table != table_.id) continue;
         if (!ChangesAny(constraint.referenced_column_ids)) continue;
-        CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_));
+        CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_, context_));
         if (!rewritten || !constraint.validated) continue;
         SqlStatus checked = co_await CheckForeignKey(&child, constraint.oid, &context_);
         CO_RETURN_IF_ERROR(checked);

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "sql/binder/foreign_keys.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/references.h"
 #include "sql/schema/partitions.h"
@@ -183,11 +184,15 @@ bool AddReferencingTable(DescriptorId child, TableDescriptor* parent) {
 }
 
 SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& child,
-                              const TableDescriptor& parent) {
+                              const TableDescriptor& parent, const SchemaContext& context) {
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
     const ColumnDescriptor& own = ColumnOf(child, made.column_ids[i]);
     const ColumnDescriptor& referenced = ColumnOf(parent, made.referenced_column_ids[i]);
     if (SameKeys(own.type.id, referenced.type.id)) continue;
+    if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) {
+      if (!context.has_format_7) return NeedsFormat7("a foreign key from an integer to numeric");
+      continue;
+    }
     const std::optional<Cast> cast = FindCast(own.type.id, referenced.type.id);
     if (cast.has_value() && cast->context == CastContext::kImplicit) {
       return Unsupported(fmt::format("a foreign key from {} to {}", FormatType(own.type),
@@ -228,7 +233,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
     CO_RETURN_IF_ERROR(allowed);
   }
   CO_RETURN_IF_ERROR(NameIt(*constraint, columns, *table, &made));
-  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent));
+  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent, *context));
   made.on_delete = LetterOf(references.on_delete);
   made.on_update = LetterOf(references.on_update);
   CO_ASSIGN_OR_RETURN(made.on_delete_columns, IdsOf(*table, references.on_delete_columns));

@@ -4,17 +4,27 @@
 
 #include <algorithm>
 
+#include "sql/catalog/definition_names.h"
 #include "sql/catalog/extensions.h"
+#include "sql/catalog/index_method.h"
 #include "sql/catalog/type_names.h"
+#include "sql/catalog/vector_classes.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
 
 using Identity = SystemCatalog::ObjectIdentity;
+
+constexpr uint32_t kOperatorClassCatalog = 2616;
+constexpr uint32_t kOperatorFamilyCatalog = 2753;
+constexpr uint32_t kDictionaryCatalog = 3600;
+constexpr uint32_t kConfigurationCatalog = 3602;
+constexpr uint32_t kTemplateCatalog = 3764;
 
 class ObjectIdentifier {
  public:
@@ -150,6 +160,71 @@ class ObjectIdentifier {
     return {.kind = "default value"};
   }
 
+  // For a user-defined operator or cast, which `all` holds.
+  Identity OfOperatorOrCast(const RoutineDescriptor& all, uint32_t oid) const {
+    const std::vector<TypeId> types = DeclaredTypes(*all.Find(oid));
+    const Identity left = OfType(static_cast<uint32_t>(types.front()));
+    const Identity right = OfType(static_cast<uint32_t>(types.back()));
+    if (RoutineClassOf(all) == RoutineClass::kCast) {
+      const auto shown = [&](TypeId type) {
+        return names_.NameOf(TypeId::kRegType, static_cast<uint32_t>(type)).value_or("");
+      };
+      return {.kind = "cast",
+              .identity = fmt::format("({} AS {})", left.identity, right.identity),
+              .description = fmt::format("cast from {} to {}", shown(types[0]), shown(types[1]))};
+    }
+    const std::optional<std::string> shown = names_.NameOf(TypeId::kRegOperator, oid);
+    if (!shown.has_value()) return {.kind = "operator"};
+    const std::string schema = QuoteIdentifier(SchemaName(snapshot_, all.schema_id));
+    return {.kind = "operator",
+            .schema = schema,
+            .identity = fmt::format("{}.{}({},{})", schema, RoutineName(all),
+                                    types.size() == 1 ? "NONE" : left.identity, right.identity),
+            .description = "operator " + *shown};
+  }
+
+  // `type` is regconfig or regdictionary.
+  Identity OfSearchObject(TypeId type, uint32_t oid) const {
+    const std::string_view kind = NounOf(SearchClassOf(type));
+    if (const std::optional<std::string> built_in = SearchNameOf(type, oid)) {
+      return oid == kUnaccentDictionary ? InSchema(kind, "public", "unaccent")
+                                        : InSchema(kind, "pg_catalog", *built_in);
+    }
+    const std::optional<std::string> shown = names_.NameOf(type, oid);
+    if (!shown.has_value()) return Global(kind, "");
+    const RoutineDescriptor& all = *HolderOfDefinition(snapshot_, oid);
+    Identity out = InSchema(kind, SchemaName(snapshot_, all.schema_id), RoutineName(all));
+    out.description = fmt::format("{} {}", kind, *shown);
+    return out;
+  }
+
+  static Identity OfSearchTemplate(uint32_t oid) {
+    constexpr std::string_view kKind = "text search template";
+    for (const auto& [name, id] : kSearchTemplates) {
+      if (static_cast<uint32_t>(id) != oid) continue;
+      return InSchema(kKind, name == "unaccent" ? "public" : "pg_catalog", name);
+    }
+    return Global(kKind, "");
+  }
+
+  // For an operator class or family. `id` is where a class of vectors has that OID.
+  template <typename BuiltIn>
+  static Identity OfIndexSupport(std::string_view kind, std::span<const BuiltIn> built_in,
+                                 uint32_t OperatorClass::* id, uint32_t oid) {
+    const auto identify = [&](std::string_view schema, const auto& one) {
+      const auto* const method = std::ranges::find(kIndexMethods, one.method, &IndexMethod::oid);
+      Identity out = InSchema(kind, schema, one.name);
+      out.identity += fmt::format(" USING {}", method->name);
+      out.description += fmt::format(" for access method {}", method->name);
+      return out;
+    };
+    for (const OperatorClass& one : VectorClasses()) {
+      if (one.*id == oid) return identify("public", one);
+    }
+    const auto found = std::ranges::find(built_in, oid, &BuiltIn::oid);
+    return found == built_in.end() ? Global(kind, "") : identify("pg_catalog", *found);
+  }
+
   // An object that is in no schema. `name` is empty if it does not exist.
   static Identity Global(std::string_view kind, std::string_view name) {
     if (name.empty()) return {.kind = std::string(kind)};
@@ -214,9 +289,25 @@ SqlResult<Identity> IdentifyObjectAt(const ObjectAddressInCatalog& address,
       return ObjectIdentifier::Global("extension",
                                       found == std::end(kExtensions) ? "" : found->name);
     }
+    case kConfigurationCatalog:
+      return identifier.OfSearchObject(kRegConfigType, oid);
+    case kDictionaryCatalog:
+      return identifier.OfSearchObject(kRegDictionaryType, oid);
+    case kTemplateCatalog:
+      return ObjectIdentifier::OfSearchTemplate(oid);
+    case kOperatorClassCatalog:
+      return ObjectIdentifier::OfIndexSupport("operator class", OperatorClasses(),
+                                              &OperatorClass::oid, oid);
+    case kOperatorFamilyCatalog:
+      return ObjectIdentifier::OfIndexSupport("operator family", OperatorFamilies(),
+                                              &OperatorClass::family, oid);
     case 0:
       return Identity();
     default:
+      if (const RoutineDescriptor* const all = HolderOfDefinition(snapshot, oid);
+          all != nullptr && SystemCatalogOf(RoutineClassOf(*all)) == address.catalog) {
+        return identifier.OfOperatorOrCast(*all, oid);
+      }
       return errors::FeatureNotSupported(
           fmt::format("identifying objects of catalog {} is not supported", address.catalog));
   }

@@ -1,6 +1,7 @@
-// Functions that describe an object of the catalog, given its OID.
+// Functions that describe the objects of the catalog.
 #include <memory>
 
+#include "sql/expr/extension_list.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/row_list.h"
 #include "sql/expr/type_facts.h"
@@ -43,6 +44,15 @@ std::unique_ptr<SetGenerator> IdentifyObject(CallFrame& f) {
   return std::make_unique<RowList>(
       std::vector<Row>{{NullIfEmpty(object.kind), NullIfEmpty(object.schema),
                         NullIfEmpty(object.name), NullIfEmpty(object.identity)}});
+}
+
+std::unique_ptr<SetGenerator> AvailableExtensions(CallFrame&) {
+  std::vector<Row> rows;
+  for (const Extension& one : kExtensions) {
+    rows.push_back(
+        {Datum::String(one.name), Datum::String(one.version), Datum::String(one.comment)});
+  }
+  return std::make_unique<RowList>(std::move(rows));
 }
 
 Datum BaseType(CallFrame& f) {
@@ -108,7 +118,11 @@ void AddIdentityFunctions(FunctionList* out) {
   identify.set_kernel = IdentifyObject;
   identify.set_columns = {"type", "schema", "name", "identity"};
   identify.set_types = {kText, kText, kText, kText};
-  for (FunctionDef def : {identify, Fn("pg_basetype", {kRegType}, kRegType, BaseType),
+  FunctionDef extensions = Fn("pg_available_extensions", {}, kRecord, nullptr);
+  extensions.set_kernel = AvailableExtensions;
+  extensions.set_columns = {"name", "default_version", "comment"};
+  extensions.set_types = {kName, kText, kText};
+  for (FunctionDef def : {identify, extensions, Fn("pg_basetype", {kRegType}, kRegType, BaseType),
                           Fn("pg_describe_object", {kOid, kOid, kInt4}, kText, DescribeObject)}) {
     def.volatility = Volatility::kStable;
     def.needs_catalog = true;

@@ -5,6 +5,7 @@
 #include "sql/binder/branch_guard.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/new_syntax.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/user_operators.h"
 #include "sql/expr/function.h"
@@ -222,7 +223,9 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
     type = context_.columns.Get(query.plan->columns[0]).type;
     if (operand != nullptr)
       RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
-    if (mode == ApplyNode::Mode::kArray) {
+    if (e.type == SubqueryType::kArray && IsTrueArray(type.id)) {
+      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "ARRAY over a subquery of arrays"));
+    } else if (mode == ApplyNode::Mode::kArray) {
       const TypeId array = ArrayOf(type.id);
       if (array == TypeId::kInvalid) {
         return Unsupported("a set of values of type " + FormatType(type) + " is", e.position);

@@ -8,6 +8,7 @@
 
 #include "sql/exec/join_table.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/subquery_array.h"
 #include "sql/exec/work_table.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
@@ -270,8 +271,7 @@ class ApplyCursor : public Cursor {
       case ApplyNode::Mode::kArray: {
         std::vector<Datum> elements;
         for (const Row& row : rows) elements.push_back(row[0]);
-        const TypeId element = node_.inputs[1]->types[0].id;
-        return Datum::FromArray(ArrayValue::Of(element, std::move(elements)));
+        return SubqueryArray(node_.inputs[1]->types[0], std::move(elements), *context_->eval);
       }
       case ApplyNode::Mode::kInner:
       case ApplyNode::Mode::kLeft:

@@ -5,6 +5,7 @@
 #include "sql/exec/measured.h"
 #include "sql/exec/nearest_scan.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/subquery_array.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
@@ -44,7 +45,7 @@ Task<SqlResult<Datum>> RunInitPlan(const InitPlan& init, ExecContext* context) {
     case ApplyNode::Mode::kExists:
       co_return Datum::Bool(rows > 0);
     case ApplyNode::Mode::kArray:
-      co_return Datum::FromArray(ArrayValue::Of(init.plan->types[0].id, std::move(elements)));
+      co_return SubqueryArray(init.plan->types[0], std::move(elements), *context->eval);
     case ApplyNode::Mode::kScalar:
       co_return scalar;
     case ApplyNode::Mode::kInner:

@@ -179,7 +179,7 @@ class Unnester {
     auto& apply = As<LogicalApply>(**at);
     const bool exists = test.operand == nullptr;
     const ApplyNode::Mode wanted = exists ? ApplyNode::Mode::kExists : ApplyNode::Mode::kArray;
-    if (apply.mode != wanted) return false;
+    if (apply.mode != wanted || (!exists && ReturnsArrays(*apply.inputs[1]))) return false;
     if (CountReferences(**root_, ExprKind::kColumn, test.column) != 1) return false;
 
     const IdSet outer(apply.inputs[0]->columns.begin(), apply.inputs[0]->columns.end());
@@ -204,7 +204,7 @@ class Unnester {
                           &init->plan != root_ && ReadsTables(*init->plan) &&
                           IsRepeatable(*init->plan) && CountParameter(test.exec_param) == 1 &&
                           VolatilityOf(*test.operand) != Volatility::kVolatile;
-    if (!possible) return false;
+    if (!possible || ReturnsArrays(*init->plan)) return false;
     // Subqueries that the operand does not need then run only for the rows that match.
     while ((*at)->kind == LogicalKind::kApply &&
            As<LogicalApply>(**at).mode == ApplyNode::Mode::kScalar &&
@@ -218,6 +218,11 @@ class Unnester {
     *at =
         MakeJoin(test.type, {EqualityOf(test, std::move(value))}, std::move(*at), std::move(rows));
     return true;
+  }
+
+  // ANY compares with the elements of such rows, which a join would not.
+  bool ReturnsArrays(const LogicalNode& subquery) const {
+    return IsTrueArray(statement_.columns.Get(subquery.columns[0]).type.id);
   }
 
   int CountParameter(int exec_param) {

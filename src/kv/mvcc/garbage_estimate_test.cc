@@ -28,7 +28,8 @@ class EstimateRunner : public datadriven::Runner {
     const std::string& name = command.name;
     if (name == "estimate") return absl::StrCat(estimate_.versions(), "\n");
     if (name == "compact") {
-      return Print(removed_.Take([&](const kv::Span&) { return command.IntArg("span-bytes", 0); }));
+      const int64_t bytes = command.IntArg("span-bytes", 0);
+      return Print(removed_.Take([bytes](const kv::Span&) { return bytes; }));
     }
     if (name == "due") return Print(estimate_.Due(At(command, "horizon")));
     if (name == "reset") {

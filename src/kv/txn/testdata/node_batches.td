@@ -6,6 +6,11 @@ begin T
 multiget T a m t
 log
 ----
+1 1 1
+n1 r1: get a; get m; get t;
+n1 r1: get a;
+n1 r2: get m;
+n1 r3: get t;
 
 put T a 2
 put T m 2
@@ -13,6 +18,8 @@ advance 100
 commit T
 log
 ----
+committed
+n1: refresh a; refresh m; refresh t; stage a=2, record of a m; stage m=2;
 
 # A check fails in a range that was only read: nothing is written, and the record is aborted.
 advance 1000
@@ -25,6 +32,9 @@ advance 100
 commit T
 intents
 ----
+1
+error: retry on t: another transaction changed what this one has read
+none
 
 # The answer is lost. The checks and the intents are sent again, range by range.
 advance 1000
@@ -39,6 +49,9 @@ advance 1000
 begin U
 multiget U a m
 ----
+2
+committed
+4 4
 
 # A split separates a check from its intent. The check still counts.
 begin T
@@ -52,6 +65,9 @@ commit T
 begin U
 multiget U a m
 ----
+-
+error: retry on p: another transaction changed what this one has read
+4 4
 
 # A recent transaction needs no checks, and commits although its read has changed.
 advance 1000
@@ -62,3 +78,5 @@ put T m 6
 other rows=(t=3)
 commit T
 ----
+2
+committed

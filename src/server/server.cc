@@ -92,7 +92,11 @@ store::Tuning TuningOf(const ServerOptions& options, const MemoryBudget& memory)
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options)
-    : options_(std::move(options)), transport_(certificates()) {}
+    : options_(std::move(options)), transport_(certificates()) {
+  // Room for the appends of several ranges that catch up, beside snapshots and scan pages.
+  transport_.LimitQueues(
+      std::clamp<int64_t>(4 * memory_.raft_buffers, 32 << 20, link::kBulkQueueBytesMax));
+}
 
 rpc::Certificates Server::Impl::certificates() const {
   if (options_.insecure) return {};
@@ -122,8 +126,6 @@ absl::Status Server::Impl::Start() {
     LOG_WARN("server: the allocator may hold more memory than planned error={}",
              limited.ToString());
   }
-  // Room for the appends of several ranges that catch up, beside snapshots and scan pages.
-  transport_.LimitQueues(std::max<int64_t>(4 * memory_.raft_buffers, 32 << 20));
   if (!options_.insecure) {
     ASSIGN_OR_RETURN(credentials_, tls::Credentials::Load(options_.certs_dir, &clock_));
     transport_.Encrypt(credentials_.get());

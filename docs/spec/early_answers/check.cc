@@ -1,7 +1,7 @@
 // A model of commits whose quorum the gateway's replica completes (ADR 22), and its scenarios.
 // checker.h describes the flags.
 //
-// Replica 0 leads term 1 and has proposed one write, as the first entry of the log. Replica 1 is the
+// Replica 0 leads term 1 and has proposed one write, as the first log entry. Replica 1 is the
 // gateway's. Later leaders append one entry each. A leader's appends arrive at any time, also after
 // it was deposed, and carry any prefix of its log. Once the client is told of the commit, every
 // later leader must have the write, and no read may miss it.

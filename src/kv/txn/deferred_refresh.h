@@ -1,6 +1,6 @@
 // DeferredRefresh: saves the round trip of a refresh while the transaction holds a contended lock.
 //
-// After waiting for a lock, a transaction moves past the previous holder's write. If all that it has
+// After waiting for a lock, a transaction moves past the previous holder's write. If all it has
 // read at other nodes are rows that it has locked and written, only a lost lock can have let them
 // change. Checking that waits for the commit, or for the first read that a client may see, so a
 // client still sees one snapshot. Thread-compatible.

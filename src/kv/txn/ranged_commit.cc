@@ -104,7 +104,7 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
   }
   const Timestamp now = context_->clock->Now();
   const int64_t fresh_us = kv::AtDistance(kFreshUs, context_->round_trip_us());
-  // At its read timestamp a transaction needs no checks, and commits even if its reads have changed.
+  // At its read timestamp a transaction commits even if its reads have changed since.
   const bool stays = now.wall_us() - ts_.wall_us() <= fresh_us && may_stay;
   const Timestamp to = stays ? ts_ : std::max(now, ts_);
   const bool stages = !context_->router->ranges().InOneRange(

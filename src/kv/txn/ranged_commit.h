@@ -66,7 +66,8 @@ class RangedCommit {
                kv::Timestamp present_at, KnownGuards known);
 
   // Its timestamp. kAmbiguous alone leaves open whether it has committed. `maybe_committed`: a
-  // range that had all of it may have executed the request, before it was split. `may_stay`: its held keys can be checked at the read timestamp.
+  // range that had all of it may have executed the request, before it was split.
+  // `may_stay`: its held keys can be checked at the read timestamp.
   Task<kv::KvResult<kv::Timestamp>> Run(bool maybe_committed, bool may_stay);
   // The same for writes that are not in the request (large_commit.cc). Once `given_up` is set it
   // ends with kCancelled, if it has not come to its record.

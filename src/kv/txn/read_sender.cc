@@ -155,11 +155,9 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   if (auto known = locks_.rows().Answer(requests, view->time.read_ts(), !txn_.is_weak())) {
     co_return *std::move(known);
   }
+  const std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
   const std::vector<kv::Guard> fresh = std::exchange(guards_, {});
   const std::vector<kv::Guard> relied = std::exchange(relied_, {});
-  std::vector<kv::Guard> guards = relied;
-  guards.insert(guards.end(), fresh.begin(), fresh.end());
-  context_->guard_holds->Take(view->time.read_ts(), &guards, &known_guards_);
   // What was not proven is still to be proven, where the transaction goes on.
   const auto keep = [&] { std::tie(guards_, relied_) = std::tie(fresh, relied); };
   const std::vector<Key> locks = LockedKeys(requests);

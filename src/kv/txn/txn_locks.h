@@ -1,4 +1,4 @@
-// TxnLocks: which locks a transaction takes, what its commit has to verify of them, and how it gives
+// TxnLocks: which locks a transaction takes, what its commit verifies of them, and how it gives
 // them up before it ends. Thread-compatible.
 #pragma once
 

@@ -11,7 +11,6 @@
 // of a release too far apart are refused. Thread-safe.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -67,8 +66,8 @@ class LinkTransport : public kv::Transport {
   // From now on all is encrypted, and only nodes of the same authorities are heard. `credentials`
   // outlives Stop. Before the first SetAddress and Take.
   void Encrypt(tls::Credentials* credentials) { credentials_ = credentials; }
-  // Lowers the limit of the bulk queues. Before the first SetAddress.
-  void LimitQueues(int64_t bytes) { bulk_bytes_max_ = std::min(bytes, kBulkQueueBytesMax); }
+  // Replaces kBulkQueueBytesMax. Before the first SetAddress.
+  void LimitQueues(int64_t bytes) { bulk_bytes_max_ = bytes; }
   // What this node says of itself: all but `to` and `urgency`. Before it nobody is called, and who
   // calls is told to come again.
   void SetSelf(Hello self);

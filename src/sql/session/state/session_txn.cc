@@ -73,18 +73,17 @@ Task<bool> SessionTxn::Stop(Promise<bool> ended) {
   co_return ended.is_set();
 }
 
-bool SessionTxn::CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options) {
+bool SessionTxn::RowLocks::Count(const kv::Key& first, size_t keys, kv::GetOptions* options) {
   const bool counts =
       options->lock != kv::LockStrength::kNone && options->wait == kv::WaitPolicy::kBlock &&
-      std::ranges::any_of(row_locks_.tables,
-                          [&](const kv::Span& table) { return table.Contains(first); });
+      std::ranges::any_of(tables, [&](const kv::Span& table) { return table.Contains(first); });
   if (!counts) return true;
-  if (row_locks_.covered) {
+  if (covered) {
     options->lock = kv::LockStrength::kNone;
     return true;
   }
-  row_locks_.asked += static_cast<int64_t>(keys);
-  return row_locks_.asked <= row_locks_.max;
+  asked += static_cast<int64_t>(keys);
+  return asked <= max;
 }
 
 Task<kv::KvResult<std::vector<kv::GetResult>>> SessionTxn::TooManyRowLocks() {

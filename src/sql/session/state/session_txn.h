@@ -51,7 +51,7 @@ class SessionTxn final : public kv::Txn {
   }
   Task<kv::KvResult<std::vector<kv::GetResult>>> MultiGet(std::vector<kv::Key> keys,
                                                           kv::GetOptions options) override {
-    if (!keys.empty() && !CountRowLocks(keys.front(), keys.size(), &options)) {
+    if (!keys.empty() && !row_locks_.Count(keys.front(), keys.size(), &options)) {
       return TooManyRowLocks();
     }
     return RunLocking(options, txn_->MultiGet(std::move(keys), options));
@@ -152,6 +152,9 @@ class SessionTxn final : public kv::Txn {
     bool covered = false;          // the whole table is locked, so its rows need not be
     int64_t max = INT64_MAX;       // beyond that a read fails with kOldView
     int64_t asked = 0;
+
+    // Returns false if there are too many.
+    bool Count(const kv::Key& first, size_t keys, kv::GetOptions* options);
   };
   RowLocks& row_locks() { return row_locks_; }
   void set_has_savepoint(bool has) { has_savepoint_ = has; }
@@ -170,8 +173,6 @@ class SessionTxn final : public kv::Txn {
   bool dead() const { return abandoned_ || dead_; }
 
  private:
-  // Returns false if there are too many.
-  bool CountRowLocks(const kv::Key& first, size_t keys, kv::GetOptions* options);
   Task<kv::KvResult<std::vector<kv::GetResult>>> TooManyRowLocks();
   // Returns whether the interrupted operation has ended soon enough.
   Task<bool> Stop(Promise<bool> ended);

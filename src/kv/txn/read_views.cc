@@ -151,7 +151,7 @@ Task<KvResult<bool>> ReadViews::CatchUp(Span kept) {
     if (checks_ == nullptr) checks_ = NewView();
     BeginTime(checks_.get());
     CO_RETURN_IF_ERROR(co_await MoveToNow(checks_));
-    checks_->reads.Add(std::move(kept));
+    checks_->reads.Add(kept);
   }
   // Under READ COMMITTED the next statement has a view of its own; a schema change goes on in its.
   const bool read_committed = txn_.options().isolation == kv::Isolation::kReadCommitted;

@@ -81,6 +81,7 @@ SqlStatus FindChildIndexes(ForeignKey* key) {
     return {};
   }
   std::vector<uint32_t> ids;
+  ids.reserve(key->child_ordinals.size());
   for (const int ordinal : key->child_ordinals) {
     ids.push_back(key->child->columns[static_cast<size_t>(ordinal)].id);
   }

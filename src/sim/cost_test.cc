@@ -111,13 +111,13 @@ class TransactionCost : public testing::Test {
   // The median number of sequential round trips, Raft's included, at the two other nodes in turn.
   // The network is so slow that nothing else counts.
   template <typename Make>
-  int64_t RemoteRoundTripsOf(Make make, int rounds = kRounds) {
+  int64_t RemoteRoundTripsOf(Make make, int rounds = kRounds, int gateways = 2) {
     constexpr int64_t kRoundTripUs = 40'000;
     network_.SetWeather({.delay_min_us = kRoundTripUs / 2, .delay_max_us = kRoundTripUs / 2});
     std::vector<int64_t> trips;
     for (int round = 0; round < rounds; ++round) {
       const int64_t began_ns = scheduler_.now_ns();
-      Execute(make(round + 1), 1 + round % 2);
+      Execute(make(round + 1), 1 + round % gateways);
       trips.push_back((scheduler_.now_ns() - began_ns) / (kRoundTripUs * 1000));
     }
     std::ranges::sort(trips);
@@ -300,8 +300,17 @@ TEST_F(TpcCCost, OfAPayment) {
 TEST_F(TransactionCost, OfTpcBOverRanges) {
   Execute({{"ALTER TABLE branches SPLIT AT VALUES (0)", {}}});
   Execute({{"ALTER TABLE tellers SPLIT AT VALUES (0)", {}}});
-  // Three locks and the commit, once the gateways hold the schema.
-  EXPECT_LE(RemoteRoundTripsOf(TpcB, 150), 4);
+  Execute({{"INSERT INTO branches SELECT generate_series(2, 100), 0", {}}});
+  Execute({{"INSERT INTO tellers SELECT generate_series(2, 100), 0", {}}});
+  // Other rows each time, so that it meets no intents.
+  const auto make = [](int round) {
+    Transaction all = TpcB((round % 100) + 1);
+    all[3].parameters[1] = all[4].parameters[1] = all[1].parameters[1];
+    return all;
+  };
+  // Three locks and the commit. A gateway that pauses lets its hold on the schema lapse, which
+  // costs up to two more.
+  EXPECT_EQ(RemoteRoundTripsOf(make, 120, /*gateways=*/1), 4);
 }
 
 TEST_F(TransactionCost, OfRemoteReadsOfAQuietTableInABusyRange) {

@@ -79,14 +79,12 @@ std::vector<Scenario> Scenarios() {
 std::vector<Scenario> SpecialScenarios() {
   return {
       {.name = "checks in the stage",
-       .txns = {{.reads = {0, 2}, .writes = kX | kY, .checks_with = 1}, {{0}, kZ, 1, 2}},
-       .parallel = true,
-       .top = 3},
+       .txns = {{.reads = {0, 2}, .writes = kX | kY, .checks_with = 1}, {{0}, kZ, 1, 3}},
+       .parallel = true},
       {.name = "checks in two stages, new lease",
        .txns = {{.reads = {2}, .writes = kX | kY, .checks_with = 1},
                 {.reads = {0}, .writes = kY | kZ, .checks_with = 2}},
        .parallel = true,
-       .top = 3,
        .lease_changes = 1},
       {.name = "nobody recovers",
        .txns = {{{1}, kX | kZ, 1, 2}, {{0}, kY | kZ, 1, 2}},

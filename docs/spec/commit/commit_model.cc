@@ -164,7 +164,7 @@ void CommitModel::GoOn(const State& state, int i, Successors* out) const {
     }
     txn.commits = true;
     if (PlanOf(i).checks_with >= 0) {
-      txn.checks_at = ++txn.ts;
+      txn.checks_at = txn.ts += kCheckedTicks;
       txn.unchecked = ReadSet(i);
     }
     Send(&next, i);
@@ -428,7 +428,10 @@ void CommitModel::Check(const State& state, int i, Successors* out) const {
     if (ts == 0 || !Has(ReadSet(i), at)) continue;
     State next = state;
     KeyState& key = next.keys[at];
-    if ((key.intent_ts != ts || key.intent_txn == i + 1) && Newest(key, ts) < ts) {
+    const int from = ts - kCheckedTicks;
+    const bool meets_intent =
+        key.intent_txn != i + 1 && key.intent_ts > from && key.intent_ts <= ts;
+    if (!meets_intent && Newest(key, ts) <= from) {
       Mark(&key, ts, i);
       next.txns[i].unchecked &= ~Bit(at);
       Emit({"check passed of", i, at, ts}, next, out);

@@ -26,6 +26,8 @@ constexpr int kTxnsMax = 3;
 constexpr int kKeysMax = 3;
 constexpr int kTimeMax = 15;  // timestamps are 1..15; at 0 every key has its first version
 constexpr int kLogical = 2;   // with clocks: timestamps that one tick of a clock has room for
+// How far a stage with checks is above its reads: far enough for another commit in between.
+constexpr int kCheckedTicks = 2;
 
 // The rules of the protocol. A seeded mistake leaves one out, and must be found.
 struct Rules {
@@ -67,7 +69,7 @@ struct Plan {
   int writes = 0;          // set of keys; the record is at the lowest
   int from = 1, to = 1;    // read timestamps to try
   bool ahead = false;      // with clocks: the gateway's is ahead by max_offset
-  int checks_with = -1;    // it stages one tick later, and its checks travel with this key's intent
+  int checks_with = -1;    // it stages later, and its checks travel with this key's intent
 };
 
 struct Scenario {

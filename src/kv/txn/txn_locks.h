@@ -40,12 +40,12 @@ class TxnLocks {
   void LogLock(const kv::Key& key, const kv::GetOptions& options);
   // Notes that a request may lock these keys, and keeps the locks alive.
   void MayLock(const std::vector<kv::Key>& keys);
-  // The releases under way, which a request for locks must not overtake.
+  // The releases in flight, which a request for locks must not overtake.
   std::vector<Future<bool>> TakeReleases() { return std::exchange(releases_, {}); }
   // Tells deadlock detection that a request for these keys is sent.
   void BeginWait(const std::vector<kv::Key>& keys);
   void NoteAnswer() { answered_ = true; }
-  // Whether the operation under way was given up, and its transaction rolled back. `locks`: what it
+  // Whether the operation in flight was given up, and its transaction rolled back. `locks`: what it
   // asks to lock, and gives back.
   bool GivenUp(const std::vector<kv::Key>& locks);
   void KeepLockedRows(const std::vector<kv::Request>& requests,

@@ -161,13 +161,17 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
   if (options.columns == kv::kLockOnly && options.lock == LockStrength::kNone) co_return results;
   const bool at_once = locks_.MayLockAtOnce(keys, options);
   std::vector<size_t> asked;
+  int64_t own_bytes = 0;
   for (size_t i = 0; i < keys.size(); ++i) {
     const bool needs_lock = options.lock != LockStrength::kNone &&
                             !(options.only_presence && options.lock == LockStrength::kKeyShare);
+    results[i].skipped = options.bytes_max > 0 && own_bytes >= options.bytes_max;
+    if (results[i].skipped) continue;
     const std::optional<std::string>* write =
         needs_lock ? nullptr : txn_.writes().Find(keys[i], options.snapshot);
     if (write != nullptr) {
       results[i] = FromBuffer(*write);
+      if (write->has_value()) own_bytes += std::ssize(**write);
     } else {
       asked.push_back(i);
       locks_.LogLock(keys[i], options);
@@ -220,6 +224,8 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
       GetResult& result = (*results)[asked[i]];
       CO_ASSIGN_OR_RETURN(result,
                           TakeGet(*view, keys[asked[i]], options, &replies[i - begin], &counts));
+      // The range has not counted the transaction's own writes.
+      if (is_limited && bytes_left <= -options.bytes_max) result = {.skipped = true};
       if (result.value.has_value()) bytes_left -= std::ssize(*result.value);
       if (counts) view->recent.AddKey(std::move(keys[asked[i]]));
     }

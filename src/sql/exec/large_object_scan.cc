@@ -6,6 +6,7 @@
 #include "sql/exec/operators.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/eval.h"
+#include "sql/expr/function.h"
 
 namespace steno::sql {
 namespace {

@@ -2,6 +2,7 @@
 // time as are wanted, and no other. What is skipped is made up for by rows that come later.
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/exec/key_presence.h"
 #include "sql/exec/sliced_input.h"
 
 namespace steno::sql {
@@ -55,7 +56,7 @@ class LockRowsCursor : public Cursor {
     }
     if (keys.empty()) co_return SqlStatus();
     kv::GetOptions options{.lock = target.lock.strength, .wait = target.lock.wait};
-    auto got = co_await context_->txn->MultiGet(std::move(keys), options);
+    auto got = co_await GetPresence(context_->txn, std::move(keys), options);
     if (!got.has_value()) co_return FromKvError(got.error());
     for (size_t i = 0; i < rows.size(); ++i) {
       if ((*got)[i].skipped) (*skipped)[rows[i]] = true;

@@ -169,28 +169,30 @@ class LookupJoinCursor : public Cursor {
     co_return SqlStatus();
   }
 
-  // All of the batch at once; equal keys are read once.
+  // As much of the batch as fits in memory; equal keys are read once.
   Task<SqlStatus> JoinPoints() {
-    std::vector<std::optional<size_t>> place(batch_.rows());  // among the keys
+    std::vector<std::optional<size_t>> wanted;  // by each input row, among the keys
     std::map<kv::Key, size_t> places;
     std::vector<kv::Key> keys;
-    for (size_t i = 0; i < batch_.rows(); ++i) {
+    for (size_t i = next_; i < batch_.rows() && keys.size() <= source_.keys_per_get(); ++i) {
       CO_ASSIGN_OR_RETURN(std::optional<kv::Span> span,
                           SpanOf(node_, batch_.GetRow(i), *context_->eval));
+      wanted.emplace_back();
       if (!span.has_value()) continue;
       const auto [it, is_new] = places.emplace(std::move(span->start), keys.size());
       if (is_new) keys.push_back(it->first);
-      place[i] = it->second;
+      wanted.back() = it->second;
     }
-    NoteLookups(static_cast<int64_t>(keys.size()));
-    SqlResult<std::vector<std::optional<Row>>> rows = co_await source_.GetEach(std::move(keys));
-    CO_RETURN_IF_ERROR(rows);
-    for (; next_ < batch_.rows(); ++next_) {
-      left_ = batch_.GetRow(next_);
+    CO_ASSIGN_OR_RETURN(const RowSource::Found found,
+                        co_await source_.Get(std::move(keys), LockMode()));
+    NoteLookups(static_cast<int64_t>(found.keys_read));
+    std::vector<const Row*> rows(found.keys_read);
+    for (size_t i = 0; i < found.places.size(); ++i) rows[found.places[i]] = &found.rows.rows[i];
+    for (const std::optional<size_t> place : wanted) {
+      if (place.has_value() && *place >= rows.size()) break;
+      left_ = batch_.GetRow(next_++);
       matched_ = false;
-      if (place[next_].has_value() && (*rows)[*place[next_]].has_value()) {
-        CO_RETURN_IF_ERROR(Match(*(*rows)[*place[next_]]));
-      }
+      if (place.has_value() && rows[*place] != nullptr) CO_RETURN_IF_ERROR(Match(*rows[*place]));
       EndRow();
     }
     co_return SqlStatus();

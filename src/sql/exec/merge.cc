@@ -6,6 +6,7 @@
 
 #include "sql/catalog/catalog.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/key_presence.h"
 #include "sql/exec/key_set.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
@@ -105,7 +106,7 @@ class MergeCursor : public Cursor {
       if (!changed.empty()) {
         // A locked value is the one that was read, or the transaction fails.
         kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
-        auto got = co_await context_->txn->MultiGet(std::move(changed), options);
+        auto got = co_await GetPresence(context_->txn, std::move(changed), options);
         if (!got.has_value()) co_return FromKvError(got.error());
       }
       if (!one_by_one_) {

@@ -180,9 +180,13 @@ class NearestSearcher {
       if (fetched_.emplace(key, candidate.rank).second) keys.push_back(std::move(key));
     }
     CountSearchWork(scan_, &PlanActuals::Part::removed_rows, std::ssize(keys), &context_);
-    CO_ASSIGN_OR_RETURN(RowSource::Rows rows, co_await source_.Get(std::move(keys), LockMode()));
-    for (size_t i = 0; i < rows.rows.size(); ++i) {
-      CO_RETURN_IF_ERROR(Consider(std::move(rows.rows[i]), std::move(rows.keys[i])));
+    while (!keys.empty()) {
+      CO_ASSIGN_OR_RETURN(RowSource::Found found, co_await source_.Get(keys, LockMode()));
+      keys.erase(keys.begin(), keys.begin() + static_cast<std::ptrdiff_t>(found.keys_read));
+      RowSource::Rows& rows = found.rows;
+      for (size_t i = 0; i < rows.rows.size(); ++i) {
+        CO_RETURN_IF_ERROR(Consider(std::move(rows.rows[i]), std::move(rows.keys[i])));
+      }
     }
     std::ranges::stable_sort(best_, {}, &Neighbor::distance);
     size_t kept = std::min(wanted_, best_.size());

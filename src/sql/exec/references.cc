@@ -9,6 +9,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/exec/key_presence.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
 #include "sql/exec/row_source.h"
@@ -223,7 +224,7 @@ Task<SqlResult<std::vector<bool>>> Present(const ForeignKey* key, const std::vec
   std::vector<kv::Key> keys;
   for (const Row& one : *values) keys.push_back(ParentKey(*key, one));
   const kv::GetOptions options = {.lock = kv::LockStrength::kKeyShare, .only_presence = true};
-  auto got = co_await context->txn->MultiGet(std::move(keys), options);
+  auto got = co_await GetPresence(context->txn, std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<bool> present;
   for (const kv::GetResult& result : *got) present.push_back(result.value.has_value());
@@ -530,7 +531,7 @@ Task<SqlStatus> ReferenceKeeper::LockLeft(const std::vector<Left>* left) {
       if (keys == locked) continue;
       locked = keys;
       const kv::GetOptions options = {.lock = kv::LockStrength::kKeyExclusive, .newest = true};
-      const auto got = co_await context_.txn->MultiGet(std::move(keys), options);
+      const auto got = co_await GetPresence(context_.txn, std::move(keys), options);
       if (!got.has_value()) co_return FromKvError(got.error());
     }
   }

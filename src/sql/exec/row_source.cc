@@ -9,14 +9,16 @@
 #include "kv/api/limits.h"
 #include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
+#include "sql/exec/key_presence.h"
 #include "sql/exec/operators.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
 
-// What the rows behind one read of a secondary index may take.
+// What the rows of one read by key may take.
 constexpr int64_t kFetchBytesMax = 4 << 20;
+constexpr size_t kSkippableKeysMax = 64;
 
 // Leaves the page's entries after the first `rows` to the rest of its span.
 void CutPage(size_t rows, kv::Span span, bool reverse, RowSource::Page* page) {
@@ -49,80 +51,54 @@ SqlError RowSource::Damaged() const {
   return errors::DataCorrupted("a damaged row of table \"" + table_->name + "\"");
 }
 
-Task<SqlResult<RowSource::Rows>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
-  kv::GetOptions options{.snapshot = snapshot(), .columns = reader_->ColumnsRead()};
-  if (is_primary()) {
-    options.lock = lock.strength;
-    options.wait = lock.wait;
-  }
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, options);
-  if (!got.has_value()) co_return FromKvError(got.error());
-  Rows out;
-  std::vector<kv::Key> primary_keys;
-  for (size_t i = 0; i < keys.size(); ++i) {
-    const kv::GetResult& result = (*got)[i];
-    if (result.skipped || !result.value.has_value()) continue;
-    if (direct()) {
-      Row row;
-      kv::Key primary;
-      if (!reader_->Decode(keys[i], *result.value, &row) ||
-          !reader_->PrimaryKey(keys[i], *result.value, &primary)) {
-        co_return Damaged();
-      }
-      out.rows.push_back(std::move(row));
-      out.keys.push_back(std::move(primary));
-    } else {
-      if (!reader_->PrimaryKey(keys[i], *result.value, &primary_keys.emplace_back())) {
-        co_return Damaged();
-      }
-    }
-  }
-  if (!primary_keys.empty()) {
-    SqlResult<Rows> rows = co_await FromEntries(std::move(primary_keys));
-    CO_RETURN_IF_ERROR(rows);
-    out = *std::move(rows);
-  }
-  if (!is_primary() && lock.strength != kv::LockStrength::kNone) {
-    SqlStatus locked = co_await Lock(&out, lock);
-    CO_RETURN_IF_ERROR(locked);
-  }
-  co_return out;
-}
-
-Task<SqlResult<std::vector<std::optional<Row>>>> RowSource::GetEach(std::vector<kv::Key> keys) {
-  std::vector<std::optional<Row>> out(keys.size());
+Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
+  // A reply does not say why it skips a key, so SKIP LOCKED cannot have a byte limit.
+  const bool skips_locked = lock.wait == kv::WaitPolicy::kSkip;
+  keys.resize(std::min({keys.size(), keys_per_get_, skips_locked ? kSkippableKeysMax : SIZE_MAX}));
+  Found out;
   if (keys.empty()) co_return out;
-  const kv::GetOptions options{.snapshot = snapshot(), .columns = reader_->ColumnsRead()};
+  const kv::GetOptions options{.lock = lock.strength,
+                               .wait = lock.wait,
+                               .snapshot = snapshot(),
+                               .columns = reader_->ColumnsRead(),
+                               .bytes_max = skips_locked ? 0 : 2 * kFetchBytesMax};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
-  std::vector<kv::Key> primary_keys;
-  std::vector<size_t> places;  // of the rows that the entries lead to
-  for (size_t i = 0; i < keys.size(); ++i) {
-    const std::optional<std::string>& value = (*got)[i].value;
-    if (!value.has_value()) continue;
-    if (direct()) {
-      if (!reader_->Decode(keys[i], *value, &out[i].emplace())) co_return Damaged();
-      continue;
+  const int64_t bytes_end = fetched_bytes_ + kFetchBytesMax;
+  for (const kv::GetResult& result : *got) {
+    if (result.skipped && !skips_locked) break;
+    const size_t i = out.keys_read++;
+    if (!result.value.has_value()) continue;
+    fetched_bytes_ += std::ssize(*result.value);
+    out.places.push_back(i);
+    if (!reader_->PrimaryKey(keys[i], *result.value, &out.rows.keys.emplace_back()) ||
+        (direct() && !reader_->Decode(keys[i], *result.value, &out.rows.rows.emplace_back()))) {
+      co_return Damaged();
     }
-    if (!reader_->PrimaryKey(keys[i], *value, &primary_keys.emplace_back())) co_return Damaged();
-    places.push_back(i);
   }
-  if (direct()) co_return out;
-  SqlResult<Rows> rows = co_await FromEntries(std::move(primary_keys));
-  CO_RETURN_IF_ERROR(rows);
-  for (size_t i = 0; i < places.size(); ++i) out[places[i]] = std::move(rows->rows[i]);
+  if (!direct()) {
+    CO_ASSIGN_OR_RETURN(out.rows, co_await FromEntries(std::move(out.rows.keys)));
+    const size_t rows = out.rows.rows.size();
+    if (rows < out.places.size()) out.keys_read = out.places[rows];
+    out.places.resize(rows);
+  }
+  if (out.keys_read < keys.size()) {
+    // A single key is never skipped.
+    keys_per_get_ = std::max<size_t>(1, out.keys_read);
+  } else if (fetched_bytes_ <= bytes_end) {
+    keys_per_get_ = std::min(2 * keys_per_get_, kKeysPerGetMax);
+  }
   co_return out;
 }
 
-Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys,
-                                                        bool may_cut) {
+Task<SqlResult<RowSource::Rows>> RowSource::FromEntries(std::vector<kv::Key> primary_keys) {
   Rows out;
   if (primary_keys.empty()) co_return out;
   const kv::GetOptions options{.lock = will_lock_,
                                .newest = newest_,
                                .snapshot = snapshot(),
                                .columns = primary_->ColumnsRead(),
-                               .bytes_max = may_cut ? 2 * kFetchBytesMax : 0};
+                               .bytes_max = 2 * kFetchBytesMax};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(primary_keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   int64_t bytes = 0;
@@ -238,7 +214,7 @@ Task<SqlStatus> RowSource::Fetch(std::vector<Page>* pages, const std::vector<kv:
       }
     }
     if (keys.empty()) break;
-    CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys), /*may_cut=*/true));
+    CO_ASSIGN_OR_RETURN(Rows fetched, co_await FromEntries(std::move(keys)));
     // How much of a read was used is told once, for the whole of it.
     Rows& first = pages->front().rows;
     if (pages->size() == 1 && fetched.rows.size() == first.keys.size()) {
@@ -287,7 +263,7 @@ Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>*
   const bool has_read_all = direct() ? is_primary() && reader_->ColumnsRead() == kv::kAllColumns
                                      : primary_->ColumnsRead() == kv::kAllColumns;
   if (has_read_all && !newest_) options.columns = kv::kLockOnly;
-  auto got = co_await context_->TxnFor(*table_)->MultiGet(rows->keys, options);
+  auto got = co_await GetPresence(context_->TxnFor(*table_), rows->keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
   size_t kept = 0;
   for (size_t i = 0; i < rows->keys.size(); ++i) {

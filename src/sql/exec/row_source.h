@@ -32,6 +32,12 @@ class RowSource {
     std::optional<kv::Span> rest;  // of the span, behind the page
   };
 
+  struct Found {
+    Rows rows;
+    std::vector<size_t> places;  // of each row's key among the given keys
+    size_t keys_read = 0;
+  };
+
   // `reader`: of the index's entries, for `ordinals`; null: it makes its own.
   RowSource(TablePtr table, uint32_t index_id, const std::vector<int>& ordinals,
             ExecContext* context, std::shared_ptr<const RowReader> reader = nullptr);
@@ -46,11 +52,11 @@ class RowSource {
   // Whether the rows of the last read need no Lock.
   bool has_locked() const { return will_lock_ != kv::LockStrength::kNone && !direct(); }
 
-  // The rows under the given keys of the index (a unique one), in order, absent ones left out.
-  // With a lock on the primary index the get itself locks, absent rows included.
-  Task<SqlResult<Rows>> Get(std::vector<kv::Key> keys, LockMode lock);
-  // The row of each key; none where there is none.
-  Task<SqlResult<std::vector<std::optional<Row>>>> GetEach(std::vector<kv::Key> keys);
+  // Reads the first of the given keys of the index (a unique one): as many as fit in memory, which
+  // may be none at first. `lock` also locks absent rows. REQUIRES: is_primary() if it locks.
+  Task<SqlResult<Found>> Get(std::vector<kv::Key> keys, LockMode lock);
+  // The next Get reads at most so many keys.
+  size_t keys_per_get() const { return keys_per_get_; }
   // The first page of each span, in one read. The more spans, the smaller the pages.
   Task<SqlResult<std::vector<Page>>> Scan(std::vector<kv::Span> spans, bool reverse,
                                           int64_t max_rows);
@@ -79,8 +85,8 @@ class RowSource {
 
  private:
   kv::SavepointToken snapshot() const { return newest_ ? 0 : context_->ReadSnapshot(); }
-  // With `may_cut` it returns only some first rows, or none, if they are larger than expected.
-  Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys, bool may_cut = false);
+  // Returns only some first rows, or none, if they are larger than expected.
+  Task<SqlResult<Rows>> FromEntries(std::vector<kv::Key> primary_keys);
   // Gets the rows that the keys of the pages lead to, until they fill the memory for one read. The
   // pages are cut after the last of them.
   Task<SqlStatus> Fetch(std::vector<Page>* pages, const std::vector<kv::Span>* spans, bool reverse);
@@ -95,6 +101,8 @@ class RowSource {
   // So many rows are fetched at once. Until their size is known, that is few enough for large ones.
   int64_t fetch_rows_ = 512;
   int64_t fetched_bytes_ = 0;
+  static constexpr size_t kKeysPerGetMax = 1024;
+  size_t keys_per_get_ = kKeysPerGetMax;
   bool newest_ = false;
   bool leaves_encoded_ = false;
 };

@@ -13,6 +13,7 @@
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/vector_index.h"
 #include "sql/exec/change_queue.h"
+#include "sql/exec/key_presence.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/row_log.h"
@@ -171,8 +172,8 @@ Task<SqlResult<std::vector<bool>>> RowWriter::Exist(const std::vector<UniqueEntr
   std::vector<kv::Key> keys;
   keys.reserve(entries.size());
   for (const UniqueEntry& entry : entries) keys.push_back(entry.key);
-  auto got = co_await context_->txn->MultiGet(
-      std::move(keys),
+  auto got = co_await GetPresence(
+      context_->txn, std::move(keys),
       {.lock = kv::LockStrength::kExclusive, .newest = newest, .assume_absent = assumes_unique_});
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < entries.size(); ++i) exist[i] = (*got)[i].value.has_value();
@@ -361,7 +362,7 @@ Task<SqlStatus> RowWriter::LockForUpsert(std::span<const Row> rows,
     }
   }
   if (!primaries.empty()) {
-    const auto locked = co_await context_->txn->MultiGet(std::move(primaries), options);
+    const auto locked = co_await GetPresence(context_->txn, std::move(primaries), options);
     if (!locked.has_value()) co_return FromKvError(locked.error());
   }
   std::erase_if(second, [&exists](const UniqueEntry& entry) { return exists[entry.row]; });
@@ -546,7 +547,7 @@ Task<SqlStatus> RowWriter::CheckMoved(std::span<const Row> old_rows,
   for (const UniqueEntry& entry : entries)
     keys.push_back(PrimaryKeyOf(*table_, old_rows[entry.row]));
   kv::GetOptions options{.lock = kv::LockStrength::kKeyExclusive, .newest = true};
-  auto got = co_await context_->txn->MultiGet(std::move(keys), options);
+  auto got = co_await GetPresence(context_->txn, std::move(keys), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   for (size_t i = 0; i < entries.size(); ++i) {
     if (!(*got)[i].value.has_value()) continue;

@@ -33,8 +33,6 @@
 namespace steno::sql {
 namespace {
 
-// Keys of one MultiGet.
-constexpr size_t kPointsPerGet = 1024;
 // Spans of one MultiScan.
 constexpr size_t kSpansPerScan = 128;
 
@@ -162,16 +160,16 @@ class ScanCursor : public Cursor {
     const bool lock_in_get =
         node_.points && source_.is_primary() && (wanted_ == 0 || spans_.size() == 1);
     const auto page_rows = node_.points ? size_t{0} : static_cast<size_t>(PageRows());
-    const size_t most = page_rows == 0 ? kPointsPerGet : std::min(page_rows, kPointsPerGet);
+    const size_t most = std::min(page_rows == 0 ? SIZE_MAX : page_rows, source_.keys_per_get());
     std::vector<kv::Key> keys;
-    while (next_span_ < spans_.size() && keys.size() < most) {
-      keys.push_back(std::move(spans_[next_span_++].start));
+    for (size_t i = next_span_; i < spans_.size() && keys.size() < most; ++i) {
+      keys.push_back(spans_[i].start);
     }
     AnnounceLocks(std::ssize(keys));
-    SqlResult<RowSource::Rows> rows =
-        co_await source_.Get(std::move(keys), lock_in_get ? node_.lock : LockMode());
-    CO_RETURN_IF_ERROR(rows);
-    BeginPage({.rows = *std::move(rows), .rest = std::nullopt},
+    const LockMode lock = lock_in_get ? node_.lock : LockMode();
+    CO_ASSIGN_OR_RETURN(RowSource::Found found, co_await source_.Get(std::move(keys), lock));
+    next_span_ += found.keys_read;
+    BeginPage({.rows = std::move(found.rows), .rest = std::nullopt},
               !lock_in_get && !source_.has_locked());
     co_return SqlStatus();
   }

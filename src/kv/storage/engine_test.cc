@@ -143,6 +143,20 @@ TEST(MvccKey, OrdersByUserKeyThenNewestFirst) {
   }
 }
 
+TEST(MvccKey, KeysOfAnyLengthCompareAsBytes) {
+  Rng rng(1);
+  const auto nearly_equal = [&rng] {
+    std::string key(rng.Below(70), 'k');
+    if (!key.empty()) key[rng.Below(key.size())] = static_cast<char>(rng.Below(256));
+    return key;
+  };
+  for (int i = 0; i < 50'000; ++i) {
+    const std::string a = nearly_equal();
+    const std::string b = nearly_equal();
+    ASSERT_TRUE((CompareMvccKeys(MvccBound(a), MvccBound(b)) <=> 0) == (a <=> b)) << i;
+  }
+}
+
 TEST(RocksEngine, FindsVersionsOfAwkwardKeys) {
   MemoryDisk disk;
   const auto engine = OpenEngine(&disk);

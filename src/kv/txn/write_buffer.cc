@@ -78,12 +78,13 @@ void WriteBuffer::Spill(const Key& from) {
     if (undo.key < from || !undo.before.has_value()) continue;
     parts[NewestSavepoint(undo.before->savepoint)].push_back({undo.key, &undo.before->value});
   }
+  const bool has_overwrites = !parts.empty();
   const auto begin = entries_.lower_bound(from);
   for (auto it = begin; it != entries_.end(); ++it) {
     parts[NewestSavepoint(it->second.savepoint)].push_back({it->first, &it->second.value});
   }
   for (auto& [savepoint, writes] : parts) {
-    if (!undo_.empty()) {
+    if (has_overwrites) {
       std::ranges::stable_sort(writes, {}, &Overflow::WriteView::key);
       // The newest of each key stays.
       const auto same = [](const auto& a, const auto& b) { return a.key == b.key; };

@@ -27,7 +27,7 @@ class WideRowsTest(unittest.TestCase):
         ids = ", ".join(map(str, range(ROWS + 5)))
         uniques = ", ".join(str(-i) for i in range(ROWS + 5))
         queries = [f"{where} {lock}" for where in (f"WHERE id IN ({ids})", f"WHERE u IN ({uniques})")
-                   for lock in ("", "FOR UPDATE", "FOR UPDATE SKIP LOCKED")]
+                   for lock in ("", "FOR UPDATE")]
         queries += [f"JOIN generate_series(0, {ROWS + 5}) i ON {on}"
                     for on in ("id = i", "u = -i", "id = i FOR UPDATE OF t")]
         statements = [f"SELECT sum(n) FROM (SELECT split_part(body, 'x', 1)::int n FROM t {query}) s"

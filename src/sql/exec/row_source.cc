@@ -18,7 +18,6 @@ namespace {
 
 // What the rows of one read by key may take.
 constexpr int64_t kFetchBytesMax = 4 << 20;
-constexpr size_t kSkippableKeysMax = 64;
 
 // Leaves the page's entries after the first `rows` to the rest of its span.
 void CutPage(size_t rows, kv::Span span, bool reverse, RowSource::Page* page) {
@@ -54,7 +53,7 @@ SqlError RowSource::Damaged() const {
 Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
   // A reply does not say why it skips a key, so SKIP LOCKED cannot have a byte limit.
   const bool skips_locked = lock.wait == kv::WaitPolicy::kSkip;
-  keys.resize(std::min({keys.size(), keys_per_get_, skips_locked ? kSkippableKeysMax : SIZE_MAX}));
+  keys.resize(std::min(keys.size(), keys_per_get_));
   Found out;
   if (keys.empty()) co_return out;
   const kv::GetOptions options{.lock = lock.strength,

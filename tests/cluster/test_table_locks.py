@@ -1,5 +1,6 @@
 """LOCK TABLE on one node keeps off statements of all, whatever becomes of the nodes."""
 
+import random
 import shutil
 import tarfile
 import threading
@@ -13,7 +14,8 @@ from test_stores import STORES
 class Writers:
     """A session a node that changes rows, one statement after the other, until it is stopped."""
 
-    def __init__(self, nodes: list[c.Node]) -> None:
+    def __init__(self, nodes: list[c.Node], spread: int = 1) -> None:
+        self.spread = spread
         self.stopping = False
         self.errors: list[str] = []
         self.done = 0
@@ -24,7 +26,8 @@ class Writers:
     def run(self, node: c.Node, row: int) -> None:
         with c.Client(node) as client:
             while not self.stopping:
-                answer = client.run(f"UPDATE t SET n = n + 1 WHERE id = {row}")
+                key = row + random.randrange(self.spread)
+                answer = client.run(f"UPDATE t SET n = n + 1 WHERE id = {key}")
                 if "ERROR" in answer:
                     self.errors.append(answer)
                 self.done += 1
@@ -66,6 +69,15 @@ class TableLocksTest(unittest.TestCase):
                 if "40001" not in answer:
                     return answer.split()
         raise AssertionError(answer)
+
+    def test_a_large_update_at_read_committed_gets_past_a_writer(self) -> None:
+        self.cluster.sql("INSERT INTO t SELECT i, 0 FROM generate_series(4, 120000) i")
+        writers = Writers(self.cluster.nodes[1:2], spread=120000)
+        self.addCleanup(writers.stop)
+        self.cluster.nodes[0].sql("BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE t SET n = n + 1; COMMIT", 120)
+        writers.stop()
+        self.assertEqual([], writers.errors)
+        self.assertEqual(str(120000 + writers.done), self.cluster.sql("SELECT sum(n) FROM t"))
 
     def test_among_writers(self) -> None:
         for level in "SERIALIZABLE", "READ COMMITTED":

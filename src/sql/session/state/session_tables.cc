@@ -25,6 +25,9 @@ constexpr int64_t kLookEveryNs = 20'000'000;
 // Leaves room below kTxnLocksMax for the rest of the transaction.
 constexpr int64_t kStatementLocksMax = kTxnLocksMax / 10 * 9;
 constexpr int64_t kWastedLocksMax = 10'000;
+// At READ COMMITTED, a retry locks its rows again while other writers change the next ones, so a
+// large statement may hardly advance.
+constexpr int64_t kRetriedLocksMax = 5 * kTxnLocksMax;
 
 // Whether statements on rows may be in its way.
 bool KeepsRowsOff(LockStrength mode) {
@@ -297,7 +300,6 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
   SessionTxn* const txn = transaction.BeginKvIfNeeded();
   SessionTxn::RowLocks& locks = txn->row_locks();
   outer_ = std::exchange(locks, {});
-  locks_before_ = nullptr;
   if (table == nullptr || table->is_view || IsTemporary(table->id)) co_return SqlStatus();
   std::vector<const TableDescriptor*> stored = {table.get()};
   if (table->tree != nullptr) {
@@ -317,7 +319,7 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
              IsKnownToHaveFormat(tables_.services_.cluster_settings,
                                  kv::ClusterFormat::kPlacement)) {
     locks.max = kStatementLocksMax;
-    locks_before_ = txn->MarkLocks();
+    if (locks_before_ == nullptr) locks_before_ = txn->MarkLocks();
   }
   co_return SqlStatus();
 }
@@ -325,7 +327,9 @@ Task<SqlStatus> SessionTables::LargeChange::Begin(TablePtr table) {
 void SessionTables::LargeChange::End(bool failed) {
   SessionTxn* const txn = tables_.txn_.BeginKvIfNeeded();
   const SessionTxn::RowLocks locks = std::exchange(txn->row_locks(), std::move(outer_));
-  if (failed && locks.asked > locks.max && locks_before_ != nullptr) {
+  if (locks.asked > kWastedLocksMax) retried_locks_ += locks.asked;
+  const bool is_too_much = locks.asked > locks.max || retried_locks_ > kRetriedLocksMax;
+  if (failed && is_too_much && !needs_table_ && locks_before_ != nullptr) {
     // Writers that wait for these rows would keep the table from us.
     txn->ReleaseLocksSince(*locks_before_);
     needs_table_ = true;

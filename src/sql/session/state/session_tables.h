@@ -54,7 +54,8 @@ class SessionTables final : public TableLocker {
     SessionTables& tables_;
     const void* const statement_;
     SessionTxn::RowLocks outer_;
-    kv::LockMarkPtr locks_before_;
+    kv::LockMarkPtr locks_before_;  // the first attempt, because attempts keep their locks
+    int64_t retried_locks_ = 0;
     bool needs_table_ = false;
   };
   TableUses* uses() const { return uses_.get(); }

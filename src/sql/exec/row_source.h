@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/exec.h"
@@ -34,7 +35,7 @@ class RowSource {
 
   struct Found {
     Rows rows;
-    std::vector<size_t> places;  // of each row's key among the given keys
+    absl::InlinedVector<size_t, 1> places;  // of each row's key among the given keys
     size_t keys_read = 0;
   };
 

@@ -234,6 +234,39 @@ TEST_F(RemoteWrites, ANewerRowComesWithItsLock) {
   EXPECT_EQ(Sql(n, "UPDATE c SET n = n + 1 WHERE id = 5"), "40001");
 }
 
+TEST_F(RemoteWrites, AGatewayWithASlowDiskLeavesTheQuorumToOthers) {
+  const int n = Follower();
+  const std::string update = "UPDATE c SET n = n + 1 WHERE id = 2 RETURNING n";
+  cluster_.disk_speed(n) = {.min_us = 400'000, .max_us = 400'000};
+  // It stops waiting for its own replica, and asks for the outcome.
+  EXPECT_LT(TripsOf(n, update, "1|UPDATE 1"), 12);
+  EXPECT_EQ(TripsOf(n, update, "2|UPDATE 1"), 2);
+  cluster_.disk_speed(n) = {};
+  Wait(2 * kNsPerSecond);
+  EXPECT_EQ(TripsOf(n, update, "3|UPDATE 1"), 1);
+}
+
+TEST_F(RemoteWrites, AWriteRecallsTheLeaseOfAnIndex) {
+  const int n = Follower();
+  const int leaseholder = Leaseholder();
+  Sql(leaseholder, "CREATE TABLE quiet (id int PRIMARY KEY, v int)");
+  Sql(leaseholder, "INSERT INTO quiet VALUES (1, 0)");
+  // Returns the round trips of the last read. The updates keep the range busy.
+  const auto read_often = [&](const std::string& expected) {
+    Sql(leaseholder, "UPDATE c SET n = n + 1 WHERE id = 1");
+    Sql(n, "BEGIN; SELECT n FROM c WHERE id = 1");
+    int64_t trips = 0;
+    for (int i = 0; i < 10; ++i) trips = TripsOf(n, "SELECT v FROM quiet WHERE id = 1", expected);
+    Sql(n, "COMMIT");
+    return trips;
+  };
+  int rounds = 0;
+  while (read_often("0|SELECT 1") > 0) ASSERT_LT(++rounds, 100) << "no lease";
+  ASSERT_EQ(Leaseholder(), leaseholder);
+  Sql(leaseholder, "UPDATE quiet SET v = 1 WHERE id = 1");
+  EXPECT_EQ(read_often("1|SELECT 1"), 1);
+}
+
 class RemoteWritesOfRanges : public RemoteWrites {
  protected:
   RemoteWritesOfRanges() {

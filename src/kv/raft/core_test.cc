@@ -99,6 +99,44 @@ TEST_F(RaftLeaderTest, SendsASnapshotWhereTheLogIsTruncatedWhileItReads) {
   EXPECT_EQ(sent[0].snapshot->index, 3u);
 }
 
+TEST(RaftFiveVoters, AFollowerCompletesTheQuorumOnlyAsTheThird) {
+  const ReplicaId gateway(2), second(3);
+  MemoryLogStorage storage({.voters = {kSelf, gateway, second, ReplicaId(4), ReplicaId(5)}});
+  Config config;
+  config.id = kSelf;
+  Core node(config, &storage, Rng(1));
+  const auto persist = [&] {
+    while (node.HasReady()) {
+      const Ready ready = node.TakeReady();
+      storage.Persist(ready);
+      if (ready.persist_id != 0) node.OnPersisted(ready.persist_id);
+    }
+  };
+  const auto answer = [&](MessageType type, ReplicaId from) {
+    persist();
+    Message m;
+    m.type = type;
+    m.from = from;
+    m.to = kSelf;
+    m.term = 1;
+    m.index = node.last_index();
+    node.Step(m, 10 * kSecond);
+  };
+  ASSERT_TRUE(node.Campaign(10 * kSecond));
+  for (const MessageType type :
+       {MessageType::kPreVoteResp, MessageType::kVoteResp, MessageType::kAppendResp}) {
+    answer(type, gateway);
+    answer(type, second);
+  }
+  ASSERT_EQ(node.commit(), 1u);
+  node.Propose(MakePayload("a"), 10 * kSecond);
+  persist();
+  EXPECT_FALSE(node.CompletesQuorum(gateway, 2));
+  answer(MessageType::kAppendResp, second);
+  EXPECT_TRUE(node.CompletesQuorum(gateway, 2));
+  EXPECT_FALSE(node.CompletesQuorum(second, 2));
+}
+
 TEST_F(RaftLeaderTest, SendsTogetherWhatItGathers) {
   node_->Step(Answer(4), kSecond);
   Turn();

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/cluster_formats.h"
+#include "kv/api/distance.h"
 #include "kv/api/keys.h"
 #include "kv/api/request_info.h"
 #include "kv/store/gc_horizon.h"
@@ -227,7 +228,11 @@ store::StoreOptions Node::MakeStoreOptions() {
     return kv::HistoryKeptUs(cluster_settings_, clock_.Now().wall_us());
   };
   store.reads_from = [this] { return db_->ReadsFrom(); };
-  store.closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; };
+  // A shorter lag would close each timestamp that a remote commit tries before its writes arrive.
+  store.closed_lag_us = [this] {
+    return kv::AtDistance(cluster_settings_.Get(kv::kClosedTimestampLag) * 1000,
+                          clock_monitor_.FarthestRoundTripUs());
+  };
   store.range_max_bytes = [this]() -> int64_t {
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
     return cluster_settings_.Get(kv::kRangeMaxSize) << 10;

@@ -57,6 +57,21 @@ TEST_F(AtDistance, ACommitOverRangesOfARowThatIsReadAllTheTime) {
 }
 
 // One chunk for each round trip would take two seconds.
+TEST_F(AtDistance, ACommitOverRangesOutrunsTheClosedTimestamp) {
+  Sql(0, "ALTER TABLE t SPLIT AT VALUES (50)");
+  EXPECT_EQ(Sql(0, "ALTER SYSTEM SET steno.closed_timestamp_lag = 100"), "ALTER SYSTEM");
+  Wait(10 * kNsPerSecond);
+  // With a stale reader, open transactions no longer hold the closed timestamp back.
+  cluster_.gateway(0, 1).db->StaleReadTime(1'000'000);
+  for (int n = 0; n < cluster_.size(); ++n) {
+    const int64_t began_ns = scheduler_.now_ns();
+    Sql(n, "BEGIN; SELECT n FROM t WHERE id = 1; UPDATE t SET n = n + 1 WHERE id = 100");
+    Wait(kNsPerSecond);
+    EXPECT_EQ(Sql(n, "COMMIT"), "COMMIT");
+    EXPECT_LT(scheduler_.now_ns() - began_ns, 4 * kNsPerSecond);
+  }
+}
+
 TEST_F(AtDistance, ASnapshotOfTwentyChunks) {
   const int behind = Follower();
   const int leader = Leaseholder();

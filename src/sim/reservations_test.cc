@@ -15,6 +15,7 @@ namespace {
 struct ReadThenWrite {
   std::string read;                           // returns one integer
   std::function<std::string(int64_t)> write;  // makes the next read return another one
+  std::string begin = "BEGIN";
 };
 
 class Reservations : public ThreeNodesTest {
@@ -75,8 +76,8 @@ class Reservations : public ThreeNodesTest {
  private:
   Task<void> Repeat(SqlConnection* sql, ReadThenWrite txn, int rounds) {
     for (int round = 0; round < rounds; ++round) {
-      SqlAnswer answer = co_await sql->Run("BEGIN");
-      answer = co_await sql->Run(txn.read);
+      SqlAnswer answer = co_await sql->Run(txn.begin);
+      if (answer.has_value()) answer = co_await sql->Run(txn.read);
       co_await Sleep(kNsPerMs);
       if (answer.has_value()) answer = co_await sql->Run(txn.write(answer->Int(0, 0)));
       if (answer.has_value()) answer = co_await sql->Run("COMMIT");
@@ -98,6 +99,21 @@ TEST_F(Reservations, OfARow) {
 
 TEST_F(Reservations, OfASpan) {
   ExpectQueueing(Position());
+}
+
+TEST_F(Reservations, OfAQueueThatIsReadThroughAnIndex) {
+  Sql(0, "CREATE INDEX ON items (list, id)");
+  Sql(0, "INSERT INTO items SELECT i, 1, i FROM generate_series(0, 999) i");
+  const auto finish = [](int64_t id) {
+    return absl::StrCat("UPDATE items SET list = 2 WHERE id = ", id);
+  };
+  ExpectQueueing({"SELECT id FROM items WHERE list = 1 ORDER BY id LIMIT 1", finish});
+  ExpectQueueing({"SELECT position FROM items WHERE list = 1 ORDER BY id LIMIT 1", finish});
+}
+
+TEST_F(Reservations, OfASpanThatWasWrittenFirst) {
+  ExpectQueueing({"SELECT count(*) FROM items WHERE list = 1", Counter().write,
+                  "BEGIN; INSERT INTO items (list) VALUES (1)"});
 }
 
 TEST_F(Reservations, WithCommitsOverRanges) {

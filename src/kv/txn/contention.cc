@@ -16,6 +16,13 @@ uint64_t HashOfIndex(kv::KeyView key) {
   return Checksum(kv::keys::IndexPrefixOf(key));
 }
 
+// Table ids are consecutive, so their last byte tells them apart without a hash.
+uint64_t BitOfTable(kv::KeyView key) {
+  constexpr size_t kLastIdByte = sizeof(uint64_t);
+  if (key.size() <= kLastIdByte || key[0] != kv::keys::kTablePrefix) return 0;
+  return FilterBit(static_cast<uint8_t>(key[kLastIdByte]));
+}
+
 }  // namespace
 
 bool ContendedSites::Spend(uint64_t site, int64_t credit) {
@@ -72,7 +79,7 @@ bool ReadSites::NoteRead(kv::KeyView key) {
 }
 
 void ReadSites::NoteWrite(kv::KeyView key) {
-  if (!reads_.empty()) written_indexes_ |= FilterBit(HashOfIndex(key));
+  written_tables_ |= BitOfTable(key);
 }
 
 void ReadSites::NoteImpatient() {
@@ -99,13 +106,20 @@ void ReadSites::NoteWait(kv::KeyView key, int64_t waited_us, bool saw_write) {
   if (Read* const read = Find(HashOfIndex(key))) read->saw_write = read->saw_write || saw_write;
 }
 
-void ReadSites::OnConflict(kv::KeyView key) {
+void ReadSites::NoteChanged(kv::KeyView key) {
   const uint64_t index = HashOfIndex(key);
-  // A reservation holds back only transactions like this one. If this one does not write there,
+  for (Read& read : reads_) {
+    if (read.index == index) read.changed_table = BitOfTable(key);
+  }
+}
+
+void ReadSites::OnConflict(kv::KeyView key) {
+  NoteChanged(key);
+  // A reservation holds back only transactions like this one. If this one does not write the table,
   // the change came from another kind, which would not wait.
-  if ((written_indexes_ & FilterBit(index)) == 0) return;
   for (const Read& read : reads_) {
-    if (read.index == index) contended_.Earn(read.site(), ContendedSites::kCreditPerFailure);
+    if ((read.changed_table & written_tables_) == 0) continue;
+    contended_.Earn(read.site(), ContendedSites::kCreditPerFailure);
   }
   reads_.clear();  // the failure may be reported again
 }

@@ -72,6 +72,8 @@ class ReadSites {
   bool TakeReservation(std::span<const kv::Span> spans);
   // Counts the time that it took. `saw_write`: see kv::ReserveRequest.
   void NoteWait(kv::KeyView key, int64_t waited_us, bool saw_write);
+  // What it has read of `key` has changed. If it fails, that counts too, whichever key is reported.
+  void NoteChanged(kv::KeyView key);
 
   // The transaction has failed because `key` has changed.
   void OnConflict(kv::KeyView key);
@@ -84,7 +86,8 @@ class ReadSites {
   struct Read {
     uint64_t statement = 0;
     uint64_t index = 0;
-    bool saw_write = false;  // while it waited
+    bool saw_write = false;      // while it waited
+    uint64_t changed_table = 0;  // its table's bit, if what it has read may have changed
     uint64_t site() const { return statement ^ index; }
   };
   Read* Find(uint64_t index);
@@ -93,7 +96,7 @@ class ReadSites {
   uint64_t statement_ = 0;
   int64_t patience_us_ = 0;
   absl::InlinedVector<Read, 4> reads_;
-  uint64_t written_indexes_ = 0;  // one bit for each
+  uint64_t written_tables_ = 0;  // one bit for each
   std::vector<kv::Span> reserved_;
 };
 

@@ -295,7 +295,7 @@ Task<void> ReadSender::Reserve(std::vector<kv::Span> spans) {
   if (known_guards_.until() < to) reads.held.keys = KnownGuards(known_guards_).TakeAll();
   if (view->has_reads() || !reads.held.keys.empty()) {
     const kv::KvResult<bool> same = co_await views_.Refresh(std::move(reads), to, &view->time);
-    if (!same.has_value()) co_return;
+    if (!same.has_value()) co_return txn_.sites().NoteChanged(same.error().key);
   }
   view->time.MoveTo(to);
 }

@@ -97,6 +97,10 @@ TEST_F(Reservations, OfARow) {
   ExpectQueueing(Counter());
 }
 
+TEST_F(Reservations, OfAStatementThatIsNotCached) {
+  ExpectQueueing({"SET application_name = a; " + Counter().read, Counter().write});
+}
+
 TEST_F(Reservations, OfASpan) {
   ExpectQueueing(Position());
 }

@@ -364,6 +364,8 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
       kv->NameStatement(0, 0);
     } else if (!state_.routines().is_running()) {
       const bool may_write = txn_.is_explicit() || !plan->read_only;
+      // A statement that is parsed for each run has no fingerprint yet.
+      if (may_write) monitor_.CountsOf(statement);
       kv->NameStatement(may_write ? statement->fingerprint() : 0, INT64_MAX);
     }
     CO_RETURN_IF_ERROR(co_await large.Begin(TableWhoseRowsAreLocked(*plan)));

@@ -63,6 +63,8 @@ createTable
     | partition=K_PARTITION K_OF parent=qualifiedName
       (LPAREN pieces+=partitionElement (COMMA pieces+=partitionElement)* RPAREN)?
       bound=partitionBound
+    | K_OF ofType=qualifiedName
+      (LPAREN pieces+=partitionElement (COMMA pieces+=partitionElement)* RPAREN)?
     )?
     by=partitionBy? tail=tableTail (K_AS source=createAsSource)?
   ;
@@ -378,6 +380,8 @@ alterAction
   | replica=K_REPLICA K_IDENTITY (K_NOTHING | K_FULL | K_DEFAULT | K_USING K_INDEX name=colId)
   | trigger=(K_ENABLE | K_DISABLE) words+=colLabel+
   | K_NO? forced=K_FORCE words+=colLabel+
+  | typed=K_OF parent=qualifiedName
+  | K_NOT typed=K_OF
   | inherit=K_INHERIT parent=qualifiedName
   | noInherit=K_NO K_INHERIT parent=qualifiedName
   | attach=K_ATTACH K_PARTITION parent=qualifiedName bound=partitionBound?

@@ -148,6 +148,8 @@ void AddCallsOfColumn(const TableDescriptor& table, const ColumnDescriptor& colu
 void AddTable(const TableDescriptor& table, std::vector<DependencyEntry>* out) {
   AddTriggers(table.triggers, table.id, out);
   AddQuery(table.query, table.id, out);
+  if (table.of_type != 0)
+    out->push_back({table.of_type, 0, DependencyKind::kTypedTable, table.id, 0});
   for (const ColumnDescriptor& column : table.columns) {
     for (const DescriptorId sequence : RelationsIn(column.default_expr)) {
       out->push_back({sequence, 0, DependencyKind::kDefault, table.id, column.id});

@@ -7,6 +7,7 @@
 //   table               kForeignKey             table (constraint)   REFERENCES
 //   relation (column)   kView                   view                 its query, materialized too
 //   type, collation     kColumnType             table (column)       a column of the type
+//   type                kTypedTable             table                CREATE TABLE .. OF
 //   functions (one)     kTrigger                table (trigger)      EXECUTE FUNCTION; views too
 //   relation, type      kSignature              functions (one)      a parameter or the result
 //   type                kDomain                 type (field)         in a composite type
@@ -49,6 +50,7 @@ enum class DependencyKind : uint8_t {
   kIndex = 9,
   kPolicy = 10,
   kDomain = 11,
+  kTypedTable = 12,
 };
 
 struct DependencyEntry {

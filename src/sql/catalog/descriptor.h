@@ -248,6 +248,8 @@ struct TableDescriptor {
   std::vector<TriggerDescriptor> triggers;  // by name
   Partitioning partitioning;
   DescriptorId partition_of = 0;
+  // CREATE TABLE .. OF: the composite type whose fields are its columns; 0: none.
+  DescriptorId of_type = 0;
   char replica_identity = 'd';      // as pg_class.relreplident: d, f, n, i
   DescriptorId identity_index = 0;  // the OID of REPLICA IDENTITY USING INDEX
   // Changes when all rows are replaced, so that change streams can tell TRUNCATE from a rewrite.
@@ -262,6 +264,8 @@ struct TableDescriptor {
   kv::Timestamp as_of;
 
   bool is_materialized_view() const { return !query.text.empty(); }
+  // As pg_class.reloftype; see TypeDescriptor::type_id.
+  DescriptorId of_type_oid() const { return of_type == 0 ? 0 : of_type + 2; }
   bool is_partitioned() const { return partitioning.strategy != 0; }
   const IndexDescriptor& primary() const { return indexes[0]; }
   const ColumnDescriptor* FindColumn(std::string_view column_name) const;  // public ones

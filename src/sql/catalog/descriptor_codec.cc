@@ -215,8 +215,7 @@ void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
   WriteQuery(w, t.query);
   w.Bool(t.populated);
   if (version >= 5) WriteTriggers(w, version, t.triggers);
-  if (version >= 7) WritePartitioning(w, t);
-  if (version >= 7) WriteReplication(w, t);
+  if (version >= 7) WriteTableAdditions(w, t);
 }
 
 void WriteSequence(RecordWriter& w, const SequenceDescriptor& s) {
@@ -433,8 +432,7 @@ class Reader : public RecordReader {
       t.populated = Bool();
     }
     if (version_ >= 5) t.triggers = Triggers();
-    if (version_ >= 7) ReadPartitioning(*this, &t);
-    if (version_ >= 7) ReadReplication(*this, &t);
+    if (version_ >= 7) ReadTableAdditions(*this, &t);
     Require(version_ >= 7 || !UsesNewMeanings(t));
     Require(!t.indexes.empty() && t.indexes[0].primary);
     return t;

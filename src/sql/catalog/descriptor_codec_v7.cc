@@ -13,7 +13,7 @@
 
 namespace steno::sql {
 
-void WritePartitioning(RecordWriter& w, const TableDescriptor& table) {
+static void WritePartitioning(RecordWriter& w, const TableDescriptor& table) {
   w.Varint(table.partition_of);
   w.U8(static_cast<uint8_t>(table.partitioning.strategy));
   w.Ids(table.partitioning.column_ids);
@@ -30,7 +30,7 @@ void WritePartitioning(RecordWriter& w, const TableDescriptor& table) {
   }
 }
 
-void ReadPartitioning(RecordReader& r, TableDescriptor* table) {
+static void ReadPartitioning(RecordReader& r, TableDescriptor* table) {
   table->partition_of = r.Id();
   const auto strategy = static_cast<char>(r.U8());
   r.Require(strategy == 0 || strategy == 'l' || strategy == 'r' || strategy == 'h');
@@ -80,17 +80,32 @@ std::optional<Routine::Aggregate> ReadAggregate(RecordReader& r) {
   return aggregate;
 }
 
-void WriteReplication(RecordWriter& w, const TableDescriptor& table) {
+static void WriteReplication(RecordWriter& w, const TableDescriptor& table) {
   w.U8(static_cast<uint8_t>(table.replica_identity));
   w.Varint(table.identity_index);
   w.Varint(table.truncations);
 }
 
-void ReadReplication(RecordReader& r, TableDescriptor* table) {
+static void ReadReplication(RecordReader& r, TableDescriptor* table) {
   table->replica_identity = static_cast<char>(r.U8());
   r.Require(std::string_view("dfni").find(table->replica_identity) != std::string_view::npos);
   table->identity_index = r.Id();
   table->truncations = r.Id();
+}
+
+void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table) {
+  WritePartitioning(w, table);
+  WriteReplication(w, table);
+  // Release 0.3 expects the end here.
+  if (table.of_type == 0) return;
+  w.Varint(table.of_type);
+}
+
+void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
+  ReadPartitioning(r, table);
+  ReadReplication(r, table);
+  if (r.AtEnd()) return;
+  table->of_type = r.Id();
 }
 
 void WriteOptions(RecordWriter& w,

@@ -6,10 +6,9 @@
 
 namespace steno::sql {
 
-void WritePartitioning(RecordWriter& w, const TableDescriptor& table);
-void ReadPartitioning(RecordReader& r, TableDescriptor* table);
-void WriteReplication(RecordWriter& w, const TableDescriptor& table);
-void ReadReplication(RecordReader& r, TableDescriptor* table);
+// Partitioning, replica identity, and what cluster format 7 adds. They end the descriptor.
+void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table);
+void ReadTableAdditions(RecordReader& r, TableDescriptor* table);
 // The options of a table, or of an index of vectors.
 void WriteOptions(RecordWriter& w, const std::vector<std::pair<std::string, std::string>>& options);
 std::vector<std::pair<std::string, std::string>> ReadOptions(RecordReader& r);

@@ -182,6 +182,7 @@ void Renumbering::Change(TableDescriptor* table) {
   for (Partition& partition : table->partitioning.partitions) Change(&partition.id);
   Change(&table->query);
   Change(&table->partition_of);
+  Change(&table->of_type);
   Change(&table->identity_index);
   SetStreamed(table, false);
 }

@@ -151,6 +151,7 @@ struct CreateTableStatement final : StatementNode<StatementKind::kCreateTable> {
   std::vector<TableLike> likes;
   std::vector<QualifiedName> inherits;
   std::optional<PartitionBy> partition_by;
+  std::optional<QualifiedName> of_type;
   std::optional<QualifiedName> partition_of;
   PartitionBound bound;
   std::string access_method;
@@ -296,6 +297,7 @@ struct AlterTableAction {
     kAttachPartition,     // partition, bound (none for an index)
     kDetachPartition,     // partition, text: "concurrently", "finalize" or empty
     kReplicaIdentity,     // name: USING INDEX; else text: "default", "full" or "nothing"
+    kSetOfType,           // of_type: none for NOT OF
     kStorageHint,         // text: the action as written; name: the index that it names, if any
     kOther,               // text: the action as written, to be refused
   };
@@ -311,6 +313,7 @@ struct AlterTableAction {
   DropBehavior behavior = DropBehavior::kDefault;
   QualifiedName partition;
   std::optional<PartitionBound> bound;
+  std::optional<QualifiedName> of_type;
   int position = 0;
 };
 
@@ -345,6 +348,7 @@ struct AlterRoleStatement final : StatementNode<StatementKind::kAlterRole> {
 
 // ALTER type name RENAME [COLUMN | CONSTRAINT sub_name] TO new_name.
 struct RenameStatement final : StatementNode<StatementKind::kRename> {
+  bool cascade = false;                      // RENAME ATTRIBUTE: also in the tables of the type
   ObjectType object = ObjectType::kTable;    // what is renamed
   ObjectType relation = ObjectType::kTable;  // what holds it, for columns and constraints
   bool if_exists = false;

@@ -140,7 +140,7 @@ template <typename V>
 void Fields(const CreateTableStatement& n, V&& v) {
   v("persistence", n.persistence), v("if-not-exists", n.if_not_exists), v("name", n.name);
   v("inherits", n.inherits), v("method", n.access_method), v("on-commit", n.on_commit);
-  v("tablespace", n.tablespace), v("partition-of", n.partition_of);
+  v("tablespace", n.tablespace), v("partition-of", n.partition_of), v("of", n.of_type);
   if (n.partition_of.has_value()) v("bound", n.bound);
   v("column", n.columns), v("constraint", n.constraints), v("like", n.likes);
   v("partition-by", n.partition_by), v("storage", n.storage);
@@ -235,7 +235,7 @@ void Fields(const AlterTableAction& n, V&& v) {
   if (n.type == Type::kAttachPartition || n.type == Type::kDetachPartition) {
     v("partition", n.partition), v("bound", n.bound);
   }
-  v("always", n.always), v("option", n.options), v("", n.expr);
+  v("of", n.of_type), v("always", n.always), v("option", n.options), v("", n.expr);
 }
 template <typename V>
 void Fields(const AlterTableStatement& n, V&& v) {
@@ -257,6 +257,7 @@ void Fields(const AlterRoleStatement& n, V&& v) {
 }
 template <typename V>
 void Fields(const RenameStatement& n, V&& v) {
+  v("cascade", n.cascade);
   v("object", n.object), v("relation", n.relation), v("if-exists", n.if_exists);
   v("name", n.name), v("part", n.sub_name), v("to", n.new_name);
 }

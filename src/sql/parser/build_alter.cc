@@ -223,6 +223,9 @@ ast::AlterTableAction TreeBuilder::Action(P::AlterActionContext* c) {
     action.partition = Qualified(c->parent);
     if (c->bound != nullptr) action.bound = PartitionBound(c->bound);
     if (c->detach != nullptr && c->stop != c->parent->stop) action.text = Text(c->stop);
+  } else if (c->typed != nullptr) {
+    action.type = Type::kSetOfType;
+    if (c->parent != nullptr) action.of_type = Qualified(c->parent);
   } else if (c->replica != nullptr) {
     action.type = Type::kReplicaIdentity;
     if (action.name.empty()) action.text = Text(c->stop);
@@ -401,6 +404,7 @@ ast::StatementPtr TreeBuilder::AlterType(P::AlterTypeContext* c) {
   if (c->renameField != nullptr) {
     Expect(c->word, "attribute");
     auto node = Rename(object, std::move(name), Word(c->renamed));
+    node->cascade = Behavior(c->behavior) == ast::DropBehavior::kCascade;
     node->relation = object;
     node->object = ast::ObjectType::kColumn;
     node->sub_name = Word(c->old);

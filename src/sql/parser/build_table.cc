@@ -17,6 +17,7 @@ ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persis
     auto as = CreateAs(c->source);
     as->persistence = persistence;
     as->if_not_exists = node->if_not_exists;
+    if (c->ofType != nullptr) FailNear(c->K_AS()->getSymbol());
     as->name = std::move(node->name);
     as->storage = std::move(node->storage);
     as->on_commit = node->on_commit;
@@ -27,7 +28,7 @@ ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persis
     }
     return as;
   }
-  if (c->open == nullptr && c->partition == nullptr) FailAfter(c);
+  if (c->open == nullptr && c->partition == nullptr && c->ofType == nullptr) FailAfter(c);
   for (auto* element : c->elements) {
     if (element->bare != nullptr) {
       // All names and no types: what is missing is the query of CREATE TABLE AS.
@@ -53,17 +54,18 @@ ast::StatementPtr TreeBuilder::CreateTable(P::CreateTableContext* c, ast::Persis
   if (c->partition != nullptr) {
     node->partition_of = Qualified(c->parent);
     node->bound = PartitionBound(c->bound);
-    for (auto* piece : c->pieces) {
-      if (piece->constraint != nullptr) {
-        node->constraints.push_back(TableConstraint(piece->constraint));
-        continue;
-      }
-      ast::ColumnDef column;
-      column.position = Pos(piece);
-      column.name = Word(piece->name);
-      ColumnConstraints(piece->constraints, &column);
-      node->columns.push_back(std::move(column));
+  }
+  if (c->ofType != nullptr) node->of_type = Qualified(c->ofType);
+  for (auto* piece : c->pieces) {
+    if (piece->constraint != nullptr) {
+      node->constraints.push_back(TableConstraint(piece->constraint));
+      continue;
     }
+    ast::ColumnDef column;
+    column.position = Pos(piece);
+    column.name = Word(piece->name);
+    ColumnConstraints(piece->constraints, &column);
+    node->columns.push_back(std::move(column));
   }
   MoveNotNullToColumns(node.get());
   return node;
@@ -246,7 +248,7 @@ void TreeBuilder::MoveNotNullToColumns(ast::CreateTableStatement* table) {
     const std::string name = std::exchange(constraint.columns, {})[0];
     auto column = std::ranges::find(table->columns, name, &ast::ColumnDef::name);
     if (column == table->columns.end()) {
-      if (!table->partition_of.has_value()) {
+      if (!table->partition_of.has_value() && !table->of_type.has_value()) {
         return Fail(errors::UndefinedColumnOfRelation(name, table->name.name));
       }
       column = table->columns.emplace(column);

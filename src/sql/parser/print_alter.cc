@@ -29,7 +29,8 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
   switch (action.type) {
     case Type::kAddColumn:
       Add("ADD ", part_, action.if_exists ? "IF NOT EXISTS " : "");
-      return Column(action.column);
+      Column(action.column);
+      return Behavior(action.behavior);
     case Type::kDropColumn:
     case Type::kDropConstraint:
       Add("DROP ", action.type == Type::kDropColumn ? part_ : "CONSTRAINT ",
@@ -70,6 +71,10 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
       if (action.name.empty()) return;
       out_ += "USING INDEX ";
       return Identifier(action.name);
+    case Type::kSetOfType:
+      if (!action.of_type.has_value()) return Add("NOT OF");
+      out_ += "OF ";
+      return Name(*action.of_type);
     case Type::kStorageHint:
     case Type::kOther:
       out_ += action.text;
@@ -106,7 +111,8 @@ void SqlPrinter::ColumnAction(const ast::AlterTableAction& action) {
         out_ += " COLLATE ";
         Dotted(action.column.collation);
       }
-      return OptionalExpr(" USING ", action.expr);
+      OptionalExpr(" USING ", action.expr);
+      return Behavior(action.behavior);
     case Kind::kSetDefault:
       return OptionalExpr(" SET DEFAULT ", action.expr);
     case Kind::kDropDefault:
@@ -182,6 +188,7 @@ void SqlPrinter::Node(const ast::RenameStatement& n) {
   }
   out_ += "TO ";
   Identifier(n.new_name);
+  AddIf(n.cascade, " CASCADE");
 }
 
 void SqlPrinter::Node(const ast::AlterOwnerStatement& n) {

@@ -243,11 +243,15 @@ void SqlPrinter::Node(const ast::CreateTableStatement& n) {
   if (n.partition_of.has_value()) {
     out_ += " PARTITION OF ";
     Name(*n.partition_of);
+  } else if (n.of_type.has_value()) {
+    out_ += " OF ";
+    Name(*n.of_type);
   }
   std::string_view separator;
   const auto separate = [&] { out_ += std::exchange(separator, ", "); };
   const bool empty = n.columns.empty() && n.constraints.empty() && n.likes.empty();
-  AddIf(!empty || !n.partition_of.has_value(), " (");
+  const bool has_list = !empty || !(n.partition_of.has_value() || n.of_type.has_value());
+  AddIf(has_list, " (");
   for (size_t i = 0; i <= n.columns.size(); ++i) {
     for (const ast::TableLike& like : n.likes) {
       if (like.columns_before != i) continue;
@@ -265,7 +269,7 @@ void SqlPrinter::Node(const ast::CreateTableStatement& n) {
     separate();
     Constraint(constraint, /*of_column=*/false);
   }
-  AddIf(!empty || !n.partition_of.has_value(), ")");
+  AddIf(has_list, ")");
   if (n.partition_of.has_value()) PartitionBound(n.bound);
   if (!n.inherits.empty()) {
     out_ += " INHERITS (";

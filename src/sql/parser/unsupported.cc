@@ -126,7 +126,6 @@ class Finder {
 
   std::optional<std::string> FindClause() const {
     if (IsPartlySupported()) return UpperCase(Word(0)) + " " + UpperCase(Word(ObjectAt()));
-    if (IsTypedTable()) return "a typed table (OF type)";
     if (HasPeriodKey()) return "a foreign key with PERIOD";
     for (const Clause& clause : kClauses) {
       if (!clause.verb.empty() && Word(0) != clause.verb) continue;
@@ -166,16 +165,6 @@ class Finder {
   bool IsPartlySupported() const {
     return (Word(0) == "create" && Word(ObjectAt()) == "language") ||
            (Word(0) == "drop" && Word(1) == "extension");
-  }
-
-  // CREATE TABLE t OF type, ALTER TABLE t OF type, ALTER TABLE t NOT OF.
-  bool IsTypedTable() const {
-    bool table = false;
-    for (size_t at = 1; at < tokens_.size() && tokens_[at].type != P::LPAREN; ++at) {
-      if (Word(at) == "of") return table && Word(at - 1) != "partition";
-      table = table || (Word(at) == "table" && (Word(0) == "create" || Word(0) == "alter"));
-    }
-    return false;
   }
 
   // FOREIGN KEY (a, PERIOD b) REFERENCES.

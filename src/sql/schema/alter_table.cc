@@ -12,6 +12,7 @@
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
+#include "sql/schema/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -116,6 +117,8 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
       return ValidateConstraint(action, table, context);
     case Type::kOwnerTo:
       return ChangeOwner(action->text, table, context);
+    case Type::kSetOfType:
+      return SetOfType(action, table, context);
     case Type::kRowSecurity:
       return SetRowSecurity(action->text, table->id, context);
     default:
@@ -325,6 +328,8 @@ Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry fou
   co_return done;
 }
 
+}  // namespace
+
 Task<SqlStatus> ChangeTable(const ast::AlterTableStatement* alter, TableDescriptor table,
                             SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckNotInUse(table, "ALTER TABLE", *context));
@@ -351,8 +356,6 @@ Task<SqlStatus> ChangeTable(const ast::AlterTableStatement* alter, TableDescript
   PutTable(std::move(table), context);
   co_return partitioned == 0 ? SqlStatus() : co_await SyncPartitions(partitioned, context);
 }
-
-}  // namespace
 
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
                                         SchemaContext* context) {
@@ -383,6 +386,9 @@ Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,
                                                    : alter->object == ast::ObjectType::kView
                                                        ? "a view"
                                                        : "an index");
+  }
+  for (const AlterAction& action : alter->actions) {
+    CO_RETURN_IF_ERROR(CheckTypedTableAction(action, *table));
   }
   SqlStatus done = co_await ChangeTable(alter, *std::move(table), context);
   CO_RETURN_IF_ERROR(done);

@@ -8,6 +8,12 @@ namespace steno::sql {
 
 using AlterAction = ast::AlterTableAction;
 
+// These two run a whole statement on the table, and write its descriptor.
+Task<SqlStatus> ChangeTable(const ast::AlterTableStatement* alter, TableDescriptor table,
+                            SchemaContext* context);
+Task<SqlStatus> RenameInTable(const ast::RenameStatement* rename, TableDescriptor table,
+                              SchemaContext* context);
+
 // `columns`: of the key; with USING INDEX the index has them.
 Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names columns,
                                  TableDescriptor* table, SchemaContext* context);

@@ -9,6 +9,7 @@
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
 #include "sql/schema/table_like.h"
+#include "sql/schema/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 
@@ -46,7 +47,7 @@ class TableBuilder {
   SqlStatus Columns(const SchemaContext& context) {
     table_.columns.clear();
     table_.next_column_id = 1;
-    if (create_.partition_of.has_value()) {
+    if (create_.partition_of.has_value() || create_.of_type.has_value()) {
       RETURN_IF_ERROR(CopyPatterns(0));
       return SetColumnOptions(create_, &table_, context);
     }
@@ -264,6 +265,18 @@ Task<SqlStatus> GiveIds(TableDescriptor* table, std::vector<SequenceDescriptor>*
   co_return SqlStatus();
 }
 
+Task<SqlResult<std::vector<SequenceDescriptor>>> SequencesOfColumns(
+    const ast::CreateTableStatement* create, const TableDescriptor* table,
+    std::vector<std::string>* names, SchemaContext* context) {
+  std::vector<SequenceDescriptor> sequences;
+  if (create->partition_of.has_value() || create->of_type.has_value()) co_return sequences;
+  for (const ast::ColumnDef& definition : create->columns) {
+    CO_ASSIGN_OR_RETURN(auto sequence, co_await SequenceFor(&definition, table, names, context));
+    if (sequence.has_value()) sequences.push_back(*std::move(sequence));
+  }
+  co_return sequences;
+}
+
 // Returns the table's id; 0 if the name is taken and that is no error.
 Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
                                         SchemaContext* context) {
@@ -279,7 +292,13 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   table.schema_id = *schema;
   CO_ASSIGN_OR_RETURN(const bool there, co_await IsThere(create, table.schema_id, context));
   if (there) co_return DescriptorId{0};
-  CO_ASSIGN_OR_RETURN(const std::vector<Pattern> patterns, co_await PatternsOf(create, context));
+  CO_ASSIGN_OR_RETURN(std::vector<Pattern> patterns, co_await PatternsOf(create, context));
+  if (create->of_type.has_value()) {
+    CO_ASSIGN_OR_RETURN(const TypePtr type,
+                        co_await LockTypeOfTable(*create->of_type, table.schema_id, context));
+    table.of_type = type->id;
+    patterns.push_back(PatternOf(*type));
+  }
   TableBuilder builder(*create, &patterns, &table);
   std::function<SqlStatus()> columns = [&]() -> SqlStatus {
     RETURN_IF_ERROR(builder.Columns(*context));
@@ -292,12 +311,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   bound = co_await BindNames(std::move(checks), context);
   CO_RETURN_IF_ERROR(bound);
   std::vector<std::string> names = {table.name};
-  std::vector<SequenceDescriptor> sequences;
-  for (const ast::ColumnDef& definition : create->columns) {
-    if (create->partition_of.has_value()) break;
-    CO_ASSIGN_OR_RETURN(auto sequence, co_await SequenceFor(&definition, &table, &names, context));
-    if (sequence.has_value()) sequences.push_back(*std::move(sequence));
-  }
+  CO_ASSIGN_OR_RETURN(auto sequences, co_await SequencesOfColumns(create, &table, &names, context));
   SqlStatus keyed = co_await AddKeys(&builder, &table, &names, context);
   CO_RETURN_IF_ERROR(keyed);
   for (const Pattern& pattern : patterns) {

@@ -44,9 +44,9 @@ bool IsUser(const DependencyEntry& entry) {
          entry.kind == DependencyKind::kPolicy || entry.kind == DependencyKind::kDomain;
 }
 
-// Whether the dependent goes as a whole: a view, or a domain with its default.
+// Whether the dependent goes as a whole: a view, a typed table, or a domain with its default.
 bool GoesWhole(const DependencyEntry& entry) {
-  return entry.kind == DependencyKind::kView ||
+  return entry.kind == DependencyKind::kView || entry.kind == DependencyKind::kTypedTable ||
          (entry.kind == DependencyKind::kDomain && entry.dependent_part == 0);
 }
 

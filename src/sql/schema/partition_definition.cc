@@ -170,12 +170,17 @@ SqlStatus SetColumnOptions(const ast::CreateTableStatement& create, TableDescrip
   for (const ast::ColumnDef& definition : create.columns) {
     const int ordinal = table->OrdinalOf(std::string_view(definition.name));
     if (ordinal < 0) return errors::UndefinedColumn(definition.name);
+    if (create.of_type.has_value() &&
+        std::ranges::count(create.columns, definition.name, &ast::ColumnDef::name) > 1) {
+      return errors::DuplicateColumn(definition.name);
+    }
     ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
     for (const ast::Constraint& constraint : definition.constraints) {
       if (constraint.type == Written::kIdentity || constraint.type == Written::kGenerated) {
         return errors::FeatureNotSupported(
-            fmt::format("{} columns are not supported on partitions",
-                        constraint.type == Written::kIdentity ? "identity" : "generated"));
+            fmt::format("{} columns are not supported on {}",
+                        constraint.type == Written::kIdentity ? "identity" : "generated",
+                        create.of_type.has_value() ? "typed tables" : "partitions"));
       }
       if (constraint.type == Written::kNotNull) column.not_null = true;
       if (constraint.type != Written::kDefault) continue;

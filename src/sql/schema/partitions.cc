@@ -217,6 +217,9 @@ Task<SqlStatus> AttachPartition(const AlterAction* action, TableDescriptor paren
   if (!parent.is_partitioned()) co_return NotPartitioned(parent);
   if (!action->bound.has_value()) co_return errors::WrongObjectType(parent.name, "an index");
   CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockNamedPartition(action, context));
+  if (table.of_type != 0) {
+    co_return errors::Make(sqlstate::kWrongObjectType, "cannot attach a typed table as partition");
+  }
   for (TableDescriptor above = parent;;) {
     if (above.id == table.id) {
       co_return errors::Make(sqlstate::kDuplicateTable, "circular inheritance not allowed");

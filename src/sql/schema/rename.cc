@@ -169,6 +169,17 @@ Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaCon
   co_return SqlStatus();
 }
 
+Task<SqlStatus> RenameInTable(const ast::RenameStatement* rename, TableDescriptor table,
+                              SchemaContext* context) {
+  const bool column = rename->object == ast::ObjectType::kColumn;
+  SqlStatus renamed = co_await (column ? RenameColumnOfTable(rename, &table, context)
+                                       : RenameConstraint(rename, &table, context));
+  CO_RETURN_IF_ERROR(renamed);
+  const DescriptorId partitioned = table.is_partitioned() ? table.id : 0;
+  PutTable(std::move(table), context);
+  co_return partitioned == 0 ? SqlStatus() : co_await SyncPartitions(partitioned, context);
+}
+
 Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
                                         SchemaContext* context) {
   using Type = ast::ObjectType;
@@ -205,13 +216,10 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
   }
   const TablePtr found = AsTable(*relation);
   if (found == nullptr) co_return errors::WrongObjectType(rename->name.name, "a table");
-  TableDescriptor table = *found;
-  SqlStatus renamed = co_await (column ? RenameColumnOfTable(rename, &table, context)
-                                       : RenameConstraint(rename, &table, context));
-  CO_RETURN_IF_ERROR(renamed);
-  PutTable(std::move(table), context);
-  if (found->is_partitioned()) renamed = co_await SyncPartitions(found->id, context);
-  CO_RETURN_IF_ERROR(renamed);
+  if (column && found->of_type != 0) {
+    co_return errors::Make(sqlstate::kWrongObjectType, "cannot rename column of typed table");
+  }
+  CO_RETURN_IF_ERROR(co_await RenameInTable(rename, *found, context));
   co_return tag;
 }
 

@@ -70,6 +70,18 @@ IndexDescriptor CopyIndex(const TableDescriptor& source, const IndexDescriptor& 
   return copy;
 }
 
+Pattern PatternOf(const TypeDescriptor& composite) {
+  Pattern pattern;
+  for (const TypeField& from : composite.fields) {
+    ColumnDescriptor& column = pattern.table.columns.emplace_back();
+    column.id = pattern.table.next_column_id++;
+    column.name = from.name;
+    column.type = from.type;
+    column.domain = from.domain;
+  }
+  return pattern;
+}
+
 Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement* create,
                                                  SchemaContext* context) {
   std::vector<Pattern> patterns;
@@ -97,13 +109,7 @@ Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement
     if (const TablePtr table = AsTable(*relation)) {
       pattern.table = *table;
     } else if (type != nullptr && type->composite) {
-      for (const TypeField& from : type->fields) {
-        ColumnDescriptor& column = pattern.table.columns.emplace_back();
-        column.id = pattern.table.next_column_id++;
-        column.name = from.name;
-        column.type = from.type;
-        column.domain = from.domain;
-      }
+      pattern.table = PatternOf(*type).table;
     } else if (const ViewPtr view = AsView(*relation)) {
       for (const ViewDescriptor::Column& from : view->columns) {
         ColumnDescriptor& column = pattern.table.columns.emplace_back();

@@ -26,6 +26,7 @@ IndexDescriptor CopyIndex(const TableDescriptor& source, const IndexDescriptor& 
 std::vector<uint32_t> IdsIn(const TableDescriptor& table, const TableDescriptor& source,
                             const std::vector<uint32_t>& ids);
 
+Pattern PatternOf(const TypeDescriptor& composite);
 // The tables that LIKE names, or the parent of PARTITION OF. 42P01, 42809.
 Task<SqlResult<std::vector<Pattern>>> PatternsOf(const ast::CreateTableStatement* create,
                                                  SchemaContext* context);

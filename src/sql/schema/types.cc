@@ -11,6 +11,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
 
@@ -345,6 +346,14 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
     if (std::ranges::count(before.fields, field) == 0) AddOwnType(field.type, field.domain, &used);
   }
   CO_RETURN_IF_ERROR(co_await CheckMayUse(std::move(used), context));
+  const bool cascade = std::ranges::all_of(alter->actions, [](const AlterAction& action) {
+    return action.behavior == ast::DropBehavior::kCascade;
+  });
+  CO_ASSIGN_OR_RETURN(const auto tables, co_await TypedTablesToChange(&type, cascade, context));
+  for (const DescriptorId id : tables) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
+    CO_RETURN_IF_ERROR(co_await ChangeTable(alter, std::move(table), context));
+  }
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }
@@ -362,6 +371,12 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
   SqlStatus unseen = co_await CheckNotInViews(&type, &rename->sub_name, context);
   CO_RETURN_IF_ERROR(unseen);
   field->name = rename->new_name;
+  CO_ASSIGN_OR_RETURN(const auto tables,
+                      co_await TypedTablesToChange(&type, rename->cascade, context));
+  for (const DescriptorId id : tables) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
+    CO_RETURN_IF_ERROR(co_await RenameInTable(rename, std::move(table), context));
+  }
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }

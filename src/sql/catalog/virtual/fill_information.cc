@@ -50,7 +50,7 @@ void FillInformationTables(const VirtualContext& context, RowMaker& row) {
                             : IsTemporary(table.id)                 ? "LOCAL TEMPORARY"
                                                                     : "BASE TABLE")
         .Text("is_insertable_into", table.is_virtual ? "NO" : "YES")
-        .Text("is_typed", "NO")
+        .Text("is_typed", table.of_type == 0 ? "NO" : "YES")
         .Emit();
   });
 }

@@ -120,6 +120,7 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
         .Int("relnamespace", table.schema_id)
         .Int("relowner", table.owner)
         .Int("reltype", table.is_virtual ? 0 : RowTypeOid(table.id))
+        .Int("reloftype", table.of_type_oid())
         .Int("relam", table.is_partitioned() ? 0 : kHeapAm)
         .Int("relfilenode", table.is_partitioned() ? 0 : table.id)
         .Bool("relispartition", table.partition_of != 0)

@@ -122,6 +122,7 @@ void EmitDependencies(const VirtualContext& context, const Relation& relation, R
         EmitDependency({kRewriteClass, RuleOid(entry.dependent)}, object, 'n', row);
         break;
       case DependencyKind::kColumnType:
+      case DependencyKind::kTypedTable:
         EmitDependency(table, object, 'n', row);
         break;
       case DependencyKind::kDefault: {

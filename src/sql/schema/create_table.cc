@@ -315,8 +315,8 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   SqlStatus keyed = co_await AddKeys(&builder, &table, &names, context);
   CO_RETURN_IF_ERROR(keyed);
   for (const Pattern& pattern : patterns) {
-    SqlStatus copied = co_await CopyIndexes(&pattern, &table, &names, context);
-    CO_RETURN_IF_ERROR(copied);
+    CO_RETURN_IF_ERROR(co_await CopyIndexes(&pattern, &table, &names, context));
+    CO_RETURN_IF_ERROR(co_await CopyIdentities(&pattern, &table, &names, &sequences, context));
   }
   CO_RETURN_IF_ERROR(KeepOptions(*create, &table));
   SqlStatus numbered = co_await GiveIds(&table, &sequences, context);

@@ -129,12 +129,9 @@ SqlStatus CopyColumns(const Pattern& pattern, TableDescriptor* table) {
   for (const ColumnDescriptor& from : pattern.table.columns) {
     if (from.hidden || from.state != ElementState::kPublic) continue;
     if (table->FindColumn(from.name) != nullptr) return errors::DuplicateColumn(from.name);
-    if (from.identity != 0 && pattern.Includes("identity")) {
-      return Unsupported("LIKE .. INCLUDING IDENTITY");
-    }
     ColumnDescriptor column = from;
     column.id = table->next_column_id++;
-    column.identity = 0;
+    if (!pattern.Includes("identity")) column.identity = 0;
     column.identity_sequence = 0;
     column.computed = from.computed && pattern.Includes("generated");
     column.is_virtual = column.computed && from.is_virtual;
@@ -205,6 +202,28 @@ Task<SqlStatus> CopyIndexes(const Pattern* pattern, TableDescriptor* table,
     }
     const auto place = from.primary ? table->indexes.begin() : table->indexes.end();
     table->indexes.insert(place, std::move(index));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> CopyIdentities(const Pattern* pattern, const TableDescriptor* table,
+                               std::vector<std::string>* names,
+                               std::vector<SequenceDescriptor>* sequences, SchemaContext* context) {
+  if (!pattern->Includes("identity")) co_return SqlStatus();
+  for (const ColumnDescriptor& from : pattern->table.columns) {
+    if (from.identity == 0 || from.state != ElementState::kPublic) continue;
+    CO_ASSIGN_OR_RETURN(const Relation source,
+                        co_await LockRelation(from.identity_sequence, context));
+    SequenceDescriptor& sequence = sequences->emplace_back(*AsSequence(source));
+    sequence.schema_id = table->schema_id;
+    sequence.owner = table->owner;
+    sequence.owner_column = table->FindColumn(from.name)->id;
+    sequence.version = sequence.value_id = 1;
+    sequence.first = sequence.start;
+    NameParts parts = {table->name, from.name, "seq"};
+    CO_ASSIGN_OR_RETURN(sequence.name,
+                        co_await UnusedName(std::move(parts), table->schema_id, names, context));
+    names->push_back(sequence.name);
   }
   co_return SqlStatus();
 }

@@ -37,6 +37,10 @@ SqlStatus CopyChecks(const Pattern& pattern, TableDescriptor* table);
 // Keys and other indexes, with names of their own; their OIDs are still to be given.
 Task<SqlStatus> CopyIndexes(const Pattern* pattern, TableDescriptor* table,
                             std::vector<std::string>* names, SchemaContext* context);
+// Adds a sequence with the same options for each identity column; their ids are still to be given.
+Task<SqlStatus> CopyIdentities(const Pattern* pattern, const TableDescriptor* table,
+                               std::vector<std::string>* names,
+                               std::vector<SequenceDescriptor>* sequences, SchemaContext* context);
 // Copies the comments on columns. REQUIRES: the table has its id.
 Task<SqlStatus> CopyComments(const Pattern* pattern, const TableDescriptor* table,
                              SchemaContext* context);

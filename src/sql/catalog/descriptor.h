@@ -76,6 +76,8 @@ struct ColumnDescriptor {
   DescriptorId collation = 0;
   // Names the rules of the library that its keys are made by (types/collation.h); empty: none.
   std::string collation_version;
+  // CONSTRAINT name NOT NULL; empty: the default name (not_null_constraints.h).
+  std::string not_null_name = {};
 
   // What an index is about that no column holds: an expression, or whether a partial index has the
   // row. Rows are written without it; who writes indexes computes it.

@@ -96,9 +96,11 @@ static void ReadReplication(RecordReader& r, TableDescriptor* table) {
 void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table) {
   WritePartitioning(w, table);
   WriteReplication(w, table);
+  const auto is_named = [](const ColumnDescriptor& c) { return !c.not_null_name.empty(); };
   // Release 0.3 expects the end here.
-  if (table.of_type == 0) return;
+  if (table.of_type == 0 && std::ranges::none_of(table.columns, is_named)) return;
   w.Varint(table.of_type);
+  for (const ColumnDescriptor& column : table.columns) w.String(column.not_null_name);
 }
 
 void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
@@ -106,6 +108,7 @@ void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
   ReadReplication(r, table);
   if (r.AtEnd()) return;
   table->of_type = r.Id();
+  for (ColumnDescriptor& column : table->columns) column.not_null_name = r.String();
 }
 
 void WriteOptions(RecordWriter& w,

@@ -15,8 +15,9 @@ inline bool ReportsVersion18(const FunctionHost& session) {
   return session.setting("steno.postgres_version").value_or("") >= "18";
 }
 
-// pg_dump leaves out exactly this name, so it is not cut to the length of a name.
+// pg_dump leaves out exactly the default name, so it is not cut to the length of a name.
 inline std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
+  if (!column.not_null_name.empty()) return column.not_null_name;
   return table.name + "_" + column.name + "_not_null";
 }
 

@@ -276,7 +276,7 @@ struct AlterTableAction {
     kAlterType,           // name, column.type, column.collation, expr (USING)
     kSetDefault,          // name, expr
     kDropDefault,         // name
-    kSetNotNull,          // name
+    kSetNotNull,          // name, text: the name of the constraint, if any
     kDropNotNull,         // name
     kSetExpression,       // name, expr
     kDropExpression,      // name, if_exists

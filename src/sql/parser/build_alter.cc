@@ -252,7 +252,8 @@ void TreeBuilder::AddAction(P::AlterActionContext* c, ast::AlterTableAction* act
     action->constraint = TableConstraint(c->constraint);
     if (action->constraint.type == ast::Constraint::Type::kNotNull) {
       action->type = ast::AlterTableAction::Type::kSetNotNull;
-      action->name = std::exchange(action->constraint, {}).columns[0];
+      action->name = action->constraint.columns[0];
+      action->text = std::exchange(action->constraint, {}).name;
     }
   } else {
     action->type = ast::AlterTableAction::Type::kAddColumn;
@@ -455,7 +456,7 @@ ast::StatementPtr TreeBuilder::AlterDomain(P::AlterDomainContext* c) {
   action.name = OptionalWord(c->old);
   action.if_exists = c->exists != nullptr;
   action.behavior = Behavior(c->behavior);
-  const bool set = Is(c->change, P::K_SET);
+  const bool set = !Is(c->change, P::K_DROP);
   if (c->constraint != nullptr) {
     action.type = Type::kAddConstraint;
     action.constraint = TableConstraint(c->constraint);

@@ -97,6 +97,12 @@ void SqlPrinter::Action(const ast::AlterTableAction& action) {
 
 void SqlPrinter::ColumnAction(const ast::AlterTableAction& action) {
   using Kind = ast::AlterTableAction::Type;
+  if (action.type == Kind::kSetNotNull && !action.text.empty()) {
+    out_ += "ADD CONSTRAINT ";
+    Identifier(action.text);
+    out_ += " NOT NULL ";
+    return Identifier(action.name);
+  }
   // A domain has one.
   if (!action.name.empty()) {
     Add("ALTER ", part_);

@@ -58,7 +58,6 @@ constexpr Clause kClauses[] = {
     {"create", "", {"enforced"}, "ENFORCED"},
     {"alter", "", {"enforced"}, "ENFORCED"},
     {"alter", "table", {"set", "access", "method"}, "ALTER TABLE SET ACCESS METHOD"},
-    {"alter", "domain", {"add", "not", "null"}, "ALTER DOMAIN ADD NOT NULL"},
     {"vacuum", "", {"only"}, "VACUUM ONLY"},
     {"analyze", "", {"only"}, "ANALYZE ONLY"},
     {"grant", "", {"with", "inherit"}, "WITH INHERIT in a grant of a role"},

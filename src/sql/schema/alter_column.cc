@@ -13,6 +13,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/not_null_names.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
 #include "sql/schema/sequence.h"
@@ -235,7 +236,7 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
         break;
     }
   }
-  co_return SqlStatus();
+  co_return NameNotNull(definition, table, *context);
 }
 
 Task<SqlStatus> AddInheritedColumn(ColumnDescriptor column, TableDescriptor* table,

@@ -6,9 +6,8 @@
 #include <algorithm>
 #include <deque>
 
-#include "base/utf8.h"
-#include "sql/catalog/not_null_constraints.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/schema/not_null_names.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/publications.h"
@@ -47,7 +46,7 @@ Task<SqlStatus> AlterColumn(const AlterAction* action, TableDescriptor* table,
       SqlStatus full = co_await CheckNoNulls(table, ordinal, context);
       CO_RETURN_IF_ERROR(full);
       column.not_null = true;
-      break;
+      co_return NameNotNull(action->text, column.name, table, *context);
     }
     default:
       if (column.identity != 0) co_return IsIdentity(*table, column);
@@ -56,6 +55,7 @@ Task<SqlStatus> AlterColumn(const AlterAction* action, TableDescriptor* table,
                                fmt::format("column \"{}\" is in a primary key", column.name));
       }
       column.not_null = false;
+      column.not_null_name.clear();
       break;
   }
   co_return SqlStatus();
@@ -214,27 +214,14 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, const TableDescri
   co_return co_await ChangePartitions(table, &change, context);
 }
 
-// Returns the column whose NOT NULL a DROP CONSTRAINT names, or null.
-const ColumnDescriptor* ColumnOfNotNull(const AlterAction& action, const TableDescriptor& table,
-                                        const SchemaContext& context) {
-  if (action.type != AlterAction::Type::kDropConstraint || context.eval->session == nullptr ||
-      !ReportsVersion18(*context.eval->session) ||
-      std::ranges::count(table.constraints, action.name, &ConstraintDescriptor::name) > 0) {
-    return nullptr;
-  }
-  const auto column = std::ranges::find_if(table.columns, [&](const ColumnDescriptor& one) {
-    return one.not_null && !one.hidden &&
-           utf8::Truncate(NotNullName(table, one), kNameLengthMax) == action.name;
-  });
-  return column == table.columns.end() ? nullptr : &*column;
-}
-
 Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
                            SchemaContext* context) {
   std::vector<const AlterAction*> actions;
   std::deque<AlterAction> replaced;
   for (const AlterAction& action : alter->actions) {
-    const ColumnDescriptor* const column = ColumnOfNotNull(action, *table, *context);
+    const ColumnDescriptor* const column = action.type == AlterAction::Type::kDropConstraint
+                                               ? FindNotNull(action.name, *table, *context)
+                                               : nullptr;
     if (column != nullptr) {
       replaced.push_back({.type = AlterAction::Type::kDropNotNull, .name = column->name});
     }

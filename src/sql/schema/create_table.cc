@@ -5,6 +5,7 @@
 
 #include "sql/catalog/num_replicas.h"
 #include "sql/schema/foreign_key.h"
+#include "sql/schema/not_null_names.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/sequence.h"
@@ -104,6 +105,9 @@ class TableBuilder {
       RETURN_IF_ERROR(AddCheck(*check, &table_, &numbers, context));
     }
     for (const Pattern& pattern : patterns_) RETURN_IF_ERROR(CopyChecks(pattern, &table_));
+    for (const ast::ColumnDef& definition : create_.columns) {
+      RETURN_IF_ERROR(NameNotNull(definition, &table_, context));
+    }
     return {};
   }
 

@@ -131,6 +131,7 @@ class Heir {
       SqlStatus full = co_await CheckNoNulls(&table_, static_cast<int>(i), &context_);
       CO_RETURN_IF_ERROR(full);
       column.not_null = true;
+      column.not_null_name = parent_.FindColumn(column.name)->not_null_name;
     }
     co_return SqlStatus();
   }

@@ -5,6 +5,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/joins_by_name.h"
+#include "sql/schema/not_null_names.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
@@ -102,6 +103,9 @@ Task<SqlStatus> RenameConstraint(const ast::RenameStatement* rename, TableDescri
     return std::ranges::find_if(table->constraints,
                                 [&](const ConstraintDescriptor& c) { return c.name == name; });
   };
+  if (const ColumnDescriptor* const column = FindNotNull(rename->sub_name, *table, *context)) {
+    co_return NameNotNull(rename->new_name, column->name, table, *context);
+  }
   const auto found = named(rename->sub_name);
   if (found == table->constraints.end()) {
     co_return errors::Make(

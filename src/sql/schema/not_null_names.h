@@ -1,0 +1,21 @@
+// The names of NOT NULL constraints. Only sessions that report PostgreSQL 18 see them. Internal.
+#pragma once
+
+#include <string>
+
+#include "sql/schema/statements.h"
+
+namespace steno::sql {
+
+// Returns the column whose NOT NULL has that name for the session, or null.
+const ColumnDescriptor* FindNotNull(const std::string& name, const TableDescriptor& table,
+                                    const SchemaContext& context);
+
+// Does nothing if `name` is empty. 42710.
+SqlStatus NameNotNull(const std::string& name, const std::string& column, TableDescriptor* table,
+                      const SchemaContext& context);
+// The same with the name that the column's definition gives.
+SqlStatus NameNotNull(const ast::ColumnDef& definition, TableDescriptor* table,
+                      const SchemaContext& context);
+
+}  // namespace steno::sql

@@ -107,8 +107,11 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   frame.slots = compiled->parameters;
   for (const auto& [place, row] : {std::pair(kNew, new_row), std::pair(kOld, old_row)}) {
     if (row == nullptr) continue;
-    for (const size_t ordinal : shape.ordinals)
-      frame.slots[place].values.push_back((*row)[ordinal]);
+    for (const size_t ordinal : shape.ordinals) {
+      // PostgreSQL computes a virtual column only when a query reads it.
+      const bool is_virtual = change.table->columns[ordinal].is_virtual;
+      frame.slots[place].values.push_back(is_virtual ? Datum::Null() : (*row)[ordinal]);
+    }
   }
   const auto set = [&](size_t place, std::string_view text) {
     frame.slots[place].value = Datum::String(text);
@@ -163,6 +166,7 @@ Task<SqlResult<bool>> RoutineRunner::FireBefore(ChangedRows change, const Row* o
           "returned row structure does not match the structure of the triggering table");
     }
     for (size_t i = 0; i < shape.ordinals.size(); ++i) {
+      if (change.table->columns[shape.ordinals[i]].is_virtual) continue;
       CO_ASSIGN_OR_RETURN((*new_row)[shape.ordinals[i]],
                           plpgsql::Convert({record.types[i], record.values[i]},
                                            shape.shape->types[i], state_.format()));

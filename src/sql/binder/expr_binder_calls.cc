@@ -257,10 +257,6 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     return MakeCall(VariadicKey(name), std::move(args), e.position);
   }
   RETURN_IF_ERROR(CheckArgumentNames(e));
-  if (name == "normalize" && FindFunctions(name).empty()) {
-    // NFC and its kin would be taken for columns.
-    return Unsupported("function normalize is", e.position);
-  }
   if (e.over != nullptr) return BindWindowCall(e, name);
   if (IsWindowFunction(name) && !e.within_group) {
     return errors::Make(sqlstate::kWrongObjectType,
@@ -328,12 +324,9 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
     const bool nesting = options_.allow_aggregates && !bound.has_value() &&
                          bound.error().sqlstate == sqlstate::kGroupingError &&
                          bound.error().message.starts_with("aggregate functions are not allowed");
-    if (nesting) {
-      const int position = bound.error().position;
-      return errors::Make(sqlstate::kGroupingError, "aggregate function calls cannot be nested")
-          .At(position);
-    }
-    return bound;
+    if (!nesting) return bound;
+    return errors::Make(sqlstate::kGroupingError, "aggregate function calls cannot be nested")
+        .At(bound.error().position);
   };
   ExprList args;
   for (const ast::FunctionCall::Argument& arg : e.args) {
@@ -370,6 +363,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
     ASSIGN_OR_RETURN(call.filter, CoerceToBool(context_, std::move(filter), "FILTER"));
   }
   RETURN_IF_ERROR(AddOrder(context_, e, bind_inner, &call));
+  if (!e.distinct) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
   ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(call, nested, e.position));
   if (!home->options_.allow_aggregates) {
     return errors::Make(sqlstate::kGroupingError, "aggregate functions are not allowed in " +
@@ -612,6 +606,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   }
   if (call.function->needs_catalog) context_.needs_system_catalog = true;
   context_.server_topics |= call.function->server_topics;
+  RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));

@@ -59,6 +59,7 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   for (size_t i = 0; i < args.size(); ++i) {
     ASSIGN_OR_RETURN(args[i], CoerceArgument(context_, std::move(args[i]), call.params[i]));
   }
+  RETURN_IF_ERROR(ApplyOutputCasts(context_, op, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
   auto out = std::make_shared<Expr>();
   out->kind = kind;

@@ -6,6 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/parse_stored.h"
+#include "sql/binder/user_casts.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
@@ -211,6 +212,14 @@ SqlResult<ExprPtr> BindConstantExpr(const ast::Expr& expr, Type type,
         .WithHint("You will need to rewrite or cast the expression.");
   }
   return bound;
+}
+
+SqlResult<ExprPtr> BindUserAssignment(TypeId from, TypeId to, const FormatSettings& settings,
+                                      CatalogView* view) {
+  BindContext context(view);
+  context.settings = &settings;
+  context.parameters = {Type{from}};
+  return ApplyUserCast(context, MakeParameter(0, Type{from}), Type{to}, CastContext::kAssignment);
 }
 
 }  // namespace steno::sql

@@ -77,4 +77,8 @@ SqlResult<ExprPtr> BindSystemTime(const ast::Expr& expr, const FormatSettings& s
 SqlResult<ExprPtr> BindConstantExpr(const ast::Expr& expr, Type type,
                                     const FormatSettings& settings, CatalogView* view = nullptr);
 
+// Returns the user-defined assignment cast of the first parameter, or null if there is none.
+SqlResult<ExprPtr> BindUserAssignment(TypeId from, TypeId to, const FormatSettings& settings,
+                                      CatalogView* view);
+
 }  // namespace steno::sql

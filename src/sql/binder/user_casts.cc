@@ -66,6 +66,26 @@ void LogCastAsCall(const ast::TypeCast* written, const std::string& function, Na
   log->casts.push_back({written, {std::move(name)}});
 }
 
+// Only a cast by function counts, and none of an array or a row.
+SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
+  const TypeId from = value->type.id;
+  if (!IsOwnType(from) || IsRowType(from) || IsTrueArray(from)) return value;
+  ASSIGN_OR_RETURN(const RoutinePtr casts, CastsOfDatabase(context.view));
+  const Routine* const cast =
+      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, TypeId::kJson);
+  if (cast == nullptr || AttributeOf(*cast, "function").empty()) return value;
+  return ExplicitCast(context, value, Type{TypeId::kJson}, value->position);
+}
+
+SqlResult<ExprPtr> WithTextCast(BindContext& context, const ExprPtr& value) {
+  if (!IsOwnType(value->type.id) || IsTrueArray(value->type.id)) return value;
+  for (const CastContext how : {CastContext::kImplicit, CastContext::kExplicit}) {
+    ASSIGN_OR_RETURN(ExprPtr text, ApplyUserCast(context, value, Type{TypeId::kText}, how));
+    if (text != nullptr) return text;
+  }
+  return value;
+}
+
 }  // namespace
 
 TypeId DeclaredTypeOf(const Expr& value) {
@@ -107,6 +127,25 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
                                        : binder.CallStored(function, {value}, value->position));
   return TryCoerce(context, std::move(result), target, cast_context,
                    cast_context != CastContext::kExplicit);
+}
+
+SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args) {
+  // The expressions of a table have their casts written out, and must not gain later ones.
+  if (context.view == nullptr || context.from_catalog) return {};
+  const bool of_json = name.starts_with("json_") || name.starts_with("jsonb_");
+  const std::string_view builder = of_json ? name.substr(name.find('_') + 1) : std::string_view();
+  const bool has_keys = builder == "build_object" || builder.starts_with("object_agg");
+  const bool has_values = name == "to_json" || name == "to_jsonb" || builder == "build_array" ||
+                          builder.starts_with("agg");
+  for (size_t i = 0; i < args->size(); ++i) {
+    ExprPtr& arg = (*args)[i];
+    if (name == "||" && IsStringType((*args)[1 - i]->type.id)) {
+      ASSIGN_OR_RETURN(arg, WithTextCast(context, arg));
+    } else if (has_values || (has_keys && i % 2 == 1)) {
+      ASSIGN_OR_RETURN(arg, WithJsonCast(context, arg));
+    }
+  }
+  return {};
 }
 
 SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view) {

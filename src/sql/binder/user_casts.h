@@ -14,6 +14,10 @@ namespace steno::sql {
 SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
                                  CastContext cast_context, const ast::TypeCast* written = nullptr);
 
+// `||` and the functions that build JSON take any type, and convert it by its user-defined cast, if
+// it has one. Applies these casts to the arguments; does nothing for other names.
+SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args);
+
 // Returns the implicit casts of the database if `error` says that types do not fit; else none.
 SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view);
 

@@ -52,6 +52,16 @@ SqlResult<Datum> Convert(const Value& value, Type type, const FormatSettings& se
   return TextIn(type, text, settings);
 }
 
+bool MayHaveUserCast(TypeId from, TypeId to) {
+  if (from == to) return false;
+  for (const TypeId type : {from, to}) {
+    const bool is_open = type == TypeId::kInvalid || type == TypeId::kUnknown ||
+                         type == TypeId::kRecord || IsPolymorphic(type);
+    if (is_open) return false;
+  }
+  return IsOwnType(from) || IsOwnType(to) || !FindCast(from, to).has_value();
+}
+
 SqlStatus AssignRow(Slot* slot, const ShapePtr& shape, Row values, const FormatSettings& settings) {
   if (!slot->declared) {
     slot->shape = shape;

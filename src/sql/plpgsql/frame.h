@@ -56,6 +56,8 @@ struct Slot {
 
 // `value` as one of `type`: by an assignment's cast, or else through text.
 SqlResult<Datum> Convert(const Value& value, Type type, const FormatSettings& settings);
+// Returns false if no user-defined cast could give another result than Convert.
+bool MayHaveUserCast(TypeId from, TypeId to);
 // Puts a row into a row's slot: by position where its fields are declared.
 SqlStatus AssignRow(Slot* slot, const ShapePtr& shape, Row values, const FormatSettings& settings);
 // The same for any value.

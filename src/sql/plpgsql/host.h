@@ -32,6 +32,8 @@ class Host {
   virtual Task<SqlStatus> EndTransaction(bool /*commit*/, bool /*chain*/) {
     co_return errors::Make("2D000", "invalid transaction termination");
   }
+  // Returns the value as it is, unless a user-defined assignment cast converts it to `type`.
+  virtual Task<SqlResult<Value>> ApplyUserCast(Value value, TypeId /*type*/) { co_return value; }
   // 23514 and the like where the value is not one of the domain.
   virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/plpgsql/assign_part.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
@@ -54,6 +53,10 @@ std::string_view NameOf(const Statement& s) {
   if (s.kind == Kind::kForQuery && s.flag) return "FOR over EXECUTE statement";
   if (s.kind == Kind::kGetDiagnostics && s.flag) return "GET STACKED DIAGNOSTICS";
   return kNames[static_cast<size_t>(s.kind)];
+}
+
+bool IsStringLiteral(std::string_view text) {
+  return text.starts_with('\'') && text.find('\'', 1) == text.size() - 1;
 }
 
 }  // namespace
@@ -145,7 +148,7 @@ Task<SqlStatus> Interpreter::RunPlain(const Statement* s) {
       co_return co_await ReturnQuery(s);
     case Kind::kAssign: {
       CO_ASSIGN_OR_RETURN(Value value, co_await Evaluate(&s->sql));
-      co_return co_await Store(&s->targets[0], std::move(value));
+      co_return co_await Store(&s->targets[0], std::move(value), IsStringLiteral(s->sql.text));
     }
     case Kind::kRaise:
       co_return co_await RunRaise(s);
@@ -320,111 +323,6 @@ Task<SqlResult<std::vector<Value>>> Interpreter::Arguments(const std::vector<Sql
   co_return values;
 }
 
-SqlStatus Interpreter::StoreField(const Target& target, const Value& value) {
-  Slot& slot = SlotOf(target.variable);
-  const std::string& name = VariableOf(target.variable).name;
-  if (!slot.is_row) {
-    return errors::DatatypeMismatch("\"" + name + "\" is not a record variable");
-  }
-  if (slot.shape == nullptr) return NotAssigned(name);
-  const int field = slot.shape->Find(target.field);
-  if (field < 0) return NoSuchField(name, target.field);
-  const auto place = static_cast<size_t>(field);
-  ASSIGN_OR_RETURN(Datum converted, Convert(value, slot.shape->types[place], host_.settings()));
-  slot.values.resize(slot.shape->types.size());
-  slot.values[place] = std::move(converted);
-  return {};
-}
-
-// a[i] := value, r.a[i].b := value.
-Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
-  Target whole{.variable = target->variable, .field = target->field};
-  Slot& slot = SlotOf(target->variable);
-  Value now{slot.type, slot.value};
-  if (!slot.is_row && !target->field.empty()) co_return StoreField(*target, value);
-  if (slot.is_row) {
-    const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target->field);
-    if (field < 0) co_return NoSuchField(VariableOf(target->variable).name, target->field);
-    const auto place = static_cast<size_t>(field);
-    now.type = slot.shape->types[place];
-    now.value = slot.values.empty() ? Datum::Null() : slot.values[place];
-  }
-  std::vector<Step> steps;
-  for (const Part& part : target->parts) {
-    Step& step = steps.emplace_back(Step{&part, {}});
-    for (const Sql& subscript : part.subscripts) {
-      step.subscripts.emplace_back();
-      if (subscript.text.empty()) continue;
-      CO_ASSIGN_OR_RETURN(step.subscripts.back(), co_await Evaluate(&subscript));
-    }
-  }
-  CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
-  co_return co_await Store(&whole, std::move(now));
-}
-
-Task<SqlStatus> Interpreter::Store(const Target* target, Value value) {
-  if (!target->parts.empty()) co_return co_await StorePart(target, std::move(value));
-  if (!target->field.empty()) {
-    Slot& row = SlotOf(target->variable);
-    if (row.domain == 0) co_return StoreField(*target, value);
-    Slot before = row;
-    CO_RETURN_IF_ERROR(StoreField(*target, value));
-    SqlStatus holds = co_await host_.CheckDomain(row.domain, row.Whole().value);
-    if (!holds.has_value()) row = std::move(before);
-    co_return holds;
-  }
-  const Variable& variable = VariableOf(target->variable);
-  Slot& slot = SlotOf(target->variable);
-  if (variable.not_null && value.value.is_null()) {
-    co_return errors::Make(sqlstate::kNullValueNotAllowed,
-                           fmt::format("null value cannot be assigned to variable \"{}\" declared "
-                                       "NOT NULL",
-                                       variable.name));
-  }
-  if (slot.domain == 0) co_return Assign(&slot, std::move(value), host_.settings());
-  Slot checked = slot;
-  CO_RETURN_IF_ERROR(Assign(&checked, std::move(value), host_.settings()));
-  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.Whole().value);
-  CO_RETURN_IF_ERROR(holds);
-  slot = std::move(checked);
-  co_return SqlStatus();
-}
-
-// A row into one record, or field by field; what is missing is NULL. `row` beyond the last one: all
-// is.
-Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const Rows* rows,
-                                      size_t row) {
-  Row values;
-  const bool none = row >= rows->rows.size();
-  if (!none) {
-    CO_ASSIGN_OR_RETURN(values, rows->rows.Get(row));
-  }
-  const Target* const first = &(*targets)[0];
-  const bool whole = targets->size() == 1 && first->field.empty() && first->parts.empty() &&
-                     SlotOf(first->variable).is_row;
-  if (whole) {
-    Slot& slot = SlotOf(first->variable);
-    const size_t width = rows->shape == nullptr ? 0 : rows->shape->types.size();
-    // A single value that is a row itself is taken for the row.
-    const bool nested = width == 1 && IsRowType(rows->shape->types[0].id);
-    if (nested) {
-      Value value{Type{TypeId::kRecord}, none ? Datum::Null() : values[0]};
-      co_return Assign(&slot, std::move(value), host_.settings());
-    }
-    co_return AssignRow(&slot, rows->shape, none ? Row(width) : std::move(values),
-                        host_.settings());
-  }
-  for (size_t i = 0; i < targets->size(); ++i) {
-    Value value;
-    if (i < values.size()) {
-      value = {rows->shape->types[i], values[i]};
-    }
-    SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
-    CO_RETURN_IF_ERROR(stored);
-  }
-  co_return SqlStatus();
-}
-
 // --- Statements ---
 
 Task<SqlResult<Rows>> Interpreter::RowsOf(const Statement* s, int64_t most) {
@@ -502,6 +400,9 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
   }
   if (result_.row == nullptr && result_.type.id != TypeId::kRecord) {
     phase_ = "while casting return value to function's return type";
+    if (MayHaveUserCast(value_.type.id, result_.type.id)) {
+      CO_ASSIGN_OR_RETURN(value_, co_await host_.ApplyUserCast(value_, result_.type.id));
+    }
     CO_ASSIGN_OR_RETURN(value_.value, Convert(value_, result_.type, host_.settings()));
 
     phase_.clear();
@@ -515,18 +416,21 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
   co_return SqlStatus();
 }
 
-SqlStatus Interpreter::AddValue(Value value) {
+Task<SqlStatus> Interpreter::AddValue(Value value) {
   if (result_.row == nullptr && result_.type.id != TypeId::kRecord) {
-    ASSIGN_OR_RETURN(Datum converted, Convert(value, result_.type, host_.settings()));
-    return rows_.Add(Row{std::move(converted)});
+    if (MayHaveUserCast(value.type.id, result_.type.id)) {
+      CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, result_.type.id));
+    }
+    CO_ASSIGN_OR_RETURN(Datum converted, Convert(value, result_.type, host_.settings()));
+    co_return rows_.Add(Row{std::move(converted)});
   }
-  if (result_.row == nullptr) return rows_.Add(Row{std::move(value.value)});
+  if (result_.row == nullptr) co_return rows_.Add(Row{std::move(value.value)});
   Slot row;
   row.is_row = row.declared = true;
   row.shape = result_.row;
-  RETURN_IF_ERROR(Assign(&row, std::move(value), host_.settings()));
+  CO_RETURN_IF_ERROR(Assign(&row, std::move(value), host_.settings()));
   row.values.resize(result_.row->types.size());
-  return rows_.Add(std::move(row.values));
+  co_return rows_.Add(std::move(row.values));
 }
 
 Task<SqlStatus> Interpreter::ReturnNext(const Statement* s) {
@@ -535,9 +439,9 @@ Task<SqlStatus> Interpreter::ReturnNext(const Statement* s) {
     for (const int variable : result_.out) row.push_back(SlotOf(variable).Whole().value);
     co_return rows_.Add(std::move(row));
   }
-  if (s->variable >= 0) co_return AddValue(SlotOf(s->variable).Whole());
+  if (s->variable >= 0) co_return co_await AddValue(SlotOf(s->variable).Whole());
   CO_ASSIGN_OR_RETURN(Value value, co_await Evaluate(&s->sql));
-  co_return AddValue(std::move(value));
+  co_return co_await AddValue(std::move(value));
 }
 
 Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {

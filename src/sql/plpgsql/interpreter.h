@@ -75,7 +75,7 @@ class Interpreter {
   Task<SqlStatus> RunReturn(const Statement* s);
   Task<SqlStatus> ReturnNext(const Statement* s);
   Task<SqlStatus> ReturnQuery(const Statement* s);
-  SqlStatus AddValue(Value value);
+  Task<SqlStatus> AddValue(Value value);
   Task<SqlStatus> RunSql(const Statement* s);
   Task<SqlStatus> RunCall(const Statement* s);
   Task<SqlStatus> RunDiagnostics(const Statement* s);
@@ -115,7 +115,9 @@ class Interpreter {
     return function_.variables[static_cast<size_t>(variable)];
   }
   void SetFound(bool found) { SlotOf(function_.found).value = Datum::Bool(found); }
-  Task<SqlStatus> Store(const Target* target, Value value);
+  // `is_literal`: the value is a text for the target's type to read, which takes no cast.
+  Task<SqlStatus> Store(const Target* target, Value value, bool is_literal = false);
+  Task<SqlStatus> StoreInRecord(int variable, ShapePtr shape, Row values);
   Task<SqlStatus> StorePart(const Target* target, Value value);
   SqlStatus StoreField(const Target& target, const Value& value);
   Task<SqlStatus> StoreRow(const std::vector<Target>* targets, const Rows* rows, size_t row);

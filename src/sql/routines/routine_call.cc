@@ -495,6 +495,23 @@ Task<SqlResult<Rows>> RoutineCall::RunOnCursor(std::string command, std::string 
   co_return co_await RunText(command + " " + QuoteIdentifier(name), {}, 0);
 }
 
+Task<SqlResult<Value>> RoutineCall::ApplyUserCast(Value value, TypeId type) {
+  const std::pair types(value.type.id, type);
+  if (!compiled_.casts.contains(types)) {
+    ExprPtr bound;
+    std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
+      ASSIGN_OR_RETURN(bound, BindUserAssignment(types.first, type, settings(), view));
+      return {};
+    };
+    CO_ASSIGN_OR_RETURN(const SchemaUses uses, co_await runner_.checks_.Bind(std::move(bind)));
+    compiled_.uses.Add(uses.objects, uses.names);
+    compiled_.casts.emplace(types, std::move(bound));
+  }
+  ExprPtr cast = compiled_.casts.at(types);
+  if (cast == nullptr) co_return value;
+  co_return co_await EvaluateAlone(std::move(cast), std::vector(1, value.value), nullptr);
+}
+
 Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
   ExprPtr checked;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {

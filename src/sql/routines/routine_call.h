@@ -22,6 +22,7 @@ class RoutineCall final : public plpgsql::Host {
   Task<SqlStatus> EndTransaction(bool commit, bool chain) override;
   // No statement is under way around the routine, so it may end the transaction.
   void AllowTransactionEnd() { may_commit_ = true; }
+  Task<SqlResult<plpgsql::Value>> ApplyUserCast(plpgsql::Value value, TypeId type) override;
   Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
   plpgsql::Cursors& cursors() override { return runner_.cursors_.running(); }
   bool SessionHasCursor(const std::string& name) override { return runner_.cursors_.IsTaken(name); }

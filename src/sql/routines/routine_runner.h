@@ -50,7 +50,8 @@ struct CompiledRoutine {
   std::vector<plpgsql::Slot> parameters;  // empty
   SchemaUses uses;                        // of its types, declarations and expressions
   std::map<int, Piece> pieces;
-  std::map<int, plpgsql::Slot> declared;  // by variable
+  std::map<int, plpgsql::Slot> declared;               // by variable
+  std::map<std::pair<TypeId, TypeId>, ExprPtr> casts;  // see BindUserAssignment
   // Of a function with polymorphic results: one with their real types, by those of the arguments.
   std::map<std::vector<TypeId>, std::shared_ptr<CompiledRoutine>> instances;
 };

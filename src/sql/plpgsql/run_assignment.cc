@@ -1,0 +1,144 @@
+// Assignments to variables and their parts.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/plpgsql/assign_part.h"
+#include "sql/plpgsql/interpreter.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql::plpgsql {
+namespace {
+
+// Returns kInvalid for a field that the variable lacks.
+TypeId TypeOfTarget(const Target& target, const Slot& slot) {
+  if (target.field.empty()) return slot.type.id;
+  const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target.field);
+  return field < 0 ? TypeId::kInvalid : slot.shape->types[static_cast<size_t>(field)].id;
+}
+
+}  // namespace
+
+SqlStatus Interpreter::StoreField(const Target& target, const Value& value) {
+  Slot& slot = SlotOf(target.variable);
+  const std::string& name = VariableOf(target.variable).name;
+  if (!slot.is_row) {
+    return errors::DatatypeMismatch("\"" + name + "\" is not a record variable");
+  }
+  if (slot.shape == nullptr) return NotAssigned(name);
+  const int field = slot.shape->Find(target.field);
+  if (field < 0) return NoSuchField(name, target.field);
+  const auto place = static_cast<size_t>(field);
+  ASSIGN_OR_RETURN(Datum converted, Convert(value, slot.shape->types[place], host_.settings()));
+  slot.values.resize(slot.shape->types.size());
+  slot.values[place] = std::move(converted);
+  return {};
+}
+
+// a[i] := value, r.a[i].b := value.
+Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
+  Target whole{.variable = target->variable, .field = target->field};
+  Slot& slot = SlotOf(target->variable);
+  Value now{slot.type, slot.value};
+  if (!slot.is_row && !target->field.empty()) co_return StoreField(*target, value);
+  if (slot.is_row) {
+    const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target->field);
+    if (field < 0) co_return NoSuchField(VariableOf(target->variable).name, target->field);
+    const auto place = static_cast<size_t>(field);
+    now.type = slot.shape->types[place];
+    now.value = slot.values.empty() ? Datum::Null() : slot.values[place];
+  }
+  std::vector<Step> steps;
+  for (const Part& part : target->parts) {
+    Step& step = steps.emplace_back(Step{&part, {}});
+    for (const Sql& subscript : part.subscripts) {
+      step.subscripts.emplace_back();
+      if (subscript.text.empty()) continue;
+      CO_ASSIGN_OR_RETURN(step.subscripts.back(), co_await Evaluate(&subscript));
+    }
+  }
+  CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
+  co_return co_await Store(&whole, std::move(now));
+}
+
+Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_literal) {
+  if (!target->parts.empty()) co_return co_await StorePart(target, std::move(value));
+  const TypeId type = TypeOfTarget(*target, SlotOf(target->variable));
+  if (!is_literal && MayHaveUserCast(value.type.id, type)) {
+    CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type));
+  }
+
+  if (!target->field.empty()) {
+    Slot& row = SlotOf(target->variable);
+    if (row.domain == 0) co_return StoreField(*target, value);
+    Slot before = row;
+    CO_RETURN_IF_ERROR(StoreField(*target, value));
+    SqlStatus holds = co_await host_.CheckDomain(row.domain, row.Whole().value);
+    if (!holds.has_value()) row = std::move(before);
+    co_return holds;
+  }
+  const Variable& variable = VariableOf(target->variable);
+  Slot& slot = SlotOf(target->variable);
+  if (variable.not_null && value.value.is_null()) {
+    co_return errors::Make(sqlstate::kNullValueNotAllowed,
+                           fmt::format("null value cannot be assigned to variable \"{}\" declared "
+                                       "NOT NULL",
+                                       variable.name));
+  }
+  if (slot.domain == 0) co_return Assign(&slot, std::move(value), host_.settings());
+  Slot checked = slot;
+  CO_RETURN_IF_ERROR(Assign(&checked, std::move(value), host_.settings()));
+  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.Whole().value);
+  CO_RETURN_IF_ERROR(holds);
+  slot = std::move(checked);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row values) {
+  Slot& slot = SlotOf(variable);
+  // A single value that is a row itself is taken for the row.
+  if (values.size() == 1 && IsRowType(shape->types[0].id)) {
+    co_return Assign(&slot, {Type{TypeId::kRecord}, values[0]}, host_.settings());
+  }
+  if (!slot.declared) co_return AssignRow(&slot, shape, std::move(values), host_.settings());
+  Row fields(slot.shape->types.size());
+  for (size_t i = 0; i < std::min(values.size(), fields.size()); ++i) {
+    const Type type = slot.shape->types[i];
+    Value value{shape->types[i], std::move(values[i])};
+    if (MayHaveUserCast(value.type.id, type.id)) {
+      CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type.id));
+    }
+    CO_ASSIGN_OR_RETURN(fields[i], Convert(value, type, host_.settings()));
+  }
+  slot.values = std::move(fields);
+  co_return SqlStatus();
+}
+
+// A row into one record, or field by field; what is missing is NULL. `row` beyond the last one: all
+// is.
+Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const Rows* rows,
+                                      size_t row) {
+  Row values;
+  const bool none = row >= rows->rows.size();
+  if (!none) {
+    CO_ASSIGN_OR_RETURN(values, rows->rows.Get(row));
+  }
+  const Target* const first = &(*targets)[0];
+  const bool whole = targets->size() == 1 && first->field.empty() && first->parts.empty() &&
+                     SlotOf(first->variable).is_row;
+  if (whole) {
+    values.resize(rows->shape == nullptr ? 0 : rows->shape->types.size());
+    co_return co_await StoreInRecord(first->variable, rows->shape, std::move(values));
+  }
+  for (size_t i = 0; i < targets->size(); ++i) {
+    Value value;
+    if (i < values.size()) {
+      value = {rows->shape->types[i], values[i]};
+    }
+    SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
+    CO_RETURN_IF_ERROR(stored);
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql::plpgsql

@@ -73,8 +73,7 @@ SqlStatus StatementParser::Declaration(std::vector<int>* variables) {
     const Token of = in_.Next();
     int found = -1;
     if (of.kind == Token::Kind::kParameter) {
-      found = of.text.size() > 3 ? -1 : std::stoi(of.text) - 1;
-      if (found >= static_cast<int>(signature_.variables.size())) found = -1;
+      found = ParameterOf(of);
     } else if (of.is_name()) {
       found = out_.Find(scope_, of.text);
     }

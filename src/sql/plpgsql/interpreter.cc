@@ -287,8 +287,7 @@ Task<Interpreter::Outcome> Interpreter::RunForEach(const Statement* s) {
                            all.elements.begin() + static_cast<ptrdiff_t>(i + length));
       value = {array.type, Datum::FromArray(std::move(part))};
     }
-    SqlStatus stored = co_await Store(&s->targets[0], std::move(value));
-    CO_RETURN_IF_ERROR(stored);
+    CO_RETURN_IF_ERROR(co_await StoreElement(&s->targets, std::move(value)));
     CO_ASSIGN_OR_RETURN(const Flow flow, co_await RunAll(&s->body));
     left = LeavesLoop(*s, flow);
   }

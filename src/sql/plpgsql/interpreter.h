@@ -118,6 +118,7 @@ class Interpreter {
   // `is_literal`: the value is a text for the target's type to read, which takes no cast.
   Task<SqlStatus> Store(const Target* target, Value value, bool is_literal = false);
   Task<SqlStatus> StoreInRecord(int variable, ShapePtr shape, Row values);
+  Task<SqlStatus> StoreElement(const std::vector<Target>* targets, Value element);
   Task<SqlStatus> StorePart(const Target* target, Value value);
   SqlStatus StoreField(const Target& target, const Value& value);
   Task<SqlStatus> StoreRow(const std::vector<Target>* targets, const Rows* rows, size_t row);

@@ -96,9 +96,19 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_li
 
 Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row values) {
   Slot& slot = SlotOf(variable);
-  // A single value that is a row itself is taken for the row.
+  // As in release 0.3, a single value that is a row is taken for the whole record, unless the
+  // function expects it as a field.
   if (values.size() == 1 && IsRowType(shape->types[0].id)) {
-    co_return Assign(&slot, {Type{TypeId::kRecord}, values[0]}, host_.settings());
+    const std::string& column = shape->names[0];
+    const bool fits_field = slot.declared && !slot.shape->types.empty() &&
+                            slot.shape->types[0].id == shape->types[0].id;
+    if (!fits_field) {
+      CO_RETURN_IF_ERROR(Assign(&slot, {Type{TypeId::kRecord}, values[0]}, host_.settings()));
+      const bool lacks_field =
+          !slot.declared && function_.dotted_names.contains({VariableOf(variable).name, column}) &&
+          (slot.shape == nullptr || slot.shape->Find(column) < 0);
+      if (!lacks_field) co_return SqlStatus();
+    }
   }
   if (!slot.declared) co_return AssignRow(&slot, shape, std::move(values), host_.settings());
   Row fields(slot.shape->types.size());
@@ -137,6 +147,21 @@ Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const 
     }
     SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
     CO_RETURN_IF_ERROR(stored);
+  }
+  co_return SqlStatus();
+}
+
+// FOREACH: several targets take the fields of an element.
+Task<SqlStatus> Interpreter::StoreElement(const std::vector<Target>* targets, Value element) {
+  if (targets->size() == 1 || !IsRowType(element.type.id)) {
+    co_return co_await Store(targets->data(), std::move(element));
+  }
+  const RecordValue none;
+  const RecordValue& record = element.value.is_null() ? none : element.value.as_record();
+  for (size_t i = 0; i < targets->size(); ++i) {
+    Value field;
+    if (i < record.values.size()) field = {record.types[i], record.values[i]};
+    CO_RETURN_IF_ERROR(co_await Store(&(*targets)[i], std::move(field)));
   }
   co_return SqlStatus();
 }

@@ -82,7 +82,6 @@ Task<Interpreter::Outcome> Interpreter::RunCaught(const Statement* s) {
   SqlStatus declared = co_await Declare(s);
   CO_RETURN_IF_ERROR(declared);
   const size_t block = host_.BeginBlock();
-  const size_t rows = rows_.size();
   Outcome outcome = co_await RunAll(&s->body);
   if (outcome.has_value()) {
     host_.EndBlock(block);
@@ -92,7 +91,6 @@ Task<Interpreter::Outcome> Interpreter::RunCaught(const Statement* s) {
   const bool caught = std::ranges::any_of(
       s->branches, [&](const Branch& handler) { return Matches(handler, error); });
   if (!host_.UndoBlock(block, &error, caught)) co_return error;
-  CO_RETURN_IF_ERROR(rows_.Truncate(rows));
   AddContext(Where(), &error.context);
   const std::string outer = host_.OuterContext();
   if (!outer.empty()) AddContext(outer, &error.context);

@@ -19,7 +19,13 @@ SqlError Wrong(std::string message, const Token& at) {
 
 SqlResult<Function> Parse(std::string_view source, const Signature& signature) {
   ASSIGN_OR_RETURN(std::vector<Token> tokens, Tokenize(source));
-  return StatementParser(source, std::move(tokens), signature).Run();
+  std::set<std::pair<std::string, std::string>> dotted;
+  for (size_t i = 2; i < tokens.size(); ++i) {
+    if (tokens[i - 1].IsSymbol(".")) dotted.emplace(tokens[i - 2].text, tokens[i].text);
+  }
+  ASSIGN_OR_RETURN(Function function, StatementParser(source, std::move(tokens), signature).Run());
+  function.dotted_names = std::move(dotted);
+  return function;
 }
 
 int Function::Find(int scope, const std::string& name) const {
@@ -127,6 +133,7 @@ SqlStatus StatementParser::Statements(std::initializer_list<std::string_view> en
 bool StatementParser::BeginsAssignment() const {
   const Token& name = in_.Peek();
   const Token& next = in_.Peek(1);
+  if (name.kind == Token::Kind::kParameter) return true;
   if (!name.is_name()) return false;
   if (next.IsSymbol(":=")) return true;
   if (!next.IsSymbol("=") && !next.IsSymbol(".") && !next.IsSymbol("[")) return false;
@@ -266,12 +273,23 @@ SqlStatus StatementParser::Handlers(Statement* out) {
   return {};
 }
 
+int StatementParser::ParameterOf(const Token& number) const {
+  const int variable = number.text.size() > 3 ? -1 : std::stoi(number.text) - 1;
+  return variable < std::ssize(signature_.variables) ? variable : -1;
+}
+
 SqlResult<Target> StatementParser::ReadTarget() {
   const Token first = in_.Peek();
-  ASSIGN_OR_RETURN(std::string name, in_.Name());
+  std::string name;
   Target target;
+  if (first.kind == Token::Kind::kParameter) {
+    name = "$" + in_.Next().text;
+    target.variable = ParameterOf(first);
+  } else {
+    ASSIGN_OR_RETURN(name, in_.Name());
+    target.variable = out_.Find(scope_, name);
+  }
   // A label may stand before the variable.
-  target.variable = out_.Find(scope_, name);
   if (target.variable < 0 && in_.Peek().IsSymbol(".")) {
     for (int at = scope_; at >= 0; at = out_.scopes[static_cast<size_t>(at)].parent) {
       const Scope& scope = out_.scopes[static_cast<size_t>(at)];

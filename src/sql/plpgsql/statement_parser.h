@@ -62,6 +62,8 @@ class StatementParser {
   bool BeginsAssignment() const;
   // `what` names the targets of INTO: several, or a record.
   SqlResult<Target> ReadTarget();
+  // Returns the variable of $n, or -1.
+  int ParameterOf(const Token& number) const;
   SqlResult<Part> Subscripts();
   SqlResult<std::vector<Target>> Targets();
   Status Assignment(Statement* out);

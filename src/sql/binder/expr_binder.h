@@ -273,7 +273,7 @@ class ExprBinder {
                                  ExprList args, int position);
 
   SqlResult<ExprPtr> BindSubquery(const ast::SubqueryExpr& e);
-  SqlResult<ExprPtr> BindRowSubquery(const ast::SubqueryExpr& e);
+  SqlResult<ExprPtr> CompareWithRows(const ast::SubqueryExpr& e, ExprList args, BoundQuery query);
   // A subquery beside a row of `wanted` fields: 42601 unless it has as many columns.
   static SqlStatus CheckSubqueryWidth(size_t width, size_t wanted, int position);
   SqlResult<BoundQuery> BindInside(const ast::Query& query);

@@ -164,15 +164,14 @@ static SqlStatus CheckBuiltinComparison(const ast::SubqueryExpr& e, const ExprLi
 
 // (a, b) IN (SELECT ...), ANY, ALL: the subquery's rows become row values, the result an array of
 // them, which RowInFunction searches. ALL holds if the opposite holds for none.
-SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
+SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprList args,
+                                               BoundQuery query) {
   const bool none = e.type == SubqueryType::kAll;
   std::string_view op = e.type == SubqueryType::kIn ? std::string_view("=") : e.op.name;
   if (RowInFunction(op) == nullptr) {
     return Unsupported("this comparison of a row with a subquery is", e.position);
   }
   if (none) op = FindOperatorExact(op, TypeId::kInt4, TypeId::kInt4)->negator;
-  ASSIGN_OR_RETURN(ExprList args, BindFields(ast::As<ast::RowExpr>(*e.operand)));
-  ASSIGN_OR_RETURN(BoundQuery query, BindInside(*e.query));
   const std::vector<ColumnId> columns = query.plan->columns;
   RETURN_IF_ERROR(CheckSubqueryWidth(columns.size(), args.size(), e.position));
   auto row = std::make_shared<Expr>();
@@ -203,7 +202,11 @@ SqlResult<ExprPtr> ExprBinder::BindRowSubquery(const ast::SubqueryExpr& e) {
 SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
   if (queries_ == nullptr) return NoSubqueryIn(options_.construct, e.position);
   const bool row = e.operand != nullptr && e.operand->kind == ast::ExprKind::kRow;
-  if (row) return BindRowSubquery(e);
+  if (row) {
+    ASSIGN_OR_RETURN(ExprList args, BindFields(ast::As<ast::RowExpr>(*e.operand)));
+    ASSIGN_OR_RETURN(BoundQuery query, BindInside(*e.query));
+    return CompareWithRows(e, std::move(args), std::move(query));
+  }
   ExprPtr operand;
   if (e.operand != nullptr) {
     ASSIGN_OR_RETURN(operand, Bind(*e.operand));
@@ -221,6 +224,11 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
   Type type{TypeId::kBool};
   if (mode != ApplyNode::Mode::kExists) {
     type = context_.columns.Get(query.plan->columns[0]).type;
+    if (operand != nullptr && IsTrueArray(type.id)) {
+      // There are no arrays of arrays, so each becomes a row of one field.
+      RETURN_IF_ERROR(CheckNewSyntax(context_.view, "a comparison with a subquery of arrays"));
+      return CompareWithRows(e, {std::move(operand)}, std::move(query));
+    }
     if (operand != nullptr)
       RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
     if (e.type == SubqueryType::kArray && IsTrueArray(type.id)) {

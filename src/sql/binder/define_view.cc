@@ -54,6 +54,7 @@ class Marker {
 
   void Run() {
     for (const NameLog::Column& one : log_.columns) MarkColumn(one);
+    for (const NameLog::Star& one : log_.stars) MarkStar(one);
     for (const NameLog::Field& one : log_.fields) {
       const_cast<ast::Indirection*>(one.ref)->steps[one.step].field = ColumnMarker(one.column);
     }
@@ -199,6 +200,27 @@ class Marker {
     names.push_back(one.column.number == 0 ? name : ColumnMarker(one.column));
   }
 
+  static ast::Names StoredNamesOf(const ScopeColumn& column) {
+    ast::Names names;
+    if (!column.table.empty()) names.push_back(Qualifier(column.table, column.source));
+    names.push_back(column.source.number == 0 ? column.name : ColumnMarker(column.source));
+    return names;
+  }
+
+  // The star's node becomes the first column, because the log may name it again.
+  static void MarkStar(const NameLog::Star& one) {
+    auto* const first = const_cast<ast::ColumnRef*>(one.ref);
+    if (!std::exchange(first->star, false)) return;
+    first->names = StoredNamesOf(one.columns[0]);
+    auto& row = const_cast<ast::ExprList&>(*one.row);
+    auto at = std::ranges::find_if(row, [&](const ast::ExprPtr& e) { return e.get() == first; });
+    for (size_t i = 1; i < one.columns.size(); ++i) {
+      auto ref = std::make_unique<ast::ColumnRef>();
+      ref->names = StoredNamesOf(one.columns[i]);
+      at = row.insert(at + 1, std::move(ref));
+    }
+  }
+
   // Writes stars out, and gives each item the name that it has now.
   static void MarkList(const NameLog::List& list) {
     auto& written = const_cast<std::vector<ast::SelectItem>&>(*list.written);
@@ -212,8 +234,7 @@ class Marker {
       }
       for (const ScopeColumn& column : logged.star) {
         auto ref = std::make_unique<ast::ColumnRef>();
-        if (!column.table.empty()) ref->names.push_back(Qualifier(column.table, column.source));
-        ref->names.push_back(column.source.number == 0 ? column.name : ColumnMarker(column.source));
+        ref->names = StoredNamesOf(column);
         ast::SelectItem& item = items.emplace_back();
         item.expr = std::move(ref);
         item.label = column.name;
@@ -284,6 +305,9 @@ std::vector<StoredQuery::Use> UsesOf(const NameLog& log, const LogicalStatement&
     if (!column.row) add(column.column);
   }
   for (const NameLog::Field& field : log.fields) add(field.column);
+  for (const NameLog::Star& star : log.stars) {
+    for (const ScopeColumn& column : star.columns) add(column.source);
+  }
   for (const NameLog::Function& function : log.functions)
     std::ranges::for_each(function.sources, add);
   for (const NameLog::List& list : log.lists) {

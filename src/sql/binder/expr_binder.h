@@ -150,6 +150,8 @@ class ExprBinder {
   SqlResult<std::vector<NamedField>> BindRecordFields(const ast::ColumnRef& e);
   // The fields of ROW(..), with those of `t.*` and `(row).*` in their place.
   SqlResult<ExprList> BindFields(const ast::RowExpr& e);
+  // The same for a row of VALUES.
+  SqlResult<ExprList> BindValuesRow(const ast::ExprList& row);
   // The columns of the one row that a subquery gives; NULL where it gives none.
   SqlResult<ExprList> BindOnlyRow(const ast::SubqueryExpr& e);
   // `SET target[..] = value`: what becomes of the column that was `whole`. 42804.

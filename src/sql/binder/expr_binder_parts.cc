@@ -8,6 +8,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/query_log.h"
+#include "sql/binder/result_name.h"
 #include "sql/catalog/type_names.h"
 #include "sql/expr/assign_parts.h"
 #include "sql/expr/function.h"
@@ -280,6 +281,28 @@ SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
     }
   }
   for (NamedField& field : fields) values.push_back(std::move(field.value));
+  return values;
+}
+
+SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
+  ExprList values;
+  for (const ast::ExprPtr& e : row) {
+    // Stars are stored written out. One that release 0.3 stored means the row as one value.
+    if (!IsStar(*e) || e->is_stored) {
+      ASSIGN_OR_RETURN(values.emplace_back(), Bind(*e));
+      continue;
+    }
+    ASSIGN_OR_RETURN(const ExprList fields, ExpandStar(*e));
+    if (fields.empty()) return Unsupported("a row without fields in VALUES is", e->position);
+    values.insert(values.end(), fields.begin(), fields.end());
+    if (context_.names == nullptr) continue;
+    const auto& ref = ast::As<ast::ColumnRef>(*e);
+    if (FindTable(ref.names.back()) == nullptr) {
+      return Unsupported("the fields of a variable in stored VALUES are", e->position);
+    }
+    ASSIGN_OR_RETURN(std::vector<ScopeColumn> columns, scope_->Expand(ref));
+    context_.names->stars.push_back({&row, &ref, std::move(columns)});
+  }
   return values;
 }
 

@@ -75,6 +75,12 @@ struct NameLog {
     const std::vector<ast::SelectItem>* written;
     std::vector<Item> items;
   };
+  // t.* in a row of VALUES.
+  struct Star {
+    const ast::ExprList* row;
+    const ast::ColumnRef* ref;
+    std::vector<ScopeColumn> columns;
+  };
   struct Type {
     const ast::TypeName* ref;
     DescriptorId id;
@@ -132,6 +138,7 @@ struct NameLog {
   std::vector<Column> columns;
   std::vector<Field> fields;
   std::vector<List> lists;
+  std::vector<Star> stars;
   std::vector<Type> types;
   std::vector<Collation> collations;
   std::map<int, const ast::Literal*> literals;  // strings, by their positions

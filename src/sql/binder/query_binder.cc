@@ -100,18 +100,13 @@ SqlResult<BoundQuery> QueryBinder::BindValues(const ast::Values& values, const S
   auto node = std::make_unique<LogicalValues>();
   BoundQuery bound;
   for (const ast::ExprList& row : values.rows) {
-    if (row.size() != values.rows[0].size()) {
+    ASSIGN_OR_RETURN(node->rows.emplace_back(), binder.BindValuesRow(row));
+    if (node->rows.back().size() != node->rows[0].size()) {
       return errors::SyntaxError("VALUES lists must all be the same length", row[0]->position);
     }
-    ExprList exprs;
-    for (const ast::ExprPtr& e : row) {
-      ASSIGN_OR_RETURN(ExprPtr value, binder.Bind(*e));
-      exprs.push_back(std::move(value));
-    }
-    node->rows.push_back(std::move(exprs));
   }
   ExprList all;
-  for (size_t c = 0; c < values.rows[0].size(); ++c) {
+  for (size_t c = 0; c < node->rows[0].size(); ++c) {
     ExprList column;
     for (const ExprList& row : node->rows) column.push_back(row[c]);
     Type type = column[0]->type;

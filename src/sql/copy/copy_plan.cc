@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "sql/binder/domain.h"
 #include "sql/binder/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/optimizer/side_effects.h"
@@ -62,9 +63,19 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
 }
 
 bool NeedsSnapshot(const PlannedCopy& plan) {
-  ExprList defaults;
+  ExprList defaults = plan.field_defaults;
   for (const Assignment& one : plan.defaults) defaults.push_back(one.value);
   return SideEffectsOf(*plan.insert, defaults).needs_snapshot;
+}
+
+SqlStatus PlanFieldDefaults(PlannedCopy* plan, CatalogView* view) {
+  for (const int ordinal : plan->ordinals) {
+    const ColumnDescriptor& column = plan->insert->table->columns[static_cast<size_t>(ordinal)];
+    ASSIGN_OR_RETURN(plan->field_defaults.emplace_back(),
+                     DefaultOf(WithDomainDefault(column, view), view));
+  }
+  plan->dependencies = view->dependencies();
+  return {};
 }
 
 }  // namespace steno::sql

@@ -15,4 +15,7 @@ SqlResult<PlanPtr> PlanCopyOfTable(const ast::CopyStatement& copy, const PlanOpt
 // As PlannedStatement::needs_snapshot.
 bool NeedsSnapshot(const PlannedCopy& plan);
 
+// Sets plan->field_defaults.
+SqlStatus PlanFieldDefaults(PlannedCopy* plan, CatalogView* view);
+
 }  // namespace steno::sql

@@ -56,7 +56,8 @@ SqlStatus SetFormat(const ast::Option& option, CopyFormat* format) {
 SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* format) {
   const std::string& name = option.name;
   if (name == "format") return {};
-  const bool of_text = name == "delimiter" || name == "null" || name == "header";
+  const bool of_text =
+      name == "delimiter" || name == "null" || name == "header" || name == "default";
   if (format->binary && of_text) {
     return errors::SyntaxError("cannot specify " + AsciiUpper(name) + " in BINARY mode", 0);
   }
@@ -89,14 +90,11 @@ SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* f
     if (option.text != "UTF8" && option.text != "utf8" && option.text != "UTF-8") {
       return errors::FeatureNotSupported("COPY in another encoding than UTF8 is not supported");
     }
-  } else if (name == "force_quote" || name == "force_null" || name == "force_not_null") {
-    // PlaceForced looks at them.
-  } else if (name == "on_error" || name == "log_verbosity" || name == "reject_limit" ||
-             name == "default") {
-    const std::string value = AsciiLower(option.text);
-    if ((name == "on_error" && value == "stop") || name == "log_verbosity") return {};
-    return errors::FeatureNotSupported("COPY option \"" + name + "\" is not supported")
-        .At(option.position);
+  } else if (name == "default") {
+    format->default_marker = option.text;
+  } else if (name == "force_quote" || name == "force_null" || name == "force_not_null" ||
+             name == "on_error" || name == "log_verbosity" || name == "reject_limit") {
+    // PlaceForced and RejectedRows look at them.
   } else {
     return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
   }
@@ -129,6 +127,23 @@ SqlStatus CheckFormat(const CopyFormat& format) {
   return {};
 }
 
+SqlStatus CheckDefaultMarker(const std::string& marker, const CopyFormat& format, bool from) {
+  if (marker.find_first_of("\r\n") != std::string::npos) {
+    return BadValue("COPY default representation cannot use newline or carriage return");
+  }
+  const auto has = [&](char c) { return marker.find(c) != std::string::npos; };
+  const char* const problem =
+      !from ? "COPY DEFAULT cannot be used with COPY TO"
+      : has(format.delimiter)
+          ? "COPY delimiter character must not appear in the DEFAULT specification"
+      : format.csv && has(format.quote)
+          ? "CSV quote character must not appear in the DEFAULT specification"
+      : marker == format.null ? "NULL specification and DEFAULT specification cannot be the same"
+                              : nullptr;
+  if (problem == nullptr) return {};
+  return errors::FeatureNotSupported(problem);
+}
+
 }  // namespace
 
 SqlResult<CopyFormat> CopyFormatOf(const ast::CopyStatement& copy) {
@@ -148,6 +163,9 @@ SqlResult<CopyFormat> CopyFormatOf(const ast::CopyStatement& copy) {
     return errors::FeatureNotSupported("cannot use \"match\" with HEADER in COPY TO");
   }
   if (!format.binary) RETURN_IF_ERROR(CheckFormat(format));
+  if (format.default_marker.has_value()) {
+    RETURN_IF_ERROR(CheckDefaultMarker(*format.default_marker, format, copy.from));
+  }
   return format;
 }
 
@@ -192,14 +210,16 @@ SqlStatus PlaceForced(const ast::CopyStatement& copy, const std::vector<std::str
   return {};
 }
 
-CopyRowReader::CopyRowReader(const PlannedCopy* plan, CopyFormat format, EvalContext* eval)
+CopyRowReader::CopyRowReader(const PlannedCopy* plan, CopyFormat format, RejectedRows* rejected,
+                             EvalContext* eval)
     : plan_(*plan),
       table_(*plan->insert->table),
       format_(format),
       header_(format.header),
+      rejected_(*rejected),
       eval_(eval),
       parser_(std::move(format)) {
-  ExprList values;
+  ExprList values = plan->field_defaults;
   for (const Assignment& missing : plan->defaults) values.push_back(missing.value);
   awaited_ = Awaited::By(values);
 }
@@ -239,7 +259,7 @@ SqlStatus CopyRowReader::CheckHeader() const {
   return {};
 }
 
-SqlStatus CopyRowReader::TakeFields(Row* row) {
+SqlResult<bool> CopyRowReader::TakeFields(Row* row) {
   if (format_.binary && fields_.size() != plan_.ordinals.size()) {
     return AtLine(errors::Make(
         sqlstate::kBadCopyFileFormat,
@@ -266,10 +286,20 @@ SqlStatus CopyRowReader::TakeFields(Row* row) {
     SqlStatus valid = ValidateUtf8(*fields_[i]);
     if (!valid.has_value()) return AtLine(valid.error(), column.name);
     SqlResult<Datum> value = TextIn(column.type, *fields_[i], *eval_->settings);
-    if (!value.has_value()) return AtLine(value.error(), column.name, *fields_[i]);
+    if (!value.has_value()) {
+      const SqlStatus skipped = rejected_.Reject(value.error(), parser_.line(), column.name);
+      if (skipped.has_value()) return false;
+      return AtLine(skipped.error(), column.name, *fields_[i]);
+    }
     (*row)[ordinal] = *std::move(value);
   }
-  return {};
+  for (const size_t field : parser_.defaulted()) {
+    if (!IsNullConstant(*plan_.field_defaults[field])) continue;
+    return AtLine(
+        errors::Make(sqlstate::kBadCopyFileFormat, "unexpected default marker in COPY data")
+            .WithDetail("The column has no default."));
+  }
+  return true;
 }
 
 SqlResult<bool> CopyRowReader::Next(std::vector<Row>* rows) {
@@ -284,13 +314,22 @@ SqlResult<bool> CopyRowReader::Next(std::vector<Row>* rows) {
     if (!named.has_value()) return AtLine(named.error());
   }
   Row row(table_.columns.size());
-  RETURN_IF_ERROR(TakeFields(&row));
+  ASSIGN_OR_RETURN(const bool taken, TakeFields(&row));
+  if (!taken) return true;
+  if (format_.default_marker.has_value()) defaulted_.push_back(parser_.defaulted());
   rows->push_back(std::move(row));
   return true;
 }
 
 SqlStatus CopyRowReader::SetDefaults(std::span<Row> rows) const {
+  auto marked = defaulted_.begin();
   for (Row& row : rows) {
+    if (marked != defaulted_.end()) {
+      for (const size_t field : *marked++) {
+        ASSIGN_OR_RETURN(row[static_cast<size_t>(plan_.ordinals[field])],
+                         EvaluateConstant(*plan_.field_defaults[field], *eval_));
+      }
+    }
     for (const Assignment& missing : plan_.defaults) {
       ASSIGN_OR_RETURN(row[static_cast<size_t>(missing.ordinal)],
                        EvaluateConstant(*missing.value, *eval_));
@@ -300,6 +339,8 @@ SqlStatus CopyRowReader::SetDefaults(std::span<Row> rows) const {
 }
 
 SqlStatus CopyRowReader::Filter(std::vector<Row>* rows) {
+  if (!defaulted_.empty())
+    defaulted_.erase(defaulted_.begin(), defaulted_.begin() + std::ssize(*rows));
   if (condition_ == nullptr) return {};
   std::vector<Row> wanted;
   for (Row& row : *rows) {

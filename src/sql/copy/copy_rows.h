@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "sql/copy/rejected_rows.h"
 #include "sql/exec/copy_binary.h"
 #include "sql/exec/copy_text.h"
 #include "sql/exec/exec.h"
@@ -23,11 +25,12 @@ SqlResult<CopyFormat> CopyFormatOf(const ast::CopyStatement& copy);
 SqlStatus PlaceForced(const ast::CopyStatement& copy, const std::vector<std::string>& names,
                       CopyFormat* format);
 
-// COPY FROM: full rows of the table out of the bytes that the client sends. `plan` and `eval`
+// COPY FROM: full rows of the table out of the bytes that the client sends. The pointers
 // outlive it.
 class CopyRowReader {
  public:
-  CopyRowReader(const PlannedCopy* plan, CopyFormat format, EvalContext* eval);
+  CopyRowReader(const PlannedCopy* plan, CopyFormat format, RejectedRows* rejected,
+                EvalContext* eval);
 
   void Feed(std::string_view bytes) {
     bytes_ += static_cast<int64_t>(bytes.size());
@@ -36,13 +39,13 @@ class CopyRowReader {
   void Finish() { format_.binary ? binary_.Finish() : parser_.Finish(); }
   // WHERE, over rows of the table; null: all are wanted.
   void set_condition(ExprPtr condition) { condition_ = std::move(condition); }
-  // Appends the next row to `rows`, without the defaults. False: more bytes are needed, or the end.
-  // Errors name the line.
+  // Appends the next row to `rows`, without the defaults, unless it is rejected. False: more bytes
+  // are needed, or the end. Errors name the line.
   SqlResult<bool> Next(std::vector<Row>* rows);
   // What the defaults of a row wait for; and their values, for all of `rows`.
   const Awaited& awaited() const { return awaited_; }
   SqlStatus SetDefaults(std::span<Row> rows) const;
-  // Leaves out what WHERE does not want.
+  // Leaves out what WHERE does not want. Each row passes SetDefaults and then Filter, in order.
   SqlStatus Filter(std::vector<Row>* rows);
   // What it was fed, and the rows that it has left out.
   int64_t bytes() const { return bytes_; }
@@ -50,7 +53,8 @@ class CopyRowReader {
 
  private:
   SqlStatus CheckHeader() const;
-  SqlStatus TakeFields(Row* row);
+  // Returns false if the row is skipped.
+  SqlResult<bool> TakeFields(Row* row);
   SqlError AtLine(SqlError error, const std::string& column = {},
                   std::string_view value = {}) const;
 
@@ -60,6 +64,9 @@ class CopyRowReader {
   bool header_;  // it is still to come
   ExprPtr condition_;
   Awaited awaited_;
+  // CopyParser::defaulted of the rows that Filter has not seen, if the format has a marker.
+  std::deque<std::vector<size_t>> defaulted_;
+  RejectedRows& rejected_;
   EvalContext* const eval_;
   CopyParser parser_;
   CopyBinaryParser binary_;

@@ -91,7 +91,8 @@ Task<SqlStatus> WriteCopyRows(CopyRowReader* reader, RowWriter* writer, RowTrigg
 }  // namespace
 
 Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, ExprPtr condition,
-                                ExecContext* context, ResultBuffer* client, Activity* activity) {
+                                RejectedRows rejected, ExecContext* context, ResultBuffer* client,
+                                Activity* activity) {
   RowWriter writer(*plan->insert, context);
   RowTriggers triggers(plan->insert->table, 'i', {}, context);
   SqlStatus fired = co_await triggers.Begin();
@@ -102,7 +103,7 @@ Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, Expr
   if (format.binary) description.format = WireFormat::kBinary;
   client->OnCopyIn(description);
   const ProgressScope progress(activity, BeginProgress(plan->insert->table->id, /*from=*/true));
-  CopyRowReader reader(plan, format, context->eval);
+  CopyRowReader reader(plan, format, &rejected, context->eval);
   reader.set_condition(std::move(condition));
   for (bool done = false; !done;) {
     SqlResult<bool> ended = co_await ReadCopyData(client, &reader, context);
@@ -114,6 +115,7 @@ Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, Expr
     progress->Set(ProgressInfo::kTuplesProcessed, writer.inserted());
     progress->Set(ProgressInfo::kTuplesExcluded, reader.excluded());
   }
+  rejected.Finish();
   SqlStatus flushed = co_await writer.Finish();
   CO_RETURN_IF_ERROR(flushed);
   fired = co_await triggers.Finish();

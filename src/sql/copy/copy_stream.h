@@ -7,13 +7,15 @@
 
 #include "sql/activity/activity.h"
 #include "sql/copy/copy_rows.h"
+#include "sql/copy/rejected_rows.h"
 #include "sql/results/result_buffer.h"
 
 namespace steno::sql {
 
 // Inserts the rows that the client sends and that meet `condition`, which may be null.
 Task<SqlResult<int64_t>> CopyIn(const PlannedCopy* plan, CopyFormat format, ExprPtr condition,
-                                ExecContext* context, ResultBuffer* client, Activity* activity);
+                                RejectedRows rejected, ExecContext* context, ResultBuffer* client,
+                                Activity* activity);
 
 struct CopySource {
   DescriptorId relation = 0;  // 0 for a query

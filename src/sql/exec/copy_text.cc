@@ -221,11 +221,12 @@ SqlResult<bool> CopyParser::Next(CopyFields* fields) {
   ++line_;
   quoted_ = false;
   fields->clear();
+  defaulted_.clear();
   RETURN_IF_ERROR(format_.csv ? ParseCsv(line, fields) : ParseText(line, fields));
   return true;
 }
 
-SqlStatus CopyParser::ParseText(std::string_view line, CopyFields* fields) const {
+SqlStatus CopyParser::ParseText(std::string_view line, CopyFields* fields) {
   size_t begin = 0;
   for (;;) {
     std::string value;
@@ -238,14 +239,17 @@ SqlStatus CopyParser::ParseText(std::string_view line, CopyFields* fields) const
       if (at == line.size() || line[at] == format_.delimiter || ++at == line.size()) break;
       value.push_back(Unescape(line, &at));
     }
-    const bool null = line.substr(begin, at - begin) == format_.null;
+    const std::string_view raw = line.substr(begin, at - begin);
+    const bool is_default = raw == format_.default_marker;
+    if (is_default) defaulted_.push_back(fields->size());
+    const bool null = is_default || raw == format_.null;
     fields->push_back(null ? std::nullopt : std::optional(std::move(value)));
     if (at == line.size()) return {};
     begin = at + 1;
   }
 }
 
-SqlStatus CopyParser::ParseCsv(std::string_view line, CopyFields* fields) const {
+SqlStatus CopyParser::ParseCsv(std::string_view line, CopyFields* fields) {
   size_t at = 0;
   for (;;) {
     std::string value;
@@ -274,7 +278,9 @@ SqlStatus CopyParser::ParseCsv(std::string_view line, CopyFields* fields) const 
     const size_t place = fields->size();
     const bool may_be_null =
         was_quoted ? IsIn(format_.force_null, place) : !IsIn(format_.force_not_null, place);
-    const bool null = may_be_null && value == format_.null;
+    const bool is_default = !was_quoted && value == format_.default_marker;
+    if (is_default) defaulted_.push_back(place);
+    const bool null = is_default || (may_be_null && value == format_.null);
     fields->push_back(null ? std::nullopt : std::optional(std::move(value)));
     if (at == line.size()) return {};
     ++at;

@@ -26,6 +26,8 @@ struct CopyFormat {
   char escape = '"';
   // The header has to name the columns that are copied.
   bool match_header = false;
+  // DEFAULT: a field with this text, without quotes, takes its column's default.
+  std::optional<std::string> default_marker;
   // For csv, by the fields' places; shorter lists go on with false.
   std::vector<bool> force_quote;     // in quotes, whatever it is
   std::vector<bool> force_null;      // what looks like NULL is NULL in quotes, too
@@ -48,6 +50,8 @@ class CopyParser {
   // The number of the line that Next gave last, or found an error in, from 1. A quoted newline
   // counts if it is as those at the ends of lines are, from the second one on.
   int64_t line() const { return line_; }
+  // The places of the fields of that line which are the default marker. They are given as NULL.
+  const std::vector<size_t>& defaulted() const { return defaulted_; }
   // The end-of-data marker `\.` has come; the rest is ignored.
   bool ended() const { return ended_; }
 
@@ -61,11 +65,12 @@ class CopyParser {
   SqlResult<Marker> MarkerAt(size_t at) const;
   // Sets end_ and next_, or ended_ too. False: the end of the next line is not here yet.
   SqlResult<bool> FindEnd();
-  SqlStatus ParseText(std::string_view line, CopyFields* fields) const;
-  SqlStatus ParseCsv(std::string_view line, CopyFields* fields) const;
+  SqlStatus ParseText(std::string_view line, CopyFields* fields);
+  SqlStatus ParseCsv(std::string_view line, CopyFields* fields);
 
   const CopyFormat format_;
   std::string buffer_;
+  std::vector<size_t> defaulted_;
   size_t at_ = 0;       // the first byte that was not given
   size_t scanned_ = 0;  // where FindEnd goes on
   size_t end_ = 0;      // of the line that was found, without its newline

@@ -63,6 +63,7 @@ struct PlannedCopy {
   std::unique_ptr<InsertNode> insert;
   std::vector<int> ordinals;         // of the file's columns, in its order
   std::vector<Assignment> defaults;  // the other columns: row independent expressions
+  ExprList field_defaults;           // as `ordinals`; only for the option DEFAULT
   std::vector<Dependency> dependencies;
 };
 // `columns`: empty for all. `by_user`: he has to have the privilege. 42703, 42701, 42501.

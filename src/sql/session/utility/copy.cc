@@ -51,6 +51,7 @@ Task<Outcome> RunCopyTo(const ast::CopyStatement* copy, const StatementCall* cal
                         SessionState* state, SessionCatalog* catalog, Portals* portals,
                         QueryRunner* queries, Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  CO_RETURN_IF_ERROR(RejectedRows::Of(*copy, format.binary, nullptr));
   CopySource source;
   CO_ASSIGN_OR_RETURN(const PlanPtr plan,
                       co_await PlanCopyTo(copy, &source.relation, state, catalog));
@@ -73,10 +74,15 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
                           SessionState* state, SessionCatalog* catalog, Portals* portals,
                           Auditor* auditor) {
   CO_ASSIGN_OR_RETURN(CopyFormat format, FormatOfStream(*copy));
+  const auto notify = [&](const SqlError& notice) {
+    state->notices().Send(call->out, "NOTICE", state->types().WithNames(notice));
+  };
+  CO_ASSIGN_OR_RETURN(RejectedRows rejected, RejectedRows::Of(*copy, format.binary, notify));
   PlannedCopy plan;
   ExprPtr condition;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     ASSIGN_OR_RETURN(plan, PlanCopyFrom(*copy->table, copy->columns, /*by_user=*/true, view));
+    if (format.default_marker.has_value()) RETURN_IF_ERROR(PlanFieldDefaults(&plan, view));
     if (copy->where == nullptr) return {};
     ASSIGN_OR_RETURN(condition,
                      BindCopyCondition(*copy->where, *plan.insert->table, state->format(), view));
@@ -108,9 +114,9 @@ Task<Outcome> RunCopyFrom(const ast::CopyStatement* copy, const StatementCall* c
   context.eval = &eval;
   state->PrepareExec(&context);
   const StatementSnapshot snapshot(&state->txn(), NeedsSnapshot(plan));
-  CO_ASSIGN_OR_RETURN(const int64_t rows,
-                      co_await CopyIn(&plan, std::move(format), std::move(condition), &context,
-                                      call->out, &state->activity()));
+  CO_ASSIGN_OR_RETURN(const int64_t rows, co_await CopyIn(&plan, std::move(format),
+                                                          std::move(condition), std::move(rejected),
+                                                          &context, call->out, &state->activity()));
   auditor->NoteRows(rows);
   if (const TablePtr& table = plan.insert->table; !IsTemporary(table->id)) {
     state->services().statistics->NoteChanges(table, Statistics::Change::kInsert, rows);

@@ -34,6 +34,7 @@ exprTail
     ( test=(K_NULL | K_TRUE | K_FALSE | K_UNKNOWN)
     | test=K_DISTINCT K_FROM term=exprTerm
     | json=jsonTest
+    | form=NORMAL_FORM? test=NORMALIZED_WORD
     )
   | op=(K_ISNULL | K_NOTNULL)
   | op=TYPECAST castType=typeName

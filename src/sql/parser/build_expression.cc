@@ -6,6 +6,7 @@
 // as there are levels, plus prefix operators, which Depth has counted.
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "sql/parser/operator_list.h"
 #include "sql/parser/tree_builder.h"
 #include "sql/types/errors.h"
@@ -53,6 +54,7 @@ class OperatorParser {
   ast::ExprPtr Infix(ast::ExprPtr left, const TailView& tail);
   ast::ExprPtr Chain(ast::ExprPtr left, Level level);
   ast::ExprPtr Is(ast::ExprPtr left, const TailView& tail);
+  ast::ExprPtr IsNormalized(ast::ExprPtr left, const TailView& tail);
   ast::ExprPtr Like(ast::ExprPtr left, const TailView& tail);
   ast::ExprPtr Between(ast::ExprPtr left, const TailView& tail);
   ast::ExprPtr In(ast::ExprPtr left, const TailView& tail);
@@ -176,6 +178,7 @@ ast::ExprPtr OperatorParser::Infix(ast::ExprPtr left, const TailView& tail) {
 
 ast::ExprPtr OperatorParser::Is(ast::ExprPtr left, const TailView& tail) {
   using Test = ast::IsTest::Test;
+  if (TreeBuilder::Is(tail.test, P::NORMALIZED_WORD)) return IsNormalized(std::move(left), tail);
   if (TreeBuilder::Is(tail.test, P::K_DISTINCT)) {
     auto node = MakeNode<ast::IsDistinct>(Pos(tail));
     node->negated = tail.neg != nullptr;
@@ -203,6 +206,22 @@ ast::ExprPtr OperatorParser::Is(ast::ExprPtr left, const TailView& tail) {
     }
   }
   return node;
+}
+
+ast::ExprPtr OperatorParser::IsNormalized(ast::ExprPtr left, const TailView& tail) {
+  auto call = MakeNode<ast::FunctionCall>(Pos(tail));
+  call->name = {"pg_catalog", "is_normalized"};
+  call->args.push_back({"", std::move(left)});
+  if (tail.form != nullptr) {
+    auto form = MakeNode<ast::Literal>(TreeBuilder::Pos(tail.form));
+    form->type = ast::Literal::Type::kString;
+    form->text = absl::AsciiStrToUpper(TreeBuilder::Text(tail.form));
+    call->args.push_back({"", std::move(form)});
+  }
+  if (tail.neg == nullptr) return call;
+  auto negation = MakeNode<ast::NotExpr>(Pos(tail));
+  negation->operand = std::move(call);
+  return negation;
 }
 
 ast::ExprPtr OperatorParser::Like(ast::ExprPtr left, const TailView& tail) {

@@ -67,6 +67,7 @@ TailView ViewTail(P::ExprTailContext* c) {
   view.cast_type = c->castType;
   view.collation = c->collation;
   view.json = c->json;
+  view.form = c->form;
   view.has_term = c->term != nullptr;
   if (view.has_term) view.term = ViewTerm(c->term);
   view.level = LevelOf(c->op);

@@ -25,6 +25,7 @@ struct TailView {
   antlr4::Token* op = nullptr;
   antlr4::Token* neg = nullptr;
   antlr4::Token* test = nullptr;
+  antlr4::Token* form = nullptr;
   antlr4::Token* symmetry = nullptr;
   grammar::SqlParser::AnyOperatorContext* qualified = nullptr;
   grammar::SqlParser::QuantifiedContext* quant = nullptr;

@@ -38,6 +38,8 @@ class TokenPass {
         MarkAsOf();
       } else if (token.type == P::K_ALL) {
         MarkUnsplitAll();
+      } else if (token.type == P::K_IS) {
+        MarkNormalized();
       } else if (token.type == P::K_AGGREGATE) {
         MarkVerbatimOptions();
       } else if (token.type == P::K_SIMILAR || (token.type == P::K_ESCAPE && AwaitsEscape())) {
@@ -165,6 +167,20 @@ class TokenPass {
     if (Next() != P::K_OF || Next(2) != P::K_SYSTEM || Next(3) != P::K_TIME) return;
     tokens_[at_].type = P::AS_OF;
     for (size_t i = 1; i <= 3; ++i) tokens_[at_ + i].type = P::IDENT;
+  }
+
+  // IS [NOT] [form] NORMALIZED.
+  void MarkNormalized() {
+    const auto is = [this](size_t at, std::string_view word) {
+      return TypeAt(at) == P::IDENT && !tokens_[at].quoted && tokens_[at].value == word;
+    };
+    const size_t form = at_ + (Next() == P::K_NOT ? 2 : 1);
+    const bool has_form =
+        is(form, "nfc") || is(form, "nfd") || is(form, "nfkc") || is(form, "nfkd");
+    const size_t last = has_form ? form + 1 : form;
+    if (Previous() == P::DOT || !is(last, "normalized")) return;
+    if (has_form) tokens_[form].type = P::NORMAL_FORM;
+    tokens_[last].type = P::NORMALIZED_WORD;
   }
 
   bool AwaitsEscape() const { return !brackets_.empty() && brackets_.back().awaits_escape; }

@@ -67,12 +67,6 @@ constexpr Clause kClauses[] = {
     {"revoke", "inherit", {"option", "for"}, "REVOKE INHERIT OPTION"},
     {"revoke", "set", {"option", "for"}, "REVOKE SET OPTION"},
     {"", "", {"collation", "for"}, "COLLATION FOR"},
-    {"", "", {"is", "normalized"}, "IS NORMALIZED"},
-    {"", "", {"not", "normalized"}, "IS NORMALIZED"},
-    {"", "", {"nfc", "normalized"}, "IS NORMALIZED"},
-    {"", "", {"nfd", "normalized"}, "IS NORMALIZED"},
-    {"", "", {"nfkc", "normalized"}, "IS NORMALIZED"},
-    {"", "", {"nfkd", "normalized"}, "IS NORMALIZED"},
 };
 
 template <size_t N>

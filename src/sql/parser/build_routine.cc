@@ -109,12 +109,8 @@ void TreeBuilder::RoutineResult(P::RoutineResultContext* c, ast::CreateRoutineSt
   }
 }
 
-// Returns the setting's name and, unless it is DEFAULT, its value.
+// Returns the setting's name and, unless it is DEFAULT or FROM CURRENT, its value.
 ast::Names TreeBuilder::RoutineSetting(P::RoutineSettingContext* c) {
-  if (c->current != nullptr) {
-    Fail(errors::FeatureNotSupported("SET .. FROM CURRENT is not supported"));
-    return {};
-  }
   std::string name;
   for (auto* part : c->name->parts) name += (name.empty() ? "" : ".") + Word(part);
   if (Is(c->assign, P::K_ZONE)) {
@@ -122,6 +118,7 @@ ast::Names TreeBuilder::RoutineSetting(P::RoutineSettingContext* c) {
     name = "timezone";
   }
   ast::Names setting = {name};
+  if (c->current != nullptr) return setting;
   if (Is(c->values.front()->start, P::K_DEFAULT)) {
     if (c->values.size() > 1) FailAfter(c->values.front());
     return setting;
@@ -144,6 +141,7 @@ ast::Option TreeBuilder::RoutineOption(P::RoutineOptionContext* c) {
   option.value = ast::Option::Value::kList;
   if (c->setting != nullptr) {
     option.list = RoutineSetting(c->setting);
+    if (c->setting->current != nullptr) option.text = "current";
   } else if (!Is(c->reset->word, P::K_ALL)) {
     option.list.push_back(Word(c->reset));
   }

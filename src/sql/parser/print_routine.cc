@@ -77,6 +77,7 @@ void SqlPrinter::RoutineOption(const ast::Option& option) {
     }
     out_ += "SET ";
     Identifier(option.list[0]);
+    if (option.text == "current") return Add(" FROM CURRENT");
     out_ += " TO ";
     if (option.list.size() == 1) {
       out_ += "DEFAULT";

@@ -104,7 +104,7 @@ SqlStatus DefineAggregate(const std::vector<ast::Option>& options, Type state,
   if (const ast::Option* const option = FindOption(options, "parallel")) {
     ast::Option parallel = *option;
     parallel.text = absl::AsciiStrToLower(parallel.text);
-    RETURN_IF_ERROR(SetRoutineOption(parallel, routine));
+    RETURN_IF_ERROR(SetRoutineOption(parallel, routine, context));
   }
   return CheckOtherOptions(options, context);
 }

@@ -103,7 +103,7 @@ class Definer {
         language = option.text;
         continue;
       }
-      RETURN_IF_ERROR(SetRoutineOption(option, &out_));
+      RETURN_IF_ERROR(SetRoutineOption(option, &out_, context_));
     }
     if (language.empty()) return Wrong("no language specified");
     out_.plpgsql = language == "plpgsql";

@@ -352,7 +352,7 @@ Task<SqlStatus> SetRoutineOptions(const ast::RoutineStatement* alter, FoundRouti
   RoutineDescriptor all = *found.all;
   const auto routine = std::ranges::find(all.routines, found.oid, &Routine::oid);
   for (const ast::Option& option : alter->options) {
-    CO_RETURN_IF_ERROR(SetRoutineOption(option, &*routine));
+    CO_RETURN_IF_ERROR(SetRoutineOption(option, &*routine, *context));
   }
   PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
   co_return SqlStatus();

@@ -1,4 +1,5 @@
 // What CREATE and ALTER FUNCTION set.
+#include "sql/expr/function_host.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routine_body.h"
 #include "sql/schema/routines.h"
@@ -17,7 +18,8 @@ Task<SqlStatus> CheckMaySetOptions(const std::vector<ast::Option>* options,
   co_return SqlStatus();
 }
 
-SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine) {
+SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine,
+                           const SchemaContext& context) {
   if (option.name == "volatility") {
     routine->volatility = option.text[0];
   } else if (option.name == "strict") {
@@ -49,6 +51,13 @@ SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine) {
     std::erase_if(routine->settings,
                   [&](const auto& setting) { return setting.first == option.list[0]; });
     if (option.list.size() > 1) routine->settings.emplace_back(option.list[0], option.list[1]);
+    if (option.text != "current") return {};
+    const auto value = context.eval->session->setting(option.list[0]);
+    if (!value.has_value()) {
+      return errors::Make(sqlstate::kUndefinedObject,
+                          "unrecognized configuration parameter \"" + option.list[0] + "\"");
+    }
+    routine->settings.emplace_back(option.list[0], *value);
   }
   return {};
 }

@@ -69,7 +69,8 @@ Task<SqlStatus> GrantOn(const ast::RoutineStatement* grant, FoundRoutine found,
 // 42501 if the options include LEAKPROOF and the role is no superuser.
 Task<SqlStatus> CheckMaySetOptions(const std::vector<ast::Option>* options, SchemaContext* context);
 // One option of CREATE or ALTER FUNCTION.
-SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine);
+SqlStatus SetRoutineOption(const ast::Option& option, Routine* routine,
+                           const SchemaContext& context);
 
 // The triggers of a table or a view; null: of neither.
 const std::vector<TriggerDescriptor>* TriggersOf(const Relation& relation);

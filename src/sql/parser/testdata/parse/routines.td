@@ -439,12 +439,13 @@ CREATE FUNCTION f() AS 'x', y
 CREATE FUNCTION f() AS 'x', y
                             ^
 
-# Clauses that are not supported.
 parse
 CREATE FUNCTION f() SET a FROM CURRENT AS 'x'
 ----
-0A000: SET .. FROM CURRENT is not supported
+create-routine name=f source='x'
+  option name='set' value=list text='current' list=a
 
+# Clauses that are not supported.
 parse
 CREATE FUNCTION f() AS 'library', 'symbol' LANGUAGE c
 ----
@@ -627,7 +628,9 @@ ALTER FUNCTION f LANGUAGE sql
 parse
 ALTER FUNCTION f SET a FROM CURRENT
 ----
-0A000: SET .. FROM CURRENT is not supported
+routine op=alter
+  routine name=f any
+  option name='set' value=list text='current' list=a
 
 parse
 COMMENT ON FUNCTION f 'x'

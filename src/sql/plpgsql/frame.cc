@@ -7,6 +7,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/record_in.h"
 
 namespace steno::sql::plpgsql {
 
@@ -101,7 +102,10 @@ SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
     slot->values.clear();
     return {};
   }
-  if (!IsRowType(value.type.id)) {
+  if (slot->declared && IsStringType(value.type.id)) {
+    const EvaluationScope scope;
+    ASSIGN_OR_RETURN(value.value, FieldsIn(slot->shape->types, value.value.as_string(), settings));
+  } else if (!IsRowType(value.type.id)) {
     return errors::DatatypeMismatch("cannot assign non-composite value to a record variable");
   }
   const RecordValue& record = value.value.as_record();

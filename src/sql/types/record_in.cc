@@ -94,21 +94,26 @@ RecordValue NewRecord(const RecordFields& fields) {
 SqlResult<Datum> CompositeIn(Type type, std::string_view text, const FormatSettings& settings) {
   const RecordFields* const fields = FieldsOf(type, settings);
   if (fields == nullptr) return Unknown(type);
+  return FieldsIn(NewRecord(*fields).types, text, settings);
+}
+
+SqlResult<Datum> FieldsIn(const std::vector<Type>& types, std::string_view text,
+                          const FormatSettings& settings) {
   RecordSplitter splitter(text);
   ASSIGN_OR_RETURN(auto texts, splitter.Run());
   // () is the text of no field and of one that is NULL.
-  if (fields->empty() && texts.size() == 1 && !texts[0].has_value()) texts.clear();
-  RecordValue record = NewRecord(*fields);
-  for (size_t i = 0; i < std::min(texts.size(), fields->size()); ++i) {
+  if (types.empty() && texts.size() == 1 && !texts[0].has_value()) texts.clear();
+  RecordValue record;
+  record.types = types;
+  for (size_t i = 0; i < std::min(texts.size(), types.size()); ++i) {
     Datum& value = record.values.emplace_back();
     if (!texts[i].has_value()) continue;
-    ASSIGN_OR_RETURN(value, TextIn((*fields)[i].type, *texts[i], settings));
-    ASSIGN_OR_RETURN(value,
-                     ApplyTypmod((*fields)[i].type, std::move(value), CastContext::kAssignment));
+    ASSIGN_OR_RETURN(value, TextIn(types[i], *texts[i], settings));
+    ASSIGN_OR_RETURN(value, ApplyTypmod(types[i], std::move(value), CastContext::kAssignment));
   }
-  if (texts.size() != fields->size()) {
-    return splitter.Malformed(texts.size() < fields->size() ? "Too few columns."
-                                                            : "Too many columns.");
+  if (texts.size() != types.size()) {
+    return splitter.Malformed(texts.size() < types.size() ? "Too few columns."
+                                                          : "Too many columns.");
   }
   return Datum::FromRecord(std::move(record));
 }

@@ -14,6 +14,8 @@ namespace steno::sql {
 
 // (a,"b c",): the text of a row. 22P02.
 SqlResult<Datum> CompositeIn(Type type, std::string_view text, const FormatSettings& settings);
+SqlResult<Datum> FieldsIn(const std::vector<Type>& types, std::string_view text,
+                          const FormatSettings& settings);
 // The same from the binary form.
 SqlResult<Datum> CompositeFromWire(Type type, std::string_view bytes,
                                    const FormatSettings& settings);

@@ -104,6 +104,16 @@ bool AppendClassEscape(char escape, bool in_brackets, Translated* out) {
   return true;
 }
 
+// Appends \uwxyz or \Ustuvwxyz, given from its letter on. Returns the number of digits, or 0.
+size_t AppendCodePoint(std::string_view escape, Translated* out) {
+  const size_t count = escape[0] == 'u' ? 4 : escape[0] == 'U' ? 8 : 0;
+  const std::string_view digits = escape.substr(1, count);
+  if (count == 0 || digits.size() < count || !std::ranges::all_of(digits, absl::ascii_isxdigit))
+    return 0;
+  StrAppend(&out->pattern, "\\x{", digits, "}");
+  return count;
+}
+
 // `name`: "[:alpha:]".
 void AppendNamedClass(std::string_view name, Translated* out) {
   const auto members =
@@ -175,7 +185,9 @@ SqlResult<Translated> Translate(std::string_view pattern, bool unicode_classes, 
     if (c == '\\' && next != '\0') {
       ++i;
       if (AppendClassEscape(next, in_brackets, &out)) continue;
-      if (in_brackets) {
+      if (const size_t digits = AppendCodePoint(pattern.substr(i), &out)) {
+        i += digits;
+      } else if (in_brackets) {
         out.pattern.append({c, next});
       } else {
         TranslateEscape(pattern, i, &out);

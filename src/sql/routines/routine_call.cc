@@ -591,7 +591,7 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
   const auto without = [&](std::string_view end) {
     std::string name = text.substr(0, lower.rfind('%'));
     while (name.ends_with(' ')) name.pop_back();
-    return lower.ends_with(end) ? name : "";
+    return lower.ends_with(end) && lower.find('%') != std::string::npos ? name : "";
   };
   if (lower == "record") {
     slot.is_row = true;

@@ -62,7 +62,7 @@ SqlStatus StatementParser::Return(Statement* out) {
         .At(begin.position);
   }
   out->flag = in_.Take("execute");
-  ASSIGN_OR_RETURN(out->sql, Expression({"using"}));
+  ASSIGN_OR_RETURN(out->sql, out->flag ? Expression({"using"}) : Expression({}));
   out->sql.is_expression = out->flag;
   if (out->flag) RETURN_IF_ERROR(Using(out));
   return Semicolon();
@@ -339,7 +339,7 @@ SqlStatus StatementParser::Open(Statement* out) {
   in_.Take("scroll");
   if (in_.Take("for")) {
     out->flag = in_.Take("execute");
-    ASSIGN_OR_RETURN(out->sql, Expression({"using"}));
+    ASSIGN_OR_RETURN(out->sql, out->flag ? Expression({"using"}) : Expression({}));
     out->sql.is_expression = out->flag;
     RETURN_IF_ERROR(Using(out));
   } else if (in_.TakeSymbol("(") && !in_.TakeSymbol(")")) {

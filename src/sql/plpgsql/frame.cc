@@ -108,6 +108,8 @@ SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
   } else if (!IsRowType(value.type.id)) {
     return errors::DatatypeMismatch("cannot assign non-composite value to a record variable");
   }
+  if (!slot->declared && IsComposite(value.type.id))
+    value.value = WithFieldNames(value.value, value.type, settings);
   const RecordValue& record = value.value.as_record();
   const ShapePtr shape = ShapeOf(record);
   return AssignRow(slot, shape, Row(record.values.begin(), record.values.end()), settings);

@@ -103,7 +103,7 @@ Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row val
     const bool fits_field = slot.declared && !slot.shape->types.empty() &&
                             slot.shape->types[0].id == shape->types[0].id;
     if (!fits_field) {
-      CO_RETURN_IF_ERROR(Assign(&slot, {Type{TypeId::kRecord}, values[0]}, host_.settings()));
+      CO_RETURN_IF_ERROR(Assign(&slot, {shape->types[0], values[0]}, host_.settings()));
       const bool lacks_field =
           !slot.declared && function_.dotted_names.contains({VariableOf(variable).name, column}) &&
           (slot.shape == nullptr || slot.shape->Find(column) < 0);

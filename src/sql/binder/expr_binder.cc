@@ -65,7 +65,15 @@ SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
   const StoredTextScope stored(&context_, e.is_stored);
   if (context_.log == nullptr) return BindNode(e);
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
-  return context_.log->Note(e, std::move(bound), *pending_);
+  const Pending* owner = pending_;
+  for (const SubqueryPlace& place : context_.places) {
+    // GROUPING may belong to an outer query.
+    const Pending* const outer = place.binder->pending_;
+    if (bound->kind == ExprKind::kColumn &&
+        std::ranges::count(outer->groupings, bound->index, &PendingGrouping::column) > 0)
+      owner = outer;
+  }
+  return context_.log->Note(e, std::move(bound), *owner);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindNode(const ast::Expr& e) {

@@ -382,11 +382,6 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
 
 SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
   constexpr size_t kArgumentsMax = 31;
-  if (!options_.allow_aggregates) {
-    return errors::Make(sqlstate::kGroupingError,
-                        "grouping operations are not allowed in " + Plural(options_.construct))
-        .At(e.position);
-  }
   if (e.args.size() > kArgumentsMax) {
     return errors::Make(sqlstate::kTooManyArguments, "GROUPING must have fewer than 32 arguments")
         .At(e.position);
@@ -396,7 +391,15 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
   for (const ast::FunctionCall::Argument& arg : e.args) {
     ASSIGN_OR_RETURN(call.args.emplace_back(), BindTyped(*arg.value));
   }
-  for (const PendingGrouping& known : pending_->groupings) {
+  AggregateCall over;
+  over.args = call.args;
+  ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(over, Pending(), e.position));
+  if (!home->options_.allow_aggregates) {
+    return errors::Make(sqlstate::kGroupingError, "grouping operations are not allowed in " +
+                                                      Plural(home->options_.construct))
+        .At(e.position);
+  }
+  for (const PendingGrouping& known : home->pending_->groupings) {
     const bool same =
         std::equal(known.args.begin(), known.args.end(), call.args.begin(), call.args.end(), Same);
     if (same) return context_.columns.Ref(known.column);
@@ -404,7 +407,7 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
   call.column =
       context_.columns.Add({.name = "grouping", .table = {}, .type = Type{TypeId::kInt4}});
   ExprPtr out = context_.columns.Ref(call.column);
-  pending_->groupings.push_back(std::move(call));
+  home->pending_->groupings.push_back(std::move(call));
   return out;
 }
 

@@ -110,7 +110,22 @@ std::string Grouping::NameOf(ColumnId id) const {
 }
 
 // Its plan goes on top of the groups, and so refers to their columns.
+static void ReplaceColumnIn(LogicalNode& node, ColumnId column, const ExprPtr& value) {
+  ForEachExpr(node, [&](ExprPtr& e) {
+    if (e == nullptr) return;
+    e = Rewrite(e, [&](const ExprPtr& part) {
+      return part->kind == ExprKind::kColumn && part->index == column ? value : ExprPtr();
+    });
+  });
+  for (LogicalPtr& input : node.inputs) ReplaceColumnIn(*input, column, value);
+}
+
 SqlStatus Grouping::CheckSubquery(PendingSubquery* subquery, int position) {
+  for (const PendingGrouping& call : pending_.groupings) {
+    if (!FreeColumns(*subquery->plan).contains(call.column)) continue;
+    ASSIGN_OR_RETURN(const ExprPtr bits, ReplaceGrouping(call));
+    ReplaceColumnIn(*subquery->plan, call.column, bits);
+  }
   for (ColumnId free : FreeColumns(*subquery->plan)) {
     if (!local_.contains(free) || Covers(free)) continue;
     return errors::Make(sqlstate::kGroupingError,

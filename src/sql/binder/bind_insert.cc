@@ -170,6 +170,13 @@ class InsertBinder {
   // Also leaves out the columns that get no value.
   SqlStatus FitWidth(size_t width, int position) {
     if (width > targets_.size()) {
+      if (target_.view.has_value() && statement_.columns.empty() &&
+          width <= target_.view->columns.size()) {
+        // The next column of the view is computed.
+        ast::TargetColumn next;
+        next.name = target_.view->columns[targets_.size()].name;
+        RETURN_IF_ERROR(target_.OrdinalOf(next, "insert into"));
+      }
       return errors::SyntaxError("INSERT has more expressions than target columns", position);
     }
     if (width < targets_.size() && !statement_.columns.empty()) {

@@ -98,7 +98,7 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
 
 Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDescriptor* trigger,
                                            const Row* old_row, const Row* new_row,
-                                           const TransitionTables* tables) {
+                                           const TransitionTables* tables, TriggerParts parts) {
   CO_ASSIGN_OR_RETURN(const CompiledPtr compiled,
                       co_await Find(trigger->function, trigger->function_oid, change.table));
   const TableShape& shape = ShapeOf(change.table);
@@ -134,7 +134,11 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   frame.slots.resize(compiled->function.variables.size());
   frame.slots[static_cast<size_t>(compiled->function.found)].type = Type{TypeId::kBool};
 
-  CO_ASSIGN_OR_RETURN(const bool wanted, co_await Wants(change, trigger, compiled, &frame));
+  bool wanted = true;
+  if (parts != TriggerParts::kFunction) {
+    CO_ASSIGN_OR_RETURN(wanted, co_await Wants(change, trigger, compiled, &frame));
+  }
+  if (parts == TriggerParts::kCondition) co_return Value{Type{TypeId::kBool}, Datum::Bool(wanted)};
   if (!wanted) {
     // As if it had returned the row.
     co_return frame.slots[new_row == nullptr ? kOld : kNew].Whole();
@@ -185,6 +189,11 @@ Task<SqlStatus> RoutineRunner::FireAfter(ChangedRows change, const Row* old_row,
       CO_RETURN_IF_ERROR(co_await Fire(change, &trigger, old_row, new_row, nullptr));
       continue;
     }
+    if (!trigger.condition.empty()) {
+      CO_ASSIGN_OR_RETURN(const Value holds, co_await Fire(change, &trigger, old_row, new_row,
+                                                           nullptr, TriggerParts::kCondition));
+      if (!holds.value.as_bool()) continue;
+    }
     const auto copy = [](const Row* row) {
       return row == nullptr ? std::nullopt : std::optional(*row);
     };
@@ -205,7 +214,8 @@ Task<SqlStatus> RoutineRunner::FireDeferred(bool at_commit) {
       const ChangedRows change = {due->table, due->event, nullptr};
       const Row* const old_row = due->old_row.has_value() ? &*due->old_row : nullptr;
       const Row* const new_row = due->new_row.has_value() ? &*due->new_row : nullptr;
-      CO_RETURN_IF_ERROR(co_await Fire(change, due->trigger, old_row, new_row, nullptr));
+      CO_RETURN_IF_ERROR(
+          co_await Fire(change, due->trigger, old_row, new_row, nullptr, TriggerParts::kFunction));
       co_return SqlStatus();
     };
     SqlStatus fired = co_await RunAs(due->role, Purpose::kTrigger, std::move(fire));

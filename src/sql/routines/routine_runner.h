@@ -137,9 +137,12 @@ class RoutineRunner final : public SessionRoutines {
                                    bool may_commit = false);
 
   // fire_triggers.cc
+  // With kCondition, Fire returns whether the WHEN clause holds.
+  enum class TriggerParts { kCondition, kFunction, kBoth };
   Task<SqlResult<plpgsql::Value>> Fire(ChangedRows change, const TriggerDescriptor* trigger,
                                        const Row* old_row, const Row* new_row,
-                                       const TransitionTables* tables);
+                                       const TransitionTables* tables,
+                                       TriggerParts parts = TriggerParts::kBoth);
   Task<SqlResult<bool>> Wants(ChangedRows change, const TriggerDescriptor* trigger,
                               CompiledPtr compiled, plpgsql::Frame* frame);
   struct TableShape {

@@ -84,6 +84,9 @@ class Definer {
     return Body();
   }
 
+  // After Run: the error for a function that the body calls, which may be this one.
+  const SqlStatus& missing_function() const { return missing_function_; }
+
  private:
   SqlStatus Aggregate() {
     RETURN_IF_ERROR(Parameters());
@@ -236,7 +239,11 @@ class Definer {
       SqlStatus checked =
           CheckSqlBody(out_, create_.name.name, *context_.eval->settings, context_.view);
       if (!checked.has_value()) {
-        return IsNeedsLoading(checked.error()) ? checked : Placed(std::move(checked).error());
+        if (IsNeedsLoading(checked.error())) return checked;
+        if (out_.standard_body || checked.error().sqlstate != sqlstate::kUndefinedFunction)
+          return Placed(std::move(checked).error());
+        missing_function_ = Placed(std::move(checked).error());
+        return {};
       }
       if (!out_.standard_body || !context_.has_format_7) return {};
       return BindBody();
@@ -256,6 +263,7 @@ class Definer {
 
   const ast::CreateRoutineStatement& create_;
   SchemaContext& context_;
+  SqlStatus missing_function_;
   Routine& out_;
 };
 
@@ -353,9 +361,15 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
     CO_RETURN_IF_ERROR(co_await CheckMaySetOptions(&create->options, context));
   const std::string tag = SchemaStatementTag(*create);
   Routine routine;
-  std::function<SqlStatus()> define = [&] { return Definer(*create, context, &routine).Run(); };
-  SqlStatus defined = co_await BindNames(std::move(define), context);
-  CO_RETURN_IF_ERROR(defined);
+  SqlStatus calls;
+  const std::function<SqlStatus()> define = [&]() -> SqlStatus {
+    routine = Routine();
+    Definer definer(*create, context, &routine);
+    RETURN_IF_ERROR(definer.Run());
+    calls = definer.missing_function();
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(define, context));
   SqlStatus allowed = co_await CheckMayUse(AskedTypesOf(routine), context);
   CO_RETURN_IF_ERROR(allowed);
   allowed =
@@ -387,6 +401,15 @@ Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* cr
     *before = std::move(routine);
   }
   PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  if (calls.has_value()) co_return tag;
+  // Checks the body again, now that it can find its own function.
+  CatalogView with_itself(context->scope);
+  with_itself.ReadAnew();
+  CatalogView* const outer = std::exchange(context->view, &with_itself);
+  SqlStatus checked = co_await BindNames(define, context);
+  context->view = outer;
+  CO_RETURN_IF_ERROR(checked);
+  CO_RETURN_IF_ERROR(calls);
   co_return tag;
 }
 

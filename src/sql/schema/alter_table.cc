@@ -176,7 +176,6 @@ Pass PassOf(const AlterAction& action) {
       return Pass::kAddColumns;
     case Type::kSetDefault:
     case Type::kSetNotNull:
-    case Type::kSetIdentity:
       return Pass::kColumns;
     case Type::kAddConstraint:
     case Type::kAddIdentity:

@@ -1,8 +1,11 @@
 // Reading of paths.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "sql/types/errors.h"
 #include "sql/types/json/json.h"
 #include "sql/types/json/json_path.h"
@@ -45,6 +48,41 @@ SqlError SyntaxError(const Token& token) {
       token.type == Token::Type::kEnd ? "end" : StrCat("or near \"", token.source, "\"");
   return errors::Make(sqlstate::kSyntaxError,
                       StrCat("syntax error at ", where, " of jsonpath input"));
+}
+
+// Returns the digits of \xNN or \u{N..} at the start of `text`, and sets *length. Empty for others.
+std::string_view CodePointDigits(std::string_view text, size_t* length) {
+  constexpr size_t kLongest = 10;
+  const size_t close = text.substr(0, kLongest).find('}');
+  const bool braced = text.starts_with("\\u{") && close != std::string_view::npos;
+  if (!braced && !(text.starts_with("\\x") && text.size() >= 4)) return {};
+  *length = braced ? close + 1 : 4;
+  const std::string_view digits = braced ? text.substr(3, close - 3) : text.substr(2, 2);
+  return std::ranges::all_of(digits, absl::ascii_isxdigit) ? digits : std::string_view();
+}
+
+// Rewrites the escapes of JavaScript that JSON lacks. Malformed ones stay, for JSON to refuse.
+std::string WithJsonEscapes(std::string_view text) {
+  std::string out;
+  for (size_t at = 0; (at = text.find('\\')) != std::string_view::npos;) {
+    out += text.substr(0, at);
+    text.remove_prefix(at);
+    size_t length = 0;
+    uint32_t code = 0;
+    if (!absl::SimpleHexAtoi(std::string(CodePointDigits(text, &length)), &code) ||
+        code > 0x10FFFF) {
+      length = 2;
+      const bool of_json = std::string_view("\"\\bfnrtux").find(text[1]) != std::string_view::npos;
+      out += text[1] == 'v' ? "\\u000b" : of_json ? text.substr(0, 2) : text.substr(1, 1);
+    } else if (code <= 0xFFFF) {
+      out += fmt::format("\\u{:04x}", code);
+    } else {
+      out +=
+          fmt::format("\\u{:x}\\u{:x}", 0xD800 + ((code - 0x10000) >> 10), 0xDC00 + (code & 0x3FF));
+    }
+    text.remove_prefix(length);
+  }
+  return out.append(text);
 }
 
 class Lexer {
@@ -113,7 +151,7 @@ class Lexer {
                           "unterminated quoted string at end of jsonpath input");
     }
     Token token = Take(type, quote, end + 1);
-    const SqlResult<JsonValue> value = ParseJson(token.text);
+    const SqlResult<JsonValue> value = ParseJson(WithJsonEscapes(token.text));
     if (!value.has_value()) {
       if (value.error().detail.find("surrogate") == std::string::npos) return SyntaxError(token);
       return errors::Make(sqlstate::kInvalidTextRepresentation,

@@ -579,6 +579,9 @@ SqlResult<Datum> kernels::NumberToChar(TypeId type, const Datum& value, const Da
   }
   if (number.is_finite()) number = number.Round(parsed.fraction);
   Digits digits(number.ToString());
+  if (!number.is_finite() && std::ssize(digits.whole) > parsed.whole + parsed.shift) {
+    digits.fraction.assign(static_cast<size_t>(parsed.fraction), '#');
+  }
   // Only floats have a negative zero.
   if ((digits.whole + digits.fraction).find_first_not_of('0') == std::string::npos)
     digits.negative = false;

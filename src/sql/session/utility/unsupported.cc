@@ -41,7 +41,9 @@ Task<Outcome> RunUnsupported(const ast::UnsupportedStatement* statement, const S
   // These only tune PostgreSQL's storage and planner.
   if (feature == "CLUSTER" || feature.ends_with(" STATISTICS")) {
     notices->Send(call->out, "NOTICE", errors::Make("00000", feature + " has no effect in Steno"));
-    call->out->OnComplete(feature.starts_with("COMMENT") ? "COMMENT" : feature);
+    call->out->OnComplete(feature.starts_with("COMMENT")       ? "COMMENT"
+                          : feature.starts_with("ALTER INDEX") ? "ALTER INDEX"
+                                                               : feature);
     co_return ExecuteOutcome::kComplete;
   }
   co_return errors::FeatureNotSupported(feature + " is not supported");

@@ -77,8 +77,10 @@ Datum LastRevision(CallFrame& f) {
   return AskSession(f, {.kind = CoordinationKind::kRevision});
 }
 Datum Notify(CallFrame& f) {
-  const Datum sent = AskSession(
-      f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = TextAt(f, 1)});
+  if (f.arg(0).is_null()) return Datum::Null();
+  const std::string payload = f.arg(1).is_null() ? "" : TextAt(f, 1);
+  const Datum sent =
+      AskSession(f, {.kind = CoordinationKind::kNotify, .name = TextAt(f, 0), .text = payload});
   return sent.is_null() ? sent : Datum::String("");
 }
 
@@ -162,7 +164,7 @@ void AddCoordinationFunctions(FunctionList* out) {
   add(Fn("steno.break_lock", {kText, kInt8}, kBool, BreakLock, kVolatile));
   add(Fn("steno.append", {kText, kText}, kInt8, Append, kVolatile));
   add(Fn("steno.revision", {}, kInt8, LastRevision, kVolatile));
-  add(Fn("pg_notify", {kText, kText}, kVoid, Notify, kVolatile));
+  add(LaxFn("pg_notify", {kText, kText}, kVoid, Notify, kVolatile));
 
   const auto add_set = [&](std::string_view name, std::vector<TypeId> params, SetKernel kernel,
                            std::vector<std::string_view> columns, std::vector<TypeId> types) {

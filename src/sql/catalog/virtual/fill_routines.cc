@@ -1,6 +1,8 @@
 // Functions and triggers that users made.
 #include <algorithm>
 #include <cstdlib>
+#include <map>
+#include <tuple>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
@@ -138,6 +140,7 @@ const RoutineDescriptor* FindRoutines(const VirtualContext& context, DescriptorI
 
 // One row an event.
 void FillTriggers(const VirtualContext& context, RowMaker& row) {
+  std::map<std::tuple<DescriptorId, std::string_view, char, bool>, int> counts;
   const std::string database = DatabaseName(context.snapshot, context.database_id);
   ForEachTrigger(context, [&](const Relation& relation, const TriggerDescriptor& trigger) {
     const std::string schema = SchemaName(context.snapshot, SchemaOf(relation));
@@ -155,7 +158,7 @@ void FillTriggers(const VirtualContext& context, RowMaker& row) {
           .Text("event_object_catalog", database)
           .Text("event_object_schema", schema)
           .Text("event_object_table", NameOf(relation))
-          .Int("action_order", 1)
+          .Int("action_order", ++counts[{IdOf(relation), event, trigger.timing, trigger.each_row}])
           .Text("action_statement", text.substr(text.find("EXECUTE FUNCTION")))
           .Text("action_orientation", trigger.each_row ? "ROW" : "STATEMENT")
           .Text("action_timing", trigger.timing == 'b'   ? "BEFORE"

@@ -54,9 +54,8 @@ SqlStatus SetType(const Options& options, bool is_new, SequenceDescriptor* seque
   // Bounds that were those of the type go with it.
   const Limits before = LimitsOf(sequence->type);
   const Limits now = LimitsOf(type.id);
-  const bool up = sequence->increment > 0;
-  if (!is_new && up && sequence->max == before.max) sequence->max = now.max;
-  if (!is_new && !up && sequence->min == before.min) sequence->min = now.min;
+  if (!is_new && sequence->max == before.max) sequence->max = now.max;
+  if (!is_new && sequence->min == before.min) sequence->min = now.min;
   sequence->type = type.id;
   return {};
 }

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/type_names.h"
+#include "sql/parser/ast_print.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 
@@ -46,6 +48,11 @@ Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
       now->fields.size() >= before->fields.size() &&
       std::ranges::equal(before->fields, std::span(now->fields).first(before->fields.size()));
   if (keeps_values && keeps_names) co_return SqlStatus();
+  for (size_t i = 0; keeps_values && i < before->fields.size(); ++i) {
+    if (before->fields[i].name == now->fields[i].name) continue;
+    CO_RETURN_IF_ERROR(
+        co_await CheckFieldNotInExpressions(now->id, before->fields[i].name, context));
+  }
   CO_ASSIGN_OR_RETURN(const auto users, co_await DependentsOf(context->txn, now->id));
   for (const DependencyEntry& user : users) {
     const bool is_view = user.kind == DependencyKind::kView;
@@ -89,6 +96,34 @@ bool UsesNewTypes(const Descriptor& descriptor) {
   return std::ranges::any_of(DependenciesOf(*relation), [](const DependencyEntry& entry) {
     return RelationOfRowType(entry.object) != 0;
   });
+}
+
+Task<SqlStatus> CheckFieldNotInExpressions(DescriptorId type, std::string field,
+                                           SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto users, co_await DependentsOf(context->txn, type));
+  for (const DependencyEntry& user : users) {
+    if (user.kind != DependencyKind::kColumnType) continue;
+    CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
+    const TablePtr table = AsTable(other);
+    const std::string taken = fmt::format(
+        "({}).{}", QuoteIdentifier(ColumnName(other, user.dependent_part)), QuoteIdentifier(field));
+    const auto takes = [&](const std::string& expr) { return ContainsName(expr, taken); };
+    if (std::ranges::any_of(table->columns, takes, &ColumnDescriptor::default_expr) ||
+        std::ranges::any_of(table->constraints, takes, &ConstraintDescriptor::check_expr)) {
+      co_return errors::FeatureNotSupported(
+          fmt::format("cannot rename \"{}\" because an expression of table \"{}\" uses it", field,
+                      table->name));
+    }
+  }
+  co_return SqlStatus();
+}
+
+bool ContainsName(std::string_view text, std::string_view part) {
+  for (size_t at = 0; (at = text.find(part, at)) != std::string_view::npos; ++at) {
+    const size_t end = at + part.size();
+    if (end == text.size() || !(absl::ascii_isalnum(text[end]) || text[end] == '_')) return true;
+  }
+  return false;
 }
 
 }  // namespace steno::sql

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
@@ -11,6 +10,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/row_types.h"
 #include "sql/schema/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/string_types.h"
@@ -250,14 +250,7 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
 
 // Whether the stored query takes a field of that name out of a row value.
 bool TakesField(const StoredQuery& query, const std::string& field) {
-  const std::string taken = ")." + QuoteIdentifier(field);
-  for (size_t at = 0; (at = query.text.find(taken, at)) != std::string::npos; ++at) {
-    const size_t end = at + taken.size();
-    const bool goes_on =
-        end < query.text.size() && (absl::ascii_isalnum(query.text[end]) || query.text[end] == '_');
-    if (!goes_on) return true;
-  }
-  return false;
+  return ContainsName(query.text, ")." + QuoteIdentifier(field));
 }
 
 // 0A000 where a view takes the field: its query names it.
@@ -370,6 +363,7 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
   }
   SqlStatus unseen = co_await CheckNotInViews(&type, &rename->sub_name, context);
   CO_RETURN_IF_ERROR(unseen);
+  CO_RETURN_IF_ERROR(co_await CheckFieldNotInExpressions(type.id, rename->sub_name, context));
   field->name = rename->new_name;
   CO_ASSIGN_OR_RETURN(const auto tables,
                       co_await TypedTablesToChange(&type, rename->cascade, context));

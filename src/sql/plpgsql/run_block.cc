@@ -1,7 +1,10 @@
-// Blocks: their variables, and the errors that they catch.
+// Blocks: their variables with the assignments to them, and the errors that they catch.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "sql/plpgsql/assign_part.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/errors.h"
@@ -23,6 +26,13 @@ bool Matches(const Branch& handler, const SqlError& error) {
       return whole_class ? error.sqlstate.starts_with(state.substr(0, 2)) : error.sqlstate == state;
     });
   });
+}
+
+// Returns kInvalid for a field that the variable lacks.
+TypeId TypeOfTarget(const Target& target, const Slot& slot) {
+  if (target.field.empty()) return slot.type.id;
+  const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target.field);
+  return field < 0 ? TypeId::kInvalid : slot.shape->types[static_cast<size_t>(field)].id;
 }
 
 }  // namespace
@@ -130,6 +140,155 @@ Task<Interpreter::Outcome> Interpreter::RunBranches(const Statement* s) {
   if (s->kind == Kind::kIf) co_return Flow::kNext;
   co_return errors::Make("20000", "case not found")
       .WithHint("CASE statement is missing ELSE part.");
+}
+
+// --- Assignments ---
+
+SqlStatus Interpreter::StoreField(const Target& target, const Value& value) {
+  Slot& slot = SlotOf(target.variable);
+  const std::string& name = VariableOf(target.variable).name;
+  if (!slot.is_row) {
+    return errors::DatatypeMismatch("\"" + name + "\" is not a record variable");
+  }
+  if (slot.shape == nullptr) return NotAssigned(name);
+  const int field = slot.shape->Find(target.field);
+  if (field < 0) return NoSuchField(name, target.field);
+  const auto place = static_cast<size_t>(field);
+  ASSIGN_OR_RETURN(Datum converted, Convert(value, slot.shape->types[place], host_.settings()));
+  slot.values.resize(slot.shape->types.size());
+  slot.values[place] = std::move(converted);
+  return {};
+}
+
+// a[i] := value, r.a[i].b := value.
+Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
+  Target whole{.variable = target->variable, .field = target->field};
+  Slot& slot = SlotOf(target->variable);
+  Value now{slot.type, slot.value};
+  if (!slot.is_row && !target->field.empty()) co_return StoreField(*target, value);
+  if (slot.is_row) {
+    const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target->field);
+    if (field < 0) co_return NoSuchField(VariableOf(target->variable).name, target->field);
+    const auto place = static_cast<size_t>(field);
+    now.type = slot.shape->types[place];
+    now.value = slot.values.empty() ? Datum::Null() : slot.values[place];
+  }
+  std::vector<Step> steps;
+  for (const Part& part : target->parts) {
+    Step& step = steps.emplace_back(Step{&part, {}});
+    for (const Sql& subscript : part.subscripts) {
+      step.subscripts.emplace_back();
+      if (subscript.text.empty()) continue;
+      CO_ASSIGN_OR_RETURN(step.subscripts.back(), co_await Evaluate(&subscript));
+    }
+  }
+  CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
+  co_return co_await Store(&whole, std::move(now));
+}
+
+Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_literal) {
+  if (!target->parts.empty()) co_return co_await StorePart(target, std::move(value));
+  const TypeId type = TypeOfTarget(*target, SlotOf(target->variable));
+  if (!is_literal && MayHaveUserCast(value.type.id, type)) {
+    CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type));
+  }
+
+  if (!target->field.empty()) {
+    Slot& row = SlotOf(target->variable);
+    if (row.domain == 0) co_return StoreField(*target, value);
+    Slot before = row;
+    CO_RETURN_IF_ERROR(StoreField(*target, value));
+    SqlStatus holds = co_await host_.CheckDomain(row.domain, row.Whole().value);
+    if (!holds.has_value()) row = std::move(before);
+    co_return holds;
+  }
+  const Variable& variable = VariableOf(target->variable);
+  Slot& slot = SlotOf(target->variable);
+  if (variable.not_null && value.value.is_null()) {
+    co_return errors::Make(sqlstate::kNullValueNotAllowed,
+                           fmt::format("null value cannot be assigned to variable \"{}\" declared "
+                                       "NOT NULL",
+                                       variable.name));
+  }
+  if (slot.domain == 0) co_return Assign(&slot, std::move(value), host_.settings());
+  Slot checked = slot;
+  CO_RETURN_IF_ERROR(Assign(&checked, std::move(value), host_.settings()));
+  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.Whole().value);
+  CO_RETURN_IF_ERROR(holds);
+  slot = std::move(checked);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row values) {
+  Slot& slot = SlotOf(variable);
+  // As in release 0.3, a single value that is a row is taken for the whole record, unless the
+  // function expects it as a field.
+  if (values.size() == 1 && IsRowType(shape->types[0].id)) {
+    const std::string& column = shape->names[0];
+    const bool fits_field = slot.declared && !slot.shape->types.empty() &&
+                            slot.shape->types[0].id == shape->types[0].id;
+    if (!fits_field) {
+      CO_RETURN_IF_ERROR(Assign(&slot, {shape->types[0], values[0]}, host_.settings()));
+      const bool lacks_field =
+          !slot.declared && function_.dotted_names.contains({VariableOf(variable).name, column}) &&
+          (slot.shape == nullptr || slot.shape->Find(column) < 0);
+      if (!lacks_field) co_return SqlStatus();
+    }
+  }
+  if (!slot.declared) co_return AssignRow(&slot, shape, std::move(values), host_.settings());
+  Row fields(slot.shape->types.size());
+  for (size_t i = 0; i < std::min(values.size(), fields.size()); ++i) {
+    const Type type = slot.shape->types[i];
+    Value value{shape->types[i], std::move(values[i])};
+    if (MayHaveUserCast(value.type.id, type.id)) {
+      CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type.id));
+    }
+    CO_ASSIGN_OR_RETURN(fields[i], Convert(value, type, host_.settings()));
+  }
+  slot.values = std::move(fields);
+  co_return SqlStatus();
+}
+
+// A row into one record, or field by field; what is missing is NULL. `row` beyond the last one: all
+// is.
+Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const Rows* rows,
+                                      size_t row) {
+  Row values;
+  const bool none = row >= rows->rows.size();
+  if (!none) {
+    CO_ASSIGN_OR_RETURN(values, rows->rows.Get(row));
+  }
+  const Target* const first = &(*targets)[0];
+  const bool whole = targets->size() == 1 && first->field.empty() && first->parts.empty() &&
+                     SlotOf(first->variable).is_row;
+  if (whole) {
+    values.resize(rows->shape == nullptr ? 0 : rows->shape->types.size());
+    co_return co_await StoreInRecord(first->variable, rows->shape, std::move(values));
+  }
+  for (size_t i = 0; i < targets->size(); ++i) {
+    Value value;
+    if (i < values.size()) {
+      value = {rows->shape->types[i], values[i]};
+    }
+    SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
+    CO_RETURN_IF_ERROR(stored);
+  }
+  co_return SqlStatus();
+}
+
+// FOREACH: several targets take the fields of an element.
+Task<SqlStatus> Interpreter::StoreElement(const std::vector<Target>* targets, Value element) {
+  if (targets->size() == 1 || !IsRowType(element.type.id)) {
+    co_return co_await Store(targets->data(), std::move(element));
+  }
+  const RecordValue none;
+  const RecordValue& record = element.value.is_null() ? none : element.value.as_record();
+  for (size_t i = 0; i < targets->size(); ++i) {
+    Value field;
+    if (i < record.values.size()) field = {record.types[i], record.values[i]};
+    CO_RETURN_IF_ERROR(co_await Store(&(*targets)[i], std::move(field)));
+  }
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql::plpgsql

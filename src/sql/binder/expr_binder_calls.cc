@@ -607,7 +607,8 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     ASSIGN_OR_RETURN(args[0], LookUpRelation(context_, std::move(args[0])));
     if (IsConstant(*args[0])) context_.needs_system_catalog = needed_catalog;
   }
-  if (call.function->needs_catalog) context_.needs_system_catalog = true;
+  // format_type() can do without the catalog, but then knows only the built-in types.
+  if (call.function->needs_catalog || name == "format_type") context_.needs_system_catalog = true;
   context_.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));

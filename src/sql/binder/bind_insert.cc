@@ -9,6 +9,8 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/foreign_keys.h"
 #include "sql/binder/name_log.h"
+#include "sql/binder/new_syntax.h"
+#include "sql/binder/project_sets.h"
 #include "sql/binder/standalone.h"
 
 namespace steno::sql {
@@ -295,7 +297,8 @@ class InsertBinder {
     values->columns = AddRowColumns(&context_, *table_, node_->alias);
     Pending pending;
     const Scope nothing;
-    ExprBinder binder(&context_, &nothing, &queries_, &pending, {.construct = "VALUES"});
+    ExprBinder binder(&context_, &nothing, &queries_, &pending,
+                      {.construct = "VALUES", .allow_sets = rows.size() == 1});
     for (const ast::ExprList& row : rows) {
       if (row.size() != rows[0].size()) {
         return errors::SyntaxError("VALUES lists must all be the same length", row[0]->position);
@@ -312,7 +315,14 @@ class InsertBinder {
       ASSIGN_OR_RETURN(ExprList full, FullRow({}));
       values->rows.push_back(std::move(full));
     }
-    return LogicalPtr(std::move(values));
+    if (pending.sets.empty()) return LogicalPtr(std::move(values));
+    RETURN_IF_ERROR(CheckNewSyntax(context_.view, "a set-returning function in VALUES"));
+    // A single row is evaluated like a select list.
+    auto project = std::make_unique<LogicalProject>();
+    project->columns = std::exchange(values->columns, {});
+    project->exprs = std::exchange(values->rows[0], {});
+    ProjectSets(pending.sets, &project->inputs.emplace_back(std::move(values)));
+    return LogicalPtr(std::move(project));
   }
 
   SqlResult<LogicalPtr> FromQuery(const ast::Query& source) {

@@ -13,6 +13,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/search_objects.h"
 #include "sql/binder/sort_direction.h"
+#include "sql/binder/standalone.h"
 #include "sql/binder/user_casts.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -277,21 +278,13 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   if (IsUntyped(*e.args[0].value)) {
     return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
   }
+  const ast::Expr& arg = *e.args[0].value;
+  if (arg.kind == ast::ExprKind::kTypeCast && context_.log == nullptr && !context_.stored) {
+    TypePtr domain;
+    const auto type = BindType(ast::As<ast::TypeCast>(arg).type, context_.view, &domain);
+    if (type.has_value() && domain) return MakeConstant(call->type, Datum::Int(domain->id));
+  }
   return DomainOf(std::move(call));
-}
-
-// pg_typeof() of a column that has a domain gives that; expressions know only what it is based on.
-ExprPtr ExprBinder::DomainOf(ExprPtr type_of) const {
-  const Expr& arg = *type_of->args[0];
-  if (arg.kind != ExprKind::kColumn || context_.view == nullptr) return type_of;
-  const ColumnInfo& column = context_.columns.Get(arg.index);
-  if (column.table_id == 0) return type_of;
-  const SqlResult<Relation> relation = context_.view->FindRelation(column.table_id);
-  const TablePtr table = relation.has_value() ? AsTable(*relation) : nullptr;
-  if (table == nullptr) return type_of;
-  const int ordinal = table->OrdinalOf(static_cast<uint32_t>(column.column_number));
-  const DescriptorId domain = ordinal < 0 ? 0 : table->columns[static_cast<size_t>(ordinal)].domain;
-  return domain == 0 ? type_of : MakeConstant(type_of->type, Datum::Int(domain));
 }
 
 // All functions are in pg_catalog.

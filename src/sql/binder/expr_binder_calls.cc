@@ -630,6 +630,15 @@ SqlResult<ExprPtr> ExprBinder::BindProcedure(const ast::FunctionCall& e) {
   call.procedure = true;
   ASSIGN_OR_RETURN(ExprPtr bound, WithUserCasts(context_, [&] { return BindRoutine(call, args); }));
   if (bound != nullptr) return bound;
+  const std::string& name = e.name.back();
+  if (e.name.size() == 1 && (!FindFunctions(name).empty() || !FindAggregates(name).empty())) {
+    std::vector<Type> types;
+    types.reserve(args.size());
+    for (const ExprPtr& arg : args) types.push_back(arg->type);
+    return errors::Make(sqlstate::kWrongObjectType,
+                        SignatureOf(name, types) + " is not a procedure")
+        .At(e.position);
+  }
   SqlError missing = errors::UndefinedFunction(SignatureOf(e.name.back(), {})).At(e.position);
   missing.message = "procedure " + e.name.back() + " does not exist";
   return missing;

@@ -70,13 +70,14 @@ bool HasDefaultOrder(const ast::IndexElement& element, TypeId type) {
 }
 
 SqlResult<Datum> BoundValue(const ast::Expr& expr, Type type, const SchemaContext& context) {
-  if (expr.kind == ast::ExprKind::kColumnRef) {
-    return errors::FeatureNotSupported("cannot use column reference in partition bound expression")
-        .At(expr.position);
-  }
-  ASSIGN_OR_RETURN(const ExprPtr bound,
-                   BindConstantExpr(expr, type, *context.eval->settings, context.view));
-  return EvaluateConstant(*bound, *context.eval);
+  const SqlResult<ExprPtr> bound =
+      BindConstantExpr(expr, type, *context.eval->settings, context.view);
+  if (bound.has_value()) return EvaluateConstant(**bound, *context.eval);
+  if (expr.kind != ast::ExprKind::kColumnRef &&
+      bound.error().sqlstate != sqlstate::kUndefinedColumn)
+    return bound.error();
+  return errors::FeatureNotSupported("cannot use column reference in partition bound expression")
+      .At(bound.error().position);
 }
 
 // "minvalue", "maxvalue", or empty for a value.

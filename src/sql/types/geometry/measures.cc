@@ -21,6 +21,19 @@ Point Combine(Point a, char operation, Point b) {
   return {(a.x * b.x + a.y * b.y) / norm, (a.y * b.x - a.x * b.y) / norm};
 }
 
+// 22003 if a product that Combine needs leaves the range of a double.
+SqlStatus CheckProducts(Point a, Point b) {
+  for (const double x : {a.x, a.y}) {
+    for (const double y : {b.x, b.y}) {
+      if (x == 0 || y == 0 || !std::isfinite(x) || !std::isfinite(y)) continue;
+      if (x * y != 0 && std::isfinite(x * y)) continue;
+      return errors::Make(
+          "22003", x * y == 0 ? "value out of range: underflow" : "value out of range: overflow");
+    }
+  }
+  return {};
+}
+
 // A box gives the circle through its corners; a polygon, the one at their mean distance.
 Shape CircleOf(const Shape& shape) {
   Shape circle{.type = kCircleType, .points = {Center(shape)}};
@@ -79,7 +92,11 @@ double Area(const Shape& shape) {
 
 SqlResult<Shape> Transform(Shape shape, char operation, Point by) {
   if (operation == '/' && by.x * by.x + by.y * by.y == 0) return errors::DivisionByZero();
-  for (Point& point : shape.points) point = Combine(point, operation, by);
+  if (operation == '/') RETURN_IF_ERROR(CheckProducts(by, by));
+  for (Point& point : shape.points) {
+    if (operation == '*' || operation == '/') RETURN_IF_ERROR(CheckProducts(point, by));
+    point = Combine(point, operation, by);
+  }
   if (shape.type == kBoxType) return BoxOf(shape.points[0], shape.points[1]);
   if (shape.type != kCircleType) return shape;
   if (operation == '*') shape.radius *= Hypotenuse(by.x, by.y);

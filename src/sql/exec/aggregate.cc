@@ -8,6 +8,7 @@
 #include "sql/exec/call_groups.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/spilled_batches.h"
+#include "sql/expr/wide_values.h"
 
 namespace steno::sql {
 namespace {
@@ -185,19 +186,20 @@ class AggregateCursor : public Cursor {
     const size_t end = std::min(finished_ + static_cast<size_t>(kBatchRows), complete_);
     *out = Batch(node_.types);
     const size_t keys = node_.group_slots.size();
-    for (size_t group = finished_; group < end; ++group) {
+    size_t group = finished_;
+    for (int64_t bytes = 0; group < end && bytes < kComputedBytesPerBatch; ++group) {
       const std::span<const Datum> key = groups_.key(group);
+      bytes += HeapBytesOf(key);
       for (size_t i = 0; i < keys; ++i) out->mutable_column(i).Append(key[i]);
       if (!node_.sets.empty()) out->mutable_column(node_.types.size() - 1).Append(key[keys]);
-    }
-    for (size_t i = 0; i < calls_.size(); ++i) {
-      for (size_t group = finished_; group < end; ++group) {
+      for (size_t i = 0; i < calls_.size(); ++i) {
         ASSIGN_OR_RETURN(Datum value, calls_[i]->Finish(group));
+        bytes += HeapBytesOf(value);
         out->mutable_column(keys + i).Append(std::move(value));
       }
     }
-    out->SetRows(end - finished_);
-    finished_ = end;
+    out->SetRows(group - finished_);
+    finished_ = group;
     return {};
   }
 

@@ -1,9 +1,11 @@
 #include "sql/exec/call_groups.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "sql/exec/operators.h"
+#include "sql/expr/wide_values.h"
 #include "sql/types/compare.h"
 
 namespace steno::sql {
@@ -74,6 +76,7 @@ SqlStatus CallGroups::Add(const Batch& batch, std::span<const uint32_t> groups) 
 }
 
 SqlStatus CallGroups::AddRows(const Batch& batch, std::span<const uint32_t> groups) {
+  if (std::ranges::any_of(values_, ComputesWideValue)) return AddWideRows(batch, groups);
   std::vector<Column> computed(values_.size());
   Columns columns;
   for (size_t i = 0; i < values_.size(); ++i) {
@@ -84,6 +87,32 @@ SqlStatus CallGroups::AddRows(const Batch& batch, std::span<const uint32_t> grou
     RETURN_IF_ERROR(Evaluate(*values_[i], batch, *context_->eval, &computed[i]));
     columns.push_back(&computed[i]);
   }
+  return AddColumns(columns, groups);
+}
+
+SqlStatus CallGroups::AddWideRows(const Batch& batch, std::span<const uint32_t> groups) {
+  std::vector<Column> computed(values_.size());
+  Columns columns;
+  for (const Column& column : computed) columns.push_back(&column);
+  for (size_t row = 0; row < batch.rows();) {
+    const size_t begin = row;
+    for (int64_t bytes = 0; row < batch.rows() && bytes < kComputedBytesPerBatch; ++row) {
+      constexpr size_t kRowsPerCancelCheck = 256;
+      if ((row + 1) % kRowsPerCancelCheck == 0) RETURN_IF_ERROR(CheckCancel(*context_));
+      for (size_t i = 0; i < values_.size(); ++i) {
+        ASSIGN_OR_RETURN(Datum value,
+                         EvaluateRow(*values_[i], batch, row, *context_->eval, &lookups_));
+        bytes += HeapBytesOf(value);
+        computed[i].Append(std::move(value));
+      }
+    }
+    RETURN_IF_ERROR(AddColumns(columns, groups.subspan(begin, row - begin)));
+    for (Column& column : computed) column.Clear();
+  }
+  return {};
+}
+
+SqlStatus CallGroups::AddColumns(const Columns& columns, std::span<const uint32_t> groups) {
   if (seen_.has_value()) return AddNew(*columns[0], groups);
   const bool ordered = call_.distinct || !call_.order_by.empty();
   if (columns.size() == 1 && !ordered && keeps_nothing_) return AddValues(*columns[0], groups);

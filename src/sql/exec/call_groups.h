@@ -58,6 +58,9 @@ class CallGroups {
   };
 
   SqlStatus AddRows(const Batch& batch, std::span<const uint32_t> groups);
+  // The same if arguments may be long: computes them for a few megabytes of rows at a time.
+  SqlStatus AddWideRows(const Batch& batch, std::span<const uint32_t> groups);
+  SqlStatus AddColumns(const Columns& columns, std::span<const uint32_t> groups);
   // For calls with one argument that need not wait.
   SqlStatus AddValues(const Column& values, std::span<const uint32_t> groups);
   SqlStatus AddNew(const Column& values, std::span<const uint32_t> groups);

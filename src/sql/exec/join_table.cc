@@ -5,6 +5,8 @@
 #include <numeric>
 #include <utility>
 
+#include "sql/exec/batch_size.h"
+
 namespace steno::sql {
 
 // --- Keys ---
@@ -204,7 +206,11 @@ void JoinProbe::Start(const Batch* left, size_t begin) {
   left_ = begin < left->rows() ? left : nullptr;
   row_ = begin;
   in_row_ = matched_ = false;
-  if (left_ != nullptr) keys_.Evaluate(*left);
+  if (left_ == nullptr) return;
+  keys_.Evaluate(*left);
+  const int64_t left_bytes = WideBytesOf(*left) / static_cast<int64_t>(left->rows());
+  const int64_t right_bytes = table_.bytes() / std::max<int64_t>(1, std::ssize(table_));
+  pairs_max_ = RowsPerBatch(1, left_bytes + right_bytes);
 }
 
 SqlStatus JoinProbe::Continue(Batch* out) {
@@ -221,14 +227,13 @@ SqlStatus JoinProbe::Continue(Batch* out) {
 }
 
 void JoinProbe::FindMatches() {
-  constexpr auto kFull = static_cast<size_t>(kBatchRows);
   const size_t end = std::min(left_->rows(), keys_.rows());
-  for (; row_ < end && given_.size() < kFull; ++row_) {
+  for (; row_ < end && given_.size() < pairs_max_; ++row_) {
     if (!in_row_) next_ = keys_.usable(row_) ? table_.First(keys_.hash(row_)) : JoinTable::kNone;
     in_row_ = false;
     for (; next_ != JoinTable::kNone; next_ = table_.Next(next_)) {
       if (!table_.HasKeys(next_, keys_, row_)) continue;
-      if (given_.size() == kFull) {
+      if (given_.size() == pairs_max_) {
         in_row_ = true;
         return;
       }
@@ -242,9 +247,7 @@ SqlStatus JoinProbe::FindPairs() {
   constexpr int64_t kPairsPerStep = 8192;
   constexpr int kFirstPairs = 32;
   int64_t left_pairs = kPairsPerStep;
-  const auto full = [&] {
-    return given_.size() + pairs_.size() >= static_cast<size_t>(kBatchRows) || left_pairs <= 0;
-  };
+  const auto full = [&] { return given_.size() + pairs_.size() >= pairs_max_ || left_pairs <= 0; };
   // One match is enough: the row's other pairs are not asked.
   if (one_sided() && matched_) next_ = JoinTable::kNone;
   for (; row_ < left_->rows() && !full(); ++row_) {

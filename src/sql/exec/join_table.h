@@ -73,6 +73,7 @@ class JoinTable {
   size_t size() const { return rows_.size(); }
   // The row's values, and behind them those of its keys that are not among them.
   std::span<const Datum> row(size_t entry) const { return rows_[entry]; }
+  int64_t bytes() const { return rows_.bytes(); }
   const Datum& first_key(size_t entry) const { return rows_[entry][key_slots_[0]]; }
   size_t hash(size_t entry) const { return hashes_[entry]; }
   bool matched(size_t entry) const { return matched_[entry]; }
@@ -174,7 +175,8 @@ class JoinProbe {
   ArrayLookups lookups_;
 
   const Batch* left_ = nullptr;
-  size_t row_ = 0;  // of left_
+  size_t row_ = 0;        // of left_
+  size_t pairs_max_ = 0;  // of a step
   bool in_row_ = false;
   uint32_t next_ = JoinTable::kNone;
   bool matched_ = false;

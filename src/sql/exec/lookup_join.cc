@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "kv/api/limits.h"
+#include "sql/exec/batch_size.h"
 #include "sql/exec/join_table.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/row_source.h"
@@ -89,10 +90,13 @@ class LookupJoinCursor : public Cursor {
     CO_ASSIGN_OR_RETURN(const bool more, co_await input_.Next(RowsAtATime(), &batch_));
     const auto all = static_cast<size_t>(kBatchRows);
     const bool gathers = node_.gathers_input && wanted_ == 0 && !whole_ready_;
-    while (more && gathers && !input_ended_ && batch_.rows() < all / 4) {
+    if (!more || !gathers || batch_.rows() >= all / 4) co_return more;
+    int64_t bytes = WideBytesOf(batch_);
+    while (!input_ended_ && batch_.rows() < all / 4 && bytes < kComputedBytesPerBatch) {
       Batch next;
       CO_ASSIGN_OR_RETURN(const bool goes_on, co_await input_.Next(all - batch_.rows(), &next));
       input_ended_ = !goes_on;
+      bytes += WideBytesOf(next);
       for (size_t i = 0; goes_on && i < next.rows(); ++i) batch_.AppendRow(next.GetRow(i));
     }
     co_return more;
@@ -164,6 +168,8 @@ class LookupJoinCursor : public Cursor {
     // The ranges share one page, and one that is cut short costs a round trip of its own.
     ranges_per_scan_ =
         std::max(kRangesPerScanMin, static_cast<size_t>(kScanPageRows) / (2 * most + 1));
+    // Each range returns a row, however large.
+    ranges_per_scan_ = std::min(ranges_per_scan_, RowsPerBatch(pages_.size(), BytesOf(pages_)));
     // How much of a page was used can be told by one reader alone.
     for (const size_t place : shared) pages_[place].rows.entries_read = 0;
     co_return SqlStatus();

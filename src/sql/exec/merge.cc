@@ -5,6 +5,7 @@
 #include <span>
 
 #include "sql/catalog/catalog.h"
+#include "sql/exec/assigned_rows.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/key_presence.h"
 #include "sql/exec/key_set.h"
@@ -206,16 +207,27 @@ class MergeCursor : public Cursor {
           co_await writer_.CheckRows(rows, when.action == Action::kUpdate ? 'u' : 'd');
       CO_RETURN_IF_ERROR(checked);
     }
-    std::vector<Row> written;
-    if (when.action != Action::kDelete) {
+    if (when.action == Action::kDelete)
+      co_return co_await FireAndKeep(number, rows, std::vector<Row>());
+    for (std::span<Row> rest = rows; !rest.empty();) {
+      AssignedRows assigned(rest);
       std::function<SqlStatus()> compute = [&] {
-        written.clear();
-        return Compute(when, rows, &written);
+        return assigned.Compute(when.values, writer_, *context_->eval);
       };
-      SqlStatus computed =
-          co_await ComputeAwaited(context_, awaited_[number], rows.size(), std::move(compute));
-      CO_RETURN_IF_ERROR(computed);
+      SqlStatus status =
+          co_await ComputeAwaited(context_, awaited_[number], rest.size(), std::move(compute));
+      CO_RETURN_IF_ERROR(status);
+      const size_t count = assigned.rows().size();
+      status = co_await FireAndKeep(number, rest.first(count), std::move(assigned.rows()));
+      CO_RETURN_IF_ERROR(status);
+      rest = rest.subspan(count);
     }
+    co_return SqlStatus();
+  }
+
+  // `written` has the new row for each of `rows`, unless they are deleted.
+  Task<SqlStatus> FireAndKeep(size_t number, std::span<Row> rows, std::vector<Row> written) {
+    const MergeNode::When& when = node_.whens[number];
     RowTriggers* const triggers = triggers_.at(EventOf(when.action)).get();
     for (size_t i = 0; i < rows.size(); ++i) {
       const Row input = returning_.wanted() ? rows[i] : Row();
@@ -255,21 +267,6 @@ class MergeCursor : public Cursor {
     if (old_row == nullptr) return pending_.Insert(std::move(*new_row));
     if (new_row == nullptr) return pending_.Delete(std::move(*old_row));
     return pending_.Update(std::move(*old_row), std::move(*new_row));
-  }
-
-  // Adds the rows of the table that come of these of the input.
-  SqlStatus Compute(const MergeNode::When& when, std::span<const Row> rows,
-                    std::vector<Row>* written) const {
-    for (const Row& input : rows) {
-      Row& row =
-          written->emplace_back(input.begin(), input.begin() + static_cast<std::ptrdiff_t>(width_));
-      for (const Assignment& assignment : when.values) {
-        ASSIGN_OR_RETURN(row[static_cast<size_t>(assignment.ordinal)],
-                         EvaluateOn(*assignment.value, input, *context_->eval));
-      }
-      RETURN_IF_ERROR(writer_.Compute(&row));
-    }
-    return {};
   }
 
   const MergeNode& node_;

@@ -1,20 +1,34 @@
 #include "sql/exec/operators.h"
 
+#include <numeric>
+
 #include "absl/hash/hash.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/expr/wide_values.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
 
 namespace steno::sql {
 
+void RowQueue::Push(Row row) {
+  bytes_ += HeapBytesOf(row);
+  rows_.push_back(std::move(row));
+}
+
 bool RowQueue::Pop(Batch* out) {
   if (empty()) return false;
   *out = Batch(*types_);
-  const size_t n = std::min(size(), static_cast<size_t>(kBatchRows));
-  for (size_t i = 0; i < n; ++i) out->AppendRow(std::move(rows_[taken_++]));
+  const bool takes_all =
+      size() <= static_cast<size_t>(kBatchRows) && bytes_ <= kComputedBytesPerBatch;
+  int64_t bytes = 0;
+  while (!empty() && !out->full() && bytes < kComputedBytesPerBatch) {
+    if (!takes_all) bytes += HeapBytesOf(rows_[taken_]);
+    out->AppendRow(std::move(rows_[taken_++]));
+  }
+  bytes_ = takes_all ? 0 : bytes_ - bytes;
   if (taken_ == rows_.size()) {
     rows_.clear();
     taken_ = 0;
@@ -87,6 +101,12 @@ Batch Select(const Batch& in, const std::vector<uint32_t>& selection) {
   }
   out.SetRows(selection.size());
   return out;
+}
+
+Batch Slice(const Batch& in, size_t begin, size_t end) {
+  std::vector<uint32_t> selection(end - begin);
+  std::iota(selection.begin(), selection.end(), static_cast<uint32_t>(begin));
+  return Select(in, selection);
 }
 
 Row Concat(const Row& left, const Row& right) {

@@ -61,26 +61,29 @@ ExprPtr OverInputOf(const ProjectNode& project, const ExprPtr& e);
 // Makes the buffers that CteScan reads; runs nothing yet.
 void OpenCtes(const PlannedStatement& plan, ExecContext* context);
 
+// About what the values of a batch may take up.
+inline constexpr int64_t kComputedBytesPerBatch = 4 << 20;
+
 // Turns rows into batches: an operator that makes rows one by one pushes them, and its Next hands
 // out what has gathered.
 class RowQueue {
  public:
   explicit RowQueue(const std::vector<Type>* types) : types_(types) {}
-  void Push(Row row) { rows_.push_back(std::move(row)); }
+  void Push(Row row);
   size_t size() const { return rows_.size() - taken_; }
   bool empty() const { return size() == 0; }
-  bool full() const { return size() >= static_cast<size_t>(kBatchRows); }
-  // Moves up to kBatchRows rows into `out`; false if there is none.
+  bool full() const {
+    return size() >= static_cast<size_t>(kBatchRows) || bytes_ >= kComputedBytesPerBatch;
+  }
+  // Moves a batch of rows into `out`; false if there is none.
   bool Pop(Batch* out);
 
  private:
   const std::vector<Type>* types_;
   std::vector<Row> rows_;
   size_t taken_ = 0;
+  int64_t bytes_ = 0;  // on the heap, of the rows that were not taken
 };
-
-// About what the computed values of a batch may take up.
-inline constexpr int64_t kComputedBytesPerBatch = 4 << 20;
 
 // Reads everything of `input`, charging the rows to the statement.
 Task<SqlResult<std::vector<Row>>> ReadAll(Cursor* input, ExecContext* context);
@@ -95,6 +98,7 @@ bool ConcernsReadersOnly(const SqlError& error);
 
 // The rows of `in` that `selection` lists.
 Batch Select(const Batch& in, const std::vector<uint32_t>& selection);
+Batch Slice(const Batch& in, size_t begin, size_t end);
 Row Concat(const Row& left, const Row& right);
 Row NullRow(size_t width);
 // 57014 where the statement was cancelled.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <span>
 
+#include "sql/exec/batch_size.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/expr/function.h"
@@ -11,9 +12,6 @@
 
 namespace steno::sql {
 namespace {
-
-constexpr size_t kFirstRows = 16;
-constexpr size_t kGrowth = 8;
 
 // The other expressions of a row must see what set_config() has set for that row.
 bool ChangesSettings(const ExprList& exprs) {
@@ -31,10 +29,12 @@ class ProjectCursor : public Cursor {
         context_(context),
         input_(OpenBefore(node.exprs, *node.inputs[0], context)),
         awaited_(Awaited::By(node.exprs)),
-        rows_max_(awaited_.routines || ChangesSettings(node.exprs) ? 1 : RowsAtOnce(node.exprs)),
-        rows_(rows_max_) {
+        rows_max_(awaited_.routines || ChangesSettings(node.exprs) ? 1 : RowsAtOnce(node.exprs)) {
     wide_ = std::any_of(node.exprs.begin(), node.exprs.end(), ComputesWideValue);
-    if (wide_) rows_ = std::min(rows_max_, kFirstRows);
+    // The rows share a constant, but whoever encodes them copies it.
+    int64_t constant_bytes = 0;
+    for (const ExprPtr& expr : node.exprs) constant_bytes += HeapBytesOf(expr->value);
+    rows_max_ = std::min(rows_max_, RowsPerBatch(1, constant_bytes));
     for (size_t i = 0; i < node.exprs.size(); ++i) {
       const auto is_it = [&](const ExprPtr& other) {
         return other->kind == ExprKind::kColumn && other->index == node.exprs[i]->index;
@@ -70,6 +70,10 @@ class ProjectCursor : public Cursor {
       SqlStatus computed;
       if (awaited_.nothing()) {
         computed = Compute(in, /*passes_on=*/true, out);
+        if (computed.has_value() && out->columns() < node_.exprs.size()) {
+          input_.PutBack(std::move(in));
+          continue;
+        }
         if (computed.has_value()) PassOn(&in, out);
       } else {
         std::function<SqlStatus()> compute = [&] {
@@ -88,10 +92,12 @@ class ProjectCursor : public Cursor {
  private:
   size_t RowsAtATime() const {
     if (one_by_one_) return 1;
-    return wanted_ == 0 ? rows_ : std::min(rows_, static_cast<size_t>(wanted_));
+    const size_t rows = wide_ ? std::min(sizer_.rows(), rows_max_) : rows_max_;
+    return wanted_ == 0 ? rows : std::min(rows, static_cast<size_t>(wanted_));
   }
 
-  // `passes_on`: leaves out the columns that PassOn adds.
+  // `passes_on`: leaves out the columns that PassOn adds. Then `out` lacks columns if the values
+  // are much longer than expected, and the caller has to retry with fewer rows.
   SqlStatus Compute(const Batch& in, bool passes_on, Batch* out) {
     *out = Batch();
     int64_t bytes = 0;
@@ -102,14 +108,18 @@ class ProjectCursor : public Cursor {
         out->AddColumn(std::move(column));
         continue;
       }
-      RETURN_IF_ERROR(Evaluate(*expr, in, *context_->eval, &column));
-      if (wide_ && ComputesWideValue(expr)) {
-        for (const Datum& value : column.values()) bytes += HeapBytesOf(value);
+      const bool is_wide = wide_ && ComputesWideValue(expr);
+      const auto evaluate = is_wide && passes_on && !volatile_ ? EvaluateFirstRows : Evaluate;
+      RETURN_IF_ERROR(evaluate(*expr, in, *context_->eval, &column));
+      if (is_wide) bytes += WideBytesOf(column);
+      if (column.size() < in.rows()) {
+        sizer_.Note(column.size(), bytes);
+        return {};
       }
       out->AddColumn(std::move(column));
     }
     if (!passes_on) out->SetRows(in.rows());
-    if (wide_) rows_ = RowsNext(in.rows(), bytes);
+    if (wide_) sizer_.Note(in.rows(), bytes);
     return {};
   }
 
@@ -138,24 +148,16 @@ class ProjectCursor : public Cursor {
       }
     }
     out->SetRows(in.rows());
-    if (wide_) rows_ = RowsNext(in.rows(), bytes);
+    if (wide_) sizer_.Note(in.rows(), bytes);
     return {};
-  }
-
-  // `bytes`: of the long values that were made.
-  size_t RowsNext(size_t rows, int64_t bytes) const {
-    const auto fitting = static_cast<size_t>(static_cast<int64_t>(rows) * kComputedBytesPerBatch /
-                                             std::max<int64_t>(bytes, 1));
-    const size_t most = std::min(std::max(rows, rows_) * kGrowth, rows_max_);
-    return std::clamp<size_t>(fitting, 1, most);
   }
 
   const ProjectNode& node_;
   ExecContext* const context_;
   SlicedInput input_;
   const Awaited awaited_;
-  const size_t rows_max_;
-  size_t rows_;                  // of the next batch, at most
+  size_t rows_max_;
+  BatchSizer sizer_;             // if wide_
   std::vector<bool> passed_on_;  // exprs that are the first to ask for a column, as it is
   bool wide_ = false;
   bool volatile_ = false;

@@ -30,6 +30,12 @@ void CutPage(size_t rows, kv::Span span, bool reverse, RowSource::Page* page) {
 
 }  // namespace
 
+int64_t BytesOf(const std::vector<RowSource::Page>& pages) {
+  int64_t bytes = 0;
+  for (const RowSource::Page& page : pages) bytes += std::ssize(page.rows.entries.arena);
+  return bytes;
+}
+
 RowSource::RowSource(TablePtr table, uint32_t index_id, const std::vector<int>& ordinals,
                      ExecContext* context, std::shared_ptr<const RowReader> reader)
     : table_(std::move(table)),

@@ -108,4 +108,7 @@ class RowSource {
   bool leaves_encoded_ = false;
 };
 
+// Returns the size of their index entries.
+int64_t BytesOf(const std::vector<RowSource::Page>& pages);
+
 }  // namespace steno::sql

@@ -16,6 +16,7 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
+#include "sql/exec/batch_size.h"
 #include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
 #include "sql/exec/measured.h"
@@ -176,7 +177,7 @@ class ScanCursor : public Cursor {
 
   Task<SqlStatus> ReadSpans() {
     if (!rest_.has_value() && ahead_.empty() && ReadsAhead()) {
-      const size_t count = std::min(spans_.size() - next_span_, kSpansPerScan);
+      const size_t count = std::min(spans_.size() - next_span_, spans_per_scan_);
       const auto begin = spans_.begin() + static_cast<std::ptrdiff_t>(next_span_);
       std::vector<kv::Span> spans(std::move_iterator(begin),
                                   std::move_iterator(begin + static_cast<std::ptrdiff_t>(count)));
@@ -185,6 +186,8 @@ class ScanCursor : public Cursor {
       SqlResult<std::vector<RowSource::Page>> pages =
           co_await source_.Scan(std::move(spans), node_.reverse, 0);
       CO_RETURN_IF_ERROR(pages);
+      // Each span returns a row, however large.
+      spans_per_scan_ = std::min(kSpansPerScan, RowsPerBatch(count, BytesOf(*pages)));
       std::move(pages->begin(), pages->end(), std::back_inserter(ahead_));
     }
     if (!rest_.has_value() && !ahead_.empty()) {
@@ -457,6 +460,7 @@ class ScanCursor : public Cursor {
   int64_t page_keys_ = 0;
   std::vector<kv::Span> spans_;
   size_t next_span_ = 0;
+  size_t spans_per_scan_ = kSpansPerScan;
   std::optional<kv::Span> rest_;       // of the span being read
   std::deque<RowSource::Page> ahead_;  // of the spans behind it
   RowSource::Rows page_;

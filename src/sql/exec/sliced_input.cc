@@ -24,10 +24,8 @@ Task<SqlResult<bool>> SlicedInput::Next(size_t rows, Batch* out) {
     parts_.pop_back();
     co_return true;
   }
-  std::vector<uint32_t> selection;
   const size_t end = std::min(part.next + rows, part.batch.rows());
-  while (part.next < end) selection.push_back(static_cast<uint32_t>(part.next++));
-  *out = Select(part.batch, selection);
+  *out = Slice(part.batch, std::exchange(part.next, end), end);
   if (part.next == part.batch.rows()) parts_.pop_back();
   co_return true;
 }

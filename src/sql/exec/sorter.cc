@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/exec/operators.h"
+#include "sql/expr/wide_values.h"
 #include "sql/types/compare.h"
 #include "sql/types/string_types.h"
 
@@ -174,6 +175,16 @@ void Sorter::Trim() {
   trimmed_ = keep_ > 0;
 }
 
+size_t Sorter::EndOfRows(size_t begin, size_t end, int64_t bytes) const {
+  end = std::min(end, begin + kBatch);
+  if (rows_.bytes() <= bytes) return end;
+  for (; begin < end && bytes > 0; ++begin) {
+    const std::span<const Datum> row = rows_[items_[begin].row];
+    bytes -= static_cast<int64_t>(row.size_bytes()) + HeapBytesOf(row);
+  }
+  return begin;
+}
+
 Batch Sorter::TakeRows(size_t begin, size_t end) {
   Batch out;
   for (size_t c = 0; c < types_.size(); ++c) {
@@ -190,15 +201,14 @@ SqlStatus Sorter::SpillRun() {
   if (rows_.empty()) return {};
   SortRows();
   const auto end = static_cast<size_t>(std::min(static_cast<int64_t>(items_.size()), keep_));
-  // Few long rows make a block.
-  const auto row_bytes = static_cast<size_t>(rows_.bytes()) / rows_.size() + 1;
-  const size_t step = std::clamp<size_t>((size_t{128} << 10) / row_bytes, 1, kBatch);
+  constexpr int64_t kBlockBytes = 128 << 10;
   // With little memory there are many runs: one file for all of them.
   auto run = std::make_unique<SpilledBatches>(node_, context_,
                                               runs_.empty() ? nullptr : runs_.back().get());
-  for (size_t i = 0; i < end; i += step) {
+  for (size_t i = 0; i < end;) {
     RETURN_IF_ERROR(CheckCancel(*context_));
-    RETURN_IF_ERROR(run->Add(TakeRows(i, std::min(i + step, end))));
+    const size_t begin = std::exchange(i, EndOfRows(i, end, kBlockBytes));
+    RETURN_IF_ERROR(run->Add(TakeRows(begin, i)));
   }
   runs_.push_back(std::move(run));
   rows_.Clear();
@@ -307,7 +317,7 @@ SqlResult<bool> Sorter::Merge(Batch* out) {
 SqlResult<bool> Sorter::Next(Batch* out) {
   if (!runs_.empty()) return Merge(out);
   if (next_ == items_.size()) return false;
-  const size_t end = std::min(next_ + kBatch, items_.size());
+  const size_t end = EndOfRows(next_, items_.size(), kComputedBytesPerBatch);
   *out = TakeRows(next_, end);
   next_ = end;
   return true;

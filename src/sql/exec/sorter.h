@@ -98,6 +98,8 @@ class Sorter final : public RowSieve {
   void Trim();
   // Behind as many rows as are wanted. REQUIRES: trimmed_.
   bool ComesTooLate(const Batch& batch, size_t row) const;
+  // Returns the end of the items from `begin` on that make a batch of about `bytes`.
+  size_t EndOfRows(size_t begin, size_t end, int64_t bytes) const;
   Batch TakeRows(size_t begin, size_t end);
   SqlStatus SpillRun();
   SqlStatus OpenRuns(size_t begin, size_t end);

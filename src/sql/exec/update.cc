@@ -5,6 +5,7 @@
 
 #include "kv/api/lock_only.h"
 #include "sql/catalog/catalog.h"
+#include "sql/exec/assigned_rows.h"
 #include "sql/exec/change_queue.h"
 #include "sql/exec/key_set.h"
 #include "sql/exec/operators.h"
@@ -194,41 +195,32 @@ class UpdateCursor final : public ChangeCursor {
   bool CallsFunctions() const override { return awaited_.routines || triggers_.fires_before(); }
 
   Task<SqlStatus> Apply(std::vector<Row> rows) override {
-    std::vector<Row> changed;
-    SqlStatus computed;
-    if (awaited_.nothing()) {
-      computed = Compute(rows, &changed);
-    } else {
-      std::function<SqlStatus()> compute = [&] { return Compute(rows, &changed); };
-      computed = co_await ComputeAwaited(context_, awaited_, rows.size(), std::move(compute));
-    }
-    CO_RETURN_IF_ERROR(computed);
-    if (triggers_.fires_before()) {
-      CO_ASSIGN_OR_RETURN(const bool wanted, co_await Fire(rows.data(), changed.data()));
-      if (!wanted) co_return SqlStatus();
-      computed = co_await (table_.is_view ? writer_.CheckRows(changed, 'w')
-                                          : writer_.ComputeWithCalls(&changed));
+    for (std::span<Row> rest = rows; !rest.empty();) {
+      AssignedRows assigned(rest);
+      std::function<SqlStatus()> compute = [&] {
+        return assigned.Compute(node_.assignments, writer_, *context_->eval);
+      };
+      SqlStatus computed;
+      if (awaited_.nothing()) {
+        computed = compute();
+      } else {
+        computed = co_await ComputeAwaited(context_, awaited_, rest.size(), std::move(compute));
+      }
       CO_RETURN_IF_ERROR(computed);
-    }
-    for (size_t i = 0; i < rows.size(); ++i) {
-      CO_RETURN_IF_ERROR(Keep(std::move(rows[i]), std::move(changed[i])));
+      std::vector<Row>& changed = assigned.rows();
+      if (triggers_.fires_before()) {
+        CO_ASSIGN_OR_RETURN(const bool wanted, co_await Fire(rest.data(), changed.data()));
+        if (!wanted) co_return SqlStatus();
+        computed = co_await (table_.is_view ? writer_.CheckRows(changed, 'w')
+                                            : writer_.ComputeWithCalls(&changed));
+        CO_RETURN_IF_ERROR(computed);
+      }
+      for (size_t i = 0; i < changed.size(); ++i) {
+        CO_RETURN_IF_ERROR(Keep(std::move(rest[i]), std::move(changed[i])));
+      }
+      rest = rest.subspan(changed.size());
     }
     co_return SqlStatus();
-  }
-
-  // The new rows of the table for these of the input.
-  SqlStatus Compute(const std::vector<Row>& rows, std::vector<Row>* changed) {
-    const auto width = static_cast<ptrdiff_t>(table_.columns.size());
-    changed->clear();
-    for (const Row& input : rows) {
-      Row& row = changed->emplace_back(input.begin(), input.begin() + width);
-      for (const Assignment& assignment : node_.assignments) {
-        ASSIGN_OR_RETURN(row[static_cast<size_t>(assignment.ordinal)],
-                         EvaluateOn(*assignment.value, input, *context_->eval));
-      }
-      RETURN_IF_ERROR(writer_.Compute(&row));
-    }
-    return {};
   }
 
   SqlStatus Keep(Row input, Row changed) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/exec/batch_size.h"
 #include "sql/exec/charges.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/window_arguments.h"
@@ -181,21 +182,18 @@ class WindowCursor : public Cursor {
 
   // The batch's rows up to `end` are the partition's.
   SqlStatus AddRows(size_t end) {
-    const size_t begin = std::exchange(next_, end);
-    if (begin == end) return {};
-    if (!arguments_.computes()) return rows_.Add(batch_, begin, end);
+    if (next_ == end) return {};
+    if (!arguments_.computes()) return rows_.Add(batch_, std::exchange(next_, end), end);
     // Arguments of other partitions' rows are not computed yet: they may fail.
-    Batch part;
-    if (begin == 0 && end == batch_.rows()) {
-      part = std::exchange(batch_, Batch());
-      next_ = 0;
-    } else {
-      std::vector<uint32_t> selection;
-      for (size_t row = begin; row < end; ++row) selection.push_back(static_cast<uint32_t>(row));
-      part = Select(batch_, selection);
+    while (next_ < end) {
+      const size_t begin = std::exchange(next_, std::min(end, next_ + sizer_.rows()));
+      const bool is_whole = next_ - begin == batch_.rows();
+      Batch part = is_whole ? std::exchange(batch_, Batch()) : Slice(batch_, begin, next_);
+      RETURN_IF_ERROR(arguments_.Compute(context_->eval, &part));
+      sizer_.Note(part.rows(), WideBytesOf(part));
+      RETURN_IF_ERROR(rows_.Add(part, 0, part.rows()));
     }
-    RETURN_IF_ERROR(arguments_.Compute(context_->eval, &part));
-    return rows_.Add(part, 0, part.rows());
+    return {};
   }
 
   SqlStatus Enter() {
@@ -231,7 +229,9 @@ class WindowCursor : public Cursor {
     while (!AtEnd() && !IsFull(*out, most)) {
       partition_->Next();
       for (size_t c = 0; c < width; ++c) {
-        out->mutable_column(c).Append(rows_.Get(partition_->row(), c));
+        const Datum& value = rows_.Get(partition_->row(), c);
+        computed_bytes_ += HeapBytesOf(value);
+        out->mutable_column(c).Append(value);
       }
       for (size_t i = 0; i < node_.calls.size(); ++i) {
         ASSIGN_OR_RETURN(Datum value, aggregates_[i] != nullptr
@@ -273,6 +273,7 @@ class WindowCursor : public Cursor {
   ExecContext* const context_;
   const CursorPtr input_;
   WindowArguments arguments_;
+  BatchSizer sizer_;  // for computing them
   PartitionRows rows_;
   std::optional<WindowPartition::Offsets> offsets_;
   std::optional<WindowPartition> partition_;  // that is being computed; none: it is to be read

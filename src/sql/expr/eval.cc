@@ -29,12 +29,21 @@ bool RunsByColumn(const Expr& e) {
   return e.kind == ExprKind::kCast;
 }
 
-// Evaluates over the rows from `begin` to `end` of a batch.
+// Well above what steps and batches aim at, since the work on the rows after a cut is lost.
+constexpr int64_t kCutBytes = 8 << 20;
+
+// Evaluates `root` over the rows from `begin` to `end` of a batch. If the values turn out to be
+// long, it cuts off the later rows.
 class ColumnEvaluator {
  public:
-  ColumnEvaluator(const Batch& input, size_t begin, size_t end, EvalContext& context,
-                  ArrayLookups* lookups)
-      : input_(input), begin_(begin), end_(end), context_(context), lookups_(lookups) {}
+  ColumnEvaluator(const Expr& root, const Batch& input, size_t begin, size_t end,
+                  EvalContext& context, ArrayLookups* lookups)
+      : root_(root),
+        input_(input),
+        begin_(begin),
+        end_(end),
+        context_(context),
+        lookups_(lookups) {}
 
   void Fill(const Expr& e, Column* out) {
     out->set_type(e.type);
@@ -51,6 +60,8 @@ class ColumnEvaluator {
 
   // What long values between the columns and the result have taken up.
   int64_t scratch_bytes() const { return scratch_bytes_; }
+  int64_t result_bytes() const { return result_bytes_; }
+  size_t end() const { return end_; }
 
  private:
   // The values of an argument: a column of the batch need not be copied.
@@ -77,16 +88,24 @@ class ColumnEvaluator {
     }
     Fill(e, &out->scratch);
     out->column = &out->scratch;
-    if (!IsWide(e.type.id)) return;
-    for (size_t i = 0; i < out->scratch.size(); ++i) {
-      scratch_bytes_ += HeapBytesOf(out->scratch.Get(i));
-    }
+  }
+
+  // Counts the value of `e` for `row`, and adds it to *bytes, which are those of its column.
+  void CountWide(const Expr& e, size_t row, const Datum& value, int64_t* bytes) {
+    const int64_t added = HeapBytesOf(value);
+    (&e == &root_ ? result_bytes_ : scratch_bytes_) += added;
+    *bytes += added;
+    // Other arguments may have been computed for the later rows, and will be again.
+    if (*bytes > kCutBytes && VolatilityOf(root_) != Volatility::kVolatile) end_ = row + 1;
   }
 
   void FillByRow(const Expr& e, Column* out) {
+    const bool is_wide = IsWide(e.type.id);
+    int64_t bytes = 0;
     for (size_t row = begin_; row < end_ && !context_.failed; ++row) {
       if (!GoesOn(row)) return;
       out->Append(EvalNode(e, BatchRow{input_, row}, context_, lookups_));
+      if (is_wide) CountWide(e, row, out->values().back(), &bytes);
     }
   }
 
@@ -113,6 +132,8 @@ class ColumnEvaluator {
     for (size_t i = 0; i < args.size(); ++i) {
       if (args[i].is_the_same) values[i] = args[i].column->Get(0);
     }
+    const bool is_wide = IsWide(e.type.id);
+    int64_t bytes = 0;
     for (size_t row = 0; row < end_ - begin_; ++row) {
       if (!GoesOn(row)) return;
       for (size_t i = 0; i < args.size(); ++i) {
@@ -120,15 +141,18 @@ class ColumnEvaluator {
       }
       out->Append(ApplyNode(e, {values.data(), values.size()}, context_));
       if (context_.failed) return;
+      if (is_wide) CountWide(e, begin_ + row, out->values().back(), &bytes);
     }
   }
 
+  const Expr& root_;
   const Batch& input_;
   const size_t begin_;
-  const size_t end_;
+  size_t end_;
   EvalContext& context_;
   ArrayLookups* const lookups_;
   int64_t scratch_bytes_ = 0;
+  int64_t result_bytes_ = 0;
 };
 
 // Whether values are made on the way to the result that may be long.
@@ -144,35 +168,47 @@ constexpr int64_t kScratchBytes = 1 << 20;
 constexpr size_t kGrowth = 8;
 
 // Appends the values for all rows, or up to the first failure: for all rows at once, but where long
-// values are made on the way for as many at a time as keep those bounded.
+// values are made on the way for as many at a time as keep those bounded. Stops once the
+// results have used up `bytes_left`.
 void FillInSteps(const Expr& e, const Batch& input, EvalContext& context, ArrayLookups* lookups,
-                 Column* out) {
+                 Column* out, int64_t bytes_left = INT64_MAX) {
   out->Reserve(out->size() + input.rows());
   size_t step = HasWideScratch(e) ? 1 : input.rows();
-  for (size_t row = 0; row < input.rows() && !context.failed;) {
-    const size_t rows = std::min(step, input.rows() - row);
-    ColumnEvaluator evaluator(input, row, row + rows, context, lookups);
+  for (size_t row = 0; row < input.rows() && !context.failed && bytes_left >= 0;) {
+    ColumnEvaluator evaluator(e, input, row, std::min(row + step, input.rows()), context, lookups);
     evaluator.Fill(e, out);
+    const size_t rows = evaluator.end() - row;
     row += rows;
+    bytes_left -= evaluator.result_bytes();
     const int64_t bytes = std::max<int64_t>(evaluator.scratch_bytes(), 1);
     const auto fitting = static_cast<size_t>(static_cast<int64_t>(rows) * kScratchBytes / bytes);
     step = std::clamp<size_t>(fitting, 1, rows * kGrowth);
   }
 }
 
-}  // namespace
-
-SqlStatus Evaluate(const Expr& expr, const Batch& input, EvalContext& context, Column* out) {
+SqlStatus FillColumn(const Expr& expr, const Batch& input, EvalContext& context, int64_t bytes_max,
+                     Column* out) {
   const EvaluationScope scope;
   out->set_type(expr.type);
   if (input.rows() == 1) {
     out->Append(EvalNode(expr, BatchRow{input, 0}, context));
   } else {
     ArrayLookups lookups;
-    FillInSteps(expr, input, context, &lookups, out);
+    FillInSteps(expr, input, context, &lookups, out, bytes_max);
   }
   if (context.failed) return TakeError(context);
   return {};
+}
+
+}  // namespace
+
+SqlStatus Evaluate(const Expr& expr, const Batch& input, EvalContext& context, Column* out) {
+  return FillColumn(expr, input, context, INT64_MAX, out);
+}
+
+SqlStatus EvaluateFirstRows(const Expr& expr, const Batch& input, EvalContext& context,
+                            Column* out) {
+  return FillColumn(expr, input, context, kCutBytes, out);
 }
 
 SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row,

@@ -56,6 +56,9 @@ struct EvalContext {
 
 // Appends the expression's value for every row of `input` to `out`, which gets its type.
 SqlStatus Evaluate(const Expr& expr, const Batch& input, EvalContext& context, Column* out);
+// The same, but it may stop early if the values are long. REQUIRES: `expr` is not volatile.
+SqlStatus EvaluateFirstRows(const Expr& expr, const Batch& input, EvalContext& context,
+                            Column* out);
 
 // The value for one row.
 SqlResult<Datum> EvaluateRow(const Expr& expr, const Batch& input, size_t row,

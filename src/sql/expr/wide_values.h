@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 
 #include "sql/expr/expr.h"
 
@@ -18,6 +19,12 @@ inline bool ComputesWideValue(const ExprPtr& e) {
 
 inline int64_t HeapBytesOf(const Datum& value) {
   return value.kind() < Datum::Kind::kString ? 0 : static_cast<int64_t>(value.HeapBytes());
+}
+
+inline int64_t HeapBytesOf(std::span<const Datum> values) {
+  int64_t bytes = 0;
+  for (const Datum& value : values) bytes += HeapBytesOf(value);
+  return bytes;
 }
 
 }  // namespace steno::sql

@@ -26,6 +26,11 @@ kv::Error HistoricalError(const kv::Refusal& refusal) {
   return ToError(refusal);
 }
 
+bool IsSkippedGet(const kv::Reply& reply) {
+  const auto* get = std::get_if<kv::GetReply>(&reply);
+  return get != nullptr && get->skipped;
+}
+
 }  // namespace
 
 HistoricalTxn::HistoricalTxn(const TxnContext* context, kv::TxnId id, kv::TxnOptions options)
@@ -67,7 +72,8 @@ std::optional<kv::Error> HistoricalTxn::CheckGuards(std::span<const kv::Reply> r
 }
 
 Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::Request> requests,
-                                                               std::string program) {
+                                                               std::string program,
+                                                               int64_t value_bytes_max) {
   if (failure_.has_value()) co_return *failure_;
   // The time may come from a node whose clock is ahead. A read ahead of all clocks would push
   // writers into the future.
@@ -75,8 +81,10 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
     co_await Sleep((meta_.read_ts.wall_us() - now.wall_us() + 1) * 1000);
   }
   const size_t count = requests.size();
-  kv::BatchRequest batch{
-      .txn = meta_, .requests = std::move(requests), .program = std::move(program)};
+  kv::BatchRequest batch{.txn = meta_,
+                         .requests = std::move(requests),
+                         .program = std::move(program),
+                         .value_bytes_max = value_bytes_max};
   for (const kv::Guard& guard : guards_) {
     batch.requests.emplace_back(kv::GetRequest{.key = guard.key});
   }
@@ -87,7 +95,12 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
   if (!routed.ok()) co_return HistoricalError(routed.refusal());
   std::vector<kv::Reply>& replies = routed.response.replies();
   if (replies.size() != batch.requests.size()) co_return ReplyOfWrongKind();
-  if (auto error = CheckGuards(std::span(replies).subspan(count))) co_return *std::move(error);
+  const auto of_guards = std::span(replies).subspan(count);
+  if (value_bytes_max > 0 && std::ranges::any_of(of_guards, IsSkippedGet)) {
+    CO_RETURN_IF_ERROR(co_await Send(std::vector<kv::Request>()));
+  } else if (auto error = CheckGuards(of_guards)) {
+    co_return *std::move(error);
+  }
   replies.resize(count);
   co_return std::move(replies);
 }
@@ -104,20 +117,28 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> HistoricalTxn::MultiGet(std::vect
                                                                        kv::GetOptions options) {
   if (options.lock != kv::LockStrength::kNone) co_return RefuseWrite();
   std::vector<kv::GetResult> results;
-  while (results.size() < keys.size()) {
+  const bool is_limited = options.bytes_max > 0 && keys.size() > 1 &&
+                          context_->features->Has(kv::Feature::kShortCommits);
+  int64_t bytes_left = options.bytes_max;
+  while (results.size() < keys.size() && (!is_limited || bytes_left > 0)) {
     const size_t end = std::min(results.size() + context_->thresholds.batch_keys, keys.size());
     std::vector<kv::Request> requests;
     for (size_t i = results.size(); i < end; ++i) {
       requests.emplace_back(kv::GetRequest{.key = std::move(keys[i])});
     }
-    CO_ASSIGN_OR_RETURN(std::vector<kv::Reply> replies, co_await Send(std::move(requests)));
+    CO_ASSIGN_OR_RETURN(
+        std::vector<kv::Reply> replies,
+        co_await Send(std::move(requests), std::string(), is_limited ? bytes_left : 0));
     for (kv::Reply& reply : replies) {
       auto* get = std::get_if<kv::GetReply>(&reply);
       if (get == nullptr) co_return ReplyOfWrongKind();
       const kv::Timestamp version = get->value.has_value() ? get->version : kv::Timestamp();
-      results.push_back({.value = std::move(get->value), .version = version});
+      if (get->value.has_value()) bytes_left -= std::ssize(*get->value);
+      results.push_back(
+          {.value = std::move(get->value), .version = version, .skipped = get->skipped});
     }
   }
+  results.resize(keys.size(), {.skipped = true});
   co_return results;
 }
 

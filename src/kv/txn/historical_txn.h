@@ -67,7 +67,8 @@ class HistoricalTxn final : public kv::Txn {
   kv::Error RefuseWrite();
   // Sends the requests together with reads of the unproven guards. Returns one reply per request.
   Task<kv::KvResult<std::vector<kv::Reply>>> Send(std::vector<kv::Request> requests,
-                                                  std::string program = {});
+                                                  std::string program = {},
+                                                  int64_t value_bytes_max = 0);
   std::optional<kv::Error> CheckGuards(std::span<const kv::Reply> replies);
 
   const TxnContext* const context_;

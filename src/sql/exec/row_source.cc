@@ -28,6 +28,25 @@ void CutPage(size_t rows, kv::Span span, bool reverse, RowSource::Page* page) {
   page->rows.keys.resize(rows);
 }
 
+// Keeps the results before the first key that was skipped for the byte limit, and not for a lock.
+Task<SqlStatus> CutAtByteLimit(kv::Txn* txn, const std::vector<kv::Key>* keys,
+                               kv::GetOptions options, std::vector<kv::GetResult>* results) {
+  std::vector<kv::Key> skipped;
+  std::vector<size_t> places;
+  for (size_t i = 0; i < keys->size(); ++i) {
+    if (!(*results)[i].skipped) continue;
+    skipped.push_back((*keys)[i]);
+    places.push_back(i);
+  }
+  if (skipped.empty()) co_return SqlStatus();
+  options.bytes_max = 0;
+  const auto again = co_await GetPresence(txn, std::move(skipped), options);
+  if (!again.has_value()) co_return FromKvError(again.error());
+  const auto first = std::ranges::find(*again, false, &kv::GetResult::skipped);
+  if (first != again->end()) results->resize(places[static_cast<size_t>(first - again->begin())]);
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 int64_t BytesOf(const std::vector<RowSource::Page>& pages) {
@@ -57,18 +76,21 @@ SqlError RowSource::Damaged() const {
 }
 
 Task<SqlResult<RowSource::Found>> RowSource::Get(std::vector<kv::Key> keys, LockMode lock) {
-  // A reply does not say why it skips a key, so SKIP LOCKED cannot have a byte limit.
   const bool skips_locked = lock.wait == kv::WaitPolicy::kSkip;
   keys.resize(std::min(keys.size(), keys_per_get_));
   Found out;
   if (keys.empty()) co_return out;
+  const bool is_limited = !skips_locked || keys.size() > kSkipLockedKeysUnlimited;
   const kv::GetOptions options{.lock = lock.strength,
                                .wait = lock.wait,
                                .snapshot = snapshot(),
                                .columns = reader_->ColumnsRead(),
-                               .bytes_max = skips_locked ? 0 : 2 * kFetchBytesMax};
+                               .bytes_max = is_limited ? 2 * kFetchBytesMax : 0};
   auto got = co_await context_->TxnFor(*table_)->MultiGet(keys, options);
   if (!got.has_value()) co_return FromKvError(got.error());
+  if (skips_locked && is_limited) {
+    CO_RETURN_IF_ERROR(co_await CutAtByteLimit(context_->TxnFor(*table_), &keys, options, &*got));
+  }
   const int64_t bytes_end = fetched_bytes_ + kFetchBytesMax;
   for (const kv::GetResult& result : *got) {
     if (result.skipped && !skips_locked) break;

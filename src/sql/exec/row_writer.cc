@@ -347,7 +347,9 @@ Task<SqlStatus> RowWriter::LockForUpsert(std::span<const Row> rows,
   std::vector<kv::Key> keys;
   for (const UniqueEntry& entry : arbiters) keys.push_back(entry.key);
   const kv::GetOptions options{.lock = kv::LockStrength::kExclusive};
-  const auto got = co_await context_->txn->MultiGet(std::move(keys), options);
+  // The row behind a longer index entry is locked in its turn.
+  constexpr size_t kEntryBytesMax = 4 << 10;
+  const auto got = co_await GetPresence(context_->txn, std::move(keys), options, kEntryBytesMax);
   if (!got.has_value()) co_return FromKvError(got.error());
   std::vector<kv::Key> primaries;
   std::vector<bool> exists(rows.size());
@@ -355,7 +357,7 @@ Task<SqlStatus> RowWriter::LockForUpsert(std::span<const Row> rows,
     const UniqueEntry& entry = arbiters[i];
     if (!(*got)[i].value.has_value()) continue;
     exists[entry.row] = true;
-    if (entry.index->primary) continue;
+    if (entry.index->primary || (*got)[i].value->empty()) continue;
     const RowReader reader(table_.get(), entry.index, {});
     if (!reader.PrimaryKey(entry.key, *(*got)[i].value, &primaries.emplace_back())) {
       co_return DamagedRow();

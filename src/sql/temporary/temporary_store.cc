@@ -439,10 +439,14 @@ class TemporaryTxn final : public kv::Txn {
     std::vector<kv::GetResult> results(keys.size());
     std::vector<kv::Key> others;
     std::vector<size_t> places;
+    int64_t bytes = 0;
     for (size_t i = 0; i < keys.size(); ++i) {
-      if (owned(keys[i])) {
+      if (options.bytes_max > 0 && bytes >= options.bytes_max) {
+        results[i].skipped = true;
+      } else if (owned(keys[i])) {
         auto got = store_.Get(keys[i], options.snapshot);
         if (!got.has_value()) return Give<std::vector<kv::GetResult>>(got.error());
+        bytes += std::ssize(ValueOf(got->value));
         results[i] = *std::move(got);
       } else {
         places.push_back(i);

@@ -9,10 +9,9 @@ import urllib.request
 import cluster as c
 
 POOL_MB = 192
-# The inner rows of a nested loop cannot spill. These take about 60 MB, so three such cursors fit.
-HELD = ("BEGIN; DECLARE held CURSOR FOR SELECT a FROM generate_series(1, 1000000000) a,"
-        " (SELECT repeat('x', 950) || g AS s FROM generate_series(1, 57000) g OFFSET 0) b"
-        " WHERE a < length(s);"
+# An array cannot spill. This one takes about 60 MB, so three such cursors fit.
+HELD = ("BEGIN; DECLARE held CURSOR FOR SELECT a FROM generate_series(1, 1000000000) a"
+        " WHERE a < cardinality(ARRAY(SELECT repeat('x', 1030) || g FROM generate_series(1, 57000) g));"
         " MOVE held")
 # Takes more than three open cursors leave.
 SORTING = "SELECT count(*) FROM (SELECT x FROM generate_series(1, 300000) x ORDER BY x DESC OFFSET 1) y"

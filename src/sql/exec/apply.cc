@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/exec/join_table.h"
+#include "sql/exec/kept_rows.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/subquery_array.h"
 #include "sql/exec/work_table.h"
@@ -30,6 +31,10 @@ class ApplyCursor : public Cursor {
   Task<SqlResult<bool>> Next(Batch* out) override {
     while (queue_.empty()) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
+      if (joining_.has_value()) {
+        CO_RETURN_IF_ERROR(JoinSome());
+        continue;
+      }
       if (next_ >= batch_.rows()) {
         SqlResult<bool> more = co_await left_->Next(&batch_);
         CO_RETURN_IF_ERROR(more);
@@ -67,6 +72,11 @@ class ApplyCursor : public Cursor {
 
  private:
   using Answers = std::unique_ptr<JoinTable>;  // by right_keys
+  struct Joining {
+    Row left;
+    size_t next = 0;  // of answer_
+    bool matched = false;
+  };
 
   bool is_join() const {
     return node_.mode == ApplyNode::Mode::kInner || node_.mode == ApplyNode::Mode::kLeft;
@@ -86,12 +96,13 @@ class ApplyCursor : public Cursor {
   Task<SqlStatus> RunRight(const Row& left) {
     if (answer_ != nullptr && node_.runs_once) co_return SqlStatus();
     std::string values = node_.remember ? ValuesOf(left) : std::string();
-    if (!node_.remember || answers_bytes_ > kAnswersBytesMax) Forget();
+    const bool has_spilled = answer_ != nullptr && answer_->has_spilled();
+    if (!node_.remember || has_spilled || answers_bytes_ > kAnswersBytesMax) Forget();
     const auto [it, is_new] = answers_.try_emplace(std::move(values));
     answer_ = &it->second;
     if (!is_new) co_return SqlStatus();
     answers_bytes_ += static_cast<int64_t>(it->first.size());
-    CO_RETURN_IF_ERROR(charges_.Add(static_cast<int64_t>(it->first.size())));
+    CO_RETURN_IF_ERROR(charges_.AddBeyond(static_cast<int64_t>(it->first.size())));
     co_return co_await ReadRight(left, &it->second);
   }
 
@@ -190,7 +201,7 @@ class ApplyCursor : public Cursor {
         // All values that it does not have come to the same.
         SqlStatus run = co_await RunRight(batch_.GetRow(next_));
         CO_RETURN_IF_ERROR(run);
-        CO_ASSIGN_OR_RETURN(nothing_, AnswerOf(*answer_));
+        CO_ASSIGN_OR_RETURN(nothing_, AnswerOf(answer_->in_memory()));
       }
       answers.Append(*nothing_);
     }
@@ -207,17 +218,17 @@ class ApplyCursor : public Cursor {
 
   void Forget() {
     answers_.clear();
-    charges_.GiveBack(std::exchange(answers_bytes_, 0));
+    answers_bytes_ = 0;
+    charges_.GiveBackAll();
   }
 
-  SqlStatus Keep(Row row, std::vector<Row>* rows) {
-    const int64_t bytes = BytesOf(row);
-    answers_bytes_ += bytes;
-    rows->push_back(std::move(row));
-    return charges_.Add(bytes);
+  SqlStatus Keep(Row row, KeptRows* rows) {
+    answers_bytes_ += BytesOf(row);
+    if (is_join()) return rows->Add(std::move(row), *context_, &charges_);
+    return rows->AddInMemory(std::move(row), &charges_);
   }
 
-  Task<SqlStatus> ReadRight(const Row& left, std::vector<Row>* rows) {
+  Task<SqlStatus> ReadRight(const Row& left, KeptRows* rows) {
     for (const ApplyNode::Binding& binding : node_.bindings) {
       context_->eval->exec_params[static_cast<size_t>(binding.exec_param)] =
           left[static_cast<size_t>(binding.slot)];
@@ -254,8 +265,11 @@ class ApplyCursor : public Cursor {
     }
     SqlStatus run = co_await RunRight(left);
     CO_RETURN_IF_ERROR(run);
-    if (is_join()) co_return Join(left);
-    CO_ASSIGN_OR_RETURN(left.emplace_back(), AnswerOf(*answer_));
+    if (is_join()) {
+      joining_ = Joining{.left = std::move(left)};
+      co_return JoinSome();
+    }
+    CO_ASSIGN_OR_RETURN(left.emplace_back(), AnswerOf(answer_->in_memory()));
     queue_.Push(std::move(left));
     co_return SqlStatus();
   }
@@ -280,10 +294,13 @@ class ApplyCursor : public Cursor {
     return Datum();
   }
 
-  SqlStatus Join(const Row& left) {
-    bool matched = false;
-    for (const Row& right : *answer_) {
-      Row joined = Concat(left, right);
+  // Continues with joining_, until its end or until a batch is full.
+  SqlStatus JoinSome() {
+    auto& [left, next, matched] = *joining_;
+    while (next < answer_->size()) {
+      if (queue_.full()) return {};
+      ASSIGN_OR_RETURN(const Row* const right, answer_->Peek(next++));
+      Row joined = Concat(left, *right);
       if (node_.condition != nullptr) {
         ASSIGN_OR_RETURN(const Datum passes, EvaluateOn(*node_.condition, joined, *context_->eval));
         if (passes.is_null() || !passes.as_bool()) continue;
@@ -294,6 +311,7 @@ class ApplyCursor : public Cursor {
     if (!matched && node_.mode == ApplyNode::Mode::kLeft) {
       queue_.Push(Concat(left, NullRow(node_.inputs[1]->types.size())));
     }
+    joining_.reset();
     return {};
   }
 
@@ -306,10 +324,11 @@ class ApplyCursor : public Cursor {
   Charges charges_;
   // By the bound values, where the node remembers; else the last one alone.
   static constexpr int64_t kAnswersBytesMax = 8 << 20;
-  std::unordered_map<std::string, std::vector<Row>> answers_;
+  std::unordered_map<std::string, KeptRows> answers_;
   int64_t answers_bytes_ = 0;
-  const std::vector<Row>* answer_ = nullptr;  // the one at hand
-  int64_t runs_ = 0;                          // of the right side
+  std::optional<Joining> joining_;
+  const KeptRows* answer_ = nullptr;  // the one at hand
+  int64_t runs_ = 0;                  // of the right side
   // The answers for all values: by keys, of which it has those that some row has.
   bool tried_whole_ = false;
   Answers whole_;

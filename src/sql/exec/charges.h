@@ -4,7 +4,6 @@
 #pragma once
 
 #include <algorithm>
-#include <vector>
 
 #include "sql/exec/exec.h"
 #include "sql/plan/actuals.h"
@@ -52,10 +51,6 @@ class Charges {
     context_.memory.Release(bytes);
   }
   void GiveBackAll() { GiveBack(bytes_); }
-  // For rows that have been charged, as by ReadAll.
-  void TakeOver(const std::vector<Row>& rows) {
-    for (const Row& row : rows) bytes_ += BytesOf(row);
-  }
 
  private:
   static constexpr int64_t kExcessBytesMax = 32 << 20;

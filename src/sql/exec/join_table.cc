@@ -65,6 +65,12 @@ void BatchKeys::Evaluate(const Batch& batch) {
   }
 }
 
+int64_t BatchKeys::ComputedBytes() const {
+  int64_t bytes = 0;
+  for (const Column& column : computed_) bytes += WideBytesOf(column);
+  return bytes;
+}
+
 // --- The table ---
 
 JoinTable::JoinTable(const ExprList& keys, size_t width, ExecContext* context,
@@ -297,9 +303,16 @@ void JoinProbe::Match(const Pair& pair) {
 }
 
 void JoinProbe::EndRow(uint32_t row) {
+  bool matched = matched_;
+  if (passes_ != nullptr) {
+    const size_t place = passes_->batch_begin + row;
+    matched = matched || passes_->matched[place];
+    passes_->matched[place] = matched;
+    if (!passes_->is_last) return;
+  }
   const bool alone =
       type_ == JoinType::kLeft || type_ == JoinType::kFull || type_ == JoinType::kAnti;
-  if (matched_ ? type_ == JoinType::kSemi : alone) given_.push_back({row, kNulls});
+  if (matched ? type_ == JoinType::kSemi : alone) given_.push_back({row, kNulls});
 }
 
 SqlStatus JoinProbe::FilterPairs() {

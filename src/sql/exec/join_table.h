@@ -34,6 +34,8 @@ class BatchKeys {
   // False if one is NULL, which matches nothing.
   bool usable(size_t row) const { return usable_[row]; }
   size_t hash(size_t row) const { return hashes_[row]; }
+  // Returns the size of the long values among the keys that are not columns.
+  int64_t ComputedBytes() const;
 
  private:
   SqlStatus EvaluateColumns(const Batch& batch);
@@ -69,6 +71,8 @@ class JoinTable {
   // whether these were added first or last.
   void Seal(bool scattered = false);
   void Clear();
+  // Returns the keys of the batch that was added last.
+  const BatchKeys& keys() const { return keys_; }
 
   size_t size() const { return rows_.size(); }
   // The row's values, and behind them those of its keys that are not among them.
@@ -129,6 +133,13 @@ class JoinSieve final : public RowSieve {
   mutable size_t refused_ = 0;
 };
 
+// For a right side that is joined in chunks, with a pass over the left side for each.
+struct JoinPasses {
+  std::vector<bool> matched;  // for each left row, in any pass so far
+  size_t batch_begin = 0;     // where the rows of the current left batch are in `matched`
+  bool is_last = false;
+};
+
 // Joins the rows of batches with those of a table, in their order. It keeps its place among the
 // matches of a row, so that it can stop where enough rows have gathered.
 class JoinProbe {
@@ -143,6 +154,11 @@ class JoinProbe {
   // Joins some of them. `out` gets at most kBatchRows rows; none where many pairs gave none.
   // REQUIRES: busy().
   SqlStatus Continue(Batch* out);
+  // Returns the row of the left batch that a row of the last output came from.
+  size_t LeftRowOf(size_t row) const { return given_[row].left; }
+  const BatchKeys& keys() const { return keys_; }
+  // Null: the table has all right rows.
+  void set_passes(JoinPasses* passes) { passes_ = passes; }
 
  private:
   // A left row with an entry, with NULLs, or alone; kEnd: it has no more entries.
@@ -173,6 +189,7 @@ class JoinProbe {
   JoinTable& table_;
   ExecContext& context_;
   ArrayLookups lookups_;
+  JoinPasses* passes_ = nullptr;
 
   const Batch* left_ = nullptr;
   size_t row_ = 0;        // of left_

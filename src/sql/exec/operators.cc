@@ -36,20 +36,6 @@ bool RowQueue::Pop(Batch* out) {
   return true;
 }
 
-Task<SqlResult<std::vector<Row>>> ReadAll(Cursor* input, ExecContext* context) {
-  std::vector<Row> rows;
-  Batch batch;
-  for (;;) {
-    SqlResult<bool> more = co_await input->Next(&batch);
-    CO_RETURN_IF_ERROR(more);
-    if (!*more) co_return rows;
-    for (size_t i = 0; i < batch.rows(); ++i) {
-      rows.push_back(batch.GetRow(i));
-      CO_RETURN_IF_ERROR(context->memory.Charge(BytesOf(rows.back())));
-    }
-  }
-}
-
 namespace {
 
 int64_t RowIdCalls(const ExprList& exprs) {

@@ -85,9 +85,6 @@ class RowQueue {
   int64_t bytes_ = 0;  // on the heap, of the rows that were not taken
 };
 
-// Reads everything of `input`, charging the rows to the statement.
-Task<SqlResult<std::vector<Row>>> ReadAll(Cursor* input, ExecContext* context);
-
 // How many rows of a subquery decide the value that it stands for, or that there is none; 0: all of
 // them.
 int64_t RowsThatDecide(ApplyNode::Mode mode);

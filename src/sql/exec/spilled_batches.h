@@ -43,6 +43,8 @@ class RowsToRead {
   explicit RowsToRead(std::unique_ptr<SpilledBatches> spilled) : spilled_(std::move(spilled)) {}
 
   Task<SqlResult<bool>> Next(Batch* out);
+  // REQUIRES: they come from disk.
+  void Rewind() { next_ = 0; }
 
  private:
   Cursor* input_ = nullptr;

@@ -30,8 +30,8 @@ inline double TopCost(double rows) {
 // Rows of a table without statistics. Where it is wrong, it should be too much: what is good for
 // large tables does little harm to small ones.
 inline constexpr double kTableRows = 100'000;
-// There may be no memory for more rows than that: operators that could not put them on disk are not
-// chosen.
+// There may be no memory for more rows than that. Operators that have to keep their order spill
+// slowly, so they are not chosen.
 inline constexpr double kKeptRowsMax = 1'000'000;
 // Rows of a function in FROM, or of a virtual table.
 inline constexpr double kFunctionRows = 1000;

@@ -308,7 +308,7 @@ struct HashJoinNode final : PhysicalNodeOf<PhysicalKind::kHashJoin> {
   ExprList left_keys;   // over the left input's slots
   ExprList right_keys;  // over the right input's slots, counted from 0
   ExprPtr residual;     // over left ++ right; null: none
-  // The reader relies on the left input's order, which is lost where rows go to disk.
+  // The reader relies on the left input's order, which costs a sort if rows go to disk.
   bool keeps_order = false;
 };
 

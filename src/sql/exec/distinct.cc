@@ -1,11 +1,13 @@
 // Distinct: the first row of each combination of values. Where equal rows come one after the other,
 // only the last one is kept; where there is no memory for more, others go to disk, dealt out by the
-// hash of their values, and are looked at part by part.
+// hash of their values, and are looked at part by part. If the order matters, a RowSet decides
+// about each row as it comes.
 #include <memory>
 #include <utility>
 
 #include "sql/exec/charges.h"
 #include "sql/exec/group_table.h"
+#include "sql/exec/row_set.h"
 #include "sql/exec/sliced_input.h"
 #include "sql/exec/spilled_batches.h"
 #include "sql/types/compare.h"
@@ -21,7 +23,10 @@ class DistinctCursor : public Cursor {
         input_(OpenNode(*node.inputs[0], context)),
         rows_(input_.get()),
         seen_(SlotsKey::Of(node.slots, node.types).types),
-        charges_(context, &node) {}
+        charges_(context, &node) {
+    if (!node.keeps_order) return;
+    in_order_ = std::make_unique<RowSet>(SlotsKey::Of(node.slots, node.types).types, node, context);
+  }
 
   void Want(int64_t rows) override { want_.Set(rows); }
   void Close() override { input_->Close(); }
@@ -49,6 +54,7 @@ class DistinctCursor : public Cursor {
     GroupTable::Columns key;
     for (int slot : node_.slots) key.push_back(&batch.column(static_cast<size_t>(slot)));
     if (node_.sorted) return ChangedOnes(key, batch.rows());
+    if (in_order_ != nullptr) return in_order_->Insert(key, batch.rows());
     constexpr size_t kRowsPerCharge = 64;
     std::vector<uint32_t> first;
     for (size_t row = 0; row < batch.rows(); ++row) {
@@ -85,7 +91,7 @@ class DistinctCursor : public Cursor {
   SqlStatus ChargeSeen() {
     const int64_t added = seen_.bytes() - std::exchange(charged_bytes_, seen_.bytes());
     if (added == 0) return {};
-    if (node_.keeps_order || level_ == Partitions::kLevelsMax) return charges_.Add(added);
+    if (level_ == Partitions::kLevelsMax) return charges_.Add(added);
     ASSIGN_OR_RETURN(const bool full, charges_.AddOrSpill(added));
     if (full) others_ = std::make_unique<Partitions>(level_, node_.types, node_, context_);
     return {};
@@ -113,6 +119,7 @@ class DistinctCursor : public Cursor {
   RowsToRead rows_;
   Row last_;  // the values of the last row, where equal ones come one after the other
   GroupTable seen_;
+  std::unique_ptr<RowSet> in_order_;  // if set, it replaces seen_
   Charges charges_;
   int64_t charged_bytes_ = 0;
   GrowingWant want_;

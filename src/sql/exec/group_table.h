@@ -21,6 +21,7 @@ class GroupTable {
 
   size_t size() const { return keys_.size(); }
   std::span<const Datum> key(size_t group) const { return keys_[group]; }
+  size_t hash(size_t group) const { return hashes_[group]; }
 
   size_t Hash(const Columns& columns, size_t row) const;
   // The group of the row's values; kNone: there is none.

@@ -1,11 +1,9 @@
 // RecursiveUnion: WITH RECURSIVE, round by round; and the work table that its second input reads.
-// Rows of a round that there is no memory for are kept on disk; those that UNION compares with are
-// not.
+// The rows of a round, and those that UNION compares with, spill if there is no memory for them.
 #include <optional>
 
-#include "sql/exec/charges.h"
-#include "sql/exec/group_table.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/row_set.h"
 #include "sql/exec/work_table.h"
 
 namespace steno::sql {
@@ -17,12 +15,11 @@ class RecursiveUnionCursor : public Cursor {
       : node_(node),
         context_(context),
         round_(OpenNode(*node.inputs[0], context)),
-        given_rows_(std::make_shared<WorkTable>(node, context)),
-        charges_(context, &node) {
+        given_rows_(std::make_shared<WorkTable>(node, context)) {
     if (node.all) return;
     std::vector<TypeId> types;
     for (const Type& type : node.types) types.push_back(type.id);
-    seen_.emplace(std::move(types));
+    seen_.emplace(types, node, context);
   }
 
   void Want(int64_t rows) override { wanted_ = rows; }
@@ -58,15 +55,7 @@ class RecursiveUnionCursor : public Cursor {
     if (!seen_.has_value()) return {};
     GroupTable::Columns columns;
     for (size_t i = 0; i < batch->columns(); ++i) columns.push_back(&batch->column(i));
-    std::vector<uint32_t> fresh;
-    const int64_t before = seen_->bytes();
-    for (size_t i = 0; i < batch->rows(); ++i) {
-      const size_t hash = seen_->Hash(columns, i);
-      if (seen_->Find(columns, i, hash) != GroupTable::kNone) continue;
-      seen_->Add(columns, i, hash);
-      fresh.push_back(static_cast<uint32_t>(i));
-    }
-    RETURN_IF_ERROR(charges_.AddBeyond(seen_->bytes() - before));
+    ASSIGN_OR_RETURN(const std::vector<uint32_t> fresh, seen_->Insert(columns, batch->rows()));
     if (fresh.size() < batch->rows()) *batch = Select(*batch, fresh);
     return {};
   }
@@ -75,8 +64,7 @@ class RecursiveUnionCursor : public Cursor {
   ExecContext* const context_;
   CursorPtr round_;
   std::shared_ptr<WorkTable> given_rows_;  // by the round that runs
-  std::optional<GroupTable> seen_;
-  Charges charges_;  // of what was seen
+  std::optional<RowSet> seen_;
   int64_t wanted_ = 0;
 };
 

@@ -1,56 +1,50 @@
-// RowSet: distinct rows by the values of some slots, with a count each. Internal to this directory.
+// RowSet: distinct rows, however many, with an immediate answer to whether a row is among them.
+// NULLs are equal to each other.
+//
+// When memory is full, the rows move to a temporary file as a run that is sorted by hash. Only the
+// first hash of each page and a Bloom filter stay, which is about three bytes a row. Internal to
+// this directory. Thread-compatible.
 #pragma once
 
-#include <unordered_map>
+#include <cstdint>
 #include <vector>
 
 #include "sql/exec/charges.h"
-#include "sql/exec/operators.h"
+#include "sql/exec/group_table.h"
+#include "sql/exec/key_filter.h"
+#include "sql/exec/spilled_batches.h"
 
 namespace steno::sql {
 
 class RowSet {
  public:
-  RowSet(SlotsKey key, ExecContext* context) : key_(std::move(key)), charges_(context) {}
+  // `node`: who spills. It also spills beyond `bytes_max`.
+  RowSet(const std::vector<TypeId>& types, const PhysicalNode& node, ExecContext* context,
+         int64_t bytes_max = INT64_MAX);
 
-  // Adds one of the row; true if it is the first of its kind.
-  SqlResult<bool> Add(const Row& row) {
-    const size_t hash = key_.Hash(row);
-    if (Counted* found = Find(row, hash)) {
-      ++found->count;
-      return false;
-    }
-    RETURN_IF_ERROR(charges_.Add(BytesOf(row)));
-    index_.emplace(hash, rows_.size());
-    rows_.push_back({row, 1});
-    return true;
-  }
-  bool Contains(const Row& row) { return Find(row, key_.Hash(row)) != nullptr; }
-  // Takes one of the row away; false if there is none left.
-  bool Take(const Row& row) {
-    Counted* found = Find(row, key_.Hash(row));
-    if (found == nullptr || found->count == 0) return false;
-    --found->count;
-    return true;
+  // Adds the first `rows` rows of the columns, and returns those that are new.
+  SqlResult<std::vector<uint32_t>> Insert(const GroupTable::Columns& columns, size_t rows);
+  SqlResult<bool> Contains(const GroupTable::Columns& columns, size_t row) const {
+    return Find(columns, row, recent_.Hash(columns, row));
   }
 
  private:
-  struct Counted {
-    Row row;
-    int64_t count;
+  struct Run {
+    KeyFilter filter;
+    size_t first_page = 0;                  // in pages_
+    std::vector<size_t> first_hashes = {};  // of each page
   };
-  Counted* Find(const Row& row, size_t hash) {
-    const auto [begin, end] = index_.equal_range(hash);
-    for (auto it = begin; it != end; ++it) {
-      if (key_.Equal(rows_[it->second].row, row)) return &rows_[it->second];
-    }
-    return nullptr;
-  }
 
-  const SlotsKey key_;
+  SqlResult<bool> Find(const GroupTable::Columns& columns, size_t row, size_t hash) const;
+  SqlStatus Spill();
+
+  const SpillSpace* const spill_;
+  const int64_t bytes_max_;
+  std::vector<Type> types_;
+  GroupTable recent_;
   Charges charges_;
-  std::vector<Counted> rows_;
-  std::unordered_multimap<size_t, size_t> index_;
+  SpilledBatches pages_;
+  std::vector<Run> runs_;
 };
 
 }  // namespace steno::sql

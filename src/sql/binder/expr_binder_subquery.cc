@@ -61,6 +61,11 @@ SqlError NoSubqueryIn(std::string_view construct, int position) {
       .At(position);
 }
 
+// `subquery` is the last result of PlaceSubquery.
+void MarkSearched(const Expr& subquery, BindContext* context) {
+  if (subquery.kind == ExprKind::kExecParam) context->init_plans.back().is_searched = true;
+}
+
 }  // namespace
 
 ExprPtr ExprBinder::PlaceSubquery(LogicalPtr plan, ApplyNode::Mode mode, Type type, int position) {
@@ -195,6 +200,7 @@ SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprL
   project->inputs.push_back(std::move(query.plan));
   args.push_back(PlaceSubquery(std::move(project), ApplyNode::Mode::kArray,
                                Type{TypeId::kRecordArray}, e.position));
+  MarkSearched(*args.back(), &context_);
   ExprPtr in = MakeFunction(RowInFunction(op), Type{TypeId::kBool}, std::move(args), e.position);
   return e.negated || none ? MakeNot(std::move(in)) : in;
 }
@@ -242,6 +248,7 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
     }
   }
   ExprPtr result = PlaceSubquery(std::move(query.plan), mode, type, e.position);
+  if (operand != nullptr) MarkSearched(*result, &context_);
   switch (e.type) {
     case SubqueryType::kScalar:
     case SubqueryType::kArray:

@@ -5,13 +5,38 @@
 #include "sql/exec/measured.h"
 #include "sql/exec/nearest_scan.h"
 #include "sql/exec/operators.h"
+#include "sql/exec/row_storage.h"
 #include "sql/exec/subquery_array.h"
+#include "sql/exec/subquery_search.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
+
+// Keeps `elements` and the cursor's remaining rows on disk, for the tests of IN, ANY and ALL.
+Task<SqlStatus> SpillInitPlan(const InitPlan* init, std::vector<Datum> elements, Cursor* cursor,
+                              ExecContext* context) {
+  RowBuffer rows(RowStorageOf(*context));
+  for (Datum& element : std::exchange(elements, {})) {
+    Row row;
+    row.push_back(std::move(element));
+    CO_RETURN_IF_ERROR(rows.Add(std::move(row)));
+  }
+  for (Batch batch;;) {
+    CO_RETURN_IF_ERROR(CheckCancel(*context));
+    CO_ASSIGN_OR_RETURN(const bool more, co_await cursor->Next(&batch));
+    if (!more) break;
+    CO_RETURN_IF_ERROR(rows.Add(batch));
+  }
+  context->spilled_subqueries.push_back(MakeSubquerySearch(std::move(rows), *init->plan, context));
+  EvalContext& eval = *context->eval;
+  eval.spilled_subqueries.resize(eval.exec_params.size());
+  eval.spilled_subqueries[static_cast<size_t>(init->exec_param)] =
+      context->spilled_subqueries.back().get();
+  co_return SqlStatus();
+}
 
 // The one value that a subquery stands for.
 Task<SqlResult<Datum>> RunInitPlan(const InitPlan& init, ExecContext* context) {
@@ -21,6 +46,7 @@ Task<SqlResult<Datum>> RunInitPlan(const InitPlan& init, ExecContext* context) {
   Datum scalar;
   std::vector<Datum> elements;
   int64_t rows = 0;
+  int64_t charged_bytes = 0;
   for (;;) {
     CO_RETURN_IF_ERROR(CheckCancel(*context));
     SqlResult<bool> more = co_await cursor->Next(&batch);
@@ -33,10 +59,20 @@ Task<SqlResult<Datum>> RunInitPlan(const InitPlan& init, ExecContext* context) {
     }
     if (init.mode == ApplyNode::Mode::kArray) {
       // The array stays for as long as the statement runs.
-      CO_RETURN_IF_ERROR(context->memory.Charge(
-          BytesOf(batch) + static_cast<int64_t>(batch.rows()) * kArrayLookupBytes));
+      const int64_t bytes = BytesOf(batch) + static_cast<int64_t>(batch.rows()) * kArrayLookupBytes;
+      charged_bytes += bytes;
+      const SqlStatus charged = context->memory.Charge(bytes);
       for (size_t i = 0; i < batch.rows(); ++i) elements.push_back(batch.Get(0, i));
-      continue;
+      if (charged.has_value()) continue;
+      if (!init.is_searched || context->spill == nullptr || IsTrueArray(init.plan->types[0].id)) {
+        co_return charged.error();
+      }
+      context->memory.Release(charged_bytes);
+      CO_RETURN_IF_ERROR(
+          co_await SpillInitPlan(&init, std::exchange(elements, {}), cursor.get(), context));
+      // Whatever needs the array itself, such as the keys of an index scan, still fails.
+      context->eval->exec_param_errors.emplace(init.exec_param, charged.error());
+      co_return Datum();
     }
     if (rows > 1) co_return errors::CardinalityViolation();
     scalar = batch.Get(0, 0);
@@ -65,6 +101,8 @@ bool ConcernsReadersOnly(const SqlError& error) {
 Task<SqlResult<CursorPtr>> OpenPlan(const PlannedStatement* plan, ExecContext* context) {
   context->eval->exec_params.assign(static_cast<size_t>(plan->exec_params), Datum());
   context->eval->exec_param_errors.clear();
+  context->eval->spilled_subqueries.clear();
+  context->spilled_subqueries.clear();
   OpenCtes(*plan, context);
   std::unique_ptr<ChangeQueue> changes = MakeChangeQueue(*plan, *context);
   context->changes = changes.get();

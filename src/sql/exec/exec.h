@@ -88,6 +88,8 @@ struct ExecContext {
   Pushdown pushdown = Pushdown::kOff;
   // What the statement's common table expressions have given so far, by their number.
   std::vector<std::shared_ptr<CteBuffer>> ctes;
+  // Owns EvalContext::spilled_subqueries.
+  std::vector<std::shared_ptr<SpilledSubquery>> spilled_subqueries;
   // Where changes wait until all parts of the statement have read; null: they are written as they
   // come, since there is only one part that changes anything.
   ChangeQueue* changes = nullptr;

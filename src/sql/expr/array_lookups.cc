@@ -19,19 +19,6 @@ bool IsWidthOfInteger(TypeId type) {
   return type == TypeId::kInt2 || type == TypeId::kInt4 || type == TypeId::kInt8;
 }
 
-// Whether the operator of `e` holds for values that are equal by Compare(), and for no others (by
-// `<>`: the other way round). `right`: the type of what is searched.
-bool ComparesByHash(const Expr& e, TypeId right) {
-  const TypeId left = e.args[0]->type.id;
-  if (left != right && !(IsWidthOfInteger(left) && IsWidthOfInteger(right))) return false;
-  const bool scalar = ElementOf(left) == TypeId::kInvalid && left != TypeId::kRecord;
-  if (!scalar || !IsComparable(left)) return false;
-  const FunctionDef* equal = left == right ? EqualityOf(left) : FindOperatorExact("=", left, right);
-  if (equal == nullptr) return false;
-  if (e.kind == ExprKind::kInList || !e.flag) return e.function == equal;
-  return e.function->name == "<>" && e.function->params == equal->params;
-}
-
 // The members of a kInList as an array; NULL where they cannot be searched by their hash.
 Datum MembersOf(const Expr& e) {
   const TypeId type = e.args[1]->type.id;
@@ -59,6 +46,17 @@ bool HasNull(std::span<const Datum> fields) {
 }
 
 }  // namespace
+
+bool ComparesByHash(const Expr& e, TypeId right) {
+  const TypeId left = e.args[0]->type.id;
+  if (left != right && !(IsWidthOfInteger(left) && IsWidthOfInteger(right))) return false;
+  const bool scalar = ElementOf(left) == TypeId::kInvalid && left != TypeId::kRecord;
+  if (!scalar || !IsComparable(left)) return false;
+  const FunctionDef* equal = left == right ? EqualityOf(left) : FindOperatorExact("=", left, right);
+  if (equal == nullptr) return false;
+  if (e.kind == ExprKind::kInList || !e.flag) return e.function == equal;
+  return e.function->name == "<>" && e.function->params == equal->params;
+}
 
 // The elements of one array: those without NULLs by their hash, the others aside. An element is one
 // value, or as many as the rows have fields.

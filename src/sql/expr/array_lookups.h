@@ -46,6 +46,10 @@ class ArrayLookups {
   std::unordered_map<const Expr*, Entry> entries_;
 };
 
+// Whether the operator of `e` holds for values that are equal by Compare(), and for no others (by
+// `<>`: the other way round). `right`: the type of what is searched.
+bool ComparesByHash(const Expr& e, TypeId right);
+
 // What such an array costs an element, beside the element itself.
 inline constexpr int64_t kArrayLookupBytes = 56;
 

@@ -24,7 +24,8 @@
 
 namespace steno::sql {
 
-class RoutineCalls;  // routine_calls.h
+class RoutineCalls;     // routine_calls.h
+class SpilledSubquery;  // spilled_subquery.h
 
 struct EvalContext {
   // Values of $1, $2, ...: of the types that the plan states.
@@ -34,6 +35,8 @@ struct EvalContext {
   // Errors of init plans: reading the value of one fails with its error. Nothing fails where nobody
   // reads it, as in a CASE branch that is not taken.
   std::map<int, SqlError> exec_param_errors;
+  // Empty, or as exec_params: null, or the rows of an init plan that had no memory for its array.
+  std::vector<SpilledSubquery*> spilled_subqueries;
   const FormatSettings* settings = &FormatSettings::Default();
   FunctionHost* session = nullptr;         // null only in tests and constant folding
   const SystemCatalog* catalog = nullptr;  // see session_info.h

@@ -9,6 +9,7 @@
 #include "sql/expr/array_lookups.h"
 #include "sql/expr/function.h"
 #include "sql/expr/row_in.h"
+#include "sql/expr/spilled_subquery.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
@@ -142,7 +143,29 @@ class RowEvaluator {
     return context_.exec_params[static_cast<size_t>(index)];
   }
 
+  // Returns the subquery that `e` searches if it has spilled, else null.
+  SpilledSubquery* SpilledSubqueryOf(const Expr& e) const {
+    if (context_.spilled_subqueries.empty()) return nullptr;
+    if (e.kind != ExprKind::kArrayOp && !IsRowInCall(e)) return nullptr;
+    const Expr* array = e.args.back().get();
+    while (array->kind == ExprKind::kCast) array = array->args[0].get();
+    if (array->kind != ExprKind::kExecParam) return nullptr;
+    return context_.spilled_subqueries[static_cast<size_t>(array->index)];
+  }
+
+  // Not inlined, since its locals would enlarge the frames of the recursion.
+  [[gnu::noinline]] Datum EvalSpilled(const Expr& e, SpilledSubquery* subquery) {
+    Row operands;
+    for (size_t i = 0; i + 1 < e.args.size(); ++i) {
+      operands.push_back(Eval(*e.args[i]));
+      if (context_.failed) return Datum::Null();
+    }
+    SqlResult<Datum> result = subquery->Test(e, operands);
+    return result.has_value() ? *std::move(result) : context_.Fail(std::move(result).error());
+  }
+
   Datum EvalCall(const Expr& e) {
+    if (SpilledSubquery* const spilled = SpilledSubqueryOf(e)) return EvalSpilled(e, spilled);
     absl::InlinedVector<Datum, 4> args;
     args.reserve(e.args.size());
     for (const ExprPtr& arg : e.args) {
@@ -279,6 +302,7 @@ class RowEvaluator {
   }
 
   Datum EvalArrayOp(const Expr& e) {
+    if (SpilledSubquery* const spilled = SpilledSubqueryOf(e)) return EvalSpilled(e, spilled);
     const Datum left = Eval(*e.args[0]);
     const Datum array = Eval(*e.args[1]);
     if (context_.failed || array.is_null()) return Datum::Null();

@@ -1,5 +1,6 @@
 #include "sql/expr/row_in.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "sql/types/compare.h"
@@ -60,6 +61,13 @@ const FunctionDef* RowInFunction(std::string_view op) {
     if (name == op) return function;
   }
   return nullptr;
+}
+
+bool IsRowInCall(const Expr& e) {
+  if (e.args.empty() || e.args.back()->type.id != TypeId::kRecordArray) return false;
+  constexpr std::string_view kOperators[] = {"=", "<>", "<", "<=", ">", ">="};
+  return std::ranges::any_of(kOperators,
+                             [&e](std::string_view op) { return e.function == RowInFunction(op); });
 }
 
 }  // namespace steno::sql

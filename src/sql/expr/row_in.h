@@ -11,5 +11,6 @@ namespace steno::sql {
 // types. True if the comparison holds for one of them, NULL if that is unknown. Returns null unless
 // `op` is one of the six comparisons.
 const FunctionDef* RowInFunction(std::string_view op = "=");
+bool IsRowInCall(const Expr& e);
 
 }  // namespace steno::sql

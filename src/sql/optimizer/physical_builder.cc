@@ -65,7 +65,8 @@ PlannedStatement PhysicalBuilder::Build() {
   for (const LogicalInitPlan& init : statement_.init_plans) {
     const Demand demand = DemandOf(init.mode);
     BuiltNode built = Arrange(BuildNode(*init.plan, demand), init.plan->columns);
-    out_.init_plans.push_back({std::move(built.node), init.mode, init.exec_param});
+    out_.init_plans.push_back(
+        {std::move(built.node), init.mode, init.exec_param, init.is_searched});
   }
   const std::vector<ColumnId> columns = statement_.root->columns;
   BuiltNode root = BuildNode(*statement_.root);

@@ -300,6 +300,7 @@ struct LogicalInitPlan {
   LogicalPtr plan;
   ApplyNode::Mode mode = ApplyNode::Mode::kScalar;
   int exec_param = 0;
+  bool is_searched = false;  // of IN, ANY or ALL, so its array may spill
 };
 
 // A member of WITH that stands on its own: without columns of the queries around it.

@@ -532,6 +532,7 @@ struct InitPlan {
   PhysicalPtr plan;
   ApplyNode::Mode mode = ApplyNode::Mode::kScalar;
   int exec_param = 0;
+  bool is_searched = false;  // of IN, ANY or ALL, so its array may spill
 };
 
 // A common table expression that is kept for its readers (CteScanNode).

@@ -135,6 +135,8 @@ void Execution::Detach() {
   affected_rows_ = affected_rows();
   cursor_ = nullptr;
   context_.ctes.clear();
+  eval_.spilled_subqueries.clear();
+  context_.spilled_subqueries.clear();
   context_.txn = nullptr;
   view_ = nullptr;
 }

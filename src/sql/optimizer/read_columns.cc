@@ -104,6 +104,8 @@ void Mark(PhysicalNode* node, Slots slots) {
       }
       return MarkSides(node, std::move(slots), join.residual, std::move(left), std::move(right));
     }
+    case PhysicalKind::kNestedLoopJoin:
+      return MarkSides(node, std::move(slots), As<NestedLoopJoinNode>(*node).condition, {}, {});
     default:
       for (const PhysicalPtr& input : node->inputs) Mark(input.get(), AllOf(*input));
       return;

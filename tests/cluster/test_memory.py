@@ -17,6 +17,8 @@ HELD = ("BEGIN; DECLARE held CURSOR FOR SELECT a FROM generate_series(1, 1000000
 SORTING = "SELECT count(*) FROM (SELECT x FROM generate_series(1, 300000) x ORDER BY x DESC OFFSET 1) y"
 # Memory of the process: the pool, what statements do not count, and the engine.
 RESIDENT_MB_MAX = 1024
+# Background jobs leave the catalog in its cache. A statement takes at least 256 KiB.
+IDLE_MB_MAX = 0.2
 
 
 class MemoryTest(unittest.TestCase):
@@ -59,7 +61,7 @@ class MemoryTest(unittest.TestCase):
         self.assertEqual("299999", late.run(SORTING))
         for holder in holders:
             holder.run("CLOSE ALL")
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
     def test_samples_of_wide_tables_draw_on_it(self):
         client = self.client()
@@ -75,7 +77,7 @@ class MemoryTest(unittest.TestCase):
         for holder in holders:
             holder.run("CLOSE ALL")
         self.assertEqual("", client.run("ANALYZE wide"))
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
     def test_open_transactions_share_it(self):
         """What they write goes on on disk."""
@@ -91,7 +93,7 @@ class MemoryTest(unittest.TestCase):
         for writer in writers:
             self.assertEqual("", writer.run("ROLLBACK"))
         self.assertEqual("0", setup.run("SELECT count(*) FROM t"))
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
     def test_loads_draw_on_it(self):
         """What they gather before it is sent; with little left they send less at a time."""
@@ -103,7 +105,7 @@ class MemoryTest(unittest.TestCase):
         thread.start()
         c.wait_until(lambda: self.used_mb() > 4, 30, "its rows count")
         thread.join()
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
         holders = [self.client() for _ in range(3)]
         for holder in holders:
             self.assertEqual("", holder.run(HELD))
@@ -115,7 +117,7 @@ class MemoryTest(unittest.TestCase):
         client = self.client()
         words = "SELECT 1 WHERE 1 IN (1" + ",1" * 100_000 + ")"
         self.assertEqual("1", client.run(words))
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
         # The quote in the comment is none.
         more = f"/*'*/ {words} AND 1 IN (1" + ",1" * 200_000 + ")"
         self.assertIn("53200", client.run(more))
@@ -124,7 +126,7 @@ class MemoryTest(unittest.TestCase):
         self.assertIn("53200", client.run("PREPARE second AS " + words))
         self.assertEqual("1", client.run("EXECUTE large"))
         self.assertEqual("", client.run("DEALLOCATE large"))
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
     def test_many_large_statements_at_once(self):
         answers = []
@@ -144,7 +146,7 @@ class MemoryTest(unittest.TestCase):
         self.assertEqual("299999", self.client().run(SORTING))
         self.assertTrue(self.node.alive())
         self.assertLess(self.resident_mb(), RESIDENT_MB_MAX)
-        self.assertEqual(0, self.used_mb())
+        self.assertLess(self.used_mb(), IDLE_MB_MAX)
 
 
 if __name__ == "__main__":

@@ -9,6 +9,8 @@ import unittest
 import cluster as c
 
 POOL_MB = 16
+# Background jobs leave the catalog in its cache. What these statements take is far more.
+IDLE_BYTES_MAX = 64 << 10
 ENDLESS_LIKE = "SELECT repeat('a', 2000000) LIKE '%' || repeat('a_', 200000) || 'b'"
 
 
@@ -42,7 +44,7 @@ class NodeTest(unittest.TestCase):
                 block("s text := 'x'", "FOR i IN 1..27 LOOP s := s || s; END LOOP")):
             with self.subTest(sql[:70]):
                 self.assertRegex(self.client.run(sql)[:1000], r"(?s)53200.*--sql-memory")
-                self.assertEqual(0, self.used_bytes())
+                self.assertLess(self.used_bytes(), IDLE_BYTES_MAX)
         self.assertEqual("4000000", self.client.run("SELECT length(repeat('x', 4000000))"))
         self.assertRegex(self.node.log_text(), r"exceed --sql-memory fingerprint=-?\d+ statement=")
 
@@ -70,7 +72,7 @@ class NodeTest(unittest.TestCase):
         self.client.run("CREATE INDEX ON docs USING gin (s gin_trgm_ops); ANALYZE docs")
         search = "SELECT count(*) FROM docs WHERE s LIKE '%' || repeat('abc', 500000) || '%'"
         self.assertIn("53200", self.client.run(search)[:1000])
-        self.assertEqual(0, self.used_bytes())
+        self.assertLess(self.used_bytes(), IDLE_BYTES_MAX)
 
     def test_the_keys_of_changes_in_with_spill(self):
         self.node.sql("CREATE TABLE t (id int PRIMARY KEY, v int); "
@@ -101,7 +103,7 @@ class NodeTest(unittest.TestCase):
             FOR i IN 1..2000 LOOP EXECUTE format('PREPARE p%s AS SELECT %L', i, t); END LOOP"""))
         self.assertIn("53200", answer[:1000])
         self.client.run("DEALLOCATE ALL")
-        self.assertEqual(0, self.used_bytes())
+        self.assertLess(self.used_bytes(), IDLE_BYTES_MAX)
 
     def test_listeners_share_a_bounded_backlog(self):
         notify = block("t text := repeat('x', 7000)",
@@ -124,7 +126,7 @@ class NodeTest(unittest.TestCase):
         self.client.run(notify)
         c.wait_until(lambda: self.node.log_text().count("disconnecting a listener") == 2, 30,
                      "the listeners that are too far behind are disconnected")
-        c.wait_until(lambda: self.used_bytes() == 0, 30, "their backlog is freed")
+        c.wait_until(lambda: self.used_bytes() < IDLE_BYTES_MAX, 30, "their backlog is freed")
 
     def test_a_crash_reports_the_stack_and_the_statement(self):
         self.client.process.stdin.write(ENDLESS_LIKE + ";\n")

@@ -202,6 +202,7 @@ SqlStatus Sorter::SpillRun() {
   SortRows();
   const auto end = static_cast<size_t>(std::min(static_cast<int64_t>(items_.size()), keep_));
   constexpr int64_t kBlockBytes = 128 << 10;
+  row_bytes_ = std::max<int64_t>(row_bytes_, rows_.bytes() / std::ssize(rows_));
   // With little memory there are many runs: one file for all of them.
   auto run = std::make_unique<SpilledBatches>(node_, context_,
                                               runs_.empty() ? nullptr : runs_.back().get());
@@ -232,13 +233,15 @@ SqlStatus Sorter::Sort() {
   return OpenRuns(0, runs_.size());
 }
 
-// Each run that is read keeps a block in memory.
+// Each run that is read keeps a block in memory, which has at least one row.
 SqlStatus Sorter::MergeRuns() {
-  constexpr size_t kRunsMax = 64;
-  while (runs_.size() > kRunsMax) {
+  constexpr int64_t kBlocksBytesMax = 16 << 20;
+  const auto runs_max =
+      static_cast<size_t>(std::clamp<int64_t>(kBlocksBytesMax / row_bytes_, 4, 64));
+  while (runs_.size() > runs_max) {
     std::vector<std::unique_ptr<SpilledBatches>> merged;
-    for (size_t begin = 0; begin < runs_.size(); begin += kRunsMax) {
-      const size_t end = std::min(begin + kRunsMax, runs_.size());
+    for (size_t begin = 0; begin < runs_.size(); begin += runs_max) {
+      const size_t end = std::min(begin + runs_max, runs_.size());
       RETURN_IF_ERROR(OpenRuns(begin, end));
       auto run = std::make_unique<SpilledBatches>(node_, context_,
                                                   merged.empty() ? nullptr : merged.back().get());

@@ -121,6 +121,7 @@ class Sorter final : public RowSieve {
   Charges charges_;
   int64_t charged_bytes_ = 0;
   std::vector<std::unique_ptr<SpilledBatches>> runs_;
+  int64_t row_bytes_ = 1;  // the highest average of a run
   std::vector<Reader> readers_;
   std::vector<size_t> heap_;  // of readers_: the one whose row comes next is first
 };

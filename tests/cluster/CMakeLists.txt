@@ -28,7 +28,7 @@ if(TARGET steno)
               garbage_collection history init lost_node node_down pgbench_kill privileges ranges ready
               replication replication_streams schema_changes stores vanished_client)
   set(working backup index_builds large_table pushdown replication_kill replication_round_trips scaling
-              wide_rows)
+              spilled_results wide_rows)
   list(TRANSFORM waiting PREPEND cluster_)
   list(TRANSFORM working PREPEND cluster_)
   steno_test_needs(LITTLE ${waiting})

@@ -46,6 +46,9 @@ class StenoServer:
     def port(self) -> int:
         return self._gateway.sql_port
 
+    def log_text(self) -> str:
+        return self._gateway.log_text()
+
     def restart_if_dead(self) -> str:
         """Starts the node again where it has ended; the end of its log, else nothing."""
         node = self._gateway

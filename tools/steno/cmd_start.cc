@@ -13,6 +13,7 @@
 #include "base/crash_report.h"
 #include "base/log.h"
 #include "manual/manual.h"
+#include "server/library_output.h"
 #include "server/server.h"
 #include "steno/command.h"
 #include "steno/service.h"
@@ -144,6 +145,7 @@ void WarnOfMisspeltVariables(const CLI::App& app) {
 int Run(const CLI::App& app, StartFlags* flags) {
   InitLog({.level = LogLevels().at(flags->log_level), .file = flags->log_file});
   InstallCrashHandler(flags->log_file);
+  server::DiscardLibraryOutput();
   WarnOfMisspeltVariables(app);
   if (!flags->join.empty()) flags->server.join = absl::StrSplit(flags->join, ',');
   // Blocked before any thread starts, so that only sigwait below sees them.

@@ -61,6 +61,7 @@ void AddLocalTimeFunctions(FunctionList* out);
 void AddInputFunctions(FunctionList* out);
 void AddIdentityFunctions(FunctionList* out);
 void AddVectorFunctions(FunctionList* out);
+void AddOpenPgpFunctions(FunctionList* out);
 // REQUIRES: the list has all others.
 void AddFunctionAliases(FunctionList* out);
 void AddLargeObjectFunctions(FunctionList* out);

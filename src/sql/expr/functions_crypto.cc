@@ -37,6 +37,10 @@ Datum Cipher(CallFrame& f) {
   return result.has_value() ? Datum::String(*result) : f.Fail(result.error());
 }
 
+Datum FipsMode(CallFrame&) {
+  return Datum::Bool(IsFipsMode());
+}
+
 }  // namespace
 
 void AddCryptoFunctions(FunctionList* out) {
@@ -61,7 +65,8 @@ void AddCryptoFunctions(FunctionList* out) {
        {Fn("encrypt", {kBytea, kBytea, kText}, kBytea, Cipher<true>),
         Fn("decrypt", {kBytea, kBytea, kText}, kBytea, Cipher<false>),
         Fn("encrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<true>),
-        Fn("decrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<false>)}) {
+        Fn("decrypt_iv", {kBytea, kBytea, kBytea, kText}, kBytea, Cipher<false>),
+        Fn("fips_mode", {}, kBool, FipsMode, kVolatile)}) {
     out->emplace_back(def).is_recent = true;
   }
   for (size_t i = first; i < out->size(); ++i) (*out)[i].of_extension = true;

@@ -41,6 +41,7 @@ void AddRecentFunctions(FunctionList* out) {
   AddIdentityFunctions(out);
   AddVectorFunctions(out);
   AddLargeObjectFunctions(out);
+  AddOpenPgpFunctions(out);
   AddFunctionAliases(out);
   for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
 }

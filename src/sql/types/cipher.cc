@@ -74,4 +74,8 @@ SqlResult<std::string> RunCipher(const CipherCall& call) {
   return result;
 }
 
+bool IsFipsMode() {
+  return EVP_default_properties_is_fips_enabled(nullptr) == 1;
+}
+
 }  // namespace steno::sql

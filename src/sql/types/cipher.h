@@ -19,4 +19,7 @@ struct CipherCall {
 // 22023 for an unknown method, 0A000 for ciphers other than AES, 39000 for bad padding.
 SqlResult<std::string> RunCipher(const CipherCall& call);
 
+// Whether OpenSSL is configured to use only its FIPS provider.
+bool IsFipsMode();
+
 }  // namespace steno::sql

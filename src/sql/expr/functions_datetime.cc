@@ -8,6 +8,7 @@
 
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
+#include "sql/types/compare.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/datetime_functions.h"
 #include "sql/types/errors.h"
@@ -135,17 +136,17 @@ Datum Overlaps(CallFrame& f) {
   }
   for (size_t i : {0, 2}) {
     const bool swapped =
-        ends[i].is_null() || (!ends[i + 1].is_null() && ends[i].as_int() > ends[i + 1].as_int());
+        ends[i].is_null() || (!ends[i + 1].is_null() && Compare(T, ends[i], ends[i + 1]) > 0);
     if (swapped) std::swap(ends[i], ends[i + 1]);
     if (ends[i].is_null()) return Datum::Null();
   }
-  const bool first_earlier = ends[0].as_int() <= ends[2].as_int();
+  const bool first_earlier = Compare(T, ends[0], ends[2]) <= 0;
   const Datum& start = first_earlier ? ends[2] : ends[0];
   const Datum& end = first_earlier ? ends[1] : ends[3];
-  if (ends[0].as_int() == ends[2].as_int()) {
+  if (Compare(T, ends[0], ends[2]) == 0) {
     return ends[1].is_null() || ends[3].is_null() ? Datum::Null() : Datum::Bool(true);
   }
-  if (!end.is_null() && start.as_int() < end.as_int()) return Datum::Bool(true);
+  if (!end.is_null() && Compare(T, start, end) < 0) return Datum::Bool(true);
   return ends[1].is_null() || ends[3].is_null() ? Datum::Null() : Datum::Bool(false);
 }
 template <TypeId T>
@@ -322,6 +323,8 @@ void AddDatetimeFunctions(FunctionList* out) {
   AddOverlaps<kTimestamp>(out);
   AddOverlaps<kTimestampTz>(out, kStable);
   AddOverlaps<kTime>(out);
+  out->push_back(LaxFn("overlaps", std::vector(4, kTimeTz), kBool, Overlaps<kTimeTz>));
+  out->back().is_recent = true;
   out->push_back(Fn("date_trunc", {kText, kInterval}, kInterval, Call<kernels::DateTruncInterval>));
   out->push_back(Fn("timezone", {kText, kTimestamp}, kTimestampTz, Call<kernels::TimestampAtZone>));
   out->push_back(

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/expr/row_list.h"
 #include "sql/types/errors.h"
 #include "sql/types/hstore.h"
 #include "sql/types/io.h"
+#include "sql/types/json/json.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -177,6 +179,29 @@ Datum HstoreToJson(CallFrame& f) {
   return Datum::String(HstoreAsJson(f.arg(0)));
 }
 
+bool IsJsonNumberText(const std::string& text) {
+  return !text.empty() && (text[0] == '-' || absl::ascii_isdigit(text[0])) &&
+         absl::ascii_isdigit(text.back()) && ValidateJson(text).has_value();
+}
+
+// Numbers, t and f lose their quotes.
+Datum HstoreToLooseJson(CallFrame& f) {
+  std::string json = "{";
+  for (const auto& [key, value] : ToHstore(f.arg(0))) {
+    if (json.size() > 1) json += ", ";
+    AppendJsonString(key, &json);
+    json += ": ";
+    if (value == "t" || value == "f") {
+      json += value == "t" ? "true" : "false";
+    } else if (!value.has_value() || IsJsonNumberText(*value)) {
+      json += value.value_or("null");
+    } else {
+      AppendJsonString(*value, &json);
+    }
+  }
+  return Give(f, TextIn(Type{f.call->function->result}, json + "}", *f.context.settings));
+}
+
 }  // namespace
 
 void AddHstoreFunctions(FunctionList* out) {
@@ -215,6 +240,11 @@ void AddHstoreFunctions(FunctionList* out) {
       HstoreSetFunction<false, true>("svals"),
       HstoreSetFunction<true, true>("each"),
   };
+  for (const FunctionDef& def :
+       {Fn("hstore_to_json_loose", {kPairs}, kJson, HstoreToLooseJson),
+        Fn("hstore_to_jsonb_loose", {kPairs}, kJsonb, HstoreToLooseJson)}) {
+    all.emplace_back(def).is_recent = true;
+  }
   for (FunctionDef& def : all) {
     def.of_extension = true;
     out->push_back(std::move(def));

@@ -51,6 +51,29 @@ Datum SimilarWithoutEscape(CallFrame& f) {
   return Give(f, kernels::SimilarToEscape(f.arg(0), Datum::String("\\")));
 }
 
+// Dumps of PostgreSQL 12 and older call it, with NULL for the default escape.
+Datum SimilarEscape(CallFrame& f) {
+  if (f.arg(0).is_null()) return Datum::Null();
+  return f.arg(1).is_null() ? SimilarWithoutEscape(f) : Call<kernels::SimilarToEscape>(f);
+}
+
+Datum LikeEscapeBytes(CallFrame& f) {
+  const std::string_view escape = f.arg(1).as_string();
+  if (escape.size() > 1) {
+    return f.Fail(errors::InvalidEscape("invalid escape string",
+                                        "Escape string must be empty or one character."));
+  }
+  std::string pattern;
+  bool is_escaped = false;
+  for (const char byte : f.arg(0).as_string()) {
+    const bool escapes = !is_escaped && escape.starts_with(byte);
+    if (escapes || (byte == '\\' && !is_escaped)) pattern += '\\';
+    if (!escapes) pattern += byte;
+    is_escaped = escapes;
+  }
+  return Datum::String(pattern);
+}
+
 // Returns the regular expressions for the three parts that the escaped double quotes separate.
 SqlResult<std::vector<Datum>> SimilarParts(std::string_view pattern, const Datum& escape) {
   const std::string_view mark = escape.as_string();
@@ -191,6 +214,10 @@ void AddPatternFunctions(FunctionList* out) {
   out->push_back(Fn("like_escape", {kText, kText}, kText, Call<kernels::LikeEscape>));
   out->push_back(Fn("similar_to_escape", {kText, kText}, kText, Call<kernels::SimilarToEscape>));
   out->push_back(Fn("similar_to_escape", {kText}, kText, SimilarWithoutEscape));
+  for (const FunctionDef& def : {LaxFn("similar_escape", {kText, kText}, kText, SimilarEscape),
+                                 Fn("like_escape", {kBytea, kBytea}, kBytea, LikeEscapeBytes)}) {
+    out->emplace_back(def).is_recent = true;
+  }
   out->push_back(Fn("regexp_replace", {kText, kText, kText}, kText, ReplaceWithoutFlags));
   out->push_back(
       Fn("regexp_replace", {kText, kText, kText, kText}, kText, Call<kernels::RegexReplace>));

@@ -70,6 +70,12 @@ class AuthTest(unittest.TestCase):
         by_certificate = self.psql(self.node.url_as("root", self.certs), password="")
         self.assertEqual("root", by_certificate.stdout.strip())
 
+    def test_system_user(self) -> None:
+        for url, expected in ((self.url(), "scram-sha-256:ann"),
+                              (self.node.url_as("root", self.certs), "cert:CN=root")):
+            done = self.psql(url, sql="SELECT system_user, inet_server_port()")
+            self.assertEqual(f"{expected}|{self.node.sql_port}", done.stdout.strip(), done.stderr)
+
     def test_refusals_do_not_tell_who_exists(self) -> None:
         for user, password in (("ann", "wrong"), ("nosuch", PASSWORD), ("bob", PASSWORD),
                                ("once", PASSWORD)):

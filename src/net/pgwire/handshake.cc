@@ -158,6 +158,12 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
                           .certificate_of = stream->ClientName().value_or("")};
   }
   options.client_address = socket_->peer();
+  options.server_address = socket_->local();
+  if (login_.method == "certificate") {
+    options.system_user = "cert:CN=" + options.encryption.certificate_of;
+  } else if (login_.method != "none") {
+    options.system_user = std::string(login_.method) + ":" + options.user;
+  }
   options.terminate = [this] { TerminateByAdmin(); };
   options.wake = [this] { socket_->Interrupt(); };
   auto session = co_await host_->sessions()->Open(std::move(options));

@@ -133,6 +133,10 @@ const std::string& Socket::peer() const {
   return impl_->peer;
 }
 
+const std::string& Socket::local() const {
+  return impl_->local;
+}
+
 int Socket::Release() {
   impl_->watch.reset();
   return std::exchange(impl_->fd, -1);

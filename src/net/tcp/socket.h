@@ -80,6 +80,8 @@ class Socket {
   bool PeerSilent(int64_t silence_ms) const;
   // "127.0.0.1:40312". Thread-safe.
   const std::string& peer() const;
+  // The same for this end.
+  const std::string& local() const;
   // Gives the descriptor away, for another library to read, write and close. Nothing else may be
   // called after it. REQUIRES: no coroutine waits.
   int Release();

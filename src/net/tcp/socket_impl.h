@@ -26,23 +26,27 @@ inline constexpr int kKeepAliveIdleS = 60;
 inline constexpr int kKeepAliveIntervalS = 15;
 inline constexpr int kKeepAliveProbes = 4;
 
+inline std::string FormatEndpoint(const asio::ip::tcp::endpoint& endpoint) {
+  asio::ip::address address = endpoint.address();
+  // As a socket for both families names clients of IPv4.
+  if (address.is_v6() && address.to_v6().is_v4_mapped()) {
+    address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+  }
+  return FormatHostPort(address.to_string(), endpoint.port());
+}
+
 struct Socket::Impl {
   Impl(AsioExecutor* on, asio::ip::tcp::socket connected) : executor(on) {
     error_code ignored;
     connected.native_non_blocking(true, ignored);
     connected.set_option(asio::ip::tcp::no_delay(true), ignored);
     connected.set_option(asio::socket_base::keep_alive(true), ignored);
-    const auto endpoint = connected.remote_endpoint(ignored);
+    peer = FormatEndpoint(connected.remote_endpoint(ignored));
+    local = FormatEndpoint(connected.local_endpoint(ignored));
     fd = connected.release(ignored);
     setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &kKeepAliveIdleS, sizeof(int));
     setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &kKeepAliveIntervalS, sizeof(int));
     setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &kKeepAliveProbes, sizeof(int));
-    asio::ip::address address = endpoint.address();
-    // As a socket for both families names clients of IPv4.
-    if (address.is_v6() && address.to_v6().is_v4_mapped()) {
-      address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
-    }
-    peer = FormatHostPort(address.to_string(), endpoint.port());
     watch.emplace(executor->poller(), fd);
   }
   ~Impl() {
@@ -58,6 +62,7 @@ struct Socket::Impl {
   std::atomic<bool> interrupted = false;
   int reads_in_a_row = 0;  // that did not have to wait
   std::string peer;
+  std::string local;
 };
 
 }  // namespace steno::tcp

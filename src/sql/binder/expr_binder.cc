@@ -208,7 +208,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     ASSIGN_OR_RETURN(ExprPtr variable, FindVariable(e.names, e.position));
     if (variable != nullptr) return variable;
   }
+  // The word is not reserved, since columns and variables of earlier releases may have the name.
+  const bool is_system_user = e.names.size() == 1 && e.names[0] == "system_user";
   if (scope_ == nullptr) {
+    if (is_system_user) return MakeCall(e.names[0], {}, e.position);
     return errors::FeatureNotSupported("cannot use column reference in " +
                                        std::string(options_.construct))
         .At(e.position);
@@ -233,6 +236,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   if (!found.has_value() && found.error().sqlstate != sqlstate::kAmbiguousColumn) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
+    if (is_system_user) return MakeCall(e.names[0], {}, e.position);
     static constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin",        "xmax",
                                                           "cmin",     "cmax", kHiddenKeyName};
     const auto* system =

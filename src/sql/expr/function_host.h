@@ -91,6 +91,8 @@ class FunctionHost {
     std::string address;
     int32_t port = 0;
     std::string query;
+    std::string server_address = {};  // "127.0.0.1:5433" or "[::1]:5433"
+    std::string system_user = {};     // empty without authentication
   };
   virtual Client client() const { return {}; }
   // How many triggers run, each fired by what the one before does.

@@ -62,6 +62,7 @@ void AddInputFunctions(FunctionList* out);
 void AddIdentityFunctions(FunctionList* out);
 void AddVectorFunctions(FunctionList* out);
 void AddOpenPgpFunctions(FunctionList* out);
+void AddConnectionFunctions(FunctionList* out);
 // REQUIRES: the list has all others.
 void AddFunctionAliases(FunctionList* out);
 void AddLargeObjectFunctions(FunctionList* out);

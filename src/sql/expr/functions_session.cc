@@ -109,6 +109,23 @@ Datum ClientPort(CallFrame& f) {
   const FunctionHost::Client client = f.context.session->client();
   return client.address.empty() ? Datum::Null() : Datum::Int(client.port);
 }
+Datum ServerAddress(CallFrame& f) {
+  std::string address = f.context.session->client().server_address;
+  if (address.empty()) return Datum::Null();
+  // inet has no place for the zone of an IPv6 address.
+  address.resize(std::min(address.rfind(':'), address.find_first_of("%]")));
+  std::erase(address, '[');
+  return Give(f, ParseNetwork(address, kInetType));
+}
+Datum ServerPort(CallFrame& f) {
+  const std::string address = f.context.session->client().server_address;
+  if (address.empty()) return Datum::Null();
+  return Give(f, TextIn(Type{kInt4}, address.substr(address.rfind(':') + 1), *f.context.settings));
+}
+Datum SystemUser(CallFrame& f) {
+  const std::string user = f.context.session->client().system_user;
+  return user.empty() ? Datum::Null() : Datum::String(user);
+}
 Datum CurrentQuery(CallFrame& f) {
   return Datum::String(f.context.session->client().query);
 }
@@ -278,6 +295,12 @@ Datum TypeOf(CallFrame& f) {
 }
 
 }  // namespace
+
+void AddConnectionFunctions(FunctionList* out) {
+  out->push_back(Fn("inet_server_addr", {}, kInetType, ServerAddress, kSessionStable));
+  out->push_back(Fn("inet_server_port", {}, kInt4, ServerPort, kSessionStable));
+  out->push_back(Fn("system_user", {}, kText, SystemUser, kSessionStable));
+}
 
 void AddSessionFunctions(FunctionList* out) {
   out->push_back(Fn("version", {}, kText, Version, kSessionStable));

@@ -42,6 +42,7 @@ void AddRecentFunctions(FunctionList* out) {
   AddVectorFunctions(out);
   AddLargeObjectFunctions(out);
   AddOpenPgpFunctions(out);
+  AddConnectionFunctions(out);
   AddFunctionAliases(out);
   for (size_t i = first; i < out->size(); ++i) (*out)[i].is_recent = true;
 }

@@ -32,7 +32,8 @@ void SessionHost::ResetStatements(uint32_t user, uint32_t database, int64_t quer
 
 FunctionHost::Client SessionHost::client() const {
   BackendInfo info = state_.activity().Describe();
-  return {std::move(info.client_address), info.client_port, std::move(info.query)};
+  return {std::move(info.client_address), info.client_port, std::move(info.query),
+          state_.options().server_address, state_.options().system_user};
 }
 
 }  // namespace steno::sql

@@ -26,6 +26,8 @@ struct SessionOptions {
   int32_t process_id = 0;      // as in BackendKeyData
   uint32_t cancel_key = 0;     // likewise
   std::string client_address;  // with the port
+  std::string server_address;  // likewise
+  std::string system_user;     // "method:identity"; empty without authentication
   Encryption encryption;
   bool replication = false;  // replication=database: Query also takes replication commands
   SubscriptionWork subscription = SubscriptionWork::kNone;

@@ -8,6 +8,7 @@ import typing
 import unittest
 
 import psycopg2
+import psycopg2.errors
 import psycopg2.extras
 
 import clients
@@ -51,6 +52,29 @@ class ReplicationTest(unittest.TestCase):
         self.sql("DELETE FROM t WHERE id = 2")
         self.assertEqual([["delete"]], kinds_until_now())
         run("--drop-slot")
+
+    def test_a_copy_of_a_slot_outlives_its_source(self) -> None:
+        def inserted(slot: str) -> list[str]:
+            rows = self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{slot}', NULL, NULL)")
+            return [data for data, in rows if "INSERT" in data]
+
+        source = self.cursor()
+        source.execute("CREATE_REPLICATION_SLOT original TEMPORARY LOGICAL wal2json NOEXPORT_SNAPSHOT")
+        start = source.fetchone()[1]
+        self.sql("INSERT INTO t VALUES (1, 'a')")
+        copy = "SELECT * FROM pg_copy_logical_replication_slot"
+        self.assertEqual([("first", start)], self.sql(f"{copy}('original', 'first', false, 'test_decoding')"))
+        source.execute("DROP_REPLICATION_SLOT original")
+        self.sql(f"{copy}('first', 'second')")
+        self.sql("INSERT INTO t VALUES (2, 'b')")
+        self.assertEqual([2, 0, 2], [len(inserted(slot)) for slot in ("first", "first", "second")])
+        self.sql("SELECT pg_create_logical_replication_slot('published', 'pgoutput', failover => true)")
+        for arguments, state in (("'original', 'third'", "42704"), ("'first', 'second'", "42710"),
+                                 ("'first', 'No name'", "42602"),
+                                 ("'published', 'third', false, 'wal2json'", "0A000")):
+            with self.assertRaises(psycopg2.errors.lookup(state)):
+                self.sql(f"{copy}({arguments})")
+        self.sql("SELECT pg_drop_replication_slot(s) FROM unnest('{first,second,published}'::name[]) AS s")
 
     def test_jdbc(self) -> None:
         host = self.url.partition("@")[2]

@@ -26,7 +26,7 @@ std::string StringArgument(const CallFrame& f, size_t i) {
   return std::string(f.arg(i).as_string());
 }
 
-// (slot_name, plugin, temporary, twophase)
+// (slot_name, plugin, temporary, twophase, failover). Every slot survives a failover.
 std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
   if (f.size > 3 && f.arg(3).as_bool()) {
     f.Fail(errors::FeatureNotSupported("two-phase decoding is not supported"));
@@ -36,6 +36,16 @@ std::unique_ptr<SetGenerator> CreateSlotRows(CallFrame& f) {
                                       .slot = StringArgument(f, 0),
                                       .plugin = StringArgument(f, 1),
                                       .temporary = f.size > 2 && f.arg(2).as_bool()}));
+}
+
+// (src_slot_name, dst_slot_name, temporary, plugin)
+std::unique_ptr<SetGenerator> CopySlotRows(CallFrame& f) {
+  return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kCopySlot,
+                                      .slot = StringArgument(f, 1),
+                                      .plugin = f.size > 3 ? StringArgument(f, 3) : "",
+                                      .temporary = f.size > 2 && f.arg(2).as_bool(),
+                                      .source = StringArgument(f, 0),
+                                      .keeps_persistence = f.size == 2}));
 }
 
 Datum VoidUnlessFailed(const Datum& answer) {
@@ -85,7 +95,7 @@ std::unique_ptr<SetGenerator> SubscriptionStatusRows(CallFrame& f) {
   return AskSessionForRows(f, CallOf({.kind = ReplicationKind::kSubscriptionStatus}));
 }
 
-// (transactional, prefix, content)
+// (transactional, prefix, content, flush). Every message is flushed.
 Datum EmitMessageFunction(CallFrame& f) {
   ReplicationCall call{.kind = f.arg(0).as_bool() ? ReplicationKind::kEmitTransactionalMessage
                                                   : ReplicationKind::kEmitMessage,
@@ -140,6 +150,26 @@ FunctionDef RowsFn(std::string_view name, std::vector<TypeId> params, SetKernel 
   return def;
 }
 
+void AddEmitAndCopy(FunctionList* out) {
+  for (const TypeId content : {kText, kBytea}) {
+    FunctionDef& emit =
+        out->emplace_back(Fn("pg_logical_emit_message", {kBool, kText, content, kBool}, kLsnType,
+                             EmitMessageFunction, Volatility::kVolatile));
+    emit.param_names = {"transactional", "prefix", "message", "flush"};
+    emit.defaults = {"false"};
+    emit.asks_sequences = true;
+  }
+  for (const size_t count : {2, 3, 4}) {
+    FunctionDef& copy =
+        out->emplace_back(RowsFn("pg_copy_logical_replication_slot", {kName, kName, kBool, kName},
+                                 CopySlotRows, {"slot_name", "lsn"}, {kName, kLsnType}));
+    copy.param_names = {"src_slot_name", "dst_slot_name", "temporary", "plugin"};
+    copy.params.resize(count);
+    copy.param_names.resize(count);
+    copy.asks_sequences = true;
+  }
+}
+
 }  // namespace
 
 void AddReplicationFunctions(FunctionList* out) {
@@ -148,10 +178,10 @@ void AddReplicationFunctions(FunctionList* out) {
     return out->emplace_back(std::move(def));
   };
   FunctionDef& create =
-      add(RowsFn("pg_create_logical_replication_slot", {kName, kName, kBool, kBool}, CreateSlotRows,
-                 {"slot_name", "lsn"}, {kName, kLsnType}));
-  create.param_names = {"slot_name", "plugin", "temporary", "twophase"};
-  create.defaults = {"false", "false"};
+      add(RowsFn("pg_create_logical_replication_slot", {kName, kName, kBool, kBool, kBool},
+                 CreateSlotRows, {"slot_name", "lsn"}, {kName, kLsnType}));
+  create.param_names = {"slot_name", "plugin", "temporary", "twophase", "failover"};
+  create.defaults = {"false", "false", "false"};
   add(Fn("pg_drop_replication_slot", {kName}, kVoid, DropSlotFunction, Volatility::kVolatile));
   add(RowsFn("pg_replication_slot_advance", {kName, kLsnType}, AdvanceSlotRows,
              {"slot_name", "end_lsn"}, {kName, kLsnType}));
@@ -171,10 +201,7 @@ void AddReplicationFunctions(FunctionList* out) {
   add_changes("pg_logical_slot_get_binary_changes", SlotChangeRows<kGet, true>, kBytea);
   add_changes("pg_logical_slot_peek_binary_changes", SlotChangeRows<kPeek, true>, kBytea);
   const size_t first_recent = out->size();
-  for (const TypeId content : {kText, kBytea}) {
-    add(Fn("pg_logical_emit_message", {kBool, kText, content}, kLsnType, EmitMessageFunction,
-           Volatility::kVolatile));
-  }
+  AddEmitAndCopy(out);
   add(RowsFn(
       "pg_control_system", {}, ControlRows<ReplicationKind::kControlSystem>,
       {"pg_control_version", "catalog_version_no", "system_identifier", "pg_control_last_modified"},

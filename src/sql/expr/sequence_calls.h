@@ -47,6 +47,7 @@ struct ReplicationCall {
     kEmitTransactionalMessage,
     kControlSystem,
     kControlCheckpoint,
+    kCopySlot,
   };
   Kind kind = Kind::kCreateSlot;
   std::string slot = {};
@@ -60,6 +61,8 @@ struct ReplicationCall {
   uint64_t generation = 0;
   uint32_t table = 0;  // whose initial copy is complete; 0: the stream has advanced
   uint64_t previous_lsn = 0;
+  std::string source = {};         // the slot to copy
+  bool keeps_persistence = false;  // the copy is temporary if the source is
   friend bool operator==(const ReplicationCall&, const ReplicationCall&) = default;
 };
 

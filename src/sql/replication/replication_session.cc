@@ -124,6 +124,18 @@ Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::
   co_return use->slot().confirmed;
 }
 
+Task<SqlStatus> ReplicationSession::CopySlot(const ReplicationCall* call, std::vector<Row>* rows) {
+  SlotCopy copy{.source = call->source, .name = call->slot, .plugin = call->plugin};
+  if (!call->keeps_persistence) copy.temporary = call->temporary;
+  CO_ASSIGN_OR_RETURN(const SlotPtr use,
+                      co_await SlotUse::Copy(env_, std::move(copy), NewSlotUser()));
+  rows->emplace_back().push_back(Datum::String(call->slot));
+  rows->back().push_back(FromLsn(use->slot().confirmed));
+  if (!use->slot().temporary) co_return co_await use->Release();
+  temporary_slots_[call->slot] = use;
+  co_return SqlStatus();
+}
+
 Task<SqlResult<ReplicationSession::SlotPtr>> ReplicationSession::Acquire(std::string name,
                                                                          bool wait) {
   // A client that reconnects may be faster than its previous session is in noticing.
@@ -288,6 +300,8 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
                         co_await CreateSlot(call.slot, call.plugin, call.temporary, may_wait));
     rows.emplace_back().push_back(Datum::String(call.slot));
     rows.back().push_back(FromLsn(start));
+  } else if (call.kind == CallKind::kCopySlot) {
+    status = co_await CopySlot(&call, &rows);
   } else if (call.kind == CallKind::kDropSlot) {
     status = co_await DropSlot(call.slot, /*wait=*/false);
   } else {

@@ -47,6 +47,7 @@ class ReplicationSession {
   // to stream, which is possible unless the session is one of them.
   Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary,
                                        bool may_wait);
+  Task<SqlStatus> CopySlot(const ReplicationCall* call, std::vector<Row>* rows);
   Task<SqlStatus> DropSlot(std::string name, bool wait);
   Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);
   // Stores the slot's position and releases it. Returns `outcome` if that is an error. If the

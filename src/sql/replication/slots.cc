@@ -80,6 +80,37 @@ void MoveSlot(uint64_t position, const Slot::Consumer& consumer, Slot* slot) {
   slot->consumer.confirmed = confirmed;
 }
 
+// One transaction reads the source and writes the copy, so their history is retained without a gap.
+Task<SqlStatus> CopySlotIn(kv::Txn* txn, const SlotCopy* copy, SlotUser user, int64_t now_us,
+                           Slot* slot) {
+  const SlotEdit read_source = [&](std::optional<Slot>* stored) -> SqlStatus {
+    if (!SlotExists(*stored, now_us))
+      return errors::UndefinedObject("replication slot", copy->source);
+    const Slot& source = **stored;
+    const bool is_unfinished = source.temporary && source.confirmed == source.began;
+    if (source.lost || is_unfinished || source.database != user.database) {
+      return UnreadableSlot(source.name)
+          .WithDetail("It is lost, is still being created, or belongs to another database.");
+    }
+    *slot = source;
+    if (!copy->plugin.empty()) slot->plugin = copy->plugin;
+    if (source.capture() == Capture::kAllTables || slot->capture() == source.capture()) return {};
+    return errors::FeatureNotSupported("copying a pgoutput slot to another plugin is not supported")
+        .WithDetail("The slot retains only the changes of published tables.");
+  };
+  CO_RETURN_IF_ERROR(co_await EditSlotIn(txn, copy->source, &read_source));
+  slot->name = copy->name;
+  slot->temporary = copy->temporary.value_or(slot->temporary);
+  slot->stream = {};
+  slot->lease = {user.token, user.process_id, now_us + kUseLeaseUs};
+  const SlotEdit add = [&](std::optional<Slot>* stored) -> SqlStatus {
+    if (SlotExists(*stored, now_us)) return errors::DuplicateObject("replication slot", slot->name);
+    *stored = *slot;
+    return {};
+  };
+  co_return co_await EditSlotIn(txn, copy->name, &add);
+}
+
 enum class LeaseStep { kRenew, kRelease, kDrop };
 
 Task<SqlStatus> StoreSlot(std::shared_ptr<SlotUse::State> state, LeaseStep step) {
@@ -163,6 +194,16 @@ Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Create(ReplicationEnv env, Sl
   if (begun.has_value()) co_return std::move(use);
   (void)co_await use->Drop();  // otherwise its lease expires
   co_return begun.error();
+}
+
+Task<SqlResult<std::unique_ptr<SlotUse>>> SlotUse::Copy(ReplicationEnv env, SlotCopy copy,
+                                                        SlotUser user) {
+  CO_RETURN_IF_ERROR(CheckSlotName(copy.name));
+  if (!copy.plugin.empty()) CO_RETURN_IF_ERROR(CheckPluginName(copy.plugin));
+  Slot slot;
+  TxnStep step = [&](kv::Txn* txn) { return CopySlotIn(txn, &copy, user, env.now_us(), &slot); };
+  CO_RETURN_IF_ERROR(co_await CommitWithRetries(env.db, std::move(step)));
+  co_return std::make_unique<SlotUse>(env, std::move(slot));
 }
 
 Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction pause) {

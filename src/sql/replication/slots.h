@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "sql/catalog/replication_records.h"
@@ -22,6 +23,13 @@ struct SlotUser {
   uint64_t token = 0;  // random, and not 0
 };
 
+struct SlotCopy {
+  std::string source;
+  std::string name;
+  std::string plugin;                  // empty: the source's
+  std::optional<bool> temporary = {};  // none: as the source
+};
+
 // Thread-compatible. If it is destroyed without Release or Drop, the lease expires.
 class SlotUse {
  public:
@@ -30,6 +38,10 @@ class SlotUse {
   // background. 42602, 42710, 58P01.
   static Task<SqlResult<std::unique_ptr<SlotUse>>> Create(ReplicationEnv env, Slot slot,
                                                           SlotUser user, PauseFunction pause);
+  // The new slot begins at the stored position of the source, which may be in use. Also 42704,
+  // 55000, and 0A000 if the plugin needs changes that were not captured for the source.
+  static Task<SqlResult<std::unique_ptr<SlotUse>>> Copy(ReplicationEnv env, SlotCopy copy,
+                                                        SlotUser user);
   // 42704; 55006 if it is in use.
   static Task<SqlResult<std::unique_ptr<SlotUse>>> Acquire(ReplicationEnv env, std::string name,
                                                            SlotUser user);

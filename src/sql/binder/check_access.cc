@@ -4,7 +4,6 @@
 #include <functional>
 #include <utility>
 
-#include "sql/binder/limit_errors.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/expr.h"

@@ -5,14 +5,6 @@
 
 namespace steno::sql {
 
-bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& table,
-                  const RelationAccess& access) {
-  if (!access.row_security || roles.IsSuperuser(user)) return false;
-  const RoleDescriptor* const role = roles.Find(user);
-  if (role != nullptr && role->bypasses_rows) return false;
-  return access.forced_row_security || !roles.Inherits(user, table.owner);
-}
-
 SqlStatus LimitErrors(CatalogView* view, const TablePtr& table, const std::set<uint32_t>& given,
                       RowRules* rules) {
   const DescriptorId user = view->scope().user;

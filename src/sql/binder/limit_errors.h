@@ -11,10 +11,6 @@
 
 namespace steno::sql {
 
-// Whether the table's policies limit the rows that the user sees.
-bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& table,
-                  const RelationAccess& access);
-
 // Adds it to the rules of the table's rows. `given`: the columns, by id, that the statement gives
 // values.
 SqlStatus LimitErrors(CatalogView* view, const TablePtr& table, const std::set<uint32_t>& given,

@@ -298,4 +298,12 @@ std::optional<RelationAccess> DecodeRelationAccess(std::string_view bytes) {
   return Whole(r, std::move(access));
 }
 
+bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& table,
+                  const RelationAccess& access) {
+  if (!access.row_security || roles.IsSuperuser(user)) return false;
+  const RoleDescriptor* const role = roles.Find(user);
+  if (role != nullptr && role->bypasses_rows) return false;
+  return access.forced_row_security || !roles.Inherits(user, table.owner);
+}
+
 }  // namespace steno::sql

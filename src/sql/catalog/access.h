@@ -74,6 +74,10 @@ bool LacksColumn(const Relation& relation, int number);
 // What holds for the relation: `access.acl`, or the default.
 Acl AclOf(const Relation& relation, const RelationAccess& access);
 
+// Whether the table's policies limit the rows that the user sees.
+bool PoliciesHold(const Roles& roles, DescriptorId user, const TableDescriptor& table,
+                  const RelationAccess& access);
+
 std::string EncodeRole(const RoleDescriptor& role);
 std::string EncodePlace(const PlaceAccess& place);
 std::string EncodeDefaults(const std::vector<DefaultPrivileges>& defaults);

@@ -150,6 +150,14 @@ class SnapshotFacts final : public RelationFacts {
     return has ? kTemporarySchemaId : 0;
   }
 
+  bool IsSuperuser(uint32_t role) const override { return snapshot_.roles->IsSuperuser(role); }
+
+  bool HasRowSecurity(uint32_t oid, uint32_t role) const override {
+    const TableDescriptor* const table = Find(oid);
+    return table != nullptr &&
+           PoliciesHold(*snapshot_.roles, role, *table, snapshot_.AccessOf(oid));
+  }
+
  private:
   const TableDescriptor* Find(uint32_t oid) const {
     const auto found = index_.by_id.find(oid);

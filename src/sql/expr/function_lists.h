@@ -30,6 +30,7 @@ void AddArrayFunctions(FunctionList* out);
 void AddSessionFunctions(FunctionList* out);
 void AddSequenceFunctions(FunctionList* out);
 void AddAccessFunctions(FunctionList* out);
+void AddAclFunctions(FunctionList* out);
 void AddBackendFunctions(FunctionList* out);
 void AddSizeFunctions(FunctionList* out);
 void AddCoordinationFunctions(FunctionList* out);

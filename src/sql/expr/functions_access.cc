@@ -1,11 +1,14 @@
-// What roles may do: has_table_privilege() and its kin, pg_has_role(), aclexplode().
+// What roles may do: has_table_privilege() and its kin, and pg_has_role().
 #include <fmt/format.h>
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "sql/expr/function_lists.h"
+#include "sql/expr/relation_facts.h"
 #include "sql/types/errors.h"
-#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
@@ -91,99 +94,24 @@ Datum HasRole(CallFrame& f) {
   return answer.has_value() ? Datum::Bool(*answer) : f.Fail(answer.error());
 }
 
-// "ann=r*w/root", one privilege a row.
-class AclRows final : public SetGenerator {
- public:
-  static SqlResult<std::unique_ptr<SetGenerator>> Make(const Datum& acl,
-                                                       const SystemCatalog& catalog) {
-    auto out = std::make_unique<AclRows>();
-    for (const Datum& item : acl.as_array().elements) {
-      if (item.is_null()) {
-        return errors::Make(sqlstate::kNullValueNotAllowed,
-                            "ACL arrays must not contain null values");
-      }
-      RETURN_IF_ERROR(out->Add(item.as_string(), catalog));
-    }
-    return std::unique_ptr<SetGenerator>(std::move(out));
+// (role), parameter, privileges. These cannot be granted, so only superusers have them.
+Datum HasParameterPrivilege(CallFrame& f) {
+  const SystemCatalog* const catalog = f.context.catalog;
+  if (catalog == nullptr || catalog->relation_facts() == nullptr) {
+    return f.Fail(errors::FeatureNotSupported("privileges are not known in this place"));
   }
-
-  SqlResult<bool> Next(Row* row) override {
-    if (next_ == rows_.size()) return false;
-    *row = rows_[next_++];
-    return true;
+  for (const absl::string_view part :
+       absl::StrSplit(std::string(f.arg(f.size - 1).as_string()), ',')) {
+    const std::string written(absl::StripAsciiWhitespace(part));
+    const std::string name(absl::StripSuffix(absl::AsciiStrToLower(written), " with grant option"));
+    if (name == "set" || name == "alter system") continue;
+    return f.Fail(
+        errors::InvalidParameterValue(fmt::format("unrecognized privilege type: \"{}\"", written)));
   }
-
- private:
-  // Takes a name off the front, in quotes or not.
-  static std::string TakeName(std::string_view* text) {
-    std::string name;
-    if (!text->starts_with('"')) {
-      const size_t end = std::min(text->find('='), text->size());
-      name = text->substr(0, end);
-      text->remove_prefix(end);
-      return name;
-    }
-    size_t i = 1;
-    for (; i < text->size(); ++i) {
-      if ((*text)[i] == '"') {
-        ++i;
-        if (i >= text->size() || (*text)[i] != '"') break;
-      }
-      name += (*text)[i];
-    }
-    text->remove_prefix(std::min(i, text->size()));
-    return name;
-  }
-
-  SqlStatus Add(std::string_view text, const SystemCatalog& catalog) {
-    static constexpr std::pair<char, const char*> kNames[] = {
-        {'a', "INSERT"},   {'r', "SELECT"},      {'w', "UPDATE"},    {'d', "DELETE"},
-        {'D', "TRUNCATE"}, {'x', "REFERENCES"},  {'t', "TRIGGER"},   {'X', "EXECUTE"},
-        {'U', "USAGE"},    {'C', "CREATE"},      {'T', "TEMPORARY"}, {'c', "CONNECT"},
-        {'s', "SET"},      {'A', "ALTER SYSTEM"}};
-    const auto oid = [&](const std::string& name) -> SqlResult<uint32_t> {
-      const std::optional<uint32_t> found = catalog.RoleOid(name);
-      if (found.has_value()) return *found;
-      return errors::UndefinedRole(name);
-    };
-    const std::string whole(text);
-    const std::string grantee_name = TakeName(&text);
-    uint32_t grantee = 0;
-    if (!grantee_name.empty()) {
-      ASSIGN_OR_RETURN(grantee, oid(grantee_name));
-    }
-    const size_t slash = text.find('/');
-    if (!text.starts_with('=') || slash == std::string_view::npos) {
-      return errors::InvalidTextNamed("aclitem", whole);
-    }
-    std::string_view by = text.substr(slash + 1);
-    ASSIGN_OR_RETURN(const uint32_t grantor, oid(TakeName(&by)));
-    const std::string_view letters = text.substr(1, slash - 1);
-    for (size_t i = 0; i < letters.size(); ++i) {
-      const auto* const named =
-          std::ranges::find(kNames, letters[i], &std::pair<char, const char*>::first);
-      if (named == std::end(kNames)) return errors::InvalidTextNamed("aclitem", whole);
-      const bool grantable = i + 1 < letters.size() && letters[i + 1] == '*';
-      if (grantable) ++i;
-      rows_.push_back({Datum::Int(grantor), Datum::Int(grantee), Datum::String(named->second),
-                       Datum::Bool(grantable)});
-    }
-    return {};
-  }
-
-  std::vector<Row> rows_;
-  size_t next_ = 0;
-};
-
-std::unique_ptr<SetGenerator> AclExplode(CallFrame& f) {
-  if (f.context.catalog == nullptr) {
-    f.Fail(errors::FeatureNotSupported("aclexplode() is not supported in this place"));
-    return nullptr;
-  }
-  auto rows = AclRows::Make(f.arg(0), *f.context.catalog);
-  if (rows.has_value()) return *std::move(rows);
-  f.Fail(rows.error());
-  return nullptr;
+  const SqlResult<uint32_t> role =
+      f.size > 2 ? RoleOf(f, 0) : catalog->RoleOid(f.context.session->current_user()).value_or(0);
+  if (!role.has_value()) return f.Fail(role.error());
+  return Datum::Bool(catalog->relation_facts()->IsSuperuser(*role));
 }
 
 }  // namespace
@@ -217,17 +145,9 @@ void AddAccessFunctions(FunctionList* out) {
     }
   }
   for (const TypeId of : {kName, kOid}) for_roles("pg_has_role", {of, kText}, HasRole);
-
-  FunctionDef explode;
-  explode.name = "aclexplode";
-  explode.params = {kAclItemArray};
-  explode.result = kRecord;
-  explode.set_kernel = AclExplode;
-  explode.set_columns = {"grantor", "grantee", "privilege_type", "is_grantable"};
-  explode.set_types = {kOid, kOid, kText, kBool};
-  explode.volatility = Volatility::kStable;
-  explode.needs_catalog = true;
-  out->push_back(std::move(explode));
+  const size_t first_recent = out->size();
+  for_roles("has_parameter_privilege", {kText, kText}, HasParameterPrivilege);
+  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
 }
 
 }  // namespace steno::sql

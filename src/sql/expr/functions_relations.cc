@@ -103,6 +103,16 @@ Datum IsOtherTemporarySchema(CallFrame&) {
   return Datum::Bool(false);
 }
 
+Datum RowSecurityActive(CallFrame& f, const RelationFacts& facts) {
+  const SystemCatalog& catalog = *f.context.catalog;
+  const SqlResult<uint32_t> oid = f.call->function->params[0] == kOid
+                                      ? FirstOid(f)
+                                      : catalog.OidOf(kRegClass, f.arg(0).as_string());
+  if (!oid.has_value()) return f.Fail(oid.error());
+  return Datum::Bool(
+      facts.HasRowSecurity(*oid, catalog.RoleOid(f.context.session->current_user()).value_or(0)));
+}
+
 Datum ServerStartTime(CallFrame& f) {
   return Datum::Int(f.context.session->server_start_time());
 }
@@ -138,6 +148,10 @@ void AddRelationFunctions(FunctionList* out) {
   add("pg_is_other_temp_schema", {kOid}, kBool, IsOtherTemporarySchema);
   add("pg_postmaster_start_time", {}, kTimestampTz, ServerStartTime);
   add("pg_conf_load_time", {}, kTimestampTz, ServerStartTime);
+  const size_t first_recent = out->size();
+  add("row_security_active", {kOid}, kBool, WithFacts<RowSecurityActive>);
+  add("row_security_active", {kText}, kBool, WithFacts<RowSecurityActive>);
+  for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;
 }
 
 }  // namespace steno::sql

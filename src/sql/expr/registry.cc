@@ -87,6 +87,7 @@ class Registry {
     AddSetFunctions(&list_);
     AddSequenceFunctions(&list_);
     AddAccessFunctions(&list_);
+    AddAclFunctions(&list_);
     AddSizeFunctions(&list_);
     AddBackendFunctions(&list_);
     AddCoordinationFunctions(&list_);

@@ -45,6 +45,10 @@ class RelationFacts {
   virtual uint32_t ReplicaIdentityIndex(uint32_t oid) const = 0;
   // 0 if the session has no temporary objects.
   virtual uint32_t TemporarySchema() const = 0;
+
+  virtual bool IsSuperuser(uint32_t role) const = 0;
+  // Whether policies limit the rows of the table that the role sees.
+  virtual bool HasRowSecurity(uint32_t oid, uint32_t role) const = 0;
 };
 
 }  // namespace steno::sql

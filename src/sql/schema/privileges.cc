@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "sql/binder/limit_errors.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/languages.h"
 #include "sql/catalog/temporary.h"

@@ -5,6 +5,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/collations.h"
+#include "sql/binder/declared_collation.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/new_syntax.h"
@@ -274,6 +275,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     return is_hidden ? BindFunction(e, name) : BindAggregate(e, name);
   }
   ASSIGN_OR_RETURN(ExprPtr call, BindFunction(e, name));
+  if (name == "pg_collation_for") return WithDeclaredCollation(context_, std::move(call));
   if (name != "pg_typeof" || e.args.size() != 1) return call;
   if (IsUntyped(*e.args[0].value)) {
     return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));

@@ -21,6 +21,8 @@ class QueryTexts {
   virtual std::optional<std::string> TextOf(const StoredQuery& query,
                                             const std::vector<std::string>& columns, bool pretty,
                                             const RegNames& names) = 0;
+  // Whether an UPDATE of the view can assign the column, which counts from 0.
+  virtual bool IsAssignable(const ViewDescriptor& view, size_t column) = 0;
 };
 
 using QueryTextsMaker = std::unique_ptr<QueryTexts> (*)(const CatalogSnapshot* snapshot);

@@ -11,6 +11,7 @@
 #include "sql/catalog/publications.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation_names.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -18,8 +19,8 @@ namespace {
 
 class SnapshotFacts final : public RelationFacts {
  public:
-  SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index)
-      : snapshot_(*snapshot), index_(*index) {}
+  SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index, QueryTextsMaker texts)
+      : snapshot_(*snapshot), index_(*index), make_texts_(texts) {}
 
   std::optional<std::vector<Row>> PublicationTables(uint32_t database,
                                                     std::string_view name) const override {
@@ -116,6 +117,40 @@ class SnapshotFacts final : public RelationFacts {
     return events;
   }
 
+  bool IsColumnUpdatable(uint32_t oid, int column, bool with_triggers) const override {
+    if (column <= 0) return false;
+    if (const TableDescriptor* table = Find(oid)) return !table->is_materialized_view();
+    const auto found = index_.by_id.find(oid);
+    if (found == index_.by_id.end() || AsView(found->second) == nullptr) return false;
+    ViewDescriptor view = *AsView(found->second);
+    const auto is_replaced = [&](bool TriggerDescriptor::* event) {
+      return with_triggers && std::ranges::any_of(view.triggers, [&](const TriggerDescriptor& one) {
+               return one.timing == 'i' && one.*event;
+             });
+    };
+    // PostgreSQL also requires that rows can be deleted.
+    if (is_replaced(&TriggerDescriptor::updates) &&
+        (view.updatable || is_replaced(&TriggerDescriptor::deletes)))
+      return true;
+    if (!view.updatable || make_texts_ == nullptr) return false;
+    if (texts_ == nullptr) texts_ = make_texts_(&snapshot_);
+    view.triggers.clear();
+    return texts_->IsAssignable(view, static_cast<size_t>(column) - 1);
+  }
+
+  std::optional<bool> MethodProperty(uint32_t oid, std::string_view property) const override {
+    const auto* const method = std::ranges::find(kIndexMethods, oid, &IndexMethod::oid);
+    if (method == std::end(kIndexMethods)) return std::nullopt;
+    const auto is_one_of = [&](std::initializer_list<std::string_view> names) {
+      return std::ranges::count(names, method->name) > 0;
+    };
+    if (property == "can_order" || property == "can_unique") return is_one_of({"btree"});
+    if (property == "can_multi_col") return is_one_of({"btree", "gist", "gin", "brin"});
+    if (property == "can_exclude") return is_one_of({"btree", "hash", "gist", "spgist"});
+    if (property == "can_include") return is_one_of({"btree", "gist", "spgist"});
+    return std::nullopt;
+  }
+
   std::optional<bool> IndexProperty(uint32_t oid, int column,
                                     std::string_view property) const override {
     const auto found = index_.indexes.find(oid);
@@ -150,6 +185,27 @@ class SnapshotFacts final : public RelationFacts {
     return has ? kTemporarySchemaId : 0;
   }
 
+  std::optional<std::string> ParameterDefault(uint32_t oid, int64_t number) const override {
+    const auto found = index_.routines.find(oid);
+    if (found == index_.routines.end()) return std::nullopt;
+    const std::vector<Routine::Parameter>& parameters = found->second->Find(oid)->parameters;
+    if (number < 1 || number > std::ssize(parameters)) return std::nullopt;
+    const std::string& text = parameters[static_cast<size_t>(number) - 1].default_expr;
+    return text.empty() ? std::nullopt : std::optional(text);
+  }
+
+  uint32_t CollationOfType(TypeId type) const override {
+    return CollationOidOf(snapshot_, IsTrueArray(type) ? ElementOf(type) : type);
+  }
+
+  std::optional<std::string> VersionOfCollation(uint32_t oid) const override {
+    if (const NamedCollation* const known = FindNamedCollation(oid))
+      return CollationVersion(known->rules);
+    const auto found = index_.types.find(oid);
+    if (found == index_.types.end() || !found->second.type->is_collation()) return std::nullopt;
+    return CollationVersion(CollationOf(found->second.type->base.id));
+  }
+
   bool IsSuperuser(uint32_t role) const override { return snapshot_.roles->IsSuperuser(role); }
 
   bool HasRowSecurity(uint32_t oid, uint32_t role) const override {
@@ -166,13 +222,16 @@ class SnapshotFacts final : public RelationFacts {
 
   const CatalogSnapshot& snapshot_;
   const SnapshotIndex& index_;
+  const QueryTextsMaker make_texts_;
+  mutable std::unique_ptr<QueryTexts> texts_;  // made on first use
 };
 
 }  // namespace
 
 std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
-                                                 const SnapshotIndex* index) {
-  return std::make_unique<SnapshotFacts>(snapshot, index);
+                                                 const SnapshotIndex* index,
+                                                 QueryTextsMaker texts) {
+  return std::make_unique<SnapshotFacts>(snapshot, index, texts);
 }
 
 }  // namespace steno::sql

@@ -9,8 +9,8 @@
 
 namespace steno::sql {
 
-// Both outlive the result.
+// The snapshot and the index outlive the result. `texts` may be null.
 std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
-                                                 const SnapshotIndex* index);
+                                                 const SnapshotIndex* index, QueryTextsMaker texts);
 
 }  // namespace steno::sql

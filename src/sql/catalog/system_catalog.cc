@@ -437,7 +437,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   const RelationFacts* relation_facts() const override {
-    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_, index_.get());
+    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_, index_.get(), make_texts_);
     return facts_.get();
   }
 

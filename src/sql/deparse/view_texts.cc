@@ -6,6 +6,7 @@
 #include "sql/binder/parse_stored.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
+#include "sql/binder/view_target.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/type_names.h"
@@ -40,6 +41,19 @@ class SnapshotTexts final : public QueryTexts {
       if (text.has_value()) return *std::move(text);
       if (!IsNeedsLoading(text.error()) || !view.has_needs()) return std::nullopt;
       Load(&view);
+    }
+  }
+
+  bool IsAssignable(const ViewDescriptor& view, size_t column) override {
+    CatalogView catalog{CatalogScope{.user = kRootRoleId}};
+    ProvideCasts(view.query, &catalog);
+    for (;;) {
+      catalog.BeginAttempt();
+      const SqlResult<ViewTarget> target = ViewTargetOf(view, "update", &catalog);
+      if (target.has_value())
+        return column < target->columns.size() && target->columns[column].ordinal >= 0;
+      if (!IsNeedsLoading(target.error()) || !catalog.has_needs()) return false;
+      Load(&catalog);
     }
   }
 

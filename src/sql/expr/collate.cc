@@ -14,18 +14,6 @@
 namespace steno::sql {
 namespace {
 
-// The COLLATE that decides about `e`; null: it has its rules from columns, or none.
-const Expr* FindCollate(const Expr& e) {
-  if (IsCollate(e)) return &e;
-  if (!IsCollatable(e.type.id)) return nullptr;
-  // What CASE compares is no part of its value.
-  const size_t first = e.kind == ExprKind::kCase && e.flag ? 1 : 0;
-  for (size_t i = first; i < e.args.size(); ++i) {
-    if (const Expr* const found = FindCollate(*e.args[i]); found != nullptr) return found;
-  }
-  return nullptr;
-}
-
 std::string NameOf(const Expr& collate) {
   const auto oid = static_cast<uint32_t>(collate.index);
   const NamedCollation* const known = FindNamedCollation(oid);
@@ -66,6 +54,17 @@ FunctionList CollatedOperators() {
 }
 
 }  // namespace
+
+const Expr* FindCollate(const Expr& e) {
+  if (IsCollate(e)) return &e;
+  if (!IsCollatable(e.type.id)) return nullptr;
+  // What CASE compares is no part of its value.
+  const size_t first = e.kind == ExprKind::kCase && e.flag ? 1 : 0;
+  for (size_t i = first; i < e.args.size(); ++i) {
+    if (const Expr* const found = FindCollate(*e.args[i]); found != nullptr) return found;
+  }
+  return nullptr;
+}
 
 const FunctionDef* FindCollatedOperator(std::string_view name) {
   static const auto* const all = new FunctionList(CollatedOperators());

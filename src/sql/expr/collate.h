@@ -19,6 +19,8 @@ namespace steno::sql {
 inline bool IsCollate(const Expr& e) {
   return e.kind == ExprKind::kCast && e.index >= 0;
 }
+// The COLLATE that decides about `e`; null: it has its rules from columns, or none.
+const Expr* FindCollate(const Expr& e);
 // As SQL has it in the place of the name; a marker (own_types.h) for those that users made.
 // REQUIRES: IsCollate(e).
 std::string CollationNameIn(const Expr& e);

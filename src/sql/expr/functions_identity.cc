@@ -68,6 +68,11 @@ Datum TypeFact(CallFrame& f) {
   return fact.has_value() ? Datum::Int(*fact) : Datum::Null();
 }
 
+Datum IntervalTypeFact(CallFrame& f) {
+  const Type type{static_cast<TypeId>(f.arg(0).as_int()), static_cast<int32_t>(f.arg(1).as_int())};
+  return NullIfEmpty(TypeFactsOf(type).interval_type);
+}
+
 // Returns null unless the row has such a field.
 const Datum* TypedField(const Datum& row, std::string_view name, TypeId type) {
   const RecordValue& record = row.as_record();
@@ -103,6 +108,8 @@ void AddInformationSchemaFunctions(FunctionList* out) {
   add("information_schema._pg_numeric_precision_radix", TypeFact<&TypeFacts::radix>);
   add("information_schema._pg_numeric_scale", TypeFact<&TypeFacts::scale>);
   add("information_schema._pg_datetime_precision", TypeFact<&TypeFacts::datetime_precision>);
+  out->push_back(
+      Fn("information_schema._pg_interval_type", {kOid, kInt4}, kText, IntervalTypeFact));
   out->push_back(
       Fn("information_schema._pg_truetypid", {kRecord, kRecord}, kOid, TrueTypeOfColumn<kOid>));
   out->push_back(

@@ -1,8 +1,9 @@
-// Functions that describe partitions, views and indexes: RelationFacts.
+// Functions that describe partitions, views, indexes and collations: RelationFacts.
 #include <memory>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "sql/expr/collate.h"
 #include "sql/expr/function_lists.h"
 #include "sql/expr/relation_facts.h"
 #include "sql/expr/row_list.h"
@@ -103,6 +104,39 @@ Datum IsOtherTemporarySchema(CallFrame&) {
   return Datum::Bool(false);
 }
 
+Datum ColumnIsUpdatable(CallFrame& f, const RelationFacts& facts) {
+  return Datum::Bool(facts.IsColumnUpdatable(FirstOid(f), static_cast<int>(f.arg(1).as_int()),
+                                             f.arg(2).as_bool()));
+}
+Datum MethodHasProperty(CallFrame& f, const RelationFacts& facts) {
+  const std::optional<bool> has =
+      facts.MethodProperty(FirstOid(f), absl::AsciiStrToLower(std::string(f.arg(1).as_string())));
+  return has.has_value() ? Datum::Bool(*has) : Datum::Null();
+}
+Datum ArgumentDefault(CallFrame& f, const RelationFacts& facts) {
+  return DefinitionOrNull(f, facts.ParameterDefault(FirstOid(f), f.arg(1).as_int()));
+}
+
+Datum CollationForValue(CallFrame& f, const RelationFacts& facts) {
+  const TypeId type = f.arg_type(0).id;
+  if (type == kUnknown || CollationOf(type) == kOpenCollation) return Datum::Null();
+  const Expr* const written = FindCollate(*f.call->args[0]);
+  const uint32_t oid =
+      written != nullptr ? static_cast<uint32_t>(written->index) : facts.CollationOfType(type);
+  if (oid == 0)
+    return f.Fail(
+        errors::DatatypeMismatch("collations are not supported by type " + FormatType(type)));
+  const std::optional<std::string> name = f.context.catalog->NameOf(kRegCollation, oid);
+  return name.has_value() ? Datum::String(*name) : Datum::Null();
+}
+Datum ActualCollationVersion(CallFrame& f, const RelationFacts& facts) {
+  const std::optional<std::string> version = facts.VersionOfCollation(FirstOid(f));
+  if (version.has_value()) return version->empty() ? Datum::Null() : Datum::String(*version);
+  return f.Fail(
+      errors::Make(sqlstate::kUndefinedObject,
+                   "collation with OID " + std::to_string(FirstOid(f)) + " does not exist"));
+}
+
 Datum RowSecurityActive(CallFrame& f, const RelationFacts& facts) {
   const SystemCatalog& catalog = *f.context.catalog;
   const SqlResult<uint32_t> oid = f.call->function->params[0] == kOid
@@ -149,6 +183,11 @@ void AddRelationFunctions(FunctionList* out) {
   add("pg_postmaster_start_time", {}, kTimestampTz, ServerStartTime);
   add("pg_conf_load_time", {}, kTimestampTz, ServerStartTime);
   const size_t first_recent = out->size();
+  add("pg_column_is_updatable", {kRegClass, kInt2, kBool}, kBool, WithFacts<ColumnIsUpdatable>);
+  add("pg_indexam_has_property", {kOid, kText}, kBool, WithFacts<MethodHasProperty>);
+  add("pg_get_function_arg_default", {kOid, kInt4}, kText, WithFacts<ArgumentDefault>);
+  add("pg_collation_for", {kAny}, kText, WithFacts<CollationForValue>).strict = false;
+  add("pg_collation_actual_version", {kOid}, kText, WithFacts<ActualCollationVersion>);
   add("row_security_active", {kOid}, kBool, WithFacts<RowSecurityActive>);
   add("row_security_active", {kText}, kBool, WithFacts<RowSecurityActive>);
   for (FunctionDef& def : std::span(*out).subspan(first_recent)) def.is_recent = true;

@@ -98,9 +98,6 @@ Datum ClientEncoding(CallFrame&) {
 Datum False(CallFrame&) {
   return Datum::Bool(false);
 }
-Datum Zero(CallFrame&) {
-  return Datum::Int(0);
-}
 Datum ClientAddress(CallFrame& f) {
   const std::string address = f.context.session->client().address;
   return address.empty() ? Datum::Null() : Give(f, ParseNetwork(address, kInetType));
@@ -353,7 +350,6 @@ void AddSessionFunctions(FunctionList* out) {
   out->push_back(Fn("pg_size_pretty", {kNumeric}, kText, SizePrettyNumeric));
   out->push_back(LaxFn("format_type", {kOid, kInt4}, kText, FormatTypeFunction, kSessionStable));
   out->push_back(LaxFn("pg_typeof", {kAny}, kRegType, TypeOf, kSessionStable));
-  out->push_back(Fn("pg_tablespace_size", {kOid}, kInt8, Zero, Volatility::kVolatile));
 }
 
 }  // namespace steno::sql

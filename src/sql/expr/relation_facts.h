@@ -1,4 +1,4 @@
-// What catalog functions ask about tables, views and indexes. Part of SystemCatalog.
+// What catalog functions ask about relations and what they use. Part of SystemCatalog.
 #pragma once
 
 #include <cstdint>
@@ -35,6 +35,9 @@ class RelationFacts {
 
   // As pg_relation_is_updatable: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
   virtual int UpdatableEvents(uint32_t oid, bool with_triggers) const = 0;
+  virtual bool IsColumnUpdatable(uint32_t oid, int column, bool with_triggers) const = 0;
+  // None if there is no such index method or property.
+  virtual std::optional<bool> MethodProperty(uint32_t oid, std::string_view property) const = 0;
   // `column` counts from 1; 0 asks about the index. None if that does not exist or apply.
   virtual std::optional<bool> IndexProperty(uint32_t oid, int column,
                                             std::string_view property) const = 0;
@@ -45,6 +48,13 @@ class RelationFacts {
   virtual uint32_t ReplicaIdentityIndex(uint32_t oid) const = 0;
   // 0 if the session has no temporary objects.
   virtual uint32_t TemporarySchema() const = 0;
+
+  // The stored expression. `number` counts all parameters of the function from 1.
+  virtual std::optional<std::string> ParameterDefault(uint32_t oid, int64_t number) const = 0;
+  // The first collation with the rules of the type; 0 if it is not collatable.
+  virtual uint32_t CollationOfType(TypeId type) const = 0;
+  // The version in this node's ICU, or empty if it uses none. None if there is no such collation.
+  virtual std::optional<std::string> VersionOfCollation(uint32_t oid) const = 0;
 
   virtual bool IsSuperuser(uint32_t role) const = 0;
   // Whether policies limit the rows of the table that the role sees.

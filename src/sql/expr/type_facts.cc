@@ -1,5 +1,6 @@
 #include "sql/expr/type_facts.h"
 
+#include "absl/strings/ascii.h"
 #include "sql/types/bit_string.h"
 
 namespace steno::sql {
@@ -27,6 +28,11 @@ TypeFacts TypeFactsOf(Type type) {
     }
   } else if (IsDatetime(type.id)) {
     facts.datetime_precision = type.id == kDate ? 0 : TimePrecisionOf(type).value_or(6);
+  }
+  if (type.id == kInterval) {
+    const std::string name = absl::AsciiStrToUpper(FormatType(type));
+    if (const size_t space = name.find(' '); space != name.npos)
+      facts.interval_type = name.substr(space + 1);
   }
   return facts;
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "sql/types/type.h"
 
@@ -15,6 +16,7 @@ struct TypeFacts {
   std::optional<int64_t> radix;
   std::optional<int64_t> scale;
   std::optional<int64_t> datetime_precision;
+  std::string interval_type;  // "DAY TO SECOND(3)"; empty unless the type names its fields
 };
 
 TypeFacts TypeFactsOf(Type type);

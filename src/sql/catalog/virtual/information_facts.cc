@@ -56,6 +56,7 @@ void SetTypeFacts(const VirtualContext& context, Type type, DescriptorId domain,
   set("numeric_precision_radix", facts.radix);
   set("numeric_scale", facts.scale);
   set("datetime_precision", facts.datetime_precision);
+  if (!facts.interval_type.empty()) row.Text("interval_type", facts.interval_type);
 }
 
 void SetCollation(const VirtualContext& context, TypeId type, DescriptorId declared,

@@ -258,6 +258,17 @@ void FillLanguage(const VirtualContext& context, RowMaker& row) {
 
 void FillCast(const VirtualContext& context, RowMaker& row) {
   FillOwnCasts(context, row);
+  ForEachType(context, [&](const TypeDescriptor& type) {
+    if (!IsRange(type.type_id())) return;
+    // The type reserves the id after that of its array, and does not use it.
+    row.Int("oid", type.array_id() + 1)
+        .Int("castsource", type.id)
+        .Int("casttarget", static_cast<int64_t>(MultirangeOf(type.type_id())))
+        .Int("castfunc", FindFunctions("multirange")[0]->oid)
+        .Char("castcontext", 'e')
+        .Char("castmethod", 'f')
+        .Emit();
+  });
   int64_t oid = 10035;  // that of the first one in PostgreSQL
   for (const SystemCast& cast : SystemCasts()) {
     if (HasHiddenType(context, {cast.source, cast.target})) continue;

@@ -18,6 +18,7 @@
 #include "sql/binder/range_constructor.h"
 #include "sql/binder/routine_access.h"
 #include "sql/binder/routine_result.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/type_names.h"
@@ -96,12 +97,40 @@ bool IsGranted(const RoutineCallText& call) {
          call.name[1].ends_with(kGrantedSuffix);
 }
 
+// `oid`: the only one that is meant; 0: all are.
+std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
+                                     const std::vector<RoutinePtr>& named, uint32_t oid) {
+  std::vector<Candidate> candidates;
+  for (const RoutinePtr& all : named) {
+    for (const Routine& routine : all->routines) {
+      if (oid != 0 && routine.oid != oid) continue;
+      Candidate candidate{.all = all, .routine = &routine, .inputs = InputsOf(routine)};
+      if (Fits(call, args, &candidate)) candidates.push_back(std::move(candidate));
+    }
+  }
+  return candidates;
+}
+
+// User-defined functions that fit hide built-in ones, which release 0.3 did not have.
+SqlResult<std::vector<RoutinePtr>> FindByName(const RoutineCallText& call,
+                                              const std::string& schema, CatalogView* view) {
+  std::vector<RoutinePtr> named;
+  if (schema != kBuiltInSchema) {
+    ASSIGN_OR_RETURN(named, view->FindRoutines(schema, call.name.back()));
+  }
+  RoutinePtr builtin = BuiltinRoutine(schema == kBuiltInSchema ? "" : schema, call.name.back());
+  if (builtin != nullptr && CandidatesFor(call, call.argument_names.size(), named, 0).empty()) {
+    RETURN_IF_ERROR(CheckNewSyntax(view, "function " + call.name.back()));
+    named.push_back(std::move(builtin));
+  }
+  return named;
+}
+
 // The functions that a call may mean. `*id`: the one that it does mean, where it says so.
 SqlResult<std::vector<RoutinePtr>> FindNamed(const RoutineCallText& call, CatalogView* view,
                                              StoredRoutine* id) {
   const std::string schema = call.name.size() == 2 ? call.name[0] : "";
-  if (schema == kBuiltInSchema) return std::vector<RoutinePtr>();
-  if (schema != kByIdSchema) return view->FindRoutines(schema, call.name.back());
+  if (schema != kByIdSchema) return FindByName(call, schema, view);
   *id = RoutineNamedById(call.name.back());
   if (IsOwnRangeId(id->all)) return std::vector<RoutinePtr>();
   ASSIGN_OR_RETURN(RoutinePtr all, view->FindRoutines(id->all));
@@ -183,20 +212,6 @@ SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const std::string& text, Type
 }
 
 namespace {
-
-// `oid`: the only one that is meant; 0: all are.
-std::vector<Candidate> CandidatesFor(const RoutineCallText& call, size_t args,
-                                     const std::vector<RoutinePtr>& named, uint32_t oid) {
-  std::vector<Candidate> candidates;
-  for (const RoutinePtr& all : named) {
-    for (const Routine& routine : all->routines) {
-      if (oid != 0 && routine.oid != oid) continue;
-      Candidate candidate{.all = all, .routine = &routine, .inputs = InputsOf(routine)};
-      if (Fits(call, args, &candidate)) candidates.push_back(std::move(candidate));
-    }
-  }
-  return candidates;
-}
 
 // Parameters for the rows of different relations all have the type record. Adds to each candidate
 // how badly the row that is argument `i` fits: 0 for the relation's own row, 1 for a row with the
@@ -397,7 +412,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     left_out->name = kLeftOut;
     values[i] = std::move(left_out);
   }
-  if (context_.names != nullptr && call.written != nullptr) {
+  if (context_.names != nullptr && call.written != nullptr && found.all->id >= kFirstUserId) {
     context_.names->routines.push_back({call.written, found.all->id, found.routine->oid});
   }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(values));

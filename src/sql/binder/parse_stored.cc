@@ -6,6 +6,7 @@
 
 #include "sql/binder/bind_json.h"
 #include "sql/binder/define_view.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
@@ -23,11 +24,13 @@ bool NamesBuiltIn(const ast::FunctionCall& call) {
   const auto functions = FindFunctions(name);
   if (call.name.size() == 1) {
     return !functions.empty() || !FindAggregates(name).empty() || IsWindowFunction(name) ||
-           TypeByName(name).has_value() || MayBeSqlJson(call);
+           TypeByName(name).has_value() || MayBeSqlJson(call) ||
+           BuiltinRoutine("", name) != nullptr;
   }
   // Dumps name the functions of extensions where PostgreSQL has them.
-  return call.name.size() == 2 && call.name[0] == "public" && !functions.empty() &&
-         (functions[0]->of_extension || name == "gen_random_uuid");
+  if (call.name.size() != 2 || call.name[0] != "public") return false;
+  if (functions.empty()) return BuiltinRoutine("public", name) != nullptr;
+  return functions[0]->of_extension || name == "gen_random_uuid";
 }
 
 class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/status_macros.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/domain_arrays.h"
@@ -344,6 +345,7 @@ SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(RoutineClass of,
 }
 
 SqlResult<RoutinePtr> CatalogView::FindRoutines(DescriptorId id) {
+  if (RoutinePtr builtin = BuiltinRoutine(id)) return builtin;
   const auto it = by_id_.find(id);
   if (it == by_id_.end()) {
     needed_ids_.insert(id);

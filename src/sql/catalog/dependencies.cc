@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/domain_arrays.h"
@@ -36,6 +37,7 @@ kv::Key KeyOf(const DependencyEntry& entry) {
 void AddCalls(std::string_view expr, DependencyKind kind, DescriptorId dependent, uint32_t part,
               std::vector<DependencyEntry>* out) {
   for (const StoredRoutine& routine : RoutinesIn(expr)) {
+    if (BuiltinRoutine(routine.all) != nullptr) continue;
     out->push_back({routine.all, routine.oid, kind, dependent, part});
   }
   for (const TypeId type : OwnTypesIn(expr)) {

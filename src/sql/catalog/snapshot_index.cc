@@ -1,5 +1,6 @@
 #include "sql/catalog/snapshot_index.h"
 
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/snapshot_memo.h"
 
@@ -39,6 +40,9 @@ class SnapshotIndexBuilder {
     }
     for (const RoutinePtr& all : snapshot_.routines) {
       if (all->database_id != database_ || !HoldsFunctions(*all)) continue;
+      for (const Routine& routine : all->routines) index_.routines.emplace(routine.oid, all.get());
+    }
+    for (const RoutinePtr& all : BuiltinRoutines()) {
       for (const Routine& routine : all->routines) index_.routines.emplace(routine.oid, all.get());
     }
     for (Comment& comment : CommentsOf(snapshot_, database_)) {

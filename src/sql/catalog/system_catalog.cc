@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sql/catalog/asked_privileges.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/definition_names.h"
 #include "sql/catalog/domain_arrays.h"
@@ -523,6 +524,11 @@ class SnapshotCatalog final : public SystemCatalog {
         for (const Routine& routine : all->routines) {
           if (HasArgumentTypes(routine, text)) return &routine;
         }
+      }
+    }
+    if (const RoutinePtr all = BuiltinRoutine(parts.size() > 1 ? schemas[0] : "", parts.back())) {
+      for (const Routine& routine : all->routines) {
+        if (HasArgumentTypes(routine, text)) return &routine;
       }
     }
     return nullptr;

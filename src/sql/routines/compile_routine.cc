@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/binder/standalone.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/parser/parser.h"
 #include "sql/routines/routine_runner.h"
@@ -198,6 +199,8 @@ Task<SqlResult<CatalogView::Loaded>> RoutineRunner::Load(DescriptorId id, Descri
   CatalogView::Loaded loaded;
   if (RoutinePtr builtin = id < kFirstUserId ? BuiltinTrigger(id) : nullptr) {
     loaded.relation = std::move(builtin);
+  } else if (RoutinePtr function = BuiltinRoutine(id)) {
+    loaded.relation = std::move(function);
   } else {
     CO_ASSIGN_OR_RETURN(
         loaded, co_await state_.txn().catalog()->LoadRelation(state_.txn().BeginKvIfNeeded(), id));

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/languages.h"
@@ -299,7 +300,7 @@ std::span<const NamedFiller> RoutineFillers() {
 }
 
 void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
-  ForEachRoutine(context, [&](const RoutineDescriptor& all, const Routine& routine) {
+  const auto emit = [&](const RoutineDescriptor& all, const Routine& routine) {
     row.Int("oid", routine.oid)
         .Text("proname", RoutineName(all))
         .Int("pronamespace", all.schema_id)
@@ -330,7 +331,11 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
     const auto acl = access.columns.find(routine.oid);
     if (acl != access.columns.end()) row.Set("proacl", AclDatum(context.snapshot, acl->second));
     row.Emit();
-  });
+  };
+  ForEachRoutine(context, emit);
+  for (const RoutinePtr& all : BuiltinRoutines()) {
+    for (const Routine& routine : all->routines) emit(*all, routine);
+  }
 }
 
 }  // namespace steno::sql

@@ -14,7 +14,7 @@ lower(varchar)
 -(int4)
 nosuch(int4)
 to_char(int4, text)
-ts_stat(text)
+to_ascii(text)
 ----
 (integer) -> integer
 (smallint) -> smallint
@@ -30,7 +30,7 @@ ts_stat(text)
 (integer) -> integer
 42883 function nosuch(integer) does not exist
 (integer, text) -> text
-0A000 function ts_stat is not supported
+0A000 function to_ascii is not supported
 
 call
 lower(text=ÄBC)

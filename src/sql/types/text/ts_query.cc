@@ -96,19 +96,6 @@ size_t PackedBytes(const TsItems& items) {
   return bytes;
 }
 
-// The order of two items but for distances.
-int CompareItems(const TsItem& a, const TsItem& b) {
-  // The higher of their numbers in the binary form comes first.
-  if (a.is_operand() != b.is_operand()) return a.is_operand() ? 1 : -1;
-  if (a.kind != b.kind) return a.kind > b.kind ? -1 : 1;
-  if (!a.is_operand()) return 0;
-  const int32_t x = SumOf(a.text);
-  const int32_t y = SumOf(b.text);
-  if (x != y) return x > y ? -1 : 1;
-  const int order = a.text.compare(b.text);
-  return (order > 0) - (order < 0);
-}
-
 }  // namespace
 
 Datum MakeTsQuery(const TsItems& items) {
@@ -150,6 +137,18 @@ SqlResult<Datum> TsQueryFromWire(std::string_view bytes) {
   return MakeTsQuery(items);
 }
 
+int CompareTsItems(const TsItem& a, const TsItem& b) {
+  // The higher of their numbers in the binary form comes first.
+  if (a.is_operand() != b.is_operand()) return a.is_operand() ? 1 : -1;
+  if (a.kind != b.kind) return a.kind > b.kind ? -1 : 1;
+  if (!a.is_operand()) return 0;
+  const int32_t x = SumOf(a.text);
+  const int32_t y = SumOf(b.text);
+  if (x != y) return x > y ? -1 : 1;
+  const int order = a.text.compare(b.text);
+  return (order > 0) - (order < 0);
+}
+
 int CompareTsQueries(const Datum& a, const Datum& b) {
   TsItems x = ItemsOf(a);
   TsItems y = ItemsOf(b);
@@ -160,14 +159,14 @@ int CompareTsQueries(const Datum& a, const Datum& b) {
   // From the root on. A distance counts behind all that is below its phrase.
   const std::vector<size_t> beginnings = BeginningsOf(x);
   size_t differs = x.size();
-  while (differs > 0 && CompareItems(x[differs - 1], y[differs - 1]) == 0) --differs;
+  while (differs > 0 && CompareTsItems(x[differs - 1], y[differs - 1]) == 0) --differs;
   size_t first = x.size();
   for (size_t i = differs; i < x.size(); ++i) {
     if (x[i].distance == y[i].distance || beginnings[i] < differs) continue;
     if (first == x.size() || beginnings[i] > beginnings[first]) first = i;
   }
   if (first < x.size()) return x[first].distance > y[first].distance ? -1 : 1;
-  return differs == 0 ? 0 : CompareItems(x[differs - 1], y[differs - 1]);
+  return differs == 0 ? 0 : CompareTsItems(x[differs - 1], y[differs - 1]);
 }
 
 size_t HashTsQuery(const Datum& value) {

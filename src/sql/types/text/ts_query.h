@@ -69,6 +69,8 @@ TsItems RemoveStops(const TsItems& items);
 SqlResult<Datum> ParseTsQuery(std::string_view text);
 void AppendTsQuery(const Datum& value, std::string* out);
 SqlResult<Datum> TsQueryFromWire(std::string_view bytes);
+// The order of two items but for distances.
+int CompareTsItems(const TsItem& a, const TsItem& b);
 int CompareTsQueries(const Datum& a, const Datum& b);
 // Agrees with it: neither looks at weights.
 size_t HashTsQuery(const Datum& value);

@@ -67,6 +67,8 @@ class StoresTest(unittest.TestCase):
         self.check_opens_whole("format6.tar.xz")
         definitions = [
             "CREATE TABLE typed (m money)",
+            "CREATE TABLE standard (n information_schema.cardinal_number)",
+            "CREATE VIEW counted AS SELECT * FROM ts_stat('')",
             "CREATE TABLE defaulted (id uuid DEFAULT uuidv4())",
             "CREATE TABLE checked (n int CHECK (n::bytea <> ''))",
             "CREATE TABLE mixed (id numeric PRIMARY KEY, up int REFERENCES mixed)",

@@ -3,6 +3,7 @@
 #include "sql/binder/bind_context.h"
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -46,6 +47,7 @@ SqlResult<Type> FindOwnType(const ast::Names& names, CatalogView* view, TypePtr*
   if (domain == nullptr) {
     return errors::FeatureNotSupported("the domain " + type->name + " is not supported here");
   }
+  if (IsBuiltinDomain(type->id)) RETURN_IF_ERROR(CheckNewSyntax(view, "type " + type->name));
   *domain = type;
   return type->base;
 }

@@ -9,6 +9,7 @@
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/types/own_types.h"
 
 namespace steno::sql {
 namespace {
@@ -29,8 +30,9 @@ TableDescriptor ValueTable(Type base) {
 // `domain` `check`: which fails; without a check, that it is NULL.
 ExprPtr Failure(const TypeDescriptor& domain, const std::string& check, Type result) {
   const Type text{TypeId::kText};
+  const std::string schema = IsBuiltinDomain(domain.id) ? "information_schema." : "";
   return MakeFunction(FindFunctions("steno_domain_error")[0], result,
-                      {MakeConstant(text, Datum::String(QuoteIdentifier(domain.name))),
+                      {MakeConstant(text, Datum::String(schema + QuoteIdentifier(domain.name))),
                        MakeConstant(text, Datum::String(check))});
 }
 
@@ -196,7 +198,8 @@ SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
   if (checked != value) {
     // So that it prints as the cast that it is.
     auto named = std::make_shared<Expr>(*checked);
-    named->name = FormatType(domain.type_id());
+    named->name =
+        TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
     checked = std::move(named);
   }
   return CheckedEarly(std::move(value), std::move(checked), settings);

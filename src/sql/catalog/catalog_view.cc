@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/status_macros.h"
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/definitions.h"
@@ -310,7 +311,10 @@ SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_vi
     ASSIGN_OR_RETURN(const Relation type, Use(*found));
     return AsType(type);
   }
-  return TypePtr();
+  // These come last, so that they hide no type that a user created under release 0.3.
+  const bool is_standard =
+      std::ranges::count(schema.empty() ? scope_.search_path : only, kInformationSchema) > 0;
+  return is_standard ? BuiltinDomain(name) : TypePtr();
 }
 
 SqlResult<std::vector<RoutinePtr>> CatalogView::FindRoutines(std::string_view schema,
@@ -357,6 +361,7 @@ SqlResult<RoutinePtr> CatalogView::FindRoutines(DescriptorId id) {
 }
 
 SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
+  if (TypePtr builtin = BuiltinDomain(id)) return builtin;
   if (IsDomainArray(id)) {
     ASSIGN_OR_RETURN(const TypePtr element, FindType(StoredDomainOf(id)));
     return ArrayOfDomain(element);
@@ -372,6 +377,7 @@ SqlResult<TypePtr> CatalogView::FindType(DescriptorId id) {
 }
 
 TypePtr CatalogView::KnownType(DescriptorId id) const {
+  if (TypePtr builtin = BuiltinDomain(id)) return builtin;
   if (IsDomainArray(id)) return ArrayOfDomain(KnownType(StoredDomainOf(id)));
   const auto it = by_id_.find(id);
   const bool known = it != by_id_.end() && it->second.relation.has_value();
@@ -420,6 +426,7 @@ SqlResult<TablePtr> CatalogView::FindPrunable(DescriptorId id) {
 }
 
 SqlResult<Relation> CatalogView::FindRelation(DescriptorId id) {
+  if (TypePtr domain = BuiltinDomain(id)) return Relation(std::move(domain));
   if (const VirtualTable* found = FindVirtualTable(id)) return Relation(DescriptorOf(*found));
   if (std::optional<Relation> found = FindStenoRelation(id)) return *std::move(found);
   const auto it = by_id_.find(id);

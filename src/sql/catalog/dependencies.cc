@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/definitions.h"
@@ -246,6 +247,7 @@ std::vector<DependencyEntry> DependenciesOf(const Relation& relation) {
     AddFields(*type, &out);
     AddCalls(type->subtype_diff, DependencyKind::kDomain, type->id, 0, &out);
   }
+  std::erase_if(out, [](const DependencyEntry& entry) { return IsBuiltinDomain(entry.object); });
   return Sorted(std::move(out));
 }
 
@@ -292,7 +294,7 @@ static void AddUses(const std::string& condition, DescriptorId table, uint32_t p
   }
   AddSchemas(condition, DependencyKind::kPolicy, table, policy, out);
   for (const StoredQuery::Use& use : PolicyQueryOf(condition).uses) {
-    if (use.relation == table) continue;
+    if (use.relation == table || IsBuiltinDomain(use.relation)) continue;
     std::vector<uint32_t> parts = use.column_ids;
     if (parts.empty()) parts.push_back(0);
     for (const uint32_t part : parts) {

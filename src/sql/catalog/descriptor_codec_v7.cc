@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/index_method.h"
 #include "sql/types/bit_string.h"
@@ -143,6 +144,7 @@ bool UsesNewMeanings(const TableDescriptor& table) {
   };
   return std::ranges::any_of(table.indexes, has_jsonb_key) ||
          std::ranges::any_of(table.columns, IsDomainArray, &ColumnDescriptor::domain) ||
+         std::ranges::any_of(table.columns, IsBuiltinDomain, &ColumnDescriptor::domain) ||
          std::ranges::any_of(table.constraints, is_new_deferrable) ||
          std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
            return trigger.truncates || (trigger.function != 0 && trigger.function < kFirstUserId);
@@ -150,12 +152,12 @@ bool UsesNewMeanings(const TableDescriptor& table) {
 }
 
 bool UsesNewMeanings(const Routine& routine) {
-  const auto is_domain_array = [](Type type, DescriptorId of) {
-    return type.id != TypeId::kRecord && IsDomainArray(of);
+  const auto is_new_domain = [](Type type, DescriptorId of) {
+    return type.id != TypeId::kRecord && (IsDomainArray(of) || IsBuiltinDomain(of));
   };
-  return is_domain_array(routine.result, routine.result_row_of) ||
+  return is_new_domain(routine.result, routine.result_row_of) ||
          std::ranges::any_of(routine.parameters, [&](const Routine::Parameter& parameter) {
-           return is_domain_array(parameter.type, parameter.row_of);
+           return is_new_domain(parameter.type, parameter.row_of);
          });
 }
 

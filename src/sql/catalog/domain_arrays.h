@@ -5,12 +5,13 @@
 
 #include <memory>
 
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/descriptor.h"
 
 namespace steno::sql {
 
 inline bool IsDomainArray(DescriptorId id) {
-  return id >= kFirstUserId && id % kOwnTypeStep == 1;
+  return id % kOwnTypeStep == 1 && (id >= kFirstUserId || IsBuiltinDomain(id));
 }
 
 // Returns the stored domain behind the id of a domain or of its array type.

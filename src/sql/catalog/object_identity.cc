@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/catalog/definition_names.h"
+#include "sql/catalog/domain_arrays.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/index_method.h"
 #include "sql/catalog/type_names.h"
@@ -68,17 +69,19 @@ class ObjectIdentifier {
     }
     Identity out = InSchema("type", name.schema, name.name);
     // The names that the SQL standard gives have no schema.
-    const bool is_standard = !IsOwnType(id) && (!shown->starts_with(name.name) ||
-                                                QuoteIdentifier(name.name) != name.name ||
-                                                shown->find(' ') != std::string::npos);
-    if (IsTrueArray(id)) {
+    const bool is_standard =
+        !IsOwnType(id) && !IsBuiltinDomain(oid) &&
+        (!shown->starts_with(name.name) || QuoteIdentifier(name.name) != name.name ||
+         shown->find(' ') != std::string::npos);
+    const bool is_array = IsTrueArray(id) || IsDomainArray(oid);
+    if (is_array) {
       out.name = QuoteIdentifier("_" + name.name);
       out.identity += "[]";
     }
     if (is_standard) out.identity = *shown;
     out.description = "type " + *shown;
     const bool is_domain = own != index_.types.end() && own->second.type->is_domain();
-    out.base_type = is_domain && !IsTrueArray(id) ? Uncollated(own->second.type->base.id) : id;
+    out.base_type = is_domain && !is_array ? Uncollated(own->second.type->base.id) : id;
     return out;
   }
 

@@ -1,5 +1,6 @@
 #include "sql/catalog/snapshot_index.h"
 
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/definitions.h"
 #include "sql/catalog/snapshot_memo.h"
@@ -13,6 +14,8 @@ class SnapshotIndexBuilder {
       : snapshot_(snapshot), database_(database), index_(*index) {}
 
   void Build() {
+    for (const TypePtr& type : BuiltinDomains())
+      index_.types[type->id] = {"information_schema", type.get()};
     for (const TypePtr& type : snapshot_.types) {
       if (type->database_id != database_) continue;
       index_.types[type->id] = {SchemaName(snapshot_, type->schema_id), type.get()};

@@ -572,7 +572,7 @@ class SnapshotCatalog final : public SystemCatalog {
   // An array has the rights of its elements.
   TypeNamed TypeOf(uint32_t oid) const {
     const TypeId id{oid};
-    if (!IsOwnType(id)) return {.known = FindType(id) != nullptr};
+    if (!IsOwnType(id)) return {.known = FindType(id) != nullptr || IsBuiltinDomain(oid)};
     const auto own = index_->types.find(static_cast<uint32_t>(EnumOf(id)));
     return own == index_->types.end() ? TypeNamed() : TypeNamed{true, own->second.type};
   }
@@ -619,6 +619,7 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   std::optional<std::string> TypeNameOf(TypeId id) const {
+    if (const auto oid = static_cast<uint32_t>(id); IsBuiltinDomain(oid)) return RowTypeName(oid);
     if (!IsOwnType(id)) {
       if (FindType(id) == nullptr) return std::nullopt;
       return QualifiedType(id);

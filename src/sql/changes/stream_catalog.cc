@@ -11,6 +11,7 @@
 #include "kv/api/keys.h"
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/no_session.h"
 #include "sql/catalog/streamed_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -239,6 +240,9 @@ const TypeDescriptor* StreamCatalog::FindType(TypeId type) const {
 }
 
 std::pair<std::string, std::string> StreamCatalog::UserTypeName(TypeId type) const {
+  if (const TypePtr builtin = BuiltinDomain(static_cast<DescriptorId>(type))) {
+    return {"information_schema", builtin->name};
+  }
   if (!IsOwnType(type)) return {};
   const bool array = IsTrueArray(type);
   const TypeDescriptor* const found = FindType(array ? ElementOf(type) : type);

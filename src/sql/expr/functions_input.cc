@@ -31,7 +31,8 @@ SqlStatus FindInputError(const CallFrame& f, SqlError* error) {
   ASSIGN_OR_RETURN(const Type type, TypeNamed(f, f.arg(1).as_string()));
   // A kernel cannot evaluate the constraints of a domain, which a field may have too.
   const TypeId element = IsTrueArray(type.id) ? ElementOf(type.id) : type.id;
-  if (IsOwnType(element) && f.context.catalog->LabelsOf(element) == nullptr) {
+  const bool is_of_catalog = IsOwnType(element) || FindType(element) == nullptr;
+  if (is_of_catalog && f.context.catalog->LabelsOf(element) == nullptr) {
     return errors::FeatureNotSupported(std::string(f.call->function->name) +
                                        " is not supported for domains and composite types");
   }

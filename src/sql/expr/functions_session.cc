@@ -279,6 +279,10 @@ Datum FormatTypeFunction(CallFrame& f) {
       !f.context.catalog->IsTypeVisible(oid)) {
     return Datum::String("public." + name);
   }
+  // Only the catalog knows the domains of information_schema.
+  if (FindType(TypeId{oid}) == nullptr && f.context.catalog != nullptr) {
+    return Datum::String(f.context.catalog->NameOf(kRegType, oid).value_or("???"));
+  }
   if (!IsOwnType(TypeId{oid})) return Datum::String(name);
   const OwnTypes* types = f.context.catalog;
   if (types == nullptr) types = f.context.settings->own_types;

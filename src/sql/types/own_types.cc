@@ -70,7 +70,10 @@ std::optional<Marker> FindMarker(std::string_view text, size_t from) {
     const char* const last = inside.data() + inside.size();
     const auto read = std::from_chars(inside.data() + 1, last, oid);
     marker.type = TypeId{oid};
-    if (read.ec != std::errc() || !IsOwnType(marker.type) || IsTrueArray(marker.type)) {
+    // The domains of information_schema are neither user-defined nor in the table of types.
+    const bool is_of_catalog =
+        IsOwnType(marker.type) || (marker.kind == kTypeKind && FindType(marker.type) == nullptr);
+    if (read.ec != std::errc() || !is_of_catalog || IsTrueArray(marker.type)) {
       continue;
     }
     const std::string_view rest(read.ptr, static_cast<size_t>(last - read.ptr));

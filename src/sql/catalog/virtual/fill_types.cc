@@ -3,6 +3,7 @@
 #include <set>
 
 #include "base/utf8.h"
+#include "sql/catalog/builtin_domains.h"
 #include "sql/catalog/definition_names.h"
 #include "sql/catalog/extensions.h"
 #include "sql/catalog/index_method.h"
@@ -73,7 +74,7 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
   row.Int("typarray", type.array_id()).Emit();
   const TypeInfo& array = GetType(ArrayOf(type.is_domain() ? type.base.id : type.type_id()));
   constexpr size_t kNameBytesMax = 63;
-  SetFunctions(FunctionsOfType(TypeId{type.array_id()}), row);
+  SetFunctions(FunctionsOfType(IsBuiltinDomain(type.id) ? array.id : TypeId{type.array_id()}), row);
   row.Int("oid", type.array_id())
       .Text("typname", utf8::Truncate("_" + type.name, kNameBytesMax))
       .Int("typnamespace", type.schema_id)
@@ -382,6 +383,7 @@ std::span<const NamedFiller> TypeFillers() {
 
 void ForEachType(const VirtualContext& context,
                  const std::function<void(const TypeDescriptor&)>& fn) {
+  for (const TypePtr& type : BuiltinDomains()) fn(*type);
   for (const TypePtr& type : context.snapshot.types) {
     if (type->database_id == context.database_id && !type->is_collation()) fn(*type);
   }

@@ -5,6 +5,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/implicit_casts.h"
 #include "sql/types/multirange.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -63,6 +64,7 @@ TypeId Over(Shape shape, TypeId element, TypeId range) {
 }
 
 bool AcceptsPolymorphic(TypeId from, TypeId to) {
+  if (to == kAnyCompatibleNonArray) return !IsArray(from);
   switch (to) {
     case TypeId::kAnyElement:
     case TypeId::kAnyCompatible:
@@ -78,7 +80,8 @@ bool AcceptsPolymorphic(TypeId from, TypeId to) {
 
 bool IsCompatibleFamily(TypeId id) {
   return id == TypeId::kAnyCompatible || id == TypeId::kAnyCompatibleArray ||
-         id == kAnyCompatibleRange || id == kAnyCompatibleMultirange;
+         id == kAnyCompatibleRange || id == kAnyCompatibleMultirange ||
+         id == kAnyCompatibleNonArray;
 }
 
 // Like AgreedElement, for the range type: several may have the same subtype.
@@ -115,6 +118,8 @@ TypeId AgreedElement(std::span<const TypeId> parameters, std::span<const TypeId>
   if (!compatible || elements.empty()) return agreed;
   const SqlResult<Type> common = CommonType(elements, "anycompatible");
   if (!common.has_value()) return TypeId::kInvalid;
+  if (IsArray(common->id) && std::ranges::count(parameters, kAnyCompatibleNonArray) > 0)
+    return TypeId::kInvalid;
   // Ranges are not converted to other ranges.
   for (size_t i = 0; i < parameters.size(); ++i) {
     const bool typed = IsCompatibleFamily(parameters[i]) && arguments[i] != TypeId::kUnknown;

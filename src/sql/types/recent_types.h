@@ -11,12 +11,13 @@ namespace steno::sql {
 
 // The name of a cursor, as a string.
 inline constexpr TypeId kRefcursorType{1790};
+inline constexpr TypeId kAnyCompatibleNonArray{5079};
 
 // True for their arrays, too.
 inline bool IsRecentType(TypeId type) {
   if (IsTrueArray(type)) type = ElementOf(type);
   return IsGeometric(type) || IsOfLtree(type) || IsVectorType(type) || type == kMoneyType ||
-         type == kRefcursorType;
+         type == kRefcursorType || type == kAnyCompatibleNonArray;
 }
 
 }  // namespace steno::sql

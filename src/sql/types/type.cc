@@ -9,6 +9,7 @@
 #include "sql/types/multirange.h"
 #include "sql/types/own_ranges.h"
 #include "sql/types/own_types.h"
+#include "sql/types/recent_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/vector/vector_types.h"
@@ -177,7 +178,7 @@ bool IsTrueArray(TypeId id) {
 
 bool IsPolymorphic(TypeId id) {
   if (id == kAnyRange || id == kAnyCompatibleRange || id == kAnyMultirange ||
-      id == kAnyCompatibleMultirange) {
+      id == kAnyCompatibleMultirange || id == kAnyCompatibleNonArray) {
     return true;
   }
   switch (id) {

@@ -179,6 +179,7 @@ constexpr TypeInfo kTypes[] = {
     {kAnyCompatibleMultirange, "anycompatiblemultirange", "anycompatiblemultirange", -1, false, 'd', 'x', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {T::kAnyCompatible, "anycompatible", "anycompatible", 4, true, 'i', 'p', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {T::kAnyCompatibleArray, "anycompatiblearray", "anycompatiblearray", -1, false, 'd', 'x', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
+    {kAnyCompatibleNonArray, "anycompatiblenonarray", "anycompatiblenonarray", 4, true, 'i', 'p', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {kAnyCompatibleRange, "anycompatiblerange", "anycompatiblerange", -1, false, 'd', 'x', 'p', C::kPseudo, false, T::kInvalid, T::kInvalid},
     {T{6150}, "_int4multirange", "int4multirange[]", -1, false, 'i', 'x', 'b', C::kArray, false, kInt4Multirange, T::kInvalid},
     {T{6151}, "_nummultirange", "nummultirange[]", -1, false, 'i', 'x', 'b', C::kArray, false, kNumMultirange, T::kInvalid},

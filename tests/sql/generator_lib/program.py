@@ -49,5 +49,6 @@ def steps(c: Context, length: int, only: Collection[str] = ()) -> Iterator[Step]
     for production in c.random.choices(productions, weights, k=length):
         yield from production(c)
     yield from map(statements.join_by_key, c.schema.long_tables)
+    yield from map(statements.full_join_of_all, c.schema.short_tables[:1])
     yield statements.observe(c, *c.schema.long_tables)
     yield steno_only("CHECK DATABASE")

@@ -126,6 +126,12 @@ def join_by_key(table: Relation) -> Step:
                                 " ON x.a = y.a"))
 
 
+def full_join_of_all(table: Relation) -> Step:
+    """Returns a full join without an equality, which random queries seldom have."""
+    return _as_text(Node(QUERY, f"SELECT count(*) FROM {table.name} AS x"
+                                f" FULL JOIN {table.name} AS y ON true"))
+
+
 def spill(c: Context) -> Iterator[Step]:
     yield Step(Composites(c).spill(), Effect.READ, explain=True)
 

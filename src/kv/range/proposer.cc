@@ -106,11 +106,22 @@ bool Proposer::ProposeChecksum(uint64_t audit) {
   return ProposeAdmin({.kind = AdminCommand::Kind::kChecksum, .audit = audit});
 }
 
-std::optional<kv::Refusal> Proposer::CheckSplit(const kv::SplitRequest& request) const {
+std::optional<kv::Refusal> Proposer::CheckSplit(const kv::SplitRequest& request,
+                                                kv::Timestamp sent) const {
   if (request.key < kv::KeyView(&kv::keys::kTablePrefix, 1)) {
     return kv::CannotSplit{"what is not in a table stays in one range"};
   }
   if (!parts_.host().Has(kv::Feature::kSeveralRanges)) return kv::CannotSplit{kOlderNodeMayRemain};
+  // The request may be a duplicate whose range was created and merged away again. Stores would drop
+  // a second range with that id, rows included. A split counts as served at `sent`, so the lease of
+  // every later owner of the key begins above it.
+  const kv::Timestamp began_above = parts_.lease.BeganAbove();
+  if (parts_.state.descriptor().has_merged && sent <= began_above) {
+    return kv::WriteTooOld{request.key, began_above};
+  }
+  if (const absl::Status status = parts_.clock().Update(sent); !status.ok()) {
+    return kv::Unavailable{std::string(status.message())};
+  }
   if (!request.right.valid() || ReadDescriptor(*parts_.options.engine, request.right).has_value()) {
     return kv::CannotSplit{absl::StrCat("range ", request.right.value(), " exists already")};
   }

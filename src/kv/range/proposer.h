@@ -33,7 +33,7 @@ class Proposer {
   bool ProposeChecksum(uint64_t audit);
 
   // Returns why the range cannot be split there, now or at all.
-  std::optional<kv::Refusal> CheckSplit(const kv::SplitRequest& request) const;
+  std::optional<kv::Refusal> CheckSplit(const kv::SplitRequest& request, kv::Timestamp sent) const;
   std::string EncodeSplit(const kv::SplitRequest& request) const;
   void OnSplitProposed(uint64_t index) { descriptor_change_ = split_ = index; }
   // Whether a split that this leader proposed has yet to be applied.

@@ -299,7 +299,7 @@ void RequestPath::EvaluateSplit(PendingRequest* pending) {
   if (request.key == parts_.state.descriptor().span.start) {
     return Finish(pending->id, OneReply(kv::EmptyReply{}));
   }
-  if (auto refusal = proposer_->CheckSplit(request))
+  if (auto refusal = proposer_->CheckSplit(request, pending->request.txn.read_ts))
     return Finish(pending->id, *std::move(refusal));
   const auto index = Propose(pending, kv::EmptyReply{}, proposer_->EncodeSplit(request));
   if (index.has_value()) proposer_->OnSplitProposed(*index);

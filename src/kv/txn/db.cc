@@ -173,10 +173,17 @@ Task<KvResult<bool>> GatewayDb::SplitAt(kv::Key key) {
   CO_ASSIGN_OR_RETURN(const std::vector<kv::RangeInfo> now, co_await Ranges(kv::Span::Point(key)));
   // Else an id would be spent in vain.
   if (now[0].span.start == key) co_return true;
-  CO_ASSIGN_OR_RETURN(const int64_t id, co_await AllocateIds(kv::kRangeIdCounter, 1));
-  const kv::RangeId right(static_cast<uint64_t>(id) + 1);
-  CO_RETURN_IF_ERROR(co_await AskRange(kv::SplitRequest{std::move(key), right}));
-  co_return true;
+  // After a merge or a lease change, the range cannot tell whether the id was used, and refuses it.
+  constexpr int kAttemptsMax = 5;
+  for (int attempt = 1;; ++attempt) {
+    CO_ASSIGN_OR_RETURN(const int64_t id, co_await AllocateIds(kv::kRangeIdCounter, 1));
+    kv::Request split = kv::SplitRequest{key, kv::RangeId(static_cast<uint64_t>(id) + 1)};
+    const KvResult<kv::Reply> reply = co_await AskRange(std::move(split));
+    if (reply.has_value()) co_return true;
+    if (reply.error().kind != kv::ErrorKind::kRetry || attempt == kAttemptsMax) {
+      co_return reply.error();
+    }
+  }
 }
 
 Task<KvResult<kv::ChangePage>> GatewayDb::Changes(kv::Span span, kv::Timestamp after,

@@ -6,6 +6,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_cat.h"
 #include "base/status_macros.h"
+#include "kv/api/commit_order.h"
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/column_conflicts.h"
@@ -88,9 +89,11 @@ class CommitEvaluation : public Evaluation {
         }
       }
     }
-    if (picked_ == request_.writes.size() && no_place_.has_value()) {
-      return kv::Refusal(*std::move(no_place_));
-    }
+    if (picked_ < request_.writes.size()) return std::nullopt;
+    if (no_place_.has_value()) return kv::Refusal(*std::move(no_place_));
+    // Also if it was pushed, to leave a timestamp for the commit of the reader that pushed it.
+    if (!request_.exact && kv::MustCommitAboveReads(request_.writes))
+      commit_ts_ = commit_ts_.Next();
     return std::nullopt;
   }
 

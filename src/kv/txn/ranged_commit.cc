@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "kv/api/cluster_features.h"
+#include "kv/api/commit_order.h"
 #include "kv/api/distance.h"
 #include "kv/txn/commit_round.h"
 #include "kv/txn/errors.h"
@@ -106,9 +107,10 @@ Task<kv::KvResult<Timestamp>> RangedCommit::Run(bool maybe_committed, bool may_s
   const int64_t fresh_us = kv::AtDistance(kFreshUs, context_->round_trip_us());
   // At its read timestamp a transaction commits even if its reads have changed since.
   const bool stays = now.wall_us() - ts_.wall_us() <= fresh_us && may_stay;
-  const Timestamp to = stays ? ts_ : std::max(now, ts_);
-  const bool stages = !context_->router->ranges().InOneRange(
-      std::get<kv::CommitRequest>(batch_.requests[0]).writes);
+  const std::vector<kv::Write>& writes = std::get<kv::CommitRequest>(batch_.requests[0]).writes;
+  const Timestamp lowest = kv::MustCommitAboveReads(writes) ? ts_.Next() : ts_;
+  const Timestamp to = stays ? lowest : std::max(now, lowest);
+  const bool stages = !context_->router->ranges().InOneRange(writes);
   std::vector<kv::BatchRequest> checks;
   // Lost locks can be taken again only while nothing is written.
   if (stages && held_.since.empty()) {

@@ -65,6 +65,12 @@ class WideRowsTest(unittest.TestCase):
         for where in (f"id IN ({ids})", "u < 0", "id > 0 ORDER BY id % 7"):
             self.expect(f"SELECT sum(id) FROM (SELECT id FROM t WHERE {where} FOR UPDATE SKIP LOCKED) s",
                         SUM - sum(locked))
+        holder.run("ROLLBACK")
+
+        # A commit over several ranges looks for the referenced rows again.
+        node.sql("ALTER TABLE t SPLIT AT VALUES (100), (300)")
+        self.expect(f"INSERT INTO child SELECT generate_series(1, {ROWS}); SELECT sum(id) FROM child",
+                    2 * SUM)
 
     def test_computed_values(self) -> None:
         self.start(SMALL_POOL)

@@ -15,6 +15,10 @@ using Respond = absl::AnyInvocable<void(BatchResponse)>;
 // Runs a batch at its range, and responds once, on any thread.
 using ExecuteAtRange = std::function<void(BatchRequest, Respond)>;
 
+// For GetRequest::columns of a check: like kPresence, but the reply's value is empty. One check can
+// cover more rows than fit into memory.
+inline constexpr ColumnMask kPresenceWithoutValue = 0;
+
 // A check is a refresh, or gets of keys that must have a value. Returns why it has not passed.
 std::optional<Refusal> WhyCheckFailed(const BatchRequest& check, const BatchResponse& response);
 

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "kv/api/node_batch.h"
 #include "kv/mvcc/mvcc.h"
 #include "kv/range/eval.h"
 
@@ -89,8 +90,10 @@ EvalResult EvalGet(const kv::GetRequest& request, const EvalContext& context) {
     return kv::Refusal(std::move(*uncertain));
   }
   if (auto* newer = std::get_if<kv::WriteTooOld>(&read)) return kv::Refusal(std::move(*newer));
-  context.timestamps->AddRead(request.key, request.columns, txn.read_ts, txn.id);
-  return kv::Reply(std::get<kv::GetReply>(std::move(read)));
+  context.timestamps->AddRead(request.key, request.columns | kv::kPresence, txn.read_ts, txn.id);
+  auto& reply = std::get<kv::GetReply>(read);
+  if (request.columns == kv::kPresenceWithoutValue && reply.value) reply.value.emplace();
+  return kv::Reply(std::move(reply));
 }
 
 }  // namespace steno::range

@@ -7,6 +7,7 @@
 #include "kv/api/cluster_features.h"
 #include "kv/api/commit_order.h"
 #include "kv/api/distance.h"
+#include "kv/api/node_batch.h"
 #include "kv/txn/commit_round.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/settle_together.h"
@@ -146,8 +147,9 @@ std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
         kv::RefreshRequest{reads_, ts_, held_, column_reads_});
   }
   if (present_.empty() || present_at_ == to) return checks;
-  const kv::ColumnMask columns =
-      context_->features->Has(kv::Feature::kColumnReads) ? kv::kPresence : kv::kAllColumns;
+  const kv::ColumnMask columns = context_->features->Has(kv::Feature::kColumnReads)
+                                     ? kv::kPresenceWithoutValue
+                                     : kv::kAllColumns;
   std::vector<kv::Request>& gets = checks.emplace_back(header).requests;
   for (const kv::Key& key : present_)
     gets.emplace_back(kv::GetRequest{.key = key, .columns = columns});

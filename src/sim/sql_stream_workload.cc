@@ -182,6 +182,8 @@ Task<bool> SqlStreamWorkload::ReadFinal(Gateway gateway) {
   for (int64_t applied = -1; consumed && std::exchange(applied, applied_) != applied_;) {
     // Each call takes dozens of round trips, which is seconds between distant nodes.
     consumed = co_await Consume(gateway.sql, 200);
+    // 200 large rows may not fit into the seed's memory.
+    if (!consumed) consumed = co_await Consume(gateway.sql, 1);
   }
   const SqlAnswer table = co_await gateway.sql->Run(kSelect);
   if (!consumed || !before.has_value() || !table.has_value() || before->rows != table->rows) {

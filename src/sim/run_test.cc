@@ -22,7 +22,8 @@ void ExpectEveryWorkloadToProgress(uint64_t seed) {
   SimOptions options = Quiet();
   options.faults = {"none"};
   options.workloads = WorkloadNames();
-  options.ops = 50 * static_cast<int>(options.workloads.size());
+  // Enough to draw the rarest operation below, which is one in 13 of its workload's.
+  options.ops = 150 * static_cast<int>(options.workloads.size());
   const SimReport report = RunSeed(options, seed);
   EXPECT_THAT(report.violations, IsEmpty());
   for (const char* what : {"bank: transfers",

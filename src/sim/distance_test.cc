@@ -56,7 +56,6 @@ TEST_F(AtDistance, ACommitOverRangesOfARowThatIsReadAllTheTime) {
   *reads = false;
 }
 
-// One chunk for each round trip would take two seconds.
 TEST_F(AtDistance, ACommitOverRangesOutrunsTheClosedTimestamp) {
   Sql(0, "ALTER TABLE t SPLIT AT VALUES (50)");
   EXPECT_EQ(Sql(0, "ALTER SYSTEM SET steno.closed_timestamp_lag = 100"), "ALTER SYSTEM");
@@ -72,6 +71,7 @@ TEST_F(AtDistance, ACommitOverRangesOutrunsTheClosedTimestamp) {
   }
 }
 
+// One chunk for each round trip would take two seconds.
 TEST_F(AtDistance, ASnapshotOfTwentyChunks) {
   const int behind = Follower();
   const int leader = Leaseholder();

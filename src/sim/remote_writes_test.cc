@@ -291,6 +291,30 @@ TEST_F(RemoteWritesOfRanges, LocksInSeveralRangesTakeOneRoundTrip) {
   EXPECT_EQ(Await(waiting), rows);
 }
 
+TEST_F(RemoteWritesOfRanges, OnlyAStatementThatReturnsRowsRefreshesWrittenRows) {
+  // Returns the round trips of the slowest gateway, once it knows the ranges.
+  const auto trips_after_a_newer_write = [this](const char* update, const char* expected) {
+    int64_t most = 0;
+    for (int n = 0; n < 3; ++n) {
+      int64_t least = INT64_MAX;
+      for (int round = 0; round < 5; ++round) {
+        Sql(n, "BEGIN");
+        Sql(n, "UPDATE c SET n = n + 1 WHERE id = 12");
+        Sql(n, "UPDATE c SET n = 7 WHERE id = 13", 2);
+        least = std::min(least, TripsOf(n, update, expected));
+        EXPECT_EQ(Sql(n, "COMMIT"), "COMMIT");
+        EXPECT_EQ(Sql(n, "SELECT n FROM c WHERE id = 13"), "8|SELECT 1");
+      }
+      most = std::max(most, least);
+    }
+    return most;
+  };
+  EXPECT_EQ(trips_after_a_newer_write("UPDATE c SET n = n + 1 WHERE id = 13", "UPDATE 1"), 1);
+  EXPECT_EQ(
+      trips_after_a_newer_write("UPDATE c SET n = n + 1 WHERE id = 13 RETURNING n", "8|UPDATE 1"),
+      2);
+}
+
 TEST_F(RemoteWritesOfRanges, RangesThatAreWrittenTogetherAreLedTogether) {
   const auto leaders = [this] {
     // The leaseholder stands before the list of replicas.

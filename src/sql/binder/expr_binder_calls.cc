@@ -280,13 +280,7 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   if (IsUntyped(*e.args[0].value)) {
     return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
   }
-  const ast::Expr& arg = *e.args[0].value;
-  if (arg.kind == ast::ExprKind::kTypeCast && context_.log == nullptr && !context_.stored) {
-    TypePtr domain;
-    const auto type = BindType(ast::As<ast::TypeCast>(arg).type, context_.view, &domain);
-    if (type.has_value() && domain) return MakeConstant(call->type, Datum::Int(domain->id));
-  }
-  return DomainOf(std::move(call));
+  return DomainOf(std::move(call), *e.args[0].value);
 }
 
 // All functions are in pg_catalog.

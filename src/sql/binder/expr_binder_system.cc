@@ -4,6 +4,8 @@
 
 #include "sql/binder/binder.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/standalone.h"
+#include "sql/binder/user_casts.h"
 #include "sql/catalog/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 
@@ -82,8 +84,17 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
 }
 
 // pg_typeof() of a column that has a domain gives that; expressions know only what it is based on.
-ExprPtr ExprBinder::DomainOf(ExprPtr type_of) const {
+ExprPtr ExprBinder::DomainOf(ExprPtr type_of, const ast::Expr& written) const {
+  if (written.kind == ast::ExprKind::kTypeCast && context_.log == nullptr && !context_.stored) {
+    TypePtr domain;
+    const auto type = BindType(ast::As<ast::TypeCast>(written).type, context_.view, &domain);
+    if (type.has_value() && domain) return MakeConstant(type_of->type, Datum::Int(domain->id));
+  }
   const Expr& arg = *type_of->args[0];
+  if (arg.type.id == TypeId::kRecord && context_.variables != nullptr && !context_.stored &&
+      context_.log == nullptr && IsComposite(DeclaredTypeOf(arg))) {
+    return MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(DeclaredTypeOf(arg))));
+  }
   if (arg.kind != ExprKind::kColumn || context_.view == nullptr) return type_of;
   const ColumnInfo& column = context_.columns.Get(arg.index);
   if (column.table_id == 0) return type_of;

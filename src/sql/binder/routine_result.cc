@@ -88,8 +88,8 @@ std::optional<Routine> WithResultTypes(const Routine& routine, const ExprList& a
     if (is_open(parameter)) resolve(&parameter.type);
   }
   resolve(&concrete.result);
-  // A row as the result would be taken for one of several columns.
-  if (IsRowType(concrete.result.id)) concrete.result = routine.result;
+  // Declared as record, it would need a column definition list.
+  if (concrete.result.id == TypeId::kRecord) concrete.result = routine.result;
   return concrete;
 }
 

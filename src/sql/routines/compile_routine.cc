@@ -36,7 +36,17 @@ Slot SlotFor(Type type, const std::vector<RoutineField>& fields) {
   return slot;
 }
 
-CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args) {
+std::vector<RoutineField> CompositeFields(Type type, const FormatSettings& settings) {
+  std::vector<RoutineField> out;
+  if (!IsComposite(type.id) || settings.own_types == nullptr) return out;
+  if (const auto* const fields = settings.own_types->FieldsOf(type.id)) {
+    for (const TypeField& field : *fields) out.push_back({field.name, field.type});
+  }
+  return out;
+}
+
+CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
+                        const FormatSettings& settings) {
   const auto is_open = [](const RoutineField& field) { return IsPolymorphic(field.type.id); };
   if (std::ranges::none_of(generic->gives.fields, is_open)) return generic;
   std::vector<TypeId> types;
@@ -58,9 +68,14 @@ CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args) {
     const auto place = static_cast<size_t>(made.result.out[i]);
     if (!is_open(made.gives.fields[i])) continue;
     made.gives.fields[i].type = made.routine.parameters[place].type;
-    made.parameters[place] = SlotFor(made.gives.fields[i].type, {});
+    const Type type = made.gives.fields[i].type;
+    made.parameters[place] = SlotFor(type, CompositeFields(type, settings));
   }
-  if (made.result.row != nullptr) made.result.row = ShapeOfFields(made.gives.fields);
+  if (made.result.out.empty() && IsComposite(made.routine.result.id)) {
+    made.gives.is_row = true;
+    made.gives.fields = CompositeFields(made.routine.result, settings);
+  }
+  if (made.gives.is_row) made.result.row = ShapeOfFields(made.gives.fields);
   known = std::make_shared<CompiledRoutine>(std::move(made));
   return known;
 }

@@ -12,6 +12,7 @@ using plpgsql::Slot;
 void FunctionVariables::Begin() {
   parameters_.clear();
   shapes_.clear();
+  row_types_.clear();
 }
 
 bool FunctionVariables::Holds() const {
@@ -25,6 +26,9 @@ bool FunctionVariables::Holds() const {
     if (now == nullptr || seen.second == nullptr) return false;
     return now->names == seen.second->names && now->types == seen.second->types;
   };
+  for (const auto& [variable, type] : row_types_) {
+    if (SlotOf(variable).type != type) return false;
+  }
   return std::ranges::all_of(parameters_, same_type) && std::ranges::all_of(shapes_, same_shape);
 }
 
@@ -63,6 +67,7 @@ ExprPtr FunctionVariables::Whole(int variable) {
   const Slot& slot = SlotOf(variable);
   if (!slot.is_row) return Use({variable, -1, slot.type, ""});
   shapes_.emplace_back(variable, slot.shape);
+  row_types_.emplace_back(variable, slot.type);
   if (slot.shape == nullptr) return MakeNull(Type{TypeId::kRecord});
   auto row = std::make_shared<Expr>();
   row->kind = ExprKind::kRow;

@@ -64,6 +64,8 @@ class FunctionVariables final : public StatementVariables {
   const TransitionTables* tables_ = nullptr;
   std::vector<Parameter> parameters_;
   std::vector<std::pair<int, plpgsql::ShapePtr>> shapes_;  // of rows, as they were found
+  // Of whole rows. A polymorphic argument can have another type with the same fields.
+  std::vector<std::pair<int, Type>> row_types_;
 };
 
 // What the statement of an EXECUTE sees in a trigger: its USING values and the transition tables.

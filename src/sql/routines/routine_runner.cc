@@ -67,7 +67,7 @@ std::string RoutineRunner::OuterContext() const {
 
 // A function in SQL: its last statement gives what it gives.
 static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, RoutineCall* host,
-                                     RowBuffer* out) {
+                                     RowBuffer* out, bool* has_null_rows) {
   const plpgsql::ResultSpec* const result = &compiled->result;
   plpgsql::Rows rows;
   for (const plpgsql::Sql& statement : compiled->statements) {
@@ -117,7 +117,7 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
       CO_RETURN_IF_ERROR(plpgsql::AssignRow(&slot, rows.shape, std::move(row), host->settings()));
     }
     if (slot.values.empty() && !result->returns_set) continue;
-    slot.values.resize(result->row->types.size());
+    if (slot.values.empty()) *has_null_rows = true;
     CO_RETURN_IF_ERROR(out->Add(std::move(slot.values)));
   }
   co_return SqlStatus();
@@ -128,7 +128,7 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   RoutineCall host(this, compiled, tables);
   if (out->may_commit) host.AllowTransactionEnd();
   if (compiled->all != nullptr && !compiled->routine.plpgsql) {
-    co_return co_await RunStatements(compiled, frame, &host, &out->rows);
+    co_return co_await RunStatements(compiled, frame, &host, &out->rows, &out->has_null_rows);
   }
   const plpgsql::ResultSpec* const result = &compiled->result;
   Interpreter interpreter(&compiled->function, compiled->name, result, frame, &host);
@@ -277,7 +277,7 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     if (needs_present) present.emplace(&state_.txn());
   }
   CO_ASSIGN_OR_RETURN(*compiled, co_await Find(id, RoutineOf(*call), nullptr));
-  *compiled = InstanceFor(*compiled, call->args);
+  *compiled = InstanceFor(*compiled, call->args, state_.format());
   const Routine& routine = (*compiled)->routine;
   Frame frame;
   frame.function = &(*compiled)->function;
@@ -288,8 +288,8 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     Slot& slot = frame.slots[i];
     const bool output = !IsInput(routine, routine.parameters[i]);
     if (IsPolymorphic(slot.type.id)) {
-      slot.type = output ? call->type : call->args[next]->type;
-      slot.is_row = IsRowType(slot.type.id);
+      const Type type = output ? call->type : call->args[next]->type;
+      slot = SlotFor(type, CompositeFields(type, state_.format()));
     }
     slot.Collate(frame.collation);
     if (output || next >= args.size()) continue;
@@ -367,14 +367,16 @@ Task<SqlResult<RowBuffer>> RoutineRunner::CallRows(const Expr* call, std::vector
     }
   }
   const bool converts = is_open ? as_columns : !as_columns && shape != nullptr;
-  if (!converts) co_return std::move(out.rows);
+  if (!converts && !out.has_null_rows) co_return std::move(out.rows);
   RowBuffer converted(row_storage());
   for (size_t i = 0; i < out.rows.size(); ++i) {
     CO_ASSIGN_OR_RETURN(Row row, out.rows.Take(i));
     if (is_open) {
       CO_ASSIGN_OR_RETURN(row, FieldsAs(columns.as_record().types, row[0], state_.format()));
+    } else if (as_columns) {
+      row.resize(shape->types.size());
     } else {
-      row = Row{RecordOf(shape, std::move(row)).value};
+      row = row.empty() ? Row(1) : Row{RecordOf(shape, std::move(row)).value};
     }
     CO_RETURN_IF_ERROR(converted.Add(std::move(row)));
   }

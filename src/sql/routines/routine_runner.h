@@ -115,9 +115,10 @@ class RoutineRunner final : public SessionRoutines {
   friend class RoutineCall;
   // What one call has come to.
   struct Output {
-    RowBuffer rows;           // of the result's fields, or of its one value
-    plpgsql::Value value;     // of a trigger: what it returns
-    bool may_commit = false;  // set by the caller
+    bool has_null_rows = false;  // they have no fields, unlike rows of NULLs
+    RowBuffer rows;              // of the result's fields, or of its one value
+    plpgsql::Value value;        // of a trigger: what it returns
+    bool may_commit = false;     // set by the caller
   };
 
   // Returns the functions of one name. Fails unless `oid` is among them.
@@ -182,7 +183,10 @@ class RoutineRunner final : public SessionRoutines {
 // The call that is all of a CALL's plan; null: there is none.
 const Expr* ProcedureCall(const PhysicalNode& node);
 // Returns `generic` itself unless its result or an output parameter is polymorphic.
-CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args);
+CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
+                        const FormatSettings& settings);
+// Returns none unless the type is composite.
+std::vector<RoutineField> CompositeFields(Type type, const FormatSettings& settings);
 // The rows of a result, from a function's point of view.
 plpgsql::ShapePtr ShapeOfFields(const std::vector<RoutineField>& fields);
 plpgsql::Slot SlotFor(Type type, const std::vector<RoutineField>& fields);

@@ -16,17 +16,6 @@ namespace {
 
 constexpr Type kCheckType{TypeId::kBool};
 
-// What checks of a domain are over: VALUE is its only column.
-TableDescriptor ValueTable(Type base) {
-  TableDescriptor table;
-  table.name = "domain";
-  ColumnDescriptor& value = table.columns.emplace_back();
-  value.id = 1;
-  value.name = "value";
-  value.type = base;
-  return table;
-}
-
 // `domain` `check`: which fails; without a check, that it is NULL.
 ExprPtr Failure(const TypeDescriptor& domain, const std::string& check, Type result) {
   const Type text{TypeId::kText};
@@ -162,6 +151,16 @@ SqlResult<ExprPtr> CheckedEarly(ExprPtr value, ExprPtr checked, const FormatSett
 }
 
 }  // namespace
+
+TableDescriptor ValueTable(Type base) {
+  TableDescriptor table;
+  table.name = "domain";
+  ColumnDescriptor& value = table.columns.emplace_back();
+  value.id = 1;
+  value.name = "value";
+  value.type = base;
+  return table;
+}
 
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, std::string* text) {

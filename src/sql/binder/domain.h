@@ -13,6 +13,9 @@
 
 namespace steno::sql {
 
+// What checks of a domain are over: VALUE is its only column.
+TableDescriptor ValueTable(Type base);
+
 // CHECK (.. VALUE ..): *text gets what the catalog stores. 42703, 42804, 0A000.
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, std::string* text);

@@ -3,12 +3,14 @@
 
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/type_names.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/joins_by_name.h"
 #include "sql/schema/not_null_names.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"
+#include "sql/schema/row_types.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -90,7 +92,8 @@ Task<SqlStatus> RenameColumnOfTable(const ast::RenameStatement* rename, TableDes
       *one = *before;
       return RenameColumn(*rename, one, context->view);
     };
-    co_return co_await BindNames(std::move(change), context);
+    CO_RETURN_IF_ERROR(co_await BindNames(std::move(change), context));
+    co_return co_await RenameFieldInExpressions(RowTypeId(one->id), rename, context);
   };
   SqlStatus renamed = co_await rename_in(nullptr, table);
   CO_RETURN_IF_ERROR(renamed);
@@ -202,6 +205,7 @@ Task<SqlResult<std::string>> RenamePart(const ast::RenameStatement* rename,
     CO_RETURN_IF_ERROR(co_await KeepJoinsByName(*relation, rename, context));
     ViewDescriptor view = *found;
     CO_RETURN_IF_ERROR(RenameColumnOfView(*rename, &view));
+    CO_RETURN_IF_ERROR(co_await RenameFieldInExpressions(RowTypeId(view.id), rename, context));
     PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
     co_return tag;
   }

@@ -12,12 +12,9 @@ Task<SqlStatus> CheckRowTypes(SchemaContext* context);
 // Whether it uses a row type or is a domain over a user-defined type, which release 0.2 lacks.
 bool UsesNewTypes(const Descriptor& descriptor);
 
-// 0A000 if an index, check or generated column takes the field from a column of the type. Stored
-// expressions name fields, so the table would be unusable after a rename.
-Task<SqlStatus> CheckFieldNotInExpressions(DescriptorId type, std::string field,
-                                           SchemaContext* context);
-
-// Returns whether the SQL has `part`, which ends with a name, and not the start of a longer one.
-bool ContainsName(std::string_view text, std::string_view part);
+// Rewrites the expressions of tables and domains that take the field. Call it before the type
+// changes. `type` is a composite type, or the RowTypeId of a relation.
+Task<SqlStatus> RenameFieldInExpressions(DescriptorId type, const ast::RenameStatement* statement,
+                                         SchemaContext* context);
 
 }  // namespace steno::sql

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
@@ -250,7 +251,12 @@ SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaCont
 
 // Whether the stored query takes a field of that name out of a row value.
 bool TakesField(const StoredQuery& query, const std::string& field) {
-  return ContainsName(query.text, ")." + QuoteIdentifier(field));
+  const std::string taken = ")." + QuoteIdentifier(field);
+  for (size_t at = 0; (at = query.text.find(taken, at)) != std::string::npos; ++at) {
+    const char next = query.text[at + taken.size()];
+    if (!absl::ascii_isalnum(next) && next != '_') return true;
+  }
+  return false;
 }
 
 // 0A000 where a view takes the field: its query names it.
@@ -363,7 +369,6 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
   }
   SqlStatus unseen = co_await CheckNotInViews(&type, &rename->sub_name, context);
   CO_RETURN_IF_ERROR(unseen);
-  CO_RETURN_IF_ERROR(co_await CheckFieldNotInExpressions(type.id, rename->sub_name, context));
   field->name = rename->new_name;
   CO_ASSIGN_OR_RETURN(const auto tables,
                       co_await TypedTablesToChange(&type, rename->cascade, context));
@@ -371,6 +376,7 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
     CO_RETURN_IF_ERROR(co_await RenameInTable(rename, std::move(table), context));
   }
+  CO_RETURN_IF_ERROR(co_await RenameFieldInExpressions(type.id, rename, context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }

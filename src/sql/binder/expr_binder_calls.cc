@@ -352,7 +352,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
     ASSIGN_OR_RETURN(call.filter, CoerceToBool(context_, std::move(filter), "FILTER"));
   }
   RETURN_IF_ERROR(AddOrder(context_, e, bind_inner, &call));
-  if (!e.distinct) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
+  if (!e.distinct && !fold) RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &call.args));
   ASSIGN_OR_RETURN(ExprBinder* const home, HomeOf(call, nested, e.position));
   if (!home->options_.allow_aggregates) {
     return errors::Make(sqlstate::kGroupingError, "aggregate functions are not allowed in " +

@@ -1,6 +1,7 @@
 #include "sql/binder/user_casts.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
@@ -66,6 +67,24 @@ void LogCastAsCall(const ast::TypeCast* written, const std::string& function, Na
   log->casts.push_back({written, {std::move(name)}});
 }
 
+// NULL stays NULL, even if the function in `cast` is not strict.
+ExprPtr CastUnlessNull(const BindContext& context, const ExprPtr& value, const ExprPtr& cast) {
+  auto out = std::make_shared<Expr>();
+  out->kind = ExprKind::kCase;
+  out->type = cast->type;
+  out->args = {MakeIsNull(value), MakeNull(cast->type), cast};
+  if (VolatilityOf(*value) != Volatility::kVolatile) return out;
+  // The operand of a CASE is computed once, but this form has no SQL text to store.
+  if (context.stored) return cast;
+  const ExprPtr operand = MakeCaseTest(value->type);
+  for (ExprPtr& arg : out->args) {
+    arg = Rewrite(arg, [&](const ExprPtr& e) { return e == value ? operand : nullptr; });
+  }
+  out->args.insert(out->args.begin(), value);
+  out->flag = true;
+  return out;
+}
+
 // Only a cast by function counts, and none of an array or a row.
 SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
   const TypeId from = value->type.id;
@@ -74,14 +93,16 @@ SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
   const Routine* const cast =
       casts == nullptr ? nullptr : ChooseUserCast(*casts, from, TypeId::kJson);
   if (cast == nullptr || AttributeOf(*cast, "function").empty()) return value;
-  return ExplicitCast(context, value, Type{TypeId::kJson}, value->position);
+  ASSIGN_OR_RETURN(const ExprPtr json,
+                   ExplicitCast(context, value, Type{TypeId::kJson}, value->position));
+  return CastUnlessNull(context, value, json);
 }
 
 SqlResult<ExprPtr> WithTextCast(BindContext& context, const ExprPtr& value) {
   if (!IsOwnType(value->type.id) || IsTrueArray(value->type.id)) return value;
   for (const CastContext how : {CastContext::kImplicit, CastContext::kExplicit}) {
     ASSIGN_OR_RETURN(ExprPtr text, ApplyUserCast(context, value, Type{TypeId::kText}, how));
-    if (text != nullptr) return text;
+    if (text != nullptr) return CastUnlessNull(context, value, text);
   }
   return value;
 }
@@ -139,11 +160,13 @@ SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList
                           builder.starts_with("agg");
   for (size_t i = 0; i < args->size(); ++i) {
     ExprPtr& arg = (*args)[i];
-    if (name == "||" && IsStringType((*args)[1 - i]->type.id)) {
-      ASSIGN_OR_RETURN(arg, WithTextCast(context, arg));
-    } else if (has_values || (has_keys && i % 2 == 1)) {
-      ASSIGN_OR_RETURN(arg, WithJsonCast(context, arg));
-    }
+    const bool to_text = name == "||" && IsStringType((*args)[1 - i]->type.id);
+    if (!to_text && !has_values && !(has_keys && i % 2 == 1)) continue;
+    // CastUnlessNull has to find the argument in the call.
+    const bool may_inline = std::exchange(context.may_inline, false);
+    SqlResult<ExprPtr> cast = to_text ? WithTextCast(context, arg) : WithJsonCast(context, arg);
+    context.may_inline = may_inline;
+    ASSIGN_OR_RETURN(arg, std::move(cast));
   }
   return {};
 }

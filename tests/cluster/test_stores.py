@@ -75,6 +75,7 @@ class StoresTest(unittest.TestCase):
             "CREATE VIEW pairs AS SELECT (json_each('{}')).key",
             "CREATE VIEW aggregated AS SELECT any_value(1)",
             "CREATE VIEW windowed AS SELECT any_value(1) OVER ()",
+            "CREATE VIEW rolled AS SELECT (SELECT GROUPING(a)) FROM generate_series(1, 2) a GROUP BY a",
             "CREATE FUNCTION located(p point) RETURNS int LANGUAGE sql AS 'SELECT 1'",
             "CREATE OPERATOR <+> (LEFTARG = text, RIGHTARG = int, FUNCTION = repeat)",
             "CREATE CAST (uuid AS bytea) WITH INOUT",

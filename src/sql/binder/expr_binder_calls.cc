@@ -388,6 +388,7 @@ SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
                                                       Plural(home->options_.construct))
         .At(e.position);
   }
+  if (home != this) RETURN_IF_ERROR(CheckNewSyntax(context_.view, "GROUPING of an outer query"));
   for (const PendingGrouping& known : home->pending_->groupings) {
     const bool same =
         std::equal(known.args.begin(), known.args.end(), call.args.begin(), call.args.end(), Same);

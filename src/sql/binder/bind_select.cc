@@ -437,10 +437,15 @@ class SelectBinder {
       return errors::Make(sqlstate::kWindowingError, "window functions are not allowed in GROUP BY")
           .At(expr->position != 0 ? expr->position : e.position);
     }
+    const auto is_aggregate = [this](ColumnId id) {
+      return std::ranges::count(pending_.aggregates, id, &PendingAggregate::column) > 0 ||
+             std::ranges::count(pending_.groupings, id, &PendingGrouping::column) > 0;
+    };
     const bool aggregate = AnyNode(*expr, [&](const Expr& n) {
-      return n.kind == ExprKind::kColumn &&
-             std::any_of(pending_.aggregates.begin(), pending_.aggregates.end(),
-                         [&](const PendingAggregate& a) { return a.column == n.index; });
+      if (n.kind != ExprKind::kColumn) return false;
+      const auto subquery = pending_.subqueries.find(n.index);
+      if (subquery == pending_.subqueries.end()) return is_aggregate(n.index);
+      return std::ranges::any_of(FreeColumns(*subquery->second.plan), is_aggregate);
     });
     if (aggregate) {
       return errors::Make(sqlstate::kGroupingError,

@@ -301,6 +301,10 @@ SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
       return Unsupported("the fields of a variable in stored VALUES are", e->position);
     }
     ASSIGN_OR_RETURN(std::vector<ScopeColumn> columns, scope_->Expand(ref));
+    for (const ScopeColumn& column : columns) {
+      if (std::ranges::count(columns, column.name, &ScopeColumn::name) == 1) continue;
+      return Unsupported("in stored VALUES, a star over columns of the same name is", e->position);
+    }
     context_.names->stars.push_back({&row, &ref, std::move(columns)});
   }
   return values;

@@ -91,6 +91,8 @@ SqlStatus SetOption(const ast::Option& option, bool* escape_given, CopyFormat* f
       return errors::FeatureNotSupported("COPY in another encoding than UTF8 is not supported");
     }
   } else if (name == "default") {
+    if (option.value == ast::Option::Value::kNone)
+      return errors::SyntaxError("default requires a parameter", 0);
     format->default_marker = option.text;
   } else if (name == "force_quote" || name == "force_null" || name == "force_not_null" ||
              name == "on_error" || name == "log_verbosity" || name == "reject_limit") {

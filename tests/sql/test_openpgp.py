@@ -52,8 +52,7 @@ class OpenPgpTest(unittest.TestCase):
     def exchange(self, kind: str, text: str, to_encrypt: str, to_decrypt: str) -> None:
         encrypt = f"pgp_{kind}_encrypt('{text}', {to_encrypt})"
         ours, theirs = self.value(self.steno, encrypt), self.value(self.postgres, encrypt)
-        self.assertEqual(text, self.value(
-            self.postgres, f"convert_from(pgp_{kind}_decrypt_bytea('{ours}', {to_decrypt}), 'UTF8')"))
+        self.assertEqual(text, self.value(self.postgres, f"pgp_{kind}_decrypt('{ours}', {to_decrypt})"))
         for message in (ours, theirs):
             self.assertEqual(text, self.value(self.steno, f"pgp_{kind}_decrypt('{message}', {to_decrypt})"))
             key_id = f"pgp_key_id('{message}')"
@@ -66,6 +65,14 @@ class OpenPgpTest(unittest.TestCase):
                     self.exchange("sym", text, f"'pässword', '{options}'", "'pässword'")
         self.exchange("sym", "a", "repeat('k', 255)", "repeat('k', 255)")
         self.assertEqual("0A000", self.error(self.steno, "pgp_sym_encrypt('a', repeat('k', 256))")[0])
+
+    def test_lengths_around_a_chunk(self) -> None:
+        for length in (65529, 65530, 65531):
+            self.exchange("sym", "x" * length, "'k'", "'k'")
+
+    def test_bytes_are_not_marked_as_text(self) -> None:
+        message = self.value(self.steno, "pgp_sym_encrypt_bytea('a', 'k')")
+        self.assertEqual("Not text data", self.error(self.postgres, f"pgp_sym_decrypt('{message}', 'k')")[1])
 
     def test_options_that_are_only_decrypted(self) -> None:
         for options in ONLY_DECRYPTED:

@@ -31,10 +31,11 @@ template <bool kWithKey>
 SqlResult<std::string> PgpEncrypt(const CallFrame& f) {
   using enum openpgp::Purpose;
   ASSIGN_OR_RETURN(
-      const openpgp::Options options,
+      openpgp::Options options,
       openpgp::ParseOptions(PgpArgument(f, 2), kWithKey ? kEncryptWithKey : kEncryptWithPassword));
   std::string data(PgpArgument(f, 0));
-  if (options.converts_crlf && f.call->function->params[0] == kText) {
+  options.is_text = f.call->function->params[0] == kText;
+  if (options.converts_crlf && options.is_text) {
     absl::StrReplaceAll({{"\n", "\r\n"}}, &data);
   }
   return kWithKey ? openpgp::EncryptWithKey(data, PgpArgument(f, 1), options)

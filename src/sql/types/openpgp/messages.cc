@@ -111,20 +111,46 @@ SqlResult<std::string> Decrypt(const Context& context, std::string_view message)
 
 struct Layout {
   Options options;
-  const char* file_name = "";
+  std::string_view file_name = {};
 };
+
+// Frames the data as in RFC 4880, 5.9. RNP would mark it as binary, which PostgreSQL does not
+// decrypt as text.
+std::string LiteralPacket(std::string_view data, const Layout& layout) {
+  constexpr char kTag = '\xcb';
+  constexpr char kFullChunk = '\xf0';  // pgcrypto refuses a length above 16 MiB
+  constexpr size_t kChunkBytes = 1 << 16;
+  constexpr char kLastChunk = '\xff';  // followed by a length of four bytes
+  const char text_format = layout.options.is_unicode ? 'u' : 't';
+  std::string header = {layout.options.is_text ? text_format : 'b',
+                        static_cast<char>(layout.file_name.size())};
+  header.append(layout.file_name).append(4, '\0');  // no timestamp
+  std::string packet = {kTag};
+  while (header.size() + data.size() > kChunkBytes) {
+    const size_t taken = kChunkBytes - header.size();
+    packet.append(1, kFullChunk).append(header).append(data.substr(0, taken));
+    data.remove_prefix(taken);
+    header.clear();
+  }
+  const size_t rest = header.size() + data.size();
+  packet += kLastChunk;
+  for (const int shift : {24, 16, 8, 0}) packet += static_cast<char>(rest >> shift);
+  packet.append(header).append(data);
+  return packet;
+}
 
 // Encrypts to `key`, or with `password` if that is null.
 SqlResult<std::string> Encrypt(const Context& context, std::string_view data, const Layout& layout,
                                rnp_key_handle_t key, const std::string& password) {
   const Options& options = layout.options;
-  const Input input(data);
+  const std::string packet = LiteralPacket(data, layout);
+  const Input input(packet);
   Output output;
   Handle<rnp_op_encrypt_t, rnp_op_encrypt_destroy> op;
   RETURN_IF_ERROR(Check(rnp_op_encrypt_create(op.out(), context.get(), input.get(), output.get())));
   RETURN_IF_ERROR(Check(rnp_op_encrypt_set_cipher(op.get(), options.cipher)));
   RETURN_IF_ERROR(Check(rnp_op_encrypt_set_aead(op.get(), "None")));  // pgcrypto cannot read it
-  RETURN_IF_ERROR(Check(rnp_op_encrypt_set_file_name(op.get(), layout.file_name)));
+  RETURN_IF_ERROR(Check(rnp_op_encrypt_set_flags(op.get(), RNP_ENCRYPT_NOWRAP)));
   const bool compresses = options.compression != nullptr;
   RETURN_IF_ERROR(Check(
       rnp_op_encrypt_set_compression(op.get(), compresses ? options.compression : "Uncompressed",

@@ -1,4 +1,4 @@
-// Encrypted OpenPGP messages, for pgcrypto's pgp_* functions. RNP reads and writes all packets.
+// Encrypted OpenPGP messages, for pgcrypto's pgp_* functions. RNP does all parsing and encryption.
 // Errors are 39000 unless noted. Thread-safe.
 #pragma once
 

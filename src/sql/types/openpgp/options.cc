@@ -52,7 +52,9 @@ SqlStatus SetNumericOption(const std::string& name, int value, Purpose purpose, 
     options->s2k_count = value;
   } else if (name == "convert-crlf") {
     options->converts_crlf = value != 0;
-  } else if (name != "unicode-mode") {  // all text is UTF-8 already
+  } else if (name == "unicode-mode") {
+    options->is_unicode = value != 0;
+  } else {
     return Failure(kIllegalOption);
   }
   return {};

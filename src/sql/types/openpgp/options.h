@@ -15,6 +15,8 @@ struct Options {
   const char* s2k_digest = "SHA1";
   int s2k_count = 253952;  // the highest that pgcrypto chooses by itself
   bool converts_crlf = false;
+  bool is_text = false;     // decided by the function, not by an option
+  bool is_unicode = false;  // whether text is marked as UTF-8
 };
 
 enum class Purpose { kEncryptWithPassword, kEncryptWithKey, kDecrypt };

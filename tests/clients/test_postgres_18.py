@@ -26,6 +26,9 @@ CREATE INDEX ON event (JSON_VALUE(doc, '$.n' RETURNING int));
 CREATE VIEW tags AS
   SELECT id, t.*, JSON_OBJECT('one': one) AS o FROM event, (SELECT 1 AS one),
     JSON_TABLE(doc, '$.tags[*]' COLUMNS (n FOR ORDINALITY, tag text PATH '$')) t;
+CREATE TABLE login (id int PRIMARY KEY, who text DEFAULT SYSTEM_USER);
+CREATE FUNCTION log_in() RETURNS void BEGIN ATOMIC INSERT INTO login VALUES (1, SYSTEM_USER); END;
+CREATE TABLE host ("system_user" text PRIMARY KEY CHECK ("system_user" <> ''));
 INSERT INTO event VALUES (1, '{"kind": "k", "tags": ["a", "b"]}');
 """
 QUESTIONS = test_dump.QUESTIONS + "TABLE event; TABLE tags; INSERT INTO event VALUES (2, NULL);"
@@ -111,7 +114,7 @@ class ToolsTest(unittest.TestCase):
         psql(self.source, "CREATE DATABASE back")
         back = url_of(self.postgres.port, "back")
         self.assertNotIn("ERROR", psql(back, dump))
-        for command in (r"\d+ event", r"\d customer", r"\d+ event_low",
+        for command in (r"\d+ event", r"\d customer", r"\d+ event_low", r"\d login", r"\d host",
                         r"\di", r"\df", r"\dD", r"\dT", r"\dP"):
             self.assertEqual(*(re.sub(r"\|(plain|main|extended)\|", "", psql(url, command))
                                for url in (back, ours)))

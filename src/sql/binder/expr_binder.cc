@@ -57,6 +57,14 @@ bool IsReached(const Scope& scope, const ScopeColumn& column) {
   return found.has_value() && (*found)->id == column.id;
 }
 
+// Marks a call without arguments to be printed without parentheses.
+SqlResult<ExprPtr> AsKeyword(const SqlResult<ExprPtr>& call) {
+  if (!call.has_value()) return call;
+  auto marked = std::make_shared<Expr>(**call);
+  marked->flag = true;
+  return ExprPtr(std::move(marked));
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
@@ -211,7 +219,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   // The word is not reserved, since columns and variables of earlier releases may have the name.
   const bool is_system_user = e.names.size() == 1 && e.names[0] == "system_user";
   if (scope_ == nullptr) {
-    if (is_system_user) return MakeCall(e.names[0], {}, e.position);
+    if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
     return errors::FeatureNotSupported("cannot use column reference in " +
                                        std::string(options_.construct))
         .At(e.position);
@@ -236,7 +244,7 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   if (!found.has_value() && found.error().sqlstate != sqlstate::kAmbiguousColumn) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
-    if (is_system_user) return MakeCall(e.names[0], {}, e.position);
+    if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
     static constexpr std::string_view kSystemColumns[] = {"tableoid", "ctid", "xmin",        "xmax",
                                                           "cmin",     "cmax", kHiddenKeyName};
     const auto* system =

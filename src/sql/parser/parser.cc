@@ -323,7 +323,8 @@ std::string QuoteIdentifier(std::string_view name) {
   for (const char c : name) {
     plain &= (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
   }
-  if (plain) {
+  // PostgreSQL 16 reserves this word, and would read a column of that name as the function.
+  if (plain && name != "system_user") {
     const Keyword* keyword = FindKeyword(name);
     if (keyword == nullptr || keyword->category == KeywordCategory::kUnreserved) {
       return std::string(name);

@@ -180,6 +180,11 @@ void SqlPrinter::Node(const ast::Literal& n) {
 }
 
 void SqlPrinter::Node(const ast::ColumnRef& n) {
+  // This may be SYSTEM_USER, which quotes would make a column in PostgreSQL.
+  if (!n.star && n.names.size() == 1 && n.names[0] == "system_user") {
+    out_ += n.names[0];
+    return;
+  }
   Dotted(n.names);
   AddIf(n.star, n.names.empty() ? "*" : ".*");
 }

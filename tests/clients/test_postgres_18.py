@@ -120,7 +120,7 @@ class ToolsTest(unittest.TestCase):
                                for url in (back, ours)))
         self.assertEqual(psql(back, QUESTIONS), psql(ours, QUESTIONS))
         self.assertNotIn("ERROR", psql(ours, "CREATE EXTENSION unaccent; CREATE EXTENSION vector"))
-        lists = ("l+ dt+ dv+ dm+ ds+ du+ drg dp ddp dO+ dn+ dx dx+ dRp+ dRs dconfig "
+        lists = ("l+ dt+ dv+ dm+ ds+ du+ drg dp ddp dO+ dn+ dx dx+ dRp+ dRs+ dconfig "
                  "da db dc dC dd dy dX dL+ drds")
         self.assertNotIn("ERROR", psql(ours, "".join(f"\\{one}\n" for one in lists.split())))
         self.assertNotIn("error", run("pg_dumpall", "--globals-only", "--dbname", ours))

@@ -65,6 +65,20 @@ SqlResult<ExprPtr> AsKeyword(const SqlResult<ExprPtr>& call) {
   return ExprPtr(std::move(marked));
 }
 
+// pg_subscription.substream is boolean, as in PostgreSQL 15. Later versions have a "char" with the
+// third value 'p', for which their clients test. No subscription has that mode.
+bool TestsParallelStreaming(const Scope* scope, const ast::Expr& operand, const ast::Expr& value) {
+  constexpr uint32_t kPgSubscriptionOid = 6100;
+  if (scope == nullptr || operand.kind != ast::ExprKind::kColumnRef ||
+      value.kind != ast::ExprKind::kLiteral || ast::As<ast::Literal>(value).text != "p") {
+    return false;
+  }
+  const auto& column = ast::As<ast::ColumnRef>(operand);
+  if (column.star || column.names.back() != "substream") return false;
+  const SqlResult<const ScopeColumn*> found = scope->Find(column);
+  return found.has_value() && (*found)->source.relation == kPgSubscriptionOid;
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
@@ -421,7 +435,12 @@ SqlResult<ExprPtr> ExprBinder::BindCase(const ast::CaseExpr& e) {
     if (operand == nullptr) {
       ASSIGN_OR_RETURN(condition, BindBool(*when.condition, "CASE/WHEN"));
     } else {
-      ASSIGN_OR_RETURN(ExprPtr value, Bind(*when.condition));
+      ExprPtr value;
+      if (TestsParallelStreaming(scope_, *e.operand, *when.condition)) {
+        value = MakeNull(operand->type);
+      } else {
+        ASSIGN_OR_RETURN(value, Bind(*when.condition));
+      }
       ASSIGN_OR_RETURN(condition, MakeOperator("=", MakeCaseTest(operand->type), std::move(value),
                                                when.condition->position));
     }

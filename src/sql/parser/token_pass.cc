@@ -235,7 +235,9 @@ int TokenPass::Rename(int type) const {
       return next == P::K_FIRST || next == P::K_LAST ? P::NULLS_LA : type;
     case P::K_WITH:
       // At the start of a query, the next word names a CTE.
-      if (Previous() == P::SEMI || Previous() == P::LPAREN_SELECT) return type;
+      if (Previous() == P::SEMI || Previous() == P::LPAREN_SELECT || Previous() == P::K_AS) {
+        return type;
+      }
       return next == P::K_TIME || next == P::K_ORDINALITY ? P::WITH_LA : type;
     case P::AT_LA:
       if (next == P::K_LOCAL && at_ > 0 && EndsOperand(tokens_.first(at_))) return type;

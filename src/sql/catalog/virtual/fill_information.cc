@@ -43,6 +43,15 @@ void FillInformationTables(const VirtualContext& context, RowMaker& row) {
   ForEachTable(context, [&](const TableDescriptor& table) {
     // The standard knows no materialized views.
     if (table.is_materialized_view()) return;
+    const auto& types = context.snapshot.types;
+    const auto type = table.of_type == 0
+                          ? types.end()
+                          : std::ranges::find(types, table.of_type, &TypeDescriptor::id);
+    if (type != types.end()) {
+      row.Text("user_defined_type_catalog", database)
+          .Text("user_defined_type_schema", SchemaName(context.snapshot, (*type)->schema_id))
+          .Text("user_defined_type_name", (*type)->name);
+    }
     row.Text("table_catalog", database)
         .Text("table_schema", SchemaName(context.snapshot, table.schema_id))
         .Text("table_name", table.name)

@@ -125,6 +125,17 @@ class ToolsTest(unittest.TestCase):
         self.assertNotIn("ERROR", psql(ours, "".join(f"\\{one}\n" for one in lists.split())))
         self.assertNotIn("error", run("pg_dumpall", "--globals-only", "--dbname", ours))
 
+    def test_dump_restores_after_a_check_takes_the_name_of_a_not_null(self) -> None:
+        ours = self.database("same_name")
+        self.assertEqual("", psql(ours, """CREATE TABLE t (a int CONSTRAINT needed NOT NULL);
+            ALTER TABLE t ADD CONSTRAINT needed CHECK (a > 0);
+            ALTER DATABASE same_name SET steno.postgres_version = 18"""))
+        psql(self.source, "CREATE DATABASE same_name")
+        back = url_of(self.postgres.port, "same_name")
+        psql(back, run("pg_dump", ours))
+        names = "SELECT conname FROM pg_constraint WHERE conrelid = 't'::regclass ORDER BY 1"
+        self.assertEqual("needed\nt_a_not_null\n", psql(back, names))
+
     def test_subscription_copies_published_generated_columns(self) -> None:
         ours = self.database("subscribed")
         psql(self.source, "CREATE DATABASE published")

@@ -1,9 +1,25 @@
 #include "sql/catalog/not_null_constraints.h"
 
+#include <algorithm>
+
 #include "sql/parser/parser.h"
 #include "sql/types/limits.h"
 
 namespace steno::sql {
+
+std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
+  const auto is_free = [&table](const std::string& name) {
+    return std::ranges::count(table.constraints, name, &ConstraintDescriptor::name) == 0;
+  };
+  if (!column.not_null_name.empty() && is_free(column.not_null_name)) return column.not_null_name;
+  const std::string stem = table.name + "_" + column.name + "_not_null";
+  std::string name = stem;
+  // A number would be cut from a name of full length.
+  for (int i = 1; stem.size() < kNameLengthMax && !is_free(name); ++i) {
+    name = stem + std::to_string(i);
+  }
+  return name;
+}
 
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id) {
   return 0xc000'0000U | ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);

@@ -16,10 +16,9 @@ inline bool ReportsVersion18(const FunctionHost& session) {
 }
 
 // pg_dump leaves out exactly the default name, so it is not cut to the length of a name.
-inline std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
-  if (!column.not_null_name.empty()) return column.not_null_name;
-  return table.name + "_" + column.name + "_not_null";
-}
+// Another constraint may take the name at any time, as before PostgreSQL 18. The NOT NULL then
+// has a default name that is free, so that a dump restores.
+std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column);
 
 // No object is given an OID in this range.
 DescriptorId NotNullOid(DescriptorId table, uint32_t column_id);

@@ -45,6 +45,21 @@ std::vector<RoutineField> CompositeFields(Type type, const FormatSettings& setti
   return out;
 }
 
+// An instance does not depend on its arguments' row types in the catalog, which DDL may change.
+static bool HasCurrentFields(const CompiledRoutine& instance, const FormatSettings& settings) {
+  const auto is_current = [&](Type type, const plpgsql::ShapePtr& shape) {
+    if (!IsComposite(type.id)) return true;
+    const plpgsql::ShapePtr now = ShapeOfFields(CompositeFields(type, settings));
+    return shape != nullptr && shape->names == now->names && shape->types == now->types;
+  };
+  const plpgsql::ResultSpec& result = instance.result;
+  if (result.out.empty()) return is_current(result.type, result.row);
+  return std::ranges::all_of(result.out, [&](int place) {
+    const Slot& slot = instance.parameters[static_cast<size_t>(place)];
+    return is_current(slot.type, slot.shape);
+  });
+}
+
 CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
                         const FormatSettings& settings) {
   const auto is_open = [](const RoutineField& field) { return IsPolymorphic(field.type.id); };
@@ -52,7 +67,7 @@ CompiledPtr InstanceFor(const CompiledPtr& generic, const ExprList& args,
   std::vector<TypeId> types;
   for (const ExprPtr& arg : args) types.push_back(arg->type.id);
   CompiledPtr& known = generic->instances[types];
-  if (known != nullptr) return known;
+  if (known != nullptr && HasCurrentFields(*known, settings)) return known;
   CompiledRoutine made{.all = generic->all,
                        .routine = *WithResultTypes(generic->routine, args),
                        .name = generic->name,

@@ -23,9 +23,18 @@ void ExpectEveryWorkloadToProgress(uint64_t seed) {
   options.faults = {"none"};
   options.workloads = WorkloadNames();
   // Enough to draw the rarest operation below, which is one in 13 of its workload's.
-  options.ops = 150 * static_cast<int>(options.workloads.size());
-  const SimReport report = RunSeed(options, seed);
+  constexpr int kOpsPerWorkload = 150;
+  options.ops = kOpsPerWorkload * static_cast<int>(options.workloads.size());
+  SimReport report = RunSeed(options, seed);
   EXPECT_THAT(report.violations, IsEmpty());
+  // At distance that run reaches its time limit after a third of the operations.
+  for (const std::string& workload : WorkloadNames()) {
+    options.workloads = {workload};
+    options.ops = kOpsPerWorkload;
+    SimReport alone = RunSeed(options, seed);
+    EXPECT_THAT(alone.violations, IsEmpty()) << workload;
+    report.counters.merge(alone.counters);
+  }
   for (const char* what : {"bank: transfers",
                            "ring: moves",
                            "append: transactions",

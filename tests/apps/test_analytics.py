@@ -107,5 +107,7 @@ class AnalyticsTest(apps.NewClusterTest):
             self.assertEqual([5, 5], [row["count"] for row in chart["result"][0]["data"]])
             query = {"database_id": database, "sql": "SELECT sum(n) FROM sales"}
             self.assertEqual([{"sum": 55}], apps.call("POST", api + "/sqllab/execute/", query, ann)["data"])
+        # Celery binds a task at its first use, which is not thread-safe.
+        explore(4)
         apps.at_once(explore, 4)
-        self.assertEqual("4", self.sql("SELECT count(*) FROM slices"))
+        self.assertEqual("5", self.sql("SELECT count(*) FROM slices"))

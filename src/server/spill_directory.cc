@@ -43,7 +43,7 @@ class SpillDirectory::File final : public sql::SpillFile {
       if (put < 0) return FileError("write", errno);
       done += static_cast<size_t>(put);
     }
-    return {};
+    return StartWriteback();
   }
 
   sql::SqlResult<std::string> Read(uint64_t offset, size_t bytes) const override {
@@ -59,9 +59,27 @@ class SpillDirectory::File final : public sql::SpillFile {
   }
 
  private:
+  // Left alone, the kernel writes gigabytes of dirty pages in one burst, and the Raft log's fsyncs
+  // wait behind them. Small spills are usually deleted before they need the disk.
+  sql::SqlStatus StartWriteback() {
+    constexpr int64_t kDirtyBytesMax = 64 << 20;
+    constexpr int64_t kStepBytes = 1 << 20;
+    const int64_t end = size_ / kStepBytes * kStepBytes;
+    if (end == written_back_ ||
+        owner_.used_bytes_.load(std::memory_order_relaxed) < kDirtyBytesMax) {
+      return {};
+    }
+    const int64_t begin = std::exchange(written_back_, end);
+    if (sync_file_range(fd_, begin, end - begin, SYNC_FILE_RANGE_WRITE) == 0) return {};
+    // Some sandboxes lack the call.
+    if (errno == ENOSYS) return {};
+    return FileError("write", errno);
+  }
+
   SpillDirectory& owner_;
   const int fd_;
   int64_t size_ = 0;
+  int64_t written_back_ = 0;
 };
 
 sql::SqlResult<std::unique_ptr<sql::SpillFile>> SpillDirectory::NewFile() {

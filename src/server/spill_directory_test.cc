@@ -34,6 +34,17 @@ TEST_F(SpillDirectoryTest, GivesBackWhatWasAppendedAndLeavesNothing) {
   EXPECT_EQ(spill.used_bytes(), 0);
 }
 
+TEST_F(SpillDirectoryTest, ReadsAFileDuringItsWriteback) {
+  constexpr size_t kChunkBytes = 1'000'000;
+  SpillDirectory spill(SpillOptions{.dir = dir_});
+  const auto file = spill.NewFile();
+  ASSERT_TRUE(file.has_value());
+  for (char fill = '0'; fill <= 'z'; ++fill) {
+    ASSERT_TRUE((*file)->Append(std::string(kChunkBytes, fill)).has_value());
+  }
+  EXPECT_EQ((*file)->Read(('z' - '0') * kChunkBytes - 1, 2).value(), "yz");
+}
+
 TEST_F(SpillDirectoryTest, HasALimitAndLeavesRoomOnTheDisk) {
   constexpr int64_t kMiB = 1 << 20;
   int64_t free_bytes = 1024 * kMiB;

@@ -25,7 +25,7 @@ class RaftBuffers : public ThreeNodesTest {
           fmt::format("INSERT INTO t VALUES ({}, repeat('x', {}))", row_bytes + client, row_bytes);
       cluster_.SpawnClient(0, Ask(cluster_.gateway(0, client).sql, insert, results.back()));
     }
-    Wait(kNsPerSecond);
+    Wait(2 * kNsPerSecond);
     for (const auto& result : results) EXPECT_EQ(*result, "INSERT 0 1");
     return cluster_.Status(Leaseholder())->stats.throttled_writes;
   }
@@ -35,6 +35,14 @@ TEST_F(RaftBuffers, DelayOnlyLargeWrites) {
   ASSERT_EQ(Sql(0, "CREATE TABLE t (id int PRIMARY KEY, pad text)"), "CREATE TABLE");
   EXPECT_EQ(InsertConcurrently(10), 0U);
   EXPECT_GE(InsertConcurrently(20'000), 4U);
+}
+
+TEST_F(RaftBuffers, ABacklogDelaysOnlyLargeWrites) {
+  ASSERT_EQ(Sql(0, "CREATE TABLE t (id int PRIMARY KEY, pad text)"), "CREATE TABLE");
+  EXPECT_EQ(InsertConcurrently(1000), 0U);
+  for (int n = 0; n < 3; ++n) cluster_.SimulateBacklog(n, true);
+  EXPECT_EQ(InsertConcurrently(10), 0U);
+  EXPECT_GE(InsertConcurrently(1100), 8U);
 }
 
 }  // namespace

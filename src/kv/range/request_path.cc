@@ -226,7 +226,8 @@ bool RequestPath::WaitsForBudget(PendingRequest* pending) {
   const auto is_charged = [](const auto& entry) { return entry.second->charge.has_value(); };
   const bool starves = now_ns - pending->throttled_ns.value_or(now_ns) >= kThrottledNsMax &&
                        std::ranges::none_of(requests_, is_charged);
-  if (starves || !budget->is_used_up()) {
+  // More large writes would turn a backlog into a write stall, which also stops the small ones.
+  if (starves || !(budget->is_used_up() || parts_.options.engine->HasBacklog())) {
     pending->charge.emplace(budget, cost);
     return false;
   }

@@ -124,8 +124,10 @@ class Engine : public Reader {
   virtual std::unique_ptr<Reader> NewSnapshot() const = 0;
   // Applies the batch atomically: visible at once, durable with the next flush.
   virtual absl::Status Write(WriteBatch batch) = 0;
-  // Whether flushes or compactions are so far behind that Write() may block. A thread that must not
-  // wait for the disk asks this first. Never waits for I/O.
+  // Whether flushes or compactions are so far behind that Write() may block. Never waits for I/O.
+  virtual bool HasBacklog() const = 0;
+  // Whether Write() may block, for a backlog or an ingestion. A thread that must not wait for the
+  // disk asks this first.
   virtual bool MayStall() const = 0;
   // Whether recent reads of files have taken longer than handing them to another thread would.
   virtual bool ReadsAreSlow() const { return false; }

@@ -310,7 +310,11 @@ absl::Status RocksEngine::Write(WriteBatch batch) {
 }
 
 bool RocksEngine::MayStall() const {
-  if (rep_->simulates_backlog || rep_->backlog->IsIngesting()) return true;
+  return rep_->backlog->IsIngesting() || HasBacklog();
+}
+
+bool RocksEngine::HasBacklog() const {
+  if (rep_->simulates_backlog) return true;
   return !rep_->simulated() && rep_->backlog->NearStall(rep_->db.get(), rep_->handles);
 }
 

@@ -71,6 +71,7 @@ class RocksEngine : public Engine {
   std::unique_ptr<Iterator> NewIterator(Cf cf, IterOptions options) const override;
   std::unique_ptr<Reader> NewSnapshot() const override;
   absl::Status Write(WriteBatch batch) override;
+  bool HasBacklog() const override;
   bool MayStall() const override;
   bool ReadsAreSlow() const override;
   absl::Status Flush() override;
@@ -89,7 +90,7 @@ class RocksEngine : public Engine {
   void StopReclaiming();
 
   EngineStats Stats() const;
-  // Makes MayStall() true, as a backlog would. For tests and the simulator.
+  // Makes HasBacklog() true. For tests and the simulator.
   void SimulateBacklog(bool backlog);
 
  private:

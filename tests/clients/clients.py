@@ -19,6 +19,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
 import cluster as c  # noqa: E402 (found by the path above)
 
 OTHER_URL = os.environ.get("STENO_CLIENTS_URL", "")
+# The version that the nodes report. `steno init` reads the same variable.
+VERSION = int(os.environ.get("STENO_POSTGRES_VERSION", "15"))
 
 steno_only = unittest.skipIf(OTHER_URL, "what Steno refuses, other servers may do")
 

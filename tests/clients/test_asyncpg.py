@@ -9,7 +9,7 @@ import uuid
 
 import asyncpg
 
-from clients import known_gap, server_url
+from clients import VERSION, known_gap, server_url
 
 
 class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
@@ -177,7 +177,7 @@ class AsyncpgTest(unittest.IsolatedAsyncioTestCase):
             self.assertNotEqual("work", await pool.fetchval("SHOW application_name"))
 
     async def test_server_version(self):
-        self.assertEqual(15, self.conn.get_server_version().major)
+        self.assertEqual(VERSION, self.conn.get_server_version().major)
         self.assertEqual("UTF8", self.conn.get_settings().client_encoding)
 
 

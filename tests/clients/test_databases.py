@@ -17,7 +17,7 @@ ENVIRONMENT = {**os.environ, "PGHOST": str(URL.hostname), "PGPORT": str(URL.port
 
 def run(*command: str, script: str = "") -> str:
     """What a program of PostgreSQL prints, errors included."""
-    ran = subprocess.run([c.postgres_program(command[0]), *command[1:]], input=script, text=True,
+    ran = subprocess.run([test_dump.BIN / command[0], *command[1:]], input=script, text=True,
                          capture_output=True, timeout=60, env=ENVIRONMENT, check=False)
     return (ran.stdout + ran.stderr).strip()
 
@@ -134,7 +134,7 @@ class DatabasesTest(unittest.TestCase):
         made = run("createdb", "--encoding=SQL_ASCII", "--locale=en_US.UTF-8", "--template=template0", "shop")
         self.assertIn('encoding "SQL_ASCII" has no effect', made)
         self.assertIn('"en_US.UTF-8" has no effect', made)
-        self.assertIn("shop|root|UTF8|C.UTF-8|", run("psql", "-l", "-A"))
+        self.assertRegex(run("psql", "-l", "-A"), r"shop\|root\|UTF8\|(libc\|)?C.UTF-8\|")
 
     def test_not_while_somebody_is_there(self) -> None:
         run("createdb", "shop")

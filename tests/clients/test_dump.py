@@ -10,15 +10,17 @@ import tempfile
 import unittest
 
 import definitions
-from clients import server_url, steno_only
+from clients import VERSION, server_url, steno_only
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "sql"))
 
 # pylint: disable=wrong-import-position
+import logic_servers  # noqa: E402
 import view_texts  # noqa: E402
 
-BIN = pathlib.Path("/usr/lib/postgresql/15/bin")
+# pg_dump refuses a server that is newer than itself.
+BIN = logic_servers.PG_BIN if VERSION == 15 else logic_servers.PG_18_BIN
 
 SCHEMA = r"""
 CREATE SCHEMA tenant;
@@ -103,7 +105,7 @@ SELECT taxed(10), taxed(10, 0.1), bought(1);
 
 
 class Postgres:
-    """PostgreSQL 15 on a socket of its own, with an empty database."""
+    """PostgreSQL on a socket of its own, with an empty database."""
 
     def __init__(self) -> None:
         self.directory = tempfile.mkdtemp(prefix="steno-dump-")
@@ -315,4 +317,9 @@ class ViewsTest(Dumps):
         self.psql(server_url(), DROP_VIEWS + dumped)
         wanted = self.psql(peer.url, VIEWS)
         self.assertGreater(wanted.count("SELECT"), 100)
-        self.assertEqual(wanted, self.psql(server_url(), VIEWS))
+        if VERSION == 15:
+            self.assertEqual(wanted, self.psql(server_url(), VIEWS))
+        else:
+            # Later versions qualify fewer columns than Steno, so the peer prints both definitions.
+            self.psql(peer.url, DROP_VIEWS + self.dump("--schema=seen"))
+            self.assertEqual(wanted, self.psql(peer.url, VIEWS))

@@ -8,7 +8,8 @@ from typing import Any
 
 import psycopg2
 
-from clients import c, server_url
+from clients import server_url
+from test_dump import BIN
 
 
 def url_of(database: str) -> str:
@@ -86,9 +87,9 @@ class LargeObjectsTest(unittest.TestCase):
         copies = [self.create("blobs_copied", "TEMPLATE blobs"), self.create("blobs_loaded")]
         for options, loader in ((["-Fp"], ["psql", "-Xq", "-vON_ERROR_STOP=1"]),
                                 (["-Fc"], ["pg_restore", "--clean", "--exit-on-error"])):
-            dump = subprocess.check_output([c.postgres_program("pg_dump"), *options, url_of("blobs")])
+            dump = subprocess.check_output([BIN / "pg_dump", *options, url_of("blobs")])
             subprocess.check_output(
-                [c.postgres_program(loader[0]), *loader[1:], "-d", url_of("blobs_loaded")], input=dump)
+                [BIN / loader[0], *loader[1:], "-d", url_of("blobs_loaded")], input=dump)
             for copy in copies:
                 with copy, copy.cursor() as cursor:
                     cursor.execute("SELECT oid, obj_description(oid, 'pg_largeobject'), cardinality(lomacl) "

@@ -10,7 +10,7 @@ import unittest
 import psycopg2
 
 import test_dump
-from clients import c, node, steno_only
+from clients import VERSION, c, node, steno_only
 from prerequisites import requires
 
 sys.path.insert(0, str(test_dump.ROOT / "tests" / "sql"))
@@ -57,7 +57,7 @@ class VersionTest(unittest.TestCase):
         return connection.server_version // 10000
 
     def test_cluster_database_and_connection(self) -> None:
-        self.assertEqual(15, self.version(node().url))
+        self.assertEqual(VERSION, self.version(node().url))
         with c.Cluster(nodes=1) as cluster:
             first = cluster.nodes[0]
             first.start()

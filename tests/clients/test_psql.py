@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from clients import c, server_url, steno_only, without_trailing_blanks
+from clients import VERSION, c, server_url, steno_only, without_trailing_blanks
 
 SCHEMA = """
 CREATE TABLE owners (id INT PRIMARY KEY, name VARCHAR(20) NOT NULL DEFAULT 'nobody', joined DATE);
@@ -134,7 +134,7 @@ class PsqlTest(unittest.TestCase):
             ("\\dy", "(0 rows)"),
             ("\\d pets_name", "unique, btree, for table \"public.pets\""),
             ("\\dt+", "permanent"),
-            ("\\dconfig server_version", " server_version | 15."),
+            ("\\dconfig server_version", f" server_version | {VERSION}."),
             ("\\drds", "(0 rows)"),
         )
 

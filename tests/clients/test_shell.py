@@ -14,7 +14,7 @@ import time
 import unittest
 import urllib.parse
 
-from clients import c, server_url, steno_only, without_trailing_blanks
+from clients import VERSION, c, server_url, steno_only, without_trailing_blanks
 
 DESCRIPTION = """\
                    Table "public.shell"
@@ -327,7 +327,7 @@ class ShellTest(unittest.TestCase):
     def test_words_at_an_empty_prompt(self):
         terminal = Terminal(self)
         greeting = terminal.expect("=> ")
-        self.assertRegex(greeting, r"steno sql [0-9.]+, server Steno [0-9.]+ \(PostgreSQL 15")
+        self.assertRegex(greeting, rf"steno sql [0-9.]+, server Steno [0-9.]+ \(PostgreSQL {VERSION}")
         terminal.type("help\n")
         self.assertIn("\\?", terminal.expect("=> "))
         terminal.type("SELECT 1 AS\nhelp\n;\n")

@@ -18,6 +18,9 @@ JOBS = [
     Job("stream_seeds", "build/release/steno sim --workload=sql_stream --seed={seed} --seeds=50"),
     Job("vectors", "env STENO_VECTOR_SEED={seed} ctest --test-dir build/release --output-on-failure "
         "--no-tests=error -R '^sql_vectors$'"),
+    Job("clients_18", "env STENO_POSTGRES_VERSION=18 ctest --test-dir build/release --output-on-failure "
+        "--no-tests=error -R '^{test}$'",
+        list_tests="ctest --test-dir build/release -N -L '^clients$'", repeats=False),
     Job("mutations", "tests/sql/mutations --seed {seed} --statements 1000000000 --seconds {seconds}"),
     Job("edge_calls", "python3 -B tests/sql/edge_calls.py --seed {seed} --calls 20"),
     Job("tests", "ctest --test-dir build/release --output-on-failure --no-tests=error -R '^{test}$'",

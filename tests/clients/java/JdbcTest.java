@@ -90,7 +90,8 @@ public class JdbcTest {
           "TABLE_NAME", "TABLE_TYPE", "REMARKS"));
       equal("information_schema pg_catalog public", rows(data.getSchemas(), "TABLE_SCHEM")
           .replaceAll("pg_toast |steno ", ""));
-      equal("PostgreSQL 15", data.getDatabaseProductName() + " " + data.getDatabaseMajorVersion());
+      equal("PostgreSQL " + System.getenv().getOrDefault("STENO_POSTGRES_VERSION", "15"),
+          data.getDatabaseProductName() + " " + data.getDatabaseMajorVersion());
       equal(true, rows(data.getTableTypes()).contains("MATERIALIZED VIEW"));
       equal("root", data.getUserName().replace("ann", "root"));
       equal(true, data.getMaxColumnNameLength() == 63 && data.getSQLKeywords().contains("analyze"));

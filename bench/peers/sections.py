@@ -76,8 +76,8 @@ ON_REQUEST = [
     Section("zones-vectors", "100,000 and a million vectors on three nodes", 15,
             [f"bench/peers/vectors {_THREE_NODES}", f"{_MILLION_VECTORS} {_THREE_NODES}"], (RELAY,)),
     Section("million-vectors", "A million vectors of 128 dimensions", 20, [_MILLION_VECTORS]),
-    Section("large-table", "A table of 2 GB on nodes with 512 MiB", 20,
-            ["python3 -B tests/cluster/large_table.py"]),
+    Section("large-table", "A table of 2 GB on nodes with 512 MiB", 23,
+            [f"python3 -B tests/cluster/large_table.py --table-mb={size}" for size in (200, 2000)]),
     Section("endurance", "Two hours of mixed load", 121, ["bench/peers/endurance"]),
 ]
 

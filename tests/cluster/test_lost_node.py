@@ -28,6 +28,9 @@ class LostNodeTest(unittest.TestCase):
         old = lost.number()
         lost.kill()
         self.assert_missed(old)
+        # Each node notices the silence by its own pings, so the gateway can be later than the leader.
+        c.wait_until(lambda: self.cluster.nodes[0].metric("steno_nodes_silent") == 1, 30,
+                     "the gateway misses the node")
         # It may be one that cannot read what others would begin to write.
         with self.assertRaisesRegex(c.SqlError, f"node {old} is of an earlier release, or does not"):
             self.cluster.sql("ALTER SYSTEM SET steno.format = 5")

@@ -264,9 +264,11 @@ class SchemaChangesTest(unittest.TestCase):
             self.assertEqual("", client.run("EXECUTE i"))
             self.assertEqual("1", client.run("SELECT count(*) FROM prepared"))
             self.changes.sql("TRUNCATE prepared")
-            # Where the client is told, it is told once.
-            self.assertIn("40001", client.run("BEGIN; EXECUTE i; COMMIT"))
-            self.assertEqual("", client.run("BEGIN; EXECUTE i; COMMIT"))
+            # The transaction fails at most once. It succeeds if its node has not yet heard that TRUNCATE
+            # released the table lock: the statement then takes that lock, and checks the schema early.
+            if error := client.run("BEGIN; EXECUTE i; COMMIT"):
+                self.assertIn("40001", error)
+                self.assertEqual("", client.run("BEGIN; EXECUTE i; COMMIT"))
             self.assertEqual("1", client.run("SELECT count(*) FROM prepared"))
             self.changes.sql("TRUNCATE prepared")
             client.run("SELECT count(*) FROM prepared")

@@ -74,6 +74,7 @@ class CertificatesTest(unittest.TestCase):
         self.assertIn("certificate verify failed", self.refusal(node.url_as("root", strangers)))
 
         status = ("node", "status", f"--host={node.rpc}")
+        c.wait_until(lambda: all(n.health() == 200 for n in self.cluster.nodes), 30, "all nodes serve")
         self.assertEqual(0, steno(*status, f"--certs-dir={self.certs}").returncode)
         for _ in range(3):
             refused = steno(*status, f"--certs-dir={strangers}")

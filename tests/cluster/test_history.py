@@ -76,7 +76,7 @@ class HistoryTest(unittest.TestCase):
         before = self.cluster.sql("SELECT hlc_timestamp()")
         self.cluster.sql("DELETE FROM t WHERE id > 10")
         self.cluster.sql("DROP TABLE t")
-        self.cluster.node(self.cluster.leader()).kill()
+        self.cluster.node(c.wait_until(self.cluster.leader, 20, "one node leads")).kill()
         node = self.cluster.alive()[0]
         self.assertEqual("5050", node.sql(f"SELECT sum(v) FROM t AS OF SYSTEM TIME {before}"))
 

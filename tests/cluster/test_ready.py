@@ -20,6 +20,8 @@ class ReadyTest(unittest.TestCase):
         restarted.start()
         c.wait_until(lambda: restarted.health() == 200, 30, "service")
         self.assertEqual(503, restarted.health("/ready"))
+        # The restart has cost the quorum, and a follower knows its new leader before that has the lease.
+        c.wait_until(lambda: first.health() == 200, 30, "service by the other node")
         self.assertEqual(200, first.health("/ready"))  # nothing flaps where nobody restarts
         away.start()
         for node in cluster.nodes:

@@ -97,8 +97,14 @@ with socket.create_connection(("127.0.0.1", {a.sql_port})) as s:
         self.assertEqual("runs on\ncancelled\n", result.stdout, result.stderr)
 
     def test_statements_of_all_nodes_count(self) -> None:
+        for node in self.cluster.nodes:
+            c.wait_until(lambda: node.metric("steno_nodes_silent") == 0, 20, f"{node.name} hears its peers")
+            node.sql("TABLE t")
+        # The reset reaches the nodes in the background.
+        earlier = "SELECT sum(calls) FROM pg_stat_statements WHERE query = 'TABLE t'"
+        self.wait(self.cluster.nodes[0], earlier, "3")
         self.cluster.sql("SELECT pg_stat_statements_reset()")
-        time.sleep(0.5)
+        self.wait(self.cluster.nodes[0], earlier, "")
         for number, node in enumerate(self.cluster.nodes):
             for _ in range(3):
                 node.sql(f"SELECT n FROM t WHERE id = {number}")

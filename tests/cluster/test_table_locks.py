@@ -108,6 +108,8 @@ class TableLocksTest(unittest.TestCase):
     def test_the_node_ends(self) -> None:
         leader = self.cluster.leader()
         holds, writes = [node for node in self.cluster.nodes if node.number() != leader]
+        # A node announces its table locks only to peers that have answered its ping.
+        c.wait_until(lambda: holds.metric("steno_nodes_silent") == 0, 20, "the holder hears its peers")
         with c.Client(holds) as client:
             client.run("BEGIN; LOCK TABLE t")
             self.assertIn("lock timeout", self.error(writes, "SET lock_timeout = '300ms'; SELECT n FROM t"))

@@ -106,6 +106,7 @@ class Console(unittest.TestCase):
                 self.assertIn("&lt;script&gt;", statements)
                 self.assertNotIn("pg_stat_activity", statements)  # the console's own
                 self.assertIn("Scan", browser.follow("/statements", "SELECT $1 FROM"))
+                c.wait_until(lambda: all(n.health() == 200 for n in cluster.nodes), 30, "both nodes serve")
                 overview = browser.ask("/")[1]
                 self.assertIn("No backup has been taken", overview)
                 self.assertEqual(2, overview.count(">serving<"))
@@ -210,6 +211,8 @@ class Console(unittest.TestCase):
             third.start()
             cluster.wait_serving(third)
             self.assertEqual(oldest, third.sql(history))
+            # The bundle includes only peers that have answered the first node's own ping.
+            c.wait_until(lambda: first.metric("steno_nodes_silent") == 0, 30, "the first node hears it again")
             subprocess.run([c.binary(), "debug", "bundle", "--insecure",
                             f"--http=127.0.0.1:{first.http_port}"],
                            cwd=cluster.directory, check=True, capture_output=True, timeout=60)

@@ -259,6 +259,11 @@ void IntentTable::Reserve(kv::KeyView key, kv::Timestamp floor, const kv::TxnId&
   reserved_[kv::Key(key)] = {floor, txn, until_ns};
 }
 
+bool IntentTable::HasReservedIn(const kv::Span& span) const {
+  const auto it = reserved_.lower_bound(span.start);
+  return it != reserved_.end() && span.Contains(it->first);
+}
+
 void IntentTable::DropReservedBy(const kv::TxnId& txn,
                                  absl::FunctionRef<void(const kv::Key&)> dropped) {
   absl::erase_if(reserved_, [&](const auto& entry) {

@@ -127,6 +127,7 @@ class IntentTable {
 
   // Reads of the key by others, at `floor` and above, are held back for a while.
   void Reserve(kv::KeyView key, kv::Timestamp floor, const kv::TxnId& txn, int64_t until_ns);
+  bool HasReservedIn(const kv::Span& span) const;
   void DropReserved(int64_t now_ns);
   // The transaction will not come again. Calls dropped(key) for what it has reserved.
   void DropReservedBy(const kv::TxnId& txn, absl::FunctionRef<void(const kv::Key&)> dropped);

@@ -82,6 +82,8 @@ void ReadLeases::LendIndex(const kv::Key& prefix, ReadLeaseMessage* grant) {
       parts_.state.intents().FindOther({}, span, {}, kv::Timestamp::Max()).has_value()) {
     return;
   }
+  // A refused commit is about to retry. Recalling a new lease would push its timestamp again.
+  if (parts_.state.intents().HasReservedIn(span)) return;
   index->is_lent = true;
   grant->indexes.push_back(prefix);
   grant->index = std::max(grant->index, index->log_index);

@@ -58,5 +58,33 @@ TEST_F(ReadLeaseGranted, NoSuccessorIsToldToTakeOverWithoutARecall) {
   EXPECT_EQ(group_.member(3).replica().raft().term(), term);
 }
 
+TEST_F(ReadLeaseGranted, AnIndexIsNotLentBetweenTwoAttemptsOfACommit) {
+  TestMember& member = group_.member(1);
+  const kv::Key written = kv::keys::IndexPrefix(20'000, 1);
+  const kv::Key other = kv::keys::IndexPrefix(20'001, 1);
+  kv::BatchRequest batch;
+  batch.range = kTestRange;
+  batch.txn.id = kv::TxnId{1, 1};
+  batch.txn.read_ts = batch.txn.uncertainty_limit = member.hlc().Now();
+  kv::CommitRequest commit;
+  commit.writes.push_back({written + "row", "value"});
+  commit.expires_at = batch.txn.read_ts.Plus(10'000'000);
+  commit.exact = true;
+  batch.requests.emplace_back(std::move(commit));
+  bool is_pushed = false;
+  leader().Execute(std::move(batch), [&is_pushed](const kv::BatchResponse& response) {
+    is_pushed = !response.ok() && std::holds_alternative<kv::NoPlace>(response.refusal());
+  });
+  leader().OnReadLease(kv::NodeId(2), {.kind = ReadLeaseMessage::Kind::kRelease,
+                                       .id = member.read_lease_messages.back().id,
+                                       .until = member.hlc().Now().raw()});
+  group_.Pump();
+  ASSERT_TRUE(is_pushed);
+
+  leader().OnReadLease(kv::NodeId(2),
+                       {.kind = ReadLeaseMessage::Kind::kAsk, .indexes = {written, other}});
+  EXPECT_EQ(member.read_lease_messages.back().indexes, std::vector<kv::Key>{other});
+}
+
 }  // namespace
 }  // namespace steno::range

@@ -84,6 +84,7 @@ class TestMember : public ReplicaHost {
     options.evaluation_steps = evaluation_steps;
     options.apply_here_bytes_max = apply_here_bytes_max;
     options.collect_records_max = 2;
+    options.read_lease_quiet_ns = 0;
     options.raft.id = options.id;
     options.raft.now_ns = clock_.MonotonicNs();
     options.raft.tick_ns = kTestTickMs * 1'000'000;
@@ -113,6 +114,9 @@ class TestMember : public ReplicaHost {
     return feature == kv::Feature::kIntentTraces && writes_traces;
   }
   void OnSplit(Split split) override { splits.push_back(std::move(split)); }
+  void SendReadLease(kv::NodeId, const ReadLeaseMessage& message) override {
+    read_lease_messages.push_back(message);
+  }
   bool Leaves() override { return leaves; }
   bool MayLead(kv::NodeId node) override { return !not_leading.contains(node); }
 
@@ -133,6 +137,7 @@ class TestMember : public ReplicaHost {
   bool writes_traces = true;
   std::vector<Split> splits;  // that it has applied since it began
   std::vector<kv::Span> cleared;
+  std::vector<ReadLeaseMessage> read_lease_messages;  // that it has sent
   bool leaves = false;
   std::set<kv::NodeId> not_leading;
   bool holds_log = false;

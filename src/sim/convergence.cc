@@ -194,12 +194,18 @@ std::vector<std::string> Convergence::WaitForPlacement() {
     scheduler_->RunUntil(scheduler_->now_ns() + kQuietNs);
   }
   std::vector<std::string> violations;
-  const auto records = cluster_->node(first()).registry().records();
+  const auto is_leaving = [this](int n) {
+    const auto records = cluster_->node(first()).registry().records();
+    return records.has_value() && records->contains(SimCluster::id(n)) &&
+           records->at(SimCluster::id(n)).status != kv::NodeStatus::kActive;
+  };
+  // The last step of a decommission takes no order: the node discards an abandoned learner itself.
+  while (std::ranges::any_of(cluster_->members(), is_leaving) && scheduler_->now_ns() < deadline_ns)
+    scheduler_->RunUntil(scheduler_->now_ns() + kPollNs);
   std::set<int> zones;
   for (const int n : cluster_->members()) {
     zones.insert(cluster_->zone(n));
-    if (!records.has_value() || !records->contains(SimCluster::id(n))) continue;
-    if (records->at(SimCluster::id(n)).status == kv::NodeStatus::kActive) continue;
+    if (!is_leaving(n)) continue;
     violations.push_back(fmt::format("n{} is not decommissioned:{}", n + 1, DescribeReplicas()));
   }
   for (const auto& [range, replicas] : AllReplicas()) {

@@ -11,8 +11,21 @@
 #include "coord/coord_test_util.h"
 #include "net/etcd/services.h"
 
+#if __has_feature(thread_sanitizer)
+// This sanitizer's operator new cannot be replaced.
+#include <sanitizer/allocator_interface.h>
+
+namespace {
+int64_t UsedBytes() {
+  return static_cast<int64_t>(__sanitizer_get_current_allocated_bytes());
+}
+}  // namespace
+#else
 namespace {
 std::atomic<int64_t> used_bytes = 0;
+int64_t UsedBytes() {
+  return used_bytes;
+}
 }  // namespace
 
 // All memory of this program is counted.
@@ -29,6 +42,7 @@ void operator delete(void* made) noexcept {
 void operator delete(void* made, size_t) noexcept {
   operator delete(made);
 }
+#endif
 
 namespace steno::etcd {
 namespace {
@@ -104,7 +118,7 @@ TEST_F(WatchTest, TenThousandCostLittle) {
   constexpr int kStreams = 100;
   constexpr int kWatches = 100;
   Wait(all_.keys.Run(Puts({{"0", "x"}})));
-  const int64_t before = used_bytes.load();
+  const int64_t before = UsedBytes();
   std::vector<std::shared_ptr<Client>> clients;
   for (int stream = 0; stream < kStreams; ++stream) {
     clients.push_back(std::make_shared<Client>());
@@ -115,7 +129,7 @@ TEST_F(WatchTest, TenThousandCostLittle) {
   }
   time_.Run(3000);
   for (const auto& client : clients) ASSERT_EQ(client->messages, kWatches);
-  EXPECT_LE(used_bytes.load() - before, int64_t{2048} * kStreams * kWatches);
+  EXPECT_LE(UsedBytes() - before, int64_t{2048} * kStreams * kWatches);
 
   // 100 changes within a second, each of which concerns one.
   requests_ = 0;
@@ -140,14 +154,14 @@ TEST_F(WatchTest, WhoSleepsMissesNothing) {
   client->asleep.emplace();
   constexpr int kChanges = 50;
   const std::string value(1 << 20, 'x');
-  const int64_t before = used_bytes.load();
+  const int64_t before = UsedBytes();
   std::vector<int64_t> revisions;
   for (int i = 0; i < kChanges; ++i) {
     revisions.push_back(Wait(other_.keys.Run(Puts({{"a", value}})))->revision);
     time_.Run(10);
   }
   // The cluster in memory has each value twice.
-  EXPECT_LE(used_bytes.load() - before, (2 * kChanges + 30) * int64_t{1 << 20});
+  EXPECT_LE(UsedBytes() - before, (2 * kChanges + 30) * int64_t{1 << 20});
   client->asleep->Set(true);
   time_.Run(3000);
   client->asleep.reset();

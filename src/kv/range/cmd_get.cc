@@ -89,7 +89,13 @@ EvalResult EvalGet(const kv::GetRequest& request, const EvalContext& context) {
   if (auto* uncertain = std::get_if<kv::ReadUncertain>(&read)) {
     return kv::Refusal(std::move(*uncertain));
   }
-  if (auto* newer = std::get_if<kv::WriteTooOld>(&read)) return kv::Refusal(std::move(*newer));
+  if (auto* newer = std::get_if<kv::WriteTooOld>(&read)) {
+    // Its writer held the row after this transaction had begun, so SKIP LOCKED may leave it out.
+    const bool skips = request.wait == kv::WaitPolicy::kSkip && !txn.can_forward_read_ts &&
+                       newer->version > txn.uncertainty_limit;
+    if (skips) return kv::Reply(kv::GetReply{.skipped = true});
+    return kv::Refusal(std::move(*newer));
+  }
   context.timestamps->AddRead(request.key, request.columns | kv::kPresence, txn.read_ts, txn.id);
   auto& reply = std::get<kv::GetReply>(read);
   if (request.columns == kv::kPresenceWithoutValue && reply.value) reply.value.emplace();

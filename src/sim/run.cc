@@ -112,6 +112,7 @@ void DrawLimitsAndJobs(const SimOptions& options, uint64_t seed, Rng* rng, Drawn
   ClusterOptions& cluster = drawn->cluster;
   if (Chosen(options.workloads, "all") && seed % 5 == 2)
     drawn->workloads.emplace_back("sql_columns");
+  if (Chosen(options.workloads, "all") && seed % 5 == 3) drawn->workloads.emplace_back("sql_queue");
   const std::string& full_disk = FaultNames()[static_cast<size_t>(Fault::kFullDisk)];
   cluster.disks_fill =
       Chosen(options.faults, "all") ? seed % kKinds == 3 : Chosen(options.faults, full_disk);

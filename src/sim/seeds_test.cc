@@ -135,6 +135,13 @@ TEST(SimSeeds, ConflictsByColumn) {
   EXPECT_GE(counted["reservation waits"], 5U);
 }
 
+TEST(SimSeeds, JobQueues) {
+  const Names faults = {"split", "crash", "pause", "weather", "skew", "drain"};
+  Counters counted;
+  EXPECT_EQ(RunSeeds(18001, 12, faults, {"sql_queue"}, &counted), 0);
+  EXPECT_GE(counted["sql_queue: jobs finished"], 500U);
+}
+
 // Ranges that are split between the rows of registers, while everything else may happen.
 TEST(SimSeeds, Splits) {
   const Names faults = {"split", "crash", "pause", "partition", "slowdisk", "weather", "drain"};

@@ -16,6 +16,7 @@
 #include "sim/sql_columns_workload.h"
 #include "sim/sql_index_workload.h"
 #include "sim/sql_predicate_workload.h"
+#include "sim/sql_queue_workload.h"
 #include "sim/sql_register_workload.h"
 #include "sim/sql_replace_workload.h"
 #include "sim/sql_stream_workload.h"
@@ -85,6 +86,7 @@ const std::vector<std::string>& SpecialWorkloadNames() {
   static const auto& names = *new std::vector<std::string>{"sql_append_repeatable_read",
                                                            "sql_append_read_committed",
                                                            "sql_columns",
+                                                           "sql_queue",
                                                            "unfenced",
                                                            "keys_unchecked",
                                                            "watch_forgetful",
@@ -129,6 +131,7 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "sql_register") return std::make_unique<SqlRegisterWorkload>(keys, std::move(fail));
   if (name == "sql_unique") return std::make_unique<SqlUniqueWorkload>(std::move(fail));
   if (name == "sql_columns") return std::make_unique<SqlColumnsWorkload>(keys, std::move(fail));
+  if (name == "sql_queue") return std::make_unique<SqlQueueWorkload>(std::move(fail));
   if (name == "sql_index") return std::make_unique<SqlIndexWorkload>(std::move(fail));
   if (name == "sql_replace") return std::make_unique<SqlReplaceWorkload>(std::move(fail));
   if (name == "sql_stream" || name == "sql_stream_skipping") {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <memory>
+#include <span>
 #include <string>
 #include <utility>
 #include <variant>
@@ -112,6 +114,13 @@ std::vector<kv::Request> LocksForPage(kv::BatchResponse& scanned, kv::LockStreng
   return locks;
 }
 
+size_t CountSkipped(const std::vector<kv::Reply>& replies) {
+  return static_cast<size_t>(std::ranges::count_if(replies, [](const kv::Reply& reply) {
+    const auto* const get = std::get_if<kv::GetReply>(&reply);
+    return get != nullptr && get->skipped;
+  }));
+}
+
 }  // namespace
 
 void ServeForwardedUpdate(const StoreFront::Context& context, kv::BatchRequest request,
@@ -141,6 +150,33 @@ void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest reque
     });
   };
   context.store->Execute(std::move(request), std::move(on_scanned), from);
+}
+
+Task<void> ServeSpareLocks(StoreFront::Context context, kv::BatchRequest request,
+                           StoreFront::Done done, std::optional<kv::NodeId> from) {
+  // All steps have to read at one time.
+  request.txn.can_forward_read_ts = request.txn.can_pass_newer = false;
+  std::optional<kv::BatchResponse> whole;
+  std::span<kv::Request> rest = request.requests;
+  size_t missing = request.locks_max;
+  do {
+    const std::span<kv::Request> tried = rest.first(std::min(missing, rest.size()));
+    rest = rest.subspan(tried.size());
+    kv::BatchRequest step{request.range, request.txn, std::exchange(request.guards, {}), {}};
+    std::ranges::move(tried, std::back_inserter(step.requests));
+    const Promise<kv::BatchResponse> answered;
+    context.store->Execute(
+        std::move(step),
+        [answered](kv::BatchResponse response) { answered.Set(std::move(response)); }, from);
+    kv::BatchResponse response = co_await answered.GetFuture();
+    missing = response.ok() ? CountSkipped(response.replies()) : 0;
+    if (!whole.has_value()) {
+      whole = std::move(response);
+    } else if (response.ok()) {
+      std::ranges::move(response.replies(), std::back_inserter(whole->replies()));
+    }
+  } while (missing > 0 && !rest.empty());
+  done(*std::move(whole));
 }
 
 }  // namespace steno::server

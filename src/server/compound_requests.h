@@ -1,5 +1,5 @@
-// Requests that a node serves in two steps at its own store, which saves the gateway a round trip.
-// The second step is optional: if it fails, the gateway gets the answer to the first one.
+// Requests that a node serves in several steps at its own store, which saves the gateway round
+// trips. Later steps are optional: if one fails, the gateway gets the answer to those before it.
 //
 // Thread-safe. `done` is called once, on any thread.
 #pragma once
@@ -18,5 +18,9 @@ void ServeForwardedUpdate(const StoreFront::Context& context, kv::BatchRequest r
 // Scans a page and locks its rows; see kv::BatchRequest::locks_rows.
 void ServeLockingScan(const StoreFront::Context& context, kv::BatchRequest request,
                       StoreFront::Done done, std::optional<kv::NodeId> from);
+
+// Locks the first keys that are free; see kv::BatchRequest::locks_max.
+Task<void> ServeSpareLocks(StoreFront::Context context, kv::BatchRequest request,
+                           StoreFront::Done done, std::optional<kv::NodeId> from);
 
 }  // namespace steno::server

@@ -38,6 +38,11 @@ void StoreFront::Execute(kv::BatchRequest request, Done done, std::optional<kv::
     ++forwarded_updates_;
     return ServeForwardedUpdate(context_, std::move(request), std::move(done), from);
   }
+  if (request.locks_max > 0) {
+    admission_.CountForeground();
+    return tasks_.Start(context_.executor,
+                        ServeSpareLocks(context_, std::move(request), std::move(done), from));
+  }
   if (request.program.empty() && !IsBackground(request)) {
     admission_.CountForeground();
     if (request.locks_rows != kv::LockStrength::kNone) {

@@ -22,6 +22,7 @@ enum class Feature : uint8_t {
   kReservations,    // ReserveRequest
   kSnapshotWindow,  // several chunks of a snapshot in flight
   kShortCommits,    // node batches, and replies before the quorum
+  kSpareLocks,      // BatchRequest::locks_max
 };
 
 // Thread-safe.

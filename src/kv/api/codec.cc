@@ -259,7 +259,9 @@ void Fields(A& a, M& m) {
     All(a, m.txn.background, m.txn.can_pass_newer, m.program, m.locks_rows, m.anchor.range,
         m.anchor.leaseholder);
   }
-  if (a.version() >= kShortCommitsVersion) All(a, m.ranges, m.completes_quorum, m.value_bytes_max);
+  if (a.version() >= kShortCommitsVersion) {
+    All(a, m.ranges, m.completes_quorum, m.value_bytes_max, m.locks_max);
+  }
   All(a, m.range, m.txn, m.guards, m.requests);
   if (m.requests.empty()) return;
   std::visit([&a](auto& last) { LateFields(a, last); }, m.requests.back());
@@ -411,7 +413,8 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
-  if (!request.ranges.empty() || request.completes_quorum.valid() || request.value_bytes_max != 0) {
+  if (!request.ranges.empty() || request.completes_quorum.valid() || request.value_bytes_max != 0 ||
+      request.locks_max != 0) {
     return Encode(request, kShortCommitsVersion);
   }
   if (std::ranges::any_of(request.requests, HasColumnMask)) return Encode(request, kColumnsVersion);

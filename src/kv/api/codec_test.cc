@@ -285,6 +285,12 @@ TEST(Codec, CutAndDamagedBytesAreRefusedOrDecodeToSomethingElse) {
   }
 }
 
+TEST(Codec, CarriesTheLimitOfLocks) {
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(EncodeRequest({.requests = {GetRequest{}}, .locks_max = 3}), &decoded));
+  EXPECT_EQ(decoded.locks_max, 3U);
+}
+
 TEST(Codec, CarriesNodeBatchesAndEarlyAnswers) {
   BatchRequest request{.ranges = {RangeId(3), RangeId(4)}, .completes_quorum = NodeId(2)};
   request.requests = {RefreshRequest{.held = {{{"k", Timestamp(5)}}}}, StageRequest{}};

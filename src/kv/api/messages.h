@@ -328,6 +328,10 @@ struct BatchRequest {
   NodeId completes_quorum = {};
   // If positive, gets are skipped once the values so far have this many bytes.
   int64_t value_bytes_max = 0;
+  // If positive, all requests are locking gets with WaitPolicy::kSkip, and those after so many are
+  // spares: the node tries the next one for each that it skips. Only the gets that it has tried
+  // have replies. Needs Feature::kSpareLocks.
+  uint32_t locks_max = 0;
 };
 
 // --- answers ---

@@ -71,6 +71,10 @@ struct GetOptions {
   ColumnMask columns = kAllColumns;
   // If positive, MultiGet may skip keys once its values have this size, but never all of them.
   int64_t bytes_max = 0;
+  // If positive, MultiGet tries the keys in their order until it has so many. After a skip it may
+  // stop early. It has no results for the keys that it has not tried.
+  // REQUIRES: `wait` is kSkip, and there is no byte limit.
+  uint32_t locks_max = 0;
 };
 
 struct GetResult {

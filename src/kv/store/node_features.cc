@@ -23,6 +23,7 @@ kv::ClusterFormat FormatThatIncludes(kv::Feature feature) {
     case kv::Feature::kReservations:
     case kv::Feature::kSnapshotWindow:
     case kv::Feature::kShortCommits:
+    case kv::Feature::kSpareLocks:
       return kv::ClusterFormat::kBoundRoutines;
     case kv::Feature::kCommitNews:
     case kv::Feature::kIntentTraces:
@@ -59,6 +60,7 @@ bool PeersAllow(kv::Feature feature, const std::map<kv::NodeId, PeerStatus>& pee
     case kv::Feature::kReservations:
     case kv::Feature::kSnapshotWindow:
     case kv::Feature::kShortCommits:
+    case kv::Feature::kSpareLocks:
       break;  // they rule out a downgrade
   }
   return false;

@@ -42,6 +42,21 @@ GetResult FromBuffer(const std::optional<std::string>& write) {
   return GetResult{.value = write};
 }
 
+// Leaves the keys of a MultiGet with GetOptions::locks_max that one request can try.
+void LimitSpares(const TxnContext& context, std::vector<Key>* keys, kv::GetOptions* options) {
+  size_t most = options->locks_max;
+  if (context.features->Has(kv::Feature::kSpareLocks)) {
+    most = std::max(most, context.thresholds.batch_keys);
+  }
+  keys->resize(std::min(keys->size(), most));
+  if (keys->size() <= options->locks_max) options->locks_max = 0;
+}
+
+// A spare is logged only once it was tried. Otherwise ROLLBACK TO would keep a later lock on it.
+bool IsSpare(size_t place, const kv::GetOptions& options) {
+  return options.locks_max > 0 && place >= options.locks_max;
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const TxnContext* context, kv::TxnId id, kv::TxnOptions options)
@@ -155,6 +170,7 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
                                                              kv::GetOptions options) {
   if (auto error = txn_.CheckUsable()) co_return txn_.Fail(*std::move(error));
   if (sender_.deferred().is_due()) CO_RETURN_IF_ERROR(co_await sender_.deferred().Run());
+  if (options.locks_max > 0) LimitSpares(*context_, &keys, &options);
   std::vector<GetResult> results(keys.size());
   if (options.assume_absent && locks_.AssumeAbsent(keys)) co_return results;
   options = locks_.WithRoomForPresence(locks_.Limited(options, keys.size()), keys.size());
@@ -174,15 +190,17 @@ Task<KvResult<std::vector<GetResult>>> Coordinator::MultiGet(std::vector<Key> ke
       if (write->has_value()) own_bytes += std::ssize(**write);
     } else {
       asked.push_back(i);
-      locks_.LogLock(keys[i], options);
+      if (!IsSpare(i, options)) locks_.LogLock(keys[i], options);
     }
   }
   if (options.lock != LockStrength::kNone && !asked.empty()) {
     locks_.MayLock(keys);
     for (Future<bool>& release : locks_.TakeReleases()) co_await std::move(release);
     // One order for all: two such reads cannot wait for each other.
-    std::sort(asked.begin(), asked.end(),
-              [&keys](size_t a, size_t b) { return std::tie(keys[a], a) < std::tie(keys[b], b); });
+    const auto by_key = [&keys](size_t a, size_t b) {
+      return std::tie(keys[a], a) < std::tie(keys[b], b);
+    };
+    if (options.locks_max == 0) std::ranges::sort(asked, by_key);
   } else if (!asked.empty() && !options.only_presence && txn_.sites().NoteRead(keys[0])) {
     co_await sender_.Reserve(PointsOf(keys));
   }
@@ -217,9 +235,12 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
     Task<KvResult<std::vector<Reply>>> send =
         at_once ? sender_.LockAtOnce(view, std::move(requests))
                 : sender_.SendReads(view, std::move(requests),
-                                    {.value_bytes_max = is_limited ? bytes_left : 0});
+                                    {.value_bytes_max = is_limited ? bytes_left : 0,
+                                     .locks_max = options.locks_max});
     CO_ASSIGN_OR_RETURN(std::vector<Reply> replies, co_await send);
-    for (size_t i = begin; i < end; ++i) {
+    if (options.locks_max > 0) results->resize(replies.size());
+    for (size_t i = begin; i < begin + replies.size(); ++i) {
+      if (IsSpare(i, options)) locks_.LogLock(keys[asked[i]], options);
       bool counts = false;
       GetResult& result = (*results)[asked[i]];
       CO_ASSIGN_OR_RETURN(result,

@@ -54,6 +54,19 @@ bool MayPassNewer(const kv::BatchRequest& batch, const kv::ClusterFeatures& feat
          features.Has(kv::Feature::kPlacement);
 }
 
+void AddExtras(const ReadExtras& extras, kv::BatchRequest* batch) {
+  batch->program = extras.program;
+  batch->locks_rows = extras.locks_rows;
+  batch->value_bytes_max = extras.value_bytes_max;
+  batch->locks_max = extras.locks_max;
+}
+
+// Only spares may lack a reply.
+bool AnswersAll(const kv::BatchRequest& batch, size_t replies) {
+  if (replies >= batch.requests.size()) return replies == batch.requests.size();
+  return batch.locks_max > 0 && replies >= batch.locks_max;
+}
+
 // The gets of a batch that are answered by "skipped" and not sent again.
 class SkippedGets {
  public:
@@ -71,6 +84,7 @@ class SkippedGets {
   // One reply for each request of the beginning.
   std::vector<Reply> PutBack(std::vector<Reply> replies) const {
     for (size_t place : places_) {
+      if (place > replies.size()) break;  // a spare that was not reached
       replies.insert(replies.begin() + static_cast<std::ptrdiff_t>(place),
                      kv::GetReply{.skipped = true});
     }
@@ -164,9 +178,8 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   SkippedGets skipped;
   for (int moves = 0; moves <= kMovesMax; ++moves) {
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
-    kv::BatchRequest batch{{},       views_.Meta(*view), guards,
-                           requests, extras.program,     extras.locks_rows};
-    batch.value_bytes_max = extras.value_bytes_max;
+    kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
+    AddExtras(extras, &batch);
     batch.txn.can_pass_newer = !locks.empty() && MayPassNewer(batch, *context_->features);
     if (!locks.empty()) locks_.BeginWait(locks);
     const int64_t sent_ns = context_->clock->clock().MonotonicNs();
@@ -181,7 +194,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     if (response.ok()) {
       std::vector<Reply>& replies = response.response.replies();
-      if (replies.size() != requests.size()) co_return txn_.Fail(ReplyOfWrongKind());
+      if (!AnswersAll(batch, replies.size())) co_return txn_.Fail(ReplyOfWrongKind());
       if (const auto accepted = co_await AcceptReplies(view, batch, &response);
           !accepted.has_value()) {
         keep();

@@ -32,6 +32,7 @@ struct ReadExtras {
   std::string program = {};
   kv::LockStrength locks_rows = kv::LockStrength::kNone;
   int64_t value_bytes_max = 0;
+  uint32_t locks_max = 0;
 };
 
 class ReadSender {
@@ -42,7 +43,8 @@ class ReadSender {
   // See kv::Txn::TryGet. False: nothing was read.
   bool TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<const kv::Guard> guards,
                kv::LocalValue* value);
-  // Sends reads, moving the view's time as needed; gives one reply a request.
+  // Sends reads, moving the view's time as needed; gives one reply a request, but none for spares
+  // that were not tried.
   Task<kv::KvResult<std::vector<kv::Reply>>> SendReads(ReadViewPtr view,
                                                        std::vector<kv::Request> requests,
                                                        ReadExtras extras = {});
@@ -75,7 +77,8 @@ class ReadSender {
   // Returns the error of a read that was refused for good. `relied`: the guards of earlier reads.
   kv::Error FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and
-  // the key was written after this transaction had read at the range.
+  // the key was written after this transaction had read at the range. The leaseholder skips most
+  // such keys itself, but not in release 0.3, and not just after its lease has begun.
   static bool MaySkip(const ReadView& view, const RoutedResponse& routed,
                       const std::vector<kv::Request>& requests);
   Task<kv::KvResult<bool>> CheckKnownGuards();

@@ -51,6 +51,14 @@ kv::Borrowed BorrowedOf(kv::LocalReads* local, kv::RangeId range, const BatchReq
   return least;
 }
 
+// Ranges do not know of each other's locks, so only a batch for one range can have spares.
+Task<RoutedResponse> SendWithFewerSpares(Router* router, BatchRequest batch, const ReadTime* time) {
+  const size_t half = batch.requests.size() / 2;
+  batch.requests.resize(std::clamp<size_t>(batch.locks_max, half, batch.requests.size()));
+  if (batch.requests.size() <= batch.locks_max) batch.locks_max = 0;
+  co_return co_await router->Send(batch, time);
+}
+
 }  // namespace
 
 // What is known after some attempts at one request.
@@ -305,6 +313,7 @@ Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* tim
   for (;;) {
     const std::optional<kv::RangeId> range = options_.ranges->WholeRange(batch);
     if (!range.has_value()) {
+      if (batch.locks_max > 0) co_return co_await SendWithFewerSpares(this, batch, time);
       if (!CanBeCut(batch)) {
         RoutedResponse torn;
         torn.response = Refusal(kv::WrongRange{});

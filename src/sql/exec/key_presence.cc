@@ -57,7 +57,7 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> GetPresence(kv::Txn* txn, std::ve
                                                            kv::GetOptions options,
                                                            size_t kept_bytes) {
   const size_t few = options.wait == kv::WaitPolicy::kSkip ? kSkipLockedKeysUnlimited : kFewKeys;
-  if (keys.size() <= few) return txn->MultiGet(std::move(keys), options);
+  if (keys.size() <= few || options.locks_max > 0) return txn->MultiGet(std::move(keys), options);
   return GetPresenceInParts(txn, std::move(keys), options, kept_bytes);
 }
 

@@ -4,6 +4,7 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/key_presence.h"
 #include "sql/exec/sliced_input.h"
+#include "sql/exec/spare_rows.h"
 
 namespace steno::sql {
 namespace {
@@ -23,18 +24,23 @@ class LockRowsCursor : public Cursor {
   Task<SqlResult<bool>> Next(Batch* out) override {
     for (;;) {
       CO_RETURN_IF_ERROR(CheckCancel(*context_));
-      const auto most = static_cast<size_t>(wanted_ == 0 ? kBatchRows : wanted_);
+      // A row that is locked in one table could still be skipped in the next.
+      const uint32_t locks_max = node_.targets.size() == 1 ? spares_.LocksMax(wanted_) : 0;
+      auto most = static_cast<size_t>(wanted_ == 0 ? kBatchRows : wanted_);
+      if (locks_max > 0) most = locks_max + spares_.count();
       SqlResult<bool> more = co_await input_.Next(most, out);
       if (!more.has_value() || !*more) co_return more;
       std::vector<bool> skipped(out->rows(), false);
       for (const LockRowsNode::Target& target : node_.targets) {
-        SqlStatus locked = co_await Lock(target, *out, &skipped);
+        SqlStatus locked = co_await Lock(target, *out, locks_max, &skipped);
         CO_RETURN_IF_ERROR(locked);
       }
+      if (skipped.size() < out->rows()) input_.PutBack(Slice(*out, skipped.size(), out->rows()));
       std::vector<uint32_t> kept;
       for (size_t i = 0; i < skipped.size(); ++i) {
         if (!skipped[i]) kept.push_back(static_cast<uint32_t>(i));
       }
+      spares_.NoteLocks(kept.size() < skipped.size());
       if (kept.size() == out->rows()) co_return true;
       if (kept.empty()) continue;
       *out = Select(*out, kept);
@@ -43,7 +49,8 @@ class LockRowsCursor : public Cursor {
   }
 
  private:
-  Task<SqlStatus> Lock(const LockRowsNode::Target& target, const Batch& batch,
+  // Cuts `skipped` before the first row that was not tried.
+  Task<SqlStatus> Lock(const LockRowsNode::Target& target, const Batch& batch, uint32_t locks_max,
                        std::vector<bool>* skipped) {
     std::vector<kv::Key> keys;
     std::vector<size_t> rows;
@@ -55,10 +62,12 @@ class LockRowsCursor : public Cursor {
       rows.push_back(i);
     }
     if (keys.empty()) co_return SqlStatus();
-    kv::GetOptions options{.lock = target.lock.strength, .wait = target.lock.wait};
+    const kv::GetOptions options{
+        .lock = target.lock.strength, .wait = target.lock.wait, .locks_max = locks_max};
     auto got = co_await GetPresence(context_->txn, std::move(keys), options);
     if (!got.has_value()) co_return FromKvError(got.error());
-    for (size_t i = 0; i < rows.size(); ++i) {
+    if (got->size() < rows.size()) skipped->resize(rows[got->size()]);
+    for (size_t i = 0; i < got->size(); ++i) {
       if ((*got)[i].skipped) (*skipped)[rows[i]] = true;
     }
     co_return SqlStatus();
@@ -81,6 +90,7 @@ class LockRowsCursor : public Cursor {
   ExecContext* const context_;
   SlicedInput input_;
   int64_t wanted_ = 0;
+  SpareRows spares_;
 };
 
 }  // namespace

@@ -284,13 +284,20 @@ void RowSource::Use(const Rows& page, size_t used, bool to_end,
   if (page.rows_read != 0) context_->TxnFor(*table_)->Use(page.rows_read, std::move(fetched));
 }
 
-Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped) {
-  if (rows->keys.empty()) co_return SqlStatus();
-  kv::GetOptions options{.lock = lock.strength, .wait = lock.wait, .newest = newest_};
+Task<kv::KvResult<std::vector<kv::GetResult>>> RowSource::LockKeys(std::vector<kv::Key> keys,
+                                                                   LockMode lock,
+                                                                   uint32_t locks_max) {
+  kv::GetOptions options{
+      .lock = lock.strength, .wait = lock.wait, .newest = newest_, .locks_max = locks_max};
   const bool has_read_all = direct() ? is_primary() && reader_->ColumnsRead() == kv::kAllColumns
                                      : primary_->ColumnsRead() == kv::kAllColumns;
   if (has_read_all && !newest_) options.columns = kv::kLockOnly;
-  auto got = co_await GetPresence(context_->TxnFor(*table_), rows->keys, options);
+  return GetPresence(context_->TxnFor(*table_), std::move(keys), options);
+}
+
+Task<SqlStatus> RowSource::Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped) {
+  if (rows->keys.empty()) co_return SqlStatus();
+  auto got = co_await LockKeys(rows->keys, lock, 0);
   if (!got.has_value()) co_return FromKvError(got.error());
   size_t kept = 0;
   for (size_t i = 0; i < rows->keys.size(); ++i) {

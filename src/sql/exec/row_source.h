@@ -67,6 +67,9 @@ class RowSource {
   // Locks rows that were read; drops those that are to be skipped, and adds their keys to *skipped
   // (null: nobody asks).
   Task<SqlStatus> Lock(Rows* rows, LockMode lock, std::vector<kv::Key>* skipped = nullptr);
+  // Locks rows that were read, by their primary keys. See kv::GetOptions::locks_max.
+  Task<kv::KvResult<std::vector<kv::GetResult>>> LockKeys(std::vector<kv::Key> keys, LockMode lock,
+                                                          uint32_t locks_max);
   // Tells the transaction how much of a page was looked at: the first `used` rows, and with
   // `to_end` that nothing comes behind them. Rows with the primary keys `skipped` decided nothing.
   void Use(const Rows& page, size_t used, bool to_end, const std::vector<kv::Key>& skipped);

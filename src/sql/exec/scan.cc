@@ -16,6 +16,7 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
+#include "sql/catalog/catalog.h"
 #include "sql/exec/batch_size.h"
 #include "sql/exec/expr_codec.h"
 #include "sql/exec/inverted_search.h"
@@ -24,6 +25,7 @@
 #include "sql/exec/row_sieve.h"
 #include "sql/exec/row_source.h"
 #include "sql/exec/sliced_input.h"
+#include "sql/exec/spare_rows.h"
 #include "sql/expr/array_lookups.h"
 #include "sql/plan/read_ordinals.h"
 #include "sql/plan/scan_spans.h"
@@ -79,7 +81,9 @@ class ScanCursor : public Cursor {
         if (out->empty()) continue;
         co_return true;
       }
-      SqlStatus taken = co_await TakeFromPage();
+      std::vector<size_t> offered = RowsWithSpares();
+      Task<SqlStatus> take = offered.empty() ? TakeFromPage() : TakeFirstFree(std::move(offered));
+      SqlStatus taken = co_await take;
       CO_RETURN_IF_ERROR(taken);
     }
     if (queue_.empty()) LeavePage(/*to_end=*/true);
@@ -372,7 +376,43 @@ class ScanCursor : public Cursor {
     if (!lock_page_) co_return SqlStatus();
     SqlStatus locked = co_await source_.Lock(&to_lock, node_.lock, &skipped_);
     CO_RETURN_IF_ERROR(locked);
+    if (taken > 0) spares_.NoteLocks(to_lock.rows.size() < taken);
     for (Row& row : to_lock.rows) queue_.Push(std::move(row));
+    co_return SqlStatus();
+  }
+
+  // Returns the places of the page's next rows that pass the filter, if they are to be locked with
+  // spares. A spare may never be wanted, so its filter must have no effect and raise no error.
+  std::vector<size_t> RowsWithSpares() {
+    std::vector<size_t> places;
+    const uint32_t locks_max = spares_.LocksMax(wanted_);
+    if (locks_max == 0 || !lock_page_ || node_.first_of > 0 || except_ != nullptr) return places;
+    if (filter_ != nullptr && VolatilityOf(*filter_) == Volatility::kVolatile) return places;
+    const size_t end = std::min(page_.rows.size(), page_row_ + rows_at_once_);
+    for (size_t i = page_row_; i < end && places.size() < locks_max + spares_.count(); ++i) {
+      const SqlResult<bool> passes = Passes(page_.rows[i]);
+      if (!passes.has_value()) break;  // TakeFromPage reports it, if it gets there
+      if (*passes) places.push_back(i);
+    }
+    return places;
+  }
+
+  Task<SqlStatus> TakeFirstFree(std::vector<size_t> places) {
+    std::vector<kv::Key> keys;
+    keys.reserve(places.size());
+    for (const size_t place : places) keys.push_back(page_.keys[place]);
+    auto tried = co_await source_.LockKeys(std::move(keys), node_.lock, spares_.LocksMax(wanted_));
+    if (!tried.has_value()) co_return FromKvError(tried.error());
+    spares_.NoteLocks(std::ranges::any_of(*tried, &kv::GetResult::skipped));
+    for (size_t i = 0; i < tried->size(); ++i) {
+      NoteRemoved(node_, static_cast<int64_t>(places[i] - page_row_), context_);
+      page_row_ = places[i] + 1;
+      if ((*tried)[i].skipped) {
+        skipped_.push_back(std::move(page_.keys[places[i]]));
+      } else {
+        queue_.Push(std::move(page_.rows[places[i]]));
+      }
+    }
     co_return SqlStatus();
   }
 
@@ -431,7 +471,7 @@ class ScanCursor : public Cursor {
       page_rows_ = wanted_ > 0 && wanted_ < kBatchRows ? wanted_ : node_.limit_hint;
       if (page_rows_ > 0 && node_.filter != nullptr) page_rows_ += kFilteredRows;
     } else if (page_rows_ < kBatchRows * kGrowth) {
-      page_rows_ *= kGrowth;
+      page_rows_ = std::max(page_rows_ * kGrowth, static_cast<int64_t>(spares_.count()));
     } else {
       return 0;
     }
@@ -468,6 +508,7 @@ class ScanCursor : public Cursor {
   bool lock_page_ = false;        // its rows are to be locked when they are taken
   std::vector<kv::Key> skipped_;  // of the page: primary keys of rows that others hold
   int64_t wanted_ = 0;
+  SpareRows spares_;
   uint64_t small_pages_ = 0;  // see PageRows
   TopRows top_;
   bool may_push_down_ = except_ == nullptr;

@@ -12,6 +12,10 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   add_compile_options(-Wthread-safety -fcolor-diagnostics)
 endif()
 
+# Replicas must compute the same results on every processor. On ARM `char` is unsigned by default, and
+# a fused multiply-add rounds differently.
+add_compile_options(-fsigned-char -ffp-contract=off)
+
 if(STENO_SANITIZE)
   add_compile_options(-fsanitize=${STENO_SANITIZE} -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${STENO_SANITIZE})

@@ -1,7 +1,7 @@
 # Generated code of every proto/steno/**/*.proto: library steno_proto. Made in the build, never
 # checked in.
 file(GLOB_RECURSE protos RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS steno/*.proto)
-get_target_property(grpc_plugin gRPC::grpc_cpp_plugin LOCATION)
+find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin REQUIRED)
 set(generated)
 foreach(proto ${protos})
   string(REGEX REPLACE "(.*)\\.proto$" "${CMAKE_CURRENT_BINARY_DIR}/\\1" stem ${proto})
@@ -10,7 +10,7 @@ foreach(proto ${protos})
   # net/h2 serves the etcd API, which therefore needs messages but no gRPC stubs.
   if(proto MATCHES "^steno/rpc/")
     list(APPEND outputs ${stem}.grpc.pb.cc ${stem}.grpc.pb.h)
-    list(APPEND options --grpc_out=${CMAKE_CURRENT_BINARY_DIR} --plugin=protoc-gen-grpc=${grpc_plugin})
+    list(APPEND options --grpc_out=${CMAKE_CURRENT_BINARY_DIR} --plugin=protoc-gen-grpc=${GRPC_CPP_PLUGIN})
     set_source_files_properties(${stem}.grpc.pb.cc PROPERTIES COMPILE_OPTIONS -O0)
   endif()
   add_custom_command(

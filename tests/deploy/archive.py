@@ -123,7 +123,8 @@ class Archive(unittest.TestCase):
 
 
 def main():
-    archives = [pathlib.Path(name) for name in sys.argv[1:]] or list(ROOT.glob("build/steno-*.tar.gz"))
+    built = ROOT.glob(f"build/steno-*-{os.uname().machine}.tar.gz")
+    archives = [pathlib.Path(name) for name in sys.argv[1:]] or list(built)
     if len(archives) != 1 or os.geteuid() != 0:
         raise SystemExit(__doc__)
     Archive.archive = archives[0]

@@ -2,4 +2,5 @@ steno_module(NAME expr PURE
   DEPS steno_types steno_search steno_parser fmt::fmt PkgConfig::RE2
   TEST_DEPS steno_testing)
 # version() tells it.
-target_compile_definitions(steno_expr PRIVATE STENO_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(steno_expr PRIVATE STENO_VERSION="${PROJECT_VERSION}"
+                                              STENO_PROCESSOR="${CMAKE_SYSTEM_PROCESSOR}")

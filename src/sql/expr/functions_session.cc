@@ -27,7 +27,8 @@ constexpr Volatility kSessionStable = Volatility::kStable;
 // Drivers read the version out of this text, so it begins as PostgreSQL's does.
 Datum Version(CallFrame& f) {
   return Datum::String("PostgreSQL " + f.context.session->setting("server_version").value_or("") +
-                       " (Steno " STENO_VERSION ") on x86_64-linux, compiled by clang, 64-bit");
+                       " (Steno " STENO_VERSION ") on " STENO_PROCESSOR
+                       "-linux, compiled by clang, 64-bit");
 }
 Datum CurrentDatabase(CallFrame& f) {
   return Datum::String(f.context.session->database());

@@ -16,7 +16,7 @@ add_custom_command(
 
 add_library(steno_sql_grammar STATIC ${generated_directory}/SqlParser.cpp)
 target_include_directories(steno_sql_grammar SYSTEM PUBLIC ${generated_directory}
-                           /usr/include/antlr4-runtime)
+                           ${CMAKE_SYSROOT}/usr/include/antlr4-runtime)
 target_compile_options(steno_sql_grammar PRIVATE -w -O2 PUBLIC -fno-char8_t)
 target_link_libraries(steno_sql_grammar PUBLIC antlr4-runtime)
 

@@ -1,5 +1,5 @@
 # steno_module(NAME name [DEPS target...] [TEST_DEPS target...] [TESTONLY] [LABEL label] [PURE]
-#              [UNOPTIMIZED] [FLAGS compiler-flag...] [SUBDIRS directory...])
+#              [COLD | UNOPTIMIZED] [FLAGS compiler-flag...] [SUBDIRS directory...])
 #
 # One directory is one library: every *.cc beside the CMakeLists.txt that is no *_test.cc or *_test_util.cc goes
 # into library `steno_<name>` (an interface library if there is none), every *_test.cc into the one
@@ -11,10 +11,11 @@
 #
 # SUBDIRS adds the sources of those directories to the same library and test program.
 #
-# UNOPTIMIZED compiles the library with -O0, which shortens its build. Use it for code that is on no
-# hot path. Test sources are always compiled that way.
+# COLD compiles the library with -Os instead of -O2, which takes a third less time. Use it for code
+# that a statement with a cached plan does not run. UNOPTIMIZED compiles it with -O0, for code whose
+# speed does not matter at all. Test sources are always compiled that way.
 function(steno_module)
-  cmake_parse_arguments(ARG "TESTONLY;PURE;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS;SUBDIRS" ${ARGN})
+  cmake_parse_arguments(ARG "TESTONLY;PURE;COLD;UNOPTIMIZED" "NAME;LABEL" "DEPS;TEST_DEPS;FLAGS;SUBDIRS" ${ARGN})
   list(TRANSFORM ARG_SUBDIRS APPEND "/*.cc")
   file(GLOB sources CONFIGURE_DEPENDS *.cc ${ARG_SUBDIRS})
   set(test_sources ${sources})
@@ -26,8 +27,11 @@ function(steno_module)
     steno_sources(${library} ${sources})
     target_include_directories(${library} PUBLIC ${CMAKE_SOURCE_DIR}/src)
     target_link_libraries(${library} PUBLIC ${ARG_DEPS})
+    string(TOUPPER "${CMAKE_BUILD_TYPE}" config)
     if(ARG_UNOPTIMIZED)
       list(APPEND ARG_FLAGS -O0)
+    elseif(ARG_COLD AND CMAKE_CXX_FLAGS_${config} MATCHES "-O2")
+      list(APPEND ARG_FLAGS -Os)
     elseif(NOT ARG_TESTONLY)
       set_property(GLOBAL APPEND PROPERTY STENO_OPTIMIZED_LIBRARIES ${library})
     endif()

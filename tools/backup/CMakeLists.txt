@@ -1,4 +1,4 @@
-steno_module(NAME backup
+steno_module(NAME backup COLD
   DEPS steno_auth steno_base steno_kv_api steno_rpc steno_shell steno_catalog steno_parser CURL::libcurl
        OpenSSL::Crypto zstd
   TEST_DEPS steno_testing)

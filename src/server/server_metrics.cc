@@ -244,7 +244,7 @@ void Server::Impl::AddClusterMetrics() {
   metrics_.AddCallback("steno_range_replicas_quiescent",
                        "Replicas of idle ranges, which cost no work.",
                        ranges(&RangeCounts::quiescent));
-  metrics_.AddCallback(
+  metrics_.AddCounterCallback(
       "steno_follower_reads_total", "Requests that replicas here have served without the lease.",
       [this]() -> double {
         absl::MutexLock lock(&mu_);

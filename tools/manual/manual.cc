@@ -1,5 +1,6 @@
 #include "manual/manual.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -63,6 +64,16 @@ std::vector<const Command*> Command::All() const {
     const std::vector<const Command*> more = below.All();
     all.insert(all.end(), more.begin(), more.end());
   }
+  return all;
+}
+
+std::vector<const Command*> Command::Runnable() const {
+  std::vector<const Command*> all = All();
+  const auto is_help = [](const Flag& flag) { return flag.names.back() == "--help"; };
+  std::erase_if(all, [&](const Command* command) {
+    return command == this ||
+           (!command->commands.empty() && std::ranges::all_of(command->flags, is_help));
+  });
   return all;
 }
 

@@ -37,6 +37,8 @@ struct Command {
 
   // The command itself, and all below it, depth first.
   std::vector<const Command*> All() const;
+  // Returns the commands below it that do more than group others.
+  std::vector<const Command*> Runnable() const;
 };
 
 // Hidden flags and commands, which belong to no group, are left out.

@@ -41,6 +41,9 @@ std::unique_ptr<CLI::App> MakeProgram(Values* values) {
   run->add_option("--secret", values->store, "Not for everybody")->group("");
   CLI::App* node = app->add_subcommand("node", "The nodes");
   node->add_subcommand("ls", "List them");
+  CLI::App* backup = app->add_subcommand("backup", "Take a backup");
+  backup->add_option("--to", values->store, "Where to write it");
+  backup->add_subcommand("ls", "List backups");
   CLI::App* completion = app->add_subcommand("completion", "A script for a shell");
   completion->add_option("SHELL", values->shell, "The shell")
       ->check(CLI::IsMember(std::vector<std::string>{"bash", "fish"}));

@@ -45,8 +45,8 @@ std::string MarkdownSection(const Command& command) {
 
 std::string Markdown(const Command& program) {
   std::vector<std::string> sections;
-  for (const Command* command : program.All()) {
-    if (command->commands.empty()) sections.push_back(MarkdownSection(*command));
+  for (const Command* command : program.Runnable()) {
+    sections.push_back(MarkdownSection(*command));
   }
   return absl::StrJoin(sections, "\n");
 }

@@ -84,9 +84,8 @@ std::string ManPage(const Command& program, const PageFrame& frame) {
   absl::StrAppend(&out, ".SH SYNOPSIS\n.B ", Text(program.name),
                   "\n.I COMMAND\n[\\fIFLAG\\fR ...]\n");
   absl::StrAppend(&out, FreeSection("description", frame.description), ".SH COMMANDS\n");
-  for (const Command* command : program.All()) {
-    const bool does_something = command != &program && command->commands.empty();
-    if (does_something) absl::StrAppend(&out, CommandSection(*command));
+  for (const Command* command : program.Runnable()) {
+    absl::StrAppend(&out, CommandSection(*command));
   }
   for (const auto& [title, text] : frame.sections) absl::StrAppend(&out, FreeSection(title, text));
   return out;

@@ -11,8 +11,7 @@ namespace steno::tool {
 
 void AddSimCommand(CLI::App& app, int* exit_code) {
   CLI::App* command = app.add_subcommand(
-      "sim",
-      "Run a deterministic simulation of a three-node cluster with network, disk and clock faults");
+      "sim", "Run a deterministic simulation of a cluster with network, disk and clock faults");
   auto options = std::make_shared<sim::SimOptions>();
   AddFlag(command, "seed", options->seed, "Random seed; the same seed reproduces the same run");
   AddFlag(command, "seeds", options->seeds,

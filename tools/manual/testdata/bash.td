@@ -12,7 +12,7 @@ _steno() {
   fi
   for ((i = 1; i < COMP_CWORD; i++)); do
     case "$command ${COMP_WORDS[i]}" in
-      'steno run' | 'steno node' | 'steno node ls' | 'steno completion')
+      'steno run' | 'steno node' | 'steno node ls' | 'steno backup' | 'steno backup ls' | 'steno completion')
         command+=" ${COMP_WORDS[i]}" ;;
     esac
   done
@@ -21,13 +21,16 @@ _steno() {
     'steno run --level') how=(-W 'info error') ;;
     'steno run --wait') how=(-W '') ;;
     'steno run -c' | 'steno run --command') how=(-W '') ;;
+    'steno backup --to') how=(-W '') ;;
   esac
   if ((${#how[@]} == 0)); then
     case $command in
-      'steno') how=(-W 'run node completion -h --help') ;;
+      'steno') how=(-W 'run node backup completion -h --help') ;;
       'steno run') how=(-W '-h --help --store --level --wait -c --command --quiet') ;;
       'steno node') how=(-W 'ls -h --help') ;;
       'steno node ls') how=(-W '-h --help') ;;
+      'steno backup') how=(-W 'ls -h --help --to') ;;
+      'steno backup ls') how=(-W '-h --help') ;;
       'steno completion') how=(-W 'bash fish -h --help') ;;
     esac
   fi

@@ -13,6 +13,11 @@ steno node: The nodes
   -h,--help  = 
 steno node ls: List them
   -h,--help  = 
+steno backup: Take a backup
+  -h,--help  = 
+  --to TEXT = 
+steno backup ls: List backups
+  -h,--help  = 
 steno completion: A script for a shell
   SHELL bash|fish = 
   -h,--help  = 

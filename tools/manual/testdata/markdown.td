@@ -17,6 +17,18 @@ Run; it's [quick]: mostly.
 
 List them.
 
+### steno backup
+
+Take a backup.
+
+| Flag | Default | Environment | Meaning |
+|---|---|---|---|
+| `--to=TEXT` |  |  | Where to write it |
+
+### steno backup ls
+
+List backups.
+
 ### steno completion
 
 A script for a shell.

@@ -37,6 +37,13 @@ Say nothing.
 Environment: STENO_QUIET.
 .SS steno node ls
 List them.
+.SS steno backup
+Take a backup.
+.TP
+\fB\-\-to\fR \fITEXT\fR
+Where to write it.
+.SS steno backup ls
+List backups.
 .SS steno completion [SHELL]
 A script for a shell.
 .TP

@@ -7,7 +7,7 @@ _steno() {
   local -a commands flags
   for word in "${(@)words[2,CURRENT-1]}"; do
     case "$command $word" in
-      ('steno run'|'steno node'|'steno node ls'|'steno completion')
+      ('steno run'|'steno node'|'steno node ls'|'steno backup'|'steno backup ls'|'steno completion')
         command+=" $word" ;;
     esac
   done
@@ -16,6 +16,7 @@ _steno() {
       commands=(
         'run:Run; it'\''s \[quick\]\: mostly'
         'node:The nodes'
+        'backup:Take a backup'
         'completion:A script for a shell')
       flags=(
         '-h[Print this help message and exit]'
@@ -38,6 +39,18 @@ _steno() {
         '-h[Print this help message and exit]'
         '--help[Print this help message and exit]') ;;
     'steno node ls')
+      commands=()
+      flags=(
+        '-h[Print this help message and exit]'
+        '--help[Print this help message and exit]') ;;
+    'steno backup')
+      commands=(
+        'ls:List backups')
+      flags=(
+        '-h[Print this help message and exit]'
+        '--help[Print this help message and exit]'
+        '--to=[Where to write it]:TEXT: ') ;;
+    'steno backup ls')
       commands=()
       flags=(
         '-h[Print this help message and exit]'

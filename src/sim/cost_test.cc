@@ -1,4 +1,5 @@
 // What transactions cost that no machine changes: each is paid by every client, at every commit.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -35,6 +36,12 @@ struct Cost {
   uint64_t frames = 0;       // between all nodes
   uint64_t hand_overs = 0;   // pieces of work that wait for a thread, of all nodes
   uint64_t allocations = 0;  // of all nodes; none under sanitizers
+};
+
+struct CostOverRanges {
+  int64_t round_trips = 0;
+  double reads = 0;
+  double entries = 0;
 };
 
 struct Statement {
@@ -124,6 +131,19 @@ class TransactionCost : public testing::Test {
     return trips[trips.size() / 2];
   }
 
+  // The same for tables in several ranges, at one gateway, with the means of all ranges together.
+  // They include resolving the intents.
+  template <typename Make>
+  CostOverRanges RemoteCostOf(Make make) {
+    constexpr int kManyRounds = 120;
+    const Cost before = CountAllRanges();
+    const int64_t round_trips = RemoteRoundTripsOf(make, kManyRounds, /*gateways=*/1);
+    const Cost after = CountAllRanges();
+    return {.round_trips = round_trips,
+            .reads = static_cast<double>(after.reads - before.reads) / kManyRounds,
+            .entries = static_cast<double>(after.entries - before.entries) / kManyRounds};
+  }
+
   // What all nodes receive while the statement runs at another node than the leader.
   uint64_t RemoteBytesOf(const std::string& text) {
     Execute({{"UPDATE branches SET balance = 1", {}}});  // recalls read leases
@@ -156,6 +176,18 @@ class TransactionCost : public testing::Test {
             .frames = network_.counters().delivered,
             .hand_overs = steps_,
             .allocations = allocations};
+  }
+
+  Cost CountAllRanges() {
+    scheduler_.RunUntil(scheduler_.now_ns() + kNsPerSecond);
+    Cost all;
+    for (int n = 0; n < cluster_.size(); ++n) {
+      for (const store::RangeStatus& status : cluster_.Statuses(n)) {
+        all.reads += status.stats.reads;
+        if (n == 0) all.entries += status.last_index;
+      }
+    }
+    return all;
   }
 
   static uint64_t Median(const std::vector<Cost>& costs, uint64_t Cost::* part) {
@@ -290,6 +322,16 @@ TEST_F(TpcCCost, OfANewOrder) {
   EXPECT_LE(RemoteRoundTripsOf(make), 12);
 }
 
+TEST_F(TpcCCost, OfANewOrderOverRanges) {
+  for (const std::string table : {"district", "item", "stock", "orders"}) {
+    Execute({{"ALTER TABLE " + table + " SPLIT AT VALUES (0)", {}}});
+  }
+  const CostOverRanges cost = RemoteCostOf([this](int) { return NewOrder(); });
+  EXPECT_LE(cost.round_trips, 10);
+  EXPECT_THAT(cost.reads, testing::DoubleNear(22.5, 1));
+  EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
+}
+
 TEST_F(TpcCCost, OfAPayment) {
   const Cost cost = CostOf(Payment);
   EXPECT_LE(cost.reads, 3u);
@@ -310,7 +352,10 @@ TEST_F(TransactionCost, OfTpcBOverRanges) {
   };
   // Three locks and the commit. A gateway that pauses lets its hold on the schema lapse, which
   // costs up to two more.
-  EXPECT_EQ(RemoteRoundTripsOf(make, 120, /*gateways=*/1), 4);
+  const CostOverRanges cost = RemoteCostOf(make);
+  EXPECT_EQ(cost.round_trips, 4);
+  EXPECT_THAT(cost.reads, testing::DoubleNear(9.5, 1));
+  EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
 }
 
 TEST_F(TransactionCost, OfRemoteReadsOfAQuietTableInABusyRange) {

@@ -23,6 +23,24 @@ LockTable::Options LockOptions(const ConcurrencyOptions& options) {
           .aborted_memory_max = kTxnAbortedMemoryMax};
 }
 
+// A skipped key is not read. Waiting for its holder's commit would let other workers overtake a
+// SKIP LOCKED at each row. Each lock comes with one latch, in the same order.
+void DropSkippedLatches(const std::vector<uint32_t>& skipped, RequestSpec* spec) {
+  auto next = skipped.begin();
+  size_t kept = 0;
+  for (const LatchSpec& latch : spec->latches) {
+    const bool drops = next != skipped.end() && latch.access == Access::kRead &&
+                       latch.ts == Timestamp::Max() && latch.span.point() &&
+                       latch.span.start == spec->locks[*next].key;
+    if (drops) {
+      ++next;
+    } else {
+      spec->latches[kept++] = latch;
+    }
+  }
+  spec->latches.resize(kept);
+}
+
 }  // namespace
 
 // A request that has locks to take, until it proceeds.
@@ -96,6 +114,7 @@ SequenceResult ConcurrencyManager::Advance(RequestId id, Pending* pending) {
       return Refused(std::move(*overloaded));
     }
   }
+  if (!pending->skipped.empty()) DropSkippedLatches(pending->skipped, &pending->spec);
   if (!s.latches.Acquire(id, spec.latches)) return Wait{};
   return Proceed{std::move(pending->skipped)};
 }

@@ -68,32 +68,31 @@ Tile LatencyTile(const Timeline& timeline, const char* whose) {
   const std::optional<double> p99 = timeline.Current(monitor::kP99Ms);
   if (!p99.has_value())
     return {.label = "p99 latency", .value = kNoFigure, .note = "no recent statements"};
-  const bool is_long = *p99 >= 1000;
+  const auto value = [](double ms) { return FormatQuantity(ms >= 1000 ? ms / 1000 : ms); };
+  const auto unit = [](double ms) { return ms >= 1000 ? "s" : "ms"; };
+  const double median = timeline.Current(monitor::kMedianMs).value_or(0);
   return {.label = "p99 latency",
-          .value = FormatQuantity(is_long ? *p99 / 1000 : *p99),
-          .unit = is_long ? "s" : "ms",
-          .note = fmt::format("{}median {} ms", whose,
-                              FormatQuantity(timeline.Current(monitor::kMedianMs).value_or(0))),
+          .value = value(*p99),
+          .unit = unit(*p99),
+          .note = fmt::format("{}median {} {}", whose, value(median), unit(median)),
           .link = "/statements"};
 }
 
 // Writes stop when one disk is full, so the fullest one counts.
 Tile CapacityTile(const std::vector<Disk>& disks) {
   if (disks.empty()) return {.label = "Disk used", .value = kNoFigure, .note = "unknown"};
-  double data = 0;
-  double free = 0;
   Tile tile{
       .label = disks.size() > 1 ? "Fullest disk" : "Disk used", .value = "", .link = "/nodes"};
   for (const Disk& disk : disks) {
-    data += disk.data_bytes;
-    free += disk.free_bytes;
-    tile.part = std::max(tile.part.value_or(0), disk.used_part());
     if (disk.is_full()) tile.kind = "bad";
     if (tile.kind.empty() && (disk.is_low() || disk.is_filling())) tile.kind = "warn";
   }
-  tile.value = fmt::format("{:.0f}", 100 * *tile.part);
+  const Disk& fullest = *std::ranges::max_element(disks, {}, &Disk::used_part);
+  tile.part = fullest.used_part();
+  tile.value = fmt::format("{:.0f}", 100 * fullest.used_part());
   tile.unit = "%";
-  tile.note = fmt::format("{} data, {} free", FormatBytes(data), FormatBytes(free));
+  tile.note = fmt::format("{} data, {} free", FormatBytes(fullest.data_bytes),
+                          FormatBytes(fullest.free_bytes));
   return tile;
 }
 

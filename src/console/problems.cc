@@ -88,15 +88,22 @@ void FindMissingReplicas(const health::ClusterHealth& health, std::vector<Proble
   }
 }
 
-std::string RemedyForUnreachable(uint32_t node, const health::ClusterHealth& health) {
-  const auto weakened =
-      static_cast<size_t>(std::ranges::count_if(health.ranges, [node](const RangeHealth& range) {
-        return range.state == RangeState::kUnderReplicated &&
-               range.descriptor.FindNode(kv::NodeId(node)) != nullptr;
-      }));
+std::string RemedyForUnreachable(uint32_t node, const ClusterReport& cluster) {
+  const auto running = std::ranges::count_if(cluster.nodes, &NodeReport::answers);
+  size_t weakened = 0;
+  bool needs_node = false;
+  for (const RangeHealth& range : cluster.health.ranges) {
+    if (range.descriptor.FindNode(kv::NodeId(node)) == nullptr) continue;
+    // Decommissioning needs a quorum.
+    if (range.state == RangeState::kNoQuorum)
+      return "Check its machine and its log, and restart it";
+    if (range.state == RangeState::kUnderReplicated) ++weakened;
+    needs_node = needs_node || range.NodesNeeded() > running;
+  }
   return fmt::format(
-      "{}Check its machine and its log. If it is permanently lost: steno node decommission {}",
-      weakened == 0 ? "" : FormatSubject(weakened, "range") + " short of a replica. ", node);
+      "{}Check its machine and its log. If it is permanently lost{}: steno node decommission {}",
+      weakened == 0 ? "" : FormatSubject(weakened, "range") + " short of a replica. ",
+      needs_node ? ", add a node and then run" : "", node);
 }
 
 void FindDiskProblem(const Disk& disk, std::vector<Problem>* out) {
@@ -113,7 +120,10 @@ void FindDiskProblem(const Disk& disk, std::vector<Problem>* out) {
   }
   if (disk.is_full()) {
     problem.severity = Severity::kCritical;
-    problem.what += " is full, so writes are rejected";
+    problem.what += " is full, so writes are rejected there";
+    problem.remedy =
+        fmt::format("Only {} are free, and --disk-reserve is {}. {}", FormatBytes(disk.free_bytes),
+                    FormatBytes(disk.reserve_bytes), problem.remedy);
   } else if (disk.is_filling()) {
     problem.what += fmt::format(" is filling at {}/s, and will be full in {}",
                                 FormatBytes(disk.fill_bytes_per_s),
@@ -132,7 +142,7 @@ bool IsOutageExplained(const NodeReport& node, const health::ClusterHealth& heal
          (health.CountUnavailable() > 0 && node.not_serving.starts_with("no leader is known"));
 }
 
-void FindNodeProblems(const NodeReport& node, const health::ClusterHealth& health, int64_t now_s,
+void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int64_t now_s,
                       std::vector<Problem>* out) {
   const std::string name = fmt::format("Node {} ({})", node.node, node.address);
   const auto add = [&](Severity severity, const std::string& what, std::string remedy) {
@@ -140,11 +150,11 @@ void FindNodeProblems(const NodeReport& node, const health::ClusterHealth& healt
         {severity, name + " " + what, std::move(remedy), AddressOfNode(node.node), {node.node}});
   };
   if (!node.answers)
-    return add(Severity::kCritical, "is unreachable", RemedyForUnreachable(node.node, health));
+    return add(Severity::kCritical, "is unreachable", RemedyForUnreachable(node.node, cluster));
   if (node.Get("steno_store_damaged") > 0) {
     add(Severity::kCritical, "has corrupt data on its disk",
         "It is rebuilt from the other replicas. Replace the disk if this happens again");
-  } else if (!node.serves() && !IsOutageExplained(node, health)) {
+  } else if (!node.serves() && !IsOutageExplained(node, cluster.health)) {
     add(Severity::kCritical, "is not serving SQL: " + node.not_serving,
         "It recovers automatically once the cause is resolved");
   }
@@ -248,8 +258,7 @@ std::string AddressOfNode(uint32_t node) {
 std::vector<Problem> FindProblems(const ClusterReport& cluster, int64_t now_s) {
   std::vector<Problem> problems;
   FindUnavailableRanges(cluster, &problems);
-  for (const NodeReport& node : cluster.nodes)
-    FindNodeProblems(node, cluster.health, now_s, &problems);
+  for (const NodeReport& node : cluster.nodes) FindNodeProblems(node, cluster, now_s, &problems);
   for (const Disk& disk : DisksOf(cluster.nodes)) FindDiskProblem(disk, &problems);
   FindMissingReplicas(cluster.health, &problems);
   FindSecurityProblems(cluster.nodes, now_s, &problems);

@@ -66,6 +66,18 @@ TEST(FindProblems, ReportsADeadNodeAndItsReplicasOnce) {
   EXPECT_THAT(Problems(cluster), HasSubstr("\n1 replica is missing or behind\n"));
 }
 
+TEST(FindProblems, AdvisesOnlyADecommissionThatCanSucceed) {
+  ClusterReport cluster = HealthyCluster();
+  const auto remedy = [&cluster] { return FindProblems(cluster, kNow).back().remedy; };
+  StopNode(3, RangeState::kUnderReplicated, &cluster);
+  EXPECT_THAT(remedy(), HasSubstr("add a node and then run: steno node decommission 3"));
+  cluster.nodes.push_back(cluster.nodes[0]);
+  cluster.nodes.back().node = 4;
+  EXPECT_THAT(remedy(), HasSubstr("lost: steno node decommission 3"));
+  StopNode(2, RangeState::kNoQuorum, &cluster);
+  EXPECT_EQ(remedy(), "Check its machine and its log, and restart it");
+}
+
 TEST(FindProblems, ReportsALostQuorumOnce) {
   ClusterReport cluster = HealthyCluster();
   StopNode(2, RangeState::kNoQuorum, &cluster);
@@ -99,7 +111,10 @@ TEST(FindProblems, FollowsADiskUntilItIsFull) {
             "The disk of node 1 is filling at 143 MiB/s, and will be full in 1 minute\n");
   node.metrics["steno_disk_free_bytes"] = 1e8;
   node.not_serving = "its disk is full and takes no writes";
-  EXPECT_EQ(Problems(cluster), "The disk of node 1 is full, so writes are rejected\n");
+  EXPECT_EQ(Problems(cluster), "The disk of node 1 is full, so writes are rejected there\n");
+  EXPECT_THAT(FindProblems(cluster, kNow)[0].remedy, HasSubstr("--disk-reserve is 954 MiB"));
+  EXPECT_EQ(ClusterHeadlines(cluster, Timeline({}, {kNow - 600, kNow}))[4].note,
+            "9.3 GiB data, 95.4 MiB free");
 }
 
 TEST(FindProblems, DoesNotBlameStenoForASharedDisk) {

@@ -35,8 +35,8 @@ FROM pg_catalog.pg_stat_activity a LEFT JOIN
 WHERE a.state LIKE 'idle in transaction%' AND clock_timestamp() - a.state_change >
   CASE WHEN w.waiters > 0 THEN interval '2 s' ELSE interval '30 s' END
 UNION ALL
-SELECT 2, format('Row %s in database %s is hot: %s writes per second, %s%% of its table''s', key,
-    database, round(writes / 30), round(100 * writes / all_writes)),
+SELECT 2, format('Row %s in database %s is hot: %s writes per second, %s%% of all in its table',
+    key, database, round(writes / 30), round(100 * writes / all_writes)),
   'Writers of one row take turns. Spread the value over several rows, or write it last in the '
     'transaction', '/keys'
 FROM (SELECT key, database, hot, sum(writes) AS writes,

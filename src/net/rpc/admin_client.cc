@@ -15,8 +15,8 @@ absl::Status Explain(const grpc::Status& status) {
   if (status.error_code() != grpc::StatusCode::UNAVAILABLE) return FromGrpc(status);
   if (tells("Failed parsing HTTP/2") || tells("http1.x server")) {
     return absl::UnavailableError(
-        "what answers there is no port for nodes: --listen of a node is needed, not --sql or "
-        "--http");
+        "this is an HTTP port, or a SQL port that does not serve now, as without a quorum; use the "
+        "node's --listen port");
   }
   if (tells("handshake") || tells("ertificate") || tells("SSL")) {
     return absl::UnavailableError(

@@ -221,10 +221,11 @@ int Restore(const BackupFlags& flags) {
   int damage = 0;
   const auto finished = ReadFinished(kCommand, place->get(), &damage);
   if (!finished.ok()) return Fail(kCommand, finished.status());
+  if (damage != 0 && finished->empty()) return damage;
   // The newest time may be in one that is damaged.
   if (damage != 0 && !at.has_value()) {
-    return Fail(kCommand, absl::DataLossError("say with --at which time of the others you want; "
-                                              "steno backup ls shows them"));
+    return Fail(kCommand, absl::DataLossError("to restore from the intact backups, choose a time "
+                                              "with --at; steno backup ls lists them"));
   }
   const auto chain = backup::FindChain(*finished, at);
   if (!chain.ok()) return Fail(kCommand, chain.status());

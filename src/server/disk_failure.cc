@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <cstdlib>
 #include <system_error>
 #include <thread>
 
@@ -16,7 +17,8 @@ void DieOfDisk(const absl::Status& status) {
   try {
     std::thread([] {
       absl::Notification().WaitForNotificationWithTimeout(absl::Seconds(1));
-      _exit(kExitDiskFailed);
+      // The thread sanitizer's _exit flushes standard error, on which the logger may hang.
+      std::_Exit(kExitDiskFailed);
     }).detach();
   } catch (const std::system_error&) {
     _exit(kExitDiskFailed);  // no thread to be had: the log is worth less than the end

@@ -75,15 +75,24 @@ std::optional<PlannedOrder> Auditor::Advance(RangeTable* table, int64_t wall_us,
       Blame(audit, range);
     }
   }
-  if (interval_us == 0 || table->size() == 0) return std::nullopt;
-  const auto ranges = static_cast<int64_t>(table->size());
-  const int64_t due = wall_us / std::max<int64_t>(1, interval_us / ranges);
-  // If audits take longer than their slots, they follow each other and skip no range. A slot that
-  // is far off comes from a change of the interval or of the number of ranges.
-  if (!slot_.has_value() || *slot_ > due) slot_ = due;
-  if (due - *slot_ > ranges) *slot_ += (due - *slot_ - 1) / ranges * ranges;
-  if (*slot_ == due) return std::nullopt;
-  return Begin(*table->All()[static_cast<size_t>(++*slot_ % ranges)], wall_us, /*confirms=*/false);
+  const std::optional<size_t> due = TakeDueSlot(table->size(), wall_us, interval_us);
+  if (!due.has_value()) return std::nullopt;
+  return Begin(*table->All()[*due], wall_us, /*confirms=*/false);
+}
+
+std::optional<size_t> Auditor::TakeDueSlot(size_t ranges, int64_t wall_us, int64_t interval_us) {
+  const int64_t done_us = std::exchange(done_until_us_, wall_us).value_or(wall_us);
+  if (interval_us == 0 || ranges == 0) return std::nullopt;
+  const auto slots = static_cast<int64_t>(ranges);
+  const int64_t slot_us = std::max<int64_t>(1, interval_us / slots);
+  int64_t next = (done_us / slot_us) + 1;
+  const int64_t overdue = (wall_us / slot_us) - next;
+  if (overdue < 0) return std::nullopt;
+  // If audits take longer than their slots, they follow each other. Only whole rounds are dropped,
+  // so that no range is left out.
+  next += overdue / slots * slots;
+  done_until_us_ = next * slot_us;
+  return static_cast<size_t>(next % slots);
 }
 
 }  // namespace steno::cluster

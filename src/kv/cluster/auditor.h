@@ -5,6 +5,7 @@
 // over. A difference counts only if a second audit confirms it. Pure. Thread-compatible.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -38,11 +39,15 @@ class Auditor {
   };
 
   std::optional<PlannedOrder> Begin(const RangeFacts& range, int64_t wall_us, bool confirms);
+  // Returns the position of the range whose slot is next, if that slot has begun.
+  std::optional<size_t> TakeDueSlot(size_t ranges, int64_t wall_us, int64_t interval_us);
   static void Blame(const Audit& audit, RangeFacts* range);
 
   uint64_t last_id_;
   std::optional<Audit> current_;
-  std::optional<int64_t> slot_;
+  // The slots up to this wall time have been taken. Slot numbers would not do, because each split
+  // and merge changes them.
+  std::optional<int64_t> done_until_us_;
 };
 
 }  // namespace steno::cluster

@@ -1,5 +1,6 @@
 #include "kv/cluster/range_table.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "kv/api/keys.h"
@@ -120,6 +121,76 @@ TEST_F(AuditorTest, BlamesNobodyWithoutAMajority) {
   Answer({1, 2, 3});
   EXPECT_EQ(Corrupt(), 0U);
   EXPECT_EQ(stats_.differences, 1U);
+}
+
+class AuditScheduleTest : public ::testing::Test {
+ protected:
+  static constexpr int64_t kMinuteUs = 60'000'000;
+  static constexpr int64_t kDayMinutes = 1440;
+
+  void SplitInto(uint64_t ranges) {
+    const auto border = [](uint64_t i) { return kv::Key{'m', static_cast<char>(i)}; };
+    for (uint64_t id = 1; id <= ranges; ++id) {
+      const kv::Span span{id == 1 ? kAll.start : border(id - 1),
+                          id == ranges ? kAll.end : border(id)};
+      table_.OnReport(kLeader, ReportOf(id, span, ranges), 0);
+    }
+  }
+
+  // Each audit takes one step. Returns the number of audits of each range.
+  std::map<uint64_t, int> Pass(int64_t steps, int64_t step_us = kMinuteUs) {
+    std::map<uint64_t, int> audits;
+    for (int64_t step = 0; step < steps; ++step) {
+      wall_us_ += step_us;
+      const auto planned = auditor_.Advance(&table_, wall_us_, interval_us_, &stats_);
+      if (!planned.has_value()) continue;
+      ++audits[planned->order.range.value()];
+      StoreReport report;
+      report.audit = planned->order.audit;
+      for (uint32_t n = 1; n <= 3; ++n) auditor_.OnReport(kv::NodeId(n), report);
+    }
+    return audits;
+  }
+
+  static auto EachOf(size_t ranges, int times) {
+    return testing::AllOf(testing::SizeIs(ranges), testing::Each(testing::Pair(testing::_, times)));
+  }
+
+  int64_t interval_us_ = kDayMinutes * kMinuteUs;
+  int64_t wall_us_ = 1'798'635'517'000'000;
+  RangeTable table_;
+  Auditor auditor_{0};
+  AuditStats stats_;
+};
+
+TEST_F(AuditScheduleTest, AuditsEachRangeOncePerInterval) {
+  SplitInto(7);
+  EXPECT_THAT(Pass(2 * kDayMinutes), EachOf(7, 2));
+}
+
+TEST_F(AuditScheduleTest, SplitsCauseNoExtraAudits) {
+  constexpr uint64_t kRanges = 48;
+  for (uint64_t ranges = 1; ranges <= kRanges; ++ranges) {
+    SplitInto(ranges);
+    Pass(kDayMinutes / kRanges);
+  }
+  EXPECT_LE(stats_.audits, kRanges);
+  EXPECT_THAT(Pass(kDayMinutes), EachOf(kRanges, 1));
+}
+
+TEST_F(AuditScheduleTest, SlowAuditsLeaveOutNoRange) {
+  SplitInto(6);
+  Pass(1);
+  EXPECT_THAT(Pass(18, interval_us_ / 2), EachOf(6, 3));
+}
+
+TEST_F(AuditScheduleTest, ANewIntervalCausesNoBacklog) {
+  SplitInto(7);
+  Pass(1);
+  interval_us_ = 0;
+  EXPECT_THAT(Pass(kDayMinutes), testing::IsEmpty());
+  interval_us_ = 70 * kMinuteUs;
+  EXPECT_THAT(Pass(70), EachOf(7, 1));
 }
 
 }  // namespace

@@ -44,7 +44,6 @@ struct GcQueue::Range {
     estimate.Reset(std::move(keys), now);
   }
 
-  // What the other range knows of its own keys does no harm here: these are never due.
   Range(const GcOptions& options, const Range& left)
       : estimate(left.estimate), removed(options.reclaim_versions) {}
 
@@ -90,11 +89,15 @@ void GcQueue::Forget(kv::RangeId range) {
   ranges_.erase(range);
 }
 
-void GcQueue::OnSplit(kv::RangeId left, kv::RangeId right) {
+void GcQueue::OnSplit(kv::RangeId left, const range::RangeDescriptor& right) {
   const auto it = ranges_.find(left);
   if (it == ranges_.end()) return;
   it->second->pass.reset();
-  ranges_[right] = std::make_unique<Range>(options_, *it->second);
+  auto half = std::make_unique<Range>(options_, *it->second);
+  // Each half forgets the other's indexes. Both keep the one that the split cuts.
+  half->estimate.OnApplied({.cleared = {{kv::Key(), right.span.start}}});
+  it->second->estimate.OnApplied({.cleared = {{right.span.start, kv::keys::kGlobalMax}}});
+  ranges_[right.id] = std::move(half);
 }
 
 void GcQueue::Tick(range::Replica* replica) {

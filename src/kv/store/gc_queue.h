@@ -64,7 +64,7 @@ class GcQueue {
   // Its state was replaced by a snapshot.
   void Forget(kv::RangeId range);
   // `right` has taken over a part of `left`, with what is known of its versions.
-  void OnSplit(kv::RangeId left, kv::RangeId right);
+  void OnSplit(kv::RangeId left, const range::RangeDescriptor& right);
   void Tick(range::Replica* replica);
 
   // Whether a pass over the range is running, which needs every tick.

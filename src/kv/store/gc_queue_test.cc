@@ -91,6 +91,21 @@ TEST(GcQueue, RemovesWhatIsOldOnEveryReplica) {
   EXPECT_EQ(group.Status(leader)->last_index, last_index);
 }
 
+TEST(GcQueue, ASplitDividesTheEstimate) {
+  GroupOptions options = Collecting(1);
+  options.gc_ttl_ms = 100 * kTtlMs;
+  StoreGroup group(options);
+  ASSERT_TRUE(group.WaitForVoters(1));
+  WriteVersions(&group, 8, 3);
+  group.time().Run(kSoonMs);
+  const uint64_t before = group.store(1).gc_stats().garbage_versions;
+  ASSERT_GE(before, 8U * 3);
+  ASSERT_TRUE(group.Split("x", 2));
+  ASSERT_TRUE(group.Split("g", 3));
+  group.time().Run(kSoonMs);
+  EXPECT_EQ(group.store(1).gc_stats().garbage_versions, before);
+}
+
 TEST(GcQueue, SparesWhatATransactionOfAnotherNodeReads) {
   StoreGroup group(Collecting(3));
   ASSERT_TRUE(group.WaitForVoters(3));

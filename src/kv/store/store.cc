@@ -257,7 +257,7 @@ void Store::Forget(kv::RangeId range) {
 }
 
 void Store::OnSplit(range::Split split) {
-  gc_queue_.OnSplit(split.left, split.right.id);
+  gc_queue_.OnSplit(split.left, split.right);
   balancer_.PauseTransfers();
   lifecycle_.OnSplit(std::move(split));
 }

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
+#include <system_error>
 #include <thread>
 
 namespace steno::server {
@@ -27,6 +29,14 @@ int64_t MemoryOfMachine(const ControlGroupLimits& limits) {
 int CpusOfMachine(const ControlGroupLimits& limits) {
   const double cpus = std::min<double>(Processors(), std::ceil(limits.cpus));
   return std::max(static_cast<int>(cpus), 1);
+}
+
+std::optional<DiskSize> DiskOf(const std::string& dir) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(dir, error);
+  if (error) return std::nullopt;
+  return DiskSize{.bytes = static_cast<int64_t>(space.capacity - space.free + space.available),
+                  .free_bytes = static_cast<int64_t>(space.available)};
 }
 
 MemoryBudget DivideMemory(int64_t total_bytes) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "server/control_group.h"
@@ -15,6 +16,14 @@ int64_t MemoryOfMachine(const ControlGroupLimits& limits = ReadControlGroups());
 // The processors that this process may run on, or fewer where a control group limits its time; a
 // part of one counts as one.
 int CpusOfMachine(const ControlGroupLimits& limits = ReadControlGroups());
+
+// Both leave out the blocks that are reserved for root, so their difference is the space in use.
+struct DiskSize {
+  int64_t bytes = 0;
+  int64_t free_bytes = 0;
+};
+// Returns nullopt if the file system of `dir` does not report its size.
+std::optional<DiskSize> DiskOf(const std::string& dir);
 
 // How a node divides its memory, in bytes. At least a third is not assigned: it is for the program,
 // the allocator, compactions, and what statements need beyond what they count.

@@ -1,5 +1,7 @@
 #include "server/machine_budget.h"
 
+#include <sys/statvfs.h>
+
 #include "gtest/gtest.h"
 
 namespace steno::server {
@@ -14,6 +16,17 @@ TEST(MachineBudget, IsTheMachinesOrTheControlGroupsWhereThatIsLess) {
   EXPECT_GE(CpusOfMachine(none), 1);
   EXPECT_EQ(CpusOfMachine({.cpus = 1e6}), CpusOfMachine(none));
   EXPECT_EQ(CpusOfMachine({.cpus = 0.5}), 1);
+}
+
+TEST(MachineBudget, DoesNotCountReservedBlocksAsUsed) {
+  struct statvfs blocks{};
+  ASSERT_EQ(statvfs(".", &blocks), 0);
+  const DiskSize disk = DiskOf(".").value_or(DiskSize());
+  // Other programs may write between the two calls.
+  EXPECT_NEAR(static_cast<double>(disk.bytes - disk.free_bytes),
+              static_cast<double>((blocks.f_blocks - blocks.f_bfree) * blocks.f_frsize),
+              1024.0 * kMiB);
+  EXPECT_FALSE(DiskOf("no such directory").has_value());
 }
 
 TEST(MachineBudget, LeavesStatementsAQuarterAndNeverTooLittle) {

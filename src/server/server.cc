@@ -52,21 +52,6 @@ std::string NewClusterId() {
                          0x8000 | ((b >> 48) & 0x3fff), b & 0xffffffffffff);
 }
 
-// What is left for this process. Where it cannot be told nothing is held back: writing will show.
-int64_t FreeBytes(const std::string& dir) {
-  std::error_code error;
-  const std::filesystem::space_info space = std::filesystem::space(dir, error);
-  return error ? INT64_MAX : static_cast<int64_t>(space.available);
-}
-
-// 0 if it is not known.
-int64_t DiskBytes(const std::string& dir) {
-  std::error_code error;
-  const std::filesystem::space_info space = std::filesystem::space(dir, error);
-  // Without the blocks that are reserved for root, as df counts.
-  return error ? 0 : static_cast<int64_t>(space.capacity - space.free + space.available);
-}
-
 uint32_t StoreFormatOf(int64_t cluster_format) {
   using kv::ClusterFormat;
   if (kv::HasFormat(cluster_format, ClusterFormat::kBoundRoutines))
@@ -320,8 +305,11 @@ NodeSeams Server::Impl::MakeSeams() {
     absl::Status status = ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Mark(ids);
     DieOfDisk(status.ok() ? BeginAnew() : status);
   };
-  seams.free_bytes = [this] { return FreeBytes(options_.store_dir); };
-  seams.disk_bytes = [this] { return DiskBytes(options_.store_dir); };
+  seams.free_bytes = [this] {
+    // If the space is unknown, writes are not refused in advance.
+    return DiskOf(options_.store_dir).value_or(DiskSize{.free_bytes = INT64_MAX}).free_bytes;
+  };
+  seams.disk_bytes = [this] { return DiskOf(options_.store_dir).value_or(DiskSize()).bytes; };
   seams.on_removed = [this](kv::NodeId node) { OnRemoved(node); };
   spill_ = std::make_unique<SpillDirectory>(
       SpillOptions{.dir = options_.store_dir + "/spill",

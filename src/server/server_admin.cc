@@ -1,8 +1,6 @@
 // Administration half of Server: Admin calls and probes.
 #include <algorithm>
-#include <filesystem>
 #include <map>
-#include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -15,6 +13,7 @@
 #include "server/file_budget.h"
 #include "server/health_service.h"
 #include "server/key_naming.h"
+#include "server/machine_budget.h"
 #include "server/membership.h"
 #include "server/monitor_service.h"
 #include "server/node_operations.h"
@@ -188,10 +187,8 @@ void Server::Impl::HandleDecommission(kv::NodeId node, bool cancel,
 std::string Server::Impl::StoreFault() {
   if (node_ == nullptr) return "";
   if (node_->store().state().damaged) return "data is lost on its disk, see its log";
-  std::error_code unknown;
-  const std::filesystem::space_info disk = std::filesystem::space(options_.store_dir, unknown);
-  const bool is_full = !unknown && disk.available < static_cast<uint64_t>(options_.disk_reserve_mb)
-                                                        << 20;
+  const std::optional<DiskSize> disk = DiskOf(options_.store_dir);
+  const bool is_full = disk.has_value() && disk->free_bytes < options_.disk_reserve_mb << 20;
   return is_full ? "its disk is full and takes no writes" : "";
 }
 

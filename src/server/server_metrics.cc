@@ -316,18 +316,16 @@ void Server::Impl::AddProcessMetrics() {
       "1 if whoever reaches the node can read and change all data: --insecure, off "
       "loopback.",
       [this]() -> double { return IsOpenToAll() ? 1 : 0; });
-  const auto disk = [this](std::uintmax_t std::filesystem::space_info::* field) {
-    return [this, field]() -> double {
-      std::error_code error;
-      const std::filesystem::space_info space = std::filesystem::space(options_.store_dir, error);
-      return error ? 0 : static_cast<double>(space.*field);
+  const auto disk = [this](int64_t DiskSize::* field) {
+    return [this, field] {
+      return static_cast<double>(DiskOf(options_.store_dir).value_or(DiskSize()).*field);
     };
   };
-  using std::filesystem::space_info;
   metrics_.AddCallback("steno_disk_free_bytes", "Space left on the disk of the store.",
-                       disk(&space_info::available));
-  metrics_.AddCallback("steno_disk_size_bytes", "Size of the disk of the store.",
-                       disk(&space_info::capacity));
+                       disk(&DiskSize::free_bytes));
+  metrics_.AddCallback("steno_disk_size_bytes",
+                       "Size of the disk of the store, without the blocks reserved for root.",
+                       disk(&DiskSize::bytes));
 }
 
 double Server::Impl::ClockOffsetSeconds() {

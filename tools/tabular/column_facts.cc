@@ -50,6 +50,11 @@ bool IsJson(const Field& field, std::string_view text) {
   return (text.starts_with('{') || text.starts_with('[')) && sql::ValidateJson(text).has_value();
 }
 
+bool IsMinorityOfMany(int64_t count, int64_t values) {
+  constexpr int64_t kTried = 1000;
+  return values > kTried && count * 2 < values;
+}
+
 }  // namespace
 
 std::string_view TrimValue(std::string_view text) {
@@ -115,6 +120,7 @@ void ColumnFacts::Add(const Field& field, int64_t line) {
   if (field.kind != Field::Kind::kNumber) ++shapes_[static_cast<size_t>(ShapeOf(text))];
   has_points_ = has_points_ || text.find_first_of(".,") != std::string_view::npos;
   has_long_values_ = has_long_values_ || text.size() > std::string_view("31.12.45").size();
+  CountUnit(text, line);
   AddNumber(field, TakeUnit(text), line);
   AddMoment(text, line);
   AddWord(text, line);
@@ -123,8 +129,7 @@ void ColumnFacts::Add(const Field& field, int64_t line) {
 
 // What most of many values are not, the column is not either: it need not be tried on all others.
 bool ColumnFacts::IsHopeless(Way way) const {
-  constexpr int64_t kTried = 1000;
-  return values_ > kTried && readable(way) * 2 < values_;
+  return IsMinorityOfMany(readable(way), values_);
 }
 
 void ColumnFacts::Count(Way way, bool readable, std::string_view text, int64_t line) {
@@ -206,6 +211,18 @@ bool ColumnFacts::ends_with_sum(int64_t line) const {
     if (last != 0 && std::abs(others - last) <= kRounding * std::abs(last)) return true;
   }
   return false;
+}
+
+void ColumnFacts::CountUnit(std::string_view text, int64_t line) {
+  if (IsMinorityOfMany(units_.values, values_)) return;
+  const std::optional<Measure> measure = SplitUnit(text);
+  if (measure.has_value() && (units_.values == 0 || measure->unit == units_.unit) &&
+      (ReadNumber(measure->number, '.') || ReadNumber(measure->number, ','))) {
+    units_.unit = measure->unit;
+    ++units_.values;
+  } else if (units_.exception.line == 0) {
+    units_.exception = {line, std::string(text)};
+  }
 }
 
 std::string ColumnFacts::TakeUnit(std::string_view text) {

@@ -34,6 +34,13 @@ struct Example {
   std::string text;
 };
 
+// How many of a column's values are numbers with the first unit that occurs in it.
+struct UnitCount {
+  std::string unit;
+  int64_t values = 0;
+  Example exception;  // the first other value
+};
+
 class ColumnFacts {
  public:
   void Add(const Field& field, int64_t line);
@@ -72,6 +79,7 @@ class ColumnFacts {
   // unit count as the numbers that they have.
   const std::string& unit() const { return unit_; }
   bool has_other_units() const { return has_other_units_; }
+  const UnitCount& units() const { return units_; }
 
  private:
   static size_t Index(Way way) { return static_cast<size_t>(way); }
@@ -80,6 +88,7 @@ class ColumnFacts {
   void AddNumber(const Field& field, std::string_view text, int64_t line);
   void AddMoment(std::string_view text, int64_t line);
   void AddWord(std::string_view text, int64_t line);
+  void CountUnit(std::string_view text, int64_t line);
   std::string TakeUnit(std::string_view text);
   int64_t shaped(CodeShape shape) const { return shapes_[static_cast<size_t>(shape)]; }
 
@@ -105,6 +114,7 @@ class ColumnFacts {
   uint32_t words_seen_ = 0;  // of the pairs that mean yes and no
   std::string unit_;
   bool has_other_units_ = false;
+  UnitCount units_;
 };
 
 // Without blanks around it, also those that keep lines together.

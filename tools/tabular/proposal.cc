@@ -109,6 +109,11 @@ void Proposer::SetType(const ColumnFacts& facts, Column* column) {
     SetDecimal(facts, column);
     const Way way = column->decimal == '.' ? Way::kPointNumber : Way::kCommaNumber;
     type = facts.all_whole(way) ? TypeId::kInt8 : TypeId::kNumeric;
+  } else if (const UnitCount& units = facts.units();
+             units.values * 2 > facts.values() && units.exception.line > 0) {
+    remarks_.push_back(fmt::format(
+        "line {}, column \"{}\": {} is not a number in {} like most values, so the column is text",
+        units.exception.line, column->called, Excerpt(units.exception.text), Excerpt(units.unit)));
   }
   column->type = {type};
 }

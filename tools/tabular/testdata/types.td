@@ -47,6 +47,25 @@ COMMENT ON COLUMN t.price IS 'in $';
 a	12	12.50
 b	3	7
 
+# If a value has another unit or none, the column is text, and a remark says why.
+import remarks
+item,weight,price
+a,12 kg,$ -
+b,3 lb,$ 7.00
+c,5 kg,$ 12.50
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  item text,
+  weight text,
+  price text
+);
+a	12 kg	$ -
+b	3 lb	$ 7.00
+c	5 kg	$ 12.50
+line 3, column "weight": "3 lb" is not a number in "kg" like most values, so the column is text
+line 2, column "price": "$ -" is not a number in "$" like most values, so the column is text
+
 # A column of words among which there are numbers is text; a word among numbers is a bad row.
 import skip_errors
 a,b

@@ -4,7 +4,7 @@
 //   now T | until T                              the range's time, what its lease reaches
 //   lease T                                      it began above T, and locks before it are lost
 //   collect below=T                              raises the GC threshold, and removes versions
-//   get txn=N ts=T k=K [uncertain=T] [lock]
+//   get txn=N ts=T k=K [uncertain=T] [lock [skip]]
 //   scan txn=N ts=T k=K end=K [rows=N] [order=desc]
 //   export txn=N ts=T k=K end=K [after=T]
 //   guard txn=N ts=T k=K [version=T]             no version: the key is to be absent
@@ -224,6 +224,7 @@ class EvalRunner : public datadriven::Runner {
     if (command.name == "get") {
       kv::GetRequest get{.key = command.Arg("k")};
       if (command.Flag("lock")) get.lock = kv::LockStrength::kExclusive;
+      if (command.Flag("skip")) get.wait = kv::WaitPolicy::kSkip;
       if (command.Has("columns")) get.columns = ColumnReadOf(command).columns;
       return EvalGet(get, Context());
     }

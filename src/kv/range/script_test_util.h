@@ -38,6 +38,7 @@ class PrintReply {
 
   std::string operator()(const kv::EmptyReply&) const { return "done"; }
   std::string operator()(const kv::GetReply& get) const {
+    if (get.skipped) return "skipped";
     if (!get.value.has_value()) return "none";
     return absl::StrCat(*get.value, " @", print_time_(get.version));
   }

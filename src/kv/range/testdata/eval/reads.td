@@ -28,6 +28,15 @@ get txn=r ts=9 k=a lock
 refused: WriteTooOld(a @9)
 2 @9
 
+# SKIP LOCKED skips a newer version, unless that may have committed before the reader began.
+get txn=r ts=8 k=a lock skip
+get txn=r ts=8 k=a uncertain=9 lock skip
+get txn=r ts=9 k=a lock skip
+----
+skipped
+refused: WriteTooOld(a @9)
+2 @9
+
 # A scan marks the part that its page has read, not the rest.
 put k=c ts=7 v=4
 scan txn=s ts=30 k=a end=z rows=2

@@ -107,6 +107,32 @@ class AuditTest(unittest.TestCase):
         self.assertEqual(["READ SELECT TABLE hr.pay", "WRITE DELETE TABLE public.t"],
                          self.summary(cursor, "SELECT salary FROM v", "DELETE FROM t WHERE a = 9"))
 
+    def test_the_audit_role_sees_what_a_change_reads_and_writes(self) -> None:
+        self.node.sql("""
+            CREATE TABLE plain (a int PRIMARY KEY, b int, secret int);
+            CREATE TABLE parted (LIKE plain INCLUDING ALL) PARTITION BY LIST (a);
+            CREATE TABLE middle PARTITION OF parted DEFAULT PARTITION BY HASH (a);
+            CREATE TABLE leaf PARTITION OF middle FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+            CREATE ROLE reads; GRANT SELECT (secret) ON plain, parted TO reads;
+            CREATE ROLE writes; GRANT UPDATE (secret) ON plain, parted TO writes""")
+        upsert = "INSERT INTO {0} VALUES (1) ON CONFLICT (a) DO UPDATE SET "
+        merge = "MERGE INTO {0} USING (VALUES (1)) s (k) ON a = k WHEN MATCHED THEN UPDATE SET "
+        beside_an_update = "WITH u AS (UPDATE {0} SET b = 1 WHERE a = 9) "
+        for role, statement, is_logged in [
+                ("reads", upsert + "b = 1 RETURNING secret", True),
+                ("reads", merge + "b = secret", True),
+                ("reads", "UPDATE {0} SET b = 1 RETURNING secret", True),
+                ("reads", "DELETE FROM {0} WHERE a = 1 RETURNING secret", True),
+                ("reads", "WITH i AS (INSERT INTO {0} SELECT 1 WHERE false) SELECT secret FROM {0}", True),
+                ("reads", "INSERT INTO {0} VALUES (2)", False),
+                ("writes", beside_an_update + upsert + "secret = 1", True),
+                ("writes", beside_an_update + merge + "secret = 1", True),
+                ("writes", upsert + "b = 1", False)]:
+            for table in ("plain", "parted"):
+                with self.subTest(statement.format(table)):
+                    entries = self.entries(self.connect(role=role), statement.format(table))
+                    self.assertEqual([f"public.{table}"] if is_logged else [], [one[6] for one in entries])
+
     def test_parameters_rows_and_catalogs(self) -> None:
         cursor = self.connect(log="read", log_parameter="on", log_rows="on", log_catalog="off")
         cursor.execute("PREPARE q (int, text) AS SELECT a FROM t WHERE a >= $1 AND b <> $2")

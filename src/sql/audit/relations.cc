@@ -2,10 +2,33 @@
 
 #include <algorithm>
 
+#include "sql/catalog/partition_tree.h"
 #include "sql/plan/read_ordinals.h"
 
 namespace steno::sql {
 namespace {
+
+void ReadAllColumns(const TableDescriptor& table, AuditedRelation* use) {
+  use->privileges |= privilege::kSelect;
+  for (const ColumnDescriptor& column : table.columns) use->read.insert(column.id);
+}
+
+// A change names a partitioned table, but scans name its partitions.
+void AddReadsOfPartitions(std::vector<AuditedRelation>* uses) {
+  std::set<DescriptorId> scanned;
+  for (const AuditedRelation& use : *uses) {
+    if ((use.privileges & privilege::kSelect) != 0) scanned.insert(IdOf(use.relation));
+  }
+  const auto is_scanned = [&](const PartitionTree::Leaf& leaf) {
+    return scanned.contains(leaf.table->id);
+  };
+  for (AuditedRelation& use : *uses) {
+    const TableDescriptor& table = *AsTable(use.relation);
+    if (table.tree != nullptr && std::ranges::any_of(table.tree->leaves(), is_scanned)) {
+      ReadAllColumns(table, &use);
+    }
+  }
+}
 
 class RelationCollector {
  public:
@@ -25,29 +48,40 @@ class RelationCollector {
         return Read(As<VirtualScanNode>(node).table, As<VirtualScanNode>(node).ordinals);
       case PhysicalKind::kLookupJoin:
         return Read(As<LookupJoinNode>(node).table, As<LookupJoinNode>(node).ordinals);
-      case PhysicalKind::kInsert: {
-        const auto& insert = As<InsertNode>(node);
-        const bool updates = insert.on_conflict.action == InsertNode::OnConflict::Action::kUpdate;
-        Write(insert.table, "INSERT", privilege::kInsert | (updates ? privilege::kUpdate : 0));
-        return;
-      }
-      case PhysicalKind::kUpdate: {
-        const auto& update = As<UpdateNode>(node);
-        AuditedRelation& use = Write(update.table, "UPDATE", privilege::kUpdate);
-        for (const Assignment& assignment : update.assignments) {
-          use.written.insert(update.table->columns[static_cast<size_t>(assignment.ordinal)].id);
-        }
-        return;
-      }
+      case PhysicalKind::kInsert:
+        return NoteInsert(As<InsertNode>(node));
+      case PhysicalKind::kUpdate:
+        return Update(As<UpdateNode>(node).table, "UPDATE", As<UpdateNode>(node).assignments);
       case PhysicalKind::kDelete:
         Write(As<DeleteNode>(node).table, "DELETE", privilege::kDelete);
         return;
       case PhysicalKind::kMerge:
-        Write(As<MergeNode>(node).table, "MERGE",
-              privilege::kInsert | privilege::kUpdate | privilege::kDelete);
-        return;
+        return NoteMerge(As<MergeNode>(node));
       default:
         return;
+    }
+  }
+
+  void NoteInsert(const InsertNode& insert) {
+    AuditedRelation& use = Write(insert.table, "INSERT", privilege::kInsert);
+    if (insert.on_conflict.action != InsertNode::OnConflict::Action::kUpdate) return;
+    // The node reads the existing row by itself, without a scan.
+    ReadAllColumns(*insert.table, &use);
+    Update(insert.table, "INSERT", insert.on_conflict.assignments);
+  }
+
+  void NoteMerge(const MergeNode& merge) {
+    Write(merge.table, "MERGE", privilege::kInsert | privilege::kUpdate | privilege::kDelete);
+    for (const MergeNode::When& when : merge.whens) {
+      if (when.action == MergeNode::Action::kUpdate) Update(merge.table, "MERGE", when.values);
+    }
+  }
+
+  void Update(const TablePtr& table, std::string_view command,
+              const std::vector<Assignment>& assignments) {
+    AuditedRelation& use = Write(table, command, privilege::kUpdate);
+    for (const Assignment& assignment : assignments) {
+      use.written.insert(table->columns[static_cast<size_t>(assignment.ordinal)].id);
     }
   }
 
@@ -84,7 +118,9 @@ std::vector<AuditedRelation> RelationsOfPlan(const PlannedStatement& plan) {
   collector.Visit(plan.root.get());
   for (const CtePlan& cte : plan.ctes) collector.Visit(cte.plan.get());
   for (const InitPlan& init : plan.init_plans) collector.Visit(init.plan.get());
-  return collector.Take();
+  std::vector<AuditedRelation> uses = collector.Take();
+  AddReadsOfPartitions(&uses);
+  return uses;
 }
 
 bool IsAuditedBy(const Roles& roles, DescriptorId role, const AuditedRelation& use,

@@ -109,6 +109,10 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
   }
   const SqlResult<std::string> canonical = CanonicalSetting(*setting, value);
   if (!canonical.has_value() || DescribesSteno(*setting, *canonical)) return std::nullopt;
+  if (setting->name == "enable_indexscan") {
+    return errors::Make("01000",
+                        "parameter \"enable_indexscan\" affects only vector searches in Steno");
+  }
   return NoEffect(setting->name);
 }
 

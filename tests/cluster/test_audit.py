@@ -133,6 +133,23 @@ class AuditTest(unittest.TestCase):
                     entries = self.entries(self.connect(role=role), statement.format(table))
                     self.assertEqual([f"public.{table}"] if is_logged else [], [one[6] for one in entries])
 
+    def test_a_session_that_began_without_a_quorum_is_logged_later(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        cluster.sql("ALTER ROLE ALL SET pgaudit.log = 'read'; CREATE TABLE t (a int PRIMARY KEY)")
+        c.wait_until(cluster.whole, 60, "three replicas")
+        for node in cluster.nodes:
+            node.kill()
+        self.node, *others = cluster.nodes
+        self.node.start()
+        c.wait_until(self.node.serves, 60, "root gets in")
+        session, exempt = self.connect(), self.connect(log="none")
+        for node in others:
+            node.start()
+        read = "SELECT a FROM t WHERE a = 1"
+        c.wait_until(lambda: self.summary(session, read) == ["READ SELECT"], 60, "an entry")
+        self.assertEqual([], self.entries(exempt, read, read))
+
     def test_parameters_rows_and_catalogs(self) -> None:
         cursor = self.connect(log="read", log_parameter="on", log_rows="on", log_catalog="off")
         cursor.execute("PREPARE q (int, text) AS SELECT a FROM t WHERE a >= $1 AND b <> $2")

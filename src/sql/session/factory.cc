@@ -10,6 +10,7 @@
 #include "sql/schema/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/state/initial_settings_reader.h"
 #include "sql/session/utility/ddl.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/datetime/epoch.h"
@@ -25,19 +26,9 @@ std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
   return db->Begin(std::move(options));
 }
 
-constexpr int64_t kInitialSettingsNs = 300'000'000;
 constexpr int64_t kSettingsPollNs = 5'000'000;
 // After a failure, which the next report would probably meet again.
 constexpr int64_t kTendAgainNs = 2'000'000'000;
-
-Task<void> ReadInitialSettings(kv::Db* db, Promise<std::optional<InitialSettings>> read) {
-  const std::unique_ptr<kv::Txn> txn = BeginStartup(db);
-  SqlResult<InitialSettings> settings = co_await LoadInitialSettings(txn.get(), false);
-  co_await txn->Rollback();
-  std::optional<InitialSettings> found;
-  if (settings.has_value()) found = *std::move(settings);
-  read.Set(std::move(found));
-}
 
 // Why no password is right for the role; empty: his own is.
 std::string WhyNoPassword(const RoleDescriptor* role, int64_t now) {
@@ -209,16 +200,10 @@ SqlStatus SessionFactoryImpl::Admit(const Roles& roles, const std::string& user,
                       "too many connections for role \"" + user + "\"");
 }
 
-Task<InitialSettings> SessionFactoryImpl::FindInitialSettings() {
-  const Promise<std::optional<InitialSettings>> read;
-  Executor* const executor = services_.executor;
-  scope_.Start(executor, ReadInitialSettings(services_.db, read));
-  const TimerId timer = executor->PostAfter(kInitialSettingsNs, [read] { read.Set(std::nullopt); });
-  std::optional<InitialSettings> found = co_await read.GetFuture();
-  executor->CancelTimer(timer);
+InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> read) {
   absl::MutexLock lock(&mu_);
-  if (found.has_value()) initial_settings_ = *std::move(found);
-  co_return initial_settings_;
+  if (read.has_value()) initial_settings_ = *std::move(read);
+  return initial_settings_;
 }
 
 Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOptions options) {
@@ -251,12 +236,13 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   if (options.user != kRootRole || acts) {
     const std::unique_ptr<kv::Txn> txn = BeginStartup(services_.db);
     const SqlResult<RolesPtr> roles = co_await services_.catalog->LoadRoles(txn.get());
-    if (roles.has_value()) {
-      SqlResult<InitialSettings> settings = co_await LoadInitialSettings(txn.get(), false);
-      if (settings.has_value()) initial = *std::move(settings);
-    }
+    SqlResult<InitialSettings> settings = InitialSettings();
+    if (roles.has_value()) settings = co_await LoadInitialSettings(txn.get(), false);
     co_await txn->Rollback();
     CO_RETURN_IF_ERROR(roles);
+    // They may turn auditing on, so only root gets in without them.
+    if (options.user != kRootRole) CO_RETURN_IF_ERROR(settings);
+    if (settings.has_value()) initial = *std::move(settings);
     CO_RETURN_IF_ERROR(Admit(**roles, options.user, database));
     const RoleDescriptor* const role = (*roles)->Find(std::string_view(options.user));
     if (options.replication && !role->superuser && !role->replicates) {
@@ -265,22 +251,21 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     }
     login = {role->id, role->superuser};
   }
-  Rng rng(0);
-  {
-    absl::MutexLock lock(&mu_);
-    rng = rng_.Fork();
-    if (initial.has_value()) initial_settings_ = *initial;
-  }
-  if (!initial.has_value()) initial = co_await FindInitialSettings();
+  const Rng rng = ForkRng();
+  InitialSettingsReader reader(&services_);
+  if (!initial.has_value()) initial = co_await reader.TryRead();
+  const bool is_current = initial.has_value();
+  const InitialSettings::Values values =
+      KeepOrRecall(std::move(initial)).For(login.id, database.id);
   // A node reads the cluster's settings soon after its start, and a session keeps its version.
-  for (int64_t waited = 0; waited < kInitialSettingsNs; waited += kSettingsPollNs) {
+  for (int64_t waited = 0; waited < InitialSettingsReader::kWaitNs; waited += kSettingsPollNs) {
     if (services_.cluster_settings == nullptr || services_.cluster_settings->known()) break;
     co_await Sleep(kSettingsPollNs);
   }
-  const InitialSettings::Values values = initial->For(login.id, database.id);
   auto session = std::make_unique<SessionImpl>(&services_, std::move(options), std::move(database),
                                                login, rng);
   CO_RETURN_IF_ERROR(session->Start(values));
+  if (!is_current) session->auditor().AwaitSettings(std::move(reader));
   co_return std::unique_ptr<Session>(std::move(session));
 }
 

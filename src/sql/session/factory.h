@@ -79,9 +79,9 @@ class SessionFactoryImpl final : public SessionFactory {
   Task<void> TendCells(CrowdedCells cells);
   Rng ForkRng();
 
-  // What sessions begin with that did not wait for their roles, as root's: as of now, or where
-  // nobody can tell soon, as it was known last. Who comes to see what is wrong has to get in.
-  Task<InitialSettings> FindInitialSettings();
+  // Keeps and returns the settings that a login has read. Without any, returns those kept last,
+  // because root must get in to diagnose a cluster that has no quorum.
+  InitialSettings KeepOrRecall(std::optional<InitialSettings> read);
 
   const std::string secret_;  // of a cluster that has none
   RowIds row_ids_;

@@ -69,6 +69,7 @@ class SessionImpl final : public Session {
 
   // Applies what ALTER DATABASE and ALTER ROLE have set, and then the client's startup parameters.
   SqlStatus Start(const std::map<std::string, std::string>& initial);
+  Auditor& auditor() { return *monitor_.auditor(); }
   SessionState& state() { return state_; }
   const SessionState& state() const { return state_; }
 

@@ -329,6 +329,7 @@ SqlResult<std::string> Settings::Check(std::string_view name, std::string_view v
 void Settings::SetInitial(const std::string& name, const std::string& value) {
   const SettingDefinition* const setting = FindSettingDefinition(name);
   if (setting == nullptr && name.find('.') == std::string::npos) return;  // of a newer node
+  if (std::ranges::count(set_by_client_, name) > 0) return;
   SqlResult<std::string> kept = setting == nullptr ? value : CanonicalSetting(*setting, value);
   if (kept.has_value()) kept = CheckSpecial(name, *std::move(kept));
   if (kept.has_value()) startup_[name] = *std::move(kept);
@@ -338,6 +339,7 @@ void Settings::SetInitial(const std::string& name, const std::string& value) {
 SqlStatus Settings::SetStartup(std::string_view name, std::string_view value) {
   ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/true));
   startup_[kept.first] = std::move(kept.second);
+  set_by_client_.push_back(kept.first);
   Apply(kept.first);
   return {};
 }

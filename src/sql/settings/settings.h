@@ -67,7 +67,8 @@ class Settings {
   SqlStatus Set(std::string_view name, std::string_view value, bool local);
   // The value as it would be kept, or why it cannot be set.
   SqlResult<std::string> Check(std::string_view name, std::string_view value);
-  // What the user's sessions begin with, checked when it was decided. SetStartup goes over it.
+  // What the user's sessions begin with, checked when it was decided. SetStartup goes over it,
+  // in whichever order they are called.
   void SetInitial(const std::string& name, const std::string& value);
   // As Set at startup: what RESET goes back to.
   SqlStatus SetStartup(std::string_view name, std::string_view value);
@@ -170,6 +171,7 @@ class Settings {
   bool reported_changed_ = true;  // perhaps
   const kv::ClusterSettings* const cluster_;
   Values startup_;
+  std::vector<std::string> set_by_client_;  // the names in `startup_` that SetInitial leaves alone
   Values session_;
   Values local_;
   std::vector<Change> log_;

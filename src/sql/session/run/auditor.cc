@@ -143,6 +143,7 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
   const bool inherits_secret = !frames_.empty() && frames_.back().has_secret;
   if (frames_.empty()) last_sub_id_ = 0;
   Frame& frame = frames_.emplace_back();
+  if (awaits_settings() && frames_.size() == 1) co_await TryApplySettings();
   frame.settings = state_.settings().audit();
   frame.has_secret = inherits_secret;
   const ast::Statement* const tree = call->tree();
@@ -164,6 +165,16 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
   frame.awaits_plan = IsAuditedByItsPlan(tree->kind);
   if (frame.awaits_plan || !frame.settings.Logs(frame.own.audit_class)) co_return SqlStatus();
   co_return co_await RecordDdl(tree);
+}
+
+Task<void> Auditor::TryApplySettings() {
+  const std::optional<InitialSettings> initial = co_await reader_->TryRead();
+  if (!initial.has_value()) co_return;
+  reader_.reset();
+  // The other settings stay, because they would change the meaning of statements in mid-session.
+  for (const auto& [name, value] : initial->For(kRootRoleId, state_.database().id)) {
+    if (IsAuditSetting(name)) state_.settings().SetInitial(name, value);
+  }
 }
 
 Task<SqlStatus> Auditor::RecordDdl(const ast::Statement* tree) {

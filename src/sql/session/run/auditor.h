@@ -9,15 +9,18 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sql/audit/classify.h"
 #include "sql/audit/relations.h"
 #include "sql/session/plans/session_catalog.h"
 #include "sql/session/run/statement_call.h"
+#include "sql/session/state/initial_settings_reader.h"
 
 namespace steno::sql {
 
@@ -28,7 +31,14 @@ class Auditor {
       : state_(*state), catalog_(*catalog), statements_(*statements) {}
 
   // If it is false, callers skip the methods below.
-  bool enabled() const { return state_.settings().audit().enabled(); }
+  bool enabled() const { return state_.settings().audit().enabled() || awaits_settings(); }
+
+  // For a session of root that has started without its current settings. Each of its statements
+  // first asks `reader` for them, until that succeeds.
+  void AwaitSettings(InitialSettingsReader reader) {
+    reader_ = std::make_unique<InitialSettingsReader>(std::move(reader));
+  }
+  bool awaits_settings() const { return reader_ != nullptr; }
 
   // `tag`: of the statement's row in the statement table. End follows even if it fails.
   Task<SqlStatus> Begin(const StatementCall* call, std::string_view tag);
@@ -60,6 +70,7 @@ class Auditor {
     std::vector<AuditEntry> delayed;
   };
 
+  Task<void> TryApplySettings();
   Task<SqlStatus> RecordDdl(const ast::Statement* tree);
   // `whole`: the entry of the statement, unless each relation gets one.
   Task<SqlStatus> RecordRelations(AuditEntry whole, std::vector<AuditedRelation> uses,
@@ -72,6 +83,7 @@ class Auditor {
   SessionState& state_;
   SessionCatalog& catalog_;
   const PreparedStatements& statements_;
+  std::unique_ptr<InitialSettingsReader> reader_;
   std::vector<Frame> frames_;  // the innermost last
   int64_t last_id_ = 0;
   int64_t last_sub_id_ = 0;  // 0: the client's current statement has no entry yet

@@ -1,0 +1,45 @@
+#include "sql/session/state/initial_settings_reader.h"
+
+#include <memory>
+#include <utility>
+
+namespace steno::sql {
+namespace {
+
+using SettingsPromise = Promise<std::optional<InitialSettings>>;
+
+Task<void> ReadInitialSettings(kv::Db* db, SettingsPromise read, Promise<bool> is_in_time) {
+  kv::TxnOptions options;
+  options.label = "startup";
+  options.read_only = true;
+  const std::unique_ptr<kv::Txn> txn = db->Begin(std::move(options));
+  SqlResult<InitialSettings> settings = co_await LoadInitialSettings(txn.get(), false);
+  co_await txn->Rollback();
+  std::optional<InitialSettings> found;
+  if (settings.has_value()) found = *std::move(settings);
+  read.Set(std::move(found));
+  is_in_time.Set(true);
+}
+
+}  // namespace
+
+Task<std::optional<InitialSettings>> InitialSettingsReader::TryRead() {
+  if (slow_read_.has_value()) {
+    if (!slow_read_->is_set()) co_return std::nullopt;
+    std::optional<InitialSettings> found = co_await slow_read_->GetFuture();
+    slow_read_.reset();
+    if (found.has_value()) co_return found;
+  }
+  const SettingsPromise read;
+  const Promise<bool> is_in_time;
+  Executor* const executor = services_.executor;
+  services_.scope->Start(executor, ReadInitialSettings(services_.db, read, is_in_time));
+  const TimerId timer = executor->PostAfter(kWaitNs, [is_in_time] { is_in_time.Set(false); });
+  const bool has_ended = co_await is_in_time.GetFuture();
+  executor->CancelTimer(timer);
+  if (has_ended) co_return co_await read.GetFuture();
+  slow_read_ = read;
+  co_return std::nullopt;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,30 @@
+// Reads the settings of ALTER ROLE and ALTER DATABASE for a session that must not wait for a quorum.
+// Thread-compatible.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "runtime/task.h"
+#include "sql/catalog/initial_settings.h"
+#include "sql/session/state/services.h"
+
+namespace steno::sql {
+
+class InitialSettingsReader {
+ public:
+  static constexpr int64_t kWaitNs = 300'000'000;
+
+  // `services` outlives it.
+  explicit InitialSettingsReader(const SessionServices* services) : services_(*services) {}
+
+  // Returns nullopt if the read fails or takes longer than kWaitNs. A slow read continues: later
+  // calls return nullopt at once while it runs, and its result afterwards.
+  Task<std::optional<InitialSettings>> TryRead();
+
+ private:
+  const SessionServices& services_;
+  std::optional<Promise<std::optional<InitialSettings>>> slow_read_;
+};
+
+}  // namespace steno::sql

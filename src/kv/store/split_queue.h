@@ -4,7 +4,7 @@
 //   applied commands ─► look at the size ─────────┴─► cluster/split_choice.h ─► split
 //
 // A range is split by its load only where that helps, as another node can lead a half; and only
-// once it has lasted, for ranges do not merge. Where rows come at the end alone, the new range
+// once it has lasted, to ignore short bursts. Where rows come at the end alone, the new range
 // begins near the end and takes what comes.
 //
 // One split at a time, in the order in which they became due, and none while a replica of the range

@@ -54,6 +54,9 @@ backup:
   # Instead of keys: an existing ServiceAccount that is bound to a role by web identity (IRSA) or by
   # EKS Pod Identity.
   serviceAccount: ""
+  # A Secret whose entry backup.key encrypts the backups. "": they are not encrypted. A location keeps
+  # the key of its first backup, so change `to` along with it.
+  encryptionSecret: ""
   # How far back restore points are kept, such as 30d. The full backups' job deletes the older ones.
   # "": for ever.
   keep: ""

@@ -49,7 +49,7 @@ OTHER_VALUES = {
     "spread": "preferred",
     "drain": {"wait": 3, "timeout": 4, "replicaWait": 5},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
-               "incremental": "*/2 * * * *"},
+               "incremental": "*/2 * * * *", "encryptionSecret": "backup-key"},
     "networkPolicy": False,
     "monitoring": True,
     "settings": {"log-level": "debug", "cache": 512, "etcd": ":2379"},
@@ -138,6 +138,20 @@ def check_types(rendered: list[str]) -> int:
     return len(objects)
 
 
+def check_backup_key(rendered: str) -> None:
+    """Both backup jobs must find their key file in the Secret that the values name."""
+    jobs = [item for item in yaml.safe_load_all(rendered) if item and item["kind"] == "CronJob"]
+    secrets = []
+    for job in jobs:
+        pod = job["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+        container, = pod["containers"]
+        key_file = {one["name"]: one["value"] for one in container["env"]}["STENO_ENCRYPTION_KEY_FILE"]
+        mounts = {f"{one['mountPath']}/backup.key": one["name"] for one in container["volumeMounts"]}
+        secrets += [one["secret"]["secretName"] for one in pod["volumes"] if one["name"] == mounts[key_file]]
+    if secrets != ["backup-key"] * 2:
+        raise SystemExit(f"the backup jobs take their keys from {secrets}")
+
+
 def check_monitoring() -> None:
     """Alerts over made-up series, and each query of the dashboard as a rule."""
     subprocess.run(["promtool", "test", "rules", *ALERT_TESTS], check=True, stdout=subprocess.DEVNULL)
@@ -170,6 +184,8 @@ def main() -> int:
     chart.lint(OTHER_VALUES)
     chart.lint(SECURE_VALUES)
     chart.check_refusals()
+    check_backup_key(chart.render(OTHER_VALUES))
+    check_backup_key(chart.render(SECURE_VALUES))
     install_types()
     count = check_types([chart.render(default), chart.render(OTHER_VALUES),
                          chart.render(SECURE_VALUES),

@@ -2,6 +2,9 @@
 {{- if not (and (hasPrefix "s3://" .Values.backup.to) (or .Values.backup.secret .Values.backup.serviceAccount)) }}
 {{- fail "backup.to is s3://BUCKET/PREFIX, and backup.secret names the Secret with the keys of that store, or backup.serviceAccount an account that may use it" }}
 {{- end }}
+{{- $secrets := dict }}
+{{- with .Values.tls.rootSecret }}{{ $_ := set $secrets "certs" . }}{{ end }}
+{{- with .Values.backup.encryptionSecret }}{{ $_ := set $secrets "encryption" . }}{{ end }}
 {{- range $kind, $schedule := dict "full" .Values.backup.full "incremental" .Values.backup.incremental }}
 {{- if $schedule }}
 ---
@@ -40,6 +43,9 @@ spec:
                      {{- else if $.Values.backup.keep }}, "--keep={{ $.Values.backup.keep }}"{{ end }}]
               env:
                 {{- include "steno.trust" $ | nindent 16 }}
+                {{- if $.Values.backup.encryptionSecret }}
+                - {name: STENO_ENCRYPTION_KEY_FILE, value: /etc/steno/encryption/backup.key}
+                {{- end }}
               {{- with $.Values.backup.secret }}
               envFrom:
                 - secretRef: {name: {{ . }}}
@@ -49,14 +55,18 @@ spec:
                 limits: {memory: 1Gi}
               securityContext:
                 {{- include "steno.containerSecurity" $ | nindent 16 }}
-              {{- if $.Values.tls.rootSecret }}
+              {{- if $secrets }}
               volumeMounts:
-                - {name: certs, mountPath: /etc/steno/certs, readOnly: true}
+                {{- range $name, $_ := $secrets }}
+                - {name: {{ $name }}, mountPath: /etc/steno/{{ $name }}, readOnly: true}
+                {{- end }}
               {{- end }}
-          {{- if $.Values.tls.rootSecret }}
+          {{- if $secrets }}
           volumes:
-            - name: certs
-              secret: {secretName: {{ $.Values.tls.rootSecret }}, defaultMode: 0440}
+            {{- range $name, $secret := $secrets }}
+            - name: {{ $name }}
+              secret: {secretName: {{ $secret }}, defaultMode: 0440}
+            {{- end }}
           {{- end }}
 {{- end }}
 {{- end }}

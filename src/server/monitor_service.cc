@@ -244,8 +244,14 @@ Task<void> MonitorService::CopyPeerHistories() {
   const std::vector<std::string> names = {has_gap ? "metrics" : "latest_metrics"};
   monitor::Tables tables;
   std::set<uint32_t> answered = co_await AskOthers(&names, /*window_s=*/0, &tables);
-  if (!has_gap)
-    std::erase_if(answered, [this](uint32_t id) { return !copied_peers_.contains(id); });
+  if (!has_gap) {
+    // Release 0.3 answers "latest_metrics" without rows, which leaves a gap as silence does.
+    std::set<std::string> sampled;
+    for (const TextRow& row : tables[names[0]]) sampled.insert(row.empty() ? "" : row[0]);
+    std::erase_if(answered, [&](uint32_t id) {
+      return !copied_peers_.contains(id) || !sampled.contains(std::to_string(id));
+    });
+  }
   copied_peers_ = std::move(answered);
   StorePeerSamples(tables[names[0]]);
 }

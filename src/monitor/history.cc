@@ -126,8 +126,13 @@ History::History(std::string_view file) : events_(kEventSlots) {
 
 History::Sample History::Summarize(const Ring& ring, const Reading& start, const Reading& end) {
   std::array<double, kSeriesCount> values = end.values;
+  double elapsed_s = end.monotonic_s - start.monotonic_s;
+  // After a restart, the time that the node was down counts too. Otherwise a cluster's total would
+  // have this node's share twice, as the others have served it meanwhile.
+  if (ring.interval_s > kSampleEveryS)
+    elapsed_s = std::max(elapsed_s, static_cast<double>(ring.interval_s));
   for (const Series rate : {kStatementRate, kErrorRate, kRetryRate, kCpuCores}) {
-    values[rate] = (end.values[rate] - start.values[rate]) / (end.monotonic_s - start.monotonic_s);
+    values[rate] = (end.values[rate] - start.values[rate]) / elapsed_s;
   }
   values[kMedianMs] = QuantileMs(start, end, 0.5);
   values[kP99Ms] = QuantileMs(start, end, 0.99);

@@ -99,6 +99,15 @@ TEST(History, IsBoundedAndSurvivesARestart) {
   EXPECT_EQ(History(file).Events("1").size(), history.Events("1").size() - 1);
 }
 
+TEST(History, ALongIntervalCountsTheTimeBeforeARestart) {
+  History history("");
+  for (int64_t second = 810; second <= 900; second += 10) history.Add(ReadingAt(second));
+  const std::vector<TextRow> week = history.Metrics("1", kStartS + 900, kWeekS);
+  ASSERT_EQ(week.size(), 1U);
+  EXPECT_EQ(week[0][2], "900");
+  EXPECT_EQ(week[0][kFirstSeriesCell + kStatementRate], "10");
+}
+
 TEST(Recorder, SeparatesHotKeysFromTheRest) {
   Recorder recorder;
   for (int i = 0; i < 100'000; ++i) {

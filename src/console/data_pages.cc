@@ -93,7 +93,7 @@ Task<void> AddTableDefinition(Visit* visit, uint32_t table) {
              &visit->page());
   const Result hints = co_await visit->Query(
       fmt::format("SELECT DISTINCT statement FROM steno.index_hints WHERE relid = {} "
-                  "AND time > now() - interval '10 min' ORDER BY 1",
+                  "AND statement <> '' AND time > now() - interval '10 min' ORDER BY 1",
                   table));
   if (!CheckResult(hints, &visit->page()) || hints.rows.empty()) co_return;
   visit->page().Heading("Suggested indexes");

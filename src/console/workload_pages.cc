@@ -63,8 +63,10 @@ Task<void> ShowPlan(Visit* visit, int64_t query) {
               {"Retries", total(4)}});
   page.Heading("Text");
   page.Code(totals.Get(0, 0));
+  // Only of the plan that is shown below, because another node may remember an outdated one.
   const Result hint =
-      co_await visit->Query("SELECT min(statement) FROM steno.index_hints " + where);
+      co_await visit->Query("SELECT min(statement) FROM steno.index_hints " + where +
+                            " AND time >= (SELECT max(time) FROM steno.plans " + where + ")");
   if (CheckResult(hint, &page) && !hint.Get(0, 0).empty()) {
     page.Heading("Suggested index");
     page.Paragraph("The statement reads a whole table and discards most of its rows.");

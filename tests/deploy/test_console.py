@@ -234,12 +234,14 @@ class Console(unittest.TestCase):
         hints = {"a = 7": "(a)", "7 > b AND a IN (1, 2) AND b > 0": "(a, b)",
                  "\"Odd name\" = 'x'": '("Odd name")',
                  "lower(\"Odd name\") = 'x'": '(lower("Odd name"))', "a IS NULL": "(a)",
-                 "b = ANY ('{1,2}')": "(b)", "a + b = 3": "", "a = b + 1": "", "a = 1 OR b = 2": ""}
+                 "b = ANY ('{1,2}')": "(b)", "a + b = 3": "", "a = b + 1": "", "a = 1 OR b = 2": "",
+                 "doc IS NULL": "", "doc IS NULL AND a = 7": "(a)"}
         with c.Cluster(nodes=1) as cluster:
             cluster.start()
             cluster.sql("""CREATE SCHEMA "S"; CREATE TABLE "S".t (id int PRIMARY KEY, a int, b int8,
-                "Odd name" varchar(9)); INSERT INTO "S".t SELECT i, i, i, i FROM generate_series(1, 2000) i;
-                ANALYZE "S".t""")
+                "Odd name" varchar(9), doc json);
+                INSERT INTO "S".t SELECT i, i, i, i, '1' FROM generate_series(1, 12000) i;
+                ANALYZE "S".t; CREATE TABLE small AS SELECT generate_series(1, 100) n""")
             for number, (condition, columns) in enumerate(hints.items()):
                 with self.subTest(condition=condition):
                     query = f'SELECT id AS q{number}x FROM "S".t WHERE {condition}'
@@ -249,6 +251,11 @@ class Console(unittest.TestCase):
                     self.assertEqual(columns and f'CREATE INDEX ON "S".t {columns};', hint)
                     if hint:
                         self.assertIn("Index Cond", cluster.sql(f"BEGIN; {hint} EXPLAIN {query}; ROLLBACK"))
+            cluster.sql("SELECT * FROM small WHERE n = 0")
+            cluster.sql('CREATE INDEX ON "S".t (a, b); CREATE INDEX ON "S".t (b) WHERE a > 0')
+            self.assertEqual('"Odd name"; b; lower("Odd name")', cluster.sql("""
+                SELECT string_agg(columns, '; ' ORDER BY columns COLLATE "C") FROM steno.index_hints
+                WHERE statement LIKE 'CREATE%' """))
 
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:

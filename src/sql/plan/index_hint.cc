@@ -8,9 +8,13 @@
 
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/types/row_codec.h"
 
 namespace steno::sql {
 namespace {
+
+// A shorter scan is not worth an index.
+constexpr int64_t kHintedRowsMin = 10'000;
 
 // The binder widens varchar to text and small integers to large ones. An index serves both.
 const Expr* WithoutWidening(const Expr* operand) {
@@ -26,7 +30,7 @@ std::string IndexElementOf(const Expr& operand, const ScanNode& scan) {
   const Expr& e = *WithoutWidening(&operand);
   if (e.kind == ExprKind::kColumn) {
     const ColumnDescriptor& column = scan.table->columns[scan.ordinals[e.index]];
-    return column.hidden ? "" : QuoteIdentifier(column.name);
+    return column.hidden || !IsKeyType(column.type.id) ? "" : QuoteIdentifier(column.name);
   }
   if (e.kind != ExprKind::kFunction || e.args.size() != 1) return "";
   const std::string_view name = e.function->name;
@@ -103,7 +107,7 @@ std::optional<IndexHint> FindIndexHint(const PlannedStatement& plan, const PlanA
   FindWastefulScan(plan.root.get(), actuals, &worst);
   for (const InitPlan& init : plan.init_plans) FindWastefulScan(init.plan.get(), actuals, &worst);
   for (const CtePlan& cte : plan.ctes) FindWastefulScan(cte.plan.get(), actuals, &worst);
-  if (worst.scan == nullptr) return std::nullopt;
+  if (worst.removed_rows < kHintedRowsMin) return std::nullopt;
   const std::vector<std::string> elements = IndexElementsFor(*worst.scan);
   if (elements.empty()) return std::nullopt;
   return IndexHint{worst.scan->table->id, fmt::format("{}", fmt::join(elements, ", "))};

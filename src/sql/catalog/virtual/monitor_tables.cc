@@ -1,5 +1,6 @@
 #include "sql/catalog/virtual/monitor_tables.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -159,6 +160,21 @@ Datum DatumOfCell(TypeId type, const std::string& cell) {
   return value.has_value() ? *value : Datum::Null();
 }
 
+// Whether an ordinary index starts with `columns`, which are written as CREATE INDEX takes them.
+bool HasIndexOn(const TableDescriptor& table, const std::string& columns) {
+  for (const IndexDescriptor& index : table.indexes) {
+    if (index.inverted || index.partial() || index.state != ElementState::kPublic) continue;
+    std::string names;
+    for (const IndexColumn& part : index.columns) {
+      const auto column = std::ranges::find(table.columns, part.column_id, &ColumnDescriptor::id);
+      if (column == table.columns.end()) break;
+      names += (names.empty() ? "" : ", ") + QuoteIdentifier(column->name);
+      if (names == columns) return true;
+    }
+  }
+  return false;
+}
+
 // Fills the columns that need names from the catalog.
 class CatalogNamer {
  public:
@@ -184,11 +200,12 @@ class CatalogNamer {
     row.Text("key", BorderName(key, find, format_));
   }
 
-  // For a partition it names the partitioned table. Empty if the table no longer exists.
+  // For a partition it names the partitioned table. Empty if the table no longer exists, or has such an index.
   std::string CreateIndex(DescriptorId id, const std::string& columns) const {
     const auto found = tables_.find(id);
     if (found == tables_.end()) return "";
     const TableDescriptor& table = *found->second.table;
+    if (HasIndexOn(table, columns)) return "";
     if (table.partition_of != 0) return CreateIndex(table.partition_of, columns);
     return "CREATE INDEX ON " + QuoteIdentifier(SchemaName(snapshot_, table.schema_id)) + "." +
            QuoteIdentifier(table.name) + " (" + columns + ");";

@@ -33,6 +33,12 @@ std::optional<int> IntegerIn(const Field& field) {
   return error == std::errc() && stop == end ? std::optional(value) : std::nullopt;
 }
 
+bool IsYearNumber(int number) {
+  constexpr int kFirstYear = 1900;
+  constexpr int kLastYear = 2100;
+  return number >= kFirstYear && number <= kLastYear;
+}
+
 // The values of one column below a row, without the missing ones.
 class ValuesBelow {
  public:
@@ -57,6 +63,12 @@ class ValuesBelow {
   bool HasIntegers() const {
     return CountIf([](const Field& field) { return IntegerIn(field).has_value(); }) > 0;
   }
+  // Whether they stay text, although they can be read as numbers or dates.
+  bool AreIdentifiers() const {
+    ColumnFacts facts;
+    for (const Field* field : fields_) facts.Add(*field, /*line=*/1);
+    return facts.has_codes() || facts.has_identifiers() || facts.has_versions();
+  }
 
  private:
   std::vector<const Field*> fields_;
@@ -65,32 +77,61 @@ class ValuesBelow {
 
 enum class Vote { kNone, kValue, kLikeName, kName };
 
-// Whether the field and a neighbour count up by one, as numbered columns do.
-bool CountsUp(const std::vector<Field>& fields, size_t at) {
+// Whether `holds` is true of the field's number and that of a neighbour, from left to right.
+template <typename Predicate>
+bool HoldsWithNeighbour(const std::vector<Field>& fields, size_t at, Predicate holds) {
   const auto follows = [&](size_t second) {
     if (second == 0 || second >= fields.size()) return false;
     const std::optional<int> a = IntegerIn(fields[second - 1]);
     const std::optional<int> b = IntegerIn(fields[second]);
-    return a.has_value() && b.has_value() && int64_t{*a} + 1 == *b;
+    return a.has_value() && b.has_value() && holds(*a, *b);
   };
   return follows(at) || follows(at + 1);
+}
+
+// Whether the field and a neighbour count up by one, as numbered columns do.
+bool CountsUp(const std::vector<Field>& fields, size_t at) {
+  return HoldsWithNeighbour(fields, at, [](int64_t a, int64_t b) { return a + 1 == b; });
 }
 
 Vote VoteOfNumber(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
   if (!IsYear(fields[at])) return CountsUp(fields, at) ? Vote::kNone : Vote::kValue;
   const size_t years = below.CountIf(&IsYear);
-  const bool stands_out = years == 0 || (CountsUp(fields, at) && years * 5 < below.size());
+  const bool is_in_series = HoldsWithNeighbour(
+      fields, at, [](int a, int b) { return IsYearNumber(a) && IsYearNumber(b) && a < b; });
+  const bool stands_out = years == 0 || (is_in_series && years * 5 < below.size());
   return stands_out ? Vote::kLikeName : Vote::kValue;
+}
+
+// REQUIRES: the field is a measure.
+bool HasWordAsUnit(const Field& field) {
+  return std::ranges::any_of(SplitUnit(TrimValue(field.text))->unit,
+                             [](unsigned char c) { return absl::ascii_isalpha(c); });
+}
+
+// Whether a field that is no plain number belongs among numbers: the first amount of a column has
+// the currency sign, or a postcode begins with a zero.
+bool IsWrittenNumber(const std::vector<Field>& fields, size_t at, Look look) {
+  const Field& field = fields[at];
+  if (look == Look::kWord) return IntegerIn(field).has_value() && !CountsUp(fields, at);
+  return look == Look::kMeasure && !HasWordAsUnit(field) &&
+         !absl::ascii_isdigit(static_cast<unsigned char>(TrimValue(field.text)[0]));
 }
 
 bool HasItsLike(const Field& field, Look look, const ValuesBelow& below) {
   if (look != Look::kMeasure) return look != Look::kWord && below.Count(look) > 0;
-  // One stray 16a does not make 2012_total a value.
-  const std::string_view unit = SplitUnit(TrimValue(field.text))->unit;
+  const Measure measure = *SplitUnit(TrimValue(field.text));
   const auto has_unit = [&](const Field& one) {
-    return LookOf(one) == Look::kMeasure && TrimValue(one.text).ends_with(unit);
+    return LookOf(one) == Look::kMeasure && TrimValue(one.text).ends_with(measure.unit);
   };
-  return below.Count(look) * 5 >= below.size() || below.CountIf(has_unit) > 0;
+  if (below.CountIf(has_unit) > 0) return true;
+  // 5 kg is a value above 300 g. But "2023 weight" is not, nor is 24h above 3.5%.
+  const auto is_similar = [&](const Field& one) {
+    return LookOf(one) == Look::kMeasure && HasWordAsUnit(one) == HasWordAsUnit(field);
+  };
+  const bool names_year = HasWordAsUnit(field) && IsYear({.text = measure.number});
+  // One stray 16a does not make 12_total a value.
+  return !names_year && below.CountIf(is_similar) * 5 >= below.size();
 }
 
 Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
@@ -98,6 +139,7 @@ Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& belo
   const Look look = LookOf(field);
   if (look == Look::kMissing || below.size() == 0) return Vote::kNone;
   if (look == Look::kNumber && below.Mostly(Look::kNumber)) return VoteOfNumber(fields, at, below);
+  if (below.Mostly(Look::kNumber) && IsWrittenNumber(fields, at, look)) return Vote::kValue;
   const bool recurs = below.CountIf([&](const Field& one) { return one.text == field.text; }) > 0;
   if (recurs || HasItsLike(field, look, below)) return Vote::kValue;
   const bool above_typed =
@@ -112,9 +154,8 @@ Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& belo
 // Whether the field would be the only thing that keeps its column from having a type.
 bool SpoilsType(const Field& field, const ValuesBelow& below) {
   const size_t typed = std::max(below.Count(Look::kNumber), below.Count(Look::kMoment));
-  const auto is_code = [](const Field& one) { return IsCode(TrimValue(one.text)); };
-  return LookOf(field) == Look::kWord && typed * 5 >= (below.size() + 1) * 4 && !is_code(field) &&
-         below.CountIf(is_code) == 0;
+  return LookOf(field) == Look::kWord && typed * 5 >= (below.size() + 1) * 4 &&
+         !IsCode(TrimValue(field.text)) && !below.AreIdentifiers();
 }
 
 // Whether the row is "0,1,2" or ",0,1,2", as data frames name their columns, and unlike the others.
@@ -142,10 +183,7 @@ bool AreWrittenAlike(const Field& a, const Field& b) {
 }  // namespace
 
 bool IsYear(const Field& field) {
-  constexpr int kFirstYear = 1900;
-  constexpr int kLastYear = 2100;
-  const int year = IntegerIn(field).value_or(0);
-  return year >= kFirstYear && year <= kLastYear;
+  return IsYearNumber(IntegerIn(field).value_or(0));
 }
 
 HeaderVerdict JudgeHeader(std::span<const Row> rows) {

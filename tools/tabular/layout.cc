@@ -31,7 +31,7 @@ std::vector<Row> ReadSample(std::string_view text, Dialect dialect) {
 }
 
 // The width that most rows have; of several the greatest.
-size_t UsualWidth(const std::vector<Row>& rows) {
+size_t UsualWidth(std::span<const Row> rows) {
   std::map<size_t, size_t> counts;
   for (const Row& row : rows) ++counts[row.fields.size()];
   const auto usual =
@@ -166,7 +166,9 @@ size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* la
                              above.line + 1 == rows[names].line &&
                              JudgeHeader(std::span(rows).subspan(names)) == HeaderVerdict::kData;
   if (!may_be_header) return names;
-  if (OnlyFirstStandsOut(std::span(rows).subspan(names - 1))) return names - 1;
+  // A date or a number belongs to a title, such as "Exported,2024-03-01,,,".
+  const bool has_only_words = std::ranges::none_of(above.fields, &IsTyped);
+  if (has_only_words && OnlyFirstStandsOut(std::span(rows).subspan(names - 1))) return names - 1;
   layout->remarks.push_back(
       fmt::format("line {0} may be the header instead of line {1}; --header-line={0} reads it so",
                   above.line, rows[names].line));
@@ -249,6 +251,22 @@ std::optional<size_t> FindRaggedHeader(const std::vector<Row>& rows, size_t firs
   return std::nullopt;
 }
 
+// Takes the first of `rows` as the header. Most rows have the width `usual`, which differs from the
+// header's if they omit their empty last fields or end with a separator.
+void TakeHeader(std::span<const Row> rows, size_t usual, Layout* layout) {
+  const size_t own = rows[0].fields.size();
+  const bool end_with_separator =
+      own + 1 == usual && std::ranges::all_of(rows, [&](const Row& row) {
+        return row.fields.size() != usual || row.fields.back().text.empty();
+      });
+  if (own > usual) {
+    layout->dialect.padded_width = own;
+    layout->remarks.emplace_back("fields that are missing at the end of a row are NULL");
+  }
+  layout->width = end_with_separator ? usual : own;
+  layout->has_names = true;
+}
+
 // Returns the index of the table's first row, which may be its header.
 size_t FindTable(const std::vector<Row>& rows, const LayoutOptions& options, Layout* layout) {
   const std::optional<bool> has_names = options.has_names;
@@ -257,15 +275,7 @@ size_t FindTable(const std::vector<Row>& rows, const LayoutOptions& options, Lay
   const auto first = static_cast<size_t>(std::ranges::find_if(rows, is_usual) - rows.begin());
   if (has_names.value_or(true)) {
     if (const auto header = FindRaggedHeader(rows, first, layout->dialect.separator)) {
-      const size_t own = rows[*header].fields.size();
-      const bool end_with_separator = std::ranges::all_of(
-          rows, [&](const Row& row) { return !is_usual(row) || row.fields.back().text.empty(); });
-      if (own > layout->width) {
-        layout->dialect.padded_width = own;
-        layout->remarks.emplace_back("fields that are missing at the end of a row are NULL");
-      }
-      if (own > layout->width || !end_with_separator) layout->width = own;
-      layout->has_names = true;
+      TakeHeader(std::span(rows).subspan(*header), layout->width, layout);
       return *header;
     }
     size_t names = FindNames(rows, layout->width);
@@ -302,10 +312,8 @@ size_t FindTableBeforeEmptyColumns(std::vector<Row> rows, const LayoutOptions& o
 // Returns the index of the row that begins in `line`, or the end of `rows`.
 size_t TakeHeaderAt(const std::vector<Row>& rows, int64_t line, Layout* layout) {
   const auto header = std::ranges::find(rows, line, &Row::line);
-  if (header != rows.end()) {
-    layout->has_names = true;
-    layout->width = header->fields.size();
-  }
+  const std::span table(header, rows.end());
+  if (!table.empty()) TakeHeader(table, UsualWidth(table), layout);
   return static_cast<size_t>(header - rows.begin());
 }
 

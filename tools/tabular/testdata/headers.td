@@ -282,3 +282,190 @@ CREATE TABLE t (
 );
 Ann	1990	1991
 Bob	1985	2001
+
+# A title with a date is no header.
+import
+Exported,2024-03-01,,,
+Name,City,Country,Team,Role
+Ann,Ulm,Germany,Red,Lead
+Bob,Bonn,Germany,Blue,Coach
+----
+UTF-8, ',', names in line 2
+CREATE TABLE t (
+  name text,
+  city text,
+  country text,
+  team text,
+  role text
+);
+Ann	Ulm	Germany	Red	Lead
+Bob	Bonn	Germany	Blue	Coach
+
+# Only the first amount has the currency sign.
+import
+Rent,$1200.00
+Food,310.50
+Gas,82.25
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+Rent	$1200.00
+Food	310.50
+Gas	82.25
+
+# The first postcode begins with a zero.
+import
+Ann,Lee,02134,,
+Bob,Ray,10001,x,y
+Cy,Fox,94105,z,w
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text,
+  column_3 text,
+  column_4 text,
+  column_5 text
+);
+Ann	Lee	02134	\N	\N
+Bob	Ray	10001	x	y
+Cy	Fox	94105	z	w
+
+# Names with a number, above values with another unit.
+import
+item,2023 price,2024 price
+Tea,$3.50,$3.80
+Milk,$1.20,$1.30
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  item text,
+  _2023_price numeric,
+  _2024_price numeric
+);
+COMMENT ON COLUMN t._2023_price IS 'in $';
+COMMENT ON COLUMN t._2024_price IS 'in $';
+Tea	3.50	3.80
+Milk	1.20	1.30
+
+import
+coin,24h,7d
+abc,3.5%,1.5%
+xyz,0.5%,2.5%
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  coin text,
+  _24h numeric,
+  _7d numeric
+);
+COMMENT ON COLUMN t._24h IS 'in %';
+COMMENT ON COLUMN t._7d IS 'in %';
+abc	3.5	1.5
+xyz	0.5	2.5
+
+import
+item,2023 weight
+Tea,3 kg
+Milk,4 kg
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  item text,
+  _2023_weight bigint
+);
+COMMENT ON COLUMN t._2023_weight IS 'in kg';
+Tea	3
+Milk	4
+
+# Different units do not make a header.
+import
+Tea,5 kg
+Milk,300 g
+Rice,200 g
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+Tea	5 kg
+Milk	300 g
+Rice	200 g
+
+# One value that could be a year, below years that are not consecutive.
+import
+town,2010,2020
+Aach,1950,2300
+Berg,5400,6100
+Celle,70000,69000
+Dorf,800,760
+Elm,640,700
+Furt,3100,3300
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  town text,
+  _2010 bigint,
+  _2020 bigint
+);
+Aach	1950	2300
+Berg	5400	6100
+Celle	70000	69000
+Dorf	800	760
+Elm	640	700
+Furt	3100	3300
+
+# Rows below a given header may omit their last fields, or end with a separator.
+import header_line=1
+state,2010 pop,note
+Ohio,11536504
+Utah,2763885
+Iowa,3046355,est
+Maine,1328361
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  state text,
+  _2010_pop bigint,
+  note text
+);
+Ohio	11536504	\N
+Utah	2763885	\N
+Iowa	3046355	est
+Maine	1328361	\N
+
+import header_line=1
+state,2010 pop
+Ohio,11536504,
+Utah,2763885,
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  state text,
+  _2010_pop bigint
+);
+Ohio	11536504
+Utah	2763885
+
+# Version numbers are text in any case, so a word among them is no reason to ask.
+import
+latest,120
+1.2.10,45
+1.2.11,30
+1.3.10,22
+1.3.12,9
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 bigint
+);
+latest	120
+1.2.10	45
+1.2.11	30
+1.3.10	22
+1.3.12	9

@@ -39,7 +39,8 @@ struct Cost {
 };
 
 struct CostOverRanges {
-  int64_t round_trips = 0;
+  int64_t low_round_trips = 0;  // the first quartile
+  int64_t round_trips = 0;      // the median
   double reads = 0;
   double entries = 0;
 };
@@ -115,10 +116,10 @@ class TransactionCost : public testing::Test {
             .allocations = Median(costs, &Cost::allocations)};
   }
 
-  // The median number of sequential round trips, Raft's included, at the two other nodes in turn.
+  // The sequential round trips of each round, Raft's included, at `gateways` other nodes in turn.
   // The network is so slow that nothing else counts.
   template <typename Make>
-  int64_t RemoteRoundTripsOf(Make make, int rounds = kRounds, int gateways = 2) {
+  std::vector<int64_t> SortedRoundTripsOf(Make make, int rounds, int gateways) {
     constexpr int64_t kRoundTripUs = 40'000;
     network_.SetWeather({.delay_min_us = kRoundTripUs / 2, .delay_max_us = kRoundTripUs / 2});
     std::vector<int64_t> trips;
@@ -128,6 +129,13 @@ class TransactionCost : public testing::Test {
       trips.push_back((scheduler_.now_ns() - began_ns) / (kRoundTripUs * 1000));
     }
     std::ranges::sort(trips);
+    return trips;
+  }
+
+  // Their median at the two other nodes.
+  template <typename Make>
+  int64_t RemoteRoundTripsOf(Make make, int rounds = kRounds) {
+    const std::vector<int64_t> trips = SortedRoundTripsOf(make, rounds, /*gateways=*/2);
     return trips[trips.size() / 2];
   }
 
@@ -137,9 +145,10 @@ class TransactionCost : public testing::Test {
   CostOverRanges RemoteCostOf(Make make) {
     constexpr int kManyRounds = 120;
     const Cost before = CountAllRanges();
-    const int64_t round_trips = RemoteRoundTripsOf(make, kManyRounds, /*gateways=*/1);
+    const std::vector<int64_t> trips = SortedRoundTripsOf(make, kManyRounds, /*gateways=*/1);
     const Cost after = CountAllRanges();
-    return {.round_trips = round_trips,
+    return {.low_round_trips = trips[trips.size() / 4],
+            .round_trips = trips[trips.size() / 2],
             .reads = static_cast<double>(after.reads - before.reads) / kManyRounds,
             .entries = static_cast<double>(after.entries - before.entries) / kManyRounds};
   }
@@ -327,7 +336,10 @@ TEST_F(TpcCCost, OfANewOrderOverRanges) {
     Execute({{"ALTER TABLE " + table + " SPLIT AT VALUES (0)", {}}});
   }
   const CostOverRanges cost = RemoteCostOf([this](int) { return NewOrder(); });
-  EXPECT_LE(cost.round_trips, 10);
+  // A new order lasts about as long as the gateway's hold on a table's schema. So about every other
+  // one finds a hold lapsed, which costs up to two more round trips.
+  EXPECT_LE(cost.low_round_trips, 10);
+  EXPECT_LE(cost.round_trips, 12);
   EXPECT_THAT(cost.reads, testing::DoubleNear(22.5, 1));
   EXPECT_THAT(cost.entries, testing::DoubleNear(7, 0.5));
 }

@@ -515,6 +515,27 @@ class ReplicationTest(unittest.TestCase):
         self.migrate(0, "--cutover")
         self.assertEqual([(7,)], r.rows(self.steno, "TABLE a"))
 
+    def test_migrate_after_a_crash_while_the_subscription_is_dropped(self) -> None:
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
+        self.migrate(0)
+        (name, state), = r.rows(self.pg, "SELECT pubname, obj_description(oid, 'pg_publication') "
+                                         "FROM pg_publication")
+        r.rows(self.steno, f"ALTER SUBSCRIPTION {name} DISABLE")
+        self.assertIn("is disabled", self.migrate(1, "--cutover"))
+        # What a cutover leaves if its node dies before DROP SUBSCRIPTION commits.
+        r.rows(self.pg, f"COMMENT ON PUBLICATION {name} IS '{state.replace('following', 'verified')}'")
+        drop = (f"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
+                f"WHERE slot_name = '{name}' AND NOT active")
+        c.wait_until(lambda: r.rows(self.pg, drop), r.WAIT_S, "the slot is dropped")
+
+        self.assertIn("is disabled", self.migrate(1))
+        r.rows(self.pg, "INSERT INTO t VALUES (2)")
+        self.assertIn("public.t: DIFFERS", self.migrate(1, "--cutover"))
+        r.rows(self.pg, "DELETE FROM t WHERE id = 2")
+        self.assertIn("The migration is complete", self.migrate(0, "--cutover"))
+        self.assertEqual([], r.rows(self.steno, "SELECT 1 FROM steno.subscription_status()"))
+        self.assertEqual([], r.rows(self.pg, "TABLE pg_publication"))
+
     def test_migrate_after_interruptions(self) -> None:
         r.rows(self.pg, """
             CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, -1);

@@ -86,10 +86,9 @@ class Migration {
       if (published) RETURN_IF_ERROR(DropLeftovers());
       RETURN_IF_ERROR(BeginWithRetries());
     }
-    RETURN_IF_ERROR(SetPhase(Phase::kFollowing));
-    RETURN_IF_ERROR(CatchUp());
+    ASSIGN_OR_RETURN(const bool is_following, Follow());
     if (options_.cutover) {
-      RETURN_IF_ERROR(CutOver());
+      RETURN_IF_ERROR(CutOver(is_following));
       return Complete();
     }
     fmt::print(
@@ -288,13 +287,29 @@ class Migration {
     return source_.Value("SELECT pg_current_wal_flush_lsn()");
   }
 
-  absl::Status CutOver() {
+  // Catches up. Returns false if an earlier cutover has begun to drop the subscription, which
+  // disables it and drops its slot first.
+  absl::StatusOr<bool> Follow() {
+    const bool was_verified = publication_.state().phase == Phase::kVerified;
+    if (!was_verified) RETURN_IF_ERROR(SetPhase(Phase::kFollowing));
+    const absl::Status caught_up = CatchUp();
+    if (was_verified && options_.cutover) {
+      ASSIGN_OR_RETURN(const Rows status, Status());
+      if (status.empty() || status[0][0] == "disabled") return false;
+    }
+    RETURN_IF_ERROR(caught_up);
+    if (was_verified) RETURN_IF_ERROR(SetPhase(Phase::kFollowing));
+    return true;
+  }
+
+  // Compares the ends even if an earlier run has, because the source may have been written since.
+  absl::Status CutOver(bool is_following) {
     Cutover cutover(&options_, &source_, &target_, &publication_);
     RETURN_IF_ERROR(cutover.BlockWrites(SourceOptions(options_)));
-    RETURN_IF_ERROR(CatchUp());
+    if (is_following) RETURN_IF_ERROR(CatchUp());
     RETURN_IF_ERROR(cutover.Run());
     RETURN_IF_ERROR(SetPhase(Phase::kVerified));
-    return target_.Run("DROP SUBSCRIPTION " + name_);
+    return target_.Run("DROP SUBSCRIPTION IF EXISTS " + name_);
   }
 
   absl::Status Complete() {

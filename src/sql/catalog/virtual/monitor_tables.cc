@@ -200,7 +200,8 @@ class CatalogNamer {
     row.Text("key", BorderName(key, find, format_));
   }
 
-  // For a partition it names the partitioned table. Empty if the table no longer exists, or has such an index.
+  // For a partition it names the partitioned table. Empty if the table no longer exists, or has
+  // such an index.
   std::string CreateIndex(DescriptorId id, const std::string& columns) const {
     const auto found = tables_.find(id);
     if (found == tables_.end()) return "";

@@ -1,5 +1,5 @@
-// Reads the settings of ALTER ROLE and ALTER DATABASE for a session that must not wait for a quorum.
-// Thread-compatible.
+// Reads the settings of ALTER ROLE and ALTER DATABASE for a session that must not wait for a
+// quorum. Thread-compatible.
 #pragma once
 
 #include <cstdint>

@@ -75,7 +75,7 @@ class ValuesBelow {
   std::vector<Look> looks_;
 };
 
-enum class Vote { kNone, kValue, kLikeName, kName };
+enum class Vote { kNone, kValue, kEither, kLikeName, kName };
 
 // Whether `holds` is true of the field's number and that of a neighbour, from left to right.
 template <typename Predicate>
@@ -109,13 +109,16 @@ bool HasWordAsUnit(const Field& field) {
                              [](unsigned char c) { return absl::ascii_isalpha(c); });
 }
 
-// Whether a field that is no plain number belongs among numbers: the first amount of a column has
-// the currency sign, or a postcode begins with a zero.
+// Whether the field is a number with a currency sign or a leading zero. Above plain numbers, it may
+// be a value (the first amount of a column, a postcode) or a name (a price class, a month).
 bool IsWrittenNumber(const std::vector<Field>& fields, size_t at, Look look) {
   const Field& field = fields[at];
   if (look == Look::kWord) return IntegerIn(field).has_value() && !CountsUp(fields, at);
-  return look == Look::kMeasure && !HasWordAsUnit(field) &&
-         !absl::ascii_isdigit(static_cast<unsigned char>(TrimValue(field.text)[0]));
+  if (look != Look::kMeasure || HasWordAsUnit(field)) return false;
+  // Other signs after a number are usual in names: 25%, 65+.
+  const std::string_view text = TrimValue(field.text);
+  return !absl::ascii_isdigit(static_cast<unsigned char>(text[0])) || text.ends_with("€") ||
+         text.ends_with("$") || text.ends_with("£");
 }
 
 bool HasItsLike(const Field& field, Look look, const ValuesBelow& below) {
@@ -139,9 +142,12 @@ Vote VoteOf(const std::vector<Field>& fields, size_t at, const ValuesBelow& belo
   const Look look = LookOf(field);
   if (look == Look::kMissing || below.size() == 0) return Vote::kNone;
   if (look == Look::kNumber && below.Mostly(Look::kNumber)) return VoteOfNumber(fields, at, below);
-  if (below.Mostly(Look::kNumber) && IsWrittenNumber(fields, at, look)) return Vote::kValue;
   const bool recurs = below.CountIf([&](const Field& one) { return one.text == field.text; }) > 0;
   if (recurs || HasItsLike(field, look, below)) return Vote::kValue;
+  if (below.Mostly(Look::kNumber) && IsWrittenNumber(fields, at, look)) {
+    const auto is_code = [](const Field& one) { return IsCode(TrimValue(one.text)); };
+    return below.CountIf(is_code) > 0 ? Vote::kValue : Vote::kEither;
+  }
   const bool above_typed =
       below.Mostly(Look::kNumber) || below.Mostly(Look::kMoment) || below.Mostly(Look::kMeasure);
   if (look == Look::kWord) return above_typed ? Vote::kName : Vote::kNone;
@@ -191,18 +197,21 @@ HeaderVerdict JudgeHeader(std::span<const Row> rows) {
   const std::vector<Field>& fields = rows[0].fields;
   int for_names = 0;
   bool has_value = false;
+  bool has_either = false;
   bool spoils_type = false;
   for (size_t i = 0; i < fields.size(); ++i) {
     const ValuesBelow below(rows, i);
     const Vote vote = VoteOf(fields, i, below);
     for_names += vote == Vote::kName ? 2 : vote == Vote::kLikeName ? 1 : 0;
     has_value = has_value || vote == Vote::kValue;
+    has_either = has_either || vote == Vote::kEither;
     spoils_type = spoils_type || (vote == Vote::kName && SpoilsType(fields[i], below));
   }
   if (for_names >= 2 && !has_value) return HeaderVerdict::kNames;
   if (spoils_type) return HeaderVerdict::kAmbiguous;
   const bool may_be_names = for_names >= 2 || (for_names == 1 && !has_value);
-  return may_be_names ? HeaderVerdict::kProbablyData : HeaderVerdict::kData;
+  if (may_be_names) return HeaderVerdict::kProbablyData;
+  return has_either && !has_value ? HeaderVerdict::kUndecided : HeaderVerdict::kData;
 }
 
 bool OnlyFirstStandsOut(std::span<const Row> rows) {

@@ -11,10 +11,16 @@ namespace steno::tabular {
 
 enum class HeaderVerdict {
   kData,
+  kUndecided,     // like kData, but a field such as $100 or 01 could also be a name
   kProbablyData,  // something speaks for names, but the row fits the columns
   kAmbiguous,     // some fields look like values, and others do not fit their column's type
   kNames,
 };
+
+// Whether nothing in the row speaks for names.
+inline bool IsData(HeaderVerdict verdict) {
+  return verdict == HeaderVerdict::kData || verdict == HeaderVerdict::kUndecided;
+}
 
 // Judges the first of `rows`. Rows of another width are ignored.
 HeaderVerdict JudgeHeader(std::span<const Row> rows);

@@ -164,7 +164,7 @@ size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* la
   const Row& above = rows[names - 1];
   const bool may_be_header = above.fields.size() == layout->width && CountFilled(above) > 1 &&
                              above.line + 1 == rows[names].line &&
-                             JudgeHeader(std::span(rows).subspan(names)) == HeaderVerdict::kData;
+                             IsData(JudgeHeader(std::span(rows).subspan(names)));
   if (!may_be_header) return names;
   // A date or a number belongs to a title, such as "Exported,2024-03-01,,,".
   const bool has_only_words = std::ranges::none_of(above.fields, &IsTyped);
@@ -187,12 +187,12 @@ size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& op
   const auto judge = [&](size_t i) { return JudgeHeader(std::span(rows).subspan(i)); };
   const HeaderVerdict verdict = judge(at);
   if (verdict == HeaderVerdict::kNames) return at;
-  if (at > 0 && is_usual(rows[at - 1]) && CountFilled(rows[at - 1]) > 1 &&
-      verdict == HeaderVerdict::kData && judge(at - 1) == HeaderVerdict::kNames) {
+  if (at > 0 && is_usual(rows[at - 1]) && CountFilled(rows[at - 1]) > 1 && IsData(verdict) &&
+      judge(at - 1) == HeaderVerdict::kNames) {
     return at - 1;
   }
   if (verdict == HeaderVerdict::kData) return rows.size();
-  if (options.has_names.has_value()) return at;
+  if (options.has_names.has_value()) return IsData(verdict) ? rows.size() : at;
   if (verdict == HeaderVerdict::kAmbiguous && options.may_ask) {
     const std::string excerpt = Excerpt(full->source);
     layout->question = {.flag = "header",
@@ -200,8 +200,11 @@ size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& op
                         .place = fmt::format("line {}", full->line),
                         .answers = {{"on", "the names of the columns"}, {"off", "a row of data"}}};
   } else {
+    // Without evidence for this row, --header=on takes the first one.
+    const std::string flag =
+        IsData(verdict) && at > 0 ? fmt::format("--header-line={}", full->line) : "--header=on";
     layout->remarks.push_back(fmt::format(
-        "line {} is read as data, but may be a header; --header=on reads it so", full->line));
+        "line {} is read as data, but may be a header; {} reads it so", full->line, flag));
   }
   return rows.size();
 }

@@ -302,7 +302,7 @@ Ann	Ulm	Germany	Red	Lead
 Bob	Bonn	Germany	Blue	Coach
 
 # Only the first amount has the currency sign.
-import
+import remarks
 Rent,$1200.00
 Food,310.50
 Gas,82.25
@@ -315,6 +315,7 @@ CREATE TABLE t (
 Rent	$1200.00
 Food	310.50
 Gas	82.25
+line 1 is read as data, but may be a header; --header=on reads it so
 
 # The first postcode begins with a zero.
 import
@@ -469,3 +470,134 @@ latest	120
 1.2.11	30
 1.3.10	22
 1.3.12	9
+
+# A number with a currency sign or a leading zero leaves the decision to the other columns.
+import remarks
+item,price,$100
+Tea,3,5
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  item text,
+  price bigint,
+  _100 bigint
+);
+Tea	3	5
+
+import remarks
+region,01,03,2024 sum
+North,5,7,12
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  region text,
+  _01 bigint,
+  _03 bigint,
+  _2024_sum bigint
+);
+North	5	7	12
+
+import remarks
+region,01,03
+North,5,7
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  region text,
+  _01 bigint,
+  _03 bigint
+);
+North	5	7
+
+import remarks
+Rent,$1200,12
+Food,310,4
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text,
+  column_3 bigint
+);
+Rent	$1200	12
+Food	310	4
+
+# If they do not decide, the row is data, and a remark names the flag.
+import remarks
+item,$100
+Tea,5
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+item	$100
+Tea	5
+line 1 is read as data, but may be a header; --header=on reads it so
+
+import remarks
+Rent,1200€
+Food,310
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+Rent	1200€
+Food	310
+line 1 is read as data, but may be a header; --header=on reads it so
+
+import remarks
+region,01,03,,
+North,5,7,a,b
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text,
+  column_3 text,
+  column_4 text,
+  column_5 text
+);
+region	01	03	\N	\N
+North	5	7	a	b
+line 1 is read as data, but may be a header; --header=on reads it so
+
+import remarks
+Prices,,,
+item,$100,$200,$500
+Tea,5,6,7
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text,
+  column_3 text,
+  column_4 text
+);
+Prices	\N	\N	\N
+item	$100	$200	$500
+Tea	5	6	7
+line 2 is read as data, but may be a header; --header-line=2 reads it so
+
+# Above such a row, a line with missing names may be the header, and a remark says so.
+import remarks
+name,,zip,,
+Ann,Lee,02134,Ulm,x
+Bob,Ray,10001,Bonn,y
+Cy,Fox,94105,Kiel,z
+----
+UTF-8, ',', names in line 2
+CREATE TABLE t (
+  ann text,
+  lee text,
+  _02134 bigint,
+  ulm text,
+  x text
+);
+Bob	Ray	10001	Bonn	y
+Cy	Fox	94105	Kiel	z
+line 1 may be the header instead of line 2; --header-line=1 reads it so
+line 1 is skipped as a title: "name,,zip,,"

@@ -32,6 +32,22 @@ class FlagPrecedenceTest(unittest.TestCase):
                             STENO_HOST=f"127.0.0.1:{unused}")
                 self.assertEqual(0, ran.returncode, ran.stdout + ran.stderr)
 
+    def test_key_file_of_backups(self):
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        place, right, wrong = (str(cluster.directory / name) for name in ("b", "right", "wrong"))
+        pathlib.Path(right).write_text("1" * 64)
+        pathlib.Path(wrong).write_text("2" * 64)
+        key = "--encryption-key-file="
+        ran = steno("backup", "--insecure", f"--host={cluster.nodes[0].rpc}", f"--to={place}", key + right)
+        self.assertEqual(0, ran.returncode, ran.stderr)
+        for command in ("ls", "verify"):
+            for arguments, variable in (([key + right, command], wrong), ([command, key + right], wrong),
+                                        ([key + wrong, command, key + right], wrong), ([command], right)):
+                with self.subTest(arguments):
+                    ran = steno("backup", *arguments, place, STENO_ENCRYPTION_KEY_FILE=variable)
+                    self.assertEqual(0, ran.returncode, ran.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

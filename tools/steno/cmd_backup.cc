@@ -62,9 +62,10 @@ absl::StatusOr<std::unique_ptr<backup::Place>> OpenBackups(const BackupFlags& fl
   return backup::WithKey(std::move(place), std::move(key));
 }
 
-void AddKeyFlag(CLI::App* command, BackupFlags* flags) {
-  AddFlag(command, kKeyFlag, flags->key_file,
-          "File with the key that the backups are encrypted with, from `openssl rand -hex 32`")
+CLI::Option* AddKeyFlag(CLI::App* command, BackupFlags* flags) {
+  return AddFlag(
+             command, kKeyFlag, flags->key_file,
+             "File with the key that the backups are encrypted with, from `openssl rand -hex 32`")
       ->type_name("FILE")
       // A script's unset variable must not turn encryption off.
       ->check(
@@ -273,14 +274,14 @@ static void AddBackup(CLI::App& app, int* exit_code) {
   const auto add_for_place = [&](const char* name, const char* help,
                                  int (*run)(const BackupFlags&)) {
     CLI::App* command = backup->add_subcommand(name, help);
-    // Flags of its own: CLI11 applies environment variables to all subcommands.
     auto own = std::make_shared<BackupFlags>();
-    AddKeyFlag(command, own.get());
+    const CLI::Option* key = AddKeyFlag(command, own.get());
     command
         ->add_option("directory", own->place, "Backup location: a directory or s3://BUCKET/PREFIX")
         ->required();
-    command->callback([flags, own, exit_code, run] {
-      if (own->key_file.empty()) own->key_file = flags->key_file;
+    command->callback([flags, own, command, key, exit_code, run] {
+      // The key of `backup` is that of a flag before the subcommand, or else of the variable.
+      if (!IsOnCommandLine(command, key)) own->key_file = flags->key_file;
       *exit_code = run(*own);
     });
   };

@@ -24,6 +24,10 @@ std::string EnvironmentName(const std::string& flag) {
   return name;
 }
 
+bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option) {
+  return std::ranges::count(command->parse_order(), option) > 0;
+}
+
 void HostFlags::AddTo(CLI::App* command) {
   AddFlag(command, "host", host, "HOST or HOST:PORT of any node, with its inter-node or SQL port");
   command

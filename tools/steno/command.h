@@ -49,6 +49,8 @@ inline CLI::Option* AddSwitch(CLI::App* command, const std::string& name, bool& 
                               const std::string& help) {
   return command->add_flag("--" + name, value, help)->envname(EnvironmentName(name));
 }
+// Whether the option of `command` was given as a flag, and not by its environment variable.
+bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option);
 
 void AddStartCommands(CLI::App& app, int* exit_code);
 void AddInitCommand(CLI::App& app, int* exit_code);

@@ -48,6 +48,13 @@ class FlagPrecedenceTest(unittest.TestCase):
                     ran = steno("backup", *arguments, place, STENO_ENCRYPTION_KEY_FILE=variable)
                     self.assertEqual(0, ran.returncode, ran.stderr)
 
+    def test_variable_that_another_command_refuses(self):
+        self.assertEqual(0, steno("version", STENO_NODES="12").returncode)
+        self.assertIn("not in range", steno("demo", STENO_NODES="12").stderr)
+        store = self.enterContext(tempfile.TemporaryDirectory())
+        ran = steno("start", f"--store={store}", "--log-level=info", STENO_LOG_LEVEL="loud")
+        self.assertIn("--insecure", ran.stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -164,11 +164,9 @@ void AddCertCommand(CLI::App& app, int* exit_code) {
   auto flags = std::make_shared<CertFlags>();
   const auto add = [&](const char* name, const char* help, absl::Status (*run)(const CertFlags&)) {
     CLI::App* command = cert->add_subcommand(name, help);
-    // Not shared, because CLI11 applies STENO_CERTS_DIR to the other subcommands too.
-    auto dir = std::make_shared<std::string>(flags->dir);
-    AddFlag(command, "certs-dir", *dir, "Directory for certificates and keys")->type_name("DIR");
-    command->callback([flags, dir, exit_code, run] {
-      flags->dir = *dir;
+    AddFlag(command, "certs-dir", flags->dir, "Directory for certificates and keys")
+        ->type_name("DIR");
+    command->callback([flags, exit_code, run] {
       const absl::Status status = run(*flags);
       if (status.ok()) return;
       std::fprintf(stderr, "steno cert: %s\n", std::string(status.message()).c_str());

@@ -127,8 +127,6 @@ int Status(const HostFlags& flags, bool lists_ranges) {
 void AddNodeCommand(CLI::App& app, int* exit_code) {
   CLI::App* node = app.add_subcommand("node", "List, inspect and decommission nodes");
   node->require_subcommand(1);
-  // CLI11 applies environment variables to the subcommands that were not given too, so each
-  // subcommand needs flags of its own.
   const auto add = [node, exit_code](const std::string& name, const std::string& help,
                                      std::function<int(const HostFlags&)> run) {
     CLI::App* command = node->add_subcommand(name, help);

@@ -37,6 +37,17 @@ static bool IsCommand(CLI::App& app, const std::string& word) {
   return !app.get_subcommands([&](CLI::App* command) { return command->check_name(word); }).empty();
 }
 
+// CLI11 reads and checks the environment variables of all commands, so a value that one command
+// refuses would stop every other, even if a flag overrides it. It skips the commands that have a
+// parse_complete_callback, so each has one until it appears on the command line.
+static void ReadVariablesOfGivenCommandsOnly(CLI::App* parent) {
+  for (CLI::App* command : parent->get_subcommands([](CLI::App*) { return true; })) {
+    command->parse_complete_callback([] {});
+    command->preparse_callback([command](size_t) { command->parse_complete_callback(nullptr); });
+    ReadVariablesOfGivenCommandsOnly(command);
+  }
+}
+
 int main(int argc, char** argv) {
   SetThreadStacks();
   // Debian builds Abseil with its search for lock cycles, which costs time at every lock and ends
@@ -66,6 +77,7 @@ int main(int argc, char** argv) {
   steno::tool::AddVersionCommand(app, &exit_code);
   steno::tool::AddHelpCommand(app, &exit_code);
   steno::tool::AddCompletionCommand(app, &exit_code);
+  ReadVariablesOfGivenCommandsOnly(&app);
   if (argc > 1 && argv[1][0] != '-' && !IsCommand(app, argv[1])) {
     std::fprintf(stderr, "steno: unknown command \"%s\"; steno --help lists them\n", argv[1]);
     return steno::tool::kExitUsage;

@@ -55,6 +55,12 @@ class FlagPrecedenceTest(unittest.TestCase):
         ran = steno("start", f"--store={store}", "--log-level=info", STENO_LOG_LEVEL="loud")
         self.assertIn("--insecure", ran.stderr)
 
+    def test_database_overrides_table(self):
+        empty = self.enterContext(tempfile.TemporaryDirectory())
+        restore = ("restore", "--insecure", f"--from={empty}", "--database=d")
+        self.assertIn("backup", steno(*restore, STENO_TABLE="t").stderr)
+        self.assertIn("--table excludes --database", steno(*restore, "--table=t").stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

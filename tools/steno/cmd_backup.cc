@@ -311,14 +311,17 @@ static void AddRestore(CLI::App& app, int* exit_code) {
       AddFlag(restore, "table", from->table, "Restore only this table; its name must not be in use")
           ->type_name("[[DATABASE.]SCHEMA.]TABLE");
   // No environment variable: one that is meant for another command must not narrow a restore.
-  restore
-      ->add_option(
-          "--database", from->database,
-          "Restore only this database; its name must not be in use. Needs pg_dump and psql")
-      ->excludes(table);
+  restore->add_option(
+      "--database", from->database,
+      "Restore only this database; its name must not be in use. Needs pg_dump and psql");
   AddFlag(restore, "as", from->as, "Restore the table or database under this name")
       ->type_name("[SCHEMA.]NAME");
-  restore->callback([from, exit_code] {
+  restore->callback([from, restore, table, exit_code] {
+    // CLI11's excludes() would also refuse STENO_TABLE, which the flag overrides.
+    if (restore->count("--database") > 0) {
+      if (IsOnCommandLine(restore, table)) throw CLI::ExcludesError("--table", "--database");
+      if (!from->database.empty()) from->table.clear();
+    }
     if (!from->as.empty() && from->table.empty() && from->database.empty()) {
       throw CLI::RequiresError("--as", "--table or --database");
     }

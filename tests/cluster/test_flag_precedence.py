@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 
 import cluster as c
 
@@ -60,6 +61,18 @@ class FlagPrecedenceTest(unittest.TestCase):
         restore = ("restore", "--insecure", f"--from={empty}", "--database=d")
         self.assertIn("backup", steno(*restore, STENO_TABLE="t").stderr)
         self.assertIn("--table excludes --database", steno(*restore, "--table=t").stderr)
+
+    def test_insecure_and_certs_dir_override_each_other(self):
+        empty = self.enterContext(tempfile.TemporaryDirectory())
+        with unittest.mock.patch.dict(os.environ, STENO_CERTS_DIR=empty), c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            ls = ("node", "ls", f"--host={cluster.nodes[0].rpc}")
+            ran = steno(*ls, "--insecure")
+            self.assertEqual(0, ran.returncode, ran.stderr)
+        self.assertIn("cannot be read", steno(*ls, f"--certs-dir={empty}", STENO_INSECURE="true").stderr)
+        for ran in (steno(*ls, f"--certs-dir={empty}", "--insecure"),
+                    steno(*ls, STENO_CERTS_DIR=empty, STENO_INSECURE="true")):
+            self.assertIn("give --certs-dir=DIR, or --insecure", ran.stderr)
 
 
 if __name__ == "__main__":

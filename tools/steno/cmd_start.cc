@@ -101,6 +101,7 @@ void AddFlags(CLI::App* command, StartFlags* flags, bool single) {
       ->type_name("DIR");
   AddSwitch(command, "insecure", server.insecure,
             "Disable TLS and authentication; use only on a trusted network");
+  PreferSecurityFlagsToVariables(command);
   AddFlag(command, "max-offset", server.max_offset_ms,
           "Maximum clock offset between any two nodes, in milliseconds")
       ->check(CLI::Range(1, 60'000));

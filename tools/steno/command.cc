@@ -28,6 +28,18 @@ bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option) {
   return std::ranges::count(command->parse_order(), option) > 0;
 }
 
+void PreferSecurityFlagsToVariables(CLI::App* command) {
+  const auto yield = [command](CLI::Option* option, const CLI::Option* other, const char* unset) {
+    option->transform([=](const std::string& text) -> std::string {
+      return IsOnCommandLine(command, other) && !IsOnCommandLine(command, option) ? unset : text;
+    });
+  };
+  CLI::Option* const certs_dir = command->get_option("--certs-dir");
+  CLI::Option* const insecure = command->get_option("--insecure");
+  yield(certs_dir, insecure, "");
+  yield(insecure, certs_dir, "false");
+}
+
 void HostFlags::AddTo(CLI::App* command) {
   AddFlag(command, "host", host, "HOST or HOST:PORT of any node, with its inter-node or SQL port");
   command
@@ -42,6 +54,7 @@ void HostFlags::AddTo(CLI::App* command) {
       ->type_name("DIR");
   AddSwitch(command, "insecure", insecure,
             "Connect without TLS, to a node started with --insecure");
+  PreferSecurityFlagsToVariables(command);
 }
 
 rpc::Certificates HostFlags::certificates() const {

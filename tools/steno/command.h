@@ -51,6 +51,9 @@ inline CLI::Option* AddSwitch(CLI::App* command, const std::string& name, bool& 
 }
 // Whether the option of `command` was given as a flag, and not by its environment variable.
 bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option);
+// Makes the flag --insecure override the variable of --certs-dir, and the reverse.
+// REQUIRES: `command` has both options.
+void PreferSecurityFlagsToVariables(CLI::App* command);
 
 void AddStartCommands(CLI::App& app, int* exit_code);
 void AddInitCommand(CLI::App& app, int* exit_code);

@@ -528,10 +528,15 @@ class ReplicationTest(unittest.TestCase):
                 f"WHERE slot_name = '{name}' AND NOT active")
         c.wait_until(lambda: r.rows(self.pg, drop), r.WAIT_S, "the slot is dropped")
 
-        self.assertIn("is disabled", self.migrate(1))
+        self.assertRegex(self.migrate(1), "is disabled.*Run with --cutover")
         r.rows(self.pg, "INSERT INTO t VALUES (2)")
-        self.assertIn("public.t: DIFFERS", self.migrate(1, "--cutover"))
-        r.rows(self.pg, "DELETE FROM t WHERE id = 2")
+        self.assertRegex(self.migrate(1, "--cutover"),
+                         "(?s)public.t: DIFFERS.*databases differ, and Steno no longer follows.*"
+                         f"make the tables that differ equal.*DROP SUBSCRIPTION {name}")
+        r.rows(self.steno, "INSERT INTO t VALUES (2)")
+        r.rows(self.pg, "CREATE INDEX i ON t (id)")
+        self.assertIn("schemas differ, and Steno no longer follows", self.migrate(1, "--cutover"))
+        r.rows(self.pg, "DROP INDEX i")
         self.assertIn("The migration is complete", self.migrate(0, "--cutover"))
         self.assertEqual([], r.rows(self.steno, "SELECT 1 FROM steno.subscription_status()"))
         self.assertEqual([], r.rows(self.pg, "TABLE pg_publication"))

@@ -54,6 +54,19 @@ absl::Status Cutover::BlockWrites(const shell::ConnectionOptions& from) {
                                        std::string(locked.message()));
 }
 
+absl::Status Cutover::Refusal(std::string_view reason, std::string_view advice) const {
+  if (is_following_) {
+    return absl::FailedPreconditionError(
+        fmt::format("{}, so the subscription stays. {}", reason, advice));
+  }
+  return absl::FailedPreconditionError(fmt::format(
+      "{0}, and Steno no longer follows the source: an interrupted cutover has disabled the "
+      "subscription, and may have dropped its slot. {1}. To start over instead, run DROP "
+      "SUBSCRIPTION {2} in Steno and DROP PUBLICATION {2} at the source, and migrate into an empty "
+      "database",
+      reason, advice, publication_.name()));
+}
+
 // A write that waits for the locks would run after the cutover, and never reach Steno. VACUUM
 // waits for them too, but in another mode.
 absl::Status Cutover::CheckNoWriter() {
@@ -63,10 +76,9 @@ absl::Status Cutover::CheckNoWriter() {
           "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
           "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
   if (waiting.empty()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      fmt::format("process {} at the source is trying to write to {}, so the subscription stays. "
-                  "Stop all writes, and run the cutover again",
-                  waiting[0][0], waiting[0][1]));
+  return Refusal(fmt::format("process {} at the source is trying to write to {}", waiting[0][0],
+                             waiting[0][1]),
+                 "Stop all writes, and run the cutover again");
 }
 
 // Returns whether the table is the same at both ends.
@@ -174,14 +186,16 @@ absl::Status Cutover::Run() {
   const bool same_source = IsUnchanged("The source's", publication_.state().schema, there);
   const bool same_target = IsUnchanged("Steno's", publication_.state().target, here);
   if (!same_rows) {
-    return absl::FailedPreconditionError(
-        "the databases differ, so the subscription stays. Check that writes to the source have "
-        "stopped, and that its schema has not changed");
+    return Refusal("the databases differ",
+                   is_following_ ? "Check that writes to the source have stopped, and that its "
+                                   "schema has not changed"
+                                 : "Stop all writes, make the tables that differ equal, and run "
+                                   "the cutover again");
   }
   if (!(same_source && same_target) && !options_.accept_schema_changes) {
-    return absl::FailedPreconditionError(
-        "the schemas differ, so the subscription stays. Make the same changes at both ends, and "
-        "run the cutover again with --accept-schema-changes");
+    return Refusal("the schemas differ",
+                   "Make the same changes at both ends, and run the cutover again with "
+                   "--accept-schema-changes");
   }
   RETURN_IF_ERROR(AddDeferred(statements));
   RETURN_IF_ERROR(CopySequences());

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "migrate/migrate.h"
@@ -11,10 +12,15 @@ namespace steno::migrate {
 
 class Cutover {
  public:
-  // All outlive it.
+  // The pointers outlive it. `is_following` is false if an earlier cutover has begun to drop the
+  // subscription.
   Cutover(const MigrateOptions* options, Database* source, Database* target,
-          Publication* publication)
-      : options_(*options), source_(*source), target_(*target), publication_(*publication) {}
+          Publication* publication, bool is_following)
+      : options_(*options),
+        source_(*source),
+        target_(*target),
+        publication_(*publication),
+        is_following_(is_following) {}
 
   // Blocks writes to the published tables until it is destroyed. `from` is the source.
   absl::Status BlockWrites(const shell::ConnectionOptions& from);
@@ -23,6 +29,7 @@ class Cutover {
   absl::Status Run();
 
  private:
+  absl::Status Refusal(std::string_view reason, std::string_view advice) const;
   absl::Status CheckNoWriter();
   absl::StatusOr<bool> Compare(const std::string& table);
   absl::StatusOr<bool> CompareTables();
@@ -34,6 +41,7 @@ class Cutover {
   Database& source_;
   Database& target_;
   Publication& publication_;
+  const bool is_following_;
   Database locks_;  // a second session at the source
 };
 

@@ -91,6 +91,11 @@ class Migration {
       RETURN_IF_ERROR(CutOver(is_following));
       return Complete();
     }
+    if (!is_following) {
+      return absl::FailedPreconditionError(
+          "subscription " + name_ +
+          " is disabled, because a cutover was interrupted. Run with --cutover to finish it");
+    }
     fmt::print(
         "The copy is complete, and Steno keeps following the source.\n"
         "To finish, stop all writes to the source and run this command with --cutover.\n");
@@ -293,7 +298,7 @@ class Migration {
     const bool was_verified = publication_.state().phase == Phase::kVerified;
     if (!was_verified) RETURN_IF_ERROR(SetPhase(Phase::kFollowing));
     const absl::Status caught_up = CatchUp();
-    if (was_verified && options_.cutover) {
+    if (was_verified) {
       ASSIGN_OR_RETURN(const Rows status, Status());
       if (status.empty() || status[0][0] == "disabled") return false;
     }
@@ -304,7 +309,7 @@ class Migration {
 
   // Compares the ends even if an earlier run has, because the source may have been written since.
   absl::Status CutOver(bool is_following) {
-    Cutover cutover(&options_, &source_, &target_, &publication_);
+    Cutover cutover(&options_, &source_, &target_, &publication_, is_following);
     RETURN_IF_ERROR(cutover.BlockWrites(SourceOptions(options_)));
     if (is_following) RETURN_IF_ERROR(CatchUp());
     RETURN_IF_ERROR(cutover.Run());

@@ -53,6 +53,12 @@ class Help(unittest.TestCase):
         self.assertEqual(done.returncode, 2)
         self.assertIn('unknown command "node rm"', done.stderr)
 
+    def test_sim_lists_every_workload(self) -> None:
+        done = subprocess.run([STENO, "sim", "--workload=x"], capture_output=True, text=True)
+        names = (done.stdout + done.stderr).split("no workload is named x: ")[1].strip().split(", ")
+        self.assertIn("sql_queue", names)
+        self.assertLessEqual(set(names), set(re.findall(r"\w+", steno("sim", "--help"))))
+
     def test_man_page(self) -> None:
         page = steno("help", "--format=man")
         run("mandoc", "-T", "lint", "-W", "warning", text=page)

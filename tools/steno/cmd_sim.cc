@@ -25,7 +25,9 @@ void AddSimCommand(CLI::App& app, int* exit_code) {
       ->delimiter(',');
   AddFlag(command, "workload", options->workloads,
           "Workloads to run: all (a random subset per run), or any of: " +
-              absl::StrJoin(sim::WorkloadNames(), ","))
+              absl::StrJoin(sim::WorkloadNames(), ",") +
+              "; or these special ones, some of which fail on purpose to test the checkers: " +
+              absl::StrJoin(sim::SpecialWorkloadNames(), ","))
       ->delimiter(',');
   AddSwitch(command, "trace", options->trace, "Print the injected faults and the nodes' logs");
   command->callback([options, exit_code] { *exit_code = sim::RunSim(*options); });

@@ -144,7 +144,7 @@ class SimCluster {
   void Corrupt(int n, const kv::Key& key);
   // The nth write, or fsync, of the log from now on fails.
   void FailDisk(int n, bool sync, uint64_t nth);
-  // See storage::Engine::MayStall. It ends with the node's life.
+  // See storage::RocksEngine::SimulateBacklog. It ends with the node's life.
   void SimulateBacklog(int n, bool backlog);
   // It lasts through restarts. Nodes notice it only with options().disks_fill.
   void SetDiskLevel(int n, DiskLevel level) { machines_[n]->disk_level = level; }

@@ -2,10 +2,10 @@
 //
 //   rows ─► leaseholder: one SST ─► log ─► each replica takes it in as a file (Engine::Ingest)
 //
-// So rows are sorted, compressed and indexed once in the cluster, and never pass through the memory
-// of an engine, nor through compactions: where they go there is nothing yet.
+// So rows are sorted, compressed and indexed once in the cluster. They bypass the memtable, unless
+// the replica's compactions are behind.
 //
-// The SST is durable at once, the applied state behind it with the engine's next flush. After a
+// The SST may be durable at once, the applied state behind it with the engine's next flush. After a
 // crash the log is replayed over versions that it has yet to write. That is harmless, as commands
 // are blind writes: in the end each key has what the last of them gave it. An SST is applied alone,
 // so that nothing that came before it in the log is written after it.

@@ -137,10 +137,10 @@ class Engine : public Reader {
   virtual absl::StatusOr<std::optional<std::string>> GetFlushed(Cf cf,
                                                                 std::string_view key) const = 0;
   virtual std::unique_ptr<SstWriter> NewSst() const = 0;
-  // Takes an SST in, durably at once: after a crash it may be there without what was written before
-  // it. Its entries replace those under the same keys, so that to take it in again changes nothing.
-  // It waits for the disk. If the engine's own files are corrupt, that shows in ReadError(), and
-  // the entries are written as by Write().
+  // Takes an SST in, usually durably at once: after a crash it may be there without what was
+  // written before it. Its entries replace those under the same keys, so that to take it in again
+  // changes nothing. It waits for the disk. The entries are written as by Write() if compactions
+  // are behind, or if the engine's own files are corrupt, which shows in ReadError().
   virtual absl::Status Ingest(std::string_view sst) = 0;
   // `spans` must not overlap. See SnapshotIngester.
   virtual absl::StatusOr<std::unique_ptr<SnapshotIngester>> NewIngester(

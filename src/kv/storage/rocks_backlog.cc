@@ -13,19 +13,24 @@ namespace {
 bool IsNearStall(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
   uint64_t waiting = 0;
   uint64_t debt = 0;
-  std::string level0;
   db->GetIntProperty(family, rocksdb::DB::Properties::kNumImmutableMemTable, &waiting);
   db->GetIntProperty(family, rocksdb::DB::Properties::kEstimatePendingCompactionBytes, &debt);
-  db->GetProperty(family, rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &level0);
   // The engine keeps RocksDB's default triggers.
   static const auto& limits = *new rocksdb::AdvancedColumnFamilyOptions;
-  const auto files = std::strtoll(level0.c_str(), nullptr, 10);
+  const auto files = static_cast<int64_t>(Level0FilesOf(db, family));
   return waiting + 1 >= kMemtablesMax ||
          files + kMemtablesMax >= limits.level0_slowdown_writes_trigger ||
          debt >= limits.soft_pending_compaction_bytes_limit / 4 * 3;
 }
 
 }  // namespace
+
+// RocksDB returns this property only as text.
+uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
+  std::string files;
+  db->GetProperty(family, rocksdb::DB::Properties::kNumFilesAtLevelPrefix + "0", &files);
+  return std::strtoull(files.c_str(), nullptr, 10);
+}
 
 bool RocksBacklog::NearStall(rocksdb::DB* db,
                              std::span<rocksdb::ColumnFamilyHandle* const> families) {

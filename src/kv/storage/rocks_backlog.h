@@ -8,12 +8,15 @@
 #include <rocksdb/listener.h>
 
 #include <atomic>
+#include <cstdint>
 #include <span>
 
 namespace steno::storage {
 
 // Writes stop when this many memtables of a column family wait for their flush.
 inline constexpr int kMemtablesMax = 3;
+
+uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family);
 
 // Thread-safe.
 class RocksBacklog final : public rocksdb::EventListener {

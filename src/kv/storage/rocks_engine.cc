@@ -74,6 +74,9 @@ constexpr int kCacheShardBits = 4;
 // Files that wait in level 0 before they are merged with all that is below them. Twice the usual
 // number halves that work, and filters keep reads by key from most.
 constexpr int kLevel0FilesMax = 8;
+// RocksDB does not delay an ingestion, although it may add a file to level 0. From 20 files on, it
+// slows all writes down with each further one, to 16 KiB/s.
+constexpr uint64_t kLevel0FilesToIngestMax = 14;
 // Level-0 files at which a simulated engine compacts: reads visit every one of them.
 constexpr uint64_t kSimulatedLevel0FilesMax = 8;
 // Less than this in a span is left to RocksDB's own compactions.
@@ -186,15 +189,9 @@ uint64_t RocksEngine::Rep::Property(const std::string& name) const {
   return sum;
 }
 
-// RocksDB gives this one as text only.
 uint64_t RocksEngine::Rep::Level0Files() const {
   uint64_t sum = 0;
-  for (rocksdb::ColumnFamilyHandle* handle : handles) {
-    std::string files;
-    if (db->GetProperty(handle, "rocksdb.num-files-at-level0", &files)) {
-      sum += std::strtoull(files.c_str(), nullptr, 10);
-    }
-  }
+  for (rocksdb::ColumnFamilyHandle* handle : handles) sum += Level0FilesOf(db.get(), handle);
   return sum;
 }
 
@@ -348,8 +345,15 @@ absl::Status RocksEngine::Ingest(std::string_view sst) {
   ++rep_->ssts;
   const std::string path =
       absl::StrCat(rep_->ingest_dir(), "/", rep_->ingest_number.fetch_add(1), ".sst");
+  // Other writes wait behind either path.
   const RocksBacklog::Ingestion ingestion(rep_->backlog.get());
-  return IngestSst(rep_->db.get(), rep_->handle(Cf::kData), path, sst, &rep_->read_errors);
+  rocksdb::ColumnFamilyHandle* const data = rep_->handle(Cf::kData);
+  if (rep_->simulates_backlog || Level0FilesOf(rep_->db.get(), data) >= kLevel0FilesToIngestMax) {
+    const absl::Status written = WriteSstToMemtable(rep_->db.get(), data, path, sst);
+    rep_->backlog->OnWritten();
+    return written;
+  }
+  return IngestSst(rep_->db.get(), data, path, sst, &rep_->read_errors);
 }
 
 absl::StatusOr<std::unique_ptr<SnapshotIngester>> RocksEngine::NewIngester(

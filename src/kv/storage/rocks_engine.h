@@ -90,7 +90,7 @@ class RocksEngine : public Engine {
   void StopReclaiming();
 
   EngineStats Stats() const;
-  // Makes HasBacklog() true. For tests and the simulator.
+  // Makes HasBacklog() true, and Ingest() write to the memtable. For tests and the simulator.
   void SimulateBacklog(bool backlog);
 
  private:

@@ -28,6 +28,7 @@ rocksdb::Options OptionsIn(rocksdb::Env* env, rocksdb::DB* db, rocksdb::ColumnFa
 
 absl::Status WriteEntriesOf(const std::string& path, rocksdb::DB* db,
                             rocksdb::ColumnFamilyHandle* handle) {
+  CountNoComparisons();
   rocksdb::SstFileReader reader(db->GetOptions(handle));
   RETURN_IF_ERROR(ToStatus(reader.Open(path)));
   rocksdb::ReadOptions read;
@@ -80,6 +81,16 @@ absl::Status RocksSstWriter::MakeRepeatable(std::string* sst) const {
   const std::string own = fmt::format("{:0{}X}", Checksum(*sst), name.size());
   sst->replace(at, name.size(), own);
   return absl::OkStatus();
+}
+
+absl::Status WriteSstToMemtable(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
+                                const std::string& path, std::string_view sst) {
+  RETURN_IF_ERROR(
+      ToStatus(rocksdb::WriteStringToFile(db->GetEnv(), ToSlice(sst), path, /*sync=*/false)));
+  const absl::Status status = WriteEntriesOf(path, db, handle);
+  // If this fails, the next Open deletes the file.
+  db->GetEnv()->DeleteFile(path).PermitUncheckedError();
+  return status;
 }
 
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,

@@ -34,6 +34,10 @@ class RocksSstWriter final : public SstWriter {
   const rocksdb::Status opened_;
 };
 
+// Writes the entries of `sst` to the memtable. `path` is the name of a temporary file.
+absl::Status WriteSstToMemtable(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
+                                const std::string& path, std::string_view sst);
+
 // `path`: where the file is on its way into the database.
 absl::Status IngestSst(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* handle,
                        const std::string& path, std::string_view sst, ReadErrors* errors);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_engine.h"
 
@@ -107,6 +108,39 @@ TEST_P(SstTest, AReplayAfterACrashEndsAsBefore) {
   engine.reset();
   engine = Open("engine");
   EXPECT_EQ(Content(*engine), "b=new d=newer ");
+}
+
+// Each file overlaps the one before, so it fits into no level below that one.
+TEST_P(SstTest, ABurstStaysBelowTheLevel0FilesThatStallWrites) {
+  const auto engine = Open("engine");
+  for (int i = 10; i < 70; ++i) {
+    const std::string key = "k" + std::to_string(i);
+    ASSERT_TRUE(engine->Ingest(Sst(*engine, {"a", key, "z"}, key)).ok());
+    ASSERT_LT(engine->Stats().level0_files, 20U);
+  }
+  std::string expected = "a=k69 ";
+  for (int i = 10; i < 70; ++i) absl::StrAppend(&expected, "k", i, "=k", i, " ");
+  EXPECT_EQ(Content(*engine), expected + "z=k69 ");
+}
+
+TEST_P(SstTest, AReplayMayWriteWhatWasIngestedAndTheReverse) {
+  auto engine = Open("engine");
+  const auto replay = [&](bool writes_first) {
+    engine->SimulateBacklog(writes_first);
+    ASSERT_TRUE(engine->Ingest(Sst(*engine, {"a", "b"}, "1")).ok());
+    Clear(engine.get(), "a", "b");
+    engine->SimulateBacklog(!writes_first);
+    ASSERT_TRUE(engine->Ingest(Sst(*engine, {"b", "c"}, "2")).ok());
+  };
+  for (const bool writes_first : {false, true, false}) {
+    replay(writes_first);
+    EXPECT_EQ(Content(*engine), "b=2 c=2 ");
+    engine.reset();
+    engine = Open("engine");
+  }
+  engine->SimulateBacklog(true);
+  const std::string sst = Sst(*engine, {"x"}, "3");
+  EXPECT_FALSE(engine->Ingest(sst.substr(0, sst.size() / 2)).ok());
 }
 
 TEST_P(SstTest, SimulatedOnesRepeat) {

@@ -21,7 +21,8 @@ add_custom_target(steno_version BYPRODUCTS ${version}
 add_dependencies(steno steno_version)
 # The linker keeps the first copy of an inline function, so optimized libraries come first.
 get_property(optimized GLOBAL PROPERTY STENO_OPTIMIZED_LIBRARIES)
-target_link_libraries(steno PRIVATE ${optimized} steno_commands)
+get_property(cold GLOBAL PROPERTY STENO_COLD_LIBRARIES)
+target_link_libraries(steno PRIVATE ${optimized} ${cold} steno_commands)
 find_library(JEMALLOC jemalloc)
 if(JEMALLOC AND NOT STENO_SANITIZE)
   target_link_libraries(steno PRIVATE ${JEMALLOC})

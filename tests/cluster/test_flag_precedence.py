@@ -69,6 +69,9 @@ class FlagPrecedenceTest(unittest.TestCase):
             ls = ("node", "ls", f"--host={cluster.nodes[0].rpc}")
             ran = steno(*ls, "--insecure")
             self.assertEqual(0, ran.returncode, ran.stderr)
+            self.assertIn("cannot be read", steno(*ls, "--insecure=false").stderr)
+            ran = steno(*ls, "--certs-dir", "", STENO_INSECURE="true")
+            self.assertEqual(0, ran.returncode, ran.stderr)
         self.assertIn("cannot be read", steno(*ls, f"--certs-dir={empty}", STENO_INSECURE="true").stderr)
         for ran in (steno(*ls, f"--certs-dir={empty}", "--insecure"),
                     steno(*ls, STENO_CERTS_DIR=empty, STENO_INSECURE="true")):

@@ -29,15 +29,19 @@ bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option) {
 }
 
 void PreferSecurityFlagsToVariables(CLI::App* command) {
-  const auto yield = [command](CLI::Option* option, const CLI::Option* other, const char* unset) {
-    option->transform([=](const std::string& text) -> std::string {
-      return IsOnCommandLine(command, other) && !IsOnCommandLine(command, option) ? unset : text;
-    });
-  };
   CLI::Option* const certs_dir = command->get_option("--certs-dir");
   CLI::Option* const insecure = command->get_option("--insecure");
-  yield(certs_dir, insecure, "");
-  yield(insecure, certs_dir, "false");
+  const auto is_only_flag = [command](const CLI::Option* option, const CLI::Option* other) {
+    return IsOnCommandLine(command, option) && !IsOnCommandLine(command, other);
+  };
+  certs_dir->transform([=](const std::string& text) -> std::string {
+    return is_only_flag(insecure, certs_dir) && insecure->as<bool>() ? "" : text;
+  });
+  insecure->transform([=](const std::string& text) -> std::string {
+    const bool is_overridden =
+        is_only_flag(certs_dir, insecure) && !certs_dir->as<std::string>().empty();
+    return is_overridden ? "false" : text;
+  });
 }
 
 void HostFlags::AddTo(CLI::App* command) {

@@ -253,9 +253,11 @@ class Console(unittest.TestCase):
                         self.assertIn("Index Cond", cluster.sql(f"BEGIN; {hint} EXPLAIN {query}; ROLLBACK"))
             cluster.sql("SELECT * FROM small WHERE n = 0")
             cluster.sql('CREATE INDEX ON "S".t (a, b); CREATE INDEX ON "S".t (b) WHERE a > 0')
-            self.assertEqual('"Odd name"; b; lower("Odd name")', cluster.sql("""
-                SELECT string_agg(columns, '; ' ORDER BY columns COLLATE "C") FROM steno.index_hints
-                WHERE statement LIKE 'CREATE%' """))
+            open_hints = """SELECT string_agg(columns, '; ' ORDER BY columns COLLATE "C")
+                FROM steno.index_hints WHERE statement LIKE 'CREATE%'"""
+            self.assertEqual('"Odd name"; b; lower("Odd name")', cluster.sql(open_hints))
+            cluster.sql('CREATE INDEX ON "S".t (lower("Odd name"))')
+            self.assertEqual('"Odd name"; b', cluster.sql(open_hints))
 
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:

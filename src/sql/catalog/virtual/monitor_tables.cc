@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "monitor/tables.h"
 #include "sql/catalog/border_names.h"
 #include "sql/catalog/stored_query.h"
@@ -160,6 +161,12 @@ Datum DatumOfCell(TypeId type, const std::string& cell) {
   return value.has_value() ? *value : Datum::Null();
 }
 
+// Returns an index's column or expression as a hint writes it: without the cast of a varchar.
+std::string HintElementOf(const ColumnDescriptor& column) {
+  if (!column.only_in_indexes()) return QuoteIdentifier(column.name);
+  return absl::StrReplaceAll(column.default_expr, {{"((", "("}, {")::text)", ")"}});
+}
+
 // Whether an ordinary index starts with `columns`, which are written as CREATE INDEX takes them.
 bool HasIndexOn(const TableDescriptor& table, const std::string& columns) {
   for (const IndexDescriptor& index : table.indexes) {
@@ -168,7 +175,7 @@ bool HasIndexOn(const TableDescriptor& table, const std::string& columns) {
     for (const IndexColumn& part : index.columns) {
       const auto column = std::ranges::find(table.columns, part.column_id, &ColumnDescriptor::id);
       if (column == table.columns.end()) break;
-      names += (names.empty() ? "" : ", ") + QuoteIdentifier(column->name);
+      names += (names.empty() ? "" : ", ") + HintElementOf(*column);
       if (names == columns) return true;
     }
   }

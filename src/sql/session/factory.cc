@@ -19,13 +19,6 @@
 namespace steno::sql {
 namespace {
 
-std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
-  kv::TxnOptions options;
-  options.label = "startup";
-  options.read_only = true;
-  return db->Begin(std::move(options));
-}
-
 constexpr int64_t kSettingsPollNs = 5'000'000;
 // After a failure, which the next report would probably meet again.
 constexpr int64_t kTendAgainNs = 2'000'000'000;

@@ -9,10 +9,7 @@ namespace {
 using SettingsPromise = Promise<std::optional<InitialSettings>>;
 
 Task<void> ReadInitialSettings(kv::Db* db, SettingsPromise read, Promise<bool> is_in_time) {
-  kv::TxnOptions options;
-  options.label = "startup";
-  options.read_only = true;
-  const std::unique_ptr<kv::Txn> txn = db->Begin(std::move(options));
+  const std::unique_ptr<kv::Txn> txn = BeginStartup(db);
   SqlResult<InitialSettings> settings = co_await LoadInitialSettings(txn.get(), false);
   co_await txn->Rollback();
   std::optional<InitialSettings> found;
@@ -22,6 +19,13 @@ Task<void> ReadInitialSettings(kv::Db* db, SettingsPromise read, Promise<bool> i
 }
 
 }  // namespace
+
+std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
+  kv::TxnOptions options;
+  options.label = "startup";
+  options.read_only = true;
+  return db->Begin(std::move(options));
+}
 
 Task<std::optional<InitialSettings>> InitialSettingsReader::TryRead() {
   if (slow_read_.has_value()) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 
 #include "runtime/task.h"
@@ -10,6 +11,9 @@
 #include "sql/session/state/services.h"
 
 namespace steno::sql {
+
+// Begins a read-only transaction for what a login reads before its session exists.
+std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db);
 
 class InitialSettingsReader {
  public:

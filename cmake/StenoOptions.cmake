@@ -29,16 +29,31 @@ endif()
 find_program(MOLD mold)
 if(MOLD)
   add_link_options(-fuse-ld=mold)
+  # The linker keeps the first copy of an inline function. A test's own objects are neither optimized
+  # nor sanitized, so they go last. Unlike GNU ld, mold finds symbols in earlier libraries.
+  set(CMAKE_CXX_LINK_EXECUTABLE
+      "<CMAKE_CXX_COMPILER> <FLAGS> <CMAKE_CXX_LINK_FLAGS> <LINK_FLAGS> -o <TARGET> <LINK_LIBRARIES> <OBJECTS>")
 endif()
 # Paths in messages and debug information are relative to the checkout.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Everywhere, since a precompiled header fits only if the language options are the same.
 add_compile_options(-pthread)
+
+# The environment for long jobs that allocate much. Clang takes a sixth less time with jemalloc and
+# huge pages. It stays empty if the dynamic linker complains about the library.
+set(STENO_FAST_MALLOC LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=thp:always)
+execute_process(COMMAND ${CMAKE_COMMAND} -E env ${STENO_FAST_MALLOC} ${CMAKE_CXX_COMPILER} --version
+                RESULT_VARIABLE preload_status ERROR_VARIABLE preload_errors OUTPUT_QUIET)
+if(NOT preload_status EQUAL 0 OR preload_errors)
+  set(STENO_FAST_MALLOC)
+endif()
+set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${STENO_FAST_MALLOC})
+
 find_program(CCACHE ccache)
 if(CCACHE)
   # Two checkouts share what they compile: paths below the source directory do not count. Without
   # the sloppiness ccache does not reuse what was compiled with a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
       CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
       CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()

@@ -1,12 +1,15 @@
 # Runs the tests of the storage layer, and some simulator seeds, under the address and undefined
 # behaviour sanitizers in an ordinary build. Only the libraries of src/kv and src/runtime are
 # compiled a second time. The tests' objects and all other libraries are reused, which costs a
-# fraction of the asan preset.
+# fraction of the asan preset. The property tests run a quarter of their seeds here.
 if(STENO_SANITIZE)
   return()
 endif()
 
 set(sanitize -fsanitize=address,undefined -fno-sanitize-recover=all)
+# These checks of each member access take a third of the time, and the address sanitizer reports most
+# of what they find. The asan preset has them.
+list(APPEND sanitize -fno-sanitize=null,alignment,object-size,vptr)
 get_property(modules GLOBAL PROPERTY STENO_STORAGE_MODULES)
 set(sanitized_libraries)
 foreach(module ${modules})
@@ -41,10 +44,17 @@ function(steno_sanitized_test module)
   target_link_libraries(${program} PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,${all}>" ${libraries} ${originals})
   target_link_options(${program} PRIVATE ${sanitize} LINKER:--allow-multiple-definition)
   get_target_property(directory ${module}_test SOURCE_DIR)
-  add_test(NAME ${module}_sanitized COMMAND ${program} ${ARGN} WORKING_DIRECTORY ${directory})
-  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1200 COST 50
-                       ENVIRONMENT UBSAN_OPTIONS=print_stacktrace=1)
-  steno_test_needs(CORE ${module}_sanitized)
+  set(need CORE)
+  set(nice)
+  if(module MATCHES "^(concurrency|range|sim|store|txn)$") # long, and in virtual time
+    set(need SPARE)
+    set(nice ${STENO_NICE})
+  endif()
+  add_test(NAME ${module}_sanitized COMMAND ${nice} $<TARGET_FILE:${program}> ${ARGN}
+           WORKING_DIRECTORY ${directory})
+  set_tests_properties(${module}_sanitized PROPERTIES LABELS sanitized TIMEOUT 1800 COST 70
+                       ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;STENO_SHORT_TESTS=1")
+  steno_test_needs(${need} ${module}_sanitized)
 endfunction()
 
 foreach(module ${modules})

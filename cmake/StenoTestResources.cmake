@@ -3,10 +3,11 @@
 #
 #   MACHINE    Nothing runs beside it. For a test that asserts a duration, a rate or a stable leader,
 #              measures the machine, or uses ports that tests/cluster/cluster.py has not reserved.
-#   ALL_CORES  It keeps every core busy. Only tests that need LITTLE run beside it.
 #   CORE       It keeps about one core busy. At most one such test runs for each core.
 #   LITTLE     It mostly waits, and its timeouts are generous. One more of them than there are cores
 #              may run beside the others.
+#   SPARE      It only computes, and no clock affects its result. Start its command with ${STENO_NICE},
+#              so that it gets the CPU time that the others leave. One such test runs for each core.
 #
 # `ctest -j` limits the total as well.
 include(ProcessorCount)
@@ -15,11 +16,13 @@ if(steno_cores EQUAL 0)
   set(steno_cores 1)
 endif()
 math(EXPR steno_waiting_slots "${steno_cores} + 1")
+set(STENO_NICE nice -n 15)
 
 set(CTEST_RESOURCE_SPEC_FILE ${CMAKE_BINARY_DIR}/test_resources.json)
 file(CONFIGURE OUTPUT ${CTEST_RESOURCE_SPEC_FILE} CONTENT [[
 {"version": {"major": 1, "minor": 0},
  "local": [{"cores": [{"id": "0", "slots": @steno_cores@}],
+            "spare": [{"id": "0", "slots": @steno_cores@}],
             "waiting": [{"id": "0", "slots": @steno_waiting_slots@}]}]}
 ]] @ONLY)
 
@@ -28,8 +31,8 @@ function(steno_test_needs need)
   if(need STREQUAL "MACHINE")
     set(alone ON)
     set(resources cores:${steno_cores})
-  elseif(need STREQUAL "ALL_CORES")
-    set(resources cores:${steno_cores})
+  elseif(need STREQUAL "SPARE")
+    set(resources spare:1)
   elseif(need STREQUAL "CORE")
     set(resources cores:1)
   elseif(need STREQUAL "LITTLE")

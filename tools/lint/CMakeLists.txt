@@ -8,7 +8,8 @@ set_tests_properties(lint lint_test PROPERTIES LABELS lint TIMEOUT 300
                      ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 steno_test_needs(CORE lint lint_test)
 # After a large change tidy takes many minutes, so it has a label of its own that `tools/test --quick`
-# leaves out. It starts first, and yields the cores to the tests that run beside it.
-add_test(NAME tidy COMMAND nice ${CMAKE_CURRENT_SOURCE_DIR}/tidy --build ${CMAKE_BINARY_DIR})
-set_tests_properties(tidy PROPERTIES LABELS tidy TIMEOUT 2700 SKIP_RETURN_CODE 77 COST 1000)
-steno_test_needs(ALL_CORES tidy)
+# leaves out.
+add_test(NAME tidy COMMAND ${STENO_NICE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy --build ${CMAKE_BINARY_DIR})
+set_tests_properties(tidy PROPERTIES LABELS tidy TIMEOUT 3600 SKIP_RETURN_CODE 77 COST 1000
+                     ENVIRONMENT "${STENO_FAST_MALLOC}")
+steno_test_needs(SPARE tidy)

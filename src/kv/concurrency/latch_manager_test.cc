@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "testing/scaled_count.h"
 
 namespace steno::concurrency {
 namespace {
@@ -168,21 +169,21 @@ TEST(LatchManager, TakesManyPoints) {
 
 // Each waits for the one before it, and is looked at once that has gone on.
 TEST(LatchManager, LetsThoseWhoWaitForARangeGoOnOneByOne) {
-  constexpr uint64_t kRequests = 16'000;
+  const uint64_t requests = ScaledCount(16'000);
   LatchManager manager;
   std::vector<std::string> keys;
-  for (uint64_t i = 0; i < kRequests; ++i) keys.push_back("b" + std::to_string(i));
+  for (uint64_t i = 0; i < requests; ++i) keys.push_back("b" + std::to_string(i));
   const LatchSpec all = {.span = {"a", "c"}, .access = Access::kRead, .ts = Timestamp::Max()};
   // An older one, which is in nobody's way.
-  EXPECT_TRUE(manager.Acquire(RequestId(kRequests), {{.span = SpanView::Point("d")}}));
-  for (uint64_t i = 0; i < kRequests; ++i) {
+  EXPECT_TRUE(manager.Acquire(RequestId(requests), {{.span = SpanView::Point("d")}}));
+  for (uint64_t i = 0; i < requests; ++i) {
     const LatchSpec own = {.span = SpanView::Point(keys[i]), .access = Access::kWrite};
     EXPECT_EQ(manager.Acquire(RequestId(i), {own, all}), i == 0);
   }
-  for (uint64_t i = 0; i < kRequests; ++i) {
+  for (uint64_t i = 0; i < requests; ++i) {
     std::vector<RequestId> granted;
     EXPECT_TRUE(manager.Release(RequestId(i), &granted));
-    const bool last = i + 1 == kRequests;
+    const bool last = i + 1 == requests;
     ASSERT_EQ(granted, last ? std::vector<RequestId>() : std::vector{RequestId(i + 1)});
   }
 }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "testing/scaled_count.h"
 
 namespace steno::concurrency {
 namespace {
@@ -202,8 +203,8 @@ std::map<Model::Answer, int> RunHistory(uint64_t seed, int steps) {
 }
 
 TEST(LockTable, AgreesWithTheModel) {
-  std::map<Model::Answer, int> seen;
-  for (uint64_t seed = 1; seed <= 150 && !testing::Test::HasFailure(); ++seed) {
+  std::map<Model::Answer, uint64_t> seen;
+  for (uint64_t seed = 1; seed <= ScaledCount(150) && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     for (const auto& [answer, count] : RunHistory(seed, 200)) seen[answer] += count;
   }
@@ -211,7 +212,7 @@ TEST(LockTable, AgreesWithTheModel) {
   for (Model::Answer answer :
        {Model::Answer::kGranted, Model::Answer::kWaits, Model::Answer::kSkipped,
         Model::Answer::kConflict, Model::Answer::kDeadlock}) {
-    EXPECT_GT(seen[answer], 100) << static_cast<int>(answer);
+    EXPECT_GT(seen[answer], ScaledCount(100)) << static_cast<int>(answer);
   }
 }
 

@@ -10,6 +10,7 @@
 #include "base/rng.h"
 #include "kv/range/random_commands_test_util.h"
 #include "kv/storage/rocks_engine.h"
+#include "testing/scaled_count.h"
 
 namespace steno::range {
 namespace {
@@ -65,7 +66,7 @@ class CachedRows {
 };
 
 TEST(ScanCache, AreWhatTheEngineHolds) {
-  for (uint64_t seed = 1; seed <= 20; ++seed) {
+  for (uint64_t seed = 1; seed <= ScaledCount(20); ++seed) {
     SCOPED_TRACE(seed);
     Rng rng(seed);
     CachedRows known(rng.Chance(1, 2) ? 3'000 : NewestVersions::kBytesMax);

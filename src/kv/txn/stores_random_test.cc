@@ -17,6 +17,7 @@
 #include "kv/txn/random_gateways_test_util.h"
 #include "kv/txn/random_txns_test_util.h"
 #include "kv/txn/time_test_util.h"
+#include "testing/scaled_count.h"
 
 namespace steno::txn {
 namespace {
@@ -161,17 +162,17 @@ class Stores {
 };
 
 TEST(TxnOverStores, HistoriesAreSerializableAndNothingIsLeftBehind) {
-  std::map<std::string, int> counts;
-  for (uint64_t seed = 1; seed <= 40 && !testing::Test::HasFailure(); ++seed) {
+  std::map<std::string, uint64_t> counts;
+  for (uint64_t seed = 1; seed <= ScaledCount(40) && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     Stores stores(seed);
     stores.Run();
     for (const auto& [what, count] : stores.counts()) counts[what] += count;
   }
-  EXPECT_GT(counts["committed"], 2000);
-  EXPECT_GT(counts["crashed"], 50);
-  EXPECT_GT(counts["node batches"], 100);
-  EXPECT_GT(counts["killed"], 50);
+  EXPECT_GT(counts["committed"], ScaledCount(2000));
+  EXPECT_GT(counts["crashed"], ScaledCount(50));
+  EXPECT_GT(counts["node batches"], ScaledCount(100));
+  EXPECT_GT(counts["killed"], ScaledCount(50));
 }
 
 }  // namespace

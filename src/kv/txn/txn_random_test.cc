@@ -14,6 +14,7 @@
 #include "kv/txn/random_txns_test_util.h"
 #include "kv/txn/time_test_util.h"
 #include "kv/txn/txn_test_util.h"
+#include "testing/scaled_count.h"
 
 namespace steno::txn {
 namespace {
@@ -148,20 +149,20 @@ class World {
 };
 
 TEST(TxnRandom, HistoriesAreSerializableAndReadsAreFresh) {
-  std::map<std::string, int> counts;
-  for (uint64_t seed = 1; seed <= 200 && !testing::Test::HasFailure(); ++seed) {
+  std::map<std::string, uint64_t> counts;
+  for (uint64_t seed = 1; seed <= ScaledCount(200) && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
     World world(seed);
     world.Run();
     for (const auto& [what, count] : world.counts()) counts[what] += count;
   }
   // The histories are worth something.
-  EXPECT_GT(counts["committed"], 5000);
-  EXPECT_GT(counts["commit failed"], 100);
-  EXPECT_GT(counts["operation failed"], 500);
-  EXPECT_GT(counts["cut read"], 1000);
-  EXPECT_GT(counts["skipped"], 100);
-  EXPECT_GT(counts["crashed"], 100);
+  EXPECT_GT(counts["committed"], ScaledCount(5000));
+  EXPECT_GT(counts["commit failed"], ScaledCount(100));
+  EXPECT_GT(counts["operation failed"], ScaledCount(500));
+  EXPECT_GT(counts["cut read"], ScaledCount(1000));
+  EXPECT_GT(counts["skipped"], ScaledCount(100));
+  EXPECT_GT(counts["crashed"], ScaledCount(100));
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 #include "kv/api/load_keys.h"
 #include "kv/txn/overflow_test_util.h"
 #include "kv/txn/span_set.h"
+#include "testing/scaled_count.h"
 
 namespace steno::txn {
 namespace {
@@ -163,7 +164,7 @@ void RunHistory(uint64_t seed, WriteBufferOptions options = {}) {
 // Each write may go to the file at once, or after some others.
 TEST(WriteBuffer, AgreesWithTheModelWhereItHasNoPlace) {
   MemoryOverflowSpace space;
-  for (uint64_t seed = 1; seed <= 500 && !testing::Test::HasFatalFailure(); ++seed) {
+  for (uint64_t seed = 1; seed <= ScaledCount(500) && !testing::Test::HasFatalFailure(); ++seed) {
     SCOPED_TRACE(seed);
     RunHistory(seed, {.space = &space,
                       .memory_bytes_max = static_cast<int64_t>(seed % 30),
@@ -209,7 +210,7 @@ TEST(WriteBuffer, SaysThatTheDiskIsFull) {
 }
 
 TEST(WriteBuffer, AgreesWithTheModel) {
-  for (uint64_t seed = 1; seed <= 500 && !testing::Test::HasFatalFailure(); ++seed) {
+  for (uint64_t seed = 1; seed <= ScaledCount(500) && !testing::Test::HasFatalFailure(); ++seed) {
     SCOPED_TRACE(seed);
     RunHistory(seed);
   }

@@ -174,17 +174,18 @@ class TransactionCost : public testing::Test {
   }
 
   Cost Count(int leader) {
-    // Asking for the status allocates, which is no cost of the transaction.
+    // Reading the statistics allocates, which is no cost of the transaction.
     const uint64_t allocated = allocations;
     const store::RangeStatus status = cluster_.Status(leader).value_or(store::RangeStatus());
+    const Cost cost = {.iterators = cluster_.engine(leader).Stats().iterators,
+                       .syncs = cluster_.log(leader).Stats().syncs,
+                       .reads = status.stats.reads,
+                       .entries = status.last_index,
+                       .frames = network_.counters().delivered,
+                       .hand_overs = steps_,
+                       .allocations = allocated};
     allocations = allocated;
-    return {.iterators = cluster_.engine(leader).Stats().iterators,
-            .syncs = cluster_.log(leader).Stats().syncs,
-            .reads = status.stats.reads,
-            .entries = status.last_index,
-            .frames = network_.counters().delivered,
-            .hand_overs = steps_,
-            .allocations = allocations};
+    return cost;
   }
 
   Cost CountAllRanges() {

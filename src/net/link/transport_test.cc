@@ -18,6 +18,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/synchronization/mutex.h"
+#include "absl/synchronization/notification.h"
 #include "base/check.h"
 #include "net/tls/issue.h"
 #include "runtime/clock.h"
@@ -104,6 +105,14 @@ struct Host {
                             ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu) { return received.size() >= n; };
     return mu.AwaitWithTimeout(absl::Condition(&enough), absl::Milliseconds(timeout_ms));
   }
+  // The executor's thread writes the first frames while it is still opening the connection, and
+  // takes along any that are sent meanwhile.
+  // REQUIRES: a frame has arrived on the bulk stream, which opens last.
+  void FinishConnecting() {
+    absl::Notification idle;
+    executor.Post([&idle] { idle.Notify(); });
+    idle.WaitForNotification();
+  }
   bool WaitForLoss(uint32_t node) {
     absl::MutexLock lock(&mu);
     const auto told = [this, node]() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu) {
@@ -150,6 +159,10 @@ class Stranger {
       if (FindBody(heard, &body) == Found::kBody) return std::string(body);
     }
     return "";
+  }
+  bool WaitForBytes() const {
+    char byte = 0;
+    return recv(fd_, &byte, 1, MSG_PEEK) == 1;
   }
   // Waits for the other side to end the connection.
   bool IsCutOff() {
@@ -289,8 +302,9 @@ TEST(Link, WhatIsSentTogetherLeavesTogether) {
   Host a(1);
   Host b(2);
   a.transport.SetAddress(kv::NodeId(2), b.address());
-  ASSERT_TRUE(a.Send(2, "connects"));
+  ASSERT_TRUE(a.Send(2, "connects", kBulk));
   ASSERT_TRUE(b.WaitFor(1));
+  a.FinishConnecting();
   {
     const kv::SendTogether together;
     ASSERT_TRUE(a.Send(2, "1"));
@@ -376,6 +390,7 @@ TEST(Link, ReconnectsToAPeerThatRestarts) {
     again.WaitFor(1, /*timeout_ms=*/10);
   }
   ASSERT_GT(again.Count(), 0u);
+  const absl::MutexLock lock(&again.mu);
   EXPECT_EQ(again.received[0], "1:after");
 }
 
@@ -469,13 +484,15 @@ TEST(Link, APeerThatDoesNotReadHarmsNobody) {
   const Port port;
   a.transport.SetAddress(kv::NodeId(2), b.address());
   a.transport.SetAddress(kv::NodeId(9), port.address());
-  EXPECT_TRUE(a.Send(9, "first"));
+  EXPECT_TRUE(a.Send(9, "first", kBulk));
   std::vector<Stranger> ends;
   for (int i = 0; i < 2; ++i) {
     Stranger& end = ends.emplace_back(port.Accept());
     EXPECT_NE(end.Hear(), "");
     end.Say(Encode(Answer{.verdict = Answer::kTaken, .version = 4}));
   }
+  ASSERT_TRUE(ends[1].WaitForBytes());
+  a.FinishConnecting();
   const std::string frame(1 << 20, 'x');
   int taken = 0;
   while (taken < 100 && a.Send(9, frame)) ++taken;

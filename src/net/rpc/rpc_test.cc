@@ -199,6 +199,7 @@ TEST(Rpc, ReconnectsToAPeerThatRestarts) {
     again.mu.AwaitWithTimeout(absl::Condition(&any), absl::Milliseconds(10));
   }
   ASSERT_GE(again.Count(), 1u);
+  const absl::MutexLock lock(&again.mu);
   EXPECT_EQ(again.received[0], "1:after");
 }
 

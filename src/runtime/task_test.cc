@@ -13,6 +13,7 @@
 
 #include "absl/synchronization/notification.h"
 #include "runtime/asio_executor.h"
+#include "runtime/clock.h"
 #include "runtime/stall_watch.h"
 #include "runtime/strand.h"
 
@@ -187,21 +188,30 @@ TEST(AsioExecutor, RunsTimersBetweenSlowWork) {
 }
 
 TEST(AsioExecutor, DoesWhatIsPutOffBehindWhatWaits) {
-  AsioExecutor executor(1);
-  std::string trace;
-  absl::Notification done;
-  executor.Post([&] {
-    executor.PutOff([&] {
-      trace += "last";
-      done.Notify();
-    });
+  const SystemClock clock;
+  for (int attempt = 0; attempt < 100; ++attempt) {
+    std::string trace;
+    int64_t waited_ns = 0;
+    absl::Notification done;
+    AsioExecutor executor(1);
     executor.Post([&] {
-      trace += "a";
-      executor.Post([&] { trace += "b"; });
+      executor.PutOff([&, began_ns = clock.MonotonicNs()] {
+        waited_ns = clock.MonotonicNs() - began_ns;
+        trace += "last";
+        done.Notify();
+      });
+      executor.Post([&] {
+        trace += "a";
+        executor.Post([&] { trace += "b"; });
+      });
     });
-  });
-  done.WaitForNotification();
-  EXPECT_EQ(trace, "ablast");
+    done.WaitForNotification();
+    // If the worker was preempted, the work became overdue and rightly ran first.
+    if (waited_ns >= AsioExecutor::kPutOffNs) continue;
+    EXPECT_EQ(trace, "ablast");
+    return;
+  }
+  FAIL() << "the work never ran before it was overdue";
 }
 
 // Whoever puts it off goes on with what takes long, and the other thread sleeps.

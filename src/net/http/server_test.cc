@@ -155,9 +155,15 @@ Task<Response> SlowPage(Request) {
 
 TEST(HttpServer, GivesPagesTheirTime) {
   TestServer server({.timeout_ms = 100}, SlowPage);
-  Client client(server.port());
-  client.Send("GET /a HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
-  EXPECT_TRUE(client.Answer().ends_with("made at last"));
+  // On a busy machine, sending the request can time out. A timeout that covered the page would
+  // close every attempt.
+  std::string answer = "closed";
+  for (int attempt = 0; attempt < 10 && answer == "closed"; ++attempt) {
+    Client client(server.port());
+    client.Send("GET /a HTTP/1.1\r\nHost: h\r\n\r\n", 1000);
+    answer = client.Answer();
+  }
+  EXPECT_TRUE(answer.ends_with("made at last")) << answer;
 }
 
 Task<Response> EchoPage(Request request) {

@@ -29,8 +29,8 @@ namespace {
 // A server with its executor and fake sessions.
 class TestServer {
  public:
-  explicit TestServer(ServerOptions options = {.insecure = true})
-      : executor_(2), server_(std::move(options), &executor_, &factory_, &registry_) {
+  explicit TestServer(ServerOptions options = {.insecure = true}, int threads = 2)
+      : executor_(threads), server_(std::move(options), &executor_, &factory_, &registry_) {
     const absl::Status status = server_.Start();
     EXPECT_TRUE(status.ok()) << status;
   }
@@ -134,7 +134,8 @@ TEST(Server, RefusesAnAddressInUse) {
 }
 
 TEST(Server, CancelsByKey) {
-  TestServer server;
+  // A second worker could serve the last cancel before the first has marked the connection idle.
+  TestServer server({.insecure = true}, /*threads=*/1);
   RawClient client(server.port());
   client.Login();
   client.Send(Query("sleep"));
@@ -241,7 +242,8 @@ TEST(Server, DrainsIdleClientsAtOnceAndBusyOnesWhenTheyAreDone) {
 }
 
 TEST(Server, DrainTellsWhoIsLate) {
-  TestServer server;
+  // If one of two workers stalled, the other would close its connection before the error is sent.
+  TestServer server({.insecure = true}, /*threads=*/1);
   RawClient sleeper(server.port()), in_transaction(server.port()), copying(server.port());
   RawClient extended(server.port());
   sleeper.Login();

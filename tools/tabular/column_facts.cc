@@ -34,17 +34,6 @@ std::optional<size_t> YesOrNo(std::string_view text) {
   return static_cast<size_t>(word - std::begin(kYesAndNo));
 }
 
-bool IsUuid(std::string_view text) {
-  constexpr size_t kBytes = 36;
-  if (text.size() != kBytes) return false;
-  for (size_t i = 0; i < kBytes; ++i) {
-    const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
-    if (dash ? text[i] != '-' : std::isxdigit(static_cast<unsigned char>(text[i])) == 0)
-      return false;
-  }
-  return true;
-}
-
 bool IsJson(const Field& field, std::string_view text) {
   if (field.kind == Field::Kind::kJson) return true;
   return (text.starts_with('{') || text.starts_with('[')) && sql::ValidateJson(text).has_value();
@@ -56,6 +45,17 @@ bool IsMinorityOfMany(int64_t count, int64_t values) {
 }
 
 }  // namespace
+
+bool IsUuid(std::string_view text) {
+  constexpr size_t kBytes = 36;
+  if (text.size() != kBytes) return false;
+  for (size_t i = 0; i < kBytes; ++i) {
+    const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
+    if (dash ? text[i] != '-' : std::isxdigit(static_cast<unsigned char>(text[i])) == 0)
+      return false;
+  }
+  return true;
+}
 
 std::string_view TrimValue(std::string_view text) {
   constexpr std::string_view kBlanks[] = {" ", "\t", "\r", "\n", "\u00a0"};

@@ -121,6 +121,7 @@ class ColumnFacts {
 std::string_view TrimValue(std::string_view text);
 // n/a, NULL, - and their kin.
 bool MeansMissing(std::string_view text);
+bool IsUuid(std::string_view text);
 // The beginning of `text` in double quotes, on one line, for messages.
 std::string Excerpt(std::string_view text);
 

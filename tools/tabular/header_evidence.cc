@@ -9,6 +9,7 @@
 #include "tabular/column_facts.h"
 #include "tabular/moment.h"
 #include "tabular/number.h"
+#include "tabular/text_pattern.h"
 
 namespace steno::tabular {
 namespace {
@@ -95,7 +96,10 @@ bool CountsUp(const std::vector<Field>& fields, size_t at) {
 }
 
 Vote VoteOfNumber(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
-  if (!IsYear(fields[at])) return CountsUp(fields, at) ? Vote::kNone : Vote::kValue;
+  if (!IsYear(fields[at])) {
+    if (!CountsUp(fields, at)) return Vote::kValue;
+    return below.HasIntegers() ? Vote::kNone : Vote::kEither;
+  }
   const size_t years = below.CountIf(&IsYear);
   const bool is_in_series = HoldsWithNeighbour(
       fields, at, [](int a, int b) { return IsYearNumber(a) && IsYearNumber(b) && a < b; });
@@ -179,6 +183,27 @@ bool NumbersTheColumns(std::span<const Row> rows) {
          });
 }
 
+Vote VoteOfText(const std::vector<Field>& fields, size_t at, const ValuesBelow& below) {
+  if (below.size() == 0 || LookOf(fields[at]) != Look::kWord) return Vote::kNone;
+  const TextPattern pattern = PatternOf(fields[at]);
+  const auto has_pattern = [&](const Field& one) { return PatternOf(one) == pattern; };
+  if (pattern == TextPattern::kNone) {
+    const bool is_above_patterns = below.CountIf(has_pattern) * 5 <= below.size();
+    return is_above_patterns || VoteOf(fields, at, below) == Vote::kName ? Vote::kName
+                                                                         : Vote::kNone;
+  }
+  if (below.CountIf(has_pattern) * 5 < below.size() * 4) return Vote::kNone;
+  // Linked data names its columns by URL.
+  if (pattern == TextPattern::kUrl) return Vote::kEither;
+  if (pattern != TextPattern::kDigits) return Vote::kValue;
+  // An account number may name a column of amounts, and 0600 a column of times.
+  const auto is_code = [](const Field& one) {
+    constexpr size_t kTimeDigits = 4;
+    return IsCode(TrimValue(one.text)) && TrimValue(one.text).size() > kTimeDigits;
+  };
+  return is_code(fields[at]) && below.CountIf(is_code) > 0 ? Vote::kValue : Vote::kEither;
+}
+
 bool AreWrittenAlike(const Field& a, const Field& b) {
   const auto is_capital = [](const Field& field) {
     return absl::ascii_isupper(static_cast<unsigned char>(field.text[0]));
@@ -212,6 +237,19 @@ HeaderVerdict JudgeHeader(std::span<const Row> rows) {
   const bool may_be_names = for_names >= 2 || (for_names == 1 && !has_value);
   if (may_be_names) return HeaderVerdict::kProbablyData;
   return has_either && !has_value ? HeaderVerdict::kUndecided : HeaderVerdict::kData;
+}
+
+HeaderVerdict JudgeTextRow(std::span<const Row> rows) {
+  bool has_value = false;
+  bool has_either = false;
+  for (size_t i = 0; i < rows[0].fields.size(); ++i) {
+    const Vote vote = VoteOfText(rows[0].fields, i, ValuesBelow(rows, i));
+    if (vote == Vote::kName) return HeaderVerdict::kNames;
+    has_value = has_value || vote == Vote::kValue;
+    has_either = has_either || vote == Vote::kEither;
+  }
+  if (has_value) return HeaderVerdict::kData;
+  return has_either ? HeaderVerdict::kAmbiguous : HeaderVerdict::kNames;
 }
 
 bool OnlyFirstStandsOut(std::span<const Row> rows) {

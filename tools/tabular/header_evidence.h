@@ -25,6 +25,11 @@ inline bool IsData(HeaderVerdict verdict) {
 // Judges the first of `rows`. Rows of another width are ignored.
 HeaderVerdict JudgeHeader(std::span<const Row> rows);
 
+// Judges the first of `rows` if it has only text or years, and so looks like names. Returns kData
+// if it has an identifier like those below it, such as a UUID, an e-mail address or a postcode.
+// Returns kAmbiguous if that field could also be a name, and otherwise kNames.
+HeaderVerdict JudgeTextRow(std::span<const Row> rows);
+
 // Returns true if the second of `rows` is written like all below it, and the first is not.
 bool OnlyFirstStandsOut(std::span<const Row> rows);
 

@@ -175,6 +175,18 @@ size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* la
   return names;
 }
 
+// FindNames takes any row of text for the header. Returns the end of `rows` if that row is data.
+size_t ConfirmNames(const std::vector<Row>& rows, size_t names, Layout* layout) {
+  const HeaderVerdict verdict = JudgeTextRow(std::span(rows).subspan(names));
+  if (verdict == HeaderVerdict::kNames) return names;
+  // Without a header, titles above the row would be loaded as data.
+  if (verdict == HeaderVerdict::kData && names == 0) return rows.size();
+  layout->remarks.push_back(
+      fmt::format("line {} is read as the header, but may be data; --header=off reads it so",
+                  rows[names].line));
+  return names;
+}
+
 // Looks for a header that FindNames cannot recognize: the first row that is mostly filled, or the
 // sparse one above it. Returns the end of `rows` if there is none.
 size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& options,
@@ -282,8 +294,12 @@ size_t FindTable(const std::vector<Row>& rows, const LayoutOptions& options, Lay
       return *header;
     }
     size_t names = FindNames(rows, layout->width);
-    names = names < rows.size() ? PreferSparseHeader(rows, names, layout)
-                                : FindNamesByEvidence(rows, options, layout);
+    if (names < rows.size()) {
+      names = PreferSparseHeader(rows, names, layout);
+      if (!has_names.has_value()) names = ConfirmNames(rows, names, layout);
+    } else {
+      names = FindNamesByEvidence(rows, options, layout);
+    }
     layout->has_names = names < rows.size() || has_names.has_value();
     if (names < rows.size()) return names;
     if (layout->has_names) return first;

@@ -84,6 +84,41 @@ RandomTable MakeRandomTable(Rng& rng) {
   return table;
 }
 
+std::string RandomIdentifier(uint64_t kind, Rng& rng) {
+  const int64_t number = rng.Between(1000, 9999);
+  switch (kind) {
+    case 0:
+      return fmt::format("0{}", number);
+    case 1:
+      return fmt::format("user{}@example.com", number);
+    case 2:
+      return fmt::format("+4930{}", number);
+    default:
+      return fmt::format("{0:08x}-{0}-4000-a000-{0:012x}", number);
+  }
+}
+
+// It has no number or date, so only a column of identifiers tells a row from the header.
+RandomTable MakeRandomTextTable(Rng& rng) {
+  RandomTable table;
+  table.types.assign(2 + rng.Below(4), TypeId::kText);
+  const size_t identifiers = rng.Below(table.types.size());
+  const uint64_t kind = rng.Below(4);
+  if (kind == 3) table.types[identifiers] = TypeId::kUuid;
+  if (rng.Chance(1, 2)) {
+    for (size_t i = 0; i < table.types.size(); ++i) table.names.push_back(fmt::format("c{}", i));
+    table.file = fmt::format("{}\n", fmt::join(table.names, ","));
+  }
+  for (int64_t rows = rng.Between(2, 20); rows > 0; --rows) {
+    std::vector<std::string> values(table.types.size());
+    for (std::string& value : values) value = RandomValue(TypeId::kText, rng);
+    values[identifiers] = RandomIdentifier(kind, rng);
+    table.file += fmt::format("{}\n", fmt::join(values, ","));
+    table.copy_text += fmt::format("{}\n", fmt::join(values, "\t"));
+  }
+  return table;
+}
+
 void ExpectRoundTrip(const RandomTable& table) {
   Source source;
   ASSERT_EQ(source.Open(table.file, {}), "");
@@ -115,9 +150,10 @@ void ExpectRoundTrip(const RandomTable& table) {
 TEST(RoundTrip, RandomTablesKeepTheirNamesTypesAndValues) {
   for (uint64_t seed = 0; seed < 500 && !HasFailure(); ++seed) {
     Rng rng(seed);
-    const RandomTable table = MakeRandomTable(rng);
-    SCOPED_TRACE(fmt::format("seed {}:\n{}", seed, table.file));
-    ExpectRoundTrip(table);
+    for (const RandomTable& table : {MakeRandomTable(rng), MakeRandomTextTable(rng)}) {
+      SCOPED_TRACE(fmt::format("seed {}:\n{}", seed, table.file));
+      ExpectRoundTrip(table);
+    }
   }
 }
 

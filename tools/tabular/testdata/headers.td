@@ -600,4 +600,133 @@ CREATE TABLE t (
 Bob	Ray	10001	Bonn	y
 Cy	Fox	94105	Kiel	z
 line 1 may be the header instead of line 2; --header-line=1 reads it so
+line 2 is read as the header, but may be data; --header=off reads it so
 line 1 is skipped as a title: "name,,zip,,"
+
+# A row of text is data if it has an identifier like those below it.
+import remarks
+Ann,01994
+Bob,10001
+Cy,02139
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 text
+);
+Ann	01994
+Bob	10001
+Cy	02139
+
+import remarks
+ann@example.com
+bob@example.com
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text
+);
+ann@example.com
+bob@example.com
+
+import remarks
+Ann,TRUE
+Bob,false
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 boolean
+);
+Ann	TRUE
+Bob	false
+line 1, column "column_2": "TRUE" is stored as "true"; --text=column_2 keeps it
+
+import remarks header=on
+Ann,ann@example.com
+Bob,bob@example.com
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  ann text,
+  ann_example_com text
+);
+Bob	bob@example.com
+
+# A name above another column of identifiers decides.
+import remarks
+sender,ann@example.com
+cy@example.com,bob@example.com
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  sender text,
+  ann_example_com text
+);
+cy@example.com	bob@example.com
+
+# If the field could also be a name, the row stays the header, and a remark names the flag.
+import remarks
+Ann,02134
+Bob,10001
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  ann text,
+  _02134 bigint
+);
+Bob	10001
+line 1 is read as the header, but may be data; --header=off reads it so
+
+import remarks
+stop,0600,0700
+Park,0612,0712
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  stop text,
+  _0600 text,
+  _0700 text
+);
+Park	0612	0712
+line 1 is read as the header, but may be data; --header=off reads it so
+
+import remarks
+Ann,(617) 555-0100
+Bob,(212) 555-0199
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  ann text,
+  _617_555_0100 text
+);
+Bob	(212) 555-0199
+line 1 is read as the header, but may be data; --header=off reads it so
+
+import remarks
+Ann,https://example.com/ann
+Bob,https://example.com/bob
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  ann text,
+  https_example_com_ann text
+);
+Bob	https://example.com/bob
+line 1 is read as the header, but may be data; --header=off reads it so
+
+# Numbered columns above fractions get a remark too.
+import remarks
+team,0,1,2
+red,0.5,0.25,0.75
+----
+UTF-8, ','
+CREATE TABLE t (
+  column_1 text,
+  column_2 numeric,
+  column_3 numeric,
+  column_4 numeric
+);
+team	0	1	2
+red	0.5	0.25	0.75
+line 1 is read as data, but may be a header; --header=on reads it so

@@ -1,7 +1,7 @@
 # Runs the tests of the storage layer, and some simulator seeds, under the address and undefined
 # behaviour sanitizers in an ordinary build. Only the libraries of src/kv and src/runtime are
 # compiled a second time. The tests' objects and all other libraries are reused, which costs a
-# fraction of the asan preset. The property tests run a quarter of their seeds here.
+# fraction of the asan preset. Tests that use ScaledCount run a quarter of their seeds here.
 if(STENO_SANITIZE)
   return()
 endif()

@@ -203,6 +203,21 @@ TEST(Rpc, ReconnectsToAPeerThatRestarts) {
   EXPECT_EQ(again.received[0], "1:after");
 }
 
+// Without a server, as when a node stops, a stream is the last user of gRPC's callback threads.
+TEST(Rpc, AStreamMayEndAfterTheLastServer) {
+  const std::string closed = Host(2).address();
+  // A round counts only if its stream is destroyed before the next one is created.
+  for (int i = 0; i < 200; ++i) {
+    absl::Notification lost;
+    GrpcTransport transport;
+    transport.SetIdentity({"c1", kv::NodeId(1)});
+    transport.SetLostHandler([&lost](kv::NodeId) { lost.Notify(); });
+    transport.SetAddress(kv::NodeId(2), closed);
+    transport.Send(kv::NodeId(2), kv::Urgency::kUrgent, "x");
+    ASSERT_TRUE(lost.WaitForNotificationWithTimeout(absl::Seconds(20)));
+  }
+}
+
 // Nothing is written meanwhile that could fail.
 TEST(Rpc, TellsOfAPeerThatEnds) {
   Host a(1);

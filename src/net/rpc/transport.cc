@@ -17,8 +17,26 @@ namespace {
 constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int64_t kReconnectMsMin = 10;
 
+// gRPC frees the queue that its callback threads poll together with the last server or channel that
+// has used it. A stream drops its channel on one of these threads, which would go on polling freed
+// memory. An instance of this class is one more user of the queue.
+class CallbackQueueUser {
+ public:
+  // A channel without credentials fails every call, and connects to nothing.
+  CallbackQueueUser() : stub_(v1::Admin::NewStub(grpc::CreateChannel("", nullptr))) {
+    stub_->async()->Status(&context_, &request_, &response_, [](const grpc::Status&) {});
+  }
+
+ private:
+  const std::unique_ptr<v1::Admin::Stub> stub_;
+  grpc::ClientContext context_;
+  v1::StatusRequest request_;
+  v1::StatusResponse response_;
+};
+
 std::shared_ptr<grpc::Channel> NewChannel(const std::string& address,
                                           const Certificates& certificates) {
+  [[maybe_unused]] static const auto* const never_destroyed = new CallbackQueueUser;
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(-1);
   arguments.SetMaxSendMessageSize(-1);

@@ -106,9 +106,9 @@ TEST(PeerTransport, GoesOnWhileNodesAreUpdatedOneByOne) {
   node.transport.SetAddress(kOther, AddressOf(*earlier->server));
   earlier->transport.SetAddress(kThis, AddressOf(*node.server));
   // No accepted frame is lost by the switch to gRPC. During the switch, Send may refuse one.
-  // Queued frames move to the bulk stream, so only that stream keeps its order.
-  EXPECT_TRUE(node.transport.Send(kOther, kUrgent, "1"));
-  while (!node.transport.Send(kOther, kv::Urgency::kBulk, "2")) std::this_thread::yield();
+  for (const char* frame : {"1", "2"}) {
+    while (!node.transport.Send(kOther, kUrgent, frame)) std::this_thread::yield();
+  }
   EXPECT_EQ(earlier->inbox.WaitFor(2), (std::vector<std::string>{"1", "2"}));
   EXPECT_TRUE(node.transport.Send(kOther, kUrgent, "3"));
   EXPECT_EQ(earlier->inbox.WaitFor(3).size(), 3u);

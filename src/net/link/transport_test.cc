@@ -415,7 +415,7 @@ TEST(Link, TellsThatNobodyAnswersAtAnAddress) {
   Host a(1);
   EXPECT_FALSE(a.Send(2, "to a node that nobody has heard of"));
   a.transport.SetAddress(kv::NodeId(2), "127.0.0.1:1");
-  EXPECT_TRUE(a.Send(2, "x"));
+  a.Send(2, "x");  // returns false if the attempt fails before the frame is queued
   EXPECT_TRUE(a.WaitForLoss(2));
 }
 

@@ -308,8 +308,12 @@ Task<bool> Router::LookUp(const BatchRequest& batch, const std::vector<kv::Range
 }
 
 Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* time) {
+  return Route(batch, time, /*maybe_executed=*/false);
+}
+
+Task<RoutedResponse> Router::Route(const BatchRequest& batch, const ReadTime* time,
+                                   bool maybe_executed) {
   const int64_t began_ns = options_.clock->MonotonicNs();
-  bool maybe_executed = false;
   for (;;) {
     const std::optional<kv::RangeId> range = options_.ranges->WholeRange(batch);
     if (!range.has_value()) {
@@ -320,7 +324,7 @@ Task<RoutedResponse> Router::Send(const BatchRequest& batch, const ReadTime* tim
         torn.maybe_executed = maybe_executed;
         co_return torn;
       }
-      co_return co_await SendParts(batch, options_.ranges->SplitBatch(batch), time);
+      co_return co_await SendParts(batch, options_.ranges->SplitBatch(batch), time, maybe_executed);
     }
     RoutedResponse routed = co_await SendTo(*range, batch, time, &maybe_executed);
     if (routed.ok()) co_return routed;
@@ -363,14 +367,14 @@ Task<std::optional<kv::WantsReply>> Router::AskGateway(kv::TxnId txn, kv::Timest
   co_return std::move(*wants);
 }
 
-Task<void> Router::SendPart(const BatchRequest* part, const ReadTime* time,
+Task<void> Router::SendPart(const BatchRequest* part, const ReadTime* time, bool maybe_executed,
                             RoutedResponse* response, Promise<bool> done) {
-  *response = co_await Send(*part, time);
+  *response = co_await Route(*part, time, maybe_executed);
   done.Set(true);
 }
 
 Task<RoutedResponse> Router::SendParts(const BatchRequest& batch, std::vector<BatchPart> parts,
-                                       const ReadTime* time) {
+                                       const ReadTime* time, bool maybe_executed) {
   Executor* const executor = co_await CurrentExecutor{};
   std::vector<RoutedResponse> routed(parts.size());
   std::vector<std::optional<BatchResponse>> responses(parts.size());
@@ -384,14 +388,15 @@ Task<RoutedResponse> Router::SendParts(const BatchRequest& batch, std::vector<Ba
     }
     Promise<bool> done;
     others.push_back(done.GetFuture());
-    tasks_->Start(executor, SendPart(&parts[i].batch, time, &routed[i], std::move(done)));
+    tasks_->Start(executor,
+                  SendPart(&parts[i].batch, time, maybe_executed, &routed[i], std::move(done)));
   }
   std::vector<bool> sent(parts.size(), true);
   bool refused = false;
   for (size_t i : in_turn) {
     sent[i] = !refused;
     if (refused) continue;
-    routed[i] = co_await Send(parts[i].batch, time);
+    routed[i] = co_await Route(parts[i].batch, time, maybe_executed);
     refused = !routed[i].ok();
   }
   for (Future<bool>& done : others) co_await std::move(done);

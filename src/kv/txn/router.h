@@ -161,6 +161,9 @@ class Router {
  private:
   class Attempts;
 
+  // `maybe_executed`: the batch is part of one whose answer was lost before its range split.
+  Task<RoutedResponse> Route(const kv::BatchRequest& batch, const ReadTime* time,
+                             bool maybe_executed);
   Task<RoutedResponse> SendTo(kv::RangeId range, const kv::BatchRequest& batch,
                               const ReadTime* time, bool* maybe_executed);
   // Returns a replica that may serve the batch without being the leaseholder, if there is one.
@@ -169,9 +172,9 @@ class Router {
   Task<std::optional<RoutedResponse>> TryFollower(kv::NodeId node, kv::RangeId range,
                                                   kv::BatchRequest batch);
   Task<RoutedResponse> SendParts(const kv::BatchRequest& batch, std::vector<BatchPart> parts,
-                                 const ReadTime* time);
-  Task<void> SendPart(const kv::BatchRequest* part, const ReadTime* time, RoutedResponse* response,
-                      Promise<bool> done);
+                                 const ReadTime* time, bool maybe_executed);
+  Task<void> SendPart(const kv::BatchRequest* part, const ReadTime* time, bool maybe_executed,
+                      RoutedResponse* response, Promise<bool> done);
   Task<bool> LookUp(const kv::BatchRequest& batch, const std::vector<kv::RangeInfo>& known);
   void Refresh(kv::RangeId range, const kv::BatchRequest& batch);
   int64_t PauseNs(int64_t pause_us);

@@ -3,6 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
 
 #include "kv/api/keys.h"
 #include "testing/virtual_time.h"
@@ -55,6 +58,63 @@ TEST(Router, FindsARangeWhoseReplicasWereAllReplaced) {
   EXPECT_EQ(first, true);
   EXPECT_EQ(second, true);
   EXPECT_EQ(look_ups, 1);
+}
+
+// Its range has split into `halves`, and both refuse all requests.
+struct NodeAfterSplit : NodeSender {
+  Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId, kv::BatchRequest) override {
+    if (std::exchange(loses_answer, false)) co_return std::nullopt;
+    if (halves.empty()) co_return kv::BatchResponse{.result = refusal};
+    co_return kv::BatchResponse{.result = kv::Refusal(kv::WrongRange{std::exchange(halves, {})})};
+  }
+
+  bool loses_answer = false;
+  std::vector<kv::RangeInfo> halves;
+  kv::Refusal refusal;
+};
+
+Task<void> SendThrough(Router* router, kv::BatchRequest batch,
+                       std::optional<RoutedResponse>* response) {
+  *response = co_await router->Send(batch);
+}
+
+bool IsAmbiguousAfterSplit(const kv::Refusal& refusal, bool loses_answer) {
+  VirtualTime time;
+  VirtualExecutor executor(&time, 1);
+  const kv::Key prefix = kv::keys::IndexPrefix(52, 1);
+  NodeAfterSplit node;
+  node.loses_answer = loses_answer;
+  node.refusal = refusal;
+  kv::RangeInfo range;
+  range.id = kv::RangeId(2);
+  range.span = {prefix, kv::keys::kGlobalMax};
+  range.generation = 1;
+  range.replicas = {kv::NodeId(1)};
+  RangeCache cache({.range = kv::RangeId(1), .replicas = range.replicas, .leaseholder = {}});
+  cache.Learn({range});
+  range.generation = 2;
+  node.halves = {range, range};
+  node.halves[0].span.end = node.halves[1].span.start = prefix + "m";
+  node.halves[1].id = kv::RangeId(3);
+  Router router({.nodes = &node, .ranges = &cache, .clock = &time.clock()}, Rng(1));
+  kv::BatchRequest batch;
+  batch.requests.emplace_back(kv::BulkWriteRequest{
+      .writes = {{prefix + "a", "1"}, {prefix + "z", "2"}}, .must_be_absent = true});
+  TaskScope scope;
+  std::optional<RoutedResponse> response;
+  scope.Spawn(&executor, SendThrough(&router, std::move(batch), &response));
+  EXPECT_TRUE(time.RunUntil(60'000, [&] { return response.has_value(); }));
+  return response.has_value() && std::holds_alternative<kv::Ambiguous>(response->refusal());
+}
+
+// The duplicate may be the write's own row, and the unavailable range may have executed it.
+TEST(Router, RemembersALostAnswerAfterASplit) {
+  for (const kv::Refusal& refusal :
+       {kv::Refusal(kv::DuplicateKey{}), kv::Refusal(kv::Unavailable{})}) {
+    SCOPED_TRACE(kv::ToString(refusal));
+    EXPECT_TRUE(IsAmbiguousAfterSplit(refusal, /*loses_answer=*/true));
+    EXPECT_FALSE(IsAmbiguousAfterSplit(refusal, /*loses_answer=*/false));
+  }
 }
 
 }  // namespace

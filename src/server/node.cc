@@ -186,11 +186,11 @@ sql::DroppedRowsOptions Node::MakeDroppedRowsOptions() {
           return peer.second.alive && peer.second.state.disk_full;
         });
     if (is_full) return false;
-    if (!cluster_settings_.known()) return true;
+    if (cluster_settings_.read_at() < dropped_at) return true;
     const kv::Timestamp protected_time(cluster_settings_.protected_time());
     if (is_short && (protected_time.empty() || protected_time > dropped_at)) return false;
     const int64_t now_us = clock_.Now().wall_us();
-    return now_us - dropped_at.wall_us() < kv::HistoryKeptUs(cluster_settings_, now_us);
+    return now_us - dropped_at.wall_us() < kv::CollectableAgeUs(cluster_settings_, now_us);
   };
   return dropped;
 }
@@ -223,9 +223,9 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.locality = options_.locality;
   store.disk_bytes = seams_.disk_bytes;
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
-  store.gc_ttl_us = [this]() -> std::optional<int64_t> {
+  store.gc_ttl_us = [this](kv::Timestamp now) -> std::optional<int64_t> {
     if (!cluster_settings_.known()) return std::nullopt;
-    return kv::HistoryKeptUs(cluster_settings_, clock_.Now().wall_us());
+    return kv::CollectableAgeUs(cluster_settings_, now.wall_us());
   };
   store.reads_from = [this] { return db_->ReadsFrom(); };
   // A shorter lag would close each timestamp that a remote commit tries before its writes arrive.

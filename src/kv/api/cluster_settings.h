@@ -154,7 +154,12 @@ class ClusterSettings {
   uint64_t protected_time() const { return protected_time_; }
   void SetProtectedTime(uint64_t raw) { protected_time_ = raw; }
 
+  // The timestamp at which the values were last read. Set it after them, and get it before them.
+  Timestamp read_at() const { return Timestamp(read_at_); }
+  void SetReadAt(Timestamp at) { read_at_ = at.raw(); }
+
  private:
+  std::atomic<uint64_t> read_at_ = 0;
   std::atomic<uint64_t> protected_time_ = 0;
   std::array<std::atomic<int64_t>, kClusterSettings.size()> values_;
   std::atomic<bool> known_ = false;
@@ -167,6 +172,13 @@ inline int64_t HistoryKeptUs(const ClusterSettings& settings, int64_t now_us) {
     ttl_us = std::max(ttl_us, now_us - oldest.wall_us() + 1);
   }
   return std::min(ttl_us, kGcTtl.highest * 1000);
+}
+
+// Returns how old a replaced version must be before this node may remove it. It counts from the
+// last read of the settings, because a later commit may have protected a time or raised the TTL.
+inline int64_t CollectableAgeUs(const ClusterSettings& settings, int64_t now_us) {
+  const int64_t read_us = std::min(settings.read_at().wall_us(), now_us);
+  return std::min(now_us - read_us + HistoryKeptUs(settings, read_us), kGcTtl.highest * 1000);
 }
 
 }  // namespace steno::kv

@@ -62,7 +62,8 @@ bool DecodeByKey(KeyView local, Key* key, ByKeyKind* kind);
 // --- system ---
 Key Setting(std::string_view name);
 // The value is a Timestamp::raw() in decimal. Until the key is deleted, and for a day at most, the
-// garbage collector keeps what is needed to read at that time or later.
+// garbage collector keeps what is needed to read at that time or later. The time must not be more
+// than steno.gc_ttl before the commit that first writes the key.
 Key ProtectedTime(std::string_view owner);
 Span ProtectedTimes();
 Key IdCounter(std::string_view name);  // the next unused id of a kind

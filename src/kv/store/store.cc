@@ -342,10 +342,11 @@ void Store::PublishDescriptor(const range::Replica& replica) {
 }
 
 std::optional<GcHorizonInput> Store::HorizonInput() const {
+  const kv::Timestamp now = options_.clock->Now();
   const std::optional<int64_t> ttl_us =
-      options_.gc_ttl_us ? options_.gc_ttl_us() : std::optional<int64_t>();
+      options_.gc_ttl_us ? options_.gc_ttl_us(now) : std::optional<int64_t>();
   if (!ttl_us.has_value()) return std::nullopt;
-  return GcHorizonInput{.now = options_.clock->Now(),
+  return GcHorizonInput{.now = now,
                         .ttl_us = *ttl_us,
                         .max_offset_us = options_.clock->max_offset_us(),
                         .reads_from = options_.reads_from(),

@@ -98,6 +98,8 @@ class Store {
   GcStats gc_stats() const { return gc_queue_.stats(); }
   // No transaction of any node reads below it, now or later. Zero: it is not known. Thread-safe.
   kv::Timestamp ReadsFrom() const;
+  // Returns the GcHorizon that this store would use for a range that it leads.
+  kv::Timestamp CollectableUpTo() const;
 
   // Gives the state of every range to `done`, on the strand.
   void Status(std::function<void(std::vector<RangeStatus>)> done);
@@ -115,7 +117,6 @@ class Store {
   void OnSplit(range::Split split);
   void Forget(kv::RangeId range);
   std::optional<GcHorizonInput> HorizonInput() const;
-  kv::Timestamp CollectableUpTo() const;
 
   StoreOptions options_;
   Strand strand_;

@@ -287,7 +287,7 @@ inline void StoreGroup::Start(int n) {
   options.tuning = options_.tuning;
   options.collector = life->executor.get();
   if (options_.gc_ttl_ms != 0) {
-    options.gc_ttl_us = [this] { return options_.gc_ttl_ms * 1000; };
+    options.gc_ttl_us = [this](kv::Timestamp) { return options_.gc_ttl_ms * 1000; };
   }
   const auto reads_from = [&node, clock = life->clock.get()] {
     return node.reads_from.has_value() ? *node.reads_from : clock->Now();

@@ -61,8 +61,8 @@ struct StoreOptions {
 
   int64_t tick_ns = raft::Config().tick_ns;
   Tuning tuning;
-  // How old versions become before they are collected; nothing: not known yet. May be empty.
-  std::function<std::optional<int64_t>()> gc_ttl_us;
+  // Returns the age at `now` above which versions are collected, if it is known. May be empty.
+  std::function<std::optional<int64_t>(kv::Timestamp now)> gc_ttl_us;
   // No transaction of this node reads below it, now or later.
   std::function<kv::Timestamp()> reads_from;
   // How far the closed timestamp lags. May be empty: the store closes nothing.

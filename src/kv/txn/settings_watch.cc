@@ -42,6 +42,7 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
   const auto read = co_await txn->MultiGet(std::move(keys), {});
   kv::KvResult<uint64_t> protected_time = 0;
   if (read.has_value()) protected_time = co_await ReadProtectedTime(txn.get());
+  const kv::Timestamp read_at = txn->read_timestamp();
   co_await txn->Rollback();
   if (!read.has_value() || !protected_time.has_value()) co_return;
   settings->SetProtectedTime(*protected_time);
@@ -57,6 +58,7 @@ Task<void> ReadSettings(kv::Db* db, kv::ClusterSettings* settings, ReplicationFa
   if (!factors->Update(read->back().value.value_or(""))) {
     LOG_ERROR("settings: the replication factors are corrupt");
   }
+  settings->SetReadAt(read_at);
   settings->SetKnown();
 }
 

@@ -52,17 +52,29 @@ std::unique_ptr<kv::Txn> Begin(kv::Db* db, bool read_only = false) {
   return db->Begin({.label = "clean-up", .read_only = read_only});
 }
 
-// Where the record cannot be read, clearing will not succeed either.
-Task<void> WaitForBackup(kv::Db* db) {
+// Returns the number at `key`, if there is one. Retries until the read succeeds, because the
+// dropped rows can be in a range that is available while this one is not.
+Task<std::optional<int64_t>> ReadNumberWithRetries(kv::Db* db, kv::Key key) {
+  constexpr int64_t kRetryNs = 5'000'000'000;
   for (;;) {
     const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
-    const auto hold = co_await txn->Get(BackupHoldKey(), {});
+    const auto read = co_await txn->Get(key, {});
     co_await txn->Rollback();
-    int64_t until_us = 0;
-    const bool held =
-        hold.has_value() && hold->value.has_value() && absl::SimpleAtoi(*hold->value, &until_us);
+    if (read.has_value()) {
+      int64_t number = 0;
+      if (!absl::SimpleAtoi(read->value.value_or(""), &number)) co_return std::nullopt;
+      co_return number;
+    }
+    LOG_INFO("sql: dropped rows stay for now error={}", read.error().message);
+    co_await Sleep(kRetryNs);
+  }
+}
+
+Task<void> WaitForBackup(kv::Db* db) {
+  for (;;) {
+    const int64_t until_us = (co_await ReadNumberWithRetries(db, BackupHoldKey())).value_or(0);
     const int64_t left_us = until_us - db->Now().wall_us();
-    if (!held || left_us <= 0) co_return;
+    if (left_us <= 0) co_return;
     co_await Sleep(left_us * kNsPerUs);
   }
 }
@@ -73,17 +85,11 @@ Task<void> WaitForNextBackup(kv::Db* db, kv::Timestamp dropped) {
   constexpr int64_t kWaitUsMax = 1'800'000'000;
   constexpr int64_t kLookAgainNs = 5'000'000'000;
   for (;;) {
-    std::vector<kv::Key> keys = {BackedUpToKey(), kv::keys::Setting(kv::kGcTtl.name)};
-    const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
-    const auto read = co_await txn->MultiGet(std::move(keys), {});
-    co_await txn->Rollback();
-    int64_t upto_us = 0;
-    if (!read.has_value() || !absl::SimpleAtoi((*read)[0].value.value_or(""), &upto_us)) co_return;
-    int64_t ttl_ms = 0;
-    if (!absl::SimpleAtoi((*read)[1].value.value_or(""), &ttl_ms))
-      ttl_ms = kv::kGcTtl.default_value;
-    const int64_t until_us = upto_us + std::min(ttl_ms * 1000, kWaitUsMax);
-    if (upto_us > dropped.wall_us() || db->Now().wall_us() > until_us) co_return;
+    const auto upto_us = co_await ReadNumberWithRetries(db, BackedUpToKey());
+    if (!upto_us.has_value() || *upto_us > dropped.wall_us()) co_return;
+    const auto ttl_ms = co_await ReadNumberWithRetries(db, kv::keys::Setting(kv::kGcTtl.name));
+    const int64_t wait_us = std::min(ttl_ms.value_or(kv::kGcTtl.default_value) * 1000, kWaitUsMax);
+    if (db->Now().wall_us() > *upto_us + wait_us) co_return;
     co_await Sleep(kLookAgainNs);
   }
 }

@@ -23,21 +23,21 @@ int64_t AmountOf(std::string_view value) {
 
 Task<bool> HistoryWorkload::Setup(Gateway gateway) {
   if (consumed_.empty()) {
-    const kv::Timestamp from = gateway.db->Now().Plus(1'000'000);
-    if (!co_await Protect(gateway.db, from)) co_return false;
-    // Every node reads the protected time within a second, and all clocks pass it.
-    co_await Sleep(2'000'000'000);
-    consumed_ = from;
-    copies_[from] = {};
+    // The commit can take longer than steno.gc_ttl, so only the times from it on are safe.
+    const auto from = co_await Protect(gateway.db, gateway.db->Now());
+    if (!from.has_value()) co_return false;
+    co_await gateway.db->AwaitClocksPast(*from);
+    consumed_ = *from;
+    copies_[*from] = {};
   }
   co_return co_await WriteRows(gateway.db, kHistoryTable, accounts_,
                                [](int) { return std::to_string(kOpeningBalance); });
 }
 
-Task<bool> HistoryWorkload::Protect(kv::Db* db, kv::Timestamp from) {
+Task<kv::KvResult<kv::Timestamp>> HistoryWorkload::Protect(kv::Db* db, kv::Timestamp from) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "protect"});
   txn->Put(kv::keys::ProtectedTime("history"), std::to_string(from.raw()));
-  co_return (co_await txn->Commit()).has_value();
+  co_return co_await txn->Commit();
 }
 
 Task<void> HistoryWorkload::RunOp(OpContext context) {

@@ -39,7 +39,8 @@ class HistoryWorkload : public Workload {
   Task<bool> ReadPast(kv::Db* db, kv::Timestamp at);
   Task<bool> Consume(kv::Db* db, kv::Timestamp upto);
   Task<bool> ReadToEnd(Gateway gateway);
-  Task<bool> Protect(kv::Db* db, kv::Timestamp from);
+  // Returns the commit timestamp.
+  Task<kv::KvResult<kv::Timestamp>> Protect(kv::Db* db, kv::Timestamp from);
   void ApplyWindow(std::vector<kv::Change> changes);
 
   const int accounts_;

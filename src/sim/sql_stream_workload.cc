@@ -19,16 +19,6 @@ sql::ReplicationEnv EnvOf(const SqlConnection& sql) {
   return sql::ReplicationEnvOf(dynamic_cast<sql::SessionFactoryImpl&>(sql.sessions()).services());
 }
 
-// The simulator's steno.gc_ttl can be shorter than the time until all nodes know of a new slot.
-Task<bool> HoldGarbageCollection(kv::Db* db, bool holds) {
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "protect"});
-  kv::Key key = kv::keys::ProtectedTime("stream");
-  holds ? txn->Put(std::move(key), std::to_string(db->Now().raw())) : txn->Delete(std::move(key));
-  if (!(co_await txn->Commit()).has_value()) co_return false;
-  if (holds) co_await Sleep(3'000'000'000);
-  co_return true;
-}
-
 // Returns whether nothing of the operation log is left.
 Task<bool> DropSlotAndLog(Gateway gateway) {
   constexpr int64_t kRoundEveryNs = 1'000'000'000;
@@ -73,14 +63,12 @@ Task<bool> SqlStreamWorkload::Setup(Gateway gateway) {
       "CREATE TABLE IF NOT EXISTS streamed (id bigint PRIMARY KEY, v bigint NOT NULL, pad text);"
       "ALTER TABLE streamed REPLICA IDENTITY FULL");
   if (!has_table) co_return false;
-  if (!co_await HoldGarbageCollection(gateway.db, true)) co_return false;
   // An earlier attempt may have created it.
   (void)co_await gateway.sql->Run(
       "SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
   const SqlAnswer slots =
       co_await gateway.sql->Run("SELECT 1 FROM pg_replication_slots WHERE NOT temporary");
-  if (!slots.has_value() || slots->rows.empty()) co_return false;
-  co_return co_await HoldGarbageCollection(gateway.db, false);
+  co_return slots.has_value() && !slots->rows.empty();
 }
 
 Task<void> SqlStreamWorkload::RunSqlOp(OpContext context) {

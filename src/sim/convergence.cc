@@ -153,9 +153,8 @@ Convergence::Replicas Convergence::AllReplicas() {
   return replicas;
 }
 
-bool Convergence::ReplicasAgree() {
+bool Convergence::AreComplete(const Replicas& all) const {
   const size_t nodes = cluster_->members().size();
-  const Replicas all = AllReplicas();
   for (const auto& [range, replicas] : all) {
     const store::RangeStatus& first = replicas.begin()->second;
     const range::RangeDescriptor& descriptor = first.descriptor;
@@ -165,11 +164,21 @@ bool Convergence::ReplicasAgree() {
     if (first.voters != replicas.size() && replicas.size() != nodes) return false;
     for (const auto& [n, status] : replicas) {
       if (status.descriptor != descriptor || !descriptor.FindNode(SimCluster::id(n))) return false;
+    }
+  }
+  return !all.empty();
+}
+
+bool Convergence::ReplicasAgree() {
+  const Replicas all = AllReplicas();
+  for (const auto& [range, replicas] : all) {
+    const store::RangeStatus& first = replicas.begin()->second;
+    for (const auto& [n, status] : replicas) {
       if (status.applied != first.applied || status.applied != status.last_index) return false;
       if (status.defers_writes) return false;
     }
   }
-  return !all.empty();
+  return AreComplete(all);
 }
 
 uint64_t Convergence::PlannerOrders() {

@@ -32,6 +32,9 @@ class Convergence {
   // Until each range has its voters, all of them have applied its whole log, and no node holds any
   // other replica.
   bool WaitForReplicas(int64_t deadline_ns);
+  // Whether every range has all its voters, although they may still be applying writes.
+  bool HasAllReplicas() { return AreComplete(AllReplicas()); }
+  std::string DescribeReplicas();
   // A write through every node within kRecoveryNs; else what is wrong.
   std::vector<std::string> WriteEverywhere();
   // The rows of what was dropped go, whatever became of the gateways that dropped it; else what is
@@ -58,10 +61,10 @@ class Convergence {
   using Replicas = std::map<kv::RangeId, std::map<int, store::RangeStatus>>;
 
   Replicas AllReplicas();
+  bool AreComplete(const Replicas& all) const;
   bool ReplicasAgree();
   uint64_t PlannerOrders();
   std::vector<std::string> FindDifferences();
-  std::string DescribeReplicas();
 
   SimScheduler* const scheduler_;
   SimCluster* const cluster_;

@@ -285,9 +285,11 @@ class Run {
     if (!nemesis_.SplitBetweenRows(drawn_.borders, &convergence, deadline_ns)) {
       Violation("the rows could not be put into several ranges");
     }
-    // Faults begin with a full set of replicas, or now and then without.
-    if (drawn_.keys % 4 != 0 && !convergence.WaitForReplicas(deadline_ns)) {
-      Violation("the replicas were not made");
+    // Faults begin with a full set of replicas, or now and then without. They may never be idle,
+    // because the log of a replication slot is maintained once per steno.gc_ttl.
+    if (drawn_.keys % 4 != 0 && !convergence.WaitForReplicas(deadline_ns) &&
+        !convergence.HasAllReplicas()) {
+      Violation("the replicas were not made:" + convergence.DescribeReplicas());
     }
     return violations_.empty();
   }

@@ -184,6 +184,10 @@ TEST(SimSeeds, NoVoterIsRemovedJustAfterAZoneIsLost) {
   EXPECT_EQ(RunSeeds(732219, 1), 0);
 }
 
+TEST(SimSeeds, FaultsBeginAlthoughBackgroundJobsKeepWriting) {
+  EXPECT_EQ(RunSeeds(1390015, 1, {"all"}, {"sql_stream", "history"}), 0);
+}
+
 TEST(SimSeeds, Merges) {
   const Names faults = {"merge", "split", "join", "crash", "pause", "weather", "skew"};
   Counters counted;

@@ -55,7 +55,8 @@ class ValuesBelow {
 
   size_t size() const { return fields_.size(); }
   size_t Count(Look look) const { return static_cast<size_t>(std::ranges::count(looks_, look)); }
-  bool Mostly(Look look) const { return size() > 0 && Count(look) * 5 >= size() * 4; }
+  bool IsMost(size_t count) const { return size() > 0 && count * 5 >= size() * 4; }
+  bool Mostly(Look look) const { return IsMost(Count(look)); }
   template <typename Predicate>
   size_t CountIf(Predicate holds) const {
     return static_cast<size_t>(
@@ -188,11 +189,11 @@ Vote VoteOfText(const std::vector<Field>& fields, size_t at, const ValuesBelow& 
   const TextPattern pattern = PatternOf(fields[at]);
   const auto has_pattern = [&](const Field& one) { return PatternOf(one) == pattern; };
   if (pattern == TextPattern::kNone) {
-    const bool is_above_patterns = below.CountIf(has_pattern) * 5 <= below.size();
+    const bool is_above_patterns = below.IsMost(below.size() - below.CountIf(has_pattern));
     return is_above_patterns || VoteOf(fields, at, below) == Vote::kName ? Vote::kName
                                                                          : Vote::kNone;
   }
-  if (below.CountIf(has_pattern) * 5 < below.size() * 4) return Vote::kNone;
+  if (!below.IsMost(below.CountIf(has_pattern))) return Vote::kNone;
   // Linked data names its columns by URL.
   if (pattern == TextPattern::kUrl) return Vote::kEither;
   if (pattern != TextPattern::kDigits) return Vote::kValue;

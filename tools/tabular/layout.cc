@@ -175,12 +175,20 @@ size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* la
   return names;
 }
 
+std::string MayBeHeader(const Row& row, std::string_view flag) {
+  return fmt::format("line {} is read as data, but may be a header; {} reads it so", row.line,
+                     flag);
+}
+
 // FindNames takes any row of text for the header. Returns the end of `rows` if that row is data.
 size_t ConfirmNames(const std::vector<Row>& rows, size_t names, Layout* layout) {
   const HeaderVerdict verdict = JudgeTextRow(std::span(rows).subspan(names));
   if (verdict == HeaderVerdict::kNames) return names;
   // Without a header, titles above the row would be loaded as data.
-  if (verdict == HeaderVerdict::kData && names == 0) return rows.size();
+  if (verdict == HeaderVerdict::kData && names == 0) {
+    layout->remarks.push_back(MayBeHeader(rows[0], "--header=on"));
+    return rows.size();
+  }
   layout->remarks.push_back(
       fmt::format("line {} is read as the header, but may be data; --header=off reads it so",
                   rows[names].line));
@@ -215,8 +223,7 @@ size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& op
     // Without evidence for this row, --header=on takes the first one.
     const std::string flag =
         IsData(verdict) && at > 0 ? fmt::format("--header-line={}", full->line) : "--header=on";
-    layout->remarks.push_back(fmt::format(
-        "line {} is read as data, but may be a header; {} reads it so", full->line, flag));
+    layout->remarks.push_back(MayBeHeader(*full, flag));
   }
   return rows.size();
 }

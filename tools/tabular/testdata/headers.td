@@ -617,6 +617,7 @@ CREATE TABLE t (
 Ann	01994
 Bob	10001
 Cy	02139
+line 1 is read as data, but may be a header; --header=on reads it so
 
 import remarks
 ann@example.com
@@ -628,6 +629,7 @@ CREATE TABLE t (
 );
 ann@example.com
 bob@example.com
+line 1 is read as data, but may be a header; --header=on reads it so
 
 import remarks
 Ann,TRUE
@@ -640,6 +642,7 @@ CREATE TABLE t (
 );
 Ann	TRUE
 Bob	false
+line 1 is read as data, but may be a header; --header=on reads it so
 line 1, column "column_2": "TRUE" is stored as "true"; --text=column_2 keeps it
 
 import remarks header=on

@@ -34,6 +34,18 @@ if(MOLD)
   set(CMAKE_CXX_LINK_EXECUTABLE
       "<CMAKE_CXX_COMPILER> <FLAGS> <CMAKE_CXX_LINK_FLAGS> <LINK_FLAGS> -o <TARGET> <LINK_LIBRARIES> <OBJECTS>")
 endif()
+
+# Profile-guided optimization, for the modules that are compiled with -O2.
+set(STENO_PROFILE "" CACHE STRING "Empty, `generate`, or the profile to optimize with")
+if(STENO_PROFILE STREQUAL "generate")
+  set(STENO_PROFILE_FLAGS -fprofile-generate)
+  # mold 1.10 can crash on instrumented objects.
+  add_link_options(-fprofile-generate -fuse-ld=lld)
+elseif(STENO_PROFILE)
+  # Users run code that the training does not, so it must not be optimized for size.
+  set(STENO_PROFILE_FLAGS -fprofile-use=${STENO_PROFILE} -mllvm=-pgso=false -Wno-backend-plugin)
+endif()
+
 # Paths in messages and debug information are relative to the checkout.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Everywhere, since a precompiled header fits only if the language options are the same.

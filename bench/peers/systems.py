@@ -220,6 +220,12 @@ class Steno:
                 node.join = ",".join(far)
         self._started.start()
 
+    def drain(self) -> None:
+        """Ends each node with SIGTERM. `stop` must still be called."""
+        for node in self._cluster.nodes:
+            if (status := node.stop()) != 0:
+                raise RuntimeError(f"{node.name} exited with {status}")
+
     def stop(self):
         if self._relay:
             self._relay.stop()

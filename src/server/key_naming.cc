@@ -6,7 +6,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/mvcc/mvcc.h"
-#include "sql/catalog/border_names.h"
+#include "sql/catalog/describe/border_names.h"
 #include "sql/parser/parser.h"
 
 namespace steno::server {

@@ -16,8 +16,8 @@
 #include "server/health_service.h"
 #include "server/monitor_service.h"
 #include "sql/catalog/bootstrap.h"
-#include "sql/catalog/changed_columns.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/rows/changed_columns.h"
 #include "sql/session/factory.h"
 #include "sql/subscriber/replication_service.h"
 

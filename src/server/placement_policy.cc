@@ -10,7 +10,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/num_replicas.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 
 namespace steno::server {
 namespace {

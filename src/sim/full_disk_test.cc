@@ -7,7 +7,7 @@
 #include "kv/api/keys.h"
 #include "sim/operator.h"
 #include "sim/three_nodes_test_util.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 
 namespace steno::sim {
 namespace {

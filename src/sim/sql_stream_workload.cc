@@ -6,7 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "kv/api/placement_records.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/replication/log_maintenance.h"
 #include "sql/session/factory.h"
 

@@ -15,7 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/sequence_value.h"
+#include "sql/catalog/objects/sequence_value.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/types/format_settings.h"
 

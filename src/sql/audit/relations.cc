@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/plan/read_ordinals.h"
 
 namespace steno::sql {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/plan/physical.h"
 
 namespace steno::sql {

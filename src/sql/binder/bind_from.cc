@@ -10,7 +10,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/table_sample.h"
-#include "sql/catalog/key_versions.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"

@@ -9,7 +9,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/values.h"

@@ -12,8 +12,8 @@
 #include "sql/binder/partitions.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/key_versions.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/key_versions.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 

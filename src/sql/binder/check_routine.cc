@@ -15,7 +15,7 @@
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/variables.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"

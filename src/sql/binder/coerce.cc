@@ -7,7 +7,7 @@
 #include "sql/binder/object_names.h"
 #include "sql/binder/search_objects.h"
 #include "sql/binder/user_casts.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/coercion.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sql/binder/standalone.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"

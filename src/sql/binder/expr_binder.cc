@@ -17,7 +17,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/user_casts.h"
 #include "sql/binder/user_operators.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"

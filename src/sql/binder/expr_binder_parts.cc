@@ -9,7 +9,7 @@
 #include "sql/binder/name_log.h"
 #include "sql/binder/query_log.h"
 #include "sql/binder/result_name.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/expr/assign_parts.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"

@@ -6,7 +6,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/user_casts.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 
 namespace steno::sql {

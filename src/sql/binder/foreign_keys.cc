@@ -10,7 +10,7 @@
 #include "sql/binder/partitions.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/foreign_key_switch.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -1,6 +1,6 @@
 #include "sql/binder/limit_errors.h"
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/plan/told_columns.h"
 
 namespace steno::sql {

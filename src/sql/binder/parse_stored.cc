@@ -6,7 +6,7 @@
 
 #include "sql/binder/bind_json.h"
 #include "sql/binder/define_view.h"
-#include "sql/catalog/builtin_routines.h"
+#include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"

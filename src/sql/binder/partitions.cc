@@ -5,7 +5,7 @@
 
 #include "base/status_macros.h"
 #include "sql/binder/computed.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 
 namespace steno::sql {
 namespace {

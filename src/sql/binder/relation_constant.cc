@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "sql/binder/name_log.h"
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/no_session.h"
-#include "sql/catalog/relation_name.h"
+#include "sql/catalog/describe/no_session.h"
+#include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/object_literals.h"
 #include "sql/types/errors.h"

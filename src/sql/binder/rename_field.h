@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
 
 namespace steno::sql {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "sql/binder/name_log.h"
-#include "sql/catalog/relation_name.h"
+#include "sql/catalog/describe/relation_name.h"
 #include "sql/expr/search_calls.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"

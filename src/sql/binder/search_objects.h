@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/binder/bind_context.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 
 namespace steno::sql {
 

@@ -6,7 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/name_log.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"

@@ -5,7 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/name_log.h"
 #include "sql/binder/user_casts.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/stored_relations.h"

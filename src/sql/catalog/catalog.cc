@@ -4,15 +4,15 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/access/final_access.h"
+#include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/access/past_access.h"
 #include "sql/catalog/catalog_records.h"
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/final_access.h"
-#include "sql/catalog/initial_settings.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/key_names.h"
-#include "sql/catalog/leading_entries.h"
-#include "sql/catalog/past_access.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/type_names.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -45,7 +45,7 @@
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/snapshot_cache.h"
+#include "sql/catalog/snapshot/snapshot_cache.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {

@@ -5,8 +5,8 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/leading_entries.h"
-#include "sql/catalog/publications.h"
+#include "sql/catalog/replication/leading_entries.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql::catalog_records {

@@ -4,11 +4,11 @@
 #include <charconv>
 
 #include "base/status_macros.h"
-#include "sql/catalog/builtin_domains.h"
-#include "sql/catalog/builtin_routines.h"
 #include "sql/catalog/catalog_records.h"
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/builtin_domains.h"
+#include "sql/catalog/objects/builtin_routines.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"

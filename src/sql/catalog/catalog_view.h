@@ -15,9 +15,9 @@
 
 #include "kv/api/access.h"
 #include "kv/api/types.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/roles.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {

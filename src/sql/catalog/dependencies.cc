@@ -7,12 +7,12 @@
 #include <string_view>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/builtin_domains.h"
-#include "sql/catalog/builtin_routines.h"
+#include "sql/catalog/access/final_access.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/domain_arrays.h"
-#include "sql/catalog/final_access.h"
+#include "sql/catalog/objects/builtin_domains.h"
+#include "sql/catalog/objects/builtin_routines.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/object_literals.h"

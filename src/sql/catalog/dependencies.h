@@ -31,7 +31,7 @@
 #include <vector>
 
 #include "kv/api/txn.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/sql_error.h"
 

@@ -7,13 +7,13 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "sql/catalog/definitions.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
-#include "sql/catalog/domain_arrays.h"
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/templates.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/catalog/templates.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/types/multirange.h"
 #include "sql/types/network.h"
 #include "sql/types/own_ranges.h"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "sql/catalog/builtin_domains.h"
-#include "sql/catalog/domain_arrays.h"
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/objects/builtin_domains.h"
+#include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/hstore.h"
 #include "sql/types/lsn.h"

@@ -10,7 +10,7 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/types/row_codec.h"
 

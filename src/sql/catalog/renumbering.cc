@@ -4,9 +4,9 @@
 #include <charconv>
 #include <memory>
 
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/streamed_tables.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/expr/object_literals.h"
 #include "sql/types/own_ranges.h"
 #include "sql/types/values.h"

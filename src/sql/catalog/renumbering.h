@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/datum.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 
 namespace steno::sql {
 

@@ -5,9 +5,9 @@
 #include "base/encoding.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog_records.h"
-#include "sql/catalog/publications.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/publications.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

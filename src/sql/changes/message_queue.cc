@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/publications.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/types/lsn.h"
 
 namespace steno::sql {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "sql/catalog/capture.h"
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/publications.h"
+#include "sql/catalog/replication/capture.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/expr.h"
 #include "sql/types/format_settings.h"

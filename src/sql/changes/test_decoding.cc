@@ -5,7 +5,7 @@
 #include <map>
 
 #include "absl/strings/str_replace.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/parser/parser.h"
 #include "sql/types/bit_string.h"

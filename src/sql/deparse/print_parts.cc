@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "sql/binder/collations.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/expr/sql_json.h"

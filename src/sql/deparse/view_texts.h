@@ -8,7 +8,7 @@
 
 #include "sql/binder/define_view.h"
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/query_texts.h"
+#include "sql/catalog/describe/query_texts.h"
 #include "sql/types/format_settings.h"
 
 namespace steno::sql {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/partition_bounds.h"
+#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/exec/operators.h"
 #include "sql/plan/scan_spans.h"
 #include "sql/types/compare.h"

@@ -7,9 +7,9 @@
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/entry_size.h"
-#include "sql/catalog/inverted_index.h"
-#include "sql/catalog/vector_index.h"
+#include "sql/catalog/rows/entry_size.h"
+#include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/rows/vector_index.h"
 
 namespace steno::sql {
 namespace {

@@ -22,7 +22,7 @@
 #include "kv/api/sorted_rows.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
-#include "sql/catalog/entry_encoder.h"
+#include "sql/catalog/rows/entry_encoder.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/memory_account.h"
 #include "sql/types/batch.h"

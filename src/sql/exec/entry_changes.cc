@@ -1,6 +1,6 @@
 #include "sql/exec/entry_changes.h"
 
-#include "sql/catalog/inverted_index.h"
+#include "sql/catalog/rows/inverted_index.h"
 
 namespace steno::sql {
 

@@ -8,7 +8,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/inverted_index.h"
+#include "sql/catalog/rows/inverted_index.h"
 #include "sql/exec/operators.h"
 #include "sql/optimizer/cost.h"
 #include "sql/types/errors.h"

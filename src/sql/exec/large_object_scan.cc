@@ -1,7 +1,7 @@
 // Scans pg_largeobject and pg_largeobject_metadata, which are too large to be filled at once.
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/large_objects.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/exec/operators.h"
 #include "sql/expr/array_lookups.h"

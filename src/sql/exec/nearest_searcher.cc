@@ -8,7 +8,7 @@
 
 #include "absl/strings/numbers.h"
 #include "base/status_macros.h"
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/exec/cell_prober.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/operators.h"

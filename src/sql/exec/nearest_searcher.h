@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "sql/catalog/vector_index.h"
+#include "sql/catalog/rows/vector_index.h"
 #include "sql/exec/exec.h"
 
 namespace steno::sql {

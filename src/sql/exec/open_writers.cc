@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 
 namespace steno::sql {
 

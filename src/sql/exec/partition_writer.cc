@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/partition_bounds.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_log.h"
 #include "sql/exec/row_storage.h"

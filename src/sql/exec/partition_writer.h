@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/exec/exec.h"
 #include "sql/types/row_buffer.h"
 

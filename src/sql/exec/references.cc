@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/key_presence.h"
 #include "sql/exec/operators.h"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/exec/charges.h"
 #include "sql/exec/row_writer.h"
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/pending_rows.h"
 #include "sql/exec/row_storage.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/program_codec.h"

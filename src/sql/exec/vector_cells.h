@@ -15,7 +15,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
-#include "sql/catalog/vector_index.h"
+#include "sql/catalog/rows/vector_index.h"
 #include "sql/types/vector/clustering.h"
 
 namespace steno::sql {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/check.h"
-#include "sql/catalog/large_objects.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/virtual/virtual_rows.h"
 #include "sql/exec/operators.h"
 #include "sql/exec/row_sieve.h"

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/partition_bounds.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_bounds.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/optimizer/physical_builder.h"
 #include "sql/plan/scan_spans.h"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/physical_builder.h"
 #include "sql/optimizer/search_selection.h"

@@ -5,7 +5,7 @@
 #include <span>
 #include <utility>
 
-#include "sql/catalog/key_versions.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/implies.h"

@@ -16,7 +16,7 @@
 #include <optional>
 #include <vector>
 
-#include "sql/catalog/table_stats.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/optimizer/known_values.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/plan/logical.h"

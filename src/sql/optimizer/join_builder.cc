@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/key_versions.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/nearest_selection.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "sql/catalog/table_stats.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/types/row_codec.h"

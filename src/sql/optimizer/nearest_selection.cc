@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "sql/catalog/vector_index.h"
+#include "sql/catalog/rows/vector_index.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/optimizer/implies.h"

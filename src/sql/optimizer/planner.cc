@@ -12,7 +12,7 @@
 #include "sql/binder/limit_errors.h"
 #include "sql/binder/partitions.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/optimizer/physical_builder.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/table_stats.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/expr/eval.h"
 #include "sql/parser/ast.h"
 #include "sql/plan/physical.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/inverted_index.h"
-#include "sql/catalog/key_versions.h"
+#include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/implies.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/expr/sequence_calls.h"

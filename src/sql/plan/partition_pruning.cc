@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "sql/catalog/partition_bounds.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_bounds.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/plan/scan_spans.h"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/synchronization/mutex.h"
-#include "sql/catalog/leading_entries.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/leading_entries.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
 #include "sql/schema/publications.h"

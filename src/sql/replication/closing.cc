@@ -8,8 +8,8 @@
 
 #include "base/log.h"
 #include "kv/api/keys.h"
-#include "sql/catalog/publications.h"
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/replication/publications.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/changes/log_format.h"
 #include "sql/changes/stream_catalog.h"
 #include "sql/types/sqlstate.h"

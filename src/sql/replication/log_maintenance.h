@@ -7,7 +7,7 @@
 // - deletes what all slots have passed.
 #pragma once
 
-#include "sql/catalog/capture.h"
+#include "sql/catalog/replication/capture.h"
 #include "sql/replication/environment.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/catalog/record_bytes.h"
-#include "sql/catalog/snapshot_of.h"
+#include "sql/catalog/snapshot/snapshot_of.h"
 #include "sql/changes/log_format.h"
 #include "sql/types/errors.h"
 

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/replication/environment.h"
 
 namespace steno::sql {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/expr/sequence_calls.h"
 #include "sql/replication/environment.h"
 #include "sql/schema/schema_change.h"

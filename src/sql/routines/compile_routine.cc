@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "sql/binder/standalone.h"
-#include "sql/catalog/builtin_routines.h"
-#include "sql/catalog/builtin_triggers.h"
+#include "sql/catalog/objects/builtin_routines.h"
+#include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/parser/parser.h"
 #include "sql/routines/routine_runner.h"
 #include "sql/routines/table_use.h"

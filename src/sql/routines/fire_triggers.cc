@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "sql/binder/parse_stored.h"
-#include "sql/catalog/routine_text.h"
+#include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/ast_print.h"
 #include "sql/routines/routine_call.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 
 namespace steno::sql {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/publications.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"

@@ -11,7 +11,7 @@
 #include "sql/binder/parse_stored.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"

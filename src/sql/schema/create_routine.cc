@@ -7,7 +7,7 @@
 #include "sql/binder/check_routine.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/languages.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plpgsql/parser.h"

@@ -5,7 +5,7 @@
 
 #include "sql/binder/routine_access.h"
 #include "sql/binder/user_operators.h"
-#include "sql/catalog/system_objects.h"
+#include "sql/catalog/describe/system_objects.h"
 #include "sql/expr/function.h"
 #include "sql/schema/definitions.h"
 #include "sql/types/errors.h"

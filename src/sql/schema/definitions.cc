@@ -8,7 +8,7 @@
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/system_objects.h"
+#include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/function.h"
 #include "sql/schema/object_address.h"

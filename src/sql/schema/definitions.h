@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/support_function.h"
 

@@ -10,7 +10,7 @@
 #include "sql/binder/foreign_keys.h"
 #include "sql/binder/parse_stored.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/foreign_key.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/exec/exclusions.h"
 #include "sql/schema/alter_table.h"
 #include "sql/types/errors.h"

@@ -1,5 +1,5 @@
 // CREATE EXTENSION and DROP EXTENSION.
-#include "sql/catalog/extensions.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"

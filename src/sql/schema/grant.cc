@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "sql/catalog/default_privileges.h"
-#include "sql/catalog/languages.h"
+#include "sql/catalog/access/default_privileges.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/schema/large_object_commands.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sql/catalog/index_method.h"
-#include "sql/catalog/inverted_index.h"
+#include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/rows/inverted_index.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/vector_definition.h"
 #include "sql/types/errors.h"

@@ -1,7 +1,7 @@
 // Large objects as statements name them. Internal to this directory.
 #pragma once
 
-#include "sql/catalog/large_objects.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {

@@ -6,9 +6,9 @@
 
 #include "base/utf8.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/open_writers.h"

@@ -6,7 +6,7 @@
 
 #include "base/utf8.h"
 #include "sql/binder/new_syntax.h"
-#include "sql/catalog/not_null_constraints.h"
+#include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

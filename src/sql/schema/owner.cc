@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/default_privileges.h"
+#include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/schema/large_object_commands.h"
 #include "sql/schema/object_address.h"

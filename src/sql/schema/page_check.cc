@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sql/binder/foreign_keys.h"
-#include "sql/catalog/entry_size.h"
+#include "sql/catalog/rows/entry_size.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/references.h"
 #include "sql/schema/partitions.h"

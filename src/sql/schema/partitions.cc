@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "sql/binder/partitions.h"
-#include "sql/catalog/partition_bounds.h"
+#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/partition_writer.h"
 #include "sql/schema/foreign_key.h"

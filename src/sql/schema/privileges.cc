@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "sql/catalog/domain_arrays.h"
-#include "sql/catalog/languages.h"
+#include "sql/catalog/access/languages.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/type_names.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/routines.h"
 #include "sql/types/errors.h"

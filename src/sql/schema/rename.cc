@@ -3,7 +3,7 @@
 
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/joins_by_name.h"
 #include "sql/schema/not_null_names.h"

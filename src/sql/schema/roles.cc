@@ -6,8 +6,8 @@
 #include <set>
 
 #include "auth/verifier.h"
-#include "sql/catalog/initial_settings.h"
-#include "sql/catalog/languages.h"
+#include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/schema/large_object_commands.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/privileges.h"

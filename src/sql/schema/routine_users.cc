@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/privileges.h"
 #include "sql/schema/routines.h"

@@ -7,7 +7,7 @@
 
 #include "sql/binder/rename_field.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/type_names.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
 

@@ -24,7 +24,7 @@
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/subscription_work.h"
+#include "sql/catalog/replication/subscription_work.h"
 #include "sql/exec/routines.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/expr/eval.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "sql/binder/standalone.h"
-#include "sql/catalog/sequence_value.h"
+#include "sql/catalog/objects/sequence_value.h"
 #include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"

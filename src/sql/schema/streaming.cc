@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/leading_entries.h"
-#include "sql/catalog/replication_records.h"
-#include "sql/catalog/streamed_tables.h"
+#include "sql/catalog/replication/leading_entries.h"
+#include "sql/catalog/replication/replication_records.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/log_format.h"
 #include "sql/changes/stream_catalog.h"
 #include "sql/exec/open_writers.h"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "sql/catalog/publications.h"
+#include "sql/catalog/replication/publications.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/key_versions.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"

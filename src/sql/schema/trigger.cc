@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "sql/binder/check_routine.h"
-#include "sql/catalog/builtin_triggers.h"
 #include "sql/catalog/foreign_key_switch.h"
+#include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/partitions.h"
 #include "sql/schema/privileges.h"

@@ -7,7 +7,7 @@
 #include "sql/binder/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/domain_arrays.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/privileges.h"

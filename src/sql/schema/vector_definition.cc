@@ -8,8 +8,8 @@
 
 #include "absl/strings/numbers.h"
 #include "base/status_macros.h"
-#include "sql/catalog/index_method.h"
-#include "sql/catalog/vector_classes.h"
+#include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/rows/vector_classes.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/errors.h"
 

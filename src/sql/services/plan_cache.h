@@ -20,7 +20,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
-#include "sql/catalog/named_type.h"
+#include "sql/catalog/objects/named_type.h"
 #include "sql/optimizer/planner.h"
 #include "sql/parser/parser.h"
 #include "sql/services/for_values.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/catalog/sequence_value.h"
+#include "sql/catalog/objects/sequence_value.h"
 
 namespace steno::sql {
 

@@ -36,7 +36,7 @@
 #include "absl/synchronization/mutex.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/sequence_value.h"
+#include "sql/catalog/objects/sequence_value.h"
 #include "sql/exec/sequence_tape.h"
 #include "sql/services/sequence_messages.h"
 

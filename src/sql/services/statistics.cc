@@ -11,7 +11,7 @@
 #include "base/log.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/stats_builder.h"
+#include "sql/catalog/rows/stats_builder.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/memory_account.h"

@@ -20,7 +20,7 @@
 #include "runtime/executor.h"
 #include "runtime/task.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/table_stats.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/sql_error.h"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/plan/foreign_keys.h"
 

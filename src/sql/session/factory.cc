@@ -5,7 +5,7 @@
 #include "auth/verifier.h"
 #include "base/log.h"
 #include "sql/activity/process_id.h"
-#include "sql/catalog/templates.h"
+#include "sql/catalog/objects/templates.h"
 #include "sql/exec/vector_indexes.h"
 #include "sql/schema/template_database.h"
 #include "sql/session/index_builds.h"

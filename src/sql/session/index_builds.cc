@@ -7,7 +7,7 @@
 
 #include "base/log.h"
 #include "kv/api/cluster_formats.h"
-#include "sql/catalog/inverted_index.h"
+#include "sql/catalog/rows/inverted_index.h"
 #include "sql/services/cluster_format.h"
 
 namespace steno::sql {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "absl/synchronization/mutex.h"
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/replication/environment.h"
 #include "sql/replication/source.h"
 #include "sql/results/text_sink.h"

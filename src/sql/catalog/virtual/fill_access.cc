@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sql/catalog/default_privileges.h"
-#include "sql/catalog/initial_settings.h"
+#include "sql/catalog/access/default_privileges.h"
+#include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/policy_query.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <map>
 
-#include "sql/catalog/definitions.h"
-#include "sql/catalog/extensions.h"
-#include "sql/catalog/system_objects.h"
+#include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"

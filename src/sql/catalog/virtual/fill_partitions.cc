@@ -1,6 +1,6 @@
 // pg_partitioned_table and pg_inherits.
-#include "sql/catalog/index_method.h"
-#include "sql/catalog/system_objects.h"
+#include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 
 namespace steno::sql {

@@ -1,13 +1,13 @@
 // pg_class and what hangs on it: namespaces, columns, defaults, indexes, constraints.
 #include <algorithm>
 
-#include "sql/catalog/index_method.h"
-#include "sql/catalog/not_null_constraints.h"
-#include "sql/catalog/partition_bounds.h"
-#include "sql/catalog/streamed_tables.h"
-#include "sql/catalog/system_objects.h"
+#include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/not_null_constraints.h"
+#include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
-#include "sql/catalog/type_names.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/text/collation.h"

@@ -1,9 +1,9 @@
 // Publications, replication slots and subscriptions.
 #include <algorithm>
 
-#include "sql/catalog/not_null_constraints.h"
-#include "sql/catalog/publications.h"
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/objects/not_null_constraints.h"
+#include "sql/catalog/replication/publications.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/lsn.h"

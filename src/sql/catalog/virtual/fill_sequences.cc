@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/catalog/definitions.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/extensions.h"
-#include "sql/catalog/large_objects.h"
-#include "sql/catalog/publications.h"
-#include "sql/catalog/type_names.h"
-#include "sql/catalog/vector_classes.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/objects/extensions.h"
+#include "sql/catalog/objects/large_objects.h"
+#include "sql/catalog/replication/publications.h"
+#include "sql/catalog/rows/vector_classes.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/multirange.h"

@@ -3,7 +3,7 @@
 
 #include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
-#include "sql/catalog/templates.h"
+#include "sql/catalog/objects/templates.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"

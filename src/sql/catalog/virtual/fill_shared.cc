@@ -3,7 +3,7 @@
 #include <set>
 
 #include "fmt/format.h"
-#include "sql/catalog/index_method.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"

@@ -2,7 +2,7 @@
 #include <set>
 
 #include "absl/strings/str_replace.h"
-#include "sql/catalog/definition_names.h"
+#include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "monitor/tables.h"
-#include "sql/catalog/border_names.h"
+#include "sql/catalog/describe/border_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/server_view.h"

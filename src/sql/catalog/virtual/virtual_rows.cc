@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/catalog/snapshot_memo.h"
+#include "sql/catalog/snapshot/snapshot_memo.h"
 
 namespace steno::sql {
 namespace {

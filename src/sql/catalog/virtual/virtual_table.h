@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/describe/query_texts.h"
 #include "sql/catalog/descriptor.h"
-#include "sql/catalog/query_texts.h"
 #include "sql/expr/function_host.h"
 #include "sql/types/batch.h"
 

@@ -10,7 +10,7 @@
 
 #include "base/memory_pool.h"
 #include "sql/binder/variables.h"
-#include "sql/catalog/named_type.h"
+#include "sql/catalog/objects/named_type.h"
 #include "sql/expr/function_host.h"
 #include "sql/optimizer/planner.h"
 #include "sql/parser/parser.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sql/binder/object_names.h"
-#include "sql/catalog/definitions.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/plan/partition_pruning.h"
 #include "sql/session/plans/system_time.h"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "runtime/task.h"
-#include "sql/catalog/initial_settings.h"
+#include "sql/catalog/access/initial_settings.h"
 #include "sql/session/state/services.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sql/activity/cluster_view.h"
-#include "sql/catalog/replication_records.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/services/statistics.h"
 #include "sql/types/errors.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "sql/binder/new_syntax.h"
-#include "sql/catalog/asked_privileges.h"
+#include "sql/catalog/access/asked_privileges.h"
 #include "sql/catalog/catalog.h"
 #include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"

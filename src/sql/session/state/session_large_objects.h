@@ -2,7 +2,7 @@
 // privileges. Thread-compatible.
 #pragma once
 
-#include "sql/catalog/large_objects.h"
+#include "sql/catalog/objects/large_objects.h"
 #include "sql/expr/sequence_calls.h"
 #include "sql/session/state/identity.h"
 #include "sql/session/state/transaction.h"

@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "sql/catalog/subscription_work.h"
+#include "sql/catalog/replication/subscription_work.h"
 
 namespace steno::sql {
 

@@ -7,7 +7,7 @@
 #include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/temporary.h"
 #include "sql/services/cluster_format.h"
 #include "sql/types/errors.h"

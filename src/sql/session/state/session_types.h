@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/named_type.h"
+#include "sql/catalog/objects/named_type.h"
 #include "sql/types/own_types.h"
 #include "sql/types/sql_error.h"
 

@@ -1,5 +1,5 @@
 // ALTER DATABASE and ALTER ROLE .. SET and RESET: what sessions begin with.
-#include "sql/catalog/initial_settings.h"
+#include "sql/catalog/access/initial_settings.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"

@@ -2,7 +2,7 @@
 #include <set>
 #include <utility>
 
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"

@@ -1,7 +1,7 @@
 // DO and CALL, which may end transactions and begin new ones.
 #include <utility>
 
-#include "sql/catalog/languages.h"
+#include "sql/catalog/access/languages.h"
 #include "sql/exec/operators.h"
 #include "sql/routines/routine_runner.h"
 #include "sql/session/state/statement_snapshot.h"

@@ -5,7 +5,7 @@
 
 #include "sql/binder/partitions.h"
 #include "sql/catalog/catalog_view.h"
-#include "sql/catalog/partition_tree.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/services/statistics.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/types/errors.h"

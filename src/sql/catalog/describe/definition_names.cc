@@ -1,0 +1,188 @@
+#include "sql/catalog/describe/definition_names.h"
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/virtual/virtual_fill.h"
+#include "sql/expr/function.h"
+#include "sql/expr/operator_table.h"
+#include "sql/parser/parser.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/collation_names.h"
+#include "sql/types/text/text_search.h"
+
+namespace steno::sql {
+
+namespace {
+
+std::optional<std::string> BuiltinOperatorName(uint32_t oid, bool with_operands) {
+  for (const FunctionDef* const def : AllOperators()) {
+    const SystemOperator shown = ShownOperator(*def);
+    if (shown.oid != oid) continue;
+    const std::string name(def->name);
+    if (!with_operands) return FindOperators(name).size() > 1 ? "pg_catalog." + name : name;
+    return name + "(" + (shown.left == TypeId::kInvalid ? "NONE" : FormatType(shown.left)) + "," +
+           FormatType(shown.right) + ")";
+  }
+  return std::nullopt;
+}
+
+// The types in "+(integer,integer)", without NONE.
+SqlResult<std::vector<TypeId>> OperandsIn(std::string_view text, const RegNames& types) {
+  const size_t open = text.find('(');
+  const size_t comma = text.find(',', open);
+  const size_t close = text.rfind(')');
+  if (comma == std::string_view::npos || close == std::string_view::npos || close < comma) {
+    return errors::Make("22P02", "expected two operand types in parentheses");
+  }
+  std::vector<TypeId> operands;
+  for (const std::string_view name :
+       {text.substr(open + 1, comma - open - 1), text.substr(comma + 1, close - comma - 1)}) {
+    if (SplitRelationName(name).back() == "none") continue;
+    ASSIGN_OR_RETURN(const uint32_t oid, types.OidOf(TypeId::kRegType, name));
+    operands.push_back(TypeId{oid});
+  }
+  return operands;
+}
+
+}  // namespace
+
+SystemOperator ShownOperator(const FunctionDef& def) {
+  const TypeId left = def.params.size() == 1 ? TypeId::kInvalid : def.params[0];
+  const TypeId right = def.params.back();
+  const SystemOperator* const known = FindSystemOperator(def.name, left, right);
+  if (known != nullptr) return *known;
+  return {.oid = def.oid, .left = left, .right = right, .result = def.result};
+}
+
+const RoutineDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {
+  for (const RoutinePtr& all : snapshot.routines) {
+    if (HoldsFunctions(*all) || RoutineClassOf(*all) == RoutineClass::kSearchList) continue;
+    if (all->Find(oid) != nullptr) return all.get();
+  }
+  return nullptr;
+}
+
+DescriptorId DefinitionNames::Find(const std::vector<std::string>& schemas, const std::string& key,
+                                   const std::vector<TypeId>& parameters) const {
+  for (const std::string& schema : schemas) {
+    for (const RoutinePtr& all : snapshot_.routines) {
+      if (all->database_id != database_ || all->name != key ||
+          SchemaName(snapshot_, all->schema_id) != schema)
+        continue;
+      const auto found = std::ranges::find(all->routines, parameters, DeclaredTypes);
+      if (found != all->routines.end()) return found->oid;
+    }
+  }
+  return 0;
+}
+
+bool DefinitionNames::IsVisible(DescriptorId oid) const {
+  const RoutineDescriptor* const all = HolderOfDefinition(snapshot_, oid);
+  if (all == nullptr) return true;
+  const std::vector<TypeId> parameters = DeclaredTypes(*all->Find(oid));
+  const std::string_view name = RoutineName(*all);
+  const RoutineClass of = RoutineClassOf(*all);
+  const TypeId search_type =
+      of == RoutineClass::kSearchConfiguration ? kRegConfigType : kRegDictionaryType;
+  const bool is_hidden = IsSearchClass(of) ? SearchOidOf(search_type, name).has_value()
+                                           : std::ranges::count(FindOperators(name), parameters,
+                                                                &FunctionDef::params) > 0;
+  return !is_hidden && Find(search_path_, all->name, parameters) == oid;
+}
+
+std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId oid,
+                                                   const OwnTypes& types) const {
+  const bool is_operator = reg_type == TypeId::kRegOper || reg_type == TypeId::kRegOperator;
+  if (is_operator && oid < kFirstUserId)
+    return BuiltinOperatorName(oid, reg_type == TypeId::kRegOperator);
+  if (reg_type == TypeId::kRegCollation) {
+    if (const NamedCollation* const known = FindNamedCollation(oid))
+      return QuoteIdentifier(known->name);
+    const auto is_it = [oid](const TypePtr& type) {
+      return type->id == oid && type->is_collation();
+    };
+    if (std::ranges::any_of(snapshot_.types, is_it)) return types.OwnTypeName(TypeId{oid});
+  }
+  if (!is_operator && !IsSearchName(reg_type)) return std::nullopt;
+  const RoutineDescriptor* const all = HolderOfDefinition(snapshot_, oid);
+  const RoutineClass wanted = is_operator ? RoutineClass::kOperator : SearchClassOf(reg_type);
+  if (all == nullptr || all->database_id != database_ || RoutineClassOf(*all) != wanted)
+    return std::nullopt;
+  std::string name =
+      IsVisible(oid) ? "" : QuoteIdentifier(SchemaName(snapshot_, all->schema_id)) + ".";
+  name += is_operator ? std::string(RoutineName(*all)) : QuoteIdentifier(RoutineName(*all));
+  if (reg_type == TypeId::kRegOperator)
+    name += WithOwnNames(OperandsText(*all->Find(oid)), types, MarkerContext::kSql);
+  return name;
+}
+
+bool DefinitionNames::Reaches(const std::vector<std::string>& name, DescriptorId schema) const {
+  const std::string own = SchemaName(snapshot_, schema);
+  if (name.size() > 1) return name[name.size() - 2] == own;
+  return schema == kPgCatalogId || std::ranges::count(search_path_, own) > 0;
+}
+
+SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has_operands,
+                                                 const RegNames& types) const {
+  const std::vector<std::string> name =
+      SplitRelationName(has_operands ? text.substr(0, text.find('(')) : text);
+  std::vector<TypeId> wanted;
+  if (has_operands) {
+    ASSIGN_OR_RETURN(wanted, OperandsIn(text, types));
+  }
+  std::set<uint32_t> found;
+  for (const FunctionDef* const def : FindOperators(name.back())) {
+    if (Reaches(name, kPgCatalogId) && (!has_operands || def->params == wanted))
+      found.insert(ShownOperator(*def).oid);
+  }
+  const std::string key = DefinitionKey(RoutineClass::kOperator, name.back());
+  for (const RoutinePtr& all : snapshot_.routines) {
+    if (all->database_id != database_ || all->name != key || !Reaches(name, all->schema_id))
+      continue;
+    for (const Routine& one : all->routines) {
+      if ((name.size() > 1 || IsVisible(one.oid)) &&
+          (!has_operands || DeclaredTypes(one) == wanted))
+        found.insert(one.oid);
+    }
+  }
+  if (found.size() == 1) return *found.begin();
+  if (found.empty())
+    return errors::Make(sqlstate::kUndefinedFunction,
+                        "operator does not exist: " + std::string(text));
+  return errors::Make(sqlstate::kAmbiguousFunction,
+                      "more than one operator named " + std::string(text));
+}
+
+SqlResult<uint32_t> DefinitionNames::CollationOid(std::string_view text) const {
+  const std::vector<std::string> name = SplitRelationName(text);
+  const NamedCollation* const known = FindNamedCollation(name.back());
+  if (known != nullptr && Reaches(name, kPgCatalogId)) return known->oid;
+  for (const std::string& schema :
+       name.size() > 1 ? std::vector{name[name.size() - 2]} : search_path_) {
+    for (const TypePtr& type : snapshot_.types) {
+      if (type->database_id == database_ && type->name == CollationKey(name.back()) &&
+          SchemaName(snapshot_, type->schema_id) == schema)
+        return type->id;
+    }
+  }
+  return errors::Make(sqlstate::kUndefinedObject, "collation \"" + absl::StrJoin(name, ".") +
+                                                      "\" for encoding \"UTF8\" does not exist");
+}
+
+SqlResult<uint32_t> DefinitionNames::OidOf(TypeId reg_type, std::string_view name,
+                                           const RegNames& types) const {
+  if (reg_type == TypeId::kRegCollation) return CollationOid(name);
+  if (!IsSearchName(reg_type)) return OperatorOid(name, reg_type == TypeId::kRegOperator, types);
+  const std::vector<std::string> parts = SplitRelationName(name);
+  const RoutineClass of = SearchClassOf(reg_type);
+  const DescriptorId oid =
+      Find(parts.size() > 1 ? std::vector{parts[parts.size() - 2]} : search_path_,
+           DefinitionKey(of, parts.back()), {});
+  if (oid == 0) return errors::UndefinedObject(NounOf(of), absl::StrJoin(parts, "."));
+  return oid;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,39 @@
+#include "sql/catalog/objects/not_null_constraints.h"
+
+#include <algorithm>
+
+#include "sql/parser/parser.h"
+#include "sql/types/limits.h"
+
+namespace steno::sql {
+
+std::string NotNullName(const TableDescriptor& table, const ColumnDescriptor& column) {
+  const auto is_free = [&table](const std::string& name) {
+    return std::ranges::count(table.constraints, name, &ConstraintDescriptor::name) == 0;
+  };
+  if (!column.not_null_name.empty() && is_free(column.not_null_name)) return column.not_null_name;
+  const std::string stem = table.name + "_" + column.name + "_not_null";
+  std::string name = stem;
+  // A number would be cut from a name of full length.
+  for (int i = 1; stem.size() < kNameLengthMax && !is_free(name); ++i) {
+    name = stem + std::to_string(i);
+  }
+  return name;
+}
+
+DescriptorId NotNullOid(DescriptorId table, uint32_t column_id) {
+  return 0xc000'0000U | ((table * static_cast<uint32_t>(kColumnsMax) + column_id) & 0x3fff'ffffU);
+}
+
+std::optional<std::string> NotNullDefinition(const CatalogSnapshot& snapshot, DescriptorId oid) {
+  for (const TablePtr& table : snapshot.tables) {
+    const uint32_t column_id = oid - NotNullOid(table->id, 0);
+    const int ordinal = column_id < table->next_column_id ? table->OrdinalOf(column_id) : -1;
+    if (ordinal < 0) continue;
+    const ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
+    if (column.not_null) return "NOT NULL " + QuoteIdentifier(column.name);
+  }
+  return std::nullopt;
+}
+
+}  // namespace steno::sql

@@ -9,7 +9,7 @@
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/catalog_commit.h"
 #include "sql/replication/closing.h"
-#include "sql/schema/publications.h"
+#include "sql/schema/database/publications.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -14,7 +14,7 @@
 #include "sql/changes/log_format.h"
 #include "sql/replication/log_reader.h"
 #include "sql/replication/slots.h"
-#include "sql/schema/publications.h"
+#include "sql/schema/database/publications.h"
 #include "sql/services/table_locks.h"
 
 namespace steno::sql {

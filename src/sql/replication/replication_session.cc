@@ -12,7 +12,7 @@
 #include "sql/replication/closing.h"
 #include "sql/replication/log_maintenance.h"
 #include "sql/replication/subscriptions.h"
-#include "sql/schema/publications.h"
+#include "sql/schema/database/publications.h"
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
 

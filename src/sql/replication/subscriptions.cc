@@ -9,8 +9,8 @@
 #include "absl/strings/numbers.h"
 #include "kv/api/history_epoch.h"
 #include "sql/replication/source.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/publications.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/database/publications.h"
 #include "sql/types/errors.h"
 #include "sql/types/lsn.h"
 

@@ -7,7 +7,7 @@
 #include "sql/parser/parser.h"
 #include "sql/routines/routine_runner.h"
 #include "sql/routines/table_use.h"
-#include "sql/schema/routine_body.h"
+#include "sql/schema/routine/routine_body.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -7,7 +7,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
-#include "sql/schema/routine_body.h"
+#include "sql/schema/routine/routine_body.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/settings/acting_role.h"
 #include "sql/settings/audit_settings.h"

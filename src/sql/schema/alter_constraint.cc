@@ -8,8 +8,8 @@
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/foreign_key.h"
-#include "sql/schema/split_points.h"
+#include "sql/schema/table/foreign_key.h"
+#include "sql/schema/table/split_points.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -7,11 +7,11 @@
 #include <deque>
 
 #include "sql/catalog/num_replicas.h"
-#include "sql/schema/not_null_names.h"
-#include "sql/schema/partitions.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/publications.h"
-#include "sql/schema/typed_tables.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/database/publications.h"
+#include "sql/schema/table/not_null_names.h"
+#include "sql/schema/table/partitions.h"
+#include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 

@@ -4,13 +4,13 @@
 #include <algorithm>
 
 #include "sql/catalog/num_replicas.h"
-#include "sql/schema/foreign_key.h"
-#include "sql/schema/not_null_names.h"
-#include "sql/schema/partitions.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/sequence.h"
-#include "sql/schema/table_like.h"
-#include "sql/schema/typed_tables.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/table/foreign_key.h"
+#include "sql/schema/table/not_null_names.h"
+#include "sql/schema/table/partitions.h"
+#include "sql/schema/table/sequence.h"
+#include "sql/schema/table/table_like.h"
+#include "sql/schema/table/typed_tables.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
 

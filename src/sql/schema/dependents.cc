@@ -13,9 +13,9 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/foreign_key.h"
-#include "sql/schema/partitions.h"
-#include "sql/schema/routines.h"
+#include "sql/schema/routine/routines.h"
+#include "sql/schema/table/foreign_key.h"
+#include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
 #include "sql/types/own_ranges.h"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
-#include "sql/schema/privileges.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -4,13 +4,13 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/joins_by_name.h"
-#include "sql/schema/not_null_names.h"
 #include "sql/schema/object_address.h"
-#include "sql/schema/partitions.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/row_types.h"
+#include "sql/schema/table/joins_by_name.h"
+#include "sql/schema/table/not_null_names.h"
+#include "sql/schema/table/partitions.h"
+#include "sql/schema/table/row_types.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

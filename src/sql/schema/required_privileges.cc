@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <variant>
 
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/sequence.h"
+#include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -10,9 +10,9 @@
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/bulk_writer.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/schema/index_expressions.h"
+#include "sql/schema/index/index_expressions.h"
+#include "sql/schema/index/vector_build.h"
 #include "sql/schema/statements.h"
-#include "sql/schema/vector_build.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -4,7 +4,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/catalog/temporary.h"
-#include "sql/schema/privileges.h"
+#include "sql/schema/access/privileges.h"
 
 namespace steno::sql {
 namespace {

@@ -6,7 +6,7 @@
 #include "sql/binder/computed.h"
 #include "sql/binder/new_syntax.h"
 #include "sql/binder/standalone.h"
-#include "sql/schema/sequence.h"
+#include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"

@@ -6,11 +6,11 @@
 #include <set>
 
 #include "sql/catalog/dependencies.h"
-#include "sql/schema/partitions.h"
-#include "sql/schema/privileges.h"
-#include "sql/schema/sequence.h"
-#include "sql/schema/split_points.h"
-#include "sql/schema/streaming.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/database/streaming.h"
+#include "sql/schema/table/partitions.h"
+#include "sql/schema/table/sequence.h"
+#include "sql/schema/table/split_points.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

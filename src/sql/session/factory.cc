@@ -7,7 +7,7 @@
 #include "sql/activity/process_id.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/exec/vector_indexes.h"
-#include "sql/schema/template_database.h"
+#include "sql/schema/database/template_database.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
 #include "sql/session/state/initial_settings_reader.h"

@@ -7,7 +7,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
-#include "sql/schema/online_index.h"
+#include "sql/schema/index/online_index.h"
 
 namespace steno::sql {
 

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "sql/replication/subscriptions.h"
+#include "sql/schema/index/vector_upkeep.h"
 #include "sql/schema/schema_change.h"
-#include "sql/schema/vector_upkeep.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
 #include "sql/services/statistics.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sql/schema/online_index.h"
+#include "sql/schema/index/online_index.h"
 #include "sql/session/state/session_state.h"
 
 namespace steno::sql {

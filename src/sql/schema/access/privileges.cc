@@ -1,0 +1,249 @@
+#include "sql/schema/access/privileges.h"
+
+#include <fmt/format.h>
+
+#include "sql/catalog/access/languages.h"
+#include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/temporary.h"
+#include "sql/parser/parser.h"
+#include "sql/schema/routine/routines.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+std::string Describe(const Relation& relation) {
+  return fmt::format("{} {}", KindOf(relation), PlainNameOf(relation));
+}
+
+SqlError MustOwn(const std::string& what) {
+  return errors::InsufficientPrivilege("must be owner of " + what);
+}
+
+SqlError Denied(const std::string& what) {
+  return errors::InsufficientPrivilege("permission denied for " + what);
+}
+
+}  // namespace
+
+Task<SqlResult<RolesPtr>> RolesOf(SchemaContext* context) {
+  if (context->roles == nullptr) {
+    CO_ASSIGN_OR_RETURN(context->roles, co_await context->catalog->LoadRoles(context->txn));
+  }
+  co_return context->roles;
+}
+
+Task<SqlStatus> ChangeRoles(RolesChange change, SchemaContext* context) {
+  context->roles = nullptr;
+  context->changes->changed = true;
+  return NoteRolesChange(context->txn, change);
+}
+
+Task<SqlStatus> ChangePrivilegesOf(std::set<DescriptorId> subjects, RolesChange change,
+                                   SchemaContext* context) {
+  // Nodes of release 0.3 know only the version of all roles.
+  bool is_renewed = false;
+  if (context->has_format_7) {
+    CO_ASSIGN_OR_RETURN(is_renewed,
+                        co_await RenewPrivilegeVersions(context->txn, std::move(subjects)));
+  }
+  co_return co_await ChangeRoles(is_renewed ? change : RolesChange::kChanges, context);
+}
+
+Task<SqlStatus> RestrictPlace(DescriptorId place, DescriptorId database, SchemaContext* context) {
+  if (FindLanguage(place) != nullptr) return ChangeRoles(RolesChange::kChanges, context);
+  return ChangePrivilegesOf({database != 0 ? database : place}, RolesChange::kAddsToPlace, context);
+}
+
+Task<SqlResult<RolesPtr>> RolesToChangePlace(DescriptorId place, SchemaContext* context) {
+  // What is changed has to be read after this, or the commit would not validate it.
+  CO_RETURN_IF_ERROR(co_await DependOnPlace(context->txn, place));
+  context->roles = nullptr;
+  co_return co_await RolesOf(context);
+}
+
+SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
+                                 const SchemaContext& context) {
+  if (name == "current_user" || name == "current_role") return context.scope.user;
+  DescriptorId id = context.session_user;
+  if (name != "session_user") {
+    const RoleDescriptor* const role = roles.Find(std::string_view(name));
+    if (role == nullptr) return errors::UndefinedRole(name);
+    id = role->id;
+  }
+  context.named_roles.insert(id);
+  return id;
+}
+
+SqlResult<std::vector<DescriptorId>> FindRoles(const Roles& roles, const ast::Names& names,
+                                               const SchemaContext& context) {
+  std::vector<DescriptorId> out;
+  for (const std::string& name : names) {
+    ASSIGN_OR_RETURN(const DescriptorId role, FindRole(roles, name, context));
+    out.push_back(role);
+  }
+  return out;
+}
+
+Task<SqlStatus> RunAsOwner(DescriptorId owner, std::function<Task<SqlStatus>()> work,
+                           SchemaContext* context) {
+  if (context->routines == nullptr) co_return co_await work();
+  const CatalogView::ActingAs binding(context->view, owner);
+  co_return co_await context->routines->RunAs(owner, RoutineHost::Purpose::kMaintenance,
+                                              std::move(work));
+}
+
+Task<SqlStatus> CheckActsAs(DescriptorId owner, std::string what, SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (owner == kDatabaseOwnerRole) owner = roles->PlaceOf(context->scope.database_id).owner;
+  if (roles->Inherits(context->scope.user, owner)) co_return SqlStatus();
+  co_return MustOwn(what);
+}
+
+Task<SqlStatus> CheckOwns(Relation relation, std::string what, SchemaContext* context) {
+  co_return co_await CheckActsAs(OwnerOf(relation), std::move(what), context);
+}
+
+Task<SqlStatus> CheckMayChange(Relation relation, Privileges enough, SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  if (user == kRootRoleId) co_return SqlStatus();
+  if (enough == 0) {
+    const std::string what = Describe(relation);
+    co_return co_await CheckOwns(std::move(relation), what, context);
+  }
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const RelationAccess access,
+                      co_await ReadRelationAccess(context->txn, IdOf(relation)));
+  const Privileges held = HeldOnRelation(*roles, user, relation, access).granted;
+  if ((held & enough) == enough) co_return SqlStatus();
+  co_return Denied(Describe(relation));
+}
+
+Task<SqlStatus> CheckMayChangePartitions(const TableDescriptor* table, Privileges enough,
+                                         SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) co_return SqlStatus();
+  for (const Partition& partition : table->partitioning.partitions) {
+    CO_ASSIGN_OR_RETURN(const Relation below, co_await LockRelation(partition.id, context));
+    CO_RETURN_IF_ERROR(co_await CheckMayChange(below, enough, context));
+    CO_RETURN_IF_ERROR(co_await CheckMayChangePartitions(AsTable(below).get(), enough, context));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckMayCreateInDatabase(SchemaContext* context) {
+  return CheckPlace(context->scope.database_id, "database " + context->scope.database,
+                    privilege::kCreate, context);
+}
+
+Task<SqlStatus> CheckMayCreateIn(DescriptorId place, DescriptorId role, SchemaContext* context) {
+  if (role == kRootRoleId || IsTemporary(place)) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (roles->MayUse(role, place, privilege::kCreate)) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto descriptor,
+                      co_await Catalog::ReadDescriptor(context->txn, place, /*lock=*/false));
+  std::string what = "database " + context->scope.database;
+  if (descriptor.has_value() && std::holds_alternative<SchemaDescriptor>(*descriptor)) {
+    what = "schema " + std::get<SchemaDescriptor>(*descriptor).name;
+  }
+  co_return Denied(what);
+}
+
+Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string action,
+                               SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  const RoleDescriptor* const role = roles->Find(context->scope.user);
+  if (role != nullptr && (role->superuser || role->*attribute)) co_return SqlStatus();
+  co_return errors::InsufficientPrivilege("permission denied to " + action);
+}
+
+SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
+  if (roles.IsMember(user, role)) return {};
+  return errors::InsufficientPrivilege(
+      fmt::format("must be member of role \"{}\"", roles.NameOf(role)));
+}
+
+Task<SqlResult<bool>> MayShowValues(const TableDescriptor* table, SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  if (user == kRootRoleId) co_return true;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const RelationAccess access,
+                      co_await ReadRelationAccess(context->txn, table->id));
+  const Relation relation = std::make_shared<const TableDescriptor>(*table);
+  co_return !PoliciesHold(*roles, user, *table, access) &&
+      (HeldOnRelation(*roles, user, relation, access).granted & privilege::kSelect) != 0;
+}
+
+Task<SqlResult<bool>> MayUsePlace(DescriptorId place, Privileges needed, SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  if (user == kRootRoleId || (needed != 0 && IsTemporary(place))) co_return true;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  co_return needed == 0 ? roles->OwnsPlace(user, place) : roles->MayUse(user, place, needed);
+}
+
+Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges needed,
+                           SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const bool allowed, co_await MayUsePlace(place, needed, context));
+  if (allowed) co_return SqlStatus();
+  co_return needed == 0 ? MustOwn(what) : Denied(what);
+}
+
+void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types) {
+  const bool of_relation = RelationOfRowType(static_cast<uint32_t>(type.id)) != 0;
+  if (IsOwnType(type.id) && !of_relation) types->insert(static_cast<DescriptorId>(EnumOf(type.id)));
+  if (domain != 0) types->insert(StoredDomainOf(domain));
+}
+
+Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  if (user == kRootRoleId || types.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  for (const DescriptorId id : types) {
+    CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded,
+                        co_await context->catalog->LoadRelation(context->txn, id));
+    if (!loaded.relation.has_value()) continue;  // dropped by this very statement
+    const Relation& type = *loaded.relation;
+    CO_ASSIGN_OR_RETURN(const RelationAccess access, co_await ReadRelationAccess(context->txn, id));
+    const Privileges held = HeldOnRelation(*roles, user, type, access).granted;
+    if ((held & privilege::kUsage) != 0) continue;
+    CO_ASSIGN_OR_RETURN(const std::string schema, co_await PrefixOf(SchemaOf(type), context));
+    co_return Denied("type " + schema + QuoteIdentifier(NameOf(type)));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> CheckMayUseLanguage(DescriptorId language, SchemaContext* context) {
+  std::string what = "language " + std::string(FindLanguage(language)->name);
+  co_return co_await CheckPlace(language, std::move(what), privilege::kUsage, context);
+}
+
+AskedTypes AskedTypesOf(const Relation& relation) {
+  AskedTypes types;
+  if (const TablePtr table = AsTable(relation)) {
+    for (const ColumnDescriptor& column : table->columns) {
+      AddOwnType(column.type, column.domain, &types);
+    }
+  }
+  if (const ViewPtr view = AsView(relation)) {
+    for (const ViewDescriptor::Column& column : view->columns) AddOwnType(column.type, 0, &types);
+  }
+  if (const TypePtr type = AsType(relation)) {
+    AddOwnType(type->base, type->base_domain, &types);
+    for (const TypeField& field : type->fields) AddOwnType(field.type, field.domain, &types);
+  }
+  return types;
+}
+
+Task<SqlStatus> PutNewAccess(Relation relation, SchemaContext* context) {
+  SqlStatus allowed = co_await CheckMayUse(AskedTypesOf(relation), context);
+  CO_RETURN_IF_ERROR(allowed);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  RelationAccess access;
+  access.acl = roles->AclOfNew(OwnerOf(relation), SchemaOf(relation), ClassOf(relation));
+  if (access.acl.has_value()) PutRelationAccess(context->txn, IdOf(relation), access);
+  co_return SqlStatus();
+}
+
+}  // namespace steno::sql

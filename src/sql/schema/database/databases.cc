@@ -1,0 +1,383 @@
+// CREATE, DROP and ALTER .. RENAME of databases. Each has names of its own from its schemas down;
+// roles, and what ALTER SYSTEM sets, are the cluster's.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/ascii.h"
+#include "sql/binder/new_syntax.h"
+#include "sql/catalog/access/initial_settings.h"
+#include "sql/catalog/bootstrap.h"
+#include "sql/catalog/objects/extensions.h"
+#include "sql/catalog/objects/large_objects.h"
+#include "sql/catalog/objects/templates.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/database/copy_database.h"
+#include "sql/schema/database/publications.h"
+#include "sql/schema/database/template_database.h"
+#include "sql/schema/object_address.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// These names are taken, even while there is no such database.
+bool IsTemplateName(std::string_view name) {
+  return name == kTemplateDatabase || name == "template0";
+}
+
+struct DatabaseOptions {
+  std::string owner;  // empty: who makes it
+  std::string source = kTemplateDatabase;
+  std::optional<bool> is_template;
+  std::optional<bool> allows_connections;
+  std::vector<SqlError> warnings;
+};
+
+bool IsOneOf(std::string_view value, std::initializer_list<std::string_view> known) {
+  return std::ranges::find(known, value) != known.end();
+}
+
+SqlError LocaleHasNoEffect(const ast::Option& option) {
+  return errors::Make("01000",
+                      fmt::format("{} \"{}\" has no effect in Steno", option.name, option.text))
+      .WithDetail("All databases store UTF-8 and sort text as locale \"C.UTF-8\" does.")
+      .WithHint("For another order, use COLLATE on a column or an expression.");
+}
+
+// Returns whether the option is one for the encoding or the locale.
+bool TakeLocaleOption(const ast::Option& option, DatabaseOptions* options) {
+  const std::string value = absl::AsciiStrToLower(option.text);
+  bool holds = false;
+  if (IsOneOf(option.name, {"locale", "lc_collate", "lc_ctype", "icu_locale", "builtin_locale"})) {
+    holds = IsOneOf(value, {"", "c", "posix", "c.utf-8", "c.utf8", "ucs_basic", "pg_unicode_fast"});
+  } else if (option.name == "locale_provider" && IsOneOf(value, {"", "libc", "builtin", "icu"})) {
+    holds = value != "icu";
+  } else if (option.name != "icu_rules" &&
+             (option.name != "encoding" || !IsOneOf(value, {"sql_ascii", "sqlascii", "0"}))) {
+    return false;
+  }
+  if (!holds) options->warnings.push_back(LocaleHasNoEffect(option));
+  return true;
+}
+
+SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
+  const std::string& name = option.name;
+  const std::string value = absl::AsciiStrToLower(option.text);
+  const bool no = IsOneOf(value, {"false", "off", "no", "0"});
+  const bool yes = IsOneOf(value, {"true", "on", "yes", "1"});
+  bool usual = option.value == ast::Option::Value::kDefault;
+  if (name == "owner") {
+    if (!usual) options->owner = option.text;
+    return {};
+  }
+  if (name == "template") {
+    if (!usual) options->source = option.text;
+    return {};
+  }
+  if (IsOneOf(name, {"is_template", "allow_connections"})) {
+    if (!usual && !yes && !no) return errors::SyntaxError(name + " requires a Boolean value", 0);
+    const bool marks = name == "is_template";
+    (marks ? options->is_template : options->allows_connections) = usual ? !marks : yes;
+    return {};
+  }
+  if (TakeLocaleOption(option, options)) return {};
+  if (name == "encoding") {
+    usual = usual || IsOneOf(value, {"utf8", "utf-8", "unicode", "6", "-1"});
+  } else if (name == "connection_limit") {
+    usual = usual || value == "-1";
+  } else if (name == "tablespace") {
+    usual = usual || value == "pg_default";
+  } else if (IsOneOf(name, {"strategy", "collation_version", "location"})) {
+    // How files are copied, and what their order was made by: there are none.
+    usual = true;
+  } else if (!IsOneOf(name, {"locale_provider", "oid"})) {
+    return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
+  }
+  if (usual) return {};
+  return Unsupported(fmt::format("{} \"{}\" of a database", name, option.text)).At(option.position);
+}
+
+SqlResult<DatabaseOptions> ReadOptions(const ast::CreateDatabaseStatement& create) {
+  DatabaseOptions options;
+  std::set<std::string> seen;
+  for (const ast::Option& option : create.options) {
+    if (!seen.insert(option.name).second) {
+      return errors::SyntaxError("conflicting or redundant options", option.position);
+    }
+    if (create.alters &&
+        !IsOneOf(option.name, {"is_template", "allow_connections", "connection_limit"})) {
+      return errors::SyntaxError("option \"" + option.name + "\" not recognized", option.position);
+    }
+    RETURN_IF_ERROR(TakeOption(option, &options));
+  }
+  return options;
+}
+
+Task<SqlResult<std::optional<DescriptorId>>> LockName(std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto entry,
+                      co_await Catalog::FindEntry(context->txn, 0, std::move(name), true));
+  co_return entry.has_value() ? std::optional(entry->id) : std::nullopt;
+}
+
+Task<SqlResult<DatabaseDescriptor>> LockDatabase(DescriptorId id, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto read, co_await Catalog::ReadDescriptor(context->txn, id, true));
+  if (!read.has_value() || !std::holds_alternative<DatabaseDescriptor>(*read)) {
+    co_return errors::DataCorrupted(fmt::format("database {} of the catalog cannot be read", id));
+  }
+  co_return std::get<DatabaseDescriptor>(*read);
+}
+
+// 55006 where others are connected to it.
+Task<SqlStatus> CheckNobodyThere(DescriptorId id, std::string name, bool end,
+                                 SchemaContext* context) {
+  if (!context->count_sessions) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const int64_t others, co_await context->count_sessions(id, end));
+  if (others == 0) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kObjectInUse,
+                         fmt::format("database \"{}\" is being accessed by other users", name))
+      .WithDetail(others == 1
+                      ? "There is 1 other session using the database."
+                      : fmt::format("There are {} other sessions using the database.", others));
+}
+
+// Clients that name no other come to the one, tools to the other.
+bool IsRequired(DescriptorId id) {
+  return id == kDefaultDatabaseId || id == kPostgresDatabaseId;
+}
+
+SqlStatus SetFlags(const DatabaseOptions& options, const SchemaContext& context,
+                   DatabaseDescriptor* database) {
+  database->is_template = options.is_template.value_or(database->is_template);
+  database->allows_connections = options.allows_connections.value_or(database->allows_connections);
+  if (context.has_format_7 || (!database->is_template && database->allows_connections)) return {};
+  return NeedsFormat7(database->is_template ? "IS_TEMPLATE" : "ALLOW_CONNECTIONS");
+}
+
+void PutDatabase(kv::Txn* txn, const DatabaseDescriptor& database) {
+  PutNamespaceEntry(txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, database.id, 0});
+  PutDescriptor(txn, database);
+  PutPlace(txn, database.id, {.database = 0, .owner = database.owner, .acl = std::nullopt});
+}
+
+// Writes the schema public of a new database, and returns the id for that.
+Task<SqlResult<DescriptorId>> PutEmptyContents(kv::Db* db, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await AllocateDescriptorIds(db, 2));
+  const DescriptorId schema = id + 1;
+  PutNamespaceEntry(txn, id, "public", {NamespaceEntry::Kind::kSchema, schema, 0});
+  PutDescriptor(txn, SchemaDescriptor{schema, id, "public"});
+  // As in the first database of a new cluster.
+  PlaceAccess access = Roles(StoredRoles()).PlaceOf(kPublicSchemaId);
+  access.database = id;
+  PutPlace(txn, schema, access);
+  co_return id;
+}
+
+// The same with a copy of the template.
+Task<SqlResult<DescriptorId>> PutContents(std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto source, co_await Catalog::FindDatabase(context->txn, name));
+  if (!source.has_value()) {
+    if (IsTemplateName(name)) co_return co_await PutEmptyContents(context->db, context->txn);
+    co_return errors::Make(sqlstate::kInvalidCatalogName,
+                           fmt::format("template database \"{}\" does not exist", name));
+  }
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
+                                              context->txn, Catalog::Dependence::kNone));
+  const bool filled = HasObjects(*catalog, source->id);
+  CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(source->id, 0, context));
+  if (!owns && !IsTemplate(*source)) {
+    // Release 0.1 lets anybody name an empty database.
+    if (!filled) co_return co_await PutEmptyContents(context->db, context->txn);
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied to copy database \"{}\"", name));
+  }
+  // The copy is a snapshot, so other sessions of the template may stay.
+  co_return co_await CopyDatabase(catalog.get(), source->id, context);
+}
+
+Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
+  if (!id.has_value()) co_return errors::UndefinedDatabase(name);
+  CO_ASSIGN_OR_RETURN(DatabaseDescriptor database, co_await LockDatabase(*id, context));
+  if (options.allows_connections == false && *id == context->scope.database_id) {
+    co_return errors::InvalidParameterValue("cannot disallow connections for current database");
+  }
+  if ((options.allows_connections == false && IsRequired(*id)) ||
+      (options.is_template == false && name == kTemplateDatabase)) {
+    co_return Unsupported("this change of the database " + name);
+  }
+  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  PutDescriptor(context->txn, database);
+  context->changes->changed = true;
+  co_return SqlStatus();
+}
+
+Task<SqlResult<DatabaseDescriptor>> FindOrPutTemplate(kv::Db* db, kv::Txn* txn) {
+  DatabaseDescriptor database{.name = kTemplateDatabase};
+  CO_ASSIGN_OR_RETURN(const auto entry,
+                      co_await Catalog::FindEntry(txn, 0, database.name, /*lock=*/true));
+  if (entry.has_value()) {
+    database.id = entry->id;
+    co_return database;
+  }
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutEmptyContents(db, txn));
+  PutDatabase(txn, database);
+  CO_RETURN_IF_ERROR(co_await NoteRolesChange(txn, RolesChange::kAdds));
+  const auto committed = co_await txn->Commit();
+  if (!committed.has_value()) co_return FromKvError(committed.error());
+  co_return database;
+}
+
+}  // namespace
+
+Task<SqlResult<DatabaseDescriptor>> EnsureTemplateDatabase(kv::Db* db) {
+  constexpr int kAttemptsMax = 10;
+  for (int attempt = 1;; ++attempt) {
+    const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "template1"});
+    SqlResult<DatabaseDescriptor> database = co_await FindOrPutTemplate(db, txn.get());
+    co_await txn->Rollback();
+    const bool conflict =
+        !database.has_value() && database.error().sqlstate == sqlstate::kSerializationFailure;
+    if (!conflict || attempt == kAttemptsMax) co_return database;
+  }
+}
+
+Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* create,
+                                            SchemaContext* context) {
+  if (!context->alone && !create->alters) co_return errors::ActiveTransaction("CREATE DATABASE");
+  CO_ASSIGN_OR_RETURN(const DatabaseOptions options, ReadOptions(*create));
+  if (create->alters) {
+    CO_RETURN_IF_ERROR(co_await AlterDatabase(create->name, options, context));
+    co_return std::string("ALTER DATABASE");
+  }
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  DatabaseDescriptor database{.name = create->name, .owner = context->scope.user};
+  if (!options.owner.empty()) {
+    CO_ASSIGN_OR_RETURN(database.owner, FindRole(*roles, options.owner, *context));
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, database.owner));
+  }
+  CO_RETURN_IF_ERROR(SetFlags(options, *context, &database));
+  CO_ASSIGN_OR_RETURN(const auto there, co_await LockName(create->name, context));
+  if (there.has_value() || IsTemplateName(create->name)) {
+    co_return errors::DuplicateDatabase(create->name);
+  }
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(options.source, context));
+  PutDatabase(context->txn, database);
+  if (context->has_format_7) PutPrivilegeVersion(context->txn, database.id);
+  CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));
+  for (const SqlError& warning : options.warnings) context->notice("WARNING", warning);
+  co_return std::string("CREATE DATABASE");
+}
+
+namespace {
+
+CatalogObject ObjectOfDatabase(DescriptorId id, const std::string& name, const Roles& roles) {
+  return {{ObjectKind::kDatabase, id}, name, roles.PlaceOf(id).owner, "database " + name};
+}
+
+Task<ResolvedObject> ResolveDatabase(const ObjectCommand* command, const ObjectRef* ref,
+                                     SchemaContext* context) {
+  if (command->verb == ObjectCommand::Verb::kDrop && !context->alone)
+    co_return errors::ActiveTransaction("DROP DATABASE");
+  const std::string& name = ref->name.name;
+  CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
+  if (!id.has_value()) co_return SkipMissing(errors::UndefinedDatabase(name), *command, context);
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  co_return std::optional(ObjectOfDatabase(*id, name, *roles));
+}
+
+Task<SqlResult<CatalogObjects>> ListDatabases(ObjectKind, const CatalogSnapshot* catalog,
+                                              SchemaContext*) {
+  CatalogObjects objects;
+  for (const DatabaseDescriptor& database : catalog->databases) {
+    objects.push_back(ObjectOfDatabase(database.id, database.name, *catalog->roles));
+  }
+  co_return objects;
+}
+
+// The statement names one database.
+Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
+                             SchemaContext* context) {
+  const std::string& name = objects[0].name;
+  const DescriptorId id = objects[0].address.id;
+  if (id == context->scope.database_id) {
+    co_return errors::Make(sqlstate::kObjectInUse, "cannot drop the currently open database");
+  }
+  if (IsRequired(id)) {
+    co_return errors::Make(
+        sqlstate::kDependentObjectsStillExist,
+        fmt::format("cannot drop database {} because it is required by the database system", name));
+  }
+  CO_ASSIGN_OR_RETURN(const DatabaseDescriptor database, co_await LockDatabase(id, context));
+  if (IsTemplate(database)) {
+    co_return errors::Make(sqlstate::kWrongObjectType, "cannot drop a template database");
+  }
+  SqlStatus done = co_await CheckNobodyThere(id, name, drop->force, context);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DropReplicationOf(id, name, context);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DropSchemasOf(id, context);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DropInitialSettings(context->txn, id);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DropDefaultsOf(id, context);
+  CO_RETURN_IF_ERROR(done);
+  done = co_await DeleteComments(context->txn, id);
+  CO_RETURN_IF_ERROR(done);
+  for (const Extension& extension : kExtensions) {
+    PutComment(context->txn, MarkOf(extension, id), std::nullopt);
+  }
+  for (const uint32_t index : {kLargeObjectsIndex, kLargeObjectPagesIndex})
+    context->changes->DropIndex(id, index);
+  DeleteNamespaceEntry(context->txn, 0, name);
+  DeleteDescriptor(context->txn, id);
+  DeletePlace(context->txn, id);
+  if (context->has_format_7) DeletePrivilegeVersion(context->txn, id);
+  context->changes->changed = true;
+  if (drop->force) context->changes->left_database = id;
+  done = co_await ChangeRoles(RolesChange::kAdds, context);
+  CO_RETURN_IF_ERROR(done);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> RenameDatabase(CatalogObject object, std::string new_name, SchemaContext* context) {
+  const std::string& name = object.name;
+  const DescriptorId id = object.address.id;
+  SqlStatus done =
+      co_await CheckAttribute(&RoleDescriptor::creates_databases, "rename database", context);
+  CO_RETURN_IF_ERROR(done);
+  CO_ASSIGN_OR_RETURN(const auto taken, co_await LockName(new_name, context));
+  if (taken.has_value() || IsTemplateName(new_name)) {
+    co_return errors::DuplicateDatabase(new_name);
+  }
+  if (id == context->scope.database_id) {
+    co_return errors::FeatureNotSupported("current database cannot be renamed");
+  }
+  if (IsRequired(id) || IsTemplateName(name))
+    co_return Unsupported("renaming the database " + name);
+  done = co_await CheckNobodyThere(id, name, /*end=*/false, context);
+  CO_RETURN_IF_ERROR(done);
+  CO_ASSIGN_OR_RETURN(DatabaseDescriptor database, co_await LockDatabase(id, context));
+  database.name = new_name;
+  DeleteNamespaceEntry(context->txn, 0, name);
+  PutNamespaceEntry(context->txn, 0, database.name, {NamespaceEntry::Kind::kDatabase, id, 0});
+  PutDescriptor(context->txn, database);
+  context->changes->changed = true;
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+ObjectOperations DatabaseOperations() {
+  return {.noun = "database",
+          .resolve = ResolveDatabase,
+          .drop = DropDatabase,
+          .rename = RenameDatabase,
+          .set_owner = SetContainerOwner,
+          .list = ListDatabases,
+          .is_shared = true,
+          .comment = CommentedObject::Part::kWhole};
+}
+
+}  // namespace steno::sql

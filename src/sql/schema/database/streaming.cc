@@ -1,0 +1,212 @@
+#include "sql/schema/database/streaming.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "kv/api/keys.h"
+#include "sql/catalog/replication/leading_entries.h"
+#include "sql/catalog/replication/replication_records.h"
+#include "sql/catalog/replication/streamed_tables.h"
+#include "sql/changes/log_format.h"
+#include "sql/changes/stream_catalog.h"
+#include "sql/exec/open_writers.h"
+#include "sql/schema/database/publications.h"
+#include "sql/schema/statements.h"
+
+namespace steno::sql {
+namespace {
+
+// Returns null if the table does not exist.
+Task<SqlResult<TablePtr>> ReadTableIfAny(DescriptorId id, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto stored,
+                      co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/false));
+  const auto relation = stored.has_value() ? RelationOf(*std::move(stored)) : std::nullopt;
+  co_return relation.has_value() ? AsTable(*relation) : nullptr;
+}
+
+// Whether a slot can stream the table under these publications.
+Task<SqlResult<bool>> IsCaptured(DescriptorId id, Capture capture, const Publications* publications,
+                                 SchemaContext* context) {
+  while (id != 0) {
+    CO_ASSIGN_OR_RETURN(const TablePtr table, co_await ReadTableIfAny(id, context));
+    if (table == nullptr) break;
+    if (capture == Capture::kAllTables || IsInAnyOf(*publications, *table)) co_return true;
+    id = table->partition_of;
+  }
+  co_return false;
+}
+
+// Whether this transaction has made the table, or emptied it, and has then put rows into it.
+Task<SqlResult<bool>> IsNewAndFilled(const TableDescriptor* table, SchemaContext* context) {
+  for (const IndexDescriptor& index : table->indexes) {
+    const bool is_new = context->changes->private_indexes.contains({table->id, index.id});
+    if (!index.primary || !is_new) continue;
+    kv::ScanOptions options;
+    options.max_rows = 1;
+    for (kv::Span span = kv::keys::IndexSpan(table->id, index.id);;) {
+      const auto page = co_await context->txn->Scan(span, options);
+      if (!page.has_value()) co_return FromKvError(page.error());
+      if (!page->rows.rows.empty()) co_return true;
+      if (!page->resume.has_value()) break;
+      span.start = *page->resume;
+    }
+  }
+  co_return false;
+}
+
+// Whether a stream may need rows that the transaction has not logged, because its slot began after
+// they were written. It would not look for them if the table had a mark, so the log's maintenance
+// sets that after the commit. `before`: the earlier publications, or null if they are the same.
+Task<SqlResult<bool>> OwesRows(const TableDescriptor* table, Capture capture,
+                               const Publications* before, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const bool filled, co_await IsNewAndFilled(table, context));
+  if (!filled || before == nullptr) co_return filled;
+  CO_ASSIGN_OR_RETURN(const bool owes, co_await IsCaptured(table->id, capture, before, context));
+  if (owes) co_return true;
+  // A slot of all tables would need the rows. With this read, the commit fails if one is created.
+  const auto read = co_await context->txn->Get(CaptureKey(table->database_id), kv::GetOptions());
+  if (!read.has_value()) co_return FromKvError(read.error());
+  co_return false;
+}
+
+Task<SqlStatus> MarkEach(std::vector<DescriptorId> ids, Capture capture, const Publications* before,
+                         SchemaContext* context) {
+  while (!ids.empty()) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(ids.back(), context));
+    ids.pop_back();
+    if (IsStreamed(table)) continue;
+    for (const Partition& partition : table.partitioning.partitions) ids.push_back(partition.id);
+    CO_ASSIGN_OR_RETURN(const bool owes, co_await OwesRows(&table, capture, before, context));
+    if (owes) continue;
+    SetStreamed(&table, true);
+    PutTable(std::move(table), context);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> MarkWithPartitions(std::vector<DescriptorId> ids, Capture capture,
+                                   const Publications* before, SchemaContext* context) {
+  // A mark reads no rows, and needs no privilege on the table.
+  const TableLocking locking = std::exchange(context->locking, TableLocking::kLast);
+  const SqlStatus marked = co_await MarkEach(std::move(ids), capture, before, context);
+  context->locking = locking;
+  co_return marked;
+}
+
+// What publications name. With FOR ALL TABLES, that is the database.
+std::set<DescriptorId> PublishedObjects(const Publications& publications, DescriptorId database) {
+  std::set<DescriptorId> ids;
+  for (const Publication& publication : publications) {
+    if (publication.all_tables) ids.insert(database);
+    for (const Publication::Schema& entry : publication.schemas) ids.insert(entry.schema);
+    for (const Publication::Table& entry : publication.tables) ids.insert(entry.table);
+  }
+  return ids;
+}
+
+// Returns the tables without a mark among these databases, schemas and tables and what is in them.
+// It reads nothing else, so that other DDL does not fail the transaction.
+Task<SqlResult<std::vector<DescriptorId>>> FindUnmarked(std::vector<DescriptorId> ids,
+                                                        kv::Txn* txn) {
+  std::set<DescriptorId> unmarked;
+  while (!ids.empty()) {
+    const DescriptorId id = ids.back();
+    ids.pop_back();
+    CO_ASSIGN_OR_RETURN(const auto stored,
+                        co_await Catalog::ReadDescriptor(txn, id, /*lock=*/false));
+    if (!stored.has_value()) continue;
+    if (const auto* const table = std::get_if<TableDescriptor>(&*stored)) {
+      if (IsPublishable(*table) && !IsStreamed(*table)) unmarked.insert(id);
+      for (const Partition& partition : table->partitioning.partitions) ids.push_back(partition.id);
+      continue;
+    }
+    CO_ASSIGN_OR_RETURN(const auto entries, co_await Catalog::ReadEntries(txn, id));
+    for (const NamespaceEntry& entry : entries) {
+      using Kind = NamespaceEntry::Kind;
+      if (entry.kind == Kind::kSchema || entry.kind == Kind::kTable) ids.push_back(entry.id);
+    }
+  }
+  co_return std::vector<DescriptorId>(unmarked.begin(), unmarked.end());
+}
+
+// Returns false if `entry` has to go to the operation log.
+bool AppendLeadingEntry(kv::Txn* txn, DescriptorId database, std::string_view entry) {
+  constexpr size_t kLeadingBytesMax = 256 << 10;
+  if (txn->HasBufferedWriteIn(OperationLogs())) return false;
+  kv::Key key = LeadingEntriesKey(database, txn->id());
+  std::string entries;
+  std::string catalog;
+  for (kv::Write& write : txn->BufferedWritesIn(DecodingCatalogSpan())) {
+    std::string value = std::move(write.value).value_or("");
+    if (write.key == key) {
+      entries = std::move(value);
+    } else {
+      AppendLogEntry({.kind = LogEntry::Kind::kCatalog,
+                      .key = std::move(write.key),
+                      .value = std::move(value)},
+                     &catalog);
+    }
+  }
+  entries.append(catalog).append(entry);
+  if (entries.size() > kLeadingBytesMax) return false;
+  txn->Put(std::move(key), std::move(entries));
+  return true;
+}
+
+}  // namespace
+
+Task<SqlStatus> MarkStreamedTables(SchemaContext* context) {
+  if (context->writers != nullptr) context->writers->log().NoteSchemaChange();
+  const DescriptorId database = context->scope.database_id;
+  std::vector<DescriptorId> ids;
+  for (const auto& [id, relation] : context->relations) {
+    const TablePtr table = AsTable(relation);
+    if (table != nullptr && IsPublishable(*table) && !IsStreamed(*table) &&
+        context->txn->HasBufferedWriteIn(kv::Span::Point(kv::keys::Descriptor(id)))) {
+      ids.push_back(id);
+    }
+  }
+  if (ids.empty()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(context->db, database));
+  if (capture == Capture::kNone) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const Publications publications,
+                      co_await ReadPublications(database, /*lock=*/false, context->txn));
+  std::vector<DescriptorId> captured;
+  for (const DescriptorId id : ids) {
+    CO_ASSIGN_OR_RETURN(const bool found, co_await IsCaptured(id, capture, &publications, context));
+    if (found) captured.push_back(id);
+  }
+  co_return co_await MarkWithPartitions(std::move(captured), capture, nullptr, context);
+}
+
+Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context) {
+  const DescriptorId database = context->scope.database_id;
+  CO_ASSIGN_OR_RETURN(const Capture capture, co_await ReadCapture(context->db, database));
+  if (capture == Capture::kNone) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const Publications publications,
+                      co_await ReadPublications(database, /*lock=*/false, context->txn));
+  std::vector<DescriptorId> added;
+  std::ranges::set_difference(PublishedObjects(publications, database),
+                              PublishedObjects(*before, database), std::back_inserter(added));
+  CO_ASSIGN_OR_RETURN(auto tables, co_await FindUnmarked(std::move(added), context->txn));
+  co_return co_await MarkWithPartitions(std::move(tables), capture, before, context);
+}
+
+void LogTruncate(const ast::TruncateStatement& statement,
+                 const std::vector<TableDescriptor>& tables, SchemaContext* context) {
+  LogEntry entry{.kind = LogEntry::Kind::kTruncate};
+  if (statement.behavior == ast::DropBehavior::kCascade) entry.flags |= LogEntry::kCascade;
+  if (statement.restart_identity) entry.flags |= LogEntry::kRestartIdentity;
+  for (const TableDescriptor& table : tables) {
+    if (IsStreamed(table)) entry.tables.push_back(table.id);
+  }
+  if (entry.tables.empty()) return;
+  std::string bytes;
+  AppendLogEntry(entry, &bytes);
+  if (AppendLeadingEntry(context->txn, context->scope.database_id, bytes)) return;
+  context->writers->log().Append(context->txn, context->scope.database_id, bytes);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,574 @@
+#include "sql/schema/index/online_index.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/bytes.h"
+#include "kv/api/keys.h"
+#include "kv/api/sorted_rows.h"
+#include "sql/catalog/dependencies.h"
+#include "sql/catalog/rows/entry_size.h"
+#include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/table_codec.h"
+#include "sql/catalog/temporary.h"
+#include "sql/exec/memory_account.h"
+#include "sql/schema/index/index_expressions.h"
+#include "sql/schema/index/vector_build.h"
+#include "sql/schema/own_transaction.h"
+#include "sql/schema/statements.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr uint8_t kVersion = 1;
+constexpr int64_t kMostRows = 1000;  // of one transaction
+constexpr int64_t kLargeRows = 10'000;
+constexpr int64_t kNoteEveryUs = 1'000'000;
+// One snapshot is read for so long, or so many bytes of entries. With the time to write them, that
+// stays well within kIndexBuildSilentUs.
+constexpr int64_t kSnapshotReadUs = 2'000'000;
+constexpr int64_t kSnapshotEntryBytes = 32 << 20;
+// Sorting and cutting entries takes so many times their size.
+constexpr int64_t kSortCopies = 5;
+// The smallest that a range ingests as a file. Writers of the same keys wait for one chunk.
+constexpr int64_t kEntryChunkBytes = 1 << 20;
+
+using Step = SchemaStep;
+
+kv::Key KeyOf(const IndexBuild& build) {
+  return kv::keys::Setting("index_build/" + std::to_string(build.index));
+}
+
+std::string Encode(const IndexBuild& build) {
+  ByteWriter w;
+  w.U8(kVersion);
+  for (const DescriptorId id : {build.database, build.table, build.index, build.user}) w.U32(id);
+  w.U8(build.concurrently ? 1 : 0);
+  w.U32(static_cast<uint32_t>(build.process_id));
+  for (const int64_t n : {build.seen_us, build.rows_done, build.rows_total}) {
+    w.U64(static_cast<uint64_t>(n));
+  }
+  w.String(build.next);
+  return w.Take();
+}
+
+std::optional<IndexBuild> Decode(std::string_view bytes) {
+  ByteReader in(bytes);
+  IndexBuild build;
+  uint8_t version = 0;
+  uint8_t concurrently = 0;
+  uint32_t process_id = 0;
+  uint64_t seen_us = 0;
+  uint64_t rows_done = 0;
+  uint64_t rows_total = 0;
+  std::string_view next;
+  const bool read = in.U8(&version) && version == kVersion && in.U32(&build.database) &&
+                    in.U32(&build.table) && in.U32(&build.index) && in.U32(&build.user) &&
+                    in.U8(&concurrently) && in.U32(&process_id) && in.U64(&seen_us) &&
+                    in.U64(&rows_done) && in.U64(&rows_total) && in.String(&next) && in.empty();
+  if (!read) return std::nullopt;
+  build.concurrently = concurrently != 0;
+  build.process_id = static_cast<int32_t>(process_id);
+  build.seen_us = static_cast<int64_t>(seen_us);
+  build.rows_done = static_cast<int64_t>(rows_done);
+  build.rows_total = static_cast<int64_t>(rows_total);
+  build.next = next;
+  return build;
+}
+
+SqlError Gone() {
+  return errors::Make(sqlstate::kUndefinedObject, "the index was dropped while it was built");
+}
+
+bool IsUndecided(const SqlStatus& status) {
+  return !status.has_value() && status.error().sqlstate == sqlstate::kStatementCompletionUnknown;
+}
+
+const IndexDescriptor* Find(const TableDescriptor& table, DescriptorId index) {
+  const auto found = std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
+  return found == table.indexes.end() ? nullptr : &*found;
+}
+
+// Returns the build's record, unless it has ended.
+Task<SqlResult<std::optional<IndexBuild>>> ReadRecord(kv::Txn* txn, const IndexBuild* build,
+                                                      kv::LockStrength lock) {
+  const auto got = co_await txn->Get(KeyOf(*build), {.lock = lock});
+  if (!got.has_value()) co_return FromKvError(got.error());
+  co_return got->value.has_value() ? Decode(*got->value) : std::nullopt;
+}
+
+Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild* build) {
+  CO_ASSIGN_OR_RETURN(std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(txn, build->table, /*lock=*/false));
+  auto* const table = descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
+  if (table == nullptr || Find(*table, build->index) == nullptr) co_return Gone();
+  co_return std::move(*table);
+}
+
+class Filler {
+ public:
+  // `taken_over`: from a session that may only have been waiting, and then goes on itself.
+  Filler(IndexBuild* build, bool taken_over, SchemaContext* context)
+      : build_(*build),
+        taken_over_(taken_over),
+        context_(*context),
+        vector_build_(context),
+        unique_in_bulk_(!taken_over && context->has_format_7) {}
+
+  Task<SqlStatus> Run() {
+    SqlStatus filled = co_await Fill();
+    if (!filled.has_value() || !unverified_) co_return filled;
+    if (unique_in_bulk_) {
+      CO_ASSIGN_OR_RETURN(const bool complete, co_await Verify());
+      if (complete) co_return SqlStatus();
+    }
+    unique_in_bulk_ = unverified_ = false;
+    build_.next.clear();
+    build_.rows_done = 0;
+    co_return co_await Fill();
+  }
+
+  // Whether the session that it was taken from goes on itself, so that it is not to be touched.
+  bool lost() const { return lost_; }
+
+ private:
+  // Runs steps up to the last row, or until the bulk steps of a unique index are given up.
+  Task<SqlStatus> Fill() {
+    for (;;) {
+      Step fill = [this] { return FillSome(); };
+      std::function<void()> on_retry = [this] {
+        // The fewer rows, the less is in the way of others, and they of it.
+        rows_ = std::max<int64_t>(rows_ / 4, 1);
+        // The failed step's entries could arrive during the verification.
+        if (unverified_) unique_in_bulk_ = false;
+      };
+      SqlStatus filled = co_await CommitAtLast(std::move(fill), on_retry, &context_);
+      // Whether these rows are done nobody knows: they may be done twice.
+      if (IsUndecided(filled)) {
+        on_retry();
+        continue;
+      }
+      CO_RETURN_IF_ERROR(filled);
+      rows_ = std::min(rows_ * 2, kMostRows);
+      build_.rows_done += filled_;
+      if (context_.tell_progress) context_.tell_progress(build_);
+      if (!next_.has_value()) co_return SqlStatus();
+      build_.next = *next_;
+      CO_RETURN_IF_ERROR(co_await NoteIfDue());
+    }
+  }
+
+  // Returns whether every row is known to have an entry of its own.
+  Task<SqlResult<bool>> Verify() {
+    Step fence = [this] { return ShutOutWriters(); };
+    SqlStatus fenced = co_await CommitAtLast(std::move(fence), {}, &context_);
+    if (IsUndecided(fenced)) co_return false;
+    CO_RETURN_IF_ERROR(fenced);
+    bool equal = false;
+    Step compare = [this, &equal] { return CompareCounts(&equal); };
+    SqlStatus compared = co_await CommitAtLast(std::move(compare), {}, &context_);
+    CO_RETURN_IF_ERROR(compared);
+    co_return equal;
+  }
+
+  Task<SqlStatus> ShutOutWriters() {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build_.table, &context_));
+    PutTable(std::move(table), &context_);
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> CompareCounts(bool* equal) {
+    const auto fixed = co_await context_.txn->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+    CO_ASSIGN_OR_RETURN(const TableDescriptor table,
+                        co_await ReadIndexedTable(context_.txn, &build_));
+    const IndexDescriptor* const index = Find(table, build_.index);
+    const IndexDescriptor* const partial = index->partial() ? index : nullptr;
+    CO_ASSIGN_OR_RETURN(const int64_t rows, co_await Count(&table, &table.primary(), partial));
+    CO_ASSIGN_OR_RETURN(const int64_t entries, co_await Count(&table, index, nullptr));
+    *equal = rows == entries;
+    co_return SqlStatus();
+  }
+
+  // Counts the keys of `index`; with `partial`, only the rows that belong in that index.
+  Task<SqlResult<int64_t>> Count(const TableDescriptor* table, const IndexDescriptor* index,
+                                 const IndexDescriptor* partial) {
+    int64_t count = 0;
+    for (kv::Span span = kv::keys::IndexSpan(table->id, index->id);;) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      CO_RETURN_IF_ERROR(co_await NoteIfDue());
+      auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
+      if (!page.has_value()) co_return FromKvError(page.error());
+      if (partial == nullptr) {
+        count += std::ssize(page->rows.rows);
+      } else {
+        CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+        for (const Row& row : rows) count += HasEntry(*table, *partial, row) ? 1 : 0;
+      }
+      if (!page->resume.has_value()) co_return count;
+      span.start = *page->resume;
+    }
+  }
+
+  Task<SqlStatus> NoteIfDue() {
+    if (context_.db->Now().wall_us() - build_.seen_us <= kNoteEveryUs) co_return SqlStatus();
+    Step note = [this] { return Note(); };
+    SqlStatus noted = co_await CommitAtLast(std::move(note), {}, &context_);
+    if (IsUndecided(noted)) co_return SqlStatus();
+    co_return noted;
+  }
+
+  Task<SqlStatus> Note() {
+    CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                        co_await ReadRecord(context_.txn, &build_, kv::LockStrength::kExclusive));
+    // Another one has ended it: the next rows will tell how.
+    if (!known.has_value()) co_return SqlStatus();
+    if (known->process_id != build_.process_id) {
+      unique_in_bulk_ = false;
+      lost_ = taken_over_;
+    }
+    if (lost_) {
+      co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                             "the index is built by another session by now");
+    }
+    build_.seen_us = context_.db->Now().wall_us();
+    IndexBuild record = build_;
+    if (unverified_) {
+      record.next.clear();
+      record.rows_done = 0;
+    }
+    context_.txn->Put(KeyOf(record), Encode(record));
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> FillSome() {
+    // The table may have changed since the last time.
+    CO_ASSIGN_OR_RETURN(const TableDescriptor current,
+                        co_await ReadIndexedTable(context_.txn, &build_));
+    const TableDescriptor* const table = &current;
+    const IndexDescriptor* const index = Find(current, build_.index);
+    filled_ = 0;
+    next_.reset();
+    // By another one, while this one was waiting.
+    if (index->state == ElementState::kPublic) co_return SqlStatus();
+    if (unverified_ && !unique_in_bulk_) co_return SqlStatus();
+    kv::Span span = kv::keys::IndexSpan(table->id, table->primary().id);
+    if (!build_.next.empty() && span.Contains(build_.next)) span.start = build_.next;
+    const std::optional<VectorIndex> vectors = VectorIndex::Of(*table, *index);
+    if (vectors.has_value()) {
+      next_ = build_.next;
+      CO_ASSIGN_OR_RETURN(const bool has_cells, co_await vector_build_.Train(&*vectors));
+      if (!has_cells) co_return SqlStatus();
+    }
+    // An earlier release was not made for bulk writes into keys that others write.
+    if ((!index->unique || unique_in_bulk_) && !vectors.has_value() && context_.has_format_6) {
+      co_return co_await FillFromSnapshot(table, index, std::move(span));
+    }
+    kv::ScanOptions options;
+    options.max_rows = rows_;
+    auto page = co_await context_.txn->Scan(std::move(span), options);
+    if (!page.has_value()) co_return FromKvError(page.error());
+    filled_ = static_cast<int64_t>(page->rows.rows.size());
+    next_ = page->resume;
+    CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+    if (vectors.has_value()) co_return co_await vector_build_.Add(&*vectors, &rows);
+    co_return co_await Write(table, index, &rows);
+  }
+
+  Task<SqlStatus> FillFromSnapshot(const TableDescriptor* table, const IndexDescriptor* index,
+                                   kv::Span span) {
+    // Otherwise concurrent writes would keep moving the snapshot.
+    const auto fixed = co_await context_.txn->FixReadTime();
+    if (!fixed.has_value()) co_return FromKvError(fixed.error());
+    if (index->unique) {
+      // The snapshot has to precede the transactions of a node that takes over.
+      CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                          co_await ReadRecord(context_.txn, &build_, kv::LockStrength::kNone));
+      unverified_ = true;
+      unique_in_bulk_ = known.has_value() && known->process_id == build_.process_id;
+      if (!unique_in_bulk_) co_return SqlStatus();
+    }
+    MemoryAccount memory(context_.memory == nullptr ? kStatementMemoryBytesMax
+                                                    : context_.memory->limit_bytes() / 4);
+    memory.DrawOn(context_.memory);
+    CO_ASSIGN_OR_RETURN(kv::SortedRows entries,
+                        co_await ReadEntries(table, index, std::move(span), &memory));
+    if (entries.empty()) co_return SqlStatus();
+    std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(entries), kEntryChunkBytes);
+    for (kv::SortedRows& chunk : chunks) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      const auto written =
+          co_await context_.txn->BulkWrite(std::move(chunk), /*must_be_absent=*/false);
+      if (!written.has_value()) co_return FromKvError(written.error());
+    }
+    co_return SqlStatus();
+  }
+
+  // Returns the entries of the first rows of `span`, and sets filled_ and next_.
+  Task<SqlResult<kv::SortedRows>> ReadEntries(const TableDescriptor* table,
+                                              const IndexDescriptor* index, kv::Span span,
+                                              MemoryAccount* memory) {
+    const int64_t until_us = context_.db->Now().wall_us() + kSnapshotReadUs;
+    kv::RowSorter entries;
+    for (bool more = true; more;) {
+      CO_RETURN_IF_ERROR(context_.check_cancel());
+      auto page = co_await context_.txn->Scan(span, kv::ScanOptions());
+      if (!page.has_value()) co_return FromKvError(page.error());
+      next_ = page->resume;
+      more = next_.has_value() && entries.bytes() < kSnapshotEntryBytes &&
+             context_.db->Now().wall_us() < until_us &&
+             memory->Charge(kSortCopies * entries.bytes() - memory->used_bytes()).has_value();
+      if (more) {
+        span.start = *next_;
+        context_.txn->PrefetchScan({span}, {});
+      }
+      CO_ASSIGN_OR_RETURN(const std::vector<Row> rows, co_await RowsOf(table, &*page));
+      for (const Row& row : rows) {
+        for (const IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
+          CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
+          entries.Add(entry.key, entry.value);
+        }
+      }
+      filled_ += std::ssize(rows);
+      IndexBuild progress = build_;
+      progress.rows_done += filled_;
+      if (context_.tell_progress) context_.tell_progress(progress);
+    }
+    std::optional<kv::Key> duplicate;
+    kv::SortedRows sorted = entries.Sort(&duplicate);
+    if (!duplicate.has_value()) co_return sorted;
+    if (!index->unique) co_return errors::Internal("two rows have the same index entry");
+    unique_in_bulk_ = false;
+    co_return kv::SortedRows();
+  }
+
+  // The rows of the page, with what indexes compute of them.
+  Task<SqlResult<std::vector<Row>>> RowsOf(const TableDescriptor* table, const kv::ScanPage* page) {
+    const RowReader reader(table, &table->primary(), AllOrdinals(*table));
+    std::vector<Row> rows;
+    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+      Row& row = rows.emplace_back();
+      if (!reader.Decode(page->rows.key(i), page->rows.value(i), &row)) {
+        co_return errors::DataCorrupted("a row of table \"" + table->name + "\" cannot be read");
+      }
+    }
+    IndexExpressions expressions(table, &context_);
+    SqlStatus computed = co_await expressions.Compute(rows);
+    CO_RETURN_IF_ERROR(computed);
+    co_return rows;
+  }
+
+  Task<SqlStatus> Write(const TableDescriptor* table, const IndexDescriptor* index,
+                        const std::vector<Row>* rows) {
+    std::vector<kv::Key> keys;
+    std::vector<std::pair<const Row*, std::string>> values;  // of the keys that must be unique
+    std::map<kv::Key, const Row*> seen;
+    for (const Row& row : *rows) {
+      for (IndexEntry& entry : IndexEntriesOf(*table, *index, row)) {
+        CO_RETURN_IF_ERROR(CheckEntrySize(*index, entry.key, entry.value));
+        if (!entry.must_be_unique) {
+          context_.txn->Put(std::move(entry.key), std::move(entry.value));
+          continue;
+        }
+        if (!seen.emplace(entry.key, &row).second) {
+          co_return co_await DuplicateKey(table, index, &row);
+        }
+        keys.push_back(std::move(entry.key));
+        values.emplace_back(&row, std::move(entry.value));
+      }
+    }
+    if (keys.empty()) co_return SqlStatus();
+    std::vector<kv::Key> wanted = keys;
+    const auto got =
+        co_await context_.txn->MultiGet(std::move(wanted), {.lock = kv::LockStrength::kExclusive});
+    if (!got.has_value()) co_return FromKvError(got.error());
+    for (size_t i = 0; i < keys.size(); ++i) {
+      const std::optional<std::string>& known = (*got)[i].value;
+      if (known.has_value() && *known != values[i].second) {
+        co_return co_await DuplicateKey(table, index, values[i].first);
+      }
+      // Even if it is there: only a new version conflicts with a writer that missed a bulk step's.
+      context_.txn->Put(std::move(keys[i]), std::move(values[i].second));
+    }
+    co_return SqlStatus();
+  }
+
+  Task<SqlStatus> DuplicateKey(const TableDescriptor* table, const IndexDescriptor* index,
+                               const Row* row) {
+    CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(table, &context_));
+    co_return CannotCreateUnique(*table, *index, *row, shows_key);
+  }
+
+  IndexBuild& build_;
+  const bool taken_over_;
+  SchemaContext& context_;
+  OnlineVectorBuild vector_build_;
+  std::optional<kv::Key> next_;
+  int64_t filled_ = 0;
+  int64_t rows_ = kMostRows;
+  bool unique_in_bulk_;      // a unique index may take bulk steps
+  bool unverified_ = false;  // it has, so build_.next says nothing of duplicates
+  bool lost_ = false;
+};
+
+// Nothing of the build goes on. Only what CONCURRENTLY made stays, as it is.
+Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
+  context->check_cancel = [] { return SqlStatus(); };
+  context->locker = nullptr;
+  std::optional<kv::Span> span;
+  Step leave = [&]() -> Task<SqlStatus> {
+    span.reset();
+    const auto known =
+        co_await context->txn->Get(KeyOf(*build), {.lock = kv::LockStrength::kExclusive});
+    if (!known.has_value()) co_return FromKvError(known.error());
+    // Another one has finished it.
+    if (!known->value.has_value()) co_return SqlStatus();
+    context->txn->Delete(KeyOf(*build));
+    if (build->concurrently) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(const auto descriptor, co_await Catalog::ReadDescriptor(
+                                                   context->txn, build->table, /*lock=*/true));
+    if (!descriptor.has_value()) co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build->table, context));
+    const IndexDescriptor* const index = Find(table, build->index);
+    if (index == nullptr) co_return SqlStatus();
+    span = kv::keys::IndexSpan(table.id, index->id);
+    DeleteNamespaceEntry(context->txn, table.schema_id, index->name);
+    std::erase_if(table.indexes,
+                  [&](const IndexDescriptor& other) { return other.oid == build->index; });
+    DropUnusedComputed(&table);
+    PutTable(std::move(table), context);
+    co_return SqlStatus();
+  };
+  SqlStatus left = co_await CommitAtLast(std::move(leave), {}, context);
+  if (left.has_value() && span.has_value()) context->changes->created.push_back(*std::move(span));
+  co_return left;
+}
+
+Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context) {
+  if (context->tell_progress) context->tell_progress(build);
+  Filler filler(&build, taken_over, context);
+  SqlStatus built = co_await filler.Run();
+  if (built.has_value()) {
+    Step show = [&]() -> Task<SqlStatus> {
+      CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(build.table, context));
+      const auto index = std::ranges::find(table.indexes, build.index, &IndexDescriptor::oid);
+      if (index == table.indexes.end()) co_return Gone();
+      index->state = ElementState::kPublic;
+      PutTable(std::move(table), context);
+      context->txn->Delete(KeyOf(build));
+      co_return SqlStatus();
+    };
+    built = co_await CommitAtLast(std::move(show), {}, context);
+  }
+  if (built.has_value() || filler.lost()) co_return built;
+  // Nobody waits for it any more: once the rows can be read again, another one goes on.
+  if (taken_over && built.error().sqlstate == sqlstate::kCannotConnectNow) co_return built;
+  // Where that fails too, the record stays, and another one finds it.
+  (void)co_await GiveUp(&build, context);
+  co_return built;
+}
+
+}  // namespace
+
+Task<SqlResult<std::vector<IndexBuild>>> ReadIndexBuilds(kv::Txn* txn) {
+  std::vector<IndexBuild> builds;
+  kv::Span span = {kv::keys::Setting("index_build/"), kv::keys::Setting("index_build0")};
+  const auto page = co_await txn->Scan(std::move(span), kv::ScanOptions());
+  if (!page.has_value()) co_return FromKvError(page.error());
+  for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+    std::optional<IndexBuild> build = Decode(page->rows.value(i));
+    if (build.has_value()) builds.push_back(*std::move(build));
+  }
+  co_return builds;
+}
+
+Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table_id) {
+  CO_ASSIGN_OR_RETURN(const std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(txn, table_id, /*lock=*/true));
+  if (!descriptor.has_value()) co_return false;
+  const TableDescriptor& before = std::get<TableDescriptor>(*descriptor);
+  TableDescriptor table = before;
+  for (IndexDescriptor& index : table.indexes) {
+    if (!IsUnfilledInverted(table, index)) continue;
+    index.inverted = true;
+    index.predicate_column = 0;
+    index.state = ElementState::kWriteOnly;
+    const IndexBuild build = {
+        .database = table.database_id, .table = table.id, .index = index.oid, .user = table.owner};
+    txn->Put(KeyOf(build), Encode(build));
+  }
+  if (table == before) co_return false;
+  DropUnusedComputed(&table);
+  ++table.version;
+  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
+  co_return true;
+}
+
+Task<SqlResult<bool>> IsLarge(const ast::QualifiedName* name, SchemaContext* context) {
+  bool large = false;
+  Step count = [&]() -> Task<SqlStatus> {
+    CO_ASSIGN_OR_RETURN(const auto table, co_await LockTable(*name, context));
+    if (!table.has_value() || IsTemporary(table->id)) co_return SqlStatus();
+    std::optional<kv::Span> span = kv::keys::IndexSpan(table->id, table->primary().id);
+    int64_t rows = 0;
+    while (span.has_value() && rows <= kLargeRows) {
+      kv::Span from = *span;
+      const auto page = co_await context->txn->Scan(std::move(from), {.max_rows = kLargeRows + 1});
+      if (!page.has_value()) co_return FromKvError(page.error());
+      rows += static_cast<int64_t>(page->rows.rows.size());
+      if (!page->resume.has_value()) break;
+      span->start = *page->resume;
+    }
+    large = rows > kLargeRows;
+    co_return SqlStatus();
+  };
+  SqlStatus counted = co_await CommitAtLast(std::move(count), {}, context);
+  // Whatever is wrong, the statement itself will say.
+  co_return counted.has_value() && large;
+}
+
+Task<SqlStatus> BuildOnline(std::function<Task<SqlResult<IndexBuild>>()> add,
+                            SchemaContext* context) {
+  IndexBuild build;
+  Step announce = [&]() -> Task<SqlStatus> {
+    CO_ASSIGN_OR_RETURN(build, co_await add());
+    if (build.index == 0) co_return SqlStatus();
+    build.database = context->scope.database_id;
+    build.user = context->scope.user;
+    build.process_id = context->eval->session->process_id();
+    build.seen_us = context->db->Now().wall_us();
+    if (context->estimate_rows) build.rows_total = context->estimate_rows(build.table);
+    context->txn->Put(KeyOf(build), Encode(build));
+    co_return SqlStatus();
+  };
+  SqlStatus announced = co_await CommitAtLast(std::move(announce), {}, context);
+  CO_RETURN_IF_ERROR(announced);
+  if (build.index == 0) co_return SqlStatus();
+  co_return co_await Build(std::move(build), /*taken_over=*/false, context);
+}
+
+Task<SqlStatus> ContinueBuild(IndexBuild build, SchemaContext* context) {
+  bool taken = false;
+  IndexBuild next_build;
+  Step take = [&]() -> Task<SqlStatus> {
+    CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                        co_await ReadRecord(context->txn, &build, kv::LockStrength::kExclusive));
+    taken = known.has_value() && known->seen_us == build.seen_us;
+    if (!taken) co_return SqlStatus();
+    IndexBuild now = *known;
+    now.process_id = context->eval->session->process_id();
+    now.seen_us = context->db->Now().wall_us();
+    context->txn->Put(KeyOf(now), Encode(now));
+    next_build = now;
+    co_return SqlStatus();
+  };
+  SqlStatus tried = co_await CommitStep(std::move(take), context);
+  CO_RETURN_IF_ERROR(tried);
+  if (!taken) co_return SqlStatus();
+  co_return co_await Build(std::move(next_build), /*taken_over=*/true, context);
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,137 @@
+#include "sql/schema/index/table_check.h"
+
+#include <algorithm>
+
+#include "kv/api/keys.h"
+#include "sql/catalog/rows/key_versions.h"
+#include "sql/catalog/temporary.h"
+#include "sql/schema/statements.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+
+Task<SqlStatus> RunUpkeepStep(SchemaStep step, bool temporary, SchemaContext* context) {
+  const bool beside = context->alone && !temporary && context->txn->buffered_bytes() == 0;
+  if (beside) co_return co_await CommitAtLast(std::move(step), {}, context);
+  CO_RETURN_IF_ERROR(context->check_cancel());
+  co_return co_await step();
+}
+
+// REINDEX also completes an index that CREATE INDEX CONCURRENTLY has left invalid.
+std::vector<const IndexDescriptor*> TableCheck::Indexes() const {
+  std::vector<const IndexDescriptor*> indexes;
+  for (const IndexDescriptor& index : table_.indexes) {
+    const bool complete = index.state == ElementState::kPublic;
+    // One of a partitioned table is completed by attaching the partitions' indexes.
+    const bool completed =
+        options_.repairs && index.state == ElementState::kWriteOnly && !table_.is_partitioned();
+    const bool wanted = options_.index == 0 || options_.index == index.oid;
+    if (!index.primary && wanted && (complete || completed)) indexes.push_back(&index);
+  }
+  return indexes;
+}
+
+Task<SqlResult<bool>> TableCheck::IsUnchanged() {
+  CO_ASSIGN_OR_RETURN(std::optional<Descriptor> descriptor,
+                      co_await Catalog::ReadDescriptor(context_.txn, table_.id, /*lock=*/false));
+  dropped_ = !descriptor.has_value();
+  if (dropped_) co_return false;
+  TableDescriptor& now = std::get<TableDescriptor>(*descriptor);
+  const bool same = now.columns == table_.columns && now.indexes == table_.indexes &&
+                    now.constraints == table_.constraints && now.owner == table_.owner;
+  if (!same) altered_ = std::move(now);
+  co_return same;
+}
+
+void TableCheck::Record(std::vector<Damage> damage) {
+  constexpr size_t kRememberedKeysMax = 100'000;
+  for (Damage& one : damage) {
+    if (!options_.repairs && !one.unique_key.empty()) {
+      if (missing_unique_.contains(one.unique_key)) one.kind = Damage::Kind::kDuplicateKey;
+      if (missing_unique_.size() < kRememberedKeysMax) missing_unique_.insert(one.unique_key);
+    }
+    Finding& finding = findings_[{one.object, one.kind}];
+    if (finding.count++ == 0) finding.example = std::move(one.example);
+  }
+}
+
+Task<SqlStatus> TableCheck::Walk(const IndexDescriptor* index) {
+  constexpr int64_t kPageRowsMax = 1000;
+  std::optional<kv::Span> rest = kv::keys::IndexSpan(table_.id, index->id);
+  int64_t page_rows = kPageRowsMax;
+  while (rest.has_value() && !dropped_ && !altered_.has_value()) {
+    std::vector<Damage> damage;
+    std::optional<kv::Key> resume;
+    size_t read = 0;
+    SchemaStep step = [&]() -> Task<SqlStatus> {
+      CO_ASSIGN_OR_RETURN(const bool unchanged, co_await IsUnchanged());
+      if (!unchanged) co_return SqlStatus();
+      // Should a repair conflict with writers, its next attempt is smaller.
+      const kv::ScanOptions options{.max_rows = page_rows};
+      page_rows = std::max<int64_t>(page_rows / 4, 1);
+      const auto page = co_await context_.txn->Scan(*rest, options);
+      if (!page.has_value()) co_return FromKvError(page.error());
+      resume = page->resume;
+      read = page->rows.rows.size();
+      PageCheck check(&table_, options_.repairs, &context_);
+      SqlStatus checked = co_await (index->primary ? check.Rows(Indexes(), &page->rows)
+                                                   : check.Entries(index, &page->rows));
+      damage = check.TakeDamage();
+      co_return checked;
+    };
+    SqlStatus done = co_await RunUpkeepStep(std::move(step), IsTemporary(table_.id), &context_);
+    CO_RETURN_IF_ERROR(done);
+    page_rows = std::min(page_rows * 8, kPageRowsMax);
+    Record(std::move(damage));
+    read_ += static_cast<int64_t>(read);
+    done = co_await options_.progress(read_);
+    CO_RETURN_IF_ERROR(done);
+    if (!resume.has_value()) break;
+    rest->start = *std::move(resume);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> TableCheck::MakeValid() {
+  CO_ASSIGN_OR_RETURN(const bool unchanged, co_await IsUnchanged());
+  if (!unchanged) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(table_.id, &context_));
+  for (const IndexDescriptor* const index : Indexes()) {
+    table.indexes[static_cast<size_t>(index - table_.indexes.data())].state = ElementState::kPublic;
+  }
+  PutTable(std::move(table), &context_);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> TableCheck::RunOnce() {
+  CO_RETURN_IF_ERROR(CheckCurrentKeys(table_, /*writes=*/true));
+  // Stray entries go first, because they may occupy unique keys.
+  std::vector<const IndexDescriptor*> indexes = Indexes();
+  indexes.push_back(&table_.primary());
+  for (const IndexDescriptor* const index : indexes) {
+    SqlStatus walked = co_await Walk(index);
+    CO_RETURN_IF_ERROR(walked);
+  }
+  const bool valid = std::ranges::all_of(
+      indexes, [](const IndexDescriptor* index) { return index->state == ElementState::kPublic; });
+  if (valid || dropped_ || altered_.has_value()) co_return SqlStatus();
+  SchemaStep step = [this] { return MakeValid(); };
+  co_return co_await RunUpkeepStep(std::move(step), IsTemporary(table_.id), &context_);
+}
+
+Task<SqlResult<TableCheck::Findings>> TableCheck::Run() {
+  constexpr int kAttemptsMax = 5;
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    SqlStatus done = co_await RunOnce();
+    CO_RETURN_IF_ERROR(done);
+    if (dropped_) co_return Findings();
+    if (!altered_.has_value()) co_return std::move(findings_);
+    table_ = *std::exchange(altered_, std::nullopt);
+    // What was repaired stays so, and what was only found will be found again.
+    if (!options_.repairs) findings_.clear();
+    missing_unique_.clear();
+  }
+  co_return errors::SerializationFailure("table \"" + table_.name + "\" keeps being altered");
+}
+
+}  // namespace steno::sql

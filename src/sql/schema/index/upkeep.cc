@@ -1,0 +1,221 @@
+// CHECK and REINDEX: which tables they take, and what they report. REINDEX repairs an index in
+// place, so it is always concurrent, and writes only the entries that are wrong.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/catalog/temporary.h"
+#include "sql/parser/parser.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/index/table_check.h"
+#include "sql/schema/index/vector_upkeep.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+struct UpkeepTarget {
+  TablePtr table;
+  std::string prefix;      // its schema, quoted, and a dot
+  DescriptorId index = 0;  // OID; 0: all
+
+  std::string Name(const std::string& name) const { return prefix + QuoteIdentifier(name); }
+};
+
+// Resolves what a statement names, and checks that its role may look at all of that.
+class UpkeepTargets {
+ public:
+  explicit UpkeepTargets(SchemaContext* context) : context_(*context) {}
+
+  Task<SqlStatus> Find(ast::ObjectType object, ast::QualifiedName name) {
+    SchemaStep step = [&]() -> Task<SqlStatus> {
+      found_.clear();
+      if (catalog_ == nullptr) {
+        CO_ASSIGN_OR_RETURN(catalog_, co_await context_.catalog->LoadSnapshot(context_.txn));
+      }
+      const bool relation = object == ast::ObjectType::kTable || object == ast::ObjectType::kIndex;
+      co_return co_await (relation ? FindOne(object, &name) : FindAll(object, &name.name));
+    };
+    const bool temporary = std::ranges::count(context_.scope.search_path, kTemporarySchema) > 0;
+    SqlStatus found = co_await RunUpkeepStep(std::move(step), temporary, &context_);
+    all.insert(all.end(), found_.begin(), found_.end());
+    co_return found;
+  }
+
+  std::vector<UpkeepTarget> all;
+
+ private:
+  void Add(TablePtr table, DescriptorId index) {
+    const auto schema =
+        std::ranges::find(catalog_->schemas, table->schema_id, &SchemaDescriptor::id);
+    const bool named = schema != catalog_->schemas.end();
+    found_.push_back({std::move(table), named ? QuoteIdentifier(schema->name) + "." : "", index});
+  }
+
+  void AddWithPartitions(const TablePtr& table, DescriptorId index) {
+    Add(table, index);
+    for (const TablePtr& other : catalog_->tables) {
+      if (other->partition_of != table->id) continue;
+      const auto attached =
+          std::ranges::find(other->indexes, index, &IndexDescriptor::inherited_from);
+      if (index == 0) {
+        AddWithPartitions(other, 0);
+      } else if (attached != other->indexes.end()) {
+        AddWithPartitions(other, attached->oid);
+      }
+    }
+  }
+
+  Task<SqlStatus> FindOne(ast::ObjectType object, const ast::QualifiedName* name) {
+    CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(*name, &context_));
+    if (!found.has_value()) co_return errors::UndefinedTable(Dotted(*name));
+    const bool index = object == ast::ObjectType::kIndex;
+    using Kind = NamespaceEntry::Kind;
+    if (found->entry.kind != (index ? Kind::kIndex : Kind::kTable)) {
+      co_return errors::WrongObjectType(name->name,
+                                        index ? "an index" : "a table or materialized view");
+    }
+    const auto table = std::ranges::find(catalog_->tables, found->entry.id, &TableDescriptor::id);
+    if (table == catalog_->tables.end()) co_return errors::UndefinedTable(Dotted(*name));
+    AddWithPartitions(*table, found->entry.index_oid);
+    std::string what = (index ? "index " : "table ") + name->name;
+    co_return co_await CheckOwns(*table, std::move(what), &context_);
+  }
+
+  Task<SqlStatus> FindAll(ast::ObjectType object, const std::string* name) {
+    const DescriptorId database = context_.scope.database_id;
+    DescriptorId place = database;
+    std::string what = "database " + context_.scope.database;
+    if (object == ast::ObjectType::kSchema) {
+      CO_ASSIGN_OR_RETURN(const auto schema,
+                          co_await Catalog::FindSchema(context_.txn, database, *name));
+      if (!schema.has_value()) co_return errors::UndefinedSchema(*name);
+      place = schema->id;
+      what = "schema " + *name;
+    } else if (!name->empty() && *name != context_.scope.database) {
+      co_return errors::FeatureNotSupported("can only reindex the currently open database");
+    }
+    for (const TablePtr& table : catalog_->tables) {
+      const bool inside = place == database || table->schema_id == place;
+      if (table->database_id == database && inside && !IsTemporary(table->id)) Add(table, 0);
+    }
+    co_return co_await CheckPlace(place, std::move(what), 0, &context_);
+  }
+
+  SchemaContext& context_;
+  std::shared_ptr<const CatalogSnapshot> catalog_;
+  std::vector<UpkeepTarget> found_;  // by the attempt that is under way
+};
+
+// With `verbose`, reports the table every few seconds, and when it is done.
+Task<SqlResult<TableCheck::Findings>> RunOnTable(const UpkeepTargets* targets, size_t number,
+                                                 bool repairs, bool verbose,
+                                                 SchemaContext* context) {
+  constexpr int64_t kReportEveryUs = 2'000'000;
+  const UpkeepTarget& target = targets->all[number];
+  const auto report = [&](int64_t read, std::string_view when) {
+    return context->report(fmt::format("[{}/{}] {}: {} rows and index entries read{}", number + 1,
+                                       targets->all.size(), target.Name(target.table->name), read,
+                                       when));
+  };
+  int64_t reported_us = context->db->Now().wall_us();
+  TableCheck::Options options{.repairs = repairs, .index = target.index, .progress = {}};
+  options.progress = [&](int64_t read) -> Task<SqlStatus> {
+    const int64_t now_us = context->db->Now().wall_us();
+    if (!verbose || now_us - reported_us < kReportEveryUs) co_return SqlStatus();
+    reported_us = now_us;
+    co_return co_await report(read, " so far");
+  };
+  TableCheck check(*target.table, std::move(options), context);
+  SqlResult<TableCheck::Findings> findings = co_await check.Run();
+  if (findings.has_value() && verbose) {
+    SqlStatus reported = co_await report(check.read(), "");
+    CO_RETURN_IF_ERROR(reported);
+  }
+  co_return findings;
+}
+
+// Returns the problem in words, and how to repair it.
+std::pair<std::string, std::string> ExplainDamage(const UpkeepTarget& target,
+                                                  const std::string& object, Damage::Kind kind) {
+  const IndexDescriptor* const index = target.table->FindIndex(std::string_view(object));
+  // The index of a foreign key has no name that statements can use.
+  const std::string reindex = index != nullptr && target.table->IsNamed(*index)
+                                  ? "REINDEX INDEX " + target.Name(object)
+                                  : "REINDEX TABLE " + target.Name(target.table->name);
+  switch (kind) {
+    case Damage::Kind::kStrayEntry:
+      return {"index entry without a matching row", reindex};
+    case Damage::Kind::kMissingEntry:
+      return {"row without an index entry", reindex};
+    case Damage::Kind::kDuplicateKey:
+      return {"duplicate unique key", "delete or change the surplus rows, then " + reindex};
+    case Damage::Kind::kOrphan:
+      return {"foreign key without a referenced row",
+              "repair the indexes of the referenced table if they are damaged; otherwise insert "
+              "the referenced rows, or delete or change these"};
+    case Damage::Kind::kUnreadableRow:
+      break;
+  }
+  return {"unreadable row", "restore the table from a backup"};
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, SchemaContext* context) {
+  UpkeepTargets targets(context);
+  SqlStatus found;
+  if (check->tables.empty()) found = co_await targets.Find(ast::ObjectType::kDatabase, {});
+  CO_RETURN_IF_ERROR(found);
+  for (const ast::QualifiedName& name : check->tables) {
+    found = co_await targets.Find(ast::ObjectType::kTable, name);
+    CO_RETURN_IF_ERROR(found);
+  }
+  for (size_t i = 0; i < targets.all.size(); ++i) {
+    const UpkeepTarget& target = targets.all[i];
+    // The examples show values, which the owner of the database may have no right to read.
+    SqlStatus allowed = co_await CheckMayChange(target.table, 0, context);
+    CO_RETURN_IF_ERROR(allowed);
+    CO_ASSIGN_OR_RETURN(
+        const TableCheck::Findings findings,
+        co_await RunOnTable(&targets, i, /*repairs=*/false, check->verbose, context));
+    for (const auto& [about, finding] : findings) {
+      const auto [problem, repair] = ExplainDamage(target, about.first, about.second);
+      context->result_rows.push_back({target.Name(target.table->name), about.first, problem,
+                                      std::to_string(finding.count), finding.example, repair});
+    }
+  }
+  co_return std::string("CHECK");
+}
+
+Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, SchemaContext* context) {
+  UpkeepTargets targets(context);
+  SqlStatus found =
+      co_await targets.Find(reindex->object.value_or(ast::ObjectType::kDatabase), reindex->name);
+  CO_RETURN_IF_ERROR(found);
+  if (!reindex->object.has_value()) {
+    context->notice("NOTICE", errors::Make("00000", "system catalogs have no indexes to rebuild"));
+    targets.all.clear();
+  }
+  for (size_t i = 0; i < targets.all.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(
+        const TableCheck::Findings findings,
+        co_await RunOnTable(&targets, i, /*repairs=*/true, reindex->verbose, context));
+    const UpkeepTarget& target = targets.all[i];
+    // Other transactions do this work, and would not see what the caller's has written.
+    if (context->alone && context->txn->buffered_bytes() == 0 && !IsTemporary(target.table->id)) {
+      CO_RETURN_IF_ERROR(co_await TendAllCells(target.table.get(), target.index, context));
+    }
+    for (const auto& [about, finding] : findings) {
+      const bool stray = about.second == Damage::Kind::kStrayEntry;
+      context->notice(
+          "NOTICE", errors::Make("00000", fmt::format("index \"{}\": {} entries {}: {}",
+                                                      about.first, stray ? "stray" : "missing",
+                                                      stray ? "removed" : "added", finding.count)));
+    }
+  }
+  co_return std::string("REINDEX");
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,416 @@
+// CREATE FUNCTION and CREATE PROCEDURE.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "sql/binder/check_routine.h"
+#include "sql/binder/routine_result.h"
+#include "sql/binder/standalone.h"
+#include "sql/catalog/access/languages.h"
+#include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
+#include "sql/plpgsql/parser.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/routine/aggregate.h"
+#include "sql/schema/routine/routine_body.h"
+#include "sql/schema/routine/routines.h"
+#include "sql/types/coercion.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
+
+namespace steno::sql {
+namespace {
+
+using Mode = ast::RoutineParameter::Mode;
+
+SqlError Wrong(std::string message) {
+  return errors::Make("42P13", std::move(message));
+}
+
+// The type of a parameter, or the relation whose rows it has.
+struct RoutineTypeFound {
+  Type type;
+  DescriptorId row_of = 0;
+};
+
+SqlResult<RoutineTypeFound> TypeOf(const ast::RoutineType& written, CatalogView* view) {
+  const ast::Names& names = written.type.names;
+  if (written.of_column) {
+    const std::string schema = names.size() > 2 ? names[names.size() - 3] : "";
+    ASSIGN_OR_RETURN(const Relation relation,
+                     view->FindRelation("", schema, names[names.size() - 2]));
+    for (const RoutineField& field : FieldsOf(relation)) {
+      if (field.name == names.back()) return RoutineTypeFound{Uncollated(field.type)};
+    }
+    return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
+  }
+  TypePtr domain;
+  const SqlResult<Type> type = BindType(written.type, view, &domain, RowTypes::kInArrays);
+  if (type.has_value()) {
+    return RoutineTypeFound{Type{Uncollated(type->id)}, domain == nullptr ? 0 : domain->id};
+  }
+  const bool plain = written.type.array_bounds.empty() && written.type.modifiers.empty() &&
+                     type.error().sqlstate == sqlstate::kUndefinedObject;
+  if (!plain) return type.error();
+  const std::string schema = names.size() > 1 ? names[names.size() - 2] : "";
+  const SqlResult<Relation> relation = view->FindRelation("", schema, names.back());
+  if (!relation.has_value()) {
+    return IsNeedsLoading(relation.error()) ? relation.error() : type.error();
+  }
+  if (AsSequence(*relation) != nullptr) return type.error();
+  return RoutineTypeFound{Type{TypeId::kRecord}, IdOf(*relation)};
+}
+
+char LetterOf(Mode mode) {
+  constexpr char kLetters[] = {'i', 'o', 'b', 'v', 't'};
+  return kLetters[static_cast<size_t>(mode)];
+}
+
+class Definer {
+ public:
+  Definer(const ast::CreateRoutineStatement& create, SchemaContext* context, Routine* routine)
+      : create_(create), context_(*context), out_(*routine) {}
+
+  SqlStatus Run() {
+    out_ = Routine();
+    out_.procedure = create_.procedure;
+    out_.owner = context_.scope.user;
+    if (create_.aggregate) return Aggregate();
+    RETURN_IF_ERROR(Options());
+    RETURN_IF_ERROR(Parameters());
+    RETURN_IF_ERROR(Result());
+    RETURN_IF_ERROR(CheckResultsDecided());
+    return Body();
+  }
+
+  // After Run: the error for a function that the body calls, which may be this one.
+  const SqlStatus& missing_function() const { return missing_function_; }
+
+ private:
+  SqlStatus Aggregate() {
+    RETURN_IF_ERROR(Parameters());
+    if (!create_.result.has_value()) return Wrong("aggregate stype must be specified");
+    ASSIGN_OR_RETURN(const RoutineTypeFound state, TypeOf(*create_.result, context_.view));
+    if (state.row_of != 0) {
+      return errors::FeatureNotSupported(
+          "a domain or the row type of a table cannot be the state of an aggregate");
+    }
+    return DefineAggregate(create_.options, state.type, context_, &out_);
+  }
+
+  SqlStatus Options() {
+    std::string language = create_.body.empty() ? "" : "sql";
+    for (const ast::Option& option : create_.options) {
+      if (option.name == "language") {
+        language = option.text;
+        continue;
+      }
+      RETURN_IF_ERROR(SetRoutineOption(option, &out_, context_));
+    }
+    if (language.empty()) return Wrong("no language specified");
+    out_.plpgsql = language == "plpgsql";
+    if (out_.plpgsql || language == "sql") return {};
+    if (language == "c" || language == "internal") {
+      return errors::FeatureNotSupported("functions in " + language + " are not supported");
+    }
+    return errors::Make(sqlstate::kUndefinedObject, "language \"" + language + "\" does not exist");
+  }
+
+  SqlStatus Parameters() {
+    std::set<std::pair<bool, std::string>> names;
+    bool has_default = false;
+    for (const ast::RoutineParameter& written : create_.parameters) {
+      Routine::Parameter& parameter = out_.parameters.emplace_back();
+      parameter.name = written.name;
+      parameter.mode = LetterOf(written.mode);
+      ASSIGN_OR_RETURN(const RoutineTypeFound found, TypeOf(written.type, context_.view));
+      parameter.type = found.type;
+      parameter.row_of = found.row_of;
+      const bool input = IsInput(out_, parameter);
+      // In SQL, an input and an output may share a name.
+      const bool taken = ((input || out_.plpgsql) && !names.emplace(true, written.name).second) ||
+                         (IsOutput(parameter) && !names.emplace(false, written.name).second);
+      if (taken && !written.name.empty()) {
+        return Wrong("parameter name \"" + written.name + "\" used more than once");
+      }
+      if (parameter.mode == 'v' && ElementOf(found.type.id) == TypeId::kInvalid &&
+          found.type.id != TypeId::kAnyArray && found.type.id != TypeId::kAnyCompatibleArray) {
+        return Wrong("VARIADIC parameter must be an array");
+      }
+      if (written.value == nullptr) {
+        if (has_default && input && parameter.mode != 'v') {
+          return Wrong("input parameters after one with a default value must also have defaults");
+        }
+        continue;
+      }
+      if (!input) return Wrong("only input parameters can have default values");
+      has_default = true;
+      ColumnDescriptor column;
+      column.name = written.name;
+      column.type = parameter.type;
+      RETURN_IF_ERROR(BindDefault(*written.value, column, *context_.eval->settings, context_.view,
+                                  &parameter.default_expr));
+    }
+    return {};
+  }
+
+  SqlStatus Result() {
+    std::vector<const Routine::Parameter*> outputs;
+    bool table = false;
+    for (const Routine::Parameter& parameter : out_.parameters) {
+      if (!IsOutput(parameter)) continue;
+      outputs.push_back(&parameter);
+      table = table || parameter.mode == 't';
+    }
+    out_.returns_set = table || (create_.result.has_value() && create_.result->set);
+    if (!outputs.empty()) {
+      const bool one = outputs.size() == 1;
+      out_.result = one ? outputs[0]->type : Type{TypeId::kRecord};
+      out_.result_row_of = one ? outputs[0]->row_of : 0;
+      if (!create_.result.has_value()) return {};
+      ASSIGN_OR_RETURN(const RoutineTypeFound stated, TypeOf(*create_.result, context_.view));
+      if (stated.type.id == out_.result.id) return {};
+      return Wrong(fmt::format("function result type must be {} because of OUT parameters",
+                               FormatType(out_.result.id)));
+    }
+    if (!create_.result.has_value()) {
+      out_.result = Type{TypeId::kVoid};
+      return out_.procedure ? SqlStatus() : Wrong("function result type must be specified");
+    }
+    ASSIGN_OR_RETURN(const RoutineTypeFound stated, TypeOf(*create_.result, context_.view));
+    out_.result = stated.type;
+    out_.result_row_of = stated.row_of;
+    return {};
+  }
+
+  SqlStatus CheckResultsDecided() const {
+    std::vector<TypeId> inputs;
+    std::vector<TypeId> results = {out_.result.id};
+    for (const Routine::Parameter& parameter : out_.parameters) {
+      (IsInput(out_, parameter) ? inputs : results).push_back(parameter.type.id);
+    }
+    for (const TypeId result : results) {
+      if (FollowsFrom(result, inputs)) continue;
+      return Wrong("cannot determine result data type")
+          .WithDetail(fmt::format("No input decides a result of type {}.", FormatType(result)));
+    }
+    return {};
+  }
+
+  SqlStatus BindBody() {
+    SqlResult<std::string> bound =
+        BindStandardBody(out_, create_.name.name, *context_.eval->settings, context_.view);
+    if (bound.has_value()) {
+      out_.source = *std::move(bound);
+      return {};
+    }
+    if (IsNeedsLoading(bound.error())) return std::move(bound).error();
+    const SqlError error =
+        errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
+            .WithDetail(bound.error().message);
+    // Release 0.3 accepts such a body.
+    context_.notice(
+        "WARNING",
+        SqlError(error).WithHint(
+            "They are resolved at each call, so give the function a SET search_path clause."));
+    return {};
+  }
+
+  SqlStatus Body() {
+    if (!create_.source.has_value() && create_.body.empty())
+      return Wrong("no function body specified");
+    if (create_.source.has_value() && !create_.body.empty()) {
+      return Wrong("duplicate function body specified");
+    }
+    out_.standard_body = !create_.body.empty();
+    out_.source = out_.standard_body ? create_.body : *create_.source;
+    if (out_.standard_body) RETURN_IF_ERROR(CheckNoMarker(out_.source));
+    if (out_.plpgsql && out_.standard_body) {
+      return Wrong("inline SQL function body only valid for language SQL");
+    }
+    if (!out_.plpgsql && out_.result.id == TypeId::kTrigger) {
+      return Wrong("SQL functions cannot return type trigger");
+    }
+    // Dumps make functions before the tables that these use.
+    const auto checks = context_.eval->session->setting("check_function_bodies");
+    if (checks == "off" && !out_.standard_body) return {};
+    if (!out_.plpgsql) {
+      SqlStatus checked =
+          CheckSqlBody(out_, create_.name.name, *context_.eval->settings, context_.view);
+      if (!checked.has_value()) {
+        if (IsNeedsLoading(checked.error())) return checked;
+        if (out_.standard_body || checked.error().sqlstate != sqlstate::kUndefinedFunction)
+          return Placed(std::move(checked).error());
+        missing_function_ = Placed(std::move(checked).error());
+        return {};
+      }
+      if (!out_.standard_body || !context_.has_format_7) return {};
+      return BindBody();
+    }
+    const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));
+    if (!parsed.has_value()) return Placed(parsed.error());
+    SqlStatus checked = plpgsql::CheckSql(*parsed);
+    return checked.has_value() ? checked : Placed(std::move(checked).error());
+  }
+
+  // The error in the body, with its place in the statement.
+  SqlError Placed(SqlError error) const {
+    const bool placed = error.position > 0 && create_.source_position > 0;
+    error.position = placed ? error.position + create_.source_position - 1 : 0;
+    return error;
+  }
+
+  const ast::CreateRoutineStatement& create_;
+  SchemaContext& context_;
+  SqlStatus missing_function_;
+  Routine& out_;
+};
+
+bool SameInputs(const Routine& a, const Routine& b) {
+  const auto inputs = [](const Routine& routine) {
+    std::vector<std::pair<TypeId, DescriptorId>> types;
+    for (const Routine::Parameter& parameter : routine.parameters) {
+      if (IsInput(routine, parameter)) types.emplace_back(parameter.type.id, parameter.row_of);
+    }
+    return types;
+  };
+  return inputs(a) == inputs(b);
+}
+
+SqlStatus CheckReplacement(const RoutineDescriptor& all, const Routine& before,
+                           const Routine& now) {
+  const std::string hint =
+      fmt::format("Use DROP {} {} first.", before.procedure ? "PROCEDURE" : "FUNCTION",
+                  SignatureOf(all, before));
+  if (before.aggregate.has_value() != now.aggregate.has_value()) {
+    return errors::Make(sqlstate::kWrongObjectType, "cannot change routine kind");
+  }
+  if (before.procedure != now.procedure) {
+    return errors::WrongObjectType(std::string(RoutineName(all)),
+                                   now.procedure ? "a procedure" : "a function");
+  }
+  if (before.result.id != now.result.id || before.result_row_of != now.result_row_of ||
+      before.returns_set != now.returns_set) {
+    return Wrong("cannot change return type of existing function").WithHint(hint);
+  }
+  for (size_t i = 0; i < std::min(before.parameters.size(), now.parameters.size()); ++i) {
+    // What is stored leaves such arguments out.
+    if (!before.parameters[i].default_expr.empty() && now.parameters[i].default_expr.empty()) {
+      return Wrong("cannot remove parameter defaults from existing function").WithHint(hint);
+    }
+    const std::string& name = before.parameters[i].name;
+    if (name.empty() || name == now.parameters[i].name || !IsInput(before, before.parameters[i])) {
+      continue;
+    }
+    return Wrong("cannot change name of input parameter \"" + name + "\"").WithHint(hint);
+  }
+  return {};
+}
+
+// What others may do with it by the owner's default privileges.
+Task<SqlStatus> PutAccess(DescriptorId id, const Routine* routine, DescriptorId schema,
+                          SchemaContext* context) {
+  if (IsTemporary(id)) co_return SqlStatus();  // nobody else sees it
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  std::optional<Acl> acl = roles->AclOfNew(routine->owner, schema, ObjectClass::kFunction);
+  if (!acl.has_value()) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(RelationAccess access, co_await ReadRelationAccess(context->txn, id));
+  access.columns[routine->oid] = *std::move(acl);
+  PutRelationAccess(context->txn, id, access);
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+AskedTypes AskedTypesOf(const Routine& routine) {
+  AskedTypes types;
+  // Rows of relations are everybody's; what else has a `row_of` is a domain.
+  const auto add = [&](const Type& type, DescriptorId row_of) {
+    AddOwnType(type, type.id == TypeId::kRecord ? 0 : row_of, &types);
+  };
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    add(parameter.type, parameter.row_of);
+  }
+  add(routine.result, routine.result_row_of);
+  return types;
+}
+
+Task<SqlResult<RoutineDescriptor>> OpenRoutines(DescriptorId parent, std::string key,
+                                                SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto entry,
+                      co_await Catalog::FindEntry(context->txn, parent, key, /*lock=*/true));
+  RoutineDescriptor all;
+  if (entry.has_value()) {
+    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry->id, context));
+    all = *AsRoutine(relation);
+  } else {
+    all.schema_id = parent;
+    all.database_id = context->scope.database_id;
+    all.name = key;
+    all.owner = context->scope.user;
+    CO_ASSIGN_OR_RETURN(all.id, co_await AllocateDescriptorIds(context->db, 1));
+    PutNamespaceEntry(context->txn, parent, key, {NamespaceEntry::Kind::kRoutine, all.id, 0});
+  }
+  co_return all;
+}
+
+Task<SqlResult<std::string>> CreateRoutine(const ast::CreateRoutineStatement* create,
+                                           SchemaContext* context) {
+  if (!create->aggregate)
+    CO_RETURN_IF_ERROR(co_await CheckMaySetOptions(&create->options, context));
+  const std::string tag = SchemaStatementTag(*create);
+  Routine routine;
+  SqlStatus calls;
+  const std::function<SqlStatus()> define = [&]() -> SqlStatus {
+    routine = Routine();
+    Definer definer(*create, context, &routine);
+    RETURN_IF_ERROR(definer.Run());
+    calls = definer.missing_function();
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(define, context));
+  SqlStatus allowed = co_await CheckMayUse(AskedTypesOf(routine), context);
+  CO_RETURN_IF_ERROR(allowed);
+  allowed =
+      co_await CheckMayUseLanguage(routine.plpgsql ? kPlpgsqlLanguage : kSqlLanguage, context);
+  CO_RETURN_IF_ERROR(allowed);
+  CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await SchemaToCreateIn(create->name, context));
+  CO_ASSIGN_OR_RETURN(RoutineDescriptor all,
+                      co_await OpenRoutines(schema, RoutineKey(create->name.name), context));
+  const auto before = std::ranges::find_if(
+      all.routines, [&](const Routine& other) { return SameInputs(other, routine); });
+  if (before == all.routines.end()) {
+    CO_ASSIGN_OR_RETURN(routine.oid, co_await AllocateDescriptorIds(context->db, 1));
+    SqlStatus given = co_await PutAccess(all.id, &routine, schema, context);
+    CO_RETURN_IF_ERROR(given);
+    all.routines.push_back(std::move(routine));
+  } else {
+    if (!create->or_replace) {
+      co_return errors::Make("42723", fmt::format("function \"{}\" already exists with same "
+                                                  "argument types",
+                                                  create->name.name));
+    }
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+    if (!roles->Inherits(context->scope.user, before->owner)) {
+      co_return errors::InsufficientPrivilege("must be owner of function " + create->name.name);
+    }
+    CO_RETURN_IF_ERROR(CheckReplacement(all, *before, routine));
+    routine.oid = before->oid;
+    routine.owner = before->owner;
+    *before = std::move(routine);
+  }
+  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  if (calls.has_value()) co_return tag;
+  // Checks the body again, now that it can find its own function.
+  CatalogView with_itself(context->scope);
+  with_itself.ReadAnew();
+  CatalogView* const outer = std::exchange(context->view, &with_itself);
+  SqlStatus checked = co_await BindNames(define, context);
+  context->view = outer;
+  CO_RETURN_IF_ERROR(checked);
+  CO_RETURN_IF_ERROR(calls);
+  co_return tag;
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,131 @@
+// The attributes of CREATE OPERATOR and ALTER OPERATOR.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sql/binder/routine_access.h"
+#include "sql/binder/user_operators.h"
+#include "sql/catalog/describe/system_objects.h"
+#include "sql/expr/function.h"
+#include "sql/schema/routine/definitions.h"
+#include "sql/types/errors.h"
+
+namespace steno::sql {
+namespace {
+
+// They tell PostgreSQL's planner about an operator. Here they are only checked and shown.
+struct PlannerAttribute {
+  std::string_view name;
+  std::string_view ability;  // completes "only binary operators can"
+  bool needs_binary;
+  bool needs_boolean;
+};
+constexpr PlannerAttribute kPlannerAttributes[] = {
+    {"commutator", "have commutators", true, false},
+    {"negator", "have negators", false, true},
+    {"restrict", "have restriction selectivity", false, true},
+    {"join", "have join selectivity", true, true},
+    {"merges", "merge join", true, true},
+    {"hashes", "hash", true, true}};
+
+SqlError BadOperator(std::string message) {
+  return errors::Make(sqlstate::kInvalidFunctionDefinition, std::move(message));
+}
+
+// Returns "" for an attribute that is turned off.
+SqlResult<std::string> PlannerAttributeValue(const ast::Option& option) {
+  const ast::Names name = NameInOption(option);
+  std::string value = name.empty() ? "" : name.back();
+  if (option.name == "merges" || option.name == "hashes") {
+    return std::string(value == "false" || value == "off" || value == "0" ? "" : "true");
+  }
+  if (option.name == "commutator" || option.name == "negator") {
+    if (!value.empty() && value.find_first_not_of("+-*/<>=~!@#%^&|`?") == value.npos) return value;
+    return errors::Make("42602", fmt::format("\"{}\" is not a valid operator name", value));
+  }
+  if (value.empty() || value == "none") return std::string();
+  const bool is_join = option.name == "join";
+  if (value.ends_with("sel") && value.ends_with("joinsel") == is_join &&
+      FindSystemFunction(std::string_view(value)) != nullptr)
+    return value;
+  return errors::UndefinedFunction(value + (is_join
+                                                ? "(internal, oid, internal, smallint, internal)"
+                                                : "(internal, oid, internal, integer)"));
+}
+
+SqlStatus SetPlannerAttribute(const PlannerAttribute& attribute, const ast::Option& option,
+                              std::string_view name, Routine* op) {
+  ASSIGN_OR_RETURN(std::string value, PlannerAttributeValue(option));
+  if (!value.empty() && attribute.needs_binary && op->parameters.size() != 2) {
+    return BadOperator(fmt::format("only binary operators can {}", attribute.ability));
+  }
+  if (!value.empty() && attribute.needs_boolean && op->result.id != TypeId::kBool) {
+    return BadOperator(fmt::format("only boolean operators can {}", attribute.ability));
+  }
+  if (option.name == "negator" && value == name)
+    return BadOperator("operator cannot be its own negator or sort operator");
+  SetAttribute(option.name, std::move(value), op);
+  return {};
+}
+
+// 0A000 for an operator that PostgreSQL would prefer to a built-in one, but the binder would not.
+SqlStatus CheckOperatorIsReachable(const std::string& name, const Routine& op) {
+  const std::vector<TypeId> types = InputIds(op);
+  if (std::ranges::any_of(types, IsPolymorphic)) return {};
+  const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name, types);
+  if (!builtin.has_value()) return {};
+  const bool has_domain = types != DeclaredTypes(op);
+  if (!has_domain && (builtin->function->params == types || !IsSettledOperator(name, types)))
+    return {};
+  return Unsupported(fmt::format("operator {}{}", name, OperandsText(op)))
+      .WithDetail(
+          "A built-in operator of that name takes these types, or those that they are based on.");
+}
+
+SqlStatus SetOperatorFunction(const std::vector<ast::Option>& options, CatalogView* view,
+                              Routine* op) {
+  const ast::Option* option = FindOption(options, "function");
+  if (option == nullptr) option = FindOption(options, "procedure");
+  if (option == nullptr || NameInOption(*option).empty())
+    return BadOperator("operator function must be specified");
+  ASSIGN_OR_RETURN(const SupportFunction found,
+                   FindImplementation(NameInOption(*option), DeclaredTypes(*op), view));
+  SetAttribute("function", found.function.name, op);
+  op->result = Type{found.result};
+  if (found.all == nullptr) return {};
+  const Routine& function = *found.all->Find(found.function.oid);
+  op->result = function.result;
+  op->result_row_of = function.result_row_of;
+  return CheckMayExecute(view, view->scope().user, *found.all, function.oid);
+}
+
+}  // namespace
+
+SqlStatus DefineOperator(const ast::DefinitionStatement& statement, CatalogView* view,
+                         Routine* definition, Warnings* warnings) {
+  const bool creates = statement.op == ast::DefinitionStatement::Op::kCreate;
+  const std::string& name = statement.objects[0].name.name;
+  if (creates) {
+    RETURN_IF_ERROR(SetOperatorFunction(statement.options, view, definition));
+    RETURN_IF_ERROR(CheckOperatorIsReachable(name, *definition));
+  }
+  for (const ast::Option& option : statement.options) {
+    const auto* const known = std::ranges::find(kPlannerAttributes, std::string_view(option.name),
+                                                &PlannerAttribute::name);
+    if (known != std::end(kPlannerAttributes)) {
+      RETURN_IF_ERROR(SetPlannerAttribute(*known, option, name, definition));
+      continue;
+    }
+    const bool is_fixed = option.name == "function" || option.name == "procedure" ||
+                          option.name == "leftarg" || option.name == "rightarg";
+    SqlError error =
+        errors::SyntaxError(fmt::format("operator attribute \"{}\" {}", option.name,
+                                        is_fixed ? "cannot be changed" : "not recognized"),
+                            0);
+    if (!creates) return error;
+    if (!is_fixed) warnings->push_back(std::move(error));
+  }
+  return {};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,130 @@
+// The options and mappings of text search configurations and dictionaries.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "sql/binder/search_objects.h"
+#include "sql/schema/routine/definitions.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/text_search.h"
+
+namespace steno::sql {
+namespace {
+
+using MappingOp = ast::DefinitionStatement::Op;
+
+SqlStatus CopyMappings(const ast::Names& source, CatalogView* view, Routine* configuration) {
+  const SqlResult<const SearchConfig*> builtin = SearchConfigOf(absl::StrJoin(source, "."));
+  if (!builtin.has_value()) {
+    const std::string schema = source.size() > 1 ? source[source.size() - 2] : "";
+    ASSIGN_OR_RETURN(const RoutinePtr own, FindSearchObject(RoutineClass::kSearchConfiguration,
+                                                            schema, source.back(), view));
+    configuration->settings = own->routines[0].settings;
+    return {};
+  }
+  const SearchRules& rules = *BuiltinSearchRules((*builtin)->oid);
+  for (uint8_t kind = 1; kind <= kWordKinds; ++kind) {
+    for (const uint32_t place : rules.mappings[kind]) {
+      configuration->settings.emplace_back(NameOf(WordKind{kind}),
+                                           DictionaryAttribute(rules.dictionaries[place].oid));
+    }
+  }
+  return {};
+}
+
+SqlStatus StartConfiguration(const std::vector<ast::Option>& options, CatalogView* view,
+                             Routine* configuration) {
+  for (const ast::Option& option : options) {
+    if (option.name != "parser" && option.name != "copy") {
+      return errors::SyntaxError(
+          fmt::format("text search configuration parameter \"{}\" not recognized", option.name), 0);
+    }
+    if (option.name != options[0].name)
+      return errors::SyntaxError("cannot specify both PARSER and COPY options", 0);
+  }
+  const ast::Names name = NameInOption(options.back());
+  if (name.empty()) return errors::SyntaxError(options[0].name + " requires a parameter", 0);
+  if (options[0].name == "copy") return CopyMappings(name, view, configuration);
+  const std::string parser = absl::StrJoin(name, ".");
+  if (parser == "default" || parser == "pg_catalog.default") return {};
+  return errors::UndefinedObject("text search parser", parser);
+}
+
+SqlResult<std::string> AttributeForDictionary(const ast::QualifiedName& name, CatalogView* view) {
+  const SqlResult<uint32_t> builtin = SearchOidOf(kRegDictionaryType, Dotted(name));
+  if (builtin.has_value()) return DictionaryAttribute(*builtin);
+  ASSIGN_OR_RETURN(const RoutinePtr own,
+                   FindSearchObject(RoutineClass::kSearchDictionary, name.schema, name.name, view));
+  return DictionaryAttribute(own->id);
+}
+
+SqlStatus ChangeMappings(const ast::DefinitionStatement& alter, CatalogView* view,
+                         Routine* configuration, Warnings* notices) {
+  const std::set<std::string> token_types(alter.token_types.begin(), alter.token_types.end());
+  for (const std::string& name : token_types) {
+    if (!WordKindNamed(name).has_value())
+      return errors::InvalidParameterValue(fmt::format("token type \"{}\" does not exist", name));
+  }
+  std::vector<std::string> dictionaries;
+  for (const ast::QualifiedName& name : alter.dictionaries) {
+    ASSIGN_OR_RETURN(dictionaries.emplace_back(), AttributeForDictionary(name, view));
+  }
+  if (alter.op == MappingOp::kReplaceMapping) {
+    for (auto& [name, dictionary] : configuration->settings) {
+      if (dictionary == dictionaries[0] && (token_types.empty() || token_types.contains(name)))
+        dictionary = dictionaries[1];
+    }
+    return {};
+  }
+  for (const std::string& name : token_types) {
+    const std::string mapping = fmt::format("mapping for token type \"{}\"", name);
+    const bool exists = !AttributeOf(*configuration, name).empty();
+    if (exists && alter.op == MappingOp::kAddMapping)
+      return errors::Make(sqlstate::kUniqueViolation, mapping + " already exists");
+    if (!exists && alter.op == MappingOp::kDropMapping) {
+      if (!alter.if_exists)
+        return errors::Make(sqlstate::kUndefinedObject, mapping + " does not exist");
+      notices->push_back(errors::Make("00000", mapping + " does not exist, skipping"));
+    }
+    SetAttribute(name, "", configuration);
+    for (const std::string& dictionary : dictionaries)
+      configuration->settings.emplace_back(name, dictionary);
+  }
+  return {};
+}
+
+}  // namespace
+
+SqlStatus DefineSearchConfiguration(const ast::DefinitionStatement& statement, CatalogView* view,
+                                    Routine* definition, Warnings* notices) {
+  RETURN_IF_ERROR(statement.op == MappingOp::kCreate
+                      ? StartConfiguration(statement.options, view, definition)
+                      : ChangeMappings(statement, view, definition, notices));
+  // So a statement that changes no mapping leaves the same definition.
+  std::ranges::stable_sort(definition->settings, {}, &std::pair<std::string, std::string>::first);
+  return {};
+}
+
+SqlStatus DefineSearchDictionary(const ast::DefinitionStatement& statement, Routine* definition) {
+  const bool creates = statement.op == MappingOp::kCreate;
+  for (const ast::Option& option : statement.options) {
+    ast::Names value = NameInOption(option);
+    if (option.name == "template") {
+      if (!creates)
+        return errors::InvalidParameterValue("the template of a dictionary cannot be changed");
+      if (value.size() == 2 && (value[0] == "pg_catalog" || value[0] == "public"))
+        value.erase(value.begin());
+    }
+    if (creates && option.value == ast::Option::Value::kNone) value = {"true"};
+    SetAttribute(option.name, absl::StrJoin(value, "."), definition);
+  }
+  if (AttributeOf(*definition, "template").empty()) {
+    return errors::Make(sqlstate::kInvalidObjectDefinition, "text search template is required");
+  }
+  RETURN_IF_ERROR(RulesOfDictionary(*definition));
+  return {};
+}
+
+}  // namespace steno::sql

@@ -1,0 +1,317 @@
+#include "sql/schema/routine/definitions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
+#include "sql/binder/new_syntax.h"
+#include "sql/binder/routine_result.h"
+#include "sql/binder/standalone.h"
+#include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/temporary.h"
+#include "sql/expr/function.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/object_address.h"
+#include "sql/schema/routine/routines.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
+#include "sql/types/text/text_search.h"
+
+namespace steno::sql {
+namespace {
+
+RoutineClass ClassOfDefinition(ast::DefinitionKind kind) {
+  constexpr RoutineClass kClasses[] = {RoutineClass::kOperator, RoutineClass::kCast,
+                                       RoutineClass::kSearchConfiguration,
+                                       RoutineClass::kSearchDictionary};
+  return kClasses[static_cast<int>(kind)];
+}
+
+Task<SqlResult<Routine>> BindParametersOf(const ast::RoutineRef* ref, SchemaContext* context) {
+  Routine definition;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(definition, WithParametersOf(*ref, context->view));
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
+  co_return definition;
+}
+
+std::string CastInWords(const Routine& cast) {
+  const std::vector<TypeId> types = DeclaredTypes(cast);
+  return fmt::format("cast from type {} to type {}", FormatType(types[0]), FormatType(types[1]));
+}
+
+// A cast has no owner of its own: the owners of both its types count. Returns the one that the
+// user may act as, if any.
+Task<SqlResult<CatalogObject>> WithOwnerOfCast(CatalogObject object, const Routine* cast,
+                                               SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  const std::vector<TypeId> types = DeclaredTypes(*cast);
+  object.schema = 0;
+  object.owned_as = fmt::format("type {} or type {}", FormatType(types[0]), FormatType(types[1]));
+  for (const TypeId id : types) {
+    const TypePtr type =
+        IsOwnType(id) ? context->view->KnownType(static_cast<DescriptorId>(EnumOf(id))) : nullptr;
+    if (type != nullptr && roles->Inherits(context->scope.user, type->owner))
+      object.owner = type->owner;
+  }
+  co_return object;
+}
+
+SqlError MissingDefinition(RoutineClass of, const ast::QualifiedName& name, const Routine& wanted) {
+  if (IsSearchClass(of)) return errors::UndefinedObject(NounOf(of), Dotted(name));
+  if (of == RoutineClass::kCast)
+    return errors::Make(sqlstate::kUndefinedObject, CastInWords(wanted) + " does not exist");
+  const std::vector<TypeId> types = DeclaredTypes(wanted);
+  return errors::Make(sqlstate::kUndefinedFunction,
+                      fmt::format("operator does not exist: {}{} {}",
+                                  types.size() == 1 ? "" : FormatType(types[0]) + " ", Dotted(name),
+                                  FormatType(types.back())));
+}
+
+bool IsBuiltinDefinition(RoutineClass of, const ast::QualifiedName& name,
+                         const std::vector<TypeId>& types) {
+  if (of == RoutineClass::kCast) {
+    return std::ranges::any_of(SystemCasts(), [&](const SystemCast& cast) {
+      return cast.source == types[0] && cast.target == types[1];
+    });
+  }
+  if (IsSearchClass(of)) {
+    return SearchOidOf(of == RoutineClass::kSearchDictionary ? kRegDictionaryType : kRegConfigType,
+                       Dotted(name))
+        .has_value();
+  }
+  return (name.schema.empty() || name.schema == "pg_catalog") &&
+         std::ranges::count(FindOperators(name.name), types, &FunctionDef::params) > 0;
+}
+
+Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const ObjectRef* ref,
+                                       SchemaContext* context) {
+  const RoutineClass of = ClassOfDefinition(ref->definition_kind);
+  const ast::QualifiedName& name = ref->routine->name;
+  const SqlResult<Routine> wanted = co_await BindParametersOf(ref->routine, context);
+  if (!wanted.has_value() && wanted.error().sqlstate == sqlstate::kUndefinedObject) {
+    co_return SkipMissing(wanted.error(), *command, context);
+  }
+  CO_RETURN_IF_ERROR(wanted);
+  const std::vector<TypeId> types = DeclaredTypes(*wanted);
+  if (IsBuiltinDefinition(of, name, types))
+    co_return Unsupported(fmt::format("changing a built-in {}", NounOf(of)));
+  std::vector<RoutinePtr> named;
+  std::function<SqlStatus()> look = [&]() -> SqlStatus {
+    const std::string_view schema =
+        of == RoutineClass::kCast ? kDatabaseScope : std::string_view(name.schema);
+    ASSIGN_OR_RETURN(named, context->view->FindRoutines(of, schema, name.name));
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(look), context));
+  for (const RoutinePtr& seen : named) {
+    CO_ASSIGN_OR_RETURN(const auto entry, co_await Catalog::FindEntry(context->txn, seen->schema_id,
+                                                                      seen->name, /*lock=*/true));
+    if (!entry.has_value()) continue;
+    CO_ASSIGN_OR_RETURN(const Relation locked, co_await LockRelation(entry->id, context));
+    const RoutinePtr all = AsRoutine(locked);
+    const auto found = std::ranges::find(all->routines, types, DeclaredTypes);
+    if (found == all->routines.end()) continue;
+    CatalogObject object = ObjectOfRoutine(*all, *found);
+    if (of == RoutineClass::kCast) {
+      CO_ASSIGN_OR_RETURN(object, co_await WithOwnerOfCast(object, &*found, context));
+    }
+    co_return std::optional(std::move(object));
+  }
+  co_return SkipMissing(MissingDefinition(of, name, *wanted), *command, context);
+}
+
+Task<SqlStatus> ApplyDefinition(const ast::DefinitionStatement* statement, Routine* definition,
+                                SchemaContext* context) {
+  using enum ast::DefinitionKind;
+  const Routine before = *definition;
+  Warnings warnings;
+  std::function<SqlStatus()> define = [&] {
+    *definition = before;
+    warnings.clear();
+    if (statement->object == kSearchDictionary)
+      return DefineSearchDictionary(*statement, definition);
+    const auto apply = statement->object == kOperator ? DefineOperator
+                       : statement->object == kCast   ? DefineCast
+                                                      : DefineSearchConfiguration;
+    return apply(*statement, context->view, definition, &warnings);
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(define), context));
+  for (const SqlError& warning : warnings)
+    context->notice(warning.sqlstate == "00000" ? "NOTICE" : "WARNING", warning);
+  co_return SqlStatus();
+}
+
+// Plans that learn their configuration only when they run depend on this list.
+Task<SqlStatus> AddToSearchList(DescriptorId oid, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(RoutineDescriptor list,
+                      co_await OpenRoutines(context->scope.database_id,
+                                            DefinitionKey(RoutineClass::kSearchList, ""), context));
+  for (const Routine& listed : std::exchange(list.routines, {})) {
+    CO_ASSIGN_OR_RETURN(const auto stored,
+                        co_await Catalog::ReadDescriptor(context->txn, listed.oid, /*lock=*/false));
+    if (stored.has_value()) list.routines.push_back(listed);
+  }
+  list.routines.emplace_back().oid = oid;
+  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(list)), context);
+  co_return SqlStatus();
+}
+
+SqlStatus CheckIsNewDefinition(const RoutineDescriptor& all, const Routine& definition) {
+  const RoutineClass of = RoutineClassOf(all);
+  const std::vector<TypeId> types = DeclaredTypes(definition);
+  const bool exists = std::ranges::count(all.routines, types, DeclaredTypes) > 0;
+  if (of == RoutineClass::kCast) {
+    if (!exists && !IsBuiltinDefinition(of, {}, types)) return {};
+    return errors::Make(sqlstate::kDuplicateObject, CastInWords(definition) + " already exists");
+  }
+  if (exists && IsSearchClass(of)) {
+    // Migrations catch this code, which PostgreSQL has from the index of its catalog.
+    return errors::Make(sqlstate::kUniqueViolation,
+                        fmt::format("{} \"{}\" already exists", NounOf(of), RoutineName(all)));
+  }
+  if (exists)
+    return errors::Make(sqlstate::kDuplicateFunction,
+                        fmt::format("operator {} already exists", RoutineName(all)));
+  if (std::ranges::count(all.routines, InputIds(definition), InputIds) == 0) return {};
+  return Unsupported("an operator that differs from another only by a domain");
+}
+
+Task<SqlStatus> CheckMayCreateCast(const ast::DefinitionStatement* create, const Routine* cast,
+                                   SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const CatalogObject types, co_await WithOwnerOfCast({}, cast, context));
+  CO_RETURN_IF_ERROR(co_await CheckActsAs(types.owner, types.owned_as, context));
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  if (create->function.has_value() || create->inout || roles->IsSuperuser(context->scope.user))
+    co_return SqlStatus();
+  co_return errors::InsufficientPrivilege("must be superuser to create a cast WITHOUT FUNCTION");
+}
+
+Task<SqlStatus> CreateDefinition(const ast::DefinitionStatement* create, SchemaContext* context) {
+  const RoutineClass of = ClassOfDefinition(create->object);
+  if (!context->has_format_7) co_return NeedsFormat7(fmt::format("a user-defined {}", NounOf(of)));
+  const ast::RoutineRef& ref = create->objects[0];
+  CO_ASSIGN_OR_RETURN(Routine definition, co_await BindParametersOf(&ref, context));
+  DescriptorId parent = context->scope.database_id;
+  if (of == RoutineClass::kCast) {
+    CO_RETURN_IF_ERROR(co_await CheckMayCreateCast(create, &definition, context));
+  } else {
+    CO_ASSIGN_OR_RETURN(parent, co_await SchemaToCreateIn(ref.name, context));
+    definition.owner = context->scope.user;
+  }
+  CO_RETURN_IF_ERROR(co_await ApplyDefinition(create, &definition, context));
+  CO_RETURN_IF_ERROR(co_await CheckMayUse(AskedTypesOf(definition), context));
+  CO_ASSIGN_OR_RETURN(RoutineDescriptor all,
+                      co_await OpenRoutines(parent, DefinitionKey(of, ref.name.name), context));
+  CO_RETURN_IF_ERROR(CheckIsNewDefinition(all, definition));
+
+  if (IsSearchClass(of)) {
+    definition.oid = all.id;
+    CO_RETURN_IF_ERROR(co_await AddToSearchList(all.id, context));
+  } else {
+    CO_ASSIGN_OR_RETURN(definition.oid, co_await AllocateDescriptorIds(context->db, 1));
+  }
+  all.routines.push_back(std::move(definition));
+  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  co_return SqlStatus();
+}
+
+// A write finds a row's old index entries by computing them again, so their rules must not change.
+Task<SqlStatus> CheckNoIndexUses(CatalogObject object, SchemaContext* context) {
+  std::vector<DescriptorId> users = {object.address.id};
+  for (size_t next = 0; next < users.size();) {
+    CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, users[next++]));
+    for (const DependencyEntry& entry : entries) {
+      if (entry.kind == DependencyKind::kIndex) {
+        co_return Unsupported(fmt::format("changing {} while an index uses it", object.owned_as))
+            .WithHint("Drop the index, and create it again afterwards.");
+      }
+      if (entry.kind == DependencyKind::kSignature &&
+          std::ranges::count(users, entry.dependent) == 0)
+        users.push_back(entry.dependent);
+    }
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> AlterDefinition(const ast::DefinitionStatement* alter, SchemaContext* context) {
+  ObjectCommand command;
+  command.objects.push_back({.kind = ObjectKind::kDefinition,
+                             .routine = alter->objects.data(),
+                             .definition_kind = alter->object});
+  CO_ASSIGN_OR_RETURN(const CatalogObjects objects, co_await ResolveAndCheck(&command, context));
+  CO_ASSIGN_OR_RETURN(const Relation before, co_await LockRelation(objects[0].address.id, context));
+  RoutineDescriptor all = *AsRoutine(before);
+  Routine& definition = *std::ranges::find(all.routines, objects[0].address.part, &Routine::oid);
+  CO_RETURN_IF_ERROR(co_await ApplyDefinition(alter, &definition, context));
+  if (all == *AsRoutine(before)) co_return SqlStatus();
+  if (IsSearchClass(RoutineClassOf(all)))
+    CO_RETURN_IF_ERROR(co_await CheckNoIndexUses(objects[0], context));
+  PutChanged(std::make_shared<const RoutineDescriptor>(std::move(all)), context);
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+SqlResult<Routine> WithParametersOf(const ast::RoutineRef& ref, CatalogView* view) {
+  Routine definition;
+  if (!ref.arguments.has_value()) return definition;
+  for (const ast::TypeName& name : *ref.arguments) {
+    TypePtr domain;
+    SqlResult<Type> type = BindType(name, view, &domain, RowTypes::kPermanent);
+    if (!type.has_value()) return std::move(type).error().At(0);
+    Routine::Parameter& parameter = definition.parameters.emplace_back();
+    parameter.type = Type{Uncollated(type->id)};
+    parameter.row_of = domain == nullptr ? 0 : domain->id;
+  }
+  return definition;
+}
+
+ast::Names NameInOption(const ast::Option& option) {
+  ast::Names name = option.list;
+  if (!option.text.empty()) name.push_back(option.text);
+  return name;
+}
+
+SqlResult<SupportFunction> FindImplementation(const ast::Names& name,
+                                              const std::optional<std::vector<TypeId>>& types,
+                                              CatalogView* view) {
+  ASSIGN_OR_RETURN(std::vector<SupportFunction> all, FunctionsNamed(name, view));
+  const std::string dotted = absl::StrJoin(name, ".");
+  if (!types.has_value() && all.size() > 1) {
+    return errors::Make(sqlstate::kAmbiguousFunction,
+                        fmt::format("function name \"{}\" is not unique", dotted));
+  }
+  for (SupportFunction& one : all) {
+    if (one.all != nullptr) {
+      if (IsTemporary(one.all->id))
+        return Unsupported("a temporary function in an operator or a cast");
+      const Routine& routine = *one.all->Find(one.function.oid);
+      one.parameters = DeclaredTypes(routine);
+      one.result = DeclaredType(routine.result, routine.result_row_of);
+    }
+    if (!types.has_value() || one.parameters == *types) return one;
+  }
+  std::vector<Type> shown;
+  for (const TypeId id : types.value_or(std::vector<TypeId>())) shown.push_back(Type{id});
+  return errors::UndefinedFunction(SignatureOf(dotted, shown))
+      .WithHint("It must have exactly these parameters, and must not return a set.");
+}
+
+ObjectOperations DefinitionOperations() {
+  return {.noun = "definition", .resolve = ResolveDefinition};
+}
+
+Task<SqlResult<std::string>> RunDefinition(const ast::DefinitionStatement* statement,
+                                           SchemaContext* context) {
+  Task<SqlStatus> work = statement->op == ast::DefinitionStatement::Op::kCreate
+                             ? CreateDefinition(statement, context)
+                             : AlterDefinition(statement, context);
+  CO_RETURN_IF_ERROR(co_await work);
+  co_return SchemaStatementTag(*statement);
+}
+
+}  // namespace steno::sql

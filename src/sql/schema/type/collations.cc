@@ -1,0 +1,180 @@
+// CREATE COLLATION. Collations are kept as types, see TypeDescriptor.
+#include "sql/binder/collations.h"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "sql/catalog/dependencies.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/alter_table.h"
+#include "sql/types/errors.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation_names.h"
+
+namespace steno::sql {
+namespace {
+
+constexpr char kInvalidDefinition[] = "42P17";
+
+// The options by their names, each once.
+SqlResult<std::map<std::string, std::string>> OptionsOf(const std::vector<ast::Option>& options) {
+  static constexpr std::string_view kKnown[] = {"locale",   "lc_collate",    "lc_ctype",
+                                                "provider", "deterministic", "version"};
+  std::map<std::string, std::string> out;
+  for (const ast::Option& option : options) {
+    if (option.name == "rules" || (option.name == "provider" && option.text == "builtin")) {
+      return Unsupported(option.name == "rules" ? "a collation with rules" : "provider builtin")
+          .At(option.position);
+    }
+    if (std::ranges::count(kKnown, option.name) == 0) {
+      return errors::SyntaxError(
+          fmt::format("collation attribute \"{}\" not recognized", option.name), option.position);
+    }
+    const bool none = option.value == ast::Option::Value::kNone;
+    const std::string text = none && option.name == "deterministic" ? "true" : option.text;
+    if (!out.emplace(option.name, text).second) {
+      return errors::SyntaxError("conflicting or redundant options", option.position);
+    }
+  }
+  if (out.contains("locale") && (out.contains("lc_collate") || out.contains("lc_ctype"))) {
+    return errors::SyntaxError("conflicting or redundant options", options.back().position)
+        .WithDetail("LOCALE cannot be specified together with LC_COLLATE or LC_CTYPE.");
+  }
+  return out;
+}
+
+SqlResult<bool> ReadBool(const std::string& text) {
+  const std::string lower = absl::AsciiStrToLower(text);
+  if (lower == "true" || lower == "on" || lower == "1") return true;
+  if (lower == "false" || lower == "off" || lower == "0") return false;
+  return errors::SyntaxError("deterministic requires a Boolean value", 0);
+}
+
+// There are no locales of the operating system but those that compare bytes.
+SqlResult<Collation> LibcRules(const std::string& locale) {
+  if (locale == "C" || locale == "POSIX") return kCCollation;
+  if (absl::EqualsIgnoreCase(locale, "C.UTF-8") || absl::EqualsIgnoreCase(locale, "C.utf8")) {
+    return Collation::kDefault;
+  }
+  return errors::InvalidParameterValue(fmt::format("could not create locale \"{}\"", locale))
+      .WithHint("Languages are known to provider = icu.");
+}
+
+SqlStatus Define(const std::vector<ast::Option>& written, TypeDescriptor* collation) {
+  ASSIGN_OR_RETURN(auto options, OptionsOf(written));
+  const std::string provider = absl::AsciiStrToLower(
+      options.contains("provider") ? options["provider"] : std::string("libc"));
+  if (provider != "icu" && provider != "libc") {
+    return errors::Make(kInvalidDefinition,
+                        fmt::format("unrecognized collation provider: {}", provider));
+  }
+  const bool icu = provider == "icu";
+  collation->collation_provider = icu ? 'i' : 'c';
+  if (options.contains("deterministic")) {
+    ASSIGN_OR_RETURN(collation->deterministic, ReadBool(options["deterministic"]));
+  }
+  const char* const name = icu || options.contains("locale") ? "locale" : "lc_collate";
+  if (!options.contains(name)) {
+    return errors::Make(kInvalidDefinition,
+                        fmt::format("parameter \"{}\" must be specified", name));
+  }
+  collation->locale = options[name];
+  if (!icu && !options.contains("locale") && options["lc_ctype"] != collation->locale) {
+    return errors::FeatureNotSupported("LC_COLLATE and LC_CTYPE that differ are not supported");
+  }
+  if (!icu && !collation->deterministic) {
+    return errors::FeatureNotSupported(
+        "nondeterministic collations not supported with this provider");
+  }
+  ASSIGN_OR_RETURN(const Collation rules,
+                   icu ? IcuCollation(collation->locale, collation->deterministic)
+                       : LibcRules(collation->locale));
+  collation->base = Type{WithCollation(TypeId::kText, rules)};
+  collation->collation_version = CollationVersion(rules);
+  return {};
+}
+
+// CREATE COLLATION .. FROM.
+SqlStatus CopyOf(const ast::Names& from, CatalogView* view, TypeDescriptor* collation) {
+  ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(from, view));
+  if (found.oid == kDefaultCollationOid) {
+    return errors::Make(kInvalidDefinition, "collation \"default\" cannot be copied");
+  }
+  if (const NamedCollation* const known = FindNamedCollation(found.oid)) {
+    collation->collation_provider = known->provider;
+    collation->locale = known->locale;
+  } else {
+    const TypePtr own = view->KnownType(found.oid);
+    collation->collation_provider = own->collation_provider;
+    collation->locale = own->locale;
+  }
+  collation->deterministic = IsDeterministic(found.rules);
+  collation->base = Type{WithCollation(TypeId::kText, found.rules)};
+  collation->collation_version = CollationVersion(found.rules);
+  return {};
+}
+
+}  // namespace
+
+SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
+                       const SchemaContext& context) {
+  column->collation = 0;
+  if (collation.empty()) return {};
+  if (!IsCollatable(column->type.id) && !IsStringType(column->type.id) &&
+      column->type.id != kCitextType) {
+    return errors::DatatypeMismatch("collations are not supported by type " +
+                                    FormatType(column->type.id));
+  }
+  ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(collation, context.view));
+  if (found.oid != kDefaultCollationOid) column->collation = found.oid;
+  // By bytes is how texts without a collation compare, too, and these are faster.
+  const Collation rules = found.rules == kCCollation ? Collation::kDefault : found.rules;
+  if (IsCollatable(column->type.id)) {
+    column->type.id = WithCollation(column->type.id, rules);
+  } else if (rules != Collation::kDefault) {
+    return Unsupported("a column of type " + FormatType(column->type.id) + " with a collation");
+  }
+  return {};
+}
+
+void NoteCollationVersions(TableDescriptor* table) {
+  for (ColumnDescriptor& column : table->columns) {
+    const Collation rules = CollationOf(column.type.id);
+    if (column.collation_version.empty()) column.collation_version = CollationVersion(rules);
+  }
+}
+
+Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement* create,
+                                             SchemaContext* context) {
+  const std::string tag = "CREATE COLLATION";
+  TypeDescriptor collation;
+  std::function<SqlStatus()> define = [&] {
+    return create->from.empty() ? Define(create->options, &collation)
+                                : CopyOf(create->from, context->view, &collation);
+  };
+  SqlStatus defined = co_await BindNames(std::move(define), context);
+  CO_RETURN_IF_ERROR(defined);
+  CO_ASSIGN_OR_RETURN(collation.schema_id, co_await SchemaToCreateIn(create->name, context));
+  SqlStatus free =
+      co_await CheckNameIsFree(collation.schema_id, CollationKey(create->name.name), context);
+  if (!free.has_value()) {
+    CO_RETURN_IF_ERROR(SkipOrFail(std::move(free).error(), create->if_not_exists, context));
+    co_return tag;
+  }
+  collation.database_id = context->scope.database_id;
+  collation.owner = context->scope.user;
+  collation.name = CollationKey(create->name.name);
+  // Its number is one that a type could have.
+  CO_ASSIGN_OR_RETURN(const DescriptorId first,
+                      co_await AllocateDescriptorIds(context->db, kOwnTypeStep));
+  collation.id = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
+  PutNamespaceEntry(context->txn, collation.schema_id, collation.name,
+                    {NamespaceEntry::Kind::kType, collation.id, 0});
+  PutChanged(std::make_shared<const TypeDescriptor>(std::move(collation)), context);
+  co_return tag;
+}
+
+}  // namespace steno::sql

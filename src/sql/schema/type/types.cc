@@ -1,0 +1,605 @@
+// CREATE and ALTER of types: enums, composite types and domains.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "sql/binder/domain.h"
+#include "sql/binder/standalone.h"
+#include "sql/catalog/dependencies.h"
+#include "sql/catalog/objects/domain_arrays.h"
+#include "sql/parser/parser.h"
+#include "sql/schema/access/privileges.h"
+#include "sql/schema/alter_table.h"
+#include "sql/schema/table/row_types.h"
+#include "sql/schema/table/typed_tables.h"
+#include "sql/types/errors.h"
+#include "sql/types/string_types.h"
+
+namespace steno::sql {
+namespace {
+
+SqlError Exists(std::string_view what, std::string_view name) {
+  return errors::Make(sqlstate::kDuplicateObject,
+                      fmt::format("{} \"{}\" already exists", what, name));
+}
+
+SqlResult<Type> CollatedType(const ast::Names& collation, Type type, const SchemaContext& context) {
+  ColumnDescriptor column;
+  column.type = type;
+  RETURN_IF_ERROR(SetCollation(collation, &column, context));
+  return column.type;
+}
+
+SqlStatus CheckLabel(const std::string& label) {
+  if (label.size() <= static_cast<size_t>(kNameLengthMax)) return {};
+  return errors::Make("42602", fmt::format("invalid enum label \"{}\"", label))
+      .WithDetail(fmt::format("Labels must be {} bytes or less.", kNameLengthMax));
+}
+
+// Names a type of the transaction's own, and gives it an id that says what it is.
+Task<SqlStatus> Place(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context) {
+  CO_RETURN_IF_ERROR(co_await NameNewType(std::move(name), type, context));
+  // The next number is its array type's.
+  constexpr uint32_t kIds = kOwnTypeStep + 1;
+  CO_ASSIGN_OR_RETURN(const DescriptorId first, co_await AllocateDescriptorIds(context->db, kIds));
+  type->id = (first + kOwnTypeStep - 1) / kOwnTypeStep * kOwnTypeStep;
+  co_return SqlStatus();
+}
+
+Task<SqlResult<TypeDescriptor>> LockType(ast::QualifiedName name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockRelation(name, context));
+  const TypePtr type = relation.has_value() ? AsType(*relation) : nullptr;
+  if (type == nullptr) co_return errors::UndefinedType(Dotted(name));
+  co_return *type;
+}
+
+}  // namespace
+
+Task<SqlStatus> NameNewType(ast::QualifiedName name, TypeDescriptor* type, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(type->schema_id, co_await SchemaToCreateIn(name, context));
+  type->database_id = context->scope.database_id;
+  type->owner = context->scope.user;
+  type->name = name.name;
+  auto taken =
+      co_await Catalog::FindEntry(context->txn, type->schema_id, type->name, /*lock=*/true);
+  CO_RETURN_IF_ERROR(taken);
+  if (taken->has_value()) co_return Exists("type", type->name);
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> PutNewType(TypeDescriptor type, SchemaContext* context) {
+  PutNamespaceEntry(context->txn, type.schema_id, type.name,
+                    {NamespaceEntry::Kind::kType, type.id, 0});
+  const auto made = std::make_shared<const TypeDescriptor>(std::move(type));
+  PutChanged(made, context);
+  co_return co_await PutNewAccess(made, context);
+}
+
+Task<SqlResult<std::string>> CreateEnum(const ast::CreateEnumStatement* create,
+                                        SchemaContext* context) {
+  TypeDescriptor type;
+  SqlStatus placed = co_await Place(create->name, &type, context);
+  CO_RETURN_IF_ERROR(placed);
+  const std::vector<std::string> places = PlacesFor(create->labels.size());
+  for (size_t i = 0; i < create->labels.size(); ++i) {
+    const std::string& label = create->labels[i];
+    CO_RETURN_IF_ERROR(CheckLabel(label));
+    if (LabelOf(type.labels, label) != nullptr) {
+      // PostgreSQL leaves it to an index.
+      co_return errors::Make(sqlstate::kUniqueViolation,
+                             "duplicate key value violates unique constraint "
+                             "\"pg_enum_typid_label_index\"")
+          .WithDetail(
+              fmt::format("Key (enumtypid, enumlabel)=({}, {}) already exists.", type.id, label));
+    }
+    type.labels.push_back({label, places[i]});
+  }
+  SqlStatus put = co_await PutNewType(std::move(type), context);
+  CO_RETURN_IF_ERROR(put);
+  co_return std::string("CREATE TYPE");
+}
+
+namespace {
+
+SqlError NoSuchLabel(const std::string& label) {
+  return errors::InvalidParameterValue(fmt::format("\"{}\" is not an existing enum label", label));
+}
+
+SqlStatus AddLabel(const ast::AlterEnumStatement& alter, TypeDescriptor* type,
+                   SchemaContext* context) {
+  RETURN_IF_ERROR(CheckLabel(alter.label));
+  if (LabelOf(type->labels, alter.label) != nullptr) {
+    return SkipOrFail(Exists("enum label", alter.label), alter.if_not_exists, context);
+  }
+  auto next = type->labels.end();
+  if (alter.neighbor.has_value()) {
+    next = std::ranges::find(type->labels, *alter.neighbor, &EnumLabel::text);
+    if (next == type->labels.end()) return NoSuchLabel(*alter.neighbor);
+    if (!alter.before) ++next;
+  }
+  const std::string before = next == type->labels.begin() ? "" : std::prev(next)->place;
+  const std::string after = next == type->labels.end() ? "" : next->place;
+  const std::string place = PlaceBetween(before, after);
+  type->labels.insert(next, {alter.label, place});
+  context->changes->new_labels.insert({type->id, place});
+  return {};
+}
+
+SqlStatus RenameLabel(const ast::AlterEnumStatement& alter, TypeDescriptor* type) {
+  const auto label = std::ranges::find(type->labels, alter.label, &EnumLabel::text);
+  if (label == type->labels.end()) return NoSuchLabel(alter.label);
+  RETURN_IF_ERROR(CheckLabel(*alter.new_label));
+  if (LabelOf(type->labels, *alter.new_label) != nullptr) {
+    return Exists("enum label", *alter.new_label);
+  }
+  label->text = *alter.new_label;
+  return {};
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> AlterEnum(const ast::AlterEnumStatement* alter,
+                                       SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockType(alter->name, context));
+  if (type.is_domain() || !IsEnum(type.type_id())) {
+    co_return errors::WrongObjectType(type.name, "an enum");
+  }
+  const TypeDescriptor before = type;
+  if (alter->new_label.has_value()) {
+    CO_RETURN_IF_ERROR(RenameLabel(*alter, &type));
+  } else {
+    CO_RETURN_IF_ERROR(AddLabel(*alter, &type, context));
+  }
+  if (type != before) PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
+  co_return std::string("ALTER TYPE");
+}
+
+namespace {
+
+SqlStatus SetFieldType(const ast::TypeName& written, TypeField* field,
+                       const SchemaContext& context) {
+  TypePtr domain;
+  ASSIGN_OR_RETURN(field->type, BindType(written, context.view, &domain));
+  field->domain = domain == nullptr ? 0 : domain->id;
+  if (CategoryOf(field->type.id) != TypeCategory::kPseudo) return {};
+  return errors::Make(
+      sqlstate::kInvalidTableDefinition,
+      fmt::format("column \"{}\" has pseudo-type {}", field->name, FormatType(field->type)));
+}
+
+// `is_new`: the type is being made.
+SqlResult<TypeField> FieldOf(const ast::ColumnDef& definition, const TypeDescriptor& type,
+                             bool is_new, const SchemaContext& context) {
+  const bool taken =
+      std::ranges::find(type.fields, definition.name, &TypeField::name) != type.fields.end();
+  if (taken) {
+    return is_new ? errors::DuplicateColumn(definition.name)
+                  : errors::DuplicateColumnOfRelation(definition.name, type.name);
+  }
+  TypeField field;
+  field.name = definition.name;
+  RETURN_IF_ERROR(SetFieldType(definition.type, &field, context));
+  ASSIGN_OR_RETURN(field.type, CollatedType(definition.collation, field.type, context));
+  return field;
+}
+
+Task<SqlResult<TypeDescriptor>> LockComposite(ast::QualifiedName name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockType(std::move(name), context));
+  if (!type.composite) co_return errors::WrongObjectType(type.name, "a composite type");
+  co_return type;
+}
+
+SqlError UsedByColumn(const TypeDescriptor& type, std::string_view table, std::string_view column) {
+  return errors::FeatureNotSupported(fmt::format(
+      "cannot alter type \"{}\" because column \"{}.{}\" uses it", type.name, table, column));
+}
+
+// 0A000 where a table has a column of the type: its rows would have to be written anew.
+Task<SqlStatus> CheckNoColumns(const TypeDescriptor* type, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto dependents, co_await DependentsOf(context->txn, type->id));
+  for (const DependencyEntry& entry : dependents) {
+    const bool of_field = entry.kind == DependencyKind::kDomain;
+    if (entry.kind != DependencyKind::kColumnType && !of_field) continue;
+    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
+    if (const TypePtr around = AsType(relation)) {
+      SqlStatus unused = co_await CheckNoColumns(around.get(), context);
+      CO_RETURN_IF_ERROR(unused);
+      continue;
+    }
+    co_return UsedByColumn(*type, NameOf(relation), ColumnName(relation, entry.dependent_part));
+  }
+  co_return SqlStatus();
+}
+
+// 42P16 where values of `type` would have others of it inside.
+SqlStatus CheckNotInside(const TypeDescriptor& type, TypeId field, const SchemaContext& context) {
+  if (!IsOwnType(field)) return {};
+  const auto id = static_cast<DescriptorId>(EnumOf(field));
+  if (id == type.id) {
+    return errors::Make(
+        sqlstate::kInvalidTableDefinition,
+        fmt::format("composite type {} cannot be made a member of itself", type.name));
+  }
+  ASSIGN_OR_RETURN(const TypePtr inner, context.view->FindType(id));
+  if (inner == nullptr) return {};
+  for (const TypeField& one : inner->fields) {
+    RETURN_IF_ERROR(CheckNotInside(type, one.type.id, context));
+  }
+  return {};
+}
+
+SqlStatus AlterField(const AlterAction& action, TypeDescriptor* type, SchemaContext* context) {
+  if (action.type == AlterAction::Type::kAddColumn) {
+    ASSIGN_OR_RETURN(TypeField field, FieldOf(action.column, *type, /*is_new=*/false, *context));
+    RETURN_IF_ERROR(CheckNotInside(*type, field.type.id, *context));
+    type->fields.push_back(std::move(field));
+    return {};
+  }
+  const auto field = std::ranges::find(type->fields, action.name, &TypeField::name);
+  if (field == type->fields.end()) {
+    return SkipOrFail(errors::UndefinedColumnOfRelation(action.name, type->name), action.if_exists,
+                      context);
+  }
+  if (action.type == AlterAction::Type::kDropColumn) {
+    type->fields.erase(field);
+    return {};
+  }
+  RETURN_IF_ERROR(SetFieldType(action.column.type, &*field, *context));
+  return CheckNotInside(*type, field->type.id, *context);
+}
+
+// Whether the stored query takes a field of that name out of a row value.
+bool TakesField(const StoredQuery& query, const std::string& field) {
+  const std::string taken = ")." + QuoteIdentifier(field);
+  for (size_t at = 0; (at = query.text.find(taken, at)) != std::string::npos; ++at) {
+    const char next = query.text[at + taken.size()];
+    if (!absl::ascii_isalnum(next) && next != '_') return true;
+  }
+  return false;
+}
+
+// 0A000 where a view takes the field: its query names it.
+Task<SqlStatus> CheckNotInViews(const TypeDescriptor* type, const std::string* field,
+                                SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(auto entries, co_await DependentsOf(context->txn, type->id));
+  const std::vector<DependencyEntry> of_type = entries;
+  for (const DependencyEntry& column : of_type) {
+    if (column.kind != DependencyKind::kColumnType) continue;
+    CO_ASSIGN_OR_RETURN(const auto readers, co_await DependentsOf(context->txn, column.dependent));
+    for (const DependencyEntry& reader : readers) {
+      if (reader.object_part == column.dependent_part) entries.push_back(reader);
+    }
+  }
+  for (const DependencyEntry& entry : entries) {
+    if (entry.kind != DependencyKind::kView) continue;
+    CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(entry.dependent, context));
+    const ViewPtr view = AsView(relation);
+    const TablePtr table = AsTable(relation);
+    if (!TakesField(view != nullptr ? view->query : table->query, *field)) continue;
+    co_return errors::FeatureNotSupported(
+        fmt::format("cannot change attribute \"{}\" because view \"{}\" uses it", *field,
+                    NameOf(relation)))
+        .WithHint("Drop the view, and create it again afterwards.");
+  }
+  co_return SqlStatus();
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> CreateComposite(const ast::CreateCompositeStatement* create,
+                                             SchemaContext* context) {
+  TypeDescriptor type;
+  SqlStatus placed = co_await Place(create->name, &type, context);
+  CO_RETURN_IF_ERROR(placed);
+  type.composite = true;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    type.fields.clear();
+    for (const ast::ColumnDef& definition : create->fields) {
+      ASSIGN_OR_RETURN(TypeField field, FieldOf(definition, type, /*is_new=*/true, *context));
+      type.fields.push_back(std::move(field));
+    }
+    return {};
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  SqlStatus put = co_await PutNewType(std::move(type), context);
+  CO_RETURN_IF_ERROR(put);
+  co_return std::string("CREATE TYPE");
+}
+
+Task<SqlStatus> DropField(TypeDescriptor type, std::string name, SchemaContext* context) {
+  SqlStatus unused = co_await CheckNoColumns(&type, context);
+  CO_RETURN_IF_ERROR(unused);
+  std::erase_if(type.fields, [&](const TypeField& field) { return field.name == name; });
+  PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
+  co_return SqlStatus();
+}
+
+Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alter,
+                                            SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockComposite(alter->name, context));
+  const TypeDescriptor before = type;
+  const bool adds = std::ranges::all_of(alter->actions, [](const AlterAction& action) {
+    return action.type == AlterAction::Type::kAddColumn;
+  });
+  if (!adds) {
+    SqlStatus unused = co_await CheckNoColumns(&before, context);
+    CO_RETURN_IF_ERROR(unused);
+    for (const AlterAction& action : alter->actions) {
+      SqlStatus unseen = co_await CheckNotInViews(&before, &action.name, context);
+      CO_RETURN_IF_ERROR(unseen);
+    }
+  }
+  std::function<SqlStatus()> change = [&]() -> SqlStatus {
+    type = before;
+    for (const AlterAction& action : alter->actions) {
+      RETURN_IF_ERROR(AlterField(action, &type, context));
+    }
+    return {};
+  };
+  SqlStatus changed = co_await BindNames(std::move(change), context);
+  CO_RETURN_IF_ERROR(changed);
+  AskedTypes used;
+  for (const TypeField& field : type.fields) {
+    if (std::ranges::count(before.fields, field) == 0) AddOwnType(field.type, field.domain, &used);
+  }
+  CO_RETURN_IF_ERROR(co_await CheckMayUse(std::move(used), context));
+  const bool cascade = std::ranges::all_of(alter->actions, [](const AlterAction& action) {
+    return action.behavior == ast::DropBehavior::kCascade;
+  });
+  CO_ASSIGN_OR_RETURN(const auto tables, co_await TypedTablesToChange(&type, cascade, context));
+  for (const DescriptorId id : tables) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
+    CO_RETURN_IF_ERROR(co_await ChangeTable(alter, std::move(table), context));
+  }
+  PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
+  co_return std::string("ALTER TYPE");
+}
+
+Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
+                                         SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TypeDescriptor type, co_await LockComposite(rename->name, context));
+  const auto field = std::ranges::find(type.fields, rename->sub_name, &TypeField::name);
+  if (field == type.fields.end()) {
+    co_return errors::UndefinedColumnOfRelation(rename->sub_name, type.name);
+  }
+  if (std::ranges::find(type.fields, rename->new_name, &TypeField::name) != type.fields.end()) {
+    co_return errors::DuplicateColumnOfRelation(rename->new_name, type.name);
+  }
+  SqlStatus unseen = co_await CheckNotInViews(&type, &rename->sub_name, context);
+  CO_RETURN_IF_ERROR(unseen);
+  field->name = rename->new_name;
+  CO_ASSIGN_OR_RETURN(const auto tables,
+                      co_await TypedTablesToChange(&type, rename->cascade, context));
+  for (const DescriptorId id : tables) {
+    CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
+    CO_RETURN_IF_ERROR(co_await RenameInTable(rename, std::move(table), context));
+  }
+  CO_RETURN_IF_ERROR(co_await RenameFieldInExpressions(type.id, rename, context));
+  PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
+  co_return std::string("ALTER TYPE");
+}
+
+namespace {
+
+std::string CheckName(const TypeDescriptor& domain, const std::string& given) {
+  if (!given.empty()) return given;
+  const NameParts parts = {domain.name, "", "check"};
+  for (int number = 0;; ++number) {
+    std::string name = ObjectName(parts, number);
+    if (std::ranges::find(domain.checks, name, &TypeDescriptor::Check::name) ==
+        domain.checks.end()) {
+      return name;
+    }
+  }
+}
+
+SqlStatus AddCheck(const ast::Constraint& constraint, TypeDescriptor* domain,
+                   const SchemaContext& context) {
+  TypeDescriptor::Check check;
+  check.name = CheckName(*domain, constraint.name);
+  check.validated = !constraint.attributes.not_valid;
+  const bool taken = std::ranges::find(domain->checks, check.name, &TypeDescriptor::Check::name) !=
+                     domain->checks.end();
+  if (taken) {
+    return errors::Make(sqlstate::kDuplicateObject,
+                        fmt::format("constraint \"{}\" for domain \"{}\" already exists",
+                                    check.name, domain->name));
+  }
+  RETURN_IF_ERROR(BindDomainCheck(*constraint.expr, domain->base, *context.eval->settings,
+                                  context.view, &check.expr));
+  domain->checks.push_back(std::move(check));
+  return {};
+}
+
+// `expr` null: none.
+SqlStatus SetDefault(const ast::Expr* expr, TypeDescriptor* domain, const SchemaContext& context) {
+  domain->default_expr.clear();
+  if (expr == nullptr) return {};
+  ColumnDescriptor column;
+  column.name = domain->name;
+  column.type = domain->base;
+  RETURN_IF_ERROR(
+      BindDefault(*expr, column, *context.eval->settings, context.view, &domain->default_expr));
+  return {};
+}
+
+SqlStatus Define(const ast::ColumnDef& definition, TypeDescriptor* domain,
+                 const SchemaContext& context) {
+  TypePtr below;
+  ASSIGN_OR_RETURN(domain->base, BindType(definition.type, context.view, &below));
+  if (below != nullptr) {
+    domain->base_domain = below->id;
+    domain->default_expr = below->default_expr;
+  }
+  if (CategoryOf(domain->base.id) == TypeCategory::kPseudo) {
+    return errors::DatatypeMismatch(
+        fmt::format("\"{}\" is not a valid base type for a domain", FormatType(domain->base)));
+  }
+  ASSIGN_OR_RETURN(domain->base, CollatedType(definition.collation, domain->base, context));
+  domain->not_null = false;
+  domain->checks.clear();
+  for (const ast::Constraint& constraint : definition.constraints) {
+    switch (constraint.type) {
+      case ast::Constraint::Type::kNotNull:
+        domain->not_null = true;
+        break;
+      case ast::Constraint::Type::kNull:
+        break;
+      case ast::Constraint::Type::kDefault:
+        RETURN_IF_ERROR(SetDefault(constraint.expr.get(), domain, context));
+        break;
+      case ast::Constraint::Type::kCheck:
+        RETURN_IF_ERROR(AddCheck(constraint, domain, context));
+        break;
+      default:
+        return errors::SyntaxError("this constraint is not possible for domains",
+                                   constraint.position);
+    }
+  }
+  return {};
+}
+
+// Fails where the condition, which is over one column, is false for a row's value of the domain.
+Task<SqlStatus> TestValues(const TypeDescriptor* domain, const ExprPtr* condition,
+                           std::string_view failure, const char* sqlstate, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const auto dependents, co_await DependentsOf(context->txn, domain->id));
+  for (const DependencyEntry& entry : dependents) {
+    if (entry.kind == DependencyKind::kDomain) {
+      CO_ASSIGN_OR_RETURN(const Relation above, co_await LockRelation(entry.dependent, context));
+      const TypePtr type = AsType(above);
+      // Only whole values of columns are tested.
+      const bool is_part = type->composite || IsDomainArray(type->base_domain);
+      SqlStatus tested =
+          co_await (is_part ? CheckNoColumns(type.get(), context)
+                            : TestValues(type.get(), condition, failure, sqlstate, context));
+      CO_RETURN_IF_ERROR(tested);
+    }
+    if (entry.kind != DependencyKind::kColumnType) continue;
+    CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(entry.dependent, context));
+    const int ordinal = table.OrdinalOf(entry.dependent_part);
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(ordinal)];
+    if (IsDomainArray(column.domain)) co_return UsedByColumn(*domain, table.name, column.name);
+    ExprPtr test = RemapColumns(*condition, [&](int) { return ordinal; });
+    std::function<SqlError()> broken = [&] {
+      return errors::Make(sqlstate, fmt::format("column \"{}\" of table \"{}\" contains {}",
+                                                column.name, table.name, failure));
+    };
+    SqlStatus tested = co_await TestRows(&table, std::move(test), std::move(broken), context);
+    CO_RETURN_IF_ERROR(tested);
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> TestCheck(const TypeDescriptor* domain, const TypeDescriptor::Check* check,
+                          SchemaContext* context) {
+  ExprPtr condition;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(condition, DomainCheckOf(*domain, *check, 0, context->view));
+    return {};
+  };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  co_return co_await TestValues(domain, &condition, "values that violate the new constraint",
+                                sqlstate::kCheckViolation, context);
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> CreateDomain(const ast::CreateDomainStatement* create,
+                                          SchemaContext* context) {
+  TypeDescriptor domain;
+  SqlStatus placed = co_await Place(create->name, &domain, context);
+  CO_RETURN_IF_ERROR(placed);
+  std::function<SqlStatus()> bind = [&] { return Define(create->definition, &domain, *context); };
+  SqlStatus bound = co_await BindNames(std::move(bind), context);
+  CO_RETURN_IF_ERROR(bound);
+  for (TypeDescriptor::Check& check : domain.checks) {
+    CO_ASSIGN_OR_RETURN(check.oid, co_await AllocateDescriptorIds(context->db, 1));
+  }
+  SqlStatus put = co_await PutNewType(std::move(domain), context);
+  CO_RETURN_IF_ERROR(put);
+  co_return std::string("CREATE DOMAIN");
+}
+
+namespace {
+
+Task<SqlStatus> AlterDomainBy(const AlterAction* action, TypeDescriptor* domain,
+                              SchemaContext* context) {
+  using Type = AlterAction::Type;
+  switch (action->type) {
+    case Type::kSetDefault:
+    case Type::kDropDefault: {
+      std::function<SqlStatus()> bind = [&] {
+        return SetDefault(action->expr.get(), domain, *context);
+      };
+      co_return co_await BindNames(std::move(bind), context);
+    }
+    case Type::kSetNotNull: {
+      const ExprPtr condition = MakeIsNull(MakeColumn(0, domain->base), /*negated=*/true);
+      SqlStatus tested = co_await TestValues(domain, &condition, "null values",
+                                             sqlstate::kNotNullViolation, context);
+      CO_RETURN_IF_ERROR(tested);
+      domain->not_null = true;
+      co_return SqlStatus();
+    }
+    case Type::kDropNotNull:
+      domain->not_null = false;
+      co_return SqlStatus();
+    case Type::kAddConstraint: {
+      if (action->constraint.type != ast::Constraint::Type::kCheck) {
+        co_return Unsupported("this constraint of a domain");
+      }
+      std::function<SqlStatus()> bind = [&] {
+        return AddCheck(action->constraint, domain, *context);
+      };
+      SqlStatus bound = co_await BindNames(std::move(bind), context);
+      CO_RETURN_IF_ERROR(bound);
+      TypeDescriptor::Check& check = domain->checks.back();
+      CO_ASSIGN_OR_RETURN(check.oid, co_await AllocateDescriptorIds(context->db, 1));
+      if (!check.validated) co_return SqlStatus();
+      co_return co_await TestCheck(domain, &check, context);
+    }
+    case Type::kDropConstraint:
+    case Type::kValidateConstraint: {
+      const auto check =
+          std::ranges::find(domain->checks, action->name, &TypeDescriptor::Check::name);
+      if (check == domain->checks.end()) {
+        co_return SkipOrFail(
+            errors::Make(sqlstate::kUndefinedObject,
+                         fmt::format("constraint \"{}\" of domain \"{}\" does not exist",
+                                     action->name, domain->name)),
+            action->if_exists, context);
+      }
+      if (action->type == Type::kDropConstraint) {
+        PutComment(context->txn, {domain->id, CommentedObject::Part::kConstraint, check->oid},
+                   std::nullopt);
+        domain->checks.erase(check);
+        co_return SqlStatus();
+      }
+      SqlStatus tested = co_await TestCheck(domain, &*check, context);
+      CO_RETURN_IF_ERROR(tested);
+      check->validated = true;
+      co_return SqlStatus();
+    }
+    default:
+      co_return Unsupported("this form of ALTER DOMAIN");
+  }
+}
+
+}  // namespace
+
+Task<SqlResult<std::string>> AlterDomain(const ast::AlterTableStatement* alter,
+                                         SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TypeDescriptor domain, co_await LockType(alter->name, context));
+  if (!domain.is_domain()) co_return errors::WrongObjectType(domain.name, "a domain");
+  for (const AlterAction& action : alter->actions) {
+    SqlStatus altered = co_await AlterDomainBy(&action, &domain, context);
+    CO_RETURN_IF_ERROR(altered);
+  }
+  PutChanged(std::make_shared<const TypeDescriptor>(std::move(domain)), context);
+  co_return std::string("ALTER DOMAIN");
+}
+
+}  // namespace steno::sql
